@@ -5,11 +5,11 @@ import { fileURLToPath } from 'node:url';
 import { buildImage, busyboxFiles, storeArchive } from '@orrery/container-runtime';
 import { askAdmin, NotRunningError } from '../admin/admin-socket.driver.ts';
 import { type ClusterLayout, clusterLayout } from '../cluster-plan/cluster-layout.ts';
-import { type UpOptions, UsageError } from '../command-line/command-line.ts';
+import type { UpOptions } from '../command-line/command-line.ts';
 import { helloImages } from '../example-images/hello-images.ts';
+import { chooseContainers } from './container-choice.ts';
 import { etcdChoice } from './etcd-choice.driver.ts';
 import { commandOn, type GreetingFacts, greeting, installedPrograms } from './greeting.ts';
-import { obstaclesToRealContainers } from './machine-abilities.driver.ts';
 import type { LauncherMessage, RunOptions } from './run-command.driver.ts';
 
 /** The cluster did not come up; the message says why, as far as its log tells. */
@@ -59,16 +59,6 @@ async function isRunning(layout: ClusterLayout): Promise<boolean> {
     if (error instanceof NotRunningError) return false;
     throw error;
   }
-}
-
-function chooseContainers(options: UpOptions, say: (line: string) => void): RunOptions['containers'] {
-  if (options.bus === 'memory' || options.containers === 'simulated') return 'simulated';
-  const obstacles = obstaclesToRealContainers();
-  if (options.nodes > 1) obstacles.push('several nodes with real containers on one machine are still to come');
-  if (obstacles.length === 0) return 'runc';
-  if (options.containers === 'runc') throw new UsageError(obstacles.join('\n'));
-  say(`pods will be simulated:\n${obstacles.map((obstacle) => `  ${obstacle}`).join('\n')}`);
-  return 'simulated';
 }
 
 /** The images of the example, from the machine's own busybox, so that the first session needs no registry. */
