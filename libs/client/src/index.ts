@@ -1,5 +1,6 @@
 export * from './access-reviews/access-reviews.ts';
 export { certificateUser } from './access-reviews/certificate-user.driver.ts';
+export { failureOf } from './api/api-answer.ts';
 export * from './api/api-client.ts';
 export * from './api/api-transport.ts';
 export * from './api/api-watcher.ts';
@@ -7,6 +8,7 @@ export * from './api/bus-api-client.ts';
 export { type ClusterSource, clusterSource } from './api/cluster-source.ts';
 export type { Discovery, ServedResource } from './api/discovery.ts';
 export * from './api/http-api-client.ts';
+export * from './api/kind-facts.ts';
 export * from './api/kubeconfig.ts';
 export { readKubeconfigFile } from './api/kubeconfig-file.driver.ts';
 export type { ApiObserver } from './api/observed-transport.ts';

@@ -5,17 +5,17 @@ import {
   type OnApplicationBootstrap,
 } from '@nestjs/common';
 import type { InformerContext, WatchInformerContext } from '@orrery/client';
-import type { ReconcilerInstance } from './reconciler/reconciler.ts';
+import type { AnyReconciler } from './reconciler/reconciler.ts';
 import { ControllerRuntime } from './runtime/controller-runtime.ts';
 
 export interface ControllerModuleOptions {
   /** The bus of an Orrery cluster, or any Kubernetes over HTTPS: `{ api: new HttpApiClient(readKubeconfig(text), host.timers), host }`. */
   readonly context: InformerContext | WatchInformerContext;
   /** Makes the reconcilers; `runtime.informers` gives them their listers. */
-  readonly reconcilers: (runtime: ControllerRuntime) => readonly ReconcilerInstance[];
+  readonly reconcilers: (runtime: ControllerRuntime) => readonly AnyReconciler[];
 }
 
-/** Reconcilers in a Nest application: they start and stop with it. For one instance at a time; with several, use `LeaderElection`. */
+/** Reconcilers in a Nest application: they start and stop with it. For one instance at a time; with several, use `OperatorModule`. */
 @Module({})
 // biome-ignore lint/complexity/noStaticOnlyClass: the form of a dynamic Nest module
 export class ControllerModule {

@@ -10,7 +10,12 @@ export interface ApiClient {
   get<T extends ApiObject>(type: ResourceType<T>, key: ObjectKey): Promise<T | undefined>;
   /** All objects, of all namespaces unless one is given. */
   list<T extends ApiObject>(type: ResourceType<T>, options?: ListOptions): Promise<ObjectList<T>>;
-  create<T extends ApiObject>(type: ResourceType<T>, object: Draft<T>, options?: WriteOptions): Promise<T>;
+  /** A type from `defineKind` has a `draftType`, in which fields with a default may be left out. */
+  create<T extends ApiObject, D = never>(
+    type: ResourceType<T> & { readonly draftType?: D },
+    object: Draft<T> | NoInfer<D>,
+    options?: WriteOptions,
+  ): Promise<T>;
   /** Replaces the object; the server refuses it with `Conflict` unless its resourceVersion is the newest. */
   update<T extends ApiObject>(type: ResourceType<T>, object: T, options?: WriteOptions): Promise<T>;
   updateStatus<T extends ApiObject>(type: ResourceType<T>, object: T, options?: WriteOptions): Promise<T>;
@@ -70,7 +75,9 @@ export interface PatchOptions extends WriteOptions {
 export type Patch =
   | { readonly type: 'json'; readonly operations: readonly object[] }
   | { readonly type: 'merge'; readonly body: object }
-  | { readonly type: 'strategic'; readonly body: object };
+  | { readonly type: 'strategic'; readonly body: object }
+  /** Server-side apply, which needs a `fieldManager`. Kind, version and name are filled in; `force` takes fields over from other managers. */
+  | { readonly type: 'apply'; readonly body: object; readonly force?: boolean };
 
 export interface DeleteOptions {
   readonly gracePeriodSeconds?: number;

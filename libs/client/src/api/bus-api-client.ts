@@ -40,7 +40,8 @@ const requestsMax = 100;
 
 type Chunks = AsyncGenerator<apiv1.ResponseChunk, void>;
 
-class BusApiTransport implements ApiTransport {
+/** Carries the requests of one user, whom `subject` names, over the bus. */
+export class BusApiTransport implements ApiTransport {
   private readonly gate = new RequestGate(requestsMax);
 
   constructor(

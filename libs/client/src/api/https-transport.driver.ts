@@ -38,9 +38,13 @@ export class HttpsTransport implements ApiTransport {
     return wholeAnswer(await this.open(request));
   }
 
-  open(request: ApiTransportRequest, { signal, silenceMaxMs }: ApiStreamOptions = {}): Promise<ApiTransportStream> {
+  async open(
+    request: ApiTransportRequest,
+    { signal, silenceMaxMs }: ApiStreamOptions = {},
+  ): Promise<ApiTransportStream> {
     const { method, path, contentType, accept = 'application/json', body } = request;
-    const { bearerToken, server } = this.access;
+    const { currentToken, server } = this.access;
+    const bearerToken = currentToken === undefined ? this.access.bearerToken : await currentToken();
     const headers: Record<string, string | number> = { accept };
     if (contentType !== '') headers['content-type'] = contentType;
     if (body.length > 0) headers['content-length'] = body.length;

@@ -8,7 +8,19 @@ export interface ClusterAccess {
   readonly clientCertificate?: string;
   readonly clientKey?: string;
   readonly bearerToken?: string;
+  /** Asked before each request, in the place of `bearerToken`: for tokens that run out. */
+  readonly currentToken?: () => Promise<string>;
+  /** The program that a kubeconfig names for credentials. Clients do not run it; `runOperator` does. */
+  readonly credentialPlugin?: CredentialPlugin;
   readonly insecureSkipTlsVerify?: boolean;
+}
+
+/** `exec` of a kubeconfig's user. */
+export interface CredentialPlugin {
+  readonly apiVersion: string;
+  readonly command: string;
+  readonly args?: readonly string[] | null;
+  readonly env?: readonly { readonly name: string; readonly value: string }[] | null;
 }
 
 /** The kubeconfig does not say what is needed. */
@@ -46,6 +58,7 @@ export function readKubeconfig(source: string | Uint8Array, context?: string, re
     clientCertificate: pem(user, 'client-certificate', readFile),
     clientKey: pem(user, 'client-key', readFile),
     bearerToken: tokenOf(user, readFile),
+    ...(user.exec ? { credentialPlugin: user.exec as CredentialPlugin } : {}),
     insecureSkipTlsVerify: cluster['insecure-skip-tls-verify'] === true,
   };
 }

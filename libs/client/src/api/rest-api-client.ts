@@ -19,6 +19,7 @@ import type { DeleteOptions, DynamicClient, ListOptions, Patch, PatchOptions, Wr
 import { type ApiTransport, type ApiTransportRequest, ApiUnreachableError, wholeAnswer } from './api-transport.ts';
 import type { ApiWatcher, WatchEvent, WatchOptions } from './api-watcher.ts';
 import { type Discovery, discoveryAccept, readDiscovery } from './discovery.ts';
+import { kindFactsOf } from './kind-facts.ts';
 import { ObjectListReader } from './object-list-reader.ts';
 import { type ApiObserver, observedTransport } from './observed-transport.ts';
 import { collectionPath, objectPath, queryText } from './resource-path.ts';
@@ -89,7 +90,12 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     return eventsOf(answer.body);
   }
 
-  create<T extends ApiObject>(type: ResourceType<T>, object: Draft<T>, options?: WriteOptions): Promise<T> {
+  create<T extends ApiObject, D = never>(
+    type: ResourceType<T> & { readonly draftType?: D },
+    draft: Draft<T> | NoInfer<D>,
+    options?: WriteOptions,
+  ): Promise<T> {
+    const object = draft as Draft<T>;
     const kind = object.kind ?? this.kindOf(type);
     const body = { ...object, apiVersion: object.apiVersion ?? apiVersionOf(type), ...(kind && { kind }) };
     const path = collectionPath(type, object.metadata.namespace ?? '') + this.writeQuery(options);
@@ -105,8 +111,9 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
   }
 
   patch<T extends ApiObject>(type: ResourceType<T>, key: ObjectKey, patch: Patch, options?: PatchOptions): Promise<T> {
-    const path = objectPath(type, key, options?.subresource) + this.writeQuery(options);
-    const body = patch.type === 'json' ? patch.operations : patch.body;
+    const force = patch.type === 'apply' && patch.force === true;
+    const path = objectPath(type, key, options?.subresource) + this.writeQuery(options, force);
+    const body = this.patchBody(type, key, patch);
     return this.call<T>('PATCH', path, { body, contentType: patchContentTypes[patch.type] });
   }
 
@@ -194,12 +201,19 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     }
   }
 
-  private writeQuery(options: WriteOptions | undefined): string {
-    return queryText({ fieldManager: options?.fieldManager ?? this.fieldManager });
+  private patchBody<T extends ApiObject>(type: ResourceType<T>, { name }: ObjectKey, patch: Patch): object {
+    if (patch.type === 'json') return patch.operations;
+    if (patch.type !== 'apply') return patch.body;
+    const metadata = { ...(patch.body as Partial<ApiObject>).metadata, name };
+    return { apiVersion: apiVersionOf(type), kind: this.kindOf(type), ...patch.body, metadata };
+  }
+
+  private writeQuery(options: WriteOptions | undefined, force = false): string {
+    return queryText({ fieldManager: options?.fieldManager ?? this.fieldManager, force: force ? 'true' : undefined });
   }
 
   private kindOf<T extends ApiObject>(type: ResourceType<T>): string | undefined {
-    return this.resources.find(type.group, type.version, type.resource)?.kind;
+    return kindFactsOf(type, this.resources)?.kind;
   }
 }
 
@@ -219,6 +233,7 @@ const patchContentTypes = {
   json: 'application/json-patch+json',
   merge: 'application/merge-patch+json',
   strategic: 'application/strategic-merge-patch+json',
+  apply: 'application/apply-patch+yaml',
 } as const;
 
 /** The collection, and which of its objects are meant. */

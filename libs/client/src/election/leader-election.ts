@@ -16,6 +16,10 @@ export interface LeaderElectionOptions {
   readonly renewDeadline?: Milliseconds;
   /** Pause between attempts. Default 2,000. */
   readonly retryPeriod?: Milliseconds;
+  /** Told each time that the Lease cannot be read or written, unless another candidate was only quicker. */
+  readonly onFailure?: (error: unknown) => void;
+  /** Told each time that this candidate finds another one leading. */
+  readonly onTaken?: () => void;
 }
 
 /** One leader among several instances, by a coordination.k8s.io Lease. Holders' clocks are never compared with ours. */
@@ -80,6 +84,7 @@ export class LeaderElection {
         await this.serveTerm(lead);
         continue;
       }
+      if (outcome === 'taken') this.options.onTaken?.();
       failures = outcome === 'failed' ? failures + 1 : 0;
       await this.pause(outcome === 'failed' ? Math.min(25 * 2 ** failures, this.retryPeriod) : this.retryPeriod);
     }
@@ -137,7 +142,9 @@ export class LeaderElection {
       return this.keep(await this.api.update(Lease, this.renewed(lease)));
     } catch (error) {
       this.held = undefined;
-      if (!isConflict(error) && !isAlreadyExists(error)) this.logger.debug('lease is out of reach', { error });
+      if (isConflict(error) || isAlreadyExists(error)) return 'failed';
+      this.logger.debug('lease is out of reach', { error });
+      this.options.onFailure?.(error);
       return 'failed';
     }
   }

@@ -3,7 +3,7 @@ import type { Subscription } from '@orrery/bus';
 import { AbortedError, type Host, type Logger, type Milliseconds } from '@orrery/runtime';
 import { ApiUnreachableError } from '../api/api-transport.ts';
 import { type ChangeFeed, FeedExpiredError } from '../change-feed/change-feed.ts';
-import type { ChangeHandler, Informer, InformerOptions } from './informer.ts';
+import type { ChangeHandler, FailureExplainer, Informer, InformerOptions } from './informer.ts';
 import { ObjectCache } from './object-cache.ts';
 
 const retryDelayMin = 20;
@@ -42,6 +42,7 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
     options: InformerOptions<T>,
     private readonly feed: ChangeFeed<T>,
     private readonly host: Host,
+    private readonly explain?: FailureExplainer,
   ) {
     this.logger = host.logger.child({ resource: type.resource, group: type.group });
     this.addIndexes(options);
@@ -138,7 +139,9 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
   /** One line for a failure, however often it is met. */
   private noteFailure(failedIn: Failure['in'], error: unknown): void {
     const message = error instanceof Error ? error.message : String(error);
-    if (message !== this.failure?.message) this.logger.warn('informer failed, trying again', { error });
+    if (message !== this.failure?.message) {
+      this.logger.warn('informer failed, trying again', { ...this.explain?.(this.type, error), error });
+    }
     this.failure = { in: failedIn, message };
   }
 

@@ -1,5 +1,6 @@
 import type { ApiObject, ObjectKey, ResourceType } from '@orrery/api/objects';
 import type { Subscription } from '@orrery/bus';
+import type { LogFields } from '@orrery/runtime';
 import type { ChangeSelection } from '../change-feed/change-feed.ts';
 
 /** Reads from an informer's cache. Objects are shared: never change one, copy it first. */
@@ -44,3 +45,6 @@ export interface Informers {
   /** Why one of the caches is not filled, or does not follow; `undefined` when all do. For a service's `health()`. */
   readonly problem: string | undefined;
 }
+
+/** Adds to the log line of an informer that fails: who needs the resource, and what can be done. */
+export type FailureExplainer = (type: ResourceType<ApiObject>, error: unknown) => LogFields;

@@ -1,11 +1,12 @@
 import type { ApiObject, ResourceType } from '@orrery/api/objects';
 import { type Host, invariant } from '@orrery/runtime';
 import type { ApiWatcher } from '../api/api-watcher.ts';
+import { kindFactsOf } from '../api/kind-facts.ts';
 import type { ChangeFeed, ChangeSelection } from '../change-feed/change-feed.ts';
 import { RegistryFeed } from '../change-feed/registry-feed.ts';
 import { WatchFeed } from '../change-feed/watch-feed.ts';
 import { FeedInformer } from './feed-informer.ts';
-import type { Informer, InformerOptions, Informers } from './informer.ts';
+import type { FailureExplainer, Informer, InformerOptions, Informers } from './informer.ts';
 import type { InformerContext } from './registry-informer.ts';
 
 /** What informers need from outside that watch an API server over HTTPS, of any Kubernetes: `api` is an `HttpApiClient`. */
@@ -15,15 +16,21 @@ export interface WatchInformerContext {
 }
 
 /** Informers for one process. Nothing runs before `start`; informers that are asked for later run after the next `start`. */
-export function createInformers(context: InformerContext | WatchInformerContext): Informers {
-  return new FeedInformers(context);
+export function createInformers(
+  context: InformerContext | WatchInformerContext,
+  explain?: FailureExplainer,
+): Informers {
+  return new FeedInformers(context, explain);
 }
 
 class FeedInformers implements Informers {
   private readonly informers = new Map<string, Pick<FeedInformer<ApiObject>, 'start' | 'stop' | 'problem'>>();
   private stopped = false;
 
-  constructor(private readonly context: InformerContext | WatchInformerContext) {}
+  constructor(
+    private readonly context: InformerContext | WatchInformerContext,
+    private readonly explain?: FailureExplainer,
+  ) {}
 
   for<T extends ApiObject>(type: ResourceType<T>, options: InformerOptions<T> = {}): Informer<T> {
     const { fieldSelector = '', namespace = '', route = '*' } = options;
@@ -33,7 +40,7 @@ class FeedInformers implements Informers {
       existing.addIndexes(options);
       return existing;
     }
-    const informer = new FeedInformer(type, options, this.feedOf(type, options), this.context.host);
+    const informer = new FeedInformer(type, options, this.feedOf(type, options), this.context.host, this.explain);
     this.informers.set(id, informer);
     return informer;
   }
@@ -55,7 +62,7 @@ class FeedInformers implements Informers {
 
   private feedOf<T extends ApiObject>(type: ResourceType<T>, selection: ChangeSelection): ChangeFeed<T> {
     const { context } = this;
-    return 'bus' in context
+    return 'bus' in context && kindFactsOf(type)?.converted !== true
       ? new RegistryFeed(type, selection, context)
       : new WatchFeed(type, selection, context.api, context.host.random);
   }

@@ -1,7 +1,10 @@
 import type { ApiObject, ObjectKey, ResourceType } from '@orrery/api/objects';
 import type { ApiClient, Informers } from '@orrery/client';
 import type { Logger, Milliseconds } from '@orrery/runtime';
+import { checkOptionNames, checkResourceType } from './declaration-error.ts';
 import type { Outcome } from './outcome.ts';
+import type { Right } from './right.ts';
+import type { SyncingReconciler } from './sync-context.ts';
 
 /** What a reconciler gets for one run. */
 export interface ReconcileContext {
@@ -51,7 +54,28 @@ export interface ReconcilerOptions<T extends ApiObject> {
   readonly concurrency?: number;
   /** Longest pause between attempts at a key that fails. Default 1,000,000. */
   readonly retryDelayMax?: Milliseconds;
+  /** A run that takes longer fails: its signal aborts and its `api` refuses. Default: no limit. */
+  readonly timeout?: Milliseconds;
+  /** What it asks of the API beyond what `for`, `owns` and `watches` imply; for the operator's manifests. */
+  readonly rights?: readonly Right[];
+  /** After a `sync` that returns, deletes the objects that earlier runs have applied and this one has not. Default false. */
+  readonly prune?: boolean;
+  /** Holds objects until `finalize` is done. Default `<group>/<name>`. */
+  readonly finalizer?: string;
 }
+
+const optionNames = [
+  'for',
+  'owns',
+  'watches',
+  'name',
+  'concurrency',
+  'retryDelayMax',
+  'timeout',
+  'rights',
+  'prune',
+  'finalizer',
+] satisfies (keyof ReconcilerOptions<ApiObject>)[];
 
 /** The options of a reconciler class with their defaults filled in. */
 export interface ReconcilerSettings extends ReconcilerOptions<ApiObject> {
@@ -62,14 +86,21 @@ export interface ReconcilerSettings extends ReconcilerOptions<ApiObject> {
   readonly retryDelayMax: Milliseconds;
 }
 
-type ReconcilerClass = new (...args: never[]) => ReconcilerInstance;
+/** A reconciler of either style: it has `reconcile` for keys, or `sync` for objects. */
+export type AnyReconciler = ReconcilerInstance | { sync(object: never, context: never): unknown };
+
+type ReconcilerClass<T extends ApiObject> = new (...args: never[]) => ReconcilerInstance | SyncingReconciler<T>;
 
 const settingsByClass = new WeakMap<object, ReconcilerSettings>();
 
 /** Makes a class a reconciler that `ControllerRuntime.register` accepts. */
-export function Reconciler<T extends ApiObject>(options: ReconcilerOptions<T>): (target: ReconcilerClass) => void {
+export function Reconciler<T extends ApiObject>(options: ReconcilerOptions<T>): (target: ReconcilerClass<T>) => void {
   return (target) => {
+    const subject = `@Reconciler of ${target.name}`;
+    checkOptionNames(subject, options, optionNames);
+    for (const type of followedTypes(options)) checkResourceType(subject, type);
     settingsByClass.set(target, {
+      ...options,
       for: options.for as ResourceType<ApiObject>,
       owns: options.owns ?? [],
       watches: options.watches ?? [],
@@ -89,10 +120,19 @@ export class NotAReconcilerError extends Error {
 }
 
 /** What the decorator of an instance's class says. */
-export function settingsOf(reconciler: ReconcilerInstance): ReconcilerSettings {
+export function settingsOf(reconciler: AnyReconciler): ReconcilerSettings {
   const settings = settingsByClass.get(reconciler.constructor);
   if (settings === undefined) throw new NotAReconcilerError(reconciler.constructor.name);
   return settings;
+}
+
+/** The resources whose changes lead to runs. */
+export function followedTypes({
+  for: own,
+  owns = [],
+  watches = [],
+}: ReconcilerOptions<ApiObject>): ResourceType<ApiObject>[] {
+  return [...(own === undefined ? [] : [own]), ...owns, ...watches.map(({ type }) => type)];
 }
 
 /** A typed entry of `watches`. */
@@ -103,6 +143,7 @@ export function watch<T extends ApiObject>(
   return { type: type as ResourceType<ApiObject>, keys: keys as Watch['keys'] };
 }
 
-function kebabCase(name: string): string {
+/** `WebsiteDefaults` becomes `website-defaults`. */
+export function kebabCase(name: string): string {
   return name.replace(/(?<=[a-z0-9])(?=[A-Z])/g, '-').toLowerCase();
 }

@@ -1,19 +1,27 @@
+import type { ApiObject, ResourceType } from '@orrery/api/objects';
 import {
   type ApiClient,
   createInformers,
   type InformerContext,
   type Informers,
+  resourceName,
   type WatchInformerContext,
 } from '@orrery/client';
-import { invariant } from '@orrery/runtime';
+import { invariant, type LogFields } from '@orrery/runtime';
 import type { ControllerMetrics } from '../metrics/controller-metrics.ts';
-import type { ReconcilerInstance } from '../reconciler/reconciler.ts';
+import { advice, type ControllerProblem, problemOf } from '../problems/problem.ts';
+import type { AnyReconciler } from '../reconciler/reconciler.ts';
+import type { Tracer } from '../tracing/tracer.ts';
 import { Controller } from './controller.ts';
 import { UsedInformers } from './used-informers.ts';
 
 export interface ControllerRuntimeOptions {
   /** Where runs are counted and timed. Default: nowhere. */
   readonly metrics?: ControllerMetrics;
+  /** Gets a span for each run, and one below it for each of its requests. Default: no traces. */
+  readonly tracer?: Tracer;
+  /** Told of each problem that is logged. */
+  readonly onProblem?: (problem: ControllerProblem) => void;
 }
 
 /**
@@ -30,7 +38,7 @@ export class ControllerRuntime {
     private readonly context: InformerContext | WatchInformerContext,
     private readonly options: ControllerRuntimeOptions = {},
   ) {
-    this.informers = createInformers(context);
+    this.informers = createInformers(context, (type, error) => this.explain(type, error));
   }
 
   /**
@@ -39,7 +47,7 @@ export class ControllerRuntime {
    * client than the runtime's.
    */
   register(
-    reconciler: ReconcilerInstance | ((informers: Informers) => ReconcilerInstance),
+    reconciler: AnyReconciler | ((informers: Informers) => AnyReconciler),
     api: ApiClient = this.context.api,
   ): void {
     invariant(this.state === 'new', 'reconcilers are registered before the runtime starts');
@@ -47,12 +55,12 @@ export class ControllerRuntime {
     const isFactory = typeof reconciler === 'function';
     this.controllers.push(
       new Controller({
-        ...this.context,
+        ...this.options,
+        host: this.context.host,
         api,
         reconciler: isFactory ? reconciler(used) : reconciler,
         informers: used,
         cachesFilled: () => (isFactory ? used.synced() : this.informers.start()),
-        metrics: this.options.metrics,
       }),
     );
   }
@@ -78,5 +86,14 @@ export class ControllerRuntime {
   /** No controller has work now; work that is due later does not count. */
   idle(): boolean {
     return this.controllers.every((controller) => controller.idle());
+  }
+
+  /** Names the controllers that a failing informer holds up, and the way out where waiting is none. */
+  private explain(type: ResourceType<ApiObject>, error: unknown): LogFields {
+    const names = this.controllers.filter((controller) => controller.uses(type)).map(({ settings }) => settings.name);
+    const problem = problemOf(names.join(', '), resourceName(type), error);
+    if (names.length === 0 || (problem.kind !== 'no-rights' && problem.kind !== 'unknown-kind')) return {};
+    this.options.onProblem?.(problem);
+    return { controller: problem.controller, advice: advice[problem.kind] };
   }
 }

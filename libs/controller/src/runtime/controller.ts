@@ -1,32 +1,59 @@
 import {
   type ApiObject,
-  isConflict,
   keyOf,
   keyText,
   type ObjectKey,
   parseApiVersion,
-  ResourceTable,
   type ResourceType,
 } from '@orrery/api/objects';
 import type { Subscription } from '@orrery/bus';
-import { type ApiClient, controllerOf, type Informer, type Informers, WorkQueue } from '@orrery/client';
-import { AbortedError, type Host, InvariantError, type Logger } from '@orrery/runtime';
-import type { ControllerMetrics, ReconcileResult } from '../metrics/controller-metrics.ts';
-import { type ReconcilerInstance, type ReconcilerSettings, settingsOf } from '../reconciler/reconciler.ts';
-import { TerminalError } from '../reconciler/terminal-error.ts';
+import { type ApiClient, controllerOf, type Informer, kindFactsOf, WorkQueue } from '@orrery/client';
+import { AbortedError, type Host, type Logger, type Timer } from '@orrery/runtime';
+import type { ReconcileResult } from '../metrics/controller-metrics.ts';
+import { RunTimeoutError } from '../problems/problem.ts';
+import { ProblemLog } from '../problems/problem-log.ts';
+import { StuckRuns } from '../problems/stuck-runs.ts';
+import { type Change, circleChangesMax, circleRuns, ownCause } from '../problems/write-circles.ts';
+import { DeclarationError } from '../reconciler/declaration-error.ts';
+import type { Outcome } from '../reconciler/outcome.ts';
+import {
+  type AnyReconciler,
+  followedTypes,
+  type ReconcilerInstance,
+  type ReconcilerSettings,
+  settingsOf,
+} from '../reconciler/reconciler.ts';
+import type { SyncingReconciler } from '../reconciler/sync-context.ts';
+import { ObjectSync } from '../sync/object-sync.ts';
+import { inSpan, tracedApi } from '../tracing/tracer.ts';
+import type { ControllerRuntimeOptions } from './controller-runtime.ts';
+import { withTimeout } from './run-timeout.ts';
 import { TrackedApi } from './tracked-api.ts';
+import type { UsedInformers } from './used-informers.ts';
 
 /** A write whose event has not come by then is waited for no longer: the log is down, or the object's event was merged. */
 const seenTimeout = 5000;
+/** Between two runs of a key that writes in a circle. */
+const circlePause = 5000;
+/** A stop waits so long for runs; less than another leader waits after this one has lost its lease. */
+const stopTimeout = 3000;
 
-export interface ControllerParts {
-  readonly reconciler: ReconcilerInstance;
-  readonly informers: Informers;
+interface Run {
+  readonly key: ObjectKey;
+  /** The key as text. */
+  readonly id: string;
+  readonly api: TrackedApi;
+  /** What has led to the key since the run began; one more than `circleChangesMax` at most. */
+  readonly changes: Change[];
+}
+
+export interface ControllerParts extends ControllerRuntimeOptions {
+  readonly reconciler: AnyReconciler;
+  readonly informers: UsedInformers;
   /** Resolves when the reconciler can read what it needs. */
   readonly cachesFilled: () => Promise<void>;
   readonly api: ApiClient;
   readonly host: Host;
-  readonly metrics?: ControllerMetrics;
 }
 
 /** One reconciler with its queue and workers. */
@@ -37,13 +64,25 @@ export class Controller {
   private readonly subscriptions: Subscription[] = [];
   private readonly stopping = new AbortController();
   private readonly logger: Logger;
+  private readonly reconciler: ReconcilerInstance;
+  private readonly api: ApiClient;
+  private readonly problems: ProblemLog;
+  private readonly stuckRuns: StuckRuns;
+  private readonly runs = new Map<string, Run>();
+  /** By key: how many runs in a row have caused the next. */
+  private readonly streaks = new Map<string, number>();
+  private readonly pauses = new Set<Timer>();
   private workers: Promise<void>[] = [];
 
   constructor(private readonly parts: ControllerParts) {
-    const { reconciler, informers, host, metrics } = parts;
+    const { reconciler, informers, host, metrics, api, tracer } = parts;
     this.settings = settingsOf(reconciler);
-    const { name, owns, watches, retryDelayMax } = this.settings;
+    const { name, retryDelayMax } = this.settings;
     this.logger = host.logger.child({ controller: name });
+    this.reconciler = byKey(parts, this.settings);
+    this.api = tracer === undefined ? api : tracedApi(api, tracer);
+    this.problems = new ProblemLog(name, this.logger, parts.onProblem);
+    this.stuckRuns = new StuckRuns(host.timers, (key) => this.problems.stuck(key));
     this.queue = new WorkQueue<ObjectKey>({
       timers: host.timers,
       clock: host.clock,
@@ -52,8 +91,8 @@ export class Controller {
       observer: metrics?.followQueue(name, host.clock),
     });
     metrics?.watchQueue(name, () => this.queue.length);
-    for (const type of [this.settings.for, ...owns, ...watches.map(({ type }) => type)]) {
-      if (type !== undefined) this.informersByType.set(typeId(type), informers.for(type));
+    for (const type of followedTypes(this.settings)) {
+      this.informersByType.set(typeId(type), informers.for(type));
     }
   }
 
@@ -73,12 +112,23 @@ export class Controller {
     this.workers = Array.from({ length: this.settings.concurrency }, () => this.work());
   }
 
-  /** Resolves when no reconcile runs any more. May be called twice. */
+  /** Resolves when no reconcile runs any more, or those that do not end can no longer write. May be called twice. */
   async stop(): Promise<void> {
     this.stopping.abort();
     this.queue.shutdown();
+    this.stuckRuns.stop();
+    for (const pause of this.pauses) pause.cancel();
     for (const subscription of this.subscriptions.splice(0)) await subscription.stop();
-    await Promise.all(this.workers);
+    const late = Promise.withResolvers<void>();
+    const timer = this.parts.host.timers.after(stopTimeout, late.resolve);
+    await Promise.race([Promise.all(this.workers), late.promise]);
+    timer.cancel();
+    this.workers = [];
+    for (const { api } of this.runs.values()) api.revoke();
+  }
+
+  uses(type: ResourceType<ApiObject>): boolean {
+    return this.parts.informers.uses(type);
   }
 
   /** Nothing waits and nothing runs. */
@@ -88,7 +138,7 @@ export class Controller {
 
   private async startReconciler(signal: AbortSignal): Promise<void> {
     try {
-      await this.parts.reconciler.start?.((key) => this.queue.add(key), signal);
+      await this.reconciler.start?.((key) => this.queue.add(key), signal);
     } catch (error) {
       if (!signal.aborted) this.logger.error('controller did not start', { error });
       throw error;
@@ -101,54 +151,98 @@ export class Controller {
       const concerned = new Map<string, ObjectKey>();
       if (previous !== undefined) for (const key of keys(previous)) concerned.set(keyText(key), key);
       if (current !== undefined) for (const key of keys(current)) concerned.set(keyText(key), key);
-      for (const key of concerned.values()) this.queue.add(key);
+      for (const [id, key] of concerned) {
+        const changes = this.runs.get(id)?.changes;
+        if (changes !== undefined && changes.length <= circleChangesMax) changes.push({ previous, current });
+        this.queue.add(key);
+      }
     });
     this.subscriptions.push(subscription);
   }
 
   private async work(): Promise<void> {
     for (let key = await this.queue.next(); key !== undefined; key = await this.queue.next()) {
-      await this.reconcileOnce(key);
-      this.queue.done(key);
+      if (this.stopping.signal.aborted) return;
+      const api = new TrackedApi(this.api, (type) => this.informersByType.get(typeId(type)));
+      const run: Run = { key, id: keyText(key), api, changes: [] };
+      this.runs.set(run.id, run);
+      await this.reconcileOnce(run);
+      this.runs.delete(run.id);
+      this.release(run);
     }
   }
 
-  private async reconcileOnce(key: ObjectKey): Promise<void> {
+  private async reconcileOnce(run: Run): Promise<void> {
     const { host, metrics } = this.parts;
-    const api = new TrackedApi(this.parts.api, (type) => this.informersByType.get(typeId(type)));
     const begunAt = host.clock.monotonic();
-    const result = await this.run(key, api);
+    this.stuckRuns.begin(run.id, run.api);
+    const result = await this.attempt(run);
+    this.stuckRuns.end(run.id);
     if (this.stopping.signal.aborted) return;
     metrics?.reconciled(this.settings.name, result, (host.clock.monotonic() - begunAt) / 1000);
-    await this.waitForCaches(api, key);
+    await this.waitForCaches(run.api, run.key);
   }
 
-  private async run(key: ObjectKey, api: TrackedApi): Promise<ReconcileResult> {
-    const { signal } = this.stopping;
-    const logger = this.logger.child({ reconcileID: this.parts.host.ids.uuid() });
+  private async attempt(run: Run): Promise<ReconcileResult> {
+    const reconcileID = this.parts.host.ids.uuid();
     try {
-      const outcome = await this.parts.reconciler.reconcile(key, { signal, api, logger });
-      this.queue.forget(key);
-      if (outcome.kind === 'done') return 'success';
-      this.queue.addAfter(key, outcome.delay);
+      const outcome = await this.call(run, reconcileID);
+      this.queue.forget(run.key);
+      this.problems.succeeded(run.id);
+      if (outcome?.kind !== 'requeue-after') return 'success';
+      this.queue.addAfter(run.key, outcome.delay);
       return 'requeue_after';
     } catch (error) {
-      return signal.aborted ? 'error' : this.failed(key, error, logger);
+      return this.stopping.signal.aborted ? 'error' : this.failed(run, error, reconcileID);
     }
   }
 
-  private failed(key: ObjectKey, error: unknown, logger: Logger): ReconcileResult {
-    const fields = { key: keyText(key), error, failures: this.queue.failures(key) };
-    if (error instanceof TerminalError) {
-      logger.error('reconcile failed for good', fields);
+  /** Plain JavaScript may return nothing. */
+  private call({ key, id, api }: Run, reconcileID: string): Promise<Outcome | undefined> {
+    const { tracer, host } = this.parts;
+    const { name, timeout } = this.settings;
+    const { signal: stopping } = this.stopping;
+    const logger = this.logger.child({ reconcileID });
+    const plain = (signal = stopping) => this.reconciler.reconcile(key, { signal, api, logger });
+    const limited = timeout === undefined ? plain : () => withTimeout(host.timers, timeout, stopping, plain);
+    if (tracer === undefined) return limited();
+    return inSpan(
+      tracer,
+      `reconcile ${name}`,
+      { root: true, attributes: { controller: name, key: id, reconcileID } },
+      limited,
+    );
+  }
+
+  private failed({ key, id, api }: Run, error: unknown, reconcileID: string): ReconcileResult {
+    if (error instanceof RunTimeoutError) api.revoke();
+    const { kind } = this.problems.failed(id, error, { reconcileID, failures: this.queue.failures(key) });
+    if (kind === 'terminal') {
       this.queue.forget(key);
       return 'terminal';
     }
-    if (isPanic(error)) this.parts.metrics?.panicked(this.settings.name);
-    const level = isPanic(error) ? 'error' : isConflict(error) ? 'debug' : 'warn';
-    logger[level]('reconcile failed', fields);
+    if (kind === 'mistake') this.parts.metrics?.panicked(this.settings.name);
     this.queue.addRateLimited(key);
     return 'error';
+  }
+
+  /** Frees the key for its next run: at once, or after a pause where it runs in a circle. */
+  private release({ key, id, api, changes }: Run): void {
+    const isDeclarative = this.reconciler instanceof ObjectSync;
+    const cause = api.hasWritten ? ownCause(changes, (version) => api.wrote(version), isDeclarative) : undefined;
+    const streak = cause === undefined ? 0 : (this.streaks.get(id) ?? 0) + 1;
+    if (streak === 0) this.streaks.delete(id);
+    else this.streaks.set(id, streak);
+    if (cause === undefined || streak < circleRuns || this.stopping.signal.aborted) {
+      this.queue.done(key);
+      return;
+    }
+    if (streak === circleRuns) this.problems.circles(id, cause);
+    const pause = this.parts.host.timers.after(circlePause, () => {
+      this.pauses.delete(pause);
+      this.queue.done(key);
+    });
+    this.pauses.add(pause);
   }
 
   private async waitForCaches(api: TrackedApi, key: ObjectKey): Promise<void> {
@@ -166,9 +260,12 @@ export class Controller {
   }
 }
 
-/** A mistake in the reconciler's own code. Other keys, and a later attempt, may not meet it. */
-function isPanic(error: unknown): boolean {
-  return [TypeError, ReferenceError, RangeError, InvariantError].some((bug) => error instanceof bug);
+/** The reconciler in the style that takes keys. */
+function byKey(parts: ControllerParts, settings: ReconcilerSettings): ReconcilerInstance {
+  const { reconciler } = parts;
+  if ('reconcile' in reconciler) return reconciler;
+  if ('sync' in reconciler) return new ObjectSync(reconciler as SyncingReconciler, settings, parts);
+  throw new DeclarationError(`${settings.name} needs a method sync(object, context) or reconcile(key, context)`);
 }
 
 function typeId(type: ResourceType<ApiObject>): string {
@@ -180,7 +277,7 @@ function ownerKeys(object: ApiObject, resource: ResourceType<ApiObject> | undefi
   const owner = controllerOf(object);
   if (owner === undefined || resource === undefined) return [];
   if (parseApiVersion(owner.apiVersion)?.group !== resource.group) return [];
-  const info = ResourceTable.builtIn().find(resource.group, resource.version, resource.resource);
+  const info = kindFactsOf(resource);
   if (info !== undefined && info.kind !== owner.kind) return [];
   const namespace = info?.namespaced === false ? '' : (object.metadata.namespace ?? '');
   return [{ namespace, name: owner.name }];

@@ -8,6 +8,7 @@ import type {
   PatchOptions,
   WriteOptions,
 } from '@orrery/client';
+import { AbortedError } from '@orrery/runtime';
 
 /** Finds the informer that caches a resource, if one does. */
 export type InformerFinder = (type: ResourceType<ApiObject>) => Informer<ApiObject> | undefined;
@@ -20,11 +21,29 @@ export class TrackedApi implements ApiClient {
     readonly key: ObjectKey;
     readonly uid: string;
   }[] = [];
+  private isRevoked = false;
+  /** Writes that were answered: a run that makes some is not stuck. */
+  writeCount = 0;
 
   constructor(
-    private readonly api: ApiClient,
+    private readonly client: ApiClient,
     private readonly informerOf: InformerFinder,
   ) {}
+
+  /** Refuses all further requests: a run that was given up must not write beside its successor. */
+  revoke(): void {
+    this.isRevoked = true;
+  }
+
+  private get api(): ApiClient {
+    if (this.isRevoked) throw new AbortedError('the run');
+    return this.client;
+  }
+
+  /** Has a write to a cached type been answered with this resourceVersion? */
+  wrote(resourceVersion: string): boolean {
+    return this.writes.some((write) => write.resourceVersion === resourceVersion);
+  }
 
   /** Is there something written that the caches may not hold yet? */
   get hasWritten(): boolean {
@@ -33,8 +52,8 @@ export class TrackedApi implements ApiClient {
 
   /** Resolves when the caches hold everything written so far; rejects with `AbortedError`. */
   async seen(signal: AbortSignal): Promise<void> {
-    for (const { informer, resourceVersion } of this.writes.splice(0)) await informer.caughtUp(resourceVersion, signal);
-    for (const { informer, key, uid } of this.deletions.splice(0)) await deletionSeen(informer, key, uid, signal);
+    for (const { informer, resourceVersion } of this.writes) await informer.caughtUp(resourceVersion, signal);
+    for (const { informer, key, uid } of this.deletions) await deletionSeen(informer, key, uid, signal);
   }
 
   get<T extends ApiObject>(type: ResourceType<T>, key: ObjectKey): Promise<T | undefined> {
@@ -70,6 +89,7 @@ export class TrackedApi implements ApiClient {
     const informer = this.informerOf(type);
     const uid = informer?.lister.get(key)?.metadata.uid;
     await this.api.delete(type, key, options);
+    this.writeCount += 1;
     if (informer !== undefined && uid !== undefined) this.deletions.push({ informer, key, uid });
   }
 
@@ -95,6 +115,7 @@ export class TrackedApi implements ApiClient {
   }
 
   private track<T extends ApiObject>(type: ResourceType<T>, written: T): T {
+    this.writeCount += 1;
     const informer = this.informerOf(type);
     const resourceVersion = written.metadata?.resourceVersion;
     if (informer !== undefined && resourceVersion !== undefined) this.writes.push({ informer, resourceVersion });

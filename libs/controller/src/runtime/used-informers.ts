@@ -25,6 +25,10 @@ export class UsedInformers implements Informers {
     return this.informers.stop();
   }
 
+  uses(type: ResourceType<ApiObject>): boolean {
+    return [...this.used].some((informer) => informer.type === type);
+  }
+
   /** Resolves when the caches of all that were asked for are filled. */
   async synced(): Promise<void> {
     await Promise.all([...this.used].map((informer) => informer.synced()));

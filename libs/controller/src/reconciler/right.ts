@@ -1,0 +1,17 @@
+import type { GroupVersionResource } from '@orrery/api/objects';
+
+export type Verb = 'get' | 'list' | 'watch' | 'create' | 'update' | 'patch' | 'delete' | 'deletecollection';
+
+/** Something that a reconciler or webhook may ask of the API. */
+export interface Right {
+  readonly group: string;
+  /** With its subresource: `pods/eviction`. */
+  readonly resource: string;
+  readonly verbs: readonly Verb[];
+}
+
+/** An entry of `rights`: `may('get', Secret)`, `may('create', Pod, 'eviction')`. */
+export function may(verbs: Verb | readonly Verb[], type: GroupVersionResource, subresource?: string): Right {
+  const resource = subresource === undefined ? type.resource : `${type.resource}/${subresource}`;
+  return { group: type.group, resource, verbs: [verbs].flat() };
+}
