@@ -1,12 +1,10 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import { ServiceAccount } from '@orrery/api';
 import { CertificateAuthority } from '@orrery/certificates';
-import type { ApiWatcher, DynamicClient } from '@orrery/client';
 import { ControllerRuntime } from '@orrery/controller';
 import { controllers, ObjectGraph } from '@orrery/controller-manager';
-import { startCluster } from '@orrery/testing';
+import { FaultyProcess, type FaultyProcessOptions, startCluster } from '@orrery/testing';
 import { type ControllerScenario, scenarios } from './controller-scenarios.ts';
-import { oneWriteApi, unreliableApi } from './one-write-api.ts';
 
 jest.setTimeout(60_000);
 
@@ -27,7 +25,6 @@ async function prepared(name: string) {
   const scenario = scenarioOf(name);
   const cluster = await startCluster({ services: controlPlane, ...scenario.cluster, controllers: ['*', `-${name}`] });
   const { api, certificates } = cluster;
-  const context = await cluster.connect('tested');
   const config = {
     clusterCidr: '10.244.0.0/16',
     certificateAuthority: certificates.authority.certificate,
@@ -35,16 +32,18 @@ async function prepared(name: string) {
     legacyTokenCleanUpPeriodMs: 1_000,
     leaderElect: false,
   };
-  const authority = CertificateAuthority.load(certificates.authority, context.host.clock);
+  const authority = CertificateAuthority.load(certificates.authority, cluster.time);
   const signingAuthority = () => authority;
   if (name !== 'serviceaccount-controller') {
     await cluster.waitFor(ServiceAccount, { namespace: 'default', name: 'default' }, (found) => found !== undefined);
   }
   await cluster.settle(scenario.given(api, cluster));
 
-  /** One life of the controller, from its start to the end of its time. */
-  const live = async (through: ApiWatcher & DynamicClient, lifetime: string | number): Promise<void> => {
-    const from = { ...context, api: through };
+  /** One life of the controller, from its start to the end of its time. Tells whether it was killed. */
+  const live = async (strikes: FaultyProcessOptions['strikes'], lifetime: string | number): Promise<boolean> => {
+    const life = new FaultyProcess(await cluster.connect('tested'), { strikes });
+    const from = { host: life.host, bus: life.bus, subjects: life.subjects, api: life.api };
+    const death = new Promise((resolve) => life.host.death?.addEventListener('abort', resolve));
     const runtime = new ControllerRuntime(from);
     const graph = new ObjectGraph(from);
     runtime.register((informers) => {
@@ -53,9 +52,10 @@ async function prepared(name: string) {
       return made;
     });
     graph.start();
-    await cluster.settle(runtime.start());
+    await cluster.settle(Promise.race([runtime.start(), death]));
     await cluster.time.advance(lifetime);
-    await cluster.settle(Promise.all([runtime.stop(), graph.stop()]));
+    await cluster.settle(Promise.race([Promise.all([runtime.stop(), graph.stop()]), death]));
+    return life.isDead;
   };
   const checkOutcome = async (): Promise<void> => {
     const [actual, expected] = await cluster.settle(scenario.outcome(api));
@@ -63,18 +63,17 @@ async function prepared(name: string) {
     else expect(actual).toEqual(expected);
     await cluster.close();
   };
-  return { api: context.api as ApiWatcher & DynamicClient, lifetime: scenario.lifetime ?? 200, live, checkOutcome };
+  return { lifetime: scenario.lifetime ?? 200, live, checkOutcome };
 }
 
 describe('a controller that is killed after each write ends its work, and then writes no more', () => {
   it.each(Object.keys(controllers))('%s', async (name) => {
-    const { api, lifetime, live, checkOutcome } = await prepared(name);
+    const { lifetime, live, checkOutcome } = await prepared(name);
     let lives = 0;
     for (let quiet = 0; quiet < 2; lives++) {
       expect(lives).toBeLessThan(livesMax);
-      const { api: dying, isDead } = oneWriteApi(api);
-      await live(dying, lifetime);
-      quiet = isDead() ? 0 : quiet + 1;
+      const wasKilled = await live((fault) => fault === 'kill-after-write', lifetime);
+      quiet = wasKilled ? 0 : quiet + 1;
     }
     expect(lives).toBeGreaterThan(2);
     await checkOutcome();
@@ -83,10 +82,10 @@ describe('a controller that is killed after each write ends its work, and then w
 
 describe('a controller whose every third write is refused ends its work', () => {
   it.each(Object.keys(controllers))('%s', async (name) => {
-    const { api, live, checkOutcome } = await prepared(name);
-    const { api: unreliable, refused } = unreliableApi(api);
-    await live(unreliable, '90s');
-    expect(refused()).toBeGreaterThan(0);
+    const { live, checkOutcome } = await prepared(name);
+    let writes = 0;
+    await live((fault, { isWrite }) => fault === 'error' && isWrite && writes++ % 3 === 0, '90s');
+    expect(writes).toBeGreaterThan(0);
     await checkOutcome();
   });
 });

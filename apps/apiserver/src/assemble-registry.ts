@@ -34,7 +34,7 @@ import type { WriteHook } from './registry/write-hook.ts';
 import type { KeyValueStore } from './storage/key-value-store.ts';
 import { ObjectLeases } from './storage/object-leases.ts';
 import { WatchHandler } from './watch/watch-handler.ts';
-import type { HttpsWebhookClient } from './webhooks/https-webhook-client.driver.ts';
+import type { WebhookClient } from './webhooks/webhook-client.ts';
 
 export interface RegistryInputs {
   readonly config: ApiServerConfig;
@@ -44,7 +44,7 @@ export interface RegistryInputs {
   readonly versions: ObjectVersions;
   readonly authorizer: Authorizer;
   readonly rbac: RbacPolicy;
-  readonly webhooks: HttpsWebhookClient;
+  readonly webhooks: WebhookClient;
   readonly hooks: readonly WriteHook[];
   readonly metrics: MetricsRegistry;
   readonly host: Host;

@@ -48,6 +48,7 @@ import { ServiceAddressHook } from './service-addresses/service-address-hook.ts'
 import { assembleStorage, type EtcdParts } from './storage/assemble-storage.ts';
 import { assembleRoutes } from './subresources/assemble-routes.ts';
 import { HttpsWebhookClient } from './webhooks/https-webhook-client.driver.ts';
+import { withLocalWebhooks } from './webhooks/local-webhooks.ts';
 import { ServiceResolver } from './webhooks/service-resolver.ts';
 import { SimulatedAddresses } from './webhooks/simulated-addresses.ts';
 
@@ -104,7 +105,8 @@ export function assemble(config: ApiServerConfig, host: Host, bus: Bus, subjects
   const simulatedAddresses = new SimulatedAddresses(cache, config);
   const services = new ServiceResolver(cache, host.random, simulatedAddresses);
   const webhooks = new HttpsWebhookClient(services, host.timers);
-  const versions = new ObjectVersions(catalog, new ConversionWebhook(webhooks, host));
+  const anyWebhooks = withLocalWebhooks(webhooks, config.localWebhooks, host.timers);
+  const versions = new ObjectVersions(catalog, new ConversionWebhook(anyWebhooks, host));
   const rbac = new RbacPolicy(ResourceTable.builtIn(), cache);
   const nodeReferences = new NodeReferences(ResourceTable.builtIn(), cache);
   const { authorizer, configured: authorization } = assembleAuthorization({
@@ -128,7 +130,7 @@ export function assemble(config: ApiServerConfig, host: Host, bus: Bus, subjects
     versions,
     authorizer,
     rbac,
-    webhooks,
+    webhooks: anyWebhooks,
     hooks,
     metrics,
     host,

@@ -21,6 +21,7 @@ export type { ApiServerConfig } from './config/api-server-config.ts';
 export { machineFiles } from './config/read-file.driver.ts';
 export type { EtcdConfig } from './storage/etcd/etcd-config.ts';
 export { type EtcdUrl, EtcdUrlError, parseEtcdUrl } from './storage/etcd/etcd-url.ts';
+export type { LocalWebhooks } from './webhooks/local-webhooks.ts';
 
 /** kube-apiserver: the door to everything that the cluster knows. */
 export const apiServerService: Service<ApiServerConfig> = {

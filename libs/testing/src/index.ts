@@ -1,8 +1,11 @@
 export * from './etcd-cluster.driver.ts';
+export { FaultyProcess, type FaultyProcessOptions } from './faults/faulty-process.ts';
 export * from './faulty-link.driver.ts';
 export * from './free-port.driver.ts';
 export * from './raw-api.ts';
 export * from './start-cluster.ts';
 export * from './test-cluster.ts';
 export * from './test-cluster-options.ts';
+export * from './test-reconciler/reconciler-test.ts';
+export * from './test-reconciler/test-reconciler.ts';
 export type { ReconcilerFactory } from './tested-controllers.ts';

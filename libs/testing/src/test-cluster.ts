@@ -8,7 +8,7 @@ import {
 } from '@orrery/api/objects';
 import { type Bus, busUserName, Subjects } from '@orrery/bus';
 import { type ApiWatcher, BusApiClient, createInformers, type Informer, type Informers } from '@orrery/client';
-import { isConditionTrue } from '@orrery/controller';
+import type { Kind, Operator, RunningOperator } from '@orrery/operator';
 import { type ClusterCertificates, InProcessLinks, launchInProcess, type ServicePlan } from '@orrery/orrery';
 import {
   type Disk,
@@ -28,7 +28,7 @@ import { etcdUnit, keepEtcdData } from './etcd-disk.ts';
 import { mortalBus } from './mortal-bus.ts';
 import { RawApi } from './raw-api.ts';
 import type { TestBroker } from './test-broker.driver.ts';
-import { type ReconcilerFactory, TestedControllers } from './tested-controllers.ts';
+import { isServed, type ReconcilerFactory, TestedControllers } from './tested-controllers.ts';
 
 export interface TestClusterParts {
   readonly plans: readonly ServicePlan[];
@@ -95,7 +95,7 @@ export class TestCluster {
   private readonly running = new Map<string, Running>();
   private readonly connections: Bus[] = [];
   private readonly informers: Informers;
-  private readonly controllers = new TestedControllers();
+  private readonly controllers: TestedControllers = new TestedControllers(this);
   private etcdClosed: Promise<void> | undefined;
 
   constructor(private readonly parts: TestClusterParts) {
@@ -144,7 +144,7 @@ export class TestCluster {
     const stuck = new AbortController();
     try {
       const facts = { processId: 0, version: 'test' };
-      const launch = launchInProcess(plan, context, this.links, facts, stuck.signal);
+      const launch = launchInProcess(this.withWebhooks(plan), context, this.links, facts, stuck.signal);
       const service = await this.settle(Promise.race([launch, endOf(life)]));
       if (service && !life.isOver) this.running.set(unit, { service, bus });
     } catch (error) {
@@ -229,17 +229,27 @@ export class TestCluster {
     return { host, bus, subjects: this.subjects, api: this.adminOn(bus, host) };
   }
 
-  /** Creates the definition of a custom resource. Resolves when the API serves its objects. */
-  async define(definition: Draft<CustomResourceDefinition>): Promise<void> {
+  /** Creates the definition of a custom resource, or that of a kind from `defineKind`. Resolves when the API serves its objects. */
+  async define(kind: Draft<CustomResourceDefinition> | Pick<Kind, 'definition'>): Promise<void> {
+    const definition = 'definition' in kind ? kind.definition : kind;
     const { name } = (await this.api.create(CustomResourceDefinition, definition)).metadata;
-    const isServed = (current?: CustomResourceDefinition) =>
-      isConditionTrue(current?.status?.conditions, 'Established');
     await this.waitFor(CustomResourceDefinition, { namespace: '', name }, isServed);
   }
 
   /** Runs controllers written with the SDK, with all rights, until the cluster is closed. Resolves when they work. */
   async run(...reconcilers: readonly ReconcilerFactory[]): Promise<void> {
     await this.settle(this.controllers.run(await this.connect('controllers'), reconcilers));
+  }
+
+  /** Applies the manifests of an operator and serves its webhooks; its reconcilers do not run. */
+  install(operator: Operator): Promise<void> {
+    return this.controllers.install(operator);
+  }
+
+  /** Installs an operator and runs one more instance of it, with only the rights of its manifests. Resolves when that works, or another one leads. */
+  async deploy(operator: Operator): Promise<RunningOperator> {
+    await this.install(operator);
+    return this.controllers.start(operator);
   }
 
   /** Ends everything. Nothing of the cluster is left, not even a timer. */
@@ -308,14 +318,13 @@ export class TestCluster {
 
   /** Waits for something that may need time to pass: moves virtual time until `work` is done. */
   async settle<R>(work: Promise<R>): Promise<R> {
-    const { time, patience } = this.parts;
-    if (!time) return work;
+    if (!this.parts.time) return work;
     let done = false;
     const finished = work.finally(() => {
       done = true;
     });
     finished.catch(() => undefined);
-    await time.runUntil(() => done, { limit: patience });
+    await this.runUntil(() => done);
     return finished;
   }
 
@@ -326,11 +335,7 @@ export class TestCluster {
   }
 
   private async until<T extends ApiObject>(informer: Informer<T>, condition: () => boolean): Promise<void> {
-    const { time, patience } = this.parts;
-    if (time) {
-      await time.runUntil(condition, { limit: patience });
-      return;
-    }
+    if (this.parts.time) return this.runUntil(condition);
     if (condition()) return;
     await new Promise<void>((resolve) => {
       const subscription = informer.onChange(() => {
@@ -339,6 +344,19 @@ export class TestCluster {
         resolve();
       });
     });
+  }
+
+  private async runUntil(condition: () => boolean): Promise<void> {
+    try {
+      await this.time.runUntil(condition, { limit: this.parts.patience });
+    } catch (error) {
+      throw this.controllers.explained(error);
+    }
+  }
+
+  private withWebhooks(plan: ServicePlan): ServicePlan {
+    if (plan.service !== 'apiserver') return plan;
+    return { ...plan, settings: { ...plan.settings, localWebhooks: this.controllers.webhooks } };
   }
 
   private plan(unit: string): ServicePlan {

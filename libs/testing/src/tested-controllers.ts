@@ -1,22 +1,90 @@
-import type { InformerContext, Informers } from '@orrery/client';
-import { ControllerRuntime, type ReconcilerInstance } from '@orrery/controller';
+import { CustomResourceDefinition } from '@orrery/api/objects';
+import type { LocalWebhooks } from '@orrery/apiserver';
+import { BusApiClient, type InformerContext, type Informers } from '@orrery/client';
+import {
+  type AnyReconciler,
+  type ControllerProblem,
+  ControllerRuntime,
+  isConditionTrue,
+  problemText,
+} from '@orrery/controller';
+import type { Operator, RunningOperator, WebhookReviews } from '@orrery/operator';
+import { ConditionNotMetError } from '@orrery/runtime';
+import type { TestCluster } from './test-cluster.ts';
 
 /** Makes a reconciler from the informers whose caches it reads. */
-export type ReconcilerFactory = (informers: Informers) => ReconcilerInstance;
+export type ReconcilerFactory = (informers: Informers) => AnyReconciler;
 
-/** The controllers that a test runs in its cluster, beside the cluster's own. */
+/** Problems that a wait in vain tells: the last ones. */
+const problemsMax = 5;
+
+/** The controllers and operators that a test runs in its cluster, beside the cluster's own. */
 export class TestedControllers {
-  private readonly runtimes: ControllerRuntime[] = [];
+  private readonly running: { stop(): Promise<void> }[] = [];
+  /** By namespace and name of the operator's Service. */
+  private readonly reviews = new Map<string, WebhookReviews>();
+  private problems: readonly string[] = [];
+
+  /** How the API servers find the webhooks of operators. */
+  readonly webhooks: LocalWebhooks = (namespace, name) => this.reviews.get(`${namespace}/${name}`);
+
+  constructor(private readonly cluster: TestCluster) {}
 
   /** Resolves when the caches are filled and the reconcilers work. */
   async run(context: InformerContext, reconcilers: readonly ReconcilerFactory[]): Promise<void> {
-    const runtime = new ControllerRuntime(context);
-    this.runtimes.push(runtime);
+    const runtime = new ControllerRuntime(context, { onProblem: (problem) => this.note(problem) });
+    this.running.push(runtime);
     for (const reconciler of reconcilers) runtime.register(reconciler);
     await runtime.start();
   }
 
-  async stop(): Promise<void> {
-    for (const runtime of this.runtimes.splice(0)) await runtime.stop();
+  async install(operator: Operator): Promise<void> {
+    if (operator?.user === undefined)
+      throw new TypeError('an operator is made by defineOperator({ name, reconcilers })');
+    // Loaded only by tests that have an operator.
+    const { manifestsOf, WebhookReviews: Reviews } = await import('@orrery/operator');
+    const { cluster } = this;
+    const { api, host } = await this.connectAs(operator);
+    this.reviews.set(`${operator.namespace}/${operator.name}`, new Reviews(operator.webhooks, api, host.logger));
+    for (const { type, object } of manifestsOf(operator)) {
+      const { namespace = '', name = '' } = object.metadata;
+      const patch = { type: 'apply', body: object, force: true } as const;
+      await cluster.settle(cluster.api.patch(type, { namespace, name }, patch, { fieldManager: 'test' }));
+      if (type !== CustomResourceDefinition) continue;
+      await cluster.waitFor(CustomResourceDefinition, { namespace, name }, isServed);
+    }
   }
+
+  async start(operator: Operator): Promise<RunningOperator> {
+    const { LeadingControllers } = await import('@orrery/operator');
+    const onProblem = (problem: ControllerProblem) => this.note(problem);
+    const instance = new LeadingControllers(operator, await this.connectAs(operator), { onProblem });
+    this.running.push(instance);
+    await this.cluster.settle(instance.start());
+    return instance;
+  }
+
+  async stop(): Promise<void> {
+    for (const one of this.running.splice(0).reverse()) await one.stop();
+  }
+
+  /** Adds to a wait in vain what has gone wrong in the test's controllers: most often that is the reason. */
+  explained(error: unknown): unknown {
+    if (!(error instanceof ConditionNotMetError) || this.problems.length === 0) return error;
+    return new ConditionNotMetError([error.message, ...this.problems].join('\n  '));
+  }
+
+  /** Without the registry log: the operator watches, as it does elsewhere, and so needs its rights for that. */
+  private async connectAs({ name, user }: Operator) {
+    const { bus, subjects, host } = await this.cluster.connect(name);
+    return { host, api: new BusApiClient(bus, subjects, user, { timers: host.timers, fieldManager: name }) };
+  }
+
+  private note(problem: ControllerProblem): void {
+    this.problems = [...new Set([...this.problems, problemText(problem)])].slice(-problemsMax);
+  }
+}
+
+export function isServed(definition: CustomResourceDefinition | undefined): boolean {
+  return isConditionTrue(definition?.status?.conditions, 'Established');
 }

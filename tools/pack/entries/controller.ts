@@ -1,3 +1,4 @@
 /** The SDK, and what a controller needs that runs outside of a test: a host, and where its lines go. */
 export * from '@orrery/controller';
-export { createLogger, type Host, type Logger, systemHost } from '@orrery/runtime';
+export * from '@orrery/operator';
+export { createLogger, forEachBounded, type Host, type Logger, systemHost } from '@orrery/runtime';

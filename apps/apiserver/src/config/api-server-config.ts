@@ -6,6 +6,7 @@ import type { AuthenticationConfig } from '../authentication/authentication-conf
 import type { AbacRule } from '../authorization/abac/abac-policy.ts';
 import type { EncryptionConfig } from '../encryption/encryption.ts';
 import type { EtcdConfig } from '../storage/etcd/etcd-config.ts';
+import type { LocalWebhooks } from '../webhooks/local-webhooks.ts';
 
 /** Configuration of one API server. All keys and certificates are PEM texts, never paths. */
 export interface ApiServerConfig {
@@ -22,6 +23,8 @@ export interface ApiServerConfig {
   /** More ways to authenticate than client certificates and service account tokens, which are always there. */
   readonly authentication?: AuthenticationConfig;
   readonly authorization?: AuthorizationConfig;
+  /** Webhooks that are called without a socket; only a test cluster has any. */
+  readonly localWebhooks?: LocalWebhooks;
   /**
    * CIDR of cluster IPs, or one of each family (`10.96.0.0/12,fd00::/108`): the first is the family of a Service that asks for none, and its first
    * address is the API's own.

@@ -1,0 +1,36 @@
+import { execFile } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { cp, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { NewControllerError } from './project-names.ts';
+
+const run = promisify(execFile);
+
+/** Writes the Orrery that runs this, an installed package or a checkout, into `folder` as `orrery-<version>.tgz`. */
+export async function packOwnPackage(folder: string): Promise<void> {
+  const root = packageRoot(dirname(fileURLToPath(import.meta.url)));
+  const packer = join(root, 'tools/pack/main.ts');
+  if (existsSync(packer)) {
+    await run(process.execPath, [packer, folder]);
+    return;
+  }
+  const copy = await mkdtemp(join(tmpdir(), 'orrery-package-'));
+  try {
+    // The compile cache is this machine's.
+    await cp(root, copy, { recursive: true, filter: (path) => basename(path) !== 'compiled' });
+    await run('npm', ['pack', '--ignore-scripts', '--loglevel=error', '--pack-destination', folder], { cwd: copy });
+  } finally {
+    await rm(copy, { recursive: true, force: true });
+  }
+}
+
+function packageRoot(folder: string): string {
+  const manifest = join(folder, 'package.json');
+  if (existsSync(manifest) && JSON.parse(readFileSync(manifest, 'utf8')).name === 'orrery') return folder;
+  if (dirname(folder) === folder)
+    throw new NewControllerError('this program lies in no package "orrery": install it again');
+  return packageRoot(dirname(folder));
+}

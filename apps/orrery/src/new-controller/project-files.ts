@@ -1,0 +1,71 @@
+import { projectManifests } from './project-manifests.ts';
+import type { ProjectNames } from './project-names.ts';
+import { projectSources } from './project-sources.ts';
+
+/** All text files of a new project, by path. `archive` is the path of Orrery's package in it. */
+export function projectFiles(names: ProjectNames, archive: string): Record<string, string> {
+  const manifest = {
+    name: names.operator,
+    private: true,
+    type: 'module',
+    scripts: {
+      build: 'tsc',
+      test: 'vitest run --dir src',
+      start: 'tsc && node dist/main.js',
+      manifests: 'tsc >&2 && node dist/main.js manifests',
+    },
+    dependencies: { orrery: `file:${archive}` },
+    devDependencies: { '@types/node': '24.19.2', typescript: '7.0.2', vitest: '5.1.2' },
+  };
+  return {
+    ...projectSources(names),
+    'package.json': `${JSON.stringify(manifest, undefined, 2)}\n`,
+    'manifests.yaml': projectManifests(names),
+    'README.md': readme(names),
+    Dockerfile: dockerfile,
+    '.dockerignore': 'node_modules\ndist\n.orrery\n.git\n',
+    '.gitignore': 'node_modules\ndist\n.orrery\n',
+  };
+}
+
+const dockerfile = `FROM node:24-slim AS build
+WORKDIR /operator
+COPY . .
+RUN npm install && npm run build && npm prune --omit=dev
+
+FROM node:24-slim
+WORKDIR /operator
+COPY --from=build /operator/package.json ./
+COPY --from=build /operator/node_modules node_modules
+COPY --from=build /operator/dist dist
+USER 1000
+CMD ["node", "dist/main.js"]
+`;
+
+function readme({ kind, operator, image }: ProjectNames): string {
+  return `# ${operator}
+
+Keeps a Deployment for each ${kind}. The kind is in \`src/kind.ts\`, what becomes of it in \`src/reconciler.ts\`. It needs Node 22.15 or later.
+
+    npm install
+    npm test
+
+## On your machine
+
+Against the cluster of your kubeconfig; \`npx orrery up --bus memory\` starts one.
+
+    npm run --silent manifests | kubectl apply -f -
+    kubectl apply -f sample.yaml
+    npm start
+
+## In a cluster
+
+\`manifests.yaml\` follows from the code: write it anew after a change. Put your registry in the place of \`example.org\`.
+
+    docker build --push -t ${image} .
+    npm run --silent manifests ${image} > manifests.yaml
+    kubectl apply -f manifests.yaml
+
+Keep \`vendor/\` under version control: it holds Orrery, and the \`orrery\` of npm's registry is another package.
+`;
+}

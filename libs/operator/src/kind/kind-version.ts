@@ -1,0 +1,79 @@
+import type { CustomResourceDefinitionVersion } from '@orrery/api/objects';
+import { DeclarationError } from '@orrery/controller';
+import { type Fields, field, type Schema } from './field.ts';
+
+/** One version of a kind. */
+export interface VersionOptions<Spec extends Fields = Fields, Status extends Fields = Fields> {
+  readonly spec: Spec;
+  /** All of them optional. `conditions` is always there. */
+  readonly status?: Status;
+  /** CEL rules over the whole spec, each with its message: `{ 'self.min <= self.max': 'min exceeds max' }`. */
+  readonly rules?: Readonly<Record<string, string>>;
+  /** What `kubectl get` shows beside name and age, as JSON paths by heading: `{ Image: '.spec.image' }`. */
+  readonly columns?: Readonly<Record<string, string>>;
+  /** The warning that clients of this version get. */
+  readonly deprecated?: string;
+}
+
+export const versionOptionNames = [
+  'spec',
+  'status',
+  'rules',
+  'columns',
+  'deprecated',
+] satisfies (keyof VersionOptions)[];
+
+export const conditions = field.array(
+  field.object({
+    type: field.string(),
+    status: field.enum(['True', 'False', 'Unknown']),
+    reason: field.string(),
+    message: field.string().optional(),
+    lastTransitionTime: field.string({ format: 'date-time' }),
+    observedGeneration: field.integer().optional(),
+  }),
+  { keys: ['type'] },
+);
+
+/** The version's entry in the CustomResourceDefinition. */
+export function versionEntry(name: string, options: VersionOptions, storage: boolean): CustomResourceDefinitionVersion {
+  const { rules = {}, columns = {}, deprecated } = options;
+  if (options.spec === undefined) throw new DeclarationError(`version ${name} needs "spec": its fields by name`);
+  const spec = Object.entries(rules).reduce((all, rule) => all.rule(...rule), field.object(options.spec));
+  const { required: _, ...status } = field.object({ ...options.status, conditions }).schema;
+  // The type promises a spec to readers. A default would have to meet the rules, which an empty spec need not.
+  const isNeeded = spec.schema.required !== undefined || Object.keys(rules).length > 0;
+  const properties = { spec: (isNeeded ? spec : spec.default({})).schema, status };
+  const schema = { type: 'object', properties, ...(isNeeded && { required: ['spec'] }) };
+  return {
+    name,
+    served: true,
+    storage,
+    ...(deprecated !== undefined && { deprecated: true, deprecationWarning: deprecated }),
+    schema: { openAPIV3Schema: schema },
+    subresources: { status: {} },
+    additionalPrinterColumns: [
+      ...Object.entries(columns).map(([name, jsonPath]) => ({ name, jsonPath, type: columnType(schema, jsonPath) })),
+      { name: 'Age', jsonPath: '.metadata.creationTimestamp', type: 'date' },
+    ],
+  };
+}
+
+/** A column whose type is not that of its field, or whose path is misspelt, would stay empty without a word. */
+function columnType(root: Schema, path: string): string {
+  if (!/^\.(spec|status)(\.\w+)+$/.test(path)) return 'string';
+  let schema = root;
+  for (const name of path.split('.').slice(1)) {
+    if (schema['x-kubernetes-preserve-unknown-fields']) return 'string';
+    const properties = (schema.properties ?? {}) as Record<string, Schema>;
+    const next = properties[name] ?? (schema.additionalProperties as Schema | undefined);
+    if (next === undefined) {
+      throw new DeclarationError(
+        `the column ${path} names no field "${name}"; there are ${Object.keys(properties).join(', ')}`,
+      );
+    }
+    schema = next;
+  }
+  if (schema.format === 'date-time') return 'date';
+  return ['integer', 'number', 'boolean'].find((type) => type === schema.type) ?? 'string';
+}

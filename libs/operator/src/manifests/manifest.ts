@@ -1,0 +1,12 @@
+import { type ApiObject, apiVersionOf, type Draft, type ResourceType } from '@orrery/api/objects';
+import { kindFactsOf } from '@orrery/client';
+
+/** An object that installs a part of an operator, with the resource that it is sent to. */
+export interface Manifest {
+  readonly type: ResourceType<ApiObject>;
+  readonly object: Draft<ApiObject>;
+}
+
+export function manifest<T extends ApiObject>(type: ResourceType<T>, draft: Draft<T>): Manifest {
+  return { type, object: { apiVersion: apiVersionOf(type), kind: kindFactsOf(type)?.kind, ...draft } };
+}

@@ -1,0 +1,56 @@
+import {
+  ClusterRole,
+  ClusterRoleBinding,
+  CustomResourceDefinition,
+  Namespace,
+  Role,
+  RoleBinding,
+  ServiceAccount,
+} from '@orrery/api/objects';
+import { checkOptionNames } from '@orrery/controller';
+import { stringify } from 'yaml';
+import type { Operator } from '../operator/operator.ts';
+import { deploymentManifest } from './deployment-manifest.ts';
+import { type Manifest, manifest } from './manifest.ts';
+import { clusterRules, homeRules } from './rights.ts';
+import { definitionOf, webhookManifests } from './webhook-manifests.ts';
+
+export type { Manifest };
+
+export interface ManifestOptions {
+  /** Left out: no Deployment, for an operator that runs outside of the cluster. */
+  readonly image?: string;
+  /** Default 1. */
+  readonly replicas?: number;
+  /** Where the API server finds the webhooks of an operator outside of the cluster: `https://127.0.0.1:9443`. */
+  readonly webhookUrl?: string;
+}
+
+/** All that a cluster needs for the operator, in the order in which it is applied. */
+export function manifestsOf(operator: Operator, options: ManifestOptions = {}): Manifest[] {
+  checkOptionNames('a call for manifests', options, ['image', 'replicas', 'webhookUrl']);
+  const { image, replicas = 1, webhookUrl } = options;
+  const { name, namespace, kinds } = operator;
+  const subjects = [{ kind: 'ServiceAccount', namespace, name }];
+  const roleRef = (kind: string) => ({ apiGroup: Role.group, kind, name });
+  return [
+    ...kinds.map((kind) => manifest(CustomResourceDefinition, definitionOf(kind, operator, webhookUrl))),
+    manifest(Namespace, { metadata: { name: namespace }, spec: {} }),
+    manifest(ServiceAccount, { metadata: { namespace, name } }),
+    manifest(ClusterRole, { metadata: { name }, rules: clusterRules(operator) }),
+    manifest(ClusterRoleBinding, { metadata: { name }, subjects, roleRef: roleRef('ClusterRole') }),
+    manifest(Role, { metadata: { namespace, name }, rules: homeRules(operator) }),
+    manifest(RoleBinding, { metadata: { namespace, name }, subjects, roleRef: roleRef('Role') }),
+    ...webhookManifests(operator, webhookUrl),
+    ...(image === undefined ? [] : [deploymentManifest(operator, image, replicas)]),
+  ];
+}
+
+/** The manifests as `kubectl apply -f` takes them. */
+export function manifestsYaml(operator: Operator, options?: ManifestOptions): string {
+  // Kubernetes reads YAML 1.1, in which a bare `no` or `on` is a boolean.
+  const style = { compat: 'yaml-1.1', aliasDuplicateObjects: false, lineWidth: 0 };
+  return manifestsOf(operator, options)
+    .map(({ object }) => stringify(object, style))
+    .join('---\n');
+}

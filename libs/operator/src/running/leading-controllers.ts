@@ -1,0 +1,110 @@
+import { isForbidden, isNotFound } from '@orrery/api/objects';
+import { type InformerContext, LeaderElection, type WatchInformerContext } from '@orrery/client';
+import { ControllerMetrics, ControllerRuntime, type ControllerRuntimeOptions } from '@orrery/controller';
+import { MetricsRegistry, registerLeaderMetrics } from '@orrery/service';
+import type { Operator } from '../operator/operator.ts';
+import { installAdvice, OperatorError } from './operator-error.ts';
+
+/** A cluster as an operator sees it: any Kubernetes (`{ api, host }`), or an Orrery by its bus (`{ api, host, bus, subjects }`). */
+export type ClusterConnection = InformerContext | WatchInformerContext;
+
+export interface LeadingOptions extends Omit<ControllerRuntimeOptions, 'metrics'> {
+  /** Reconcilers run only while this instance holds the operator's Lease. Default true. */
+  readonly leaderElection?: boolean;
+}
+
+/** Runs the reconcilers of an operator while this instance leads, with fresh caches for each term. */
+export class LeadingControllers {
+  private readonly counts: ControllerMetrics;
+  private readonly election: LeaderElection;
+  private readonly stopping = new AbortController();
+  private readonly started = Promise.withResolvers<void>();
+  private runtime: ControllerRuntime | undefined;
+  /** The only term, where there is no election. */
+  private term: Promise<void> | undefined;
+  private failure: string | undefined;
+  private leaseFailure: string | undefined;
+
+  constructor(
+    private readonly operator: Operator,
+    private readonly cluster: ClusterConnection,
+    private readonly options: LeadingOptions = {},
+    readonly metrics = new MetricsRegistry(),
+  ) {
+    const { namespace, name } = operator;
+    this.counts = new ControllerMetrics(metrics);
+    this.election = new LeaderElection(cluster.api, cluster.host, {
+      lease: { namespace, name },
+      identity: `${name}_${cluster.host.ids.uuid()}`,
+      onFailure: (error) => this.leaseFailed(error),
+      onTaken: () => this.started.resolve(),
+    });
+    registerLeaderMetrics(metrics, name, this);
+  }
+
+  get leading(): boolean {
+    return this.runtime !== undefined;
+  }
+
+  /** Why the reconcilers of the leader do not work; `undefined` when they do, or another instance leads. */
+  get problem(): string | undefined {
+    return this.failure ?? this.runtime?.informers.problem;
+  }
+
+  /** Resolves when the reconcilers work, or another instance leads. Rejects where the Lease is out of reach, or a reconciler does not start. */
+  start(): Promise<void> {
+    if (this.operator.reconcilers.length === 0) this.started.resolve();
+    else if (this.options.leaderElection === false) this.term = this.lead(this.stopping.signal);
+    else this.election.start((signal) => this.lead(signal));
+    return this.started.promise;
+  }
+
+  async stop(): Promise<void> {
+    this.stopping.abort();
+    this.started.resolve();
+    await Promise.all([this.election.stop(), this.term]);
+  }
+
+  private async lead(signal: AbortSignal): Promise<void> {
+    if (signal.aborted) return;
+    const { tracer, onProblem } = this.options;
+    const runtime = new ControllerRuntime(this.cluster, { tracer, onProblem, metrics: this.counts });
+    this.runtime = runtime;
+    this.failure = undefined;
+    this.leaseFailure = undefined;
+    const starting = this.startReconcilers(runtime, signal);
+    await new Promise((resolve) => signal.addEventListener('abort', resolve, { once: true }));
+    this.runtime = undefined;
+    await runtime.stop();
+    await starting;
+  }
+
+  private async startReconcilers(runtime: ControllerRuntime, signal: AbortSignal): Promise<void> {
+    try {
+      for (const { make } of this.operator.reconcilers) runtime.register(make);
+      await runtime.start();
+      this.started.resolve();
+    } catch (error) {
+      if (signal.aborted) return;
+      this.failure = String(error);
+      this.cluster.host.logger.error('reconcilers did not start', { error });
+      this.started.reject(error);
+    }
+  }
+
+  /** Fails the start; after it, each new reason gets one line. */
+  private leaseFailed(cause: unknown): void {
+    const detail = cause instanceof Error ? cause.message : String(cause);
+    if (detail === this.leaseFailure) return;
+    this.leaseFailure = detail;
+    const advice =
+      isNotFound(cause) || isForbidden(cause) ? installAdvice : 'see that the cluster runs and accepts the credentials';
+    const error = new OperatorError(`${this.operator.name} cannot take its Lease: ${detail} (${advice})`);
+    this.started.reject(error);
+    this.started.promise.then(
+      () => this.cluster.host.logger.warn('lease is out of reach', { detail, advice }),
+      // The caller of `start` has the error.
+      () => undefined,
+    );
+  }
+}

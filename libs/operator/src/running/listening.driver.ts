@@ -1,0 +1,23 @@
+import { once } from 'node:events';
+import type { Server } from 'node:http';
+import type { Part } from '@orrery/service';
+import { OperatorError } from './operator-error.ts';
+
+/** A server as a part of an operator; without `address` it listens on all. `option` is the one that chooses the port. */
+export function listening(server: Server, port: number, address: string | undefined, option: string): Part {
+  let opened: Promise<unknown> | undefined;
+  return {
+    start: async () => {
+      opened = once(server.listen(port, address), 'listening');
+      await opened.catch((error: Error) => {
+        throw new OperatorError(`${error.message} (choose another port with the option "${option}")`);
+      });
+    },
+    stop: async () => {
+      await Promise.allSettled([opened]);
+      const closed = new Promise((resolve) => server.close(resolve));
+      server.closeAllConnections();
+      await closed;
+    },
+  };
+}

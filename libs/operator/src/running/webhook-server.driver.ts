@@ -1,0 +1,61 @@
+import type { IncomingMessage } from 'node:http';
+import { createServer } from 'node:https';
+import type { Milliseconds } from '@orrery/runtime';
+import { modernCiphers, type Startup } from '@orrery/service';
+import { ports } from '../manifests/deployment-manifest.ts';
+import type { Operator } from '../operator/operator.ts';
+import { WebhookReviews } from '../webhooks/webhook-reviews.ts';
+import type { ClusterConnection } from './leading-controllers.ts';
+import { listening } from './listening.driver.ts';
+import { ensureWebhookCertificate } from './webhook-certificate.ts';
+
+/** A conversion may be asked for a whole list. */
+const reviewBytesMax = 64 * 1024 * 1024;
+/** Short, because manifests that are replaced lose their `caBundle`. */
+const certificateInterval: Milliseconds = 60_000;
+
+/** Serves the operator's webhooks over HTTPS until `startup` stops: at `url`, or else for its Service. */
+export async function serveWebhooks(
+  startup: Startup,
+  operator: Operator,
+  cluster: ClusterConnection,
+  url: URL | undefined,
+): Promise<void> {
+  const { logger, timers } = cluster.host;
+  const reviews = new WebhookReviews(operator.webhooks, cluster.api, logger);
+  const address = url?.hostname.replace(/^\[|\]$/g, '');
+  const tls = async () => {
+    const serverName = address ?? `${operator.name}.${operator.namespace}.svc`;
+    const { certificate, key } = await ensureWebhookCertificate(operator, cluster, serverName);
+    return { cert: certificate, key, ciphers: modernCiphers };
+  };
+  const server = createServer(await tls(), async (request, response) => {
+    try {
+      const [path = ''] = (request.url ?? '').split('?');
+      const answer = JSON.stringify(await reviews.answer(path, await reviewOf(request)));
+      response.writeHead(200, { 'content-type': 'application/json' }).end(answer);
+    } catch (error) {
+      response.writeHead(400, { 'content-type': 'text/plain' }).end(`${String(error)}\n`);
+    }
+  });
+  await startup.run(listening(server, url ? Number(url.port || 443) : ports.webhooks, address, 'webhookUrl'));
+  const renew = () =>
+    tls()
+      .then((context) => server.setSecureContext(context))
+      .catch((error: unknown) => logger.warn('certificate of the webhooks not looked after', { error }));
+  await startup.open(
+    async () => timers.every(certificateInterval, renew),
+    (timer) => timer.cancel(),
+  );
+}
+
+async function reviewOf(request: IncomingMessage): Promise<unknown> {
+  const parts: Buffer[] = [];
+  let size = 0;
+  for await (const part of request as AsyncIterable<Buffer>) {
+    size += part.length;
+    if (size > reviewBytesMax) throw new Error(`a review has ${reviewBytesMax} bytes at most`);
+    parts.push(part);
+  }
+  return JSON.parse(Buffer.concat(parts).toString('utf8'));
+}

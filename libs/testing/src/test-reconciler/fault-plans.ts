@@ -1,0 +1,75 @@
+import { SeededRandom } from '@orrery/runtime';
+import type { Fault } from './reconciler-test.ts';
+
+/** A place where a fault can strike. It is named by what happens there, not by time, so that it stays the same when other faults are left out. */
+export interface Chance {
+  readonly fault: Fault;
+  /** Index of the step. */
+  readonly step: number;
+  /** The request or the resource; empty for a fault of the whole step. */
+  readonly target: string;
+  /** Earlier chances of this fault at this target in this step. */
+  readonly occurrence: number;
+}
+
+/** Decides the faults of one trial. */
+export interface FaultPlan {
+  readonly name: string;
+  strikes(chance: Chance): boolean;
+}
+
+/** The share of its chances that each fault takes in a mix. */
+export const mixRates: Readonly<Record<Fault, number>> = {
+  'kill-after-write': 0.15,
+  'kill-before-write': 0.05,
+  error: 0.1,
+  'lost-answer': 0.1,
+  conflict: 0.15,
+  slow: 0.15,
+  'stale-cache': 0.3,
+  'missed-states': 0.15,
+  'repeated-events': 0.25,
+  downtime: 0.1,
+  haste: 0.25,
+  restart: 0.1,
+};
+
+export const calm: FaultPlan = { name: 'calm', strikes: () => false };
+
+/** The trials after the calm one: each kind of fault by itself, then the mixes. `resources` are those that the controller watches. */
+export function faultPlans(resources: readonly string[], seed: number, mixes: number): FaultPlan[] {
+  const only = (fault: Fault, where = (_: Chance) => true, name: string = fault): FaultPlan => ({
+    name,
+    strikes: (chance) => chance.fault === fault && where(chance),
+  });
+  // The attempt after one that has failed gets through.
+  const everyOther = ({ occurrence }: Chance) => occurrence % 2 === 0 && occurrence < 6;
+  return [
+    only('restart'),
+    only('kill-after-write'),
+    ...(['kill-before-write', 'error', 'lost-answer', 'conflict'] as const).map((fault) => only(fault, everyOther)),
+    ...resources.map((resource) => only('stale-cache', ({ target }) => target === resource, `stale-cache ${resource}`)),
+    ...[0, 1].map((parity) => only('missed-states', ({ step }) => step % 2 === parity, `missed-states ${parity + 1}`)),
+    only('repeated-events'),
+    only('downtime'),
+    { name: 'slow', strikes: ({ fault }) => fault === 'slow' || fault === 'haste' },
+    ...Array.from({ length: mixes }, (_, index) => mix(seed, `mix ${index + 1}`)),
+  ];
+}
+
+/** The plan in which exactly these chances are taken. */
+export function exactly(name: string, chances: readonly Chance[]): FaultPlan {
+  const ids = new Set(chances.map(idOf));
+  return { name, strikes: (chance) => ids.has(idOf(chance)) };
+}
+
+function mix(seed: number, name: string): FaultPlan {
+  return {
+    name,
+    strikes: (chance) => new SeededRandom(`${seed} ${name} ${idOf(chance)}`).next() < mixRates[chance.fault],
+  };
+}
+
+function idOf({ fault, step, target, occurrence }: Chance): string {
+  return `${fault} ${step} ${target} ${occurrence}`;
+}

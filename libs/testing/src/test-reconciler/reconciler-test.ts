@@ -1,0 +1,66 @@
+import type { ApiClient } from '@orrery/client';
+import type { RequestFault } from '../faults/faulty-process.ts';
+import type { TestCluster } from '../test-cluster.ts';
+import type { TestClusterOptions } from '../test-cluster-options.ts';
+
+export type Fault =
+  | RequestFault
+  | 'stale-cache'
+  | 'missed-states'
+  | 'repeated-events'
+  | 'downtime'
+  | 'haste'
+  | 'restart';
+
+/** Something that a user does, and what has to come of it. Both get the API with all rights. */
+export interface Step {
+  /** For the story: `scale up`. */
+  readonly name: string;
+  /** Where it throws because the controller is behind, it is tried once more after that has caught up. */
+  act(api: ApiClient): unknown;
+  /** Throws, or returns false, unless all is as it should be. Asked when the controller has come to rest, and again until `patience` ends. */
+  check?(api: ApiClient): unknown;
+}
+
+export interface ReconcilerTest {
+  readonly steps: readonly Step[];
+  /** Has to hold after each write of the controller. */
+  always?(api: ApiClient): unknown;
+  /** Prepares the fresh cluster of each trial, and resets what the test keeps outside of it. */
+  setUp?(cluster: TestCluster): unknown;
+  /** Decides the cluster's ids and the mixes of faults. Default 1. */
+  readonly seed?: number;
+  /** Trials with a random mix of faults, after those with one kind each. Default 3. */
+  readonly mixes?: number;
+  /** Runs only the trial of this name, as a finding tells it. */
+  readonly replay?: string;
+  /** Faults that are left out. */
+  readonly without?: readonly Fault[];
+  /** Virtual time that a `check` may take to hold. Default `1m`. */
+  readonly patience?: string;
+  /** Default: a whole cluster with one node. */
+  readonly cluster?: Pick<TestClusterOptions, 'nodes' | 'services' | 'controllers' | 'settings' | 'moreServices'>;
+}
+
+/** What a test that has passed has been through. */
+export interface ReconcilerReport {
+  readonly trials: readonly string[];
+  /** How often each fault has struck. */
+  readonly faults: Readonly<Partial<Record<Fault, number>>>;
+}
+
+/** `testReconciler` has found a bug; the message is its story. */
+export class ReconcilerBugError extends Error {
+  override readonly name = 'ReconcilerBugError';
+
+  constructor(
+    story: string,
+    /** The faults that it takes. */
+    readonly faults: readonly Fault[],
+    /** The options that replay it. */
+    readonly replay: { readonly seed: number; readonly replay: string },
+    options?: ErrorOptions,
+  ) {
+    super(story, options);
+  }
+}

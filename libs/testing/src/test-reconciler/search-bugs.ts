@@ -1,0 +1,95 @@
+import { checkOptionNames, DeclarationError } from '@orrery/controller';
+import { defineOperator, type Operator, type ReconcilerSource } from '@orrery/operator';
+import { parseDuration } from '@orrery/runtime';
+import { calm, exactly, type FaultPlan, faultPlans, mixRates } from './fault-plans.ts';
+import { type Fault, ReconcilerBugError, type ReconcilerReport, type ReconcilerTest } from './reconciler-test.ts';
+import { tell } from './story.ts';
+import { runTrial } from './trial.ts';
+import type { TrialRecord } from './trial-record.ts';
+
+/** Trials that are spent on making a story shorter. */
+const shrinkTrialsMax = 30;
+
+type Run = (plan: FaultPlan) => Promise<TrialRecord>;
+
+/** The work of `testReconciler`. */
+export async function searchBugs(
+  subject: ReconcilerSource | Operator,
+  test: ReconcilerTest,
+): Promise<ReconcilerReport> {
+  checkTest(test);
+  const isOperator = typeof subject === 'object' && 'reconcilers' in subject;
+  const operator = isOperator ? subject : defineOperator({ name: 'tested-operator', reconcilers: [subject] });
+  const { seed = 1, mixes = 3, replay } = test;
+  const run: Run = (plan) => runTrial(operator, test, plan);
+  const trials: string[] = [];
+  const faults: Partial<Record<Fault, number>> = {};
+  const pass: Run = async (plan) => {
+    const record = await run(plan);
+    if (record.finding !== undefined) throw bugOf(operator, await shrunk(record, run), seed, plan.name);
+    trials.push(plan.name);
+    for (const { fault } of record.struck) faults[fault] = (faults[fault] ?? 0) + 1;
+    return record;
+  };
+
+  const { resources } = await pass(calm);
+  const plans = faultPlans([...resources].sort(), seed, mixes);
+  const names = [calm, ...plans].map(({ name }) => name);
+  if (replay !== undefined && !names.includes(replay)) {
+    throw new DeclarationError(`there is no trial "${replay}" to replay; there are ${names.join(', ')}`);
+  }
+  for (const plan of plans) if (replay === undefined || replay === plan.name) await pass(plan);
+  return { trials, faults };
+}
+
+/** Leaves out faults, by halves and then one by one, as long as the same thing goes wrong. */
+async function shrunk(first: TrialRecord, run: Run): Promise<TrialRecord> {
+  let best = first;
+  let trialsLeft = shrinkTrialsMax;
+  for (let size = best.struck.length; size > 1; ) {
+    size = Math.ceil(size / 2);
+    for (let at = 0; at < best.struck.length && size < best.struck.length && trialsLeft > 0; trialsLeft--) {
+      const record = await run(exactly('shrinking', best.struck.toSpliced(at, size)));
+      if (record.finding?.headline === first.finding?.headline) best = record;
+      else at += size;
+    }
+  }
+  return best;
+}
+
+function bugOf(
+  { reconcilers }: Operator,
+  { finding, lines, struck }: TrialRecord,
+  seed: number,
+  replay: string,
+): Error {
+  const faults = [...new Set(struck.map(({ fault }) => fault))];
+  const names = reconcilers.map(({ settings }) => settings.name).join(', ');
+  const circumstances = faults.length === 0 ? 'without any fault' : `after ${faults.join(' and ')}`;
+  const isLeftOver = faults.length === 0 && replay !== calm.name;
+  const paragraphs = [
+    `${names}: ${finding?.headline}, ${circumstances}`,
+    tell(lines).join('\n'),
+    finding?.detail,
+    isLeftOver && 'An earlier trial has passed the same steps: reset in "setUp" what lives outside of the cluster.',
+    `To replay it, add to the test: seed: ${seed}, replay: '${replay}'`,
+  ];
+  const options = finding?.cause === undefined ? undefined : { cause: finding.cause };
+  return new ReconcilerBugError(paragraphs.filter(Boolean).join('\n\n'), faults, { seed, replay }, options);
+}
+
+function checkTest(test: ReconcilerTest): void {
+  const known = ['steps', 'always', 'setUp', 'seed', 'mixes', 'replay', 'without', 'patience', 'cluster'];
+  checkOptionNames('testReconciler', test ?? {}, known);
+  const isStep = (step: unknown) => typeof Reflect.get(Object(step), 'act') === 'function';
+  if (!Array.isArray(test?.steps) || test.steps.length === 0 || !test.steps.every(isStep)) {
+    throw new DeclarationError('testReconciler needs steps: [{ name, act: (api) => …, check: (api) => … }]');
+  }
+  for (const step of test.steps) checkOptionNames(`the step "${step.name}"`, step, ['name', 'act', 'check']);
+  const unknown = test.without?.find((fault) => !Object.hasOwn(mixRates, fault));
+  if (unknown !== undefined)
+    throw new DeclarationError(`there is no fault "${unknown}"; there are ${Object.keys(mixRates).join(', ')}`);
+  if (test.patience !== undefined && parseDuration(String(test.patience)) === undefined) {
+    throw new DeclarationError(`patience is a duration such as "10m", not ${JSON.stringify(test.patience)}`);
+  }
+}

@@ -1,0 +1,164 @@
+import type { ApiClient } from '@orrery/client';
+import type { Operator } from '@orrery/operator';
+import { type Milliseconds, parseDuration, SystemTimers } from '@orrery/runtime';
+import { startCluster } from '../start-cluster.ts';
+import type { TestCluster } from '../test-cluster.ts';
+import type { FaultPlan } from './fault-plans.ts';
+import type { ReconcilerTest, Step } from './reconciler-test.ts';
+import { TrialRecord } from './trial-record.ts';
+import { TriedOperator } from './tried-operator.ts';
+
+/** A controller is at rest when nothing has happened for so long. */
+const quietTime: Milliseconds = 2000;
+const tick: Milliseconds = 250;
+/** Real time for each tick in which a run waits for something outside of the cluster, such as a server of the test. */
+const realTick: Milliseconds = 5;
+/** Between two steps in haste: the controller has begun, and is not done. */
+const hastyPause: Milliseconds = 1;
+/** A step that goes beyond either does not come to rest. */
+const restTimeout: Milliseconds = 300_000;
+const changesMax = 1000;
+
+/** Lives through the test's steps once, in a cluster of its own, with the faults of `plan`. */
+export async function runTrial(operator: Operator, test: ReconcilerTest, plan: FaultPlan): Promise<TrialRecord> {
+  const cluster = await startCluster({ ...test.cluster, seed: test.seed, time: 'virtual', storage: 'orrery' });
+  try {
+    await cluster.install(operator);
+    await test.setUp?.(cluster);
+    const record = new TrialRecord(plan, test.without ?? [], cluster.time);
+    await new Trial(operator, test, cluster, record).run();
+    return record;
+  } finally {
+    await cluster.close();
+  }
+}
+
+class Trial {
+  private readonly operator: TriedOperator;
+  /** The controller has not been given the time to deal with the last step. */
+  private isBehind = false;
+
+  constructor(
+    operator: Operator,
+    private readonly test: ReconcilerTest,
+    private readonly cluster: TestCluster,
+    private readonly record: TrialRecord,
+  ) {
+    this.operator = new TriedOperator(operator, cluster, record, () => this.afterChange());
+  }
+
+  async run(): Promise<void> {
+    const { steps } = this.test;
+    try {
+      await this.rest(0);
+      for (const [index, step] of steps.entries()) {
+        if (this.goesOn) await this.take(step, index === steps.length - 1);
+      }
+    } finally {
+      this.operator.kill();
+    }
+  }
+
+  private get goesOn(): boolean {
+    return this.record.finding === undefined;
+  }
+
+  private async take(step: Step, isLast: boolean): Promise<void> {
+    const { record, operator } = this;
+    record.beginStep();
+    operator.beginStep();
+    if (record.strikes('downtime')) operator.kill();
+    const isMissed = !isLast && record.strikes('missed-states');
+    operator.isBlind ||= isMissed;
+    await this.act(step);
+    this.isBehind = true;
+    if (isMissed) return this.cluster.time.advance(tick);
+    operator.endBlindness();
+    if (!isLast && record.strikes('haste')) return this.cluster.time.advance(hastyPause);
+    await this.check(step);
+    if (record.strikes('repeated-events')) {
+      operator.repeatEvents();
+      await this.check(step);
+    }
+    await this.restart(step);
+  }
+
+  private async act(step: Step): Promise<void> {
+    this.record.note('test', step.name);
+    const attempt = () => this.cluster.settle(this.failureOf(async (api) => void (await step.act(api))));
+    let failure = await attempt();
+    if (failure !== undefined && this.isBehind) {
+      this.operator.endBlindness();
+      await this.rest();
+      this.record.note('test', `${step.name}, once more now that the controller has caught up`);
+      failure = await attempt();
+    }
+    if (failure !== undefined) this.record.find(`the step "${step.name}" fails`, failure.message, failure);
+  }
+
+  private async check(step: Step): Promise<void> {
+    const { time } = this.cluster;
+    let left = parseDuration(this.test.patience ?? '1m') ?? 0;
+    for (let pause = quietTime; this.goesOn; pause *= 2) {
+      await this.rest();
+      const failure = await this.cluster.settle(this.failureOf((api) => step.check?.(api)));
+      if (failure === undefined) return;
+      if (left <= 0) return this.record.find(`the check of "${step.name}" does not hold`, failure.message, failure);
+      await time.advance(Math.min(pause, left));
+      left -= pause;
+    }
+  }
+
+  /** The first restart may do work that was only due later; the second has no such excuse. */
+  private async restart(step: Step): Promise<void> {
+    const { operator, record } = this;
+    for (let count = 0; count < 2; count++) {
+      if (!record.strikes('restart')) return;
+      const before = operator.changeCount;
+      operator.kill();
+      await this.check(step);
+      if (operator.changeCount === before) return;
+    }
+    record.find(
+      'each restart changes objects',
+      'A run on an unchanged world should write nothing new: derive values from the object, or read them back.',
+    );
+  }
+
+  /** Lets time pass until the controller is at rest, and starts it whenever it is dead. */
+  private async rest(quiet = quietTime): Promise<void> {
+    const { operator, record } = this;
+    const { time } = this.cluster;
+    const deadline = time.monotonic() + restTimeout;
+    this.isBehind = false;
+    while (this.goesOn) {
+      if (operator.state === 'dead') await operator.start();
+      await time.advance(tick);
+      if (operator.state === 'working') await new SystemTimers().sleep(realTick);
+      if (operator.state === 'idle' && time.monotonic() - record.lastAt >= quiet) return;
+      if (time.monotonic() > deadline) this.findNoRest();
+    }
+  }
+
+  private async afterChange(): Promise<void> {
+    if (this.operator.changeCount > changesMax) this.findNoRest();
+    const failure = await this.failureOf((api) => this.test.always?.(api));
+    if (failure !== undefined) this.record.find('"always" does not hold', failure.message, failure);
+    if (!this.goesOn) this.operator.kill();
+  }
+
+  private findNoRest(): void {
+    this.record.find(
+      'the controller does not come to rest',
+      `It has made ${this.operator.changeCount} changes since the last step, and goes on.`,
+    );
+  }
+
+  private async failureOf(work: (api: ApiClient) => unknown): Promise<Error | undefined> {
+    try {
+      return (await work(this.cluster.api)) === false ? new Error('It returned false.') : undefined;
+    } catch (error) {
+      return error instanceof Error ? error : new Error(String(error));
+    }
+  }
+}
