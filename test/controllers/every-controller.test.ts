@@ -10,6 +10,7 @@ jest.setTimeout(60_000);
 
 /** More lives than any scenario needs: a controller that still writes then never comes to rest. */
 const livesMax = 40;
+const alarms = ['reconcile does not return', 'reconcile writes in a circle'];
 const controlPlane = ['storage', 'apiserver', 'controller-manager'] as const;
 
 function scenarioOf(name: string): ControllerScenario {
@@ -61,6 +62,7 @@ async function prepared(name: string) {
     const [actual, expected] = await cluster.settle(scenario.outcome(api));
     if (typeof expected === 'object' && expected !== null) expect(actual).toMatchObject(expected);
     else expect(actual).toEqual(expected);
+    expect(cluster.log.lines.filter(({ message }) => alarms.includes(message))).toEqual([]);
     await cluster.close();
   };
   return { lifetime: scenario.lifetime ?? 200, live, checkOutcome };

@@ -2,12 +2,21 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 
-const root = join(import.meta.dirname, '../..');
+const read = (path: string) => readFileSync(join(import.meta.dirname, '../..', path), 'utf8');
 
-it('shows in docs/testing.md the code of the examples as it is', () => {
-  const manual = readFileSync(join(root, 'docs/testing.md'), 'utf8');
-  const shown = [...manual.matchAll(/^`(examples\/[^`]+)`\n```\w+\n(.*?)^```$/gms)];
-  expect(shown.length).toBeGreaterThan(0);
-  for (const [, path = '', code] of shown)
-    expect(`${path}\n${code}`).toBe(`${path}\n${readFileSync(join(root, path), 'utf8')}`);
+it.each(['docs/controllers.md', 'docs/testing.md'])('shows in %s only code that tests run, as it is', (page) => {
+  const manual = read(page);
+  const shown = [...manual.matchAll(/^(From )?`([^`\n]+)`\n```[jt]s\n(.*?)^```$/gms)];
+  expect(shown.length).toBe(manual.match(/^```[jt]s$/gm)?.length);
+  for (const [, isExcerpt, path = '', code = ''] of shown) {
+    if (isExcerpt) expect(read(path)).toContain(code);
+    else expect(`${path}\n${code}`).toBe(`${path}\n${read(path)}`);
+  }
+});
+
+it('needs 60 lines at most for kind, reconciler and test', () => {
+  const files = ['kind', 'reconciler', 'reconciler.test'].map((name) =>
+    read(`examples/vitest-typescript/src/${name}.ts`),
+  );
+  expect(files.join('').trimEnd().split('\n').length).toBeLessThanOrEqual(60);
 });

@@ -13,7 +13,7 @@ import type { ReconcileResult } from '../metrics/controller-metrics.ts';
 import { RunTimeoutError } from '../problems/problem.ts';
 import { ProblemLog } from '../problems/problem-log.ts';
 import { StuckRuns } from '../problems/stuck-runs.ts';
-import { type Change, circleChangesMax, circleRuns, ownCause } from '../problems/write-circles.ts';
+import { WriteCircles } from '../problems/write-circles.ts';
 import { DeclarationError } from '../reconciler/declaration-error.ts';
 import type { Outcome } from '../reconciler/outcome.ts';
 import {
@@ -43,8 +43,6 @@ interface Run {
   /** The key as text. */
   readonly id: string;
   readonly api: TrackedApi;
-  /** What has led to the key since the run began; one more than `circleChangesMax` at most. */
-  readonly changes: Change[];
 }
 
 export interface ControllerParts extends ControllerRuntimeOptions {
@@ -68,9 +66,8 @@ export class Controller {
   private readonly api: ApiClient;
   private readonly problems: ProblemLog;
   private readonly stuckRuns: StuckRuns;
-  private readonly runs = new Map<string, Run>();
-  /** By key: how many runs in a row have caused the next. */
-  private readonly streaks = new Map<string, number>();
+  private readonly runs = new Set<Run>();
+  private readonly circles: WriteCircles;
   private readonly pauses = new Set<Timer>();
   private workers: Promise<void>[] = [];
 
@@ -83,6 +80,9 @@ export class Controller {
     this.api = tracer === undefined ? api : tracedApi(api, tracer);
     this.problems = new ProblemLog(name, this.logger, parts.onProblem);
     this.stuckRuns = new StuckRuns(host.timers, (key) => this.problems.stuck(key));
+    this.circles = new WriteCircles(this.reconciler instanceof ObjectSync, (...found) =>
+      this.problems.circles(...found),
+    );
     this.queue = new WorkQueue<ObjectKey>({
       timers: host.timers,
       clock: host.clock,
@@ -124,7 +124,7 @@ export class Controller {
     await Promise.race([Promise.all(this.workers), late.promise]);
     timer.cancel();
     this.workers = [];
-    for (const { api } of this.runs.values()) api.revoke();
+    for (const { api } of this.runs) api.revoke();
   }
 
   uses(type: ResourceType<ApiObject>): boolean {
@@ -138,7 +138,10 @@ export class Controller {
 
   private async startReconciler(signal: AbortSignal): Promise<void> {
     try {
-      await this.reconciler.start?.((key) => this.queue.add(key), signal);
+      await this.reconciler.start?.((key) => {
+        this.circles.excuse(keyText(key));
+        this.queue.add(key);
+      }, signal);
     } catch (error) {
       if (!signal.aborted) this.logger.error('controller did not start', { error });
       throw error;
@@ -146,14 +149,14 @@ export class Controller {
   }
 
   private subscribe(type: ResourceType<ApiObject>, keys: (object: ApiObject) => readonly ObjectKey[]): void {
-    const subscription = this.parts.informers.for(type).onChange(({ previous, current }) => {
+    const subscription = this.parts.informers.for(type).onChange((change) => {
+      const { previous, current } = change;
       // Each key once: a worker that waits takes the first at once, and would look at the second after it for nothing.
       const concerned = new Map<string, ObjectKey>();
       if (previous !== undefined) for (const key of keys(previous)) concerned.set(keyText(key), key);
       if (current !== undefined) for (const key of keys(current)) concerned.set(keyText(key), key);
       for (const [id, key] of concerned) {
-        const changes = this.runs.get(id)?.changes;
-        if (changes !== undefined && changes.length <= circleChangesMax) changes.push({ previous, current });
+        this.circles.changed(id, change);
         this.queue.add(key);
       }
     });
@@ -164,10 +167,11 @@ export class Controller {
     for (let key = await this.queue.next(); key !== undefined; key = await this.queue.next()) {
       if (this.stopping.signal.aborted) return;
       const api = new TrackedApi(this.api, (type) => this.informersByType.get(typeId(type)));
-      const run: Run = { key, id: keyText(key), api, changes: [] };
-      this.runs.set(run.id, run);
+      const run: Run = { key, id: keyText(key), api };
+      this.runs.add(run);
+      this.circles.begin(run.id);
       await this.reconcileOnce(run);
-      this.runs.delete(run.id);
+      this.runs.delete(run);
       this.release(run);
     }
   }
@@ -227,17 +231,11 @@ export class Controller {
   }
 
   /** Frees the key for its next run: at once, or after a pause where it runs in a circle. */
-  private release({ key, id, api, changes }: Run): void {
-    const isDeclarative = this.reconciler instanceof ObjectSync;
-    const cause = api.hasWritten ? ownCause(changes, (version) => api.wrote(version), isDeclarative) : undefined;
-    const streak = cause === undefined ? 0 : (this.streaks.get(id) ?? 0) + 1;
-    if (streak === 0) this.streaks.delete(id);
-    else this.streaks.set(id, streak);
-    if (cause === undefined || streak < circleRuns || this.stopping.signal.aborted) {
+  private release({ key, id, api }: Run): void {
+    if (!this.circles.end(id, api) || this.stopping.signal.aborted) {
       this.queue.done(key);
       return;
     }
-    if (streak === circleRuns) this.problems.circles(id, cause);
     const pause = this.parts.host.timers.after(circlePause, () => {
       this.pauses.delete(pause);
       this.queue.done(key);

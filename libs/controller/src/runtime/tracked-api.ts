@@ -9,6 +9,7 @@ import type {
   WriteOptions,
 } from '@orrery/client';
 import { AbortedError } from '@orrery/runtime';
+import type { Change } from '../problems/write-circles.ts';
 
 /** Finds the informer that caches a resource, if one does. */
 export type InformerFinder = (type: ResourceType<ApiObject>) => Informer<ApiObject> | undefined;
@@ -40,9 +41,10 @@ export class TrackedApi implements ApiClient {
     return this.client;
   }
 
-  /** Has a write to a cached type been answered with this resourceVersion? */
-  wrote(resourceVersion: string): boolean {
-    return this.writes.some((write) => write.resourceVersion === resourceVersion);
+  /** Is this change of a cache the echo of one of its writes? */
+  caused({ previous, current }: Change): boolean {
+    if (current === undefined) return this.deletions.some(({ uid }) => uid === previous?.metadata.uid);
+    return this.writes.some(({ resourceVersion }) => resourceVersion === current.metadata.resourceVersion);
   }
 
   /** Is there something written that the caches may not hold yet? */

@@ -35,6 +35,12 @@ export function homeRules(operator: Operator): Rule[] {
   ]);
 }
 
+/** What it may do as a service on the bus, whose rules know neither names nor namespaces. */
+export function serviceRules({ reconcilers, kinds }: Operator): Rule[] {
+  const defines = kinds.length > 0 ? [may(['create', 'patch'], CustomResourceDefinition)] : [];
+  return rulesOf([...reconcilers.flatMap(rightsOf), may(['get', 'create', 'update'], Lease), ...defines]);
+}
+
 function rightsOf({ settings, syncs, finalizes }: DeclaredReconciler): Right[] {
   const { for: own, owns, prune, rights: more = [] } = settings;
   const rights = followedTypes(settings).map((type) => may(['list', 'watch'], type));

@@ -1,0 +1,90 @@
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { startCluster } from '@orrery/testing';
+import { newController } from './new-controller.driver.ts';
+
+jest.setTimeout(300_000);
+
+const folder = mkdtempSync(join(tmpdir(), 'orrery-test-project-'));
+const project = join(folder, "it's mine");
+const env = {
+  ...process.env,
+  NODE_OPTIONS: '',
+  KUBECONFIG: join(folder, 'kubeconfig'),
+  KUBECACHEDIR: join(folder, 'cache'),
+};
+
+async function run(program: string, ...args: string[]): Promise<string> {
+  try {
+    return (await promisify(execFile)(program, args, { cwd: project, env })).stdout;
+  } catch (error) {
+    throw new Error(`${String(error)}${(error as { stdout: string }).stdout}`);
+  }
+}
+
+beforeAll(async () => {
+  await newController('backup-plan', project, () => {});
+  await run('npm', 'install', '--prefer-offline');
+  await run('npm', 'run', 'build');
+});
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+it('passes its test', async () => {
+  expect(await run('npm', 'test')).toContain('1 passed');
+});
+
+it('has the manifests that follow from its code', async () => {
+  const computed = await run('npm', 'run', '--silent', 'manifests', 'example.org/backup-plan-operator:0.1.0');
+  expect(readFileSync(join(project, 'manifests.yaml'), 'utf8')).toBe(computed);
+});
+
+it('runs as the service account of its manifests, and ends at SIGTERM', async () => {
+  const cluster = await startCluster({ https: true, time: 'real' });
+  try {
+    writeFileSync(env.KUBECONFIG, cluster.kubeconfig ?? '');
+    await run('kubectl', 'apply', '-f', 'manifests.yaml');
+    const token = await run('kubectl', 'create', 'token', '-n', 'backup-plan-operator', 'backup-plan-operator');
+    const config = JSON.parse(await run('kubectl', 'config', 'view', '--raw', '-o', 'json'));
+    config.users[0].user = { token: token.trim() };
+    const KUBECONFIG = join(folder, 'account');
+    writeFileSync(KUBECONFIG, JSON.stringify(config));
+    const operator = spawn(process.execPath, ['dist/main.js'], {
+      cwd: project,
+      env: { ...env, KUBECONFIG },
+      stdio: 'ignore',
+    });
+    const exit = once(operator, 'exit');
+    try {
+      await run('kubectl', 'apply', '-f', 'sample.yaml');
+      await run('kubectl', 'wait', '--for=condition=Ready', '--timeout=60s', 'backupplan/shop');
+      expect(await run('kubectl', 'get', 'backupplans')).toMatch(/shop +nginx:1.29 +2/);
+    } finally {
+      operator.kill();
+    }
+    expect(await exit).toEqual([0, null]);
+  } finally {
+    await cluster.close();
+  }
+});
+
+it.each(['11.1.6', '12.5.1'])("works in the user's own Nest %s", async (version) => {
+  const nest = ['common', 'core', 'microservices'].map((name) => `@nestjs/${name}@${version}`);
+  await run(
+    'npm',
+    'install',
+    '--prefer-offline',
+    '--no-save',
+    '--legacy-peer-deps',
+    ...nest,
+    'reflect-metadata@0.2.2',
+    'rxjs@7.8.2',
+  );
+  cpSync(join(import.meta.dirname, 'testdata/own-nest.ts.txt'), join(project, 'src/own-nest.ts'));
+  await run('npm', 'run', 'build', '--', '--skipLibCheck');
+  expect(await run(process.execPath, 'dist/own-nest.js')).toBe('tar:1\n1\n');
+});

@@ -1,0 +1,60 @@
+import { expect, it, jest } from '@jest/globals';
+import { ConfigMap, Secret } from '@orrery/api';
+import { Reconciler, type SyncContext } from '@orrery/controller';
+import { type ReconcilerBugError, type ReconcilerTest, testReconciler } from '@orrery/testing';
+import { knownBugs, Note } from './known-bugs.ts';
+
+jest.setTimeout(60_000);
+
+const { reconciler, test } = knownBugs['takes the first of two objects as a sign of both'];
+const bugOf = (...given: Parameters<typeof testReconciler>) =>
+  testReconciler(...given).then(
+    () => Promise.reject(new Error('no bug was found')),
+    (error: ReconcilerBugError) => error,
+  );
+
+it('tells the story of a bug, and the same one in a replay', async () => {
+  const bug = await bugOf(reconciler(true), { ...test, seed: 7 });
+  expect(bug.message.split('\n', 5).map((line) => line.replace(/^ +[\d.]+s +/, ''))).toEqual([
+    'note: the check of "create with "one"" does not hold, after kill-after-write',
+    '',
+    'test        create with "one"',
+    'controller  apply secrets default/a: made a',
+    'FAULT       the controller is killed before the answer reaches it, and starts again',
+  ]);
+  expect((await bugOf(reconciler(true), { ...test, ...bug.replay })).message).toBe(bug.message);
+});
+
+it('leaves the faults that do not matter out of a story', async () => {
+  const swallowing = knownBugs['swallows an error'];
+  const { message } = await bugOf(swallowing.reconciler(true), { ...swallowing.test, replay: 'error' });
+  expect(message.match(/FAULT/g)).toHaveLength(1);
+});
+
+it('asks "always" between two writes', async () => {
+  const always: ReconcilerTest['always'] = async (api) =>
+    (await api.list(ConfigMap, { namespace: 'default' })).items.length > 0;
+  await expect(testReconciler(reconciler(false), { ...test, always })).rejects.toThrow('"always" does not hold');
+});
+
+it.each<[string, (context: SyncContext<Note>) => unknown]>([
+  ['lacks a right', ({ api }) => api.list(Secret)],
+  ['writes in a circle', ({ setStatus, now }) => setStatus({ done: String(now()) })],
+])('finds a controller that %s', async (finding, work) => {
+  @Reconciler({ for: Note })
+  class BadReconciler {
+    async sync(_: Note, context: SyncContext<Note>) {
+      await work(context);
+    }
+  }
+  await expect(testReconciler(BadReconciler, test)).rejects.toThrow(`${finding}, without any fault`);
+});
+
+it.each([
+  [{ steps: [] }, 'needs steps'],
+  [{ steps: [{ name: 'a', act() {}, chek() {} }] }, 'has no option "chek"'],
+  [{ without: ['fire'] }, 'there is no fault "fire"'],
+  [{ replay: 'mix 9' }, 'there is no trial "mix 9"'],
+])('refuses %j', async (wrong: object, message) => {
+  await expect(testReconciler(reconciler(false), { ...test, ...wrong })).rejects.toThrow(message);
+});
