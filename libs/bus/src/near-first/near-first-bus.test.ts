@@ -61,6 +61,17 @@ describe('services of one process', () => {
     expect(heard).toEqual(['one', 'two']);
   });
 
+  it('are refused an entry that is too large once, and go on', async () => {
+    const log = await openLog(process()(), 'large');
+    await log.lastPosition();
+    const entry = { position: 1, subject: 'large.log.a.x', data: new Uint8Array(PAYLOAD_BYTES_MAX + 1) };
+    expect(await failure(log.append(entry, 0))).toMatchObject({ name: 'PayloadTooLargeError' });
+    // A second refusal that nobody handles would fail the test here.
+    await time.settle();
+    await fill(log, 'large', 1, 1);
+    expect(await log.lastPosition()).toBe(1);
+  });
+
   it('follow what one of them writes without the broker, also from where it had ended before', async () => {
     const [here, there] = [process(), process()];
     const [writer, neighbour, stranger] = await Promise.all(

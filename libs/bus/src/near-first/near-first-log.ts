@@ -16,9 +16,8 @@ export class NearFirstLog implements Log {
   ) {}
 
   async append(entry: LogEntry, previous: LogPosition): Promise<void> {
-    const appended = this.far.append(entry, previous);
     this.end.add(entry);
-    await appended;
+    await this.far.append(entry, previous);
   }
 
   async lastPosition(): Promise<LogPosition> {
