@@ -1,0 +1,40 @@
+import { randomUUID } from 'node:crypto';
+import { hostname, tmpdir } from 'node:os';
+import { parseArgs } from 'node:util';
+import type { ServiceFile } from './service-process.ts';
+
+/** What every service has that works on another cluster. */
+export interface OutsideSettings {
+  readonly kubeconfig: string;
+  readonly leaderElect: boolean;
+}
+
+/**
+ * Reads this process's arguments as upstream's flags: `--kubeconfig`, `--leader-elect`, and `own`, each with a word for its value.
+ * `undefined` where the argument is a configuration file. Wrong flags, and what `settingsOf` throws, end the process with status 2.
+ */
+export function serviceFileOfFlags<Flag extends string, Settings>(
+  own: Readonly<Record<Flag, string>>,
+  settingsOf: (common: OutsideSettings, flags: Partial<Record<Flag, string>>) => Settings,
+): ServiceFile<Settings> | undefined {
+  const args = process.argv.slice(2).map((word) => (word === '--leader-elect' ? `${word}=true` : word));
+  if (!args[0]?.startsWith('-')) return undefined;
+  const flags = Object.entries({ kubeconfig: 'FILE', 'leader-elect': 'true|false', ...own });
+  const usage = `flags:\n${flags.map(([name, value]) => `  --${name}=${value}\n`).join('')}`;
+  if (args.includes('--help') || args.includes('-h')) {
+    process.stdout.write(usage);
+    process.exit(0);
+  }
+  try {
+    const options = Object.fromEntries(flags.map(([name]) => [name, { type: 'string' as const }]));
+    const { kubeconfig, 'leader-elect': elect = 'true', ...others } = parseArgs({ args, options }).values;
+    if (kubeconfig === undefined) throw new Error('--kubeconfig is missing');
+    if (elect !== 'true' && elect !== 'false') throw new Error(`--leader-elect is true or false, not "${elect}"`);
+    const settings = settingsOf({ kubeconfig, leaderElect: elect === 'true' }, others as Partial<Record<Flag, string>>);
+    // The name holds the Lease, so two processes on one machine must not share it.
+    return { cluster: 'outside', instance: `${hostname()}_${randomUUID()}`, folder: tmpdir(), settings };
+  } catch (error) {
+    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n${usage}`);
+    process.exit(2);
+  }
+}
