@@ -1,5 +1,9 @@
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { CronJob, Job } from '@orrery/api';
+import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
+import { formatTime, SystemTimers } from '@orrery/runtime';
 import { mastersRequest } from '../api/certificate-requests.fixture.ts';
 import { type Kubectl, kubectlVersions } from './kubectl-versions.ts';
 import { CommandLineCluster, run, succeeded } from './orrery-command.ts';
@@ -152,6 +156,50 @@ describe('the first session, with real containers', () => {
       });
     },
   );
+
+  describe('the other workloads', () => {
+    const kubectl = async (...args: string[]) => succeeded(await cluster.kubectl(versions.at(-1)?.path ?? '', ...args));
+    const complete = (...job: string[]) => kubectl('wait', '--for=condition=Complete', '--timeout=60s', ...job);
+    beforeAll(() => kubectl('apply', '-f', 'k8s-manifests/examples/workloads.yaml'));
+
+    it('a StatefulSet has pods with names of their own', async () => {
+      await kubectl('rollout', 'status', 'statefulset/ledger', '--timeout=60s');
+      expect(await kubectl('exec', 'ledger-1', '--', 'hostname')).toBe('ledger-1\n');
+    });
+
+    it('a DaemonSet rolls to another image', async () => {
+      await kubectl('set', 'image', 'daemonset/agent', 'web=orrery.local/hello:2');
+      await kubectl('rollout', 'status', 'daemonset/agent', '--timeout=60s');
+      const images = 'jsonpath={.items[*].status.containerStatuses[*].image}';
+      expect(await kubectl('get', 'pods', '-l', 'app=agent', '-o', images)).toBe('orrery.local/hello:2');
+    });
+
+    it('a Job tells each pod its index', async () => {
+      await complete('job/count');
+      const lines = (await kubectl('logs', '-l', 'job-name=count')).trim().split('\n');
+      expect(lines.sort()).toEqual(['part 0', 'part 1']);
+    });
+
+    it('a CronJob runs by its schedule', async () => {
+      const { signal } = new AbortController();
+      const api = new HttpApiClient(readKubeconfigFile(join(cluster.data, 'kubeconfig')), new SystemTimers());
+      const { resourceVersion = '' } = (await api.list(Job)).metadata;
+      // A missed run is made up for at once: the test need not wait for the full hour.
+      const body = { status: { lastScheduleTime: formatTime(Date.now() - 7_200_000) } };
+      await api.patch(
+        CronJob,
+        { namespace: 'default', name: 'report' },
+        { type: 'merge', body },
+        { subresource: 'status' },
+      );
+      for await (const _ of await api.watch(CronJob, { resourceVersion, signal })) {
+        if ((await kubectl('get', 'jobs', '-l', 'app=report', '-o', 'name')) !== '') break;
+      }
+      api.close();
+      const [job = ''] = (await complete('jobs', '-l', 'app=report')).split(' ');
+      expect(await kubectl('logs', job)).toBe('all is well\n');
+    });
+  });
 });
 
 /** Runs after the suite above, whose `afterAll` has stopped the cluster. */

@@ -22,6 +22,7 @@ import { scheduling } from './scheduling.bench.ts';
 import { storageSpeed } from './storage.bench.ts';
 import { testCluster } from './test-cluster.bench.ts';
 import { throughput } from './throughput.bench.ts';
+import { crowdedMemory, workloads } from './workloads.bench.ts';
 
 const benchmarks: readonly Benchmark[] = [
   coldStart,
@@ -29,6 +30,8 @@ const benchmarks: readonly Benchmark[] = [
   idleMemory,
   podLatency,
   throughput,
+  workloads,
+  crowdedMemory,
   realPods,
   scheduling,
   apiReads,
