@@ -100,7 +100,7 @@ export function busyClusters(encryptionPath: string): BusyCluster[] {
   return [
     ...Object.entries(scenarios).map(([name, { cluster: options, given, lifetime = workTime }]) => ({
       name,
-      options: options ?? controlPlane(name),
+      options: options !== undefined && 'services' in options ? options : { ...controlPlane(name), ...options },
       work: async (cluster: TestCluster) => {
         // A scenario is one controller's work: the others must not be quicker than its objects.
         await cluster.stop('controller-manager-1');

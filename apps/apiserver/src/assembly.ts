@@ -225,7 +225,7 @@ export function assemble(config: ApiServerConfig, host: Host, bus: Bus, subjects
     rbac,
     nodeReferences,
     bootstrap,
-    roles: new PolicyKeeper(ResourceTable.builtIn(), cache, writer, host.timers),
+    roles: new PolicyKeeper(table, cache, writer, host.timers),
     addressRepair,
     definitions,
     policyStatus,

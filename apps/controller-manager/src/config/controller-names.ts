@@ -1,5 +1,13 @@
 /** Run only where they are named. */
-export const offByDefault: ReadonlySet<string> = new Set(['bootstrap-signer-controller', 'token-cleaner-controller']);
+export const offByDefault: ReadonlySet<string> = new Set([
+  'bootstrap-signer-controller',
+  'token-cleaner-controller',
+  // Their APIs are off by default too.
+  'kube-apiserver-serving-clustertrustbundle-publisher-controller',
+  'podgroup-protection-controller',
+  'storage-version-migrator-controller',
+  'storageversion-garbage-collector-controller',
+]);
 
 /**
  * Upstream's names for which nothing starts here, so that its settings can be taken over: their features are off in 1.36, a cloud provider has them, or
@@ -7,15 +15,11 @@ export const offByDefault: ReadonlySet<string> = new Set(['bootstrap-signer-cont
  */
 export const idleControllers: readonly string[] = [
   'cloud-node-lifecycle-controller',
-  'kube-apiserver-serving-clustertrustbundle-publisher-controller',
   'node-route-controller',
   'podcertificaterequest-cleaner-controller',
-  'podgroup-protection-controller',
   'resourcepoolstatusrequest-controller',
   'selinux-warning-controller',
   'service-lb-controller',
-  'storage-version-migrator-controller',
-  'storageversion-garbage-collector-controller',
   'validatingadmissionpolicy-status-controller',
 ];
 

@@ -170,7 +170,8 @@ function setsConcernedBy(node: Node, informers: Informers): ObjectKey[] {
       const hasPod = owners.has(daemonSet.metadata.uid);
       const placement = placementOn(node, daemonSet);
       if (isGone) return hasPod || placement === 'run';
-      if (!hasPod) return placement === 'run';
+      // A misplaced pod that still waits for the scheduler is none of the node's pods.
+      if (!hasPod) return placement === 'run' || daemonSet.status.numberMisscheduled > 0;
       return placement !== 'run';
     })
     .map(keyOf);

@@ -116,7 +116,9 @@ function planRecreate(
       stopping.map((replicaSet) => ({ replicaSet, replicas: 0 })),
     );
   }
-  const stillRuns = old.some(({ metadata }) => (pods.get(metadata.uid) ?? []).some((pod) => !isPodTerminal(pod)));
+  const stillRuns = old.some(
+    ({ metadata, status }) => status.replicas > 0 || (pods.get(metadata.uid) ?? []).some((pod) => !isPodTerminal(pod)),
+  );
   if (stillRuns) return { step: 'none' };
   if (newReplicaSet === undefined) return create(deployment, old);
   const desired = desiredReplicas(deployment);

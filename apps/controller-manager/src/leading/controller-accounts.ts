@@ -45,6 +45,11 @@ export const controllerAccounts: Readonly<Record<string, string>> = {
   'device-taint-eviction-controller': 'device-taint-eviction-controller',
   'garbage-collector-controller': 'generic-garbage-collector',
   'pod-garbage-collector-controller': 'pod-garbage-collector',
+  'kube-apiserver-serving-clustertrustbundle-publisher-controller':
+    'kube-apiserver-serving-clustertrustbundle-publisher',
+  'podgroup-protection-controller': 'podgroup-protection-controller',
+  'storage-version-migrator-controller': 'storage-version-migrator-controller',
+  'storageversion-garbage-collector-controller': 'storage-version-garbage-collector',
 };
 
 /** The user that a controller is for the API. Upstream's roles let nobody but the manager itself write tokens. */

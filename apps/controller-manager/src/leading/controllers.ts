@@ -29,6 +29,7 @@ import { NodeLifecycleReconciler } from '../node-lifecycle/node-lifecycle.reconc
 import type { ObjectGraph } from '../object-graph/object-graph.ts';
 import { PersistentVolumeBinderReconciler } from '../persistent-volume-binder/persistent-volume-binder.reconciler.ts';
 import { PodGarbageCollectorReconciler } from '../pod-gc/pod-garbage-collector.reconciler.ts';
+import { PodGroupProtectionReconciler } from '../pod-group-protection/pod-group-protection.reconciler.ts';
 import { PvProtectionReconciler } from '../pv-protection/pv-protection.reconciler.ts';
 import { PvcProtectionReconciler } from '../pvc-protection/pvc-protection.reconciler.ts';
 import { ReplicaSetReconciler } from '../replica-set/replica-set.reconciler.ts';
@@ -40,7 +41,10 @@ import { ServiceAccountReconciler } from '../service-account/service-account.rec
 import { ServiceAccountTokenReconciler } from '../service-account-token/service-account-token.reconciler.ts';
 import { ServiceCidrReconciler } from '../service-cidr/service-cidr.reconciler.ts';
 import { StatefulSetReconciler } from '../stateful-set/stateful-set.reconciler.ts';
+import { StorageVersionGcReconciler } from '../storage-version-gc/storage-version-gc.reconciler.ts';
+import { StorageVersionMigratorReconciler } from '../storage-version-migrator/storage-version-migrator.reconciler.ts';
 import { TaintEvictionReconciler } from '../taint-eviction/taint-eviction.reconciler.ts';
+import { TrustBundleReconciler } from '../trust-bundle/trust-bundle.reconciler.ts';
 import { TtlReconciler } from '../ttl/ttl.reconciler.ts';
 import { TtlAfterFinishedReconciler } from '../ttl-after-finished/ttl-after-finished.reconciler.ts';
 import { VacProtectionReconciler } from '../vac-protection/vac-protection.reconciler.ts';
@@ -138,6 +142,13 @@ export const controllers: Readonly<Record<string, (from: ControllerDependencies)
   'garbage-collector-controller': (from) =>
     new GarbageCollectorReconciler(from.graph, events(from, 'garbage-collector-controller')),
   'pod-garbage-collector-controller': ({ informers, host }) => new PodGarbageCollectorReconciler(informers, host.clock),
+  'kube-apiserver-serving-clustertrustbundle-publisher-controller': ({ informers, config }) =>
+    new TrustBundleReconciler(informers, config.certificateAuthority),
+  'podgroup-protection-controller': ({ informers }) => new PodGroupProtectionReconciler(informers),
+  'storage-version-migrator-controller': ({ informers, api, host }) =>
+    new StorageVersionMigratorReconciler(informers, api, host.clock),
+  'storageversion-garbage-collector-controller': ({ informers, host }) =>
+    new StorageVersionGcReconciler(informers, host.clock),
 };
 
 function events({ api, host }: ControllerDependencies, component: string): EventRecorder {

@@ -41,8 +41,8 @@ describe('the conditions of a silent node', () => {
   it('are unknown, those that never came included, and others stay', () => {
     const conditions = silentConditions(node({ Ready: 'True', NetworkUnavailable: 'False' }), now);
     expect(conditions.map(({ type, status, reason }) => [type, status, reason])).toEqual([
-      ['NetworkUnavailable', 'False', undefined],
       ['Ready', 'Unknown', 'NodeStatusUnknown'],
+      ['NetworkUnavailable', 'False', undefined],
       ['MemoryPressure', 'Unknown', 'NodeStatusNeverUpdated'],
       ['DiskPressure', 'Unknown', 'NodeStatusNeverUpdated'],
       ['PIDPressure', 'Unknown', 'NodeStatusNeverUpdated'],

@@ -6,7 +6,7 @@ export const notReadyTaint = 'node.kubernetes.io/not-ready';
 export const unreachableTaint = 'node.kubernetes.io/unreachable';
 
 /** A node that has been silent for this long is unknown. */
-export const gracePeriod: Milliseconds = 40_000;
+export const gracePeriod: Milliseconds = 50_000;
 /** The same for a node that has never been heard of. */
 export const startupGracePeriod: Milliseconds = 60_000;
 
@@ -38,8 +38,9 @@ export function silentConditions(node: Node, now: Milliseconds): NodeCondition[]
     const lastHeartbeatTime = current?.lastHeartbeatTime ?? node.metadata.creationTimestamp;
     return { type, status: 'Unknown', ...why, lastHeartbeatTime, lastTransitionTime: at };
   });
-  const names: readonly string[] = watchedConditions;
-  return [...(node.status.conditions ?? []).filter(({ type }) => !names.includes(type)), ...silent];
+  const before = node.status.conditions ?? [];
+  const added = silent.filter(({ type }) => conditionOf(before, type) === undefined);
+  return [...before.map((condition) => conditionOf(silent, condition.type) ?? condition), ...added];
 }
 
 /** The taints that follow from the node's conditions, with all those that are not ours. */

@@ -2,6 +2,7 @@ import { keyOf, Node, type ObjectKey, Pod } from '@orrery/api/objects';
 import type { Informers, Lister } from '@orrery/client';
 import {
   done,
+  isConditionTrue,
   isPodTerminal,
   type Outcome,
   PodsOfNodes,
@@ -19,7 +20,7 @@ const terminatedMax = 12_500;
 const quarantine: Milliseconds = 40_000;
 const terminatedIndex = 'ended';
 
-/** Removes pods that nobody will ever finish: on nodes that are gone, deleted before they had a node, or ended long ago. */
+/** Removes pods that nobody will ever finish: on nodes that are gone or out of service, deleted before they had a node, or ended long ago. */
 @Reconciler({ for: Pod, watches: [watch(Node, podsOnNode)], name: 'pod-garbage-collector-controller' })
 export class PodGarbageCollectorReconciler {
   private readonly pods: Lister<Pod>;
@@ -38,15 +39,15 @@ export class PodGarbageCollectorReconciler {
     const pod = this.pods.get(key);
     if (pod === undefined) return done();
     const nodeName = pod.spec.nodeName ?? '';
-    if (nodeName === '') {
-      if (pod.metadata.deletionTimestamp === undefined) return done();
+    const isDeleted = pod.metadata.deletionTimestamp !== undefined;
+    if (isDeleted && (nodeName === '' || isOutOfService(this.nodes.get({ namespace: '', name: nodeName })))) {
       // Whoever counts the pod waits for its end, and no kubelet will tell it.
       if (!isPodTerminal(pod)) await markFailed(pod, api, {});
       await deleteNow(pod, api);
       return done();
     }
-    if (isPodTerminal(pod) && pod.metadata.deletionTimestamp === undefined) await this.deleteOldest(api);
-    if (signal.aborted) return done();
+    if (isPodTerminal(pod) && !isDeleted) await this.deleteOldest(api);
+    if (signal.aborted || nodeName === '') return done();
 
     const wait = this.missingFor(nodeName);
     if (wait === undefined) return done();
@@ -98,8 +99,14 @@ function deleteNow(pod: Pod, api: ReconcileContext['api']): Promise<void> {
 }
 
 function podsOnNode(node: Node, informers: Informers): ObjectKey[] {
-  if (informers.for(Node).lister.get(keyOf(node)) !== undefined) return [];
+  if (informers.for(Node).lister.get(keyOf(node)) !== undefined && !isOutOfService(node)) return [];
   return new PodsOfNodes(informers).on(node).map(keyOf);
+}
+
+/** An administrator has declared that the node is switched off, so its pods may be replaced without its word. */
+function isOutOfService(node: Node | undefined): boolean {
+  const isDeclared = node?.spec.taints?.some(({ key }) => key === 'node.kubernetes.io/out-of-service') ?? false;
+  return isDeclared && !isConditionTrue(node?.status.conditions, 'Ready');
 }
 
 function endedPod(pod: Pod): string[] {

@@ -1,5 +1,5 @@
-import { claimsOfPod, keyText, type ObjectKey, PersistentVolumeClaim, Pod } from '@orrery/api/objects';
-import type { Informers, Lister } from '@orrery/client';
+import { claimOfVolume, claimsOfPod, type ObjectKey, PersistentVolumeClaim, Pod } from '@orrery/api/objects';
+import { type Informers, isControlledBy, type Lister } from '@orrery/client';
 import {
   done,
   guardWithFinalizer,
@@ -31,16 +31,21 @@ export class PvcProtectionReconciler {
     const claim = this.claims.get(key);
     if (claim === undefined) return done();
     await guardWithFinalizer(api, PersistentVolumeClaim, claim, finalizer, async () => {
-      if (this.pods.of(key).some(hasNode)) return true;
+      if (this.pods.of(key).some((pod) => uses(pod, claim))) return true;
       // What the cache has not seen yet must not lose its volume.
       const { items } = await api.list(Pod, { namespace: key.namespace });
-      return items.some((pod) => hasNode(pod) && claimsOfPod(pod).map(keyText).includes(keyText(key)));
+      return items.some((pod) => uses(pod, claim));
     });
     return done();
   }
 }
 
-/** Before it has a node a pod uses nothing: a kubelet starts no pod whose claim is being deleted. */
-function hasNode({ spec }: Pod): boolean {
-  return !!spec.nodeName;
+function uses(pod: Pod, claim: PersistentVolumeClaim): boolean {
+  // Before it has a node a pod uses nothing: a kubelet starts no pod whose claim is being deleted.
+  if (!pod.spec.nodeName) return false;
+  // A pod that is deleted in the foreground waits for its own claims, so they must not wait for it.
+  const holdsOwnClaim = isControlledBy(claim, pod) && pod.metadata.deletionGracePeriodSeconds !== 0;
+  return (pod.spec.volumes ?? []).some(
+    (volume) => claimOfVolume(pod, volume)?.name === claim.metadata.name && (!volume.ephemeral || holdsOwnClaim),
+  );
 }

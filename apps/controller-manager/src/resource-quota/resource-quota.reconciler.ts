@@ -68,7 +68,9 @@ export class ResourceQuotaReconciler {
       }),
       ...this.weighed.map(({ informer, evaluator }) =>
         informer.onChange(({ previous, current }) => {
-          if (previous === undefined || current === undefined) return;
+          if (previous === undefined) return;
+          // The graph may have told of the deletion while this cache still had the object.
+          if (current === undefined) return recount(previous.metadata.namespace ?? '');
           if (this.quotas.list(current.metadata.namespace).length === 0) return;
           const [before, after] = [previous, current].map((object) => evaluator.usage(object, this.clock.now()));
           if (before && after && !sameAmounts(before, after)) recount(current.metadata.namespace ?? '');

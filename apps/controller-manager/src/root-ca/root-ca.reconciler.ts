@@ -40,7 +40,9 @@ export class RootCaReconciler {
     const data = { 'ca.crt': this.certificateAuthority };
     const current = this.configMaps.get({ namespace: key.name, name: configMapName });
     if (current !== undefined) {
-      if (!semanticEqual(current.data, data)) await api.update(ConfigMap, { ...current, data });
+      const metadata = { ...current.metadata, annotations: { ...annotations, ...current.metadata.annotations } };
+      const wanted = { ...current, metadata, data };
+      if (!semanticEqual(current, wanted)) await api.update(ConfigMap, wanted);
       return done();
     }
     try {

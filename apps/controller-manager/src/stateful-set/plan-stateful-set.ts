@@ -1,6 +1,7 @@
 import type { ControllerRevision, Draft, Pod, StatefulSet } from '@orrery/api/objects';
 import { isPodAvailable, isPodTerminal } from '@orrery/controller';
 import type { Milliseconds } from '@orrery/runtime';
+import { scaled } from '../pod-control/scaled-amount.ts';
 import { templateOf } from '../revision-history/revision-history.ts';
 import { ordinalOf, revisionLabel, statefulPod } from './stateful-pod.ts';
 
@@ -74,7 +75,7 @@ function isStaying({ metadata }: Pod): boolean {
   return metadata.deletionTimestamp === undefined;
 }
 
-/** The highest pod above the partition with another revision than wanted, once all above it are up again. */
+/** The highest pod above the partition with another revision than wanted, once all above it are up again; with `maxUnavailable`, several. */
 function nextOutdated(
   { spec }: StatefulSet,
   replicas: readonly (Pod | undefined)[],
@@ -82,10 +83,19 @@ function nextOutdated(
   isHealthy: (pod: Pod | undefined) => boolean,
 ): Pod[] {
   if (spec.updateStrategy?.type === 'OnDelete') return [];
-  for (const pod of replicas.slice(spec.updateStrategy?.rollingUpdate?.partition ?? 0).reverse()) {
+  const { partition = 0, maxUnavailable = 1 } = spec.updateStrategy?.rollingUpdate ?? {};
+  const fromHighest = replicas.slice(partition).reverse();
+  const isOutdated = (pod: Pod) => pod.metadata.labels?.[revisionLabel] !== update.metadata.name && isStaying(pod);
+  const downMax = scaled(maxUnavailable, replicas.length, Math.floor);
+  if (downMax > 1) {
+    const outdated = fromHighest.filter((pod) => pod !== undefined).filter(isOutdated);
+    const room = Math.max(0, downMax - replicas.filter((pod) => !isHealthy(pod)).length);
+    // Pods that are down already take no room: otherwise a broken revision could never be replaced.
+    return [...outdated.filter((pod) => !isHealthy(pod)), ...outdated.filter(isHealthy).slice(0, room)];
+  }
+  for (const pod of fromHighest) {
     if (pod === undefined) return [];
-    const isOutdated = pod.metadata.labels?.[revisionLabel] !== update.metadata.name;
-    if (isOutdated && isStaying(pod)) return [pod];
+    if (isOutdated(pod)) return [pod];
     if (!isHealthy(pod)) return [];
   }
   return [];

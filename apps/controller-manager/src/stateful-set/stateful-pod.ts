@@ -33,7 +33,6 @@ export function statefulPod(
   revision: ControllerRevision,
 ): Draft<Pod> {
   const { metadata, spec } = podFromTemplate(set, template);
-  const { generateName: _, labels, ...others } = metadata;
   const name = podNameOf(set, ordinal);
   const claims = (set.spec.volumeClaimTemplates ?? []).map((claim) => claim.metadata.name);
   const volumes = [
@@ -45,9 +44,9 @@ export function statefulPod(
   ];
   return {
     metadata: {
-      ...others,
+      ...metadata,
       name,
-      labels: { ...labels, ...identityLabels(name, ordinal), [revisionLabel]: revision.metadata.name },
+      labels: { ...metadata.labels, ...identityLabels(name, ordinal), [revisionLabel]: revision.metadata.name },
     },
     spec: {
       ...spec,

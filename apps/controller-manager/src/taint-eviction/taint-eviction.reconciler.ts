@@ -59,6 +59,9 @@ export class TaintEvictionReconciler {
     const uid = pod?.metadata.uid ?? '';
     const since = known?.uid === uid ? known.since : now;
     const plan = pod === undefined ? ({ kind: 'stay' } as const) : this.planFor(pod, now, since);
+    if (plan.kind === 'stay' && pod !== undefined && known?.uid === uid && !pod.metadata.deletionTimestamp) {
+      this.events.event(pod, 'Normal', 'TaintManagerEviction', `Cancelling deletion of Pod ${key}`);
+    }
     if (plan.kind === 'stay') this.toleratingSince.delete(key);
     else this.toleratingSince.set(key, { uid, since });
     return plan;
@@ -67,7 +70,12 @@ export class TaintEvictionReconciler {
   private planFor({ metadata, spec }: Pod, now: Milliseconds, since: Milliseconds): EvictionPlan {
     if (metadata.deletionTimestamp !== undefined) return { kind: 'stay' };
     const node = this.nodes.get({ namespace: '', name: spec.nodeName ?? '' });
-    return planEviction(node?.spec.taints ?? [], spec.tolerations ?? [], now, since);
+    // A pod that is younger than the taint has its whole time too.
+    const born = metadata.creationTimestamp;
+    const taints = (node?.spec.taints ?? []).map((taint) =>
+      taint.timeAdded && taint.timeAdded < born ? { ...taint, timeAdded: born } : taint,
+    );
+    return planEviction(taints, spec.tolerations ?? [], now, since);
   }
 }
 

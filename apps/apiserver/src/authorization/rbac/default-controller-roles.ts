@@ -1,3 +1,10 @@
+import {
+  ClusterTrustBundle,
+  type GroupVersionResource,
+  PodGroup,
+  StorageVersion,
+  StorageVersionMigration,
+} from '@orrery/api';
 import type { RoleRules } from './default-rule.ts';
 
 /** What each of upstream's controllers may do, by the name of its ServiceAccount in `kube-system`. */
@@ -264,3 +271,47 @@ export const controllerRoles: RoleRules = {
     ['create patch update', 'core events.k8s.io', 'events'],
   ],
 };
+
+/** Roles of controllers whose API is off by default: a cluster has them only where it serves that resource. */
+export const optionalControllerRoles: readonly (readonly [GroupVersionResource, RoleRules])[] = [
+  [
+    ClusterTrustBundle,
+    {
+      'kube-apiserver-serving-clustertrustbundle-publisher': [
+        ['attest', 'certificates.k8s.io', 'signers', 'kubernetes.io/kube-apiserver-serving'],
+        ['create delete list update watch', 'certificates.k8s.io', 'clustertrustbundles'],
+        ['create patch update', 'core events.k8s.io', 'events'],
+      ],
+    },
+  ],
+  [
+    PodGroup,
+    {
+      'podgroup-protection-controller': [
+        ['read update', 'scheduling.k8s.io', 'podgroups'],
+        ['read', 'core', 'pods'],
+      ],
+    },
+  ],
+  [
+    StorageVersion,
+    {
+      'storage-version-garbage-collector': [
+        ['read', 'coordination.k8s.io', 'leases'],
+        ['read delete patch update', 'internal.apiserver.k8s.io', 'storageversions'],
+        ['get patch update', 'internal.apiserver.k8s.io', 'storageversions/status'],
+      ],
+    },
+  ],
+  [
+    StorageVersionMigration,
+    {
+      'storage-version-migrator-controller': [
+        ['create list patch', '*', '*'],
+        ['get', 'apiextensions.k8s.io', 'customresourcedefinitions'],
+        ['patch', 'apiextensions.k8s.io', 'customresourcedefinitions/status'],
+        ['update', 'storagemigration.k8s.io', 'storageversionmigrations/status'],
+      ],
+    },
+  ],
+];

@@ -1,8 +1,8 @@
-import type { ClusterRole, ClusterRoleBinding } from '@orrery/api';
+import type { ClusterRole, ClusterRoleBinding, ResourceTable } from '@orrery/api';
 import { kubeletClientName } from '@orrery/service';
 import type { SystemObject } from '../../registry/system-writer.ts';
 import { defaultClusterRoles } from './default-cluster-roles.ts';
-import { controllerRoles } from './default-controller-roles.ts';
+import { controllerRoles, optionalControllerRoles } from './default-controller-roles.ts';
 import { policyRule, type RoleRules } from './default-rule.ts';
 import { rbacGroup } from './rbac-policy.ts';
 
@@ -94,19 +94,21 @@ const namespaceSubjects: readonly (readonly [string, string, readonly string[], 
 
 let known: DefaultPolicy | undefined;
 
-/** The same for all API servers of a process, of which tests have many. */
-export function defaultPolicy(): DefaultPolicy {
-  known ??= makePolicy();
+/** With the usual resources it is made once for all API servers of a process, of which tests have many. */
+export function defaultPolicy(served: ResourceTable): DefaultPolicy {
+  const optional = optionalControllerRoles.filter(([type]) => served.find(type.group, type.version, type.resource));
+  if (optional.length > 0) return makePolicy(Object.assign({}, controllerRoles, ...optional.map(([, roles]) => roles)));
+  known ??= makePolicy(controllerRoles);
   return known;
 }
 
-function makePolicy(): DefaultPolicy {
-  const controllers = Object.keys(controllerRoles);
+function makePolicy(ofControllers: RoleRules): DefaultPolicy {
+  const controllers = Object.keys(ofControllers);
   return {
     clusterroles: [
       ...Object.keys(collectingRoles).map(collectingRole),
       ...Object.entries(defaultClusterRoles).map(([name, rules]) => role(name, '', rules)),
-      ...Object.entries(controllerRoles).map(([name, rules]) => role(controllerRoleName(name), '', rules)),
+      ...Object.entries(ofControllers).map(([name, rules]) => role(controllerRoleName(name), '', rules)),
     ],
     roles: Object.entries(namespaceRoles).flatMap(([namespace, roles]) =>
       Object.entries(roles).map(([name, rules]) => role(name, namespace, rules)),

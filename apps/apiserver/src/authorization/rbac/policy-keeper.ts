@@ -1,4 +1,4 @@
-import { isNotFound, type ResourceInfo, type ResourceTable, storageKey } from '@orrery/api';
+import { isNotFound, type ResourceInfo, ResourceTable, storageKey } from '@orrery/api';
 import type { Milliseconds, Timers } from '@orrery/runtime';
 import type { ObjectCache } from '../../cache/object-cache.ts';
 import type { SystemObject, SystemWriter } from '../../registry/system-writer.ts';
@@ -19,14 +19,14 @@ const retryDelay: Milliseconds = 500;
  */
 export class PolicyKeeper {
   constructor(
-    private readonly table: ResourceTable,
+    private readonly served: ResourceTable,
     private readonly cache: ObjectCache,
     private readonly writer: SystemWriter,
     private readonly timers: Pick<Timers, 'sleep'>,
   ) {}
 
   async start(): Promise<void> {
-    const { clusterroles, roles, clusterrolebindings, rolebindings } = defaultPolicy();
+    const { clusterroles, roles, clusterrolebindings, rolebindings } = defaultPolicy(this.served);
     let missing: Keep[] = [
       ...this.each('clusterroles', clusterroles, (info, role) => this.keepRole(info, role)),
       ...this.each('roles', roles, (info, role) => this.keepRole(info, role)),
@@ -50,7 +50,7 @@ export class PolicyKeeper {
     wanted: readonly T[],
     keep: (info: ResourceInfo, object: T) => Promise<void>,
   ): Keep[] {
-    const info = this.table.mustFind({ group: rbacGroup, version: 'v1', resource });
+    const info = ResourceTable.builtIn().mustFind({ group: rbacGroup, version: 'v1', resource });
     return wanted.map((object) => () => keep(info, object));
   }
 

@@ -1,0 +1,155 @@
+import {
+  type ApiObject,
+  CustomResourceDefinition,
+  isBadRequest,
+  isConflict,
+  isForbidden,
+  isInvalid,
+  isNotFound,
+  keyOf,
+  type ObjectKey,
+  type ResourceType,
+  resourceType,
+  StorageVersionMigration,
+  semanticEqual,
+} from '@orrery/api/objects';
+import type { ApiClient, DynamicClient, Informers, Lister } from '@orrery/client';
+import {
+  done,
+  isConditionTrue,
+  type Outcome,
+  type ReconcileContext,
+  Reconciler,
+  requeueAfter,
+  watch,
+} from '@orrery/controller';
+import { type Clock, formatTime, type Milliseconds, parseTime } from '@orrery/runtime';
+import { textOf } from '../pod-control/pod-control.ts';
+import { endedStatus, startedStatus } from './definition-status.ts';
+
+type Migration = StorageVersionMigration;
+
+const pageSize = 500;
+const neededVerbs = ['update', 'patch', 'list'];
+/** A resource that was defined together with its migration has this long to show up in discovery. */
+const discoveryPatience: Milliseconds = 60_000;
+const discoveryInterval: Milliseconds = 5_000;
+
+/**
+ * Has the API server store every object of a resource anew: in today's storage version, and with today's encryption key. The key of a run is the
+ * resource, `plural.group`, so that its migrations take turns.
+ */
+@Reconciler({
+  watches: [watch(StorageVersionMigration, (migration) => [resourceKey(migration)])],
+  name: 'storage-version-migrator-controller',
+})
+export class StorageVersionMigratorReconciler {
+  private readonly migrations: Lister<Migration>;
+
+  constructor(
+    informers: Informers,
+    private readonly discovery: Pick<DynamicClient, 'discover'>,
+    private readonly clock: Clock,
+  ) {
+    this.migrations = informers.for(StorageVersionMigration).lister;
+  }
+
+  async reconcile(key: ObjectKey, context: ReconcileContext): Promise<Outcome> {
+    const { api, signal } = context;
+    const open = this.migrations.list().filter((one) => resourceKey(one).name === key.name && !hasEnded(one));
+    const migration = open.find(({ status }) => status.resourceVersion) ?? open[0];
+    if (migration === undefined) return done();
+    const { group = '', resource } = migration.spec.resource;
+    const { resources } = await this.discovery.discover();
+    const served = resources.find((one) => one.group === group && one.resource === resource);
+    if (served === undefined) {
+      const age = this.clock.now() - (parseTime(migration.metadata.creationTimestamp) ?? 0);
+      if (age < discoveryPatience) return requeueAfter(discoveryInterval);
+      return this.end(migration, api, 'resource does not exist in discovery');
+    }
+    if (!neededVerbs.every((verb) => served.verbs.includes(verb))) {
+      const name = `${group}/${served.version}, Resource=${resource}`;
+      return this.end(
+        migration,
+        api,
+        `resource "${name}" does not support discovery operations: [${neededVerbs.join(' ')}]`,
+      );
+    }
+    const type = resourceType(group, served.version, resource);
+    if (!migration.status.resourceVersion) return this.begin(migration, type, api);
+    const failure = await rewrite(type, BigInt(migration.status.resourceVersion), context);
+    return signal.aborted ? done() : this.end(migration, api, failure);
+  }
+
+  private async begin(migration: Migration, type: ResourceType<ApiObject>, api: ApiClient): Promise<Outcome> {
+    const now = this.clock.now();
+    await tellDefinition(migration, api, (definition) => startedStatus(definition, migration.metadata.name, now));
+    const { resourceVersion } = (await api.list(type, { limit: 1, metadataOnly: true })).metadata;
+    const running = { type: 'Running', status: 'True', reason: 'StorageVersionMigrationInProgress', message: '' };
+    const conditions = [{ ...running, lastTransitionTime: formatTime(now) }];
+    await api.updateStatus(StorageVersionMigration, { ...migration, status: { resourceVersion, conditions } });
+    return done();
+  }
+
+  private async end(migration: Migration, api: ApiClient, failure: string | undefined): Promise<Outcome> {
+    const now = this.clock.now();
+    await tellDefinition(migration, api, (definition) => endedStatus(definition, failure === undefined, now));
+    const type = failure === undefined ? 'Succeeded' : 'Failed';
+    const conditions = [
+      { type: 'Running', status: 'False', reason: 'MigrationCompleted', message: 'Migration completed' },
+      { type, status: 'True', reason: `StorageVersionMigration${type}`, message: failure ?? '' },
+    ].map((condition) => ({ ...condition, lastTransitionTime: formatTime(now) }));
+    await api.updateStatus(StorageVersionMigration, { ...migration, status: { ...migration.status, conditions } });
+    return done();
+  }
+}
+
+/** Sends an empty change for each object last written at `begunAt` or before. Answers the refusal that ends the migration, if there is one. */
+async function rewrite(
+  type: ResourceType<ApiObject>,
+  begunAt: bigint,
+  { api, signal }: ReconcileContext,
+): Promise<string | undefined> {
+  let next: string | undefined;
+  do {
+    const page = await api.list(type, { limit: pageSize, continue: next, metadataOnly: true });
+    for (const object of page.items) {
+      const { resourceVersion } = object.metadata;
+      if (signal.aborted) return undefined;
+      if (BigInt(resourceVersion) > begunAt) continue;
+      try {
+        await api.patch(type, keyOf(object), { type: 'merge', body: { metadata: { resourceVersion } } });
+      } catch (error) {
+        // Another client's write or deletion has done the work.
+        if (isConflict(error) || isNotFound(error)) continue;
+        if (!isInvalid(error) && !isForbidden(error) && !isBadRequest(error)) throw error;
+        return `migration encountered unhandled error: ${textOf(error)}`;
+      }
+    }
+    next = page.metadata.continue;
+  } while (next);
+  return undefined;
+}
+
+/** Changes the status of the resource's definition, where it is a custom resource. */
+async function tellDefinition(
+  migration: Migration,
+  api: ApiClient,
+  statusOf: (definition: CustomResourceDefinition) => CustomResourceDefinition['status'],
+): Promise<void> {
+  const key = resourceKey(migration);
+  const definition = await api.get(CustomResourceDefinition, key);
+  if (definition === undefined) return;
+  const status = statusOf(definition);
+  if (semanticEqual(status, definition.status)) return;
+  const body = { metadata: { resourceVersion: definition.metadata.resourceVersion }, status };
+  await api.patch(CustomResourceDefinition, key, { type: 'merge', body }, { subresource: 'status' });
+}
+
+function resourceKey({ spec: { resource } }: Migration): ObjectKey {
+  return { namespace: '', name: `${resource.resource}.${resource.group ?? ''}` };
+}
+
+function hasEnded({ status }: Migration): boolean {
+  return isConditionTrue(status.conditions, 'Succeeded') || isConditionTrue(status.conditions, 'Failed');
+}

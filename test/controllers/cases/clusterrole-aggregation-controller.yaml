@@ -1,0 +1,18 @@
+collects rules in the order of the roles' names, each once:
+  - create ClusterRole/all: &all {aggregationRule: {clusterRoleSelectors: [{matchLabels: {part: $ns}}]}}
+  - create ClusterRole/b: {metadata: &part {labels: {part: $ns}}, rules: [&moons {apiGroups: [sky], resources: [moons], verbs: [get]}, &suns {apiGroups: [sky], resources: [suns], verbs: [get]}]}
+  - create ClusterRole/a: {metadata: *part, rules: [*suns]}
+  - expect ClusterRole/all: {rules: [*suns, *moons]}
+gives up the rules of a role that loses its label or goes:
+  - create ClusterRole/all: *all
+  - create ClusterRole/a: {metadata: *part, rules: [*suns]}
+  - create ClusterRole/b: {metadata: *part, rules: [*moons]}
+  - patch ClusterRole/a: {metadata: {labels: null}}
+  - expect ClusterRole/all: {rules: [*moons]}
+  - delete ClusterRole/b:
+  - expect ClusterRole/all: {rules: null}
+undoes rules that were written by hand:
+  - create ClusterRole/all: *all
+  - create ClusterRole/a: {metadata: *part, rules: [*suns]}
+  - patch ClusterRole/all: {rules: [*moons]}
+  - expect ClusterRole/all: {rules: [*suns]}

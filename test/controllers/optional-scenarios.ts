@@ -1,0 +1,51 @@
+import { ClusterTrustBundle, PodGroup, StorageVersion, StorageVersionMigration } from '@orrery/api';
+import { type ControllerScenario, key } from './controller-scenario.ts';
+
+const cluster = { settings: { apiserver: { runtimeConfig: ['api/all=true'] } } };
+
+/** Of the controllers whose API is off by default. */
+export const optionalScenarios: Readonly<Record<string, ControllerScenario>> = {
+  'kube-apiserver-serving-clustertrustbundle-publisher-controller': {
+    cluster,
+    given: (api, { certificates }) =>
+      api.create(ClusterTrustBundle, {
+        metadata: { name: 'kubernetes.io:kube-apiserver-serving:old' },
+        spec: { signerName: 'kubernetes.io/kube-apiserver-serving', trustBundle: certificates.authority.certificate },
+      }),
+    outcome: async (api) => [
+      (await api.list(ClusterTrustBundle)).items.map(({ metadata }) => /:[0-9a-f]{24}$/.test(metadata.name)),
+      [true],
+    ],
+  },
+  'podgroup-protection-controller': {
+    cluster,
+    given: async (api) => {
+      const metadata = { ...key, finalizers: ['scheduling.k8s.io/podgroup-protection'] };
+      await api.create(PodGroup, { metadata, spec: { schedulingPolicy: { basic: {} } } });
+      await api.delete(PodGroup, key);
+    },
+    outcome: async (api) => [await api.get(PodGroup, key), undefined],
+  },
+  // No objects: without an old key or version, their rewriting is no change that a next life could see.
+  'storage-version-migrator-controller': {
+    cluster,
+    given: (api) =>
+      api.create(StorageVersionMigration, {
+        metadata: { name: 'secrets' },
+        spec: { resource: { group: '', resource: 'secrets' } },
+      }),
+    outcome: async (api) => [
+      (await api.list(StorageVersionMigration)).items[0]?.status.conditions?.at(-1),
+      { type: 'Succeeded', status: 'True' },
+    ],
+  },
+  'storageversion-garbage-collector-controller': {
+    cluster,
+    given: async (api) => {
+      const version = await api.create(StorageVersion, { metadata: { name: 'core.pods' }, spec: {} });
+      const storageVersions = [{ apiServerID: 'gone', encodingVersion: 'v1', decodableVersions: ['v1'] }];
+      await api.updateStatus(StorageVersion, { ...version, status: { storageVersions, commonEncodingVersion: 'v1' } });
+    },
+    outcome: async (api) => [(await api.list(StorageVersion)).items, []],
+  },
+};
