@@ -19,10 +19,15 @@ export interface SimulatedDriverSettings {
 
 /** The settings of the runtime of a planned node. */
 export function containerRuntimeSettings(
-  { containers, layout }: Pick<PlannedCluster, 'containers' | 'layout'>,
+  {
+    containers,
+    layout,
+    network,
+  }: Pick<PlannedCluster, 'containers' | 'layout'> & Partial<Pick<PlannedCluster, 'network'>>,
   node: string,
 ): ContainerRuntimeSettings {
   const paths = layout.node(node);
+  const own = network?.hosts?.[node];
   return {
     nodeName: node,
     criSocket: paths.criSocket,
@@ -34,7 +39,8 @@ export function containerRuntimeSettings(
             folder: paths.runtime,
             runcPath: 'runc',
             cni: { binFolders: ['/usr/lib/cni', '/opt/cni/bin'], configFolder: paths.cniConfig },
-            cgroupParent: '/orrery',
+            cgroupParent: own ? `/orrery/${node}` : '/orrery',
+            ...(own && { nodeNamespaces: own.namespaces }),
             archivesFolder: layout.archives,
           }
         : { kind: 'simulated', podLogsFolder: paths.podLogs, podVolumesFolder: paths.pods },

@@ -37,6 +37,8 @@ export interface RuncDriverConfig {
   readonly cni: { readonly binFolders: readonly string[]; readonly configFolder: string };
   /** Cgroup of sandboxes for which the kubelet names none: `/orrery`. */
   readonly cgroupParent: string;
+  /** Files of the node's namespaces, which network plugins and pods with `hostNetwork` get. Default: those of this process. */
+  readonly nodeNamespaces?: { readonly network: string; readonly uts: string };
   /** Image archives that need no registry. */
   readonly archivesFolder: string;
   readonly registries?: RegistriesConfig;

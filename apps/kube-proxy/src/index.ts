@@ -15,8 +15,16 @@ export const kubeProxyService: Service<KubeProxyConfig> = {
     { group: '', resource: 'nodes' },
     { group: 'discovery.k8s.io', resource: 'endpointslices' },
   ],
-  // Nothing leads to simulated pods.
-  settings: ({ containers, network }, { node }) =>
-    containers === 'simulated' ? undefined : { nodeName: node, mode: 'iptables', clusterCidr: network.clusterCidr },
+  settings: ({ containers, network }, { node }) => {
+    // Nothing leads to simulated pods.
+    if (containers === 'simulated') return undefined;
+    const own = network.hosts?.[node];
+    return {
+      nodeName: node,
+      mode: 'iptables',
+      clusterCidr: network.clusterCidr,
+      ...(own && { networkNamespace: own.namespaces.network }),
+    };
+  },
   module: kubeProxyModule,
 };

@@ -7,6 +7,8 @@ export interface KubeProxyConfig {
   readonly mode: 'iptables' | 'none';
   /** IPv4 CIDR of all pods. */
   readonly clusterCidr: string;
-  /** Default: iptables in this process' network namespace. */
+  /** File of the node's network namespace. Default: that of this process. */
+  readonly networkNamespace?: string;
+  /** Default: iptables in the node's network namespace. */
   readonly packetFilter?: PacketFilter;
 }

@@ -1,7 +1,7 @@
 import type { DynamicModule } from '@nestjs/common';
 import { BusApiClient, createInformers } from '@orrery/client';
 import { IptablesPacketFilter } from '@orrery/packet-filter';
-import { systemProcesses } from '@orrery/runtime';
+import { inNetwork, systemProcesses } from '@orrery/runtime';
 import { contextProviders, type ServiceContext } from '@orrery/service';
 import type { KubeProxyConfig } from './kube-proxy-config.ts';
 import { Proxier } from './proxier/proxier.ts';
@@ -15,7 +15,9 @@ function proxier(config: KubeProxyConfig, { bus, subjects, host }: ServiceContex
     nodeName: config.nodeName,
     clusterCidr: config.clusterCidr,
     informers: createInformers({ api, bus, subjects, host }),
-    packetFilter: config.packetFilter ?? new IptablesPacketFilter(host.processes ?? systemProcesses),
+    packetFilter:
+      config.packetFilter ??
+      new IptablesPacketFilter(host.processes ?? systemProcesses, inNetwork(config.networkNamespace)),
   });
 }
 

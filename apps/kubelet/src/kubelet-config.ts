@@ -9,6 +9,10 @@ import type { VolumeDriver } from './volumes/volume-driver.ts';
 export interface KubeletConfig {
   readonly nodeName: string;
   readonly nodeIp: string;
+  /** File of the node's network namespace, where the kubelet listens. Default: that of this process. */
+  readonly networkNamespace?: string;
+  /** The cgroup below which the node's pods are. Default `/orrery`. */
+  readonly cgroupRoot?: string;
   /** Labels of the node besides the standard ones; kept up to date on an existing node. */
   readonly labels?: Readonly<Record<string, string>>;
   readonly cri: CriEndpoint;

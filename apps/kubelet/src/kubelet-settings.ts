@@ -17,6 +17,8 @@ export interface KubeletSettings
     | 'podLogsFolder'
     | 'https'
     | 'capacity'
+    | 'cgroupRoot'
+    | 'networkNamespace'
     | 'clusterDns'
     | 'clusterDomain'
     | 'nodeStatusIntervalMs'
@@ -36,9 +38,11 @@ export function kubeletSettings(cluster: PlannedCluster, node: string): KubeletS
   const real = containers === 'runc';
   const paths = layout.node(node);
   const keyPair = certificates.kubelets[node];
+  const own = network.hosts?.[node];
   return {
     nodeName: node,
-    nodeIp: real ? network.gatewayIp : '127.0.0.1',
+    nodeIp: own?.address ?? (real ? network.gatewayIp : '127.0.0.1'),
+    ...(own && { networkNamespace: own.namespaces.network, cgroupRoot: `/orrery/${node}` }),
     criSocket: paths.criSocket,
     simulated: !real,
     ...(network.clusterDns && { clusterDns: network.clusterDns }),

@@ -128,6 +128,7 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
       sandbox: {
         podLogsFolder: config.podLogsFolder,
         nodeHostname: config.nodeName,
+        cgroupRoot: config.cgroupRoot,
         clusterDns: config.clusterDns ?? [],
         clusterDomain: config.clusterDomain ?? 'cluster.local',
         machineDns: parseResolvConf(facts.resolvConf),
@@ -147,6 +148,7 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
       logger: host.logger,
       machine,
       facts,
+      cgroupRoot: config.cgroupRoot,
       memoryCapacity: context.memoryCapacity,
       pods: () => kubeletApi.currentPods(),
     };
@@ -154,7 +156,7 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
     const configuration = kubeletConfiguration(config, Number(capacity.pods));
     const kubeletApi: KubeletApi = new KubeletApi(context, workers, stats, configuration);
     const access = new ClientAccess(api, host.clock, host.logger, config.nodeName);
-    const server = this.https && (await kubeletServer(this.https, kubeletApi, config.podLogsFolder, host, access));
+    const server = this.https && (await kubeletServer(this.https, kubeletApi, config, host, access));
     this.server = server;
     if (server) await startup.run(server);
     const registration: NodeRegistration = new NodeRegistration(host, api, cri, events, node.lister, {
@@ -209,10 +211,10 @@ async function hostProbeNetwork(): Promise<ProbeNetwork> {
 async function kubeletServer(
   https: KubeletHttpsConfig,
   api: KubeletApi,
-  podLogsFolder: string,
+  { podLogsFolder, networkNamespace }: KubeletConfig,
   host: Host,
   access: ClientAccess,
 ): Promise<KubeletServer> {
   const { KubeletServer: Server } = await import('./server/kubelet-server.driver.ts');
-  return new Server(https, api, podLogsFolder, host, access);
+  return new Server(https, api, podLogsFolder, host, access, networkNamespace);
 }

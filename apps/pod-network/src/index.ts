@@ -3,6 +3,7 @@ import { podNetworkModule } from './pod-network.module.ts';
 import type { PodNetworkConfig } from './pod-network-config.ts';
 import { configurePodNetwork, type PodNetworkSettings, podNetworkSettings } from './pod-network-settings.ts';
 
+export { cniFile } from './cni-configuration/cni-configuration.ts';
 export { IpNodeNetwork } from './node-network/ip-node-network.ts';
 export { cleanupPodNetwork } from './pod-network-agent/pod-network-agent.ts';
 export type { PodNetworkConfig } from './pod-network-config.ts';

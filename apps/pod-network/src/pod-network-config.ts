@@ -18,7 +18,15 @@ export interface PodNetworkConfig {
   /** IPv4 CIDR of all pods, and of all cluster IPs. */
   readonly clusterCidr: string;
   readonly serviceCidr: string;
-  /** Default: the network namespace of this process. */
+  /** Where the node is a network namespace of the machine that this process runs on. Default: the node is the machine. */
+  readonly nodeHost?: {
+    /** File of the namespace. */
+    readonly networkNamespace: string;
+    /** The two ends of the link between node and machine. */
+    readonly address: string;
+    readonly machineAddress: string;
+  };
+  /** Default: the node's network namespace. */
   readonly network?: NodeNetwork;
   readonly packetFilter?: PacketFilter;
 }

@@ -6,7 +6,7 @@ import type { PodNetworkConfig } from './pod-network-config.ts';
 export interface PodNetworkSettings
   extends Pick<
     PodNetworkConfig,
-    'nodeName' | 'mode' | 'addressesFolder' | 'bridge' | 'sink' | 'clusterCidr' | 'serviceCidr'
+    'nodeName' | 'mode' | 'addressesFolder' | 'bridge' | 'sink' | 'clusterCidr' | 'serviceCidr' | 'nodeHost'
   > {
   readonly cniConfigFolder: string;
 }
@@ -16,6 +16,7 @@ export function podNetworkSettings(
   { layout, network }: Pick<PlannedCluster, 'layout' | 'network'>,
   node: string,
 ): PodNetworkSettings {
+  const own = network.hosts?.[node];
   return {
     nodeName: node,
     mode: 'bridge',
@@ -25,6 +26,9 @@ export function podNetworkSettings(
     sink: 'orrery-sink',
     clusterCidr: network.clusterCidr,
     serviceCidr: network.serviceCidr,
+    ...(own && {
+      nodeHost: { networkNamespace: own.namespaces.network, address: own.address, machineAddress: network.gatewayIp },
+    }),
   };
 }
 

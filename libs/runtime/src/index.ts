@@ -12,6 +12,7 @@ export * from './log/logger.ts';
 export * from './log/memory-logger.ts';
 export * from './log/pino-logger.ts';
 export * from './machine/interface-counters.ts';
+export * from './machine/network-namespace.ts';
 export * from './process/helper-processes.ts';
 export { nodeProgram } from './process/node-child.ts';
 export * from './process/processes.ts';

@@ -1,7 +1,7 @@
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CriError } from '@orrery/cri';
-import type { Processes } from '@orrery/runtime';
+import { inNetwork, type Processes } from '@orrery/runtime';
 import type { SandboxRecord } from '../cri-service/records.ts';
 import { exists } from '../files/exists.driver.ts';
 
@@ -36,6 +36,8 @@ export class Cni {
     /** Where attachments are remembered. */
     private readonly stateFolder: string,
     private readonly processes: Processes,
+    /** File of the node's network namespace, where plugins run. Default: that of this process. */
+    private readonly nodeNetwork?: string,
   ) {}
 
   async problem(): Promise<string | undefined> {
@@ -94,7 +96,8 @@ export class Cni {
       ...(plugin.capabilities?.portMappings && { runtimeConfig: { portMappings: portMappings(sandbox) } }),
     });
     const { name = '', namespace = '', uid = '' } = sandbox.config.metadata ?? {};
-    const { exitCode, stdout, stderr } = await this.processes.run(await this.findPlugin(plugin.type), [], {
+    const [program = '', ...args] = [...inNetwork(this.nodeNetwork), await this.findPlugin(plugin.type)];
+    const { exitCode, stdout, stderr } = await this.processes.run(program, args, {
       input,
       env: {
         PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',

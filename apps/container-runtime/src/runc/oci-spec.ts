@@ -25,6 +25,8 @@ export interface SpecInput {
     readonly uts?: string;
     readonly pid?: string;
   };
+  /** The host's namespace files, where they are not those of this process. */
+  readonly nodeNamespaces?: SpecInput['namespaces'] | undefined;
   /** Path in the container → file of the sandbox: hosts, resolv.conf, hostname, shm. */
   readonly podFiles: Readonly<Record<string, string>>;
   readonly cgroupsPath: string;
@@ -89,7 +91,7 @@ export function ociSpec(input: SpecInput): { process: OciProcess; [section: stri
       namespaces: [
         { type: 'mount' },
         ...(ownPid ? [{ type: 'pid' }] : []),
-        ...Object.entries(namespaces).map(([type, path]) => ({ type, path })),
+        ...Object.entries({ ...input.nodeNamespaces, ...namespaces }).map(([type, path]) => ({ type, path })),
       ],
     },
   };

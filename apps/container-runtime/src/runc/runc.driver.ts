@@ -76,7 +76,13 @@ class RuncDriver implements RuntimeDriver {
     const registry = new RegistrySource(config.registries ?? {});
     this.images = new ImageStore(join(folder, 'images'), archives, registry, host, processes);
     this.runc = { path: config.runcPath, stateFolder: join(folder, 'runc') };
-    this.cni = new Cni(config.cni.binFolders, config.cni.configFolder, join(folder, 'cni'), processes);
+    this.cni = new Cni(
+      config.cni.binFolders,
+      config.cni.configFolder,
+      join(folder, 'cni'),
+      processes,
+      config.nodeNamespaces?.network,
+    );
     this.starts = new Turnstile(availableParallelism() * startsPerProcessor, startPatience, host.timers);
     this.namespaces = new SandboxNamespaces(join(folder, 'sandboxes'), processes);
   }
@@ -151,6 +157,7 @@ class RuncDriver implements RuntimeDriver {
         rootfs,
         user,
         namespaces,
+        nodeNamespaces: this.config.nodeNamespaces,
         podFiles: this.namespaces.podFiles(sandbox),
         cgroupsPath: this.cgroupOf(plan.id, sandbox),
         devices: await this.devicesOf(plan.config),
@@ -241,7 +248,8 @@ class RuncDriver implements RuntimeDriver {
   }
 
   portForward(sandbox: SandboxRecord, port: number, io: PortIo, signal: AbortSignal): Promise<void> {
-    return connectToPort(this.processes, this.namespaces.pathsOf(sandbox).network ?? '', port, io, signal);
+    const { network = '' } = { ...this.config.nodeNamespaces, ...this.namespaces.pathsOf(sandbox) };
+    return connectToPort(this.processes, network, port, io, signal);
   }
 
   private processOf(container: ContainerRecord): ContainerProcess {

@@ -11,6 +11,7 @@ export interface SandboxSettings extends DnsSettings {
   /** Absolute folder of all pods' logs. */
   readonly podLogsFolder: string;
   readonly nodeHostname: string;
+  readonly cgroupRoot?: string | undefined;
 }
 
 /** What the runtime needs to know of a pod; a pure function, made again whenever it is needed. */
@@ -25,7 +26,7 @@ export function sandboxConfig(pod: Pod, attempt: number, settings: SandboxSettin
     labels: sandboxLabels(pod),
     annotations: { ...pod.metadata.annotations },
     linux: {
-      cgroupParent: cgroupParent(pod),
+      cgroupParent: cgroupParent(pod, settings.cgroupRoot),
       securityContext: sandboxSecurity(pod),
       sysctls: Object.fromEntries(
         (pod.spec.securityContext?.sysctls ?? []).map(({ name: key, value }) => [key, value]),

@@ -57,10 +57,10 @@ export function oomScoreAdjust(pod: Pod, container: Container, memoryCapacity: n
 }
 
 /** The pod's cgroup below the node's root. */
-export function cgroupParent(pod: Pod): string {
+export function cgroupParent(pod: Pod, root = '/orrery'): string {
   const quality = qosClass(pod);
   const folder = quality === 'Guaranteed' ? '' : `/${quality.toLowerCase()}`;
-  return `/orrery/kubepods${folder}/pod${pod.metadata.uid}`;
+  return `${root}/kubepods${folder}/pod${pod.metadata.uid}`;
 }
 
 export function noResources(): cri.LinuxContainerResources {

@@ -8,7 +8,7 @@ import { pipeline } from 'node:stream/promises';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { certificateUser } from '@orrery/client';
 import { CriError } from '@orrery/cri';
-import type { Host, Milliseconds } from '@orrery/runtime';
+import { type Host, listenAt, type Milliseconds } from '@orrery/runtime';
 import { modernCiphers } from '@orrery/service';
 import type { KubeletHttpsConfig } from '../kubelet-config.ts';
 import type { ClientAccess } from './client-access.ts';
@@ -35,6 +35,7 @@ export class KubeletServer {
     private readonly podLogsFolder: string,
     private readonly host: Host,
     private readonly access: ClientAccess,
+    private readonly networkNamespace?: string,
   ) {}
 
   get port(): number {
@@ -50,10 +51,7 @@ export class KubeletServer {
       (request: IncomingMessage, socket: Duplex, head: Buffer) => void this.upgrade(request, socket, head),
     );
     server.on('tlsClientError', (error) => this.host.logger.debug('kubelet client refused', { error }));
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject);
-      server.listen(port, bindAddress, resolve);
-    });
+    await listenAt(server, { bindAddress, port, networkNamespace: this.networkNamespace });
     this.server = server;
     this.host.death?.addEventListener('abort', () => void this.stop());
   }

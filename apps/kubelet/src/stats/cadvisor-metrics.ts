@@ -1,7 +1,7 @@
 import type { InterfaceCounters } from '@orrery/runtime';
 import { MetricsRegistry } from '@orrery/service';
 import type { MachineFacts } from '../node/machine.ts';
-import { cgroupParent, containerResources } from '../resources/linux-resources.ts';
+import { containerResources } from '../resources/linux-resources.ts';
 import type { ContainerUsage, NodeUsage, PodUsage, ResourceUsage } from './node-usage.ts';
 
 const baseLabels = ['container', 'id', 'image', 'name', 'namespace', 'pod'];
@@ -143,14 +143,14 @@ function addNetwork(
   );
 }
 
-function podLabels({ pod, sandboxId }: PodUsage): string[] {
+function podLabels({ pod, sandboxId, cgroup }: PodUsage): string[] {
   const { name, namespace = '' } = pod.metadata;
-  return ['', cgroupParent(pod), '', sandboxId, namespace, name];
+  return ['', cgroup, '', sandboxId, namespace, name];
 }
 
-function containerLabels({ pod }: PodUsage, { id, name, image }: ContainerUsage): string[] {
+function containerLabels({ pod, cgroup }: PodUsage, { id, name, image }: ContainerUsage): string[] {
   const { name: podName, namespace = '' } = pod.metadata;
-  return [name, `${cgroupParent(pod)}/${id}`, image, id, namespace, podName];
+  return [name, `${cgroup}/${id}`, image, id, namespace, podName];
 }
 
 /** The limits that the runtime was given. Those that there are not are `undefined`; no memory limit reads 0, as in cAdvisor. */

@@ -30,6 +30,7 @@ export interface ContainerUsage extends ResourceUsage {
 export interface PodUsage extends ResourceUsage {
   readonly pod: Pod;
   readonly sandboxId: string;
+  readonly cgroup: string;
   readonly containers: readonly ContainerUsage[];
   /** The primary one first; none for pods on the host's network. */
   readonly interfaces: readonly InterfaceCounters[];

@@ -5,6 +5,7 @@ import { type Clock, type Milliseconds, parseTime } from '@orrery/runtime';
 import { millisecondsOf } from '../cri/cri-values.ts';
 import { containerNameLabel, podUidLabel } from '../cri/pod-labels.ts';
 import type { Machine, MachineUsage } from '../node/machine.ts';
+import { cgroupParent } from '../resources/linux-resources.ts';
 import { CpuRates } from './cpu-rates.ts';
 import type { ContainerUsage, NodeUsage, PodUsage, ResourceUsage } from './node-usage.ts';
 
@@ -14,6 +15,7 @@ export interface UsageSource {
   readonly clock: Clock;
   readonly machine: Machine;
   readonly memoryCapacity: number;
+  readonly cgroupRoot?: string | undefined;
   /** The node's pods, with the status that the kubelet knows. */
   pods(): readonly Pod[];
 }
@@ -78,6 +80,7 @@ export class UsageReader {
       ...(linux?.memory && memoryOf(linux.memory)),
       ...(linux?.cpu?.usageCoreNanoSeconds && { cpuNanoseconds: Number(linux.cpu.usageCoreNanoSeconds.value) }),
       pod,
+      cgroup: cgroupParent(pod, this.source.cgroupRoot),
       sandboxId: attributes?.id ?? '',
       containers,
       processes: Number(linux?.process?.processCount?.value ?? 0n),

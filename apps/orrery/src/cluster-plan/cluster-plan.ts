@@ -10,6 +10,7 @@ import type {
   PlannedInstance,
 } from '@orrery/service';
 import { services } from '../services.ts';
+import { machineIp, nodeHosts } from './node-hosts.ts';
 import type { AnyService, ServicePlan } from './service-plan.ts';
 
 export type { ServicePlan } from './service-plan.ts';
@@ -50,8 +51,17 @@ export const apiServiceIp = '10.96.0.1';
  * nowhere else.
  */
 export const gatewayIp = '10.244.0.1';
-/** The same for all clusters that `orrery up` makes. */
+/** The addresses of a cluster whose nodes have the machine's network. */
 export const clusterNetwork: ClusterNetwork = { clusterCidr, serviceCidr, gatewayIp };
+
+/** The addresses of a cluster. A single node with real containers is the machine itself; several are hosts of their own. */
+export function networkOf(
+  { containers, nodes }: Pick<ClusterShape, 'containers' | 'nodes'>,
+  layout: ClusterLayout,
+): ClusterNetwork {
+  if (containers === 'simulated' || nodes.length < 2) return clusterNetwork;
+  return { ...clusterNetwork, gatewayIp: machineIp, hosts: nodeHosts(nodes, layout) };
+}
 
 /** Names and addresses for which the API server's certificate holds. */
 export function apiServerNames(): string[] {
@@ -67,7 +77,7 @@ export function apiServerNames(): string[] {
 /** Names and addresses for which the certificate of storage's etcd API holds. */
 export const etcdServerNames = ['localhost', '127.0.0.1'];
 
-/** Where a node is reached. */
+/** Where a node is reached that has the machine's network. */
 export function nodeAddress({ containers }: Pick<ClusterShape, 'containers'>): string {
   return containers === 'runc' ? gatewayIp : '127.0.0.1';
 }
@@ -80,7 +90,7 @@ export function planCluster(
   more: readonly AnyService[] = [],
 ): ServicePlan[] {
   const all: readonly AnyService[] = [...Object.values<AnyService>(services), ...more];
-  const network = { ...clusterNetwork, ...(shape.clusterDns && { clusterDns: shape.clusterDns }) };
+  const network = { ...networkOf(shape, layout), ...(shape.clusterDns && { clusterDns: shape.clusterDns }) };
   const cluster = { ...shape, network, layout, certificates, apiRights: apiRightsOf(all) };
   const planned = shape.etcd === undefined ? cluster : { ...cluster, storageReplicas: 0 };
   return [

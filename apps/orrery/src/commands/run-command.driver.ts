@@ -2,6 +2,7 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { HostVolumes } from '@orrery/kubelet';
 import {
   createLogger,
   FileDisk,
@@ -12,7 +13,7 @@ import {
   systemHost,
   systemProcesses,
 } from '@orrery/runtime';
-import type { MonitoringPorts } from '@orrery/service';
+import type { ClusterNetwork, MonitoringPorts } from '@orrery/service';
 import { serveAdmin } from '../admin/admin-socket.driver.ts';
 import { CertificateKeeper } from '../certificates/certificate-keeper.ts';
 import type { CertificateNames, ClusterCertificates } from '../certificates/cluster-certificates.ts';
@@ -21,19 +22,23 @@ import { type ClusterLayout, clusterLayout } from '../cluster-plan/cluster-layou
 import {
   apiServerNames,
   etcdServerNames,
+  networkOf,
   nodeAddress,
   planCluster,
   type ServicePlan,
 } from '../cluster-plan/cluster-plan.ts';
+import { nodeNames } from '../cluster-plan/node-hosts.ts';
 import type { UpOptions } from '../command-line/command-line.ts';
 import { claimDataFolder } from '../data-folder/data-folder.ts';
 import { keepPrivate } from '../data-folder/private-files.driver.ts';
 import { ClusterLauncher } from '../launcher/cluster-launcher.ts';
 import { Readiness } from '../launcher/readiness.ts';
+import { prepareMachineNetwork } from '../machine-network/machine-network.driver.ts';
 import { ProcessRecords } from '../process-records/process-records.driver.ts';
 import { writeNewFile } from '../storage-backup/backup-file.driver.ts';
 import { apiChoices } from './api-choices.driver.ts';
 import { etcdChoice } from './etcd-choice.driver.ts';
+import { lastStart } from './last-start.driver.ts';
 import { schedulerChoices } from './scheduler-choices.driver.ts';
 
 /** Which containers a cluster runs, after `auto` has been resolved. */
@@ -67,16 +72,21 @@ export async function runCluster(root: string, options: RunOptions, helper?: Hel
   });
   const startedAt = host.clock.now();
   const records = new ProcessRecords(disk);
+  // `orrery down` removes this file.
+  const wasLeft = (await disk.readFile('run/processes.json')) !== undefined;
   await records.endLeftovers();
   await keepPrivate(root);
   await records.note('launcher', process.pid);
 
-  const nodes = Array.from({ length: options.nodes }, (_, index) => `node-${index + 1}`);
+  const nodes = nodeNames(options.nodes);
+  const network = networkOf({ ...options, nodes }, layout);
   const planWith = planner(layout, options, nodes, logger);
-  const names = () => certificateNames(options, nodes);
+  const names = () => certificateNames(options, nodes, network);
   const certificates = new CertificateKeeper({ disk, host, names, apiPort: options.port });
   const made = await certificates.ensure();
+  if (wasLeft) await removeOtherNodes(layout, options);
   await disk.writeFile('cluster.json', Buffer.from(`${JSON.stringify(options)}\n`));
+  if (options.containers === 'runc') await prepareMachineNetwork(processes, root, network);
   const launcher = new ClusterLauncher({
     plans: planWith(made),
     layout,
@@ -95,6 +105,14 @@ export async function runCluster(root: string, options: RunOptions, helper?: Hel
   await records.note('launcher', undefined);
   await helper?.stop();
   process.exit(0);
+}
+
+/** Takes real nodes away that ended without `orrery down`, where the cluster is to have others now: no later `down` would know of them. */
+async function removeOtherNodes(layout: ClusterLayout, { containers, nodes }: RunOptions): Promise<void> {
+  const last = lastStart(layout.root);
+  if (last?.containers !== 'runc' || (containers === 'runc' && nodes === last.nodes)) return;
+  await (await import('./clean-machine.driver.ts')).cleanMachine(layout);
+  for (const node of nodeNames(last.nodes)) await new HostVolumes().unmount(layout.node(node).pods);
 }
 
 /** What the cluster consists of, once it has certificates. */
@@ -128,14 +146,18 @@ function monitoringPorts(options: RunOptions): MonitoringPorts {
 }
 
 /** Of all certificates that the cluster's servers have. */
-function certificateNames(options: RunOptions, nodes: readonly string[]): CertificateNames {
-  const address = nodeAddress(options);
+function certificateNames(
+  options: RunOptions,
+  nodes: readonly string[],
+  { hosts, gatewayIp }: ClusterNetwork,
+): CertificateNames {
+  const address = hosts ? gatewayIp : nodeAddress(options);
   return {
-    apiserver: [...new Set([...apiServerNames(), ...machineNames()])],
+    apiserver: [...new Set([...apiServerNames(), gatewayIp, ...machineNames()])],
     ...(Object.keys(monitoringPorts(options)).length > 0 && {
       monitoring: [...new Set(['localhost', '127.0.0.1', address, ...machineNames()])],
     }),
-    nodes: Object.fromEntries(nodes.map((node) => [node, ['127.0.0.1', address]])),
+    nodes: Object.fromEntries(nodes.map((node) => [node, ['127.0.0.1', hosts?.[node]?.address ?? address]])),
     ...(options.etcdPort !== undefined && { etcd: etcdServerNames }),
     ...(options.bus === 'nats' && { broker: ['localhost', '127.0.0.1'] }),
   };

@@ -1,9 +1,11 @@
 import { ensureJumps, type Jump, type PacketFilter, removeChains } from '@orrery/packet-filter';
 
 const forwardChain = 'ORRERY-FORWARD';
+const inputChain = 'ORRERY-INPUT';
 const postroutingChain = 'ORRERY-POSTROUTING';
 
 const jumps: readonly Jump[] = [
+  { table: 'filter', chain: 'INPUT', rule: ['-m', 'comment', '--comment', 'orrery loopback guard', '-j', inputChain] },
   { table: 'filter', chain: 'FORWARD', rule: ['-m', 'comment', '--comment', 'orrery pod traffic', '-j', forwardChain] },
   {
     table: 'nat',
@@ -12,10 +14,15 @@ const jumps: readonly Jump[] = [
   },
 ];
 
-/** Rules as `iptables-restore --noflush` input: pods may be forwarded to, and leave the cluster with the node's address. */
+/**
+ * Rules as `iptables-restore --noflush` input: pods may be forwarded to, and leave the cluster with the node's address. Packets from other hosts to
+ * loopback addresses are dropped, because `route_localnet` would let them in (CVE-2020-8558).
+ */
 export function masqueradingRules(podCidr: string, clusterCidr: string): string {
   return `*filter
+:${inputChain} - [0:0]
 :${forwardChain} - [0:0]
+-A ${inputChain} ! -i lo -d 127.0.0.0/8 -m conntrack ! --ctstate RELATED,ESTABLISHED,DNAT -j DROP
 -A ${forwardChain} -s ${clusterCidr} -j ACCEPT
 -A ${forwardChain} -d ${clusterCidr} -j ACCEPT
 COMMIT
@@ -33,5 +40,7 @@ export async function applyMasquerading(filter: PacketFilter, podCidr: string, c
 
 export async function removeMasquerading(filter: PacketFilter): Promise<void> {
   for (const jump of jumps) await filter.removeJump(jump);
-  await removeChains(filter, ['filter', 'nat'], (chain) => chain === forwardChain || chain === postroutingChain);
+  await removeChains(filter, ['filter', 'nat'], (chain) =>
+    [inputChain, forwardChain, postroutingChain].includes(chain),
+  );
 }

@@ -14,13 +14,20 @@ import { planRoutes } from './plan-routes.ts';
 export interface AgentParts {
   readonly informers: Informers;
   readonly network: NodeNetwork;
+  /** The network of this process, which differs from `network` where the node is a namespace. */
+  readonly machineNetwork: NodeNetwork;
   readonly packetFilter: PacketFilter;
   readonly host: Host;
 }
 
-/** Kernel parameters, all set to 1: pods need forwarding; without the other one, only node ports on loopback addresses are missing. */
+/** The kernel parameter that pods cannot do without. */
 const forwarding = 'net/ipv4/ip_forward';
-const loopbackNodePorts = 'net/ipv4/conf/all/route_localnet';
+/** Kernel parameters that are set to 1 where possible, and what is missing without each. */
+const optionalParameters = {
+  'net/ipv4/conf/all/route_localnet': 'node ports will not answer on loopback addresses',
+  'net/bridge/bridge-nf-call-iptables':
+    'services and network policies will not work between pods of one node: load the kernel module br_netfilter',
+};
 /** What the parameters were before us, so that cleaning up can put them back. */
 const parametersFile = 'kernel-parameters.json';
 
@@ -69,12 +76,15 @@ export class PodNetworkAgent {
   }
 
   private async connect(podCidr: string): Promise<void> {
-    const { bridge, sink, clusterCidr, serviceCidr, cniConfig, addressesFolder } = this.config;
-    const { network, packetFilter, host } = this.parts;
-    await this.setParameters();
+    const { bridge, sink, clusterCidr, serviceCidr, cniConfig, addressesFolder, nodeHost } = this.config;
+    const { network, machineNetwork, packetFilter, host } = this.parts;
     await network.ensureBridge(bridge, gatewayInterface(podCidr));
     await network.ensureSink(sink, [clusterCidr, serviceCidr], gatewayOf(podCidr));
     await applyMasquerading(packetFilter, podCidr, clusterCidr);
+    // After the rules, one of which guards loopback addresses.
+    await this.setParameters();
+    // Probes, webhooks and proxies of the API server come from the machine.
+    if (nodeHost) await machineNetwork.ensureRoute(podCidr, nodeHost.address);
     await cniConfig.writeFile(cniFile, Buffer.from(cniConfiguration({ bridge, podCidr, addressesFolder })));
     this.connectedCidr = podCidr;
     host.logger.info('pod network is ready', { podCidr, bridge });
@@ -86,20 +96,31 @@ export class PodNetworkAgent {
     const known = await host.disk.readFile(parametersFile);
     const before: Record<string, string> = {};
     before[forwarding] = await network.setParameter(forwarding, '1');
-    try {
-      before[loopbackNodePorts] = await network.setParameter(loopbackNodePorts, '1');
-    } catch (error) {
-      if (!(error instanceof NodeNetworkError)) throw error;
-      host.logger.warn('node ports will not answer on loopback addresses', { error });
+    for (const [path, consequence] of Object.entries(optionalParameters)) {
+      try {
+        before[path] = await network.setParameter(path, '1');
+      } catch (error) {
+        if (!(error instanceof NodeNetworkError)) throw error;
+        host.logger.warn(consequence, { error });
+      }
     }
-    if (!known) await host.disk.writeFile(parametersFile, Buffer.from(JSON.stringify(before)));
+    // The parameters of a namespace end with it.
+    if (!known && !this.config.nodeHost) await host.disk.writeFile(parametersFile, Buffer.from(JSON.stringify(before)));
   }
 
   private async updateRoutes(): Promise<void> {
-    const { network } = this.parts;
+    const { network, host } = this.parts;
     const wanted = planRoutes(this.nodes.lister.list(), this.config.nodeName);
     for (const [cidr, via] of wanted) {
-      if (this.routes.get(cidr) !== via) await network.ensureRoute(cidr, via);
+      if (this.routes.get(cidr) === via) continue;
+      try {
+        await network.ensureRoute(cidr, via);
+      } catch (error) {
+        if (!(error instanceof NodeNetworkError)) throw error;
+        // A node that shares no link with this one must not cut off the others. The next change of a node tries again.
+        host.logger.warn('pods of another node cannot be reached', { cidr, via, error });
+        wanted.delete(cidr);
+      }
     }
     for (const cidr of this.routes.keys()) {
       if (!wanted.has(cidr)) await network.removeRoute(cidr);
@@ -111,7 +132,7 @@ export class PodNetworkAgent {
 /** Takes away everything that an agent with this configuration has made; `host.disk` is the agent's own folder. */
 export async function cleanupPodNetwork(
   config: Pick<PodNetworkConfig, 'bridge' | 'sink' | 'cniConfig'>,
-  { network, packetFilter, host }: Omit<AgentParts, 'informers'>,
+  { network, packetFilter, host }: Omit<AgentParts, 'informers' | 'machineNetwork'>,
 ): Promise<void> {
   await removeMasquerading(packetFilter);
   await network.removeLink(config.bridge);

@@ -34,6 +34,15 @@ export interface ClusterNetwork {
   readonly gatewayIp: string;
   /** DNS servers that pods ask for the names of Services. Default: those of the machine, which know no Services. */
   readonly clusterDns?: readonly string[];
+  /** The nodes that are hosts of their own, by name. Other nodes have the machine's network. */
+  readonly hosts?: Readonly<Record<string, NodeHost>>;
+}
+
+/** A node with a network and a host name of its own on this machine. */
+export interface NodeHost {
+  readonly address: string;
+  /** Files to which its namespaces are bound. */
+  readonly namespaces: { readonly network: string; readonly uts: string };
 }
 
 /** What a user may do in the API. */

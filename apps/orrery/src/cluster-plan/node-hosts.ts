@@ -1,0 +1,22 @@
+import { join } from 'node:path';
+import type { ClusterLayout, NodeHost } from '@orrery/service';
+
+/** The link between the machine and its nodes. The n-th node has the n-th address. */
+export const nodeCidr = '10.243.0.0/24';
+/** The machine on that link. */
+export const machineIp = '10.243.0.254';
+
+export function nodeNames(count: number): string[] {
+  return Array.from({ length: count }, (_, index) => `node-${index + 1}`);
+}
+
+/** Each node as a host of its own, by name. */
+export function nodeHosts(nodes: readonly string[], layout: ClusterLayout): Record<string, NodeHost> {
+  return Object.fromEntries(
+    nodes.map((node, index) => {
+      const { root } = layout.node(node);
+      const namespaces = { network: join(root, 'net'), uts: join(root, 'uts') };
+      return [node, { address: `10.243.0.${index + 1}`, namespaces }];
+    }),
+  );
+}

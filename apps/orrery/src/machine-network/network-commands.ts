@@ -1,0 +1,23 @@
+import type { Processes } from '@orrery/runtime';
+
+/** The machine's network cannot be set up for a cluster; the message says what is in the way. */
+export class MachineNetworkError extends Error {
+  override readonly name = 'MachineNetworkError';
+}
+
+/** The output of a command that has to succeed. Throws `MachineNetworkError`. */
+export async function mustRun(processes: Processes, command: readonly string[], input = ''): Promise<string> {
+  const [program = '', ...args] = command;
+  const { exitCode, stdout, stderr } = await processes.run(program, args, { input });
+  if (exitCode !== 0) throw new MachineNetworkError(`${command.join(' ')} failed: ${stderr.trim()}`);
+  return stdout;
+}
+
+/** Runs commands of `ip` in one program. The lines are split into words, so they must hold no paths or other text of users. */
+export async function ipBatch(
+  processes: Processes,
+  lines: readonly string[],
+  prefix: readonly string[] = [],
+): Promise<void> {
+  await mustRun(processes, [...prefix, 'ip', '-batch', '-'], `${lines.join('\n')}\n`);
+}

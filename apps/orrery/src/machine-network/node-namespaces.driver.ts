@@ -1,0 +1,80 @@
+import { mkdir, rm, statfs, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { inNetwork, type Processes } from '@orrery/runtime';
+import type { NodeHost } from '@orrery/service';
+import { machineIp } from '../cluster-plan/node-hosts.ts';
+import { machineBridge } from './machine-claim.driver.ts';
+import { ipBatch, mustRun } from './network-commands.ts';
+
+/** What statfs says of a bound namespace file. */
+const namespaceFileSystem = 0x6e736673;
+/** A node passes traffic to services on over the link that it came from; a redirect would have the sender go past its rules. */
+const firstSettings = `printf %s "$1" > /proc/sys/kernel/hostname
+for links in all default; do echo 0 > /proc/sys/net/ipv4/conf/$links/send_redirects; done`;
+
+/** Makes the node's namespaces. Those of an earlier start stay, because pods may run in them. */
+export async function ensureNamespaces(processes: Processes, node: string, host: NodeHost): Promise<void> {
+  const { network, uts } = host.namespaces;
+  if ((await isBound(network)) && (await isBound(uts))) return;
+  await removeNamespaces(processes, host);
+  await mkdir(dirname(network), { recursive: true, mode: 0o700 });
+  for (const file of [network, uts]) await writeFile(file, '', { mode: 0o600 });
+  await mustRun(processes, ['unshare', `--net=${network}`, `--uts=${uts}`, 'sh', '-ec', firstSettings, 'sh', node]);
+}
+
+/** Plugs the node into the machine's bridge, as its `eth0`. */
+export async function connectNode(
+  processes: Processes,
+  node: string,
+  { address, namespaces }: NodeHost,
+): Promise<void> {
+  const port = `orrery-${node}`;
+  if (!(await ipOnNode(processes, namespaces.network, 'link', 'show', 'eth0'))) {
+    // A namespace that nobody has removed may still hold the name.
+    await processes.run('ip', ['link', 'del', port]);
+    await mustRun(processes, [
+      'ip',
+      'link',
+      'add',
+      port,
+      'type',
+      'veth',
+      'peer',
+      'name',
+      'eth0',
+      'netns',
+      namespaces.network,
+    ]);
+  }
+  await mustRun(processes, ['ip', 'link', 'set', port, 'master', machineBridge, 'up']);
+  await ipBatch(
+    processes,
+    [
+      'link set lo up',
+      `address replace ${address}/24 dev eth0`,
+      'link set eth0 up',
+      `route replace default via ${machineIp}`,
+    ],
+    inNetwork(namespaces.network),
+  );
+}
+
+/** The node's links, routes and rules end with its namespaces. May be repeated. */
+export async function removeNamespaces(processes: Processes, { namespaces }: NodeHost): Promise<void> {
+  // The kernel would take the machine's end of the link away only some time later.
+  if (await isBound(namespaces.network)) await ipOnNode(processes, namespaces.network, 'link', 'del', 'eth0');
+  for (const file of Object.values(namespaces)) {
+    if (await isBound(file)) await mustRun(processes, ['umount', '--lazy', file]);
+    await rm(file, { force: true });
+  }
+}
+
+/** Whether the command succeeded. */
+async function ipOnNode(processes: Processes, namespace: string, ...words: string[]): Promise<boolean> {
+  const [program = '', ...args] = [...inNetwork(namespace), 'ip', ...words];
+  return (await processes.run(program, args)).exitCode === 0;
+}
+
+async function isBound(file: string): Promise<boolean> {
+  return (await statfs(file).catch(() => undefined))?.type === namespaceFileSystem;
+}
