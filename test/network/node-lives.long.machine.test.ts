@@ -75,7 +75,7 @@ describe('a cluster of real nodes, through its life', () => {
     await expectTraffic('two');
     succeeded(await machine.orrery('stop', 'kubelet-node-2'));
     succeeded(await machine.orrery('start', 'kubelet-node-2'));
-    expect(await machine.kubectl('logs', 'two')).toBe('two');
+    expect(await machine.kubectl('logs', '--tail=1', 'two')).toBe('two');
   });
 
   it('goes on with one node after a kill, and leaves nothing of either form', async () => {

@@ -7,7 +7,7 @@ export { cniFile } from './cni-configuration/cni-configuration.ts';
 export { IpNodeNetwork } from './node-network/ip-node-network.ts';
 export { cleanupPodNetwork } from './pod-network-agent/pod-network-agent.ts';
 export type { PodNetworkConfig } from './pod-network-config.ts';
-export { type PodNetworkSettings, podNetworkSettings } from './pod-network-settings.ts';
+export { type PodNetworkSettings, podNetworkSettings, sinkDevice } from './pod-network-settings.ts';
 
 /** Gives the pods of a node their network: the part that a CNI network agent has elsewhere. */
 export const podNetworkService: Service<PodNetworkConfig, PodNetworkSettings> = {

@@ -11,6 +11,9 @@ export interface PodNetworkSettings
   readonly cniConfigFolder: string;
 }
 
+/** The device that leads nowhere, on every node that `orrery up` makes. */
+export const sinkDevice = 'orrery-sink';
+
 /** The settings of the agent of a node with real pods; also says what is to be taken away when the cluster ends. */
 export function podNetworkSettings(
   { layout, network }: Pick<PlannedCluster, 'layout' | 'network'>,
@@ -23,7 +26,7 @@ export function podNetworkSettings(
     cniConfigFolder: layout.node(node).cniConfig,
     addressesFolder: `${layout.node(node).root}/addresses`,
     bridge: 'orrery0',
-    sink: 'orrery-sink',
+    sink: sinkDevice,
     clusterCidr: network.clusterCidr,
     serviceCidr: network.serviceCidr,
     ...(own && {

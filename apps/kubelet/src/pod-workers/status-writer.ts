@@ -136,9 +136,11 @@ export function statusPatch(before: PodStatus, after: PodStatus): Record<string,
   const patch: Record<string, unknown> = { ...after };
   for (const key of Object.keys(before)) if (!(key in after)) patch[key] = null;
   for (const key of othersFields) delete patch[key];
-  const gone = (before.podIPs ?? []).filter(({ ip }) => !after.podIPs?.some((kept) => kept.ip === ip));
-  if (gone.length > 0 && after.podIPs)
-    patch.podIPs = [...after.podIPs, ...gone.map(({ ip }) => ({ ip, $patch: 'delete' }))];
+  for (const field of ['podIPs', 'hostIPs'] as const) {
+    const kept = after[field];
+    const gone = (before[field] ?? []).filter(({ ip }) => !kept?.some((one) => one.ip === ip));
+    if (gone.length > 0 && kept) patch[field] = [...kept, ...gone.map(({ ip }) => ({ ip, $patch: 'delete' }))];
+  }
   const known = new Map((before.conditions ?? []).map((condition) => [condition.type, condition]));
   patch.conditions = (after.conditions ?? [])
     .filter(({ type }) => isOwnCondition(type))

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { IpNodeNetwork, sinkDevice } from '@orrery/pod-network';
 import { CommandNotFoundError, FileDisk, forEachBounded, type Processes } from '@orrery/runtime';
 import type { ClusterNetwork } from '@orrery/service';
 import { nodeCidr } from '../cluster-plan/node-hosts.ts';
@@ -11,7 +12,7 @@ import { openUplink } from './node-uplink.ts';
 const nodesAtOnceMax = 8;
 
 /**
- * Prepares the machine for the cluster in the folder `root`, before its services start: the bridge with the gateway's address, and the nodes that are hosts
+ * Prepares the machine for the cluster in the folder `root`, before its services start: the bridge, the gateway's address, and the nodes that are hosts
  * of their own. Finishes what an earlier start has left. Throws `MachineNetworkError`.
  */
 export async function prepareMachineNetwork(
@@ -25,7 +26,8 @@ export async function prepareMachineNetwork(
   if (firstNode) for (const range of [nodeCidr, clusterCidr, serviceCidr]) await mustBeFree(processes, range);
   await claimMachine(processes, root);
   await loadBridgeFilter(processes);
-  if (!firstNode) return ipBatch(processes, [`address replace ${gatewayIp}/32 dev ${machineBridge}`]);
+  // Not on the pods' bridge: the node's range is not known yet, and the network plugin takes no second address there.
+  if (!firstNode) return new IpNodeNetwork(processes).ensureBridge(sinkDevice, `${gatewayIp}/32`);
   await ipBatch(processes, [
     `address replace ${gatewayIp}/24 dev ${machineBridge}`,
     // Pod addresses that no node has must not leave by the machine's default route.
