@@ -21,10 +21,10 @@ function killLauncher(): void {
   process.kill(launcher.processId, 'SIGKILL');
 }
 
-/** The machine reaches the service of `one`, and `one` reaches the service of `target`. */
+/** The machine reaches the service of `one`, and `one` reaches the service of `target` by its name. */
 async function expectTraffic(target: 'one' | 'two'): Promise<void> {
   expect(await machine.fetch('http://10.96.0.81/')).toBe('one');
-  expect(await machine.inPod('one', eventually(`wget -qO- 10.96.0.${target === 'one' ? 81 : 82}`))).toBe(target);
+  expect(await machine.inPod('one', eventually(`wget -qO- ${target}.default`))).toBe(target);
 }
 
 describe('a cluster of real nodes, through its life', () => {

@@ -46,6 +46,10 @@ describe('two nodes with real containers', () => {
     expect(await machine.fetch(`http://${address}/`)).toBe(name);
   });
 
+  it('let pods find a service by its name', async () => {
+    for (const pod of ['one', 'two']) expect(await machine.inPod(pod, 'wget -qO- http://web')).toBe('two');
+  });
+
   it('keep their pods in cgroups of their own', async () => {
     expect(await machine.inPod('two', 'cat /proc/1/cgroup')).toContain('/orrery/node-2/kubepods/');
   });

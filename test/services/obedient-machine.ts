@@ -1,3 +1,4 @@
+import { type DnsConfig, dnsService } from '@orrery/dns';
 import { kubeProxyService } from '@orrery/kube-proxy';
 import type { AnyService } from '@orrery/orrery';
 import type { PacketFilter } from '@orrery/packet-filter';
@@ -37,8 +38,19 @@ export function bridgeSettings(nodeName: string, clusterCidr: string, serviceCid
   };
 }
 
-/** kube-proxy and pod-network as they run on real nodes, for `startCluster({ moreServices })`: simulated nodes have neither. */
+/** Settings of a name server on loopback that knows none of the machine's resolvers. */
+export const dnsSettings: DnsConfig = {
+  clusterDomain: 'cluster.local',
+  serviceIp: '10.96.0.10',
+  bindAddress: '127.0.0.1',
+  advertiseAddress: '10.244.0.1',
+};
+
+export const loopbackDns = { ...dnsService, settings: () => dnsSettings } as AnyService;
+
+/** dns, kube-proxy and pod-network as they run with real nodes, for `startCluster({ moreServices })`: simulated nodes have none of them. */
 export const nodeNetworkServices: readonly AnyService[] = [
+  loopbackDns,
   {
     ...kubeProxyService,
     settings: ({ network: { clusterCidr } }, { node }) => ({

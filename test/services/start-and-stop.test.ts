@@ -6,7 +6,7 @@ import { podNetworkService } from '@orrery/pod-network';
 import { type RunningService, type ServiceContext, startService } from '@orrery/service';
 import { storageService } from '@orrery/storage';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { bridgeSettings, packetFilter } from './obedient-machine.ts';
+import { bridgeSettings, dnsSettings, packetFilter } from './obedient-machine.ts';
 import { PlantedError, WatchedPlace } from './watched-place.ts';
 
 type Start = (context: ServiceContext, signal: AbortSignal) => Promise<RunningService>;
@@ -50,6 +50,7 @@ const equipped: Readonly<Record<string, Start>> = {
       signal,
     ),
   'container-runtime': (context, signal) => started('container-runtime', context, signal, new InProcessLinks()),
+  dns: (context, signal) => startService(services.dns, dnsSettings, context, facts, signal),
   'pod-network': (context, signal) =>
     startService(podNetworkService, bridgeSettings(node, clusterCidr, '10.96.0.0/12'), context, facts, signal),
   'kube-proxy': (context, signal) =>

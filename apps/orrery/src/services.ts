@@ -1,6 +1,7 @@
 import { apiServerService } from '@orrery/apiserver';
 import { containerRuntimeService } from '@orrery/container-runtime';
 import { controllerManagerService } from '@orrery/controller-manager';
+import { dnsService } from '@orrery/dns';
 import { kubeProxyService } from '@orrery/kube-proxy';
 import { kubeletService } from '@orrery/kubelet';
 import { podNetworkService } from '@orrery/pod-network';
@@ -13,6 +14,7 @@ export const services = {
   apiserver: apiServerService,
   'controller-manager': controllerManagerService,
   scheduler: schedulerService,
+  dns: dnsService,
   'container-runtime': containerRuntimeService,
   'pod-network': podNetworkService,
   kubelet: kubeletService,

@@ -22,8 +22,9 @@ export class ComponentAuthorization implements AuthorizationMode {
   }
 }
 
-function allows({ verbs, apiGroups, resources }: ApiRule, request: RequestInfo): boolean {
+function allows({ verbs, apiGroups, resources, namespace }: ApiRule, request: RequestInfo): boolean {
   if (request.kind !== 'resource') return false;
+  if (namespace !== undefined && namespace !== request.namespace) return false;
   const resource = request.subresource === '' ? request.resource : `${request.resource}/${request.subresource}`;
   return holds(verbs, request.verb) && holds(apiGroups, request.group) && holds(resources, resource);
 }

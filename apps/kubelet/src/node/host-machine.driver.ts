@@ -26,7 +26,7 @@ export class HostMachine implements Machine {
       machineId,
       systemUuid: (await textOf('/sys/class/dmi/id/product_uuid')).trim() || machineId,
       bootId: (await textOf('/proc/sys/kernel/random/boot_id')).trim(),
-      resolvConf: await textOf('/etc/resolv.conf'),
+      resolvConf: await resolvConfForPods(),
       hosts: await textOf('/etc/hosts'),
     };
   }
@@ -62,6 +62,12 @@ export class HostMachine implements Machine {
     const found = await statfs(this.folder).catch(() => statfs('/'));
     return found.blocks * found.bsize;
   }
+}
+
+/** systemd-resolved listens on the machine's loopback, which pods do not reach: they get the servers that it asks itself. */
+async function resolvConfForPods(): Promise<string> {
+  const own = await textOf('/etc/resolv.conf');
+  return (/^nameserver\s+127\.0\.0\.53\b/m.test(own) && (await textOf('/run/systemd/resolve/resolv.conf'))) || own;
 }
 
 /** Empty where the machine has no such file, or not for us. */

@@ -46,6 +46,8 @@ export const clusterCidr = '10.244.0.0/16';
 export const serviceCidr = '10.96.0.0/12';
 /** The API inside the cluster. */
 export const apiServiceIp = '10.96.0.1';
+/** The name server inside the cluster. */
+const dnsServiceIp = '10.96.0.10';
 /**
  * Where pods reach processes of the machine: the first node's end of the pod bridge. It exists only on this machine, so the address leads
  * nowhere else.
@@ -90,7 +92,7 @@ export function planCluster(
   more: readonly AnyService[] = [],
 ): ServicePlan[] {
   const all: readonly AnyService[] = [...Object.values<AnyService>(services), ...more];
-  const network = { ...networkOf(shape, layout), ...(shape.clusterDns && { clusterDns: shape.clusterDns }) };
+  const network = { ...networkOf(shape, layout), ...nameServersOf(shape) };
   const cluster = { ...shape, network, layout, certificates, apiRights: apiRightsOf(all) };
   const planned = shape.etcd === undefined ? cluster : { ...cluster, storageReplicas: 0 };
   return [
@@ -99,6 +101,12 @@ export function planCluster(
       all.filter(({ perNode }) => perNode).flatMap((service) => planOnNode(service, planned, node)),
     ),
   ];
+}
+
+/** Real pods ask the cluster's own server, unless others are named. */
+function nameServersOf({ clusterDns, containers }: ClusterShape): Pick<ClusterNetwork, 'clusterDns' | 'dnsServiceIp'> {
+  if (clusterDns) return { clusterDns };
+  return containers === 'runc' ? { clusterDns: [dnsServiceIp], dnsServiceIp } : {};
 }
 
 /** What each service may do in the API. Those of nodes have the rights of nodes. */

@@ -34,6 +34,8 @@ export interface ClusterNetwork {
   readonly gatewayIp: string;
   /** DNS servers that pods ask for the names of Services. Default: those of the machine, which know no Services. */
   readonly clusterDns?: readonly string[];
+  /** Cluster IP of the cluster's own name server. Left out: it does not run. */
+  readonly dnsServiceIp?: string;
   /** The nodes that are hosts of their own, by name. Other nodes have the machine's network. */
   readonly hosts?: Readonly<Record<string, NodeHost>>;
 }
@@ -54,6 +56,8 @@ export interface ApiRule {
   /** Empty for the core group. */
   readonly apiGroups: readonly string[];
   readonly resources: readonly string[];
+  /** The only namespace in which the rule holds. Default: all. */
+  readonly namespace?: string;
 }
 
 /** One instance of a service that is to run. */

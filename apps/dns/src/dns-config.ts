@@ -1,0 +1,16 @@
+/** The name server's user in the API. */
+export const dnsUser = 'system:dns';
+
+/** Configuration of the cluster's name server. */
+export interface DnsConfig {
+  /** In lower case, without a dot at either end: `cluster.local`. */
+  readonly clusterDomain: string;
+  /** Cluster IP of the Service `kube-dns`, which pods ask. */
+  readonly serviceIp: string;
+  /** IPv4 address to listen on. The ports are free ones, which the service's EndpointSlice tells. */
+  readonly bindAddress: string;
+  /** The address at which nodes reach those ports. */
+  readonly advertiseAddress: string;
+  /** Absolute path of the `resolv.conf` whose servers are asked for names outside the cluster. Left out: only those of the ConfigMap `kube-dns`. */
+  readonly resolvConf?: string;
+}

@@ -1,0 +1,35 @@
+import type { Service } from '@orrery/service';
+import { type DnsConfig, dnsUser } from './dns-config.ts';
+
+export type { DnsConfig } from './dns-config.ts';
+
+const namespace = 'kube-system';
+
+/** Answers for the names of services and pods, and asks the machine's resolvers for all others. */
+export const dnsService: Service<DnsConfig> = {
+  name: 'dns',
+  user: dnsUser,
+  apiRights: [
+    { verbs: ['list', 'watch'], apiGroups: [''], resources: ['services', 'configmaps'] },
+    { verbs: ['list', 'watch'], apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'] },
+    { verbs: ['create'], apiGroups: [''], resources: ['services'], namespace },
+    { verbs: ['create', 'patch'], apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], namespace },
+  ],
+  follows: [
+    { group: '', resource: 'services' },
+    { group: '', resource: 'configmaps' },
+    { group: 'discovery.k8s.io', resource: 'endpointslices' },
+  ],
+  settings: ({ network: { dnsServiceIp, gatewayIp } }) =>
+    dnsServiceIp === undefined
+      ? undefined
+      : {
+          clusterDomain: 'cluster.local',
+          serviceIp: dnsServiceIp,
+          bindAddress: gatewayIp,
+          advertiseAddress: gatewayIp,
+          resolvConf: '/etc/resolv.conf',
+        },
+  // Loaded only in clusters that run it.
+  module: async (config, context) => (await import('./dns.module.ts')).dnsModule(config, context),
+};

@@ -1,0 +1,69 @@
+import { isDeepStrictEqual } from 'node:util';
+import { type Draft, EndpointSlice, isAlreadyExists, isNotFound, Service } from '@orrery/api/objects';
+import type { ApiClient } from '@orrery/client';
+import type { Transport } from '../messages/query.ts';
+import type { KnownObjects } from '../zone/cluster-zone.ts';
+
+/** Of the Service, its EndpointSlice, and the ConfigMap with the resolvers. */
+export const kubeDnsKey = { namespace: 'kube-system', name: 'kube-dns' };
+
+/** Where pods ask, and where the server is. */
+export interface ServerPlace {
+  readonly serviceIp: string;
+  readonly advertiseAddress: string;
+  readonly ports: Readonly<Record<Transport, number>>;
+}
+
+/** Makes the Service where there is none, and leads it to this server. A Service with a selector has pods to answer, CoreDNS' for example, and is left to them. */
+export async function publishKubeDns(api: ApiClient, known: KnownObjects, place: ServerPlace): Promise<void> {
+  const service = known.services.get(kubeDnsKey) ?? (await createService(api, place.serviceIp));
+  if (service === undefined) return;
+  const wanted = sliceOf(service, place);
+  const found = known.slices.get(kubeDnsKey);
+  if (found ? isDeepStrictEqual(contentOf(found), contentOf(wanted)) : wanted.endpoints?.length === 0) return;
+  try {
+    await api.patch(EndpointSlice, kubeDnsKey, { type: 'merge', body: wanted });
+  } catch (error) {
+    if (!isNotFound(error)) throw error;
+    await api.create(EndpointSlice, wanted);
+  }
+}
+
+/** `undefined` where the cache is behind: it will report the Service. */
+async function createService(api: ApiClient, clusterIP: string): Promise<Service | undefined> {
+  const labels = { 'k8s-app': 'kube-dns', 'kubernetes.io/cluster-service': 'true', 'kubernetes.io/name': 'KubeDNS' };
+  try {
+    return await api.create(Service, {
+      metadata: { ...kubeDnsKey, labels },
+      spec: { clusterIP, ports: portsOf({ udp: 53, tcp: 53 }) },
+    });
+  } catch (error) {
+    if (isAlreadyExists(error)) return undefined;
+    throw error;
+  }
+}
+
+function sliceOf({ metadata: { name, uid }, spec }: Service, place: ServerPlace): Draft<EndpointSlice> {
+  const hasPods = Object.keys(spec.selector ?? {}).length > 0;
+  return {
+    metadata: {
+      ...kubeDnsKey,
+      labels: { 'kubernetes.io/service-name': name, 'endpointslice.kubernetes.io/managed-by': 'orrery-dns' },
+      ownerReferences: [{ apiVersion: 'v1', kind: 'Service', name, uid }],
+    },
+    addressType: 'IPv4',
+    endpoints: hasPods ? [] : [{ addresses: [place.advertiseAddress], conditions: { ready: true } }],
+    ports: portsOf(place.ports),
+  };
+}
+
+function portsOf({ udp, tcp }: ServerPlace['ports']) {
+  return [
+    { name: 'dns', protocol: 'UDP', port: udp },
+    { name: 'dns-tcp', protocol: 'TCP', port: tcp },
+  ];
+}
+
+function contentOf({ metadata, endpoints, ports }: Draft<EndpointSlice>): unknown {
+  return [metadata.ownerReferences?.[0]?.uid, endpoints ?? [], ports];
+}
