@@ -6,25 +6,32 @@ import type { PodNetworkConfig } from './pod-network-config.ts';
 export interface PodNetworkSettings
   extends Pick<
     PodNetworkConfig,
-    'nodeName' | 'mode' | 'addressesFolder' | 'bridge' | 'sink' | 'clusterCidr' | 'serviceCidr'
+    'nodeName' | 'mode' | 'addressesFolder' | 'bridge' | 'sink' | 'clusterCidr' | 'serviceCidr' | 'nodeHost'
   > {
   readonly cniConfigFolder: string;
 }
+
+/** The device that leads nowhere, on every node that `orrery up` makes. */
+export const sinkDevice = 'orrery-sink';
 
 /** The settings of the agent of a node with real pods; also says what is to be taken away when the cluster ends. */
 export function podNetworkSettings(
   { layout, network }: Pick<PlannedCluster, 'layout' | 'network'>,
   node: string,
 ): PodNetworkSettings {
+  const own = network.hosts?.[node];
   return {
     nodeName: node,
     mode: 'bridge',
     cniConfigFolder: layout.node(node).cniConfig,
     addressesFolder: `${layout.node(node).root}/addresses`,
     bridge: 'orrery0',
-    sink: 'orrery-sink',
+    sink: sinkDevice,
     clusterCidr: network.clusterCidr,
     serviceCidr: network.serviceCidr,
+    ...(own && {
+      nodeHost: { networkNamespace: own.namespaces.network, address: own.address, machineAddress: network.gatewayIp },
+    }),
   };
 }
 

@@ -10,6 +10,7 @@ import type {
   PlannedInstance,
 } from '@orrery/service';
 import { services } from '../services.ts';
+import { machineIp, nodeHosts } from './node-hosts.ts';
 import type { AnyService, ServicePlan } from './service-plan.ts';
 
 export type { ServicePlan } from './service-plan.ts';
@@ -45,13 +46,24 @@ export const clusterCidr = '10.244.0.0/16';
 export const serviceCidr = '10.96.0.0/12';
 /** The API inside the cluster. */
 export const apiServiceIp = '10.96.0.1';
+/** The name server inside the cluster. */
+const dnsServiceIp = '10.96.0.10';
 /**
  * Where pods reach processes of the machine: the first node's end of the pod bridge. It exists only on this machine, so the address leads
  * nowhere else.
  */
 export const gatewayIp = '10.244.0.1';
-/** The same for all clusters that `orrery up` makes. */
+/** The addresses of a cluster whose nodes have the machine's network. */
 export const clusterNetwork: ClusterNetwork = { clusterCidr, serviceCidr, gatewayIp };
+
+/** The addresses of a cluster. A single node with real containers is the machine itself; several are hosts of their own. */
+export function networkOf(
+  { containers, nodes }: Pick<ClusterShape, 'containers' | 'nodes'>,
+  layout: ClusterLayout,
+): ClusterNetwork {
+  if (containers === 'simulated' || nodes.length < 2) return clusterNetwork;
+  return { ...clusterNetwork, gatewayIp: machineIp, hosts: nodeHosts(nodes, layout) };
+}
 
 /** Names and addresses for which the API server's certificate holds. */
 export function apiServerNames(): string[] {
@@ -67,7 +79,7 @@ export function apiServerNames(): string[] {
 /** Names and addresses for which the certificate of storage's etcd API holds. */
 export const etcdServerNames = ['localhost', '127.0.0.1'];
 
-/** Where a node is reached. */
+/** Where a node is reached that has the machine's network. */
 export function nodeAddress({ containers }: Pick<ClusterShape, 'containers'>): string {
   return containers === 'runc' ? gatewayIp : '127.0.0.1';
 }
@@ -80,7 +92,7 @@ export function planCluster(
   more: readonly AnyService[] = [],
 ): ServicePlan[] {
   const all: readonly AnyService[] = [...Object.values<AnyService>(services), ...more];
-  const network = { ...clusterNetwork, ...(shape.clusterDns && { clusterDns: shape.clusterDns }) };
+  const network = { ...networkOf(shape, layout), ...nameServersOf(shape) };
   const cluster = { ...shape, network, layout, certificates, apiRights: apiRightsOf(all) };
   const planned = shape.etcd === undefined ? cluster : { ...cluster, storageReplicas: 0 };
   return [
@@ -89,6 +101,12 @@ export function planCluster(
       all.filter(({ perNode }) => perNode).flatMap((service) => planOnNode(service, planned, node)),
     ),
   ];
+}
+
+/** Real pods ask the cluster's own server, unless others are named. */
+function nameServersOf({ clusterDns, containers }: ClusterShape): Pick<ClusterNetwork, 'clusterDns' | 'dnsServiceIp'> {
+  if (clusterDns) return { clusterDns };
+  return containers === 'runc' ? { clusterDns: [dnsServiceIp], dnsServiceIp } : {};
 }
 
 /** What each service may do in the API. Those of nodes have the rights of nodes. */

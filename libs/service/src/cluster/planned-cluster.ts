@@ -34,6 +34,17 @@ export interface ClusterNetwork {
   readonly gatewayIp: string;
   /** DNS servers that pods ask for the names of Services. Default: those of the machine, which know no Services. */
   readonly clusterDns?: readonly string[];
+  /** Cluster IP of the cluster's own name server. Left out: it does not run. */
+  readonly dnsServiceIp?: string;
+  /** The nodes that are hosts of their own, by name. Other nodes have the machine's network. */
+  readonly hosts?: Readonly<Record<string, NodeHost>>;
+}
+
+/** A node with a network and a host name of its own on this machine. */
+export interface NodeHost {
+  readonly address: string;
+  /** Files to which its namespaces are bound. */
+  readonly namespaces: { readonly network: string; readonly uts: string };
 }
 
 /** What a user may do in the API. */
@@ -45,6 +56,8 @@ export interface ApiRule {
   /** Empty for the core group. */
   readonly apiGroups: readonly string[];
   readonly resources: readonly string[];
+  /** The only namespace in which the rule holds. Default: all. */
+  readonly namespace?: string;
 }
 
 /** One instance of a service that is to run. */
