@@ -44,6 +44,7 @@ describe('a kind that is defined once', () => {
     await OldShop.client(cluster.api).create('old', { shelves: 'a,b' });
     expect((await filled('old', 2))?.spec.shelves).toEqual(['a', 'b']);
     expect((await cluster.waitFor(OldShop, keyNamed('old'), Boolean))?.spec).toEqual({ shelves: 'a,b' });
+    expect((await OldShop.client(cluster.api).get('old'))?.status?.filled).toBe(2);
   });
 
   it('may belong to no namespace, and own objects in one', async () => {
@@ -54,7 +55,7 @@ describe('a kind that is defined once', () => {
         await apply(ConfigMap, { metadata: { namespace: 'default' } });
       }
     }
-    await cluster.deploy(defineOperator({ name: 'malls', reconcilers: [MallReconciler] }));
+    await cluster.deploy(defineOperator({ name: 'malls', namespace: 'town', reconcilers: [MallReconciler] }));
     await Mall.client(cluster.api).create('mall', {});
     const made = await cluster.waitFor(ConfigMap, keyNamed('mall'), Boolean);
     await cluster.api.delete(ConfigMap, keyNamed('mall'));
@@ -179,6 +180,12 @@ describe('an operator', () => {
       'leases shops get,update',
       'secrets shops-webhooks get,update',
     ]);
+  });
+
+  it('claims nothing that belongs to others', () => {
+    const guest = defineOperator({ name: 'guest', namespace: 'town' });
+    expect(manifestsOf(guest).map(({ type }) => type)).not.toContain(Namespace);
+    expect(() => defineOperator({ name: 'admin' })).toThrow('"admin-operator"');
   });
 
   it('works in one instance at a time', async () => {

@@ -1,4 +1,4 @@
-import { CustomResourceDefinition } from '@orrery/api/objects';
+import { CustomResourceDefinition, Namespace } from '@orrery/api/objects';
 import type { LocalWebhooks } from '@orrery/apiserver';
 import { BusApiClient, type InformerContext, type Informers } from '@orrery/client';
 import {
@@ -8,7 +8,7 @@ import {
   isConditionTrue,
   problemText,
 } from '@orrery/controller';
-import type { Operator, RunningOperator, WebhookReviews } from '@orrery/operator';
+import type { Manifest, Operator, RunningOperator, WebhookReviews } from '@orrery/operator';
 import { ConditionNotMetError } from '@orrery/runtime';
 import type { TestCluster } from './test-cluster.ts';
 
@@ -46,7 +46,8 @@ export class TestedControllers {
     const { cluster } = this;
     const { api, host } = await this.connectAs(operator);
     this.reviews.set(`${operator.namespace}/${operator.name}`, new Reviews(operator.webhooks, api, host.logger));
-    for (const { type, object } of manifestsOf(operator)) {
+    const home: Manifest = { type: Namespace, object: { metadata: { name: operator.namespace } } };
+    for (const { type, object } of [home, ...manifestsOf(operator)]) {
       const { namespace = '', name = '' } = object.metadata;
       const patch = { type: 'apply', body: object, force: true } as const;
       await cluster.settle(cluster.api.patch(type, { namespace, name }, patch, { fieldManager: 'test' }));

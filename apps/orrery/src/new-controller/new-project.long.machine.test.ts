@@ -72,8 +72,11 @@ it('runs as the service account of its manifests, and ends at SIGTERM', async ()
   }
 });
 
-it.each(['11.1.6', '12.5.1'])("works in the user's own Nest %s", async (version) => {
-  const nest = ['common', 'core', 'microservices'].map((name) => `@nestjs/${name}@${version}`);
+it.each([
+  ['11.1.6', '11.1.6'],
+  ['12.5.1', '12.1.1'],
+])("works in the user's own Nest %s", async (version, ofMicroservices) => {
+  const nest = [`@nestjs/common@${version}`, `@nestjs/core@${version}`, `@nestjs/microservices@${ofMicroservices}`];
   await run(
     'npm',
     'install',

@@ -21,7 +21,7 @@ export interface KindOptions<Spec extends Fields, Status extends Fields, Others 
   readonly shortNames?: readonly string[];
   /** Default true. */
   readonly namespaced?: boolean;
-  /** Further versions that are served, by name. One whose fields differ needs a `@Conversion`. */
+  /** Further versions that are served, by name; with the stored one's status unless they have their own. One whose fields differ needs a `@Conversion`. */
   readonly versions?: Others;
 }
 
@@ -50,7 +50,12 @@ export type DefinedKind<Spec extends Fields, Status> = Kind<
 export function defineKind<Spec extends Fields, Status extends Fields = None, Others extends Versions = None>(
   options: KindOptions<Spec, Status, Others>,
 ): DefinedKind<Spec, Status> & {
-  readonly versions: { readonly [Name in keyof Others]: DefinedKind<Others[Name]['spec'], Others[Name]['status']> };
+  readonly versions: {
+    readonly [Name in keyof Others]: DefinedKind<
+      Others[Name]['spec'],
+      Others[Name] extends { status: infer Own } ? Own : Status
+    >;
+  };
 };
 export function defineKind(options: KindOptions<Fields, Fields, Versions>): unknown {
   check(options);
@@ -64,7 +69,7 @@ export function defineKind(options: KindOptions<Fields, Fields, Versions>): unkn
       scope: namespaced ? 'Namespaced' : 'Cluster',
       versions: [
         versionEntry(stored, options, true),
-        ...others.map(([name, other]) => versionEntry(name, other, false)),
+        ...others.map(([name, other]) => versionEntry(name, { status: options.status, ...other }, false)),
       ],
     },
   };

@@ -35,7 +35,8 @@ export function manifestsOf(operator: Operator, options: ManifestOptions = {}): 
   const roleRef = (kind: string) => ({ apiGroup: Role.group, kind, name });
   return [
     ...kinds.map((kind) => manifest(CustomResourceDefinition, definitionOf(kind, operator, webhookUrl))),
-    manifest(Namespace, { metadata: { name: namespace }, spec: {} }),
+    // Deleting the manifests must not take along a namespace that others use.
+    ...(namespace === name ? [manifest(Namespace, { metadata: { name }, spec: {} })] : []),
     manifest(ServiceAccount, { metadata: { namespace, name } }),
     manifest(ClusterRole, { metadata: { name }, rules: clusterRules(operator) }),
     manifest(ClusterRoleBinding, { metadata: { name }, subjects, roleRef: roleRef('ClusterRole') }),

@@ -16,7 +16,7 @@ export type ReconcilerSource = (new (...args: never[]) => AnyReconciler) | ((inf
 export interface OperatorOptions {
   /** Names its Deployment, service account, roles and Lease: `website-operator`. */
   readonly name: string;
-  /** Where those are. Default: as `name`. */
+  /** An existing namespace for those. Default: one of its own, named as it is. */
   readonly namespace?: string;
   readonly reconcilers?: readonly ReconcilerSource[];
   /** Classes with `@Webhook` or `@Conversion`, or instances of such. */
@@ -47,11 +47,18 @@ export interface Operator {
   readonly conversions: readonly ConversionSettings[];
 }
 
+const namesOfKubernetes = /^(admin|edit|view|cluster-admin|default|kube-(system|public|node-lease))$/;
+
 /** Puts reconcilers and webhooks together; starts nothing. A function among the reconcilers is called once here, to learn its class. */
 export function defineOperator(options: OperatorOptions): Operator {
   checkOptionNames('defineOperator', options, ['name', 'namespace', 'reconcilers', 'webhooks', 'kinds']);
   const { name, namespace = name, webhooks = [] } = options;
   for (const label of [name, namespace]) checkLabel(label);
+  if (namesOfKubernetes.test(name)) {
+    throw new DeclarationError(
+      `every cluster has a role or a namespace "${name}": name the operator "${name}-operator"`,
+    );
+  }
   const reconcilers = (options.reconcilers ?? []).map(declared);
   const hooks = webhooks.map(webhookSettingsOf);
   const admissions = hooks.filter((hook) => hook.does === 'admission');
