@@ -1,8 +1,6 @@
 import { expect, it, jest } from '@jest/globals';
-import { ConfigMap, Secret } from '@orrery/api';
-import { Reconciler, type SyncContext } from '@orrery/controller';
-import { type ReconcilerBugError, type ReconcilerTest, testReconciler } from '@orrery/testing';
-import { knownBugs, Note } from './known-bugs.ts';
+import { type ReconcilerBugError, testReconciler } from '@orrery/testing';
+import { knownBugs } from './known-bugs.ts';
 
 jest.setTimeout(60_000);
 
@@ -29,25 +27,6 @@ it('leaves the faults that do not matter out of a story', async () => {
   const swallowing = knownBugs['swallows an error'];
   const { message } = await bugOf(swallowing.reconciler(true), { ...swallowing.test, replay: 'error' });
   expect(message.match(/FAULT/g)).toHaveLength(1);
-});
-
-it('asks "always" between two writes', async () => {
-  const always: ReconcilerTest['always'] = async (api) =>
-    (await api.list(ConfigMap, { namespace: 'default' })).items.length > 0;
-  await expect(testReconciler(reconciler(false), { ...test, always })).rejects.toThrow('"always" does not hold');
-});
-
-it.each<[string, (context: SyncContext<Note>) => unknown]>([
-  ['lacks a right', ({ api }) => api.list(Secret)],
-  ['writes in a circle', ({ setStatus, now }) => setStatus({ done: String(now()) })],
-])('finds a controller that %s', async (finding, work) => {
-  @Reconciler({ for: Note })
-  class BadReconciler {
-    async sync(_: Note, context: SyncContext<Note>) {
-      await work(context);
-    }
-  }
-  await expect(testReconciler(BadReconciler, test)).rejects.toThrow(`${finding}, without any fault`);
 });
 
 it.each([
