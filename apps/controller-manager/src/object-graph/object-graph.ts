@@ -18,6 +18,7 @@ import {
 import { ResourceInformers, type ResourceListener } from './resource-informers.ts';
 import { ResourceLister } from './resource-lister.ts';
 import type { ResourceReader } from './resource-reader.ts';
+import { unwrittenResources } from './unwritten-resources.ts';
 
 /** Called after the graph holds the change; `current` is undefined for an object that is gone. */
 export type GraphListener = (change: { previous: GraphNode | undefined; current: GraphNode | undefined }) => void;
@@ -144,7 +145,7 @@ export class ObjectGraph {
     const { timers, logger } = this.context.host;
     while (!signal.aborted) {
       try {
-        if (this.revision === 0) await this.findResources();
+        if (this.revision === 0) await this.findResources(place);
         await this.follow(place, signal);
       } catch (error) {
         if (signal.aborted) return;
@@ -156,8 +157,13 @@ export class ObjectGraph {
   }
 
   /** The log is followed from this moment on; the lists come meanwhile, each in its own time. */
-  private async findResources(): Promise<void> {
+  private async findResources({ bus, subjects }: LogPlace): Promise<void> {
     const definitions = await this.context.api.list(CustomResourceDefinition);
+    const revision = Number(definitions.metadata.resourceVersion);
+    const isFirst = this.index.all().length === 0;
+    const log = await openRegistryLog(bus, subjects);
+    const empty = isFirst ? await unwrittenResources(log, revision, this.stopping.signal).catch(() => []) : [];
+    if (this.stopping.signal.aborted) return;
     const served = [
       ...storedResources(),
       ...definitions.items.flatMap((definition) => servedResource(definition) ?? []),
@@ -165,8 +171,10 @@ export class ObjectGraph {
     const remote = [...this.resources.values()].filter(({ kept }) => kept === 'remote');
     this.resources.clear();
     for (const resource of [...served, ...remote]) this.resources.set(resourceKey(resource), resource);
-    this.reader.survey([...this.resources.values()]);
-    this.revision = Number(definitions.metadata.resourceVersion);
+    const skipped = new Set(empty.map(resourceKey));
+    this.reader.survey([...this.resources.values()].filter((resource) => !skipped.has(resourceKey(resource))));
+    for (const resource of empty) this.lister?.noteEmpty(resource);
+    this.revision = revision;
   }
 
   private async followRemote(): Promise<void> {

@@ -57,6 +57,12 @@ export class ResourceLister extends ResourceReader {
     this.listings.delete(resourceKey(resource));
   }
 
+  /** The resource is known without a list. */
+  noteEmpty(resource: GraphResource): void {
+    this.listingOf(resource);
+    this.becomesKnown(resource);
+  }
+
   /** The object is gone, even if a list that is under way still has it. */
   noteDeleted(uid: string): void {
     if (this.running > 0) this.deleted.add(uid);
