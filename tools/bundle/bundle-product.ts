@@ -1,13 +1,18 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build, type Plugin } from 'esbuild';
-import { productBundle, productFolder } from './product-folder.ts';
+import { productBundle, productCodeCache, productFolder } from './product-folder.ts';
 
 const root = join(import.meta.dirname, '../..');
 
 /** Packages of others whose objects our packages hand to each other: all of them need the same classes. */
 const sharedPackages = ['@grpc/grpc-js', '@nestjs/common', '@nestjs/core', '@nestjs/microservices'];
+
+/** Ours, and those of others that consist of hundreds of files. */
+const bundledPackages =
+  /^(@orrery|@nestjs\/(common|core|microservices)|@grpc\/grpc-js|@bufbuild|rxjs|iterare|yaml)(\/|$)/;
 
 interface Entry {
   /** As importers write it: `@orrery/proto/cri`. */
@@ -15,9 +20,9 @@ interface Entry {
   readonly source: string;
 }
 
-/** Bundles the sources of all packages into one module, which loads in a fraction of the time of its 1,300 files. */
+/** Bundles the sources of all packages into one script, which loads in a fraction of the time of its thousands of files. */
 export async function bundleProduct(): Promise<void> {
-  const entries = packageEntries();
+  const entries = [...packageEntries(), ...sharedPackages.map((name) => ({ specifier: name, source: name }))];
   const lines = entries.map(
     ({ specifier, source }) => `export * as ${JSON.stringify(specifier)} from ${JSON.stringify(source)};`,
   );
@@ -26,7 +31,11 @@ export async function bundleProduct(): Promise<void> {
     outfile: productBundle,
     write: false,
     bundle: true,
-    format: 'esm',
+    format: 'cjs',
+    banner: { js: "(function (module, require) { 'use strict';" },
+    footer: { js: '})' },
+    supported: { 'dynamic-import': false },
+    define: { 'import.meta.url': JSON.stringify(pathToFileURL(productBundle).href) },
     platform: 'node',
     target: 'node24',
     conditions: ['source'],
@@ -35,17 +44,29 @@ export async function bundleProduct(): Promise<void> {
     logLevel: 'error',
     plugins: [othersOutside, placesOfSources],
   });
+  // V8 takes a code cache for any source of the same length.
+  if (!outputFiles.every(({ path, contents }) => holds(path, contents))) rmSync(productCodeCache, { force: true });
   for (const { path, contents } of outputFiles) replaceFile(path, contents);
-  for (const specifier of [...entries.map((entry) => entry.specifier), ...sharedPackages]) {
+  if (!existsSync(productCodeCache)) makeCodeCache();
+  for (const { specifier } of entries) {
     const facade = `module.exports = globalThis.productPackage(${JSON.stringify(specifier)});\n`;
     replaceFile(join(productFolder, `${specifier}.cjs`), Buffer.from(facade));
   }
 }
 
+/** A product that cannot run a cluster gets none: the tests say what is wrong with it. */
+function makeCodeCache(): void {
+  // V8 takes the cache only under the flags that it was made with.
+  const flags = process.execArgv.filter((flag) => !flag.startsWith('--inspect'));
+  const program = join(import.meta.dirname, 'warm-product.ts');
+  const { status, stdout } = spawnSync(process.execPath, [...flags, program], { maxBuffer: 1 << 28, timeout: 30_000 });
+  if (status === 0) replaceFile(productCodeCache, stdout);
+}
+
 const othersOutside: Plugin = {
   name: 'packages of others stay outside',
   setup: ({ onResolve }) =>
-    onResolve({ filter: /^[^./]/ }, ({ path }) => (path.startsWith('@orrery/') ? undefined : { external: true })),
+    onResolve({ filter: /^[^./]/ }, ({ path }) => (bundledPackages.test(path) ? undefined : { external: true })),
 };
 
 /** Modules find files, such as programs that they start, from where their source is. */
@@ -79,9 +100,13 @@ function packageEntries(): Entry[] {
     });
 }
 
+function holds(path: string, contents: Uint8Array): boolean {
+  return existsSync(path) && readFileSync(path).equals(contents);
+}
+
 /** At once for readers: another run may be loading it. */
 function replaceFile(path: string, contents: Uint8Array): void {
-  if (existsSync(path) && readFileSync(path).equals(contents)) return;
+  if (holds(path, contents)) return;
   mkdirSync(dirname(path), { recursive: true });
   const draft = `${path}.${process.pid}`;
   writeFileSync(draft, contents);

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 
 export const productFolder = join(import.meta.dirname, '../../node_modules/.cache/orrery/product');
-/** One module that holds all packages; each is an export of it, under its name. */
-export const productBundle = join(productFolder, 'product.mjs');
+/** One script that holds all packages; `loadProduct` runs it. */
+export const productBundle = join(productFolder, 'product.js');
+export const productCodeCache = join(productFolder, 'product.cache');

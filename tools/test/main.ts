@@ -4,7 +4,7 @@
  * the simulator, which says its seeds, then tests that need storage once more with a real etcd in its place.
  *
  *   node tools/test/main.ts                       everything that CI runs
- *   node tools/test/main.ts --long                what takes longer: every API test on etcd, storage's longer campaigns, more seeds and the oldest kubectl,
+ *   node tools/test/main.ts --long                what takes longer: files named `*.long.*`, every API test on etcd, storage's longer campaigns, more seeds and the oldest kubectl,
  *                                                 two hundred seeds of the simulator, its planted bugs
  *   node tools/test/main.ts JEST-ARGUMENT …       the tests that they choose, without checks and etcd
  */
@@ -41,6 +41,7 @@ const campaigns = 'test/storage-faults/(killed-members|mixed-faults|partitions)'
 const faultsOfCampaign = '20';
 /** Tests of the machine project that are too long for each run. `killed-services` asks of each service what `stopped-services` does, and more. */
 const longMachineTests = 'test/(storage-faults/(mixed-faults|partitions)|faults/stopped-services)';
+const longTests = '\\.long\\.';
 /** Tests that do more where `ORRERY_TEST_LONG` is set. */
 const thorough = [
   'test/faults/',
@@ -64,11 +65,11 @@ async function runEverything(): Promise<StepOutcome[]> {
   // Without the product there is nothing to test, and one cause would be reported a thousand times.
   if (build.failed > 0) return [build];
   const rows = await Promise.all([
-    inTurn(() => runJest('parallel', parallel)),
+    inTurn(() => runJest('parallel', [...parallel, '--testPathIgnorePatterns=\\.(long|machine|simulation)\\.'])),
     inTurn(
       () => runScript('lint'),
       () => runScript('typecheck'),
-      () => runJest('machine', [...machine, `--testPathIgnorePatterns=${longMachineTests}`]),
+      () => runJest('machine', [...machine, `--testPathIgnorePatterns=${longMachineTests}|${longTests}`]),
       () => runJest('simulation', [...simulation, `--testPathIgnorePatterns=${plantedBugs}`]),
       () => runJest('on etcd', [...parallel, storageTests, contractTest], { ...etcd, ORRERY_TEST_CLIENTS: 'raw' }),
     ),
@@ -78,6 +79,8 @@ async function runEverything(): Promise<StepOutcome[]> {
 
 function runLong(): Promise<StepOutcome[]> {
   return inTurn(
+    () => runJest('long', [...parallel, longTests]),
+    () => runJest('long on the machine', [...machine, longTests]),
     () => runJest('on etcd', [...parallel, 'test/api/', 'test/contract/'], etcd),
     () => runJest('campaigns', [...machine, campaigns], { ORRERY_RUNS: faultsOfCampaign }),
     () => runJest('stopped services', [...machine, 'test/faults/stopped-services']),

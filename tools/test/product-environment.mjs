@@ -1,9 +1,9 @@
-import { createRequire, enableCompileCache } from 'node:module';
+import { enableCompileCache } from 'node:module';
 import { TestEnvironment } from 'jest-environment-node';
-import { productBundle } from '../bundle/product-folder.ts';
+import { loadProduct } from '../bundle/load-product.ts';
 import { acceptForeignErrors } from '../pack/foreign-errors.cjs';
 
-const require = createRequire(import.meta.url);
+let packages;
 
 /**
  * Jest loads every module anew for each test file, which takes seconds for the whole product. Here all test files of a worker process share
@@ -13,16 +13,18 @@ export default class ProductEnvironment extends TestEnvironment {
   async setup() {
     await super.setup();
     // A function: Jest takes apart what it finds on the global object after the tests.
-    this.global.productPackage = (specifier) => loadProduct()[specifier] ?? require(specifier);
+    this.global.productPackage = (specifier) => productPackages()[specifier];
     acceptForeignErrors(this.global);
   }
 }
 
-function loadProduct() {
+function productPackages() {
+  if (packages !== undefined) return packages;
   enableCompileCache();
   acceptForeignErrors(globalThis);
   acceptForeignObjects();
-  return require(productBundle);
+  packages = loadProduct().packages;
+  return packages;
 }
 
 /** Packages outside that ask for `instanceof Object`, as gRPC's client does of its options, take the objects of test files for what they are. */
