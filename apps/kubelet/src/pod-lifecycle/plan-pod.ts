@@ -109,6 +109,11 @@ class PodPlanner {
   private hasSomethingToStart(): boolean {
     const { pod, runtime } = this.observation;
     if (pod.spec.restartPolicy === 'Never' && runtime.containers.length > 0) return false;
+    const hasFailedForGood = (container: Container): boolean => {
+      const last = this.newest(container.name);
+      return last?.state === 'exited' && last.exitCode !== 0 && !shouldRestart(pod, container, last.exitCode);
+    };
+    if (initContainersOf(pod).some(hasFailedForGood)) return false;
     return pod.spec.containers.some((container) => {
       const previous = newestContainer(runtime, container.name);
       return shouldRestart(pod, container, previous?.state === 'exited' ? previous.exitCode : undefined);

@@ -1,5 +1,5 @@
 import type { ContainerStatus, Pod } from '@orrery/api/objects';
-import { initContainersOf, isSidecar } from './pod-shape.ts';
+import { asksForRestart, findContainer, initContainersOf, isSidecar } from './pod-shape.ts';
 
 export type PodPhase = 'Pending' | 'Running' | 'Succeeded' | 'Failed';
 
@@ -14,17 +14,30 @@ export interface PhaseInput {
 /** Where the pod stands in its life, from its containers' statuses; upstream's rules. */
 export function podPhase({ pod, main, init, ended }: PhaseInput): PodPhase {
   const initialization = initializationState(pod, init);
-  if (initialization === 'failed' && (pod.spec.restartPolicy === 'Never' || ended)) return 'Failed';
+  if (initialization === 'failed' && (ended || !comesBack(pod, failedInit(pod, init)))) return 'Failed';
   const counts = count(main);
   const pendingInit = initialization !== 'done' && counts.running + counts.stopped === 0;
   if (pendingInit && !ended) return 'Pending';
   if (counts.waiting > 0 && !ended) return 'Pending';
   if (counts.running > 0) return 'Running';
   if (counts.stopped === 0) return ended ? 'Failed' : 'Pending';
-  if (!ended && pod.spec.restartPolicy !== 'Never' && pod.spec.restartPolicy !== 'OnFailure') return 'Running';
-  if (counts.succeeded === counts.stopped && counts.waiting === 0) return 'Succeeded';
-  if (ended || pod.spec.restartPolicy === 'Never') return 'Failed';
-  return 'Running';
+  if (!ended && comesBack(pod, main)) return 'Running';
+  return counts.succeeded === counts.stopped && counts.waiting === 0 ? 'Succeeded' : 'Failed';
+}
+
+/** One of these containers has stopped and is to be started again. */
+function comesBack(pod: Pod, statuses: readonly ContainerStatus[]): boolean {
+  return statuses.some(({ name, state, lastState }) => {
+    const [container, end] = [findContainer(pod, name), state?.terminated ?? lastState?.terminated];
+    return container !== undefined && end !== undefined && asksForRestart(pod, container, end.exitCode);
+  });
+}
+
+function failedInit(pod: Pod, statuses: readonly ContainerStatus[]): ContainerStatus[] {
+  const sidecars = initContainersOf(pod).filter(isSidecar);
+  return statuses.filter(
+    ({ name, state }) => state?.terminated?.exitCode && !sidecars.some((one) => one.name === name),
+  );
 }
 
 function count(statuses: readonly ContainerStatus[]) {

@@ -41,10 +41,16 @@ export function gracePeriodSeconds(pod: Pod): number {
 
 /** Whether a container of that name, having exited so, is started again. */
 export function shouldRestart(pod: Pod, container: Container, exitCode: number | undefined): boolean {
-  if (isTerminating(pod)) return false;
-  if (isSidecar(container)) return true;
-  if (exitCode === undefined) return true;
-  switch (pod.spec.restartPolicy) {
+  return !isTerminating(pod) && (exitCode === undefined || asksForRestart(pod, container, exitCode));
+}
+
+/** The container's rules come first, then its own restart policy, then the pod's. */
+export function asksForRestart(pod: Pod, container: Container, exitCode: number): boolean {
+  const rule = container.restartPolicyRules?.find(
+    ({ exitCodes }) => (exitCodes?.values ?? []).includes(exitCode) === (exitCodes?.operator === 'In'),
+  );
+  if (rule?.action === 'Restart') return true;
+  switch (container.restartPolicy ?? pod.spec.restartPolicy) {
     case 'Never':
       return false;
     case 'OnFailure':
