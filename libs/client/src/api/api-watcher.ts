@@ -12,8 +12,8 @@ export interface WatchOptions {
   readonly fieldSelector?: string;
   /** What happened behind it is told. */
   readonly resourceVersion: string;
-  /** After so long the server ends the watch. */
-  readonly timeoutSeconds: number;
+  /** After so long the server ends the watch. Default: when the server likes. */
+  readonly timeoutSeconds?: number;
   readonly signal: AbortSignal;
 }
 
