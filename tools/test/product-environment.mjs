@@ -1,7 +1,11 @@
 import { enableCompileCache } from 'node:module';
+import { runInContext } from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
 import { loadProduct } from '../bundle/load-product.ts';
 import { acceptForeignErrors } from '../pack/foreign-errors.cjs';
+
+const busyGlobals = `Array, ArrayBuffer, BigInt, Boolean, Buffer, DataView, Error, Float64Array, Int32Array, JSON, Map, Math, Number, Object,
+  Promise, Reflect, RegExp, Set, String, Symbol, Uint8Array, Uint32Array, WeakMap, WeakSet`;
 
 let packages;
 
@@ -15,6 +19,8 @@ export default class ProductEnvironment extends TestEnvironment {
     // A function: Jest takes apart what it finds on the global object after the tests.
     this.global.productPackage = (specifier) => productPackages()[specifier];
     acceptForeignErrors(this.global);
+    // In a test file's context each use of a global is a call into Node. Constants of the same names are found first, and cost nothing.
+    runInContext(`const { ${busyGlobals} } = globalThis;`, this.getVmContext());
   }
 }
 
