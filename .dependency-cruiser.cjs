@@ -13,7 +13,7 @@ const layers = [
     'libs/cri',
     'libs/packet-filter',
   ],
-  ['libs/service', 'libs/client', 'libs/controller', 'libs/registry-log'],
+  ['libs/service', 'libs/client', 'libs/controller', 'libs/operator', 'libs/registry-log'],
   // Every app is a service but the launcher.
   ['apps/(?!orrery/)[^/]+'],
   ['apps/orrery', 'libs/testing', 'libs/sim'],

@@ -17,7 +17,7 @@ export function missingPrograms(): string[] {
   return programs.filter((program) => spawnSync(program, ['--version'], { stdio: 'ignore' }).error !== undefined);
 }
 
-/** Upstream's control plane on etcd, with its defaults, and kwok's simulated nodes. */
+/** Upstream's control plane on etcd, and kwok's simulated nodes. */
 export class UpstreamCluster implements AsyncDisposable {
   readonly access: ClusterAccess;
   readonly #servers: readonly Server[];
@@ -68,7 +68,9 @@ export class UpstreamCluster implements AsyncDisposable {
     try {
       const end = performance.now() + startLimitMs;
       await until(end, async () => (await api.list(Node, {})).items.length === 0);
-      const shared = { kubeconfig: files.kubeconfig, 'bind-address': '127.0.0.1' };
+      // By default the clients hold themselves to 20 and 50 requests a second, which would be all that is measured.
+      const unthrottled = { 'kube-api-qps': '5000', 'kube-api-burst': '5000' };
+      const shared = { kubeconfig: files.kubeconfig, 'bind-address': '127.0.0.1', ...unthrottled };
       start('kube-controller-manager', {
         ...shared,
         'secure-port': String(managerPort),
@@ -77,7 +79,12 @@ export class UpstreamCluster implements AsyncDisposable {
         'use-service-account-credentials': 'true',
       });
       start('kube-scheduler', { ...shared, 'secure-port': String(schedulerPort) });
-      start('kwok', { kubeconfig: files.kubeconfig, 'manage-all-nodes': 'true' });
+      start('kwok', {
+        kubeconfig: files.kubeconfig,
+        'manage-all-nodes': 'true',
+        'node-lease-duration-seconds': '40',
+        config: join(import.meta.dirname, 'kwok-stages.yaml'),
+      });
       for (let index = 0; index < nodes; index++) await api.create(Node, simulatedNode(`node-${index + 1}`));
       await until(end, async () => (await api.list(Node, {})).items.every(isReady));
       return cluster;
