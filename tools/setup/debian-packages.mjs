@@ -3,6 +3,7 @@ export const debianPackages = [
   { name: 'nats-server', program: 'nats-server', for: 'run', why: 'the message broker between the services' },
   { name: 'runc', program: 'runc', for: 'run', why: 'starts containers' },
   { name: 'iptables', program: 'iptables', for: 'run', why: 'service addresses' },
+  { name: 'conntrack', program: 'conntrack', for: 'run', why: 'moves UDP clients away from endpoints that are gone' },
   { name: 'iproute2', program: 'ip', for: 'run', why: 'network namespaces and routes' },
   { name: 'containernetworking-plugins', path: '/usr/lib/cni/bridge', for: 'run', why: 'connects pods to the network' },
   { name: 'attr', program: 'setfattr', for: 'run', why: 'images whose programs have capabilities of their own' },

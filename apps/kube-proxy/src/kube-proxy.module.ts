@@ -5,19 +5,23 @@ import { inNetwork, systemProcesses } from '@orrery/runtime';
 import { contextProviders, type ServiceContext } from '@orrery/service';
 import type { KubeProxyConfig } from './kube-proxy-config.ts';
 import { Proxier } from './proxier/proxier.ts';
+import { FlowCleaner } from './udp-flows/flow-cleaner.ts';
 
 class KubeProxyModule {}
 
 function proxier(config: KubeProxyConfig, { bus, subjects, host }: ServiceContext): Proxier {
   const api = new BusApiClient(bus, subjects, 'system:kube-proxy', { timers: host.timers });
+  const { packetFilter, networkNamespace } = config;
+  const processes = host.processes ?? systemProcesses;
   return new Proxier({
     host,
     nodeName: config.nodeName,
     clusterCidr: config.clusterCidr,
     informers: createInformers({ api, bus, subjects, host }),
-    packetFilter:
-      config.packetFilter ??
-      new IptablesPacketFilter(host.processes ?? systemProcesses, inNetwork(config.networkNamespace)),
+    networkNamespace,
+    packetFilter: packetFilter ?? new IptablesPacketFilter(processes, inNetwork(networkNamespace)),
+    // A filter that is handed in may be any network's, so no flows are known to be its.
+    flows: packetFilter ? undefined : new FlowCleaner(processes, inNetwork(networkNamespace), host.logger),
   });
 }
 

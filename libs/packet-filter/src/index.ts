@@ -1,2 +1,3 @@
 export * from './iptables-packet-filter.ts';
 export * from './packet-filter.ts';
+export * from './rule-keeper.ts';

@@ -17,6 +17,10 @@ export class IptablesPacketFilter implements PacketFilter {
     return [...saved.matchAll(/^:(\S+) /gm)].map((match) => match[1] ?? '');
   }
 
+  save(): Promise<string> {
+    return this.run(['iptables-save']);
+  }
+
   async restore(input: string): Promise<void> {
     await this.run(['iptables-restore', '--noflush', '--wait', lockWait], input);
   }
@@ -27,7 +31,7 @@ export class IptablesPacketFilter implements PacketFilter {
   }
 
   async ensureJumps(jumps: readonly Jump[]): Promise<void> {
-    const saved = await this.run(['iptables-save']);
+    const saved = await this.save();
     const tables = new Map(saved.split(/^\*/m).map((text) => [text.slice(0, text.indexOf('\n')), text.split('\n')]));
     // A rule that this version of iptables writes in other words is looked for by itself.
     for (const jump of jumps) if (!tables.get(jump.table)?.includes(savedForm(jump))) await this.ensureJump(jump);

@@ -12,6 +12,8 @@ export interface Jump {
 export interface PacketFilter {
   /** Names of the chains that a table has now. */
   chains(table: Table): Promise<string[]>;
+  /** All tables as `iptables-save` writes them. Without it, a `RuleKeeper` writes all its chains at each check. */
+  save?(): Promise<string>;
   /** Applies `iptables-restore` input: the chains declared in it are replaced as a whole, others stay. All or nothing for each table. */
   restore(input: string): Promise<void>;
   /** Adds the jump unless it is there. Its target must exist. */

@@ -12,6 +12,9 @@ export interface Endpoint {
   readonly terminating: boolean;
   /** On this node. */
   readonly local: boolean;
+  /** The nodes and zones whose traffic it is meant for. */
+  readonly forNodes?: readonly string[] | undefined;
+  readonly forZones?: readonly string[] | undefined;
 }
 
 /** Endpoints of each service port, each address once, sorted by address. */
@@ -30,7 +33,18 @@ export function endpointsByPort(slices: readonly EndpointSlice[], nodeName: stri
         const ip = endpoint.addresses[0];
         if (ip === undefined) continue;
         const local = endpoint.nodeName === nodeName;
-        endpoints.set(`${ip}:${port.port}`, { ip, port: port.port, ready, serving, terminating, local });
+        const forNodes = endpoint.hints?.forNodes?.map((hint) => hint.name);
+        const forZones = endpoint.hints?.forZones?.map((hint) => hint.name);
+        endpoints.set(`${ip}:${port.port}`, {
+          ip,
+          port: port.port,
+          ready,
+          serving,
+          terminating,
+          local,
+          forNodes,
+          forZones,
+        });
       }
     }
   }
@@ -44,6 +58,25 @@ export function endpointsByPort(slices: readonly EndpointSlice[], nodeName: stri
 export function usableEndpoints(endpoints: readonly Endpoint[]): Endpoint[] {
   const ready = endpoints.filter((endpoint) => endpoint.ready);
   return ready.length > 0 ? ready : endpoints.filter((endpoint) => endpoint.serving && endpoint.terminating);
+}
+
+/** Where a node is. */
+export interface Topology {
+  readonly nodeName: string;
+  readonly zone: string | undefined;
+}
+
+/** The usable endpoints that are hinted for this node, or else for its zone. Hints count only where every ready endpoint has them and one is for here. */
+export function nearEndpoints(endpoints: readonly Endpoint[], { nodeName, zone }: Topology): Endpoint[] {
+  const ready = endpoints.filter((endpoint) => endpoint.ready);
+  for (const [hint, here] of [
+    ['forNodes', nodeName],
+    ['forZones', zone],
+  ] as const) {
+    const near = ready.filter((endpoint) => endpoint[hint]?.includes(here ?? ''));
+    if (near.length > 0 && ready.every((endpoint) => endpoint[hint]?.length)) return near;
+  }
+  return usableEndpoints(endpoints);
 }
 
 function byAddress(a: Endpoint, b: Endpoint): number {

@@ -13,7 +13,7 @@ const cases = readdirSync(folder)
   .filter((name) => name.endsWith('.yaml'))
   .map((name) => name.replace('.yaml', ''));
 
-function rulesFor(name: string, existingChains: readonly string[] = []): string {
+function rulesFor(name: string): string {
   const objects = parseAllDocuments(readFileSync(join(folder, `${name}.yaml`), 'utf8')).map((document) =>
     document.toJS(),
   );
@@ -23,7 +23,7 @@ function rulesFor(name: string, existingChains: readonly string[] = []): string 
     ports: servicePorts(services.map((service) => ({ ...service, status: service.status ?? {} }))),
     endpoints: endpointsByPort(slices, 'node-1'),
     clusterCidr: '10.244.0.0/16',
-    existingChains,
+    topology: { nodeName: 'node-1', zone: 'a' },
   });
 }
 
@@ -32,12 +32,6 @@ describe('the rules of kube-proxy', () => {
     const golden = join(folder, `${name}.golden.txt`);
     if (process.env.UPDATE_GOLDEN) writeFileSync(golden, rulesFor(name));
     expect(rulesFor(name)).toBe(readFileSync(golden, 'utf8'));
-  });
-
-  it('remove the chains of services that are gone', () => {
-    const rules = rulesFor('cluster-ip', ['KUBE-SVC-GONEGONEGONEGONE']);
-    expect(rules).toContain(':KUBE-SVC-GONEGONEGONEGONE - [0:0]\n');
-    expect(rules).toContain('-X KUBE-SVC-GONEGONEGONEGONE\n');
   });
 
   it('give each of n endpoints the same share', () => {

@@ -1,4 +1,4 @@
-import { type Endpoint, usableEndpoints } from '../endpoints/endpoints.ts';
+import { type Endpoint, nearEndpoints, type Topology, usableEndpoints } from '../endpoints/endpoints.ts';
 import type { ServicePort, ServicePortName } from '../service-ports/service-ports.ts';
 import { clusterChain, endpointChain, externalChain, localChain } from './chain-names.ts';
 import { masqueradeMark } from './fixed-chains.ts';
@@ -9,8 +9,7 @@ export interface RuleInput {
   readonly endpoints: ReadonlyMap<ServicePortName, readonly Endpoint[]>;
   /** Pod addresses: what comes from elsewhere to a cluster IP is masqueraded. */
   readonly clusterCidr: string;
-  /** Chains for services and endpoints that exist and may have become superfluous. */
-  readonly existingChains: readonly string[];
+  readonly topology: Topology;
 }
 
 /** Chain declarations and rules of one table, in the order in which they are evaluated. */
@@ -38,16 +37,17 @@ export function iptablesRules(input: RuleInput): string {
     `-A KUBE-MARK-MASQ -j MARK --or-mark ${masqueradeMark}`,
   );
   for (const port of input.ports) {
-    const endpoints = usableEndpoints(input.endpoints.get(port.name) ?? []);
-    const local = endpoints.filter((endpoint) => endpoint.local);
+    const all = input.endpoints.get(port.name) ?? [];
+    const endpoints = nearEndpoints(all, input.topology);
+    // Chosen among this node's alone: its last endpoint serves while it terminates, even where other nodes have ready ones.
+    const local = usableEndpoints(all.filter((endpoint) => endpoint.local));
     addPort({ filter, nat }, port, endpoints, local, input.clusterCidr);
   }
   nat.rules.push(
     `-A KUBE-SERVICES ${comment('kubernetes service nodeports; NOTE: this must be the last rule in this chain')} ` +
       '-m addrtype --dst-type LOCAL -j KUBE-NODEPORTS',
   );
-  const stale = input.existingChains.filter((chain) => !nat.chains.has(chain));
-  return `${table('filter', filter, [])}${table('nat', nat, stale)}`;
+  return `${table('filter', filter)}${table('nat', nat)}`;
 }
 
 function addPort(
@@ -76,11 +76,10 @@ function addPort(
 
   const needsCluster = !port.internalLocal || fromOutside;
   if (needsCluster) addSpreading(nat, clusterChain(port), port, endpoints, clusterCidr);
-  if ((port.internalLocal || (port.externalLocal && fromOutside)) && local.length > 0) {
-    addSpreading(nat, localChain(port), port, local, clusterCidr);
-  }
-  if (fromOutside && outside.length > 0) addExternalChain(nat, port, clusterCidr);
-  const used = needsCluster ? endpoints : local;
+  const needsLocal = (port.internalLocal || (port.externalLocal && fromOutside)) && local.length > 0;
+  if (needsLocal) addSpreading(nat, localChain(port), port, local, clusterCidr);
+  if (fromOutside) addExternalChain(nat, port, clusterCidr);
+  const used = [...(needsCluster ? endpoints : []), ...(needsLocal ? local : [])];
   for (const endpoint of used) addEndpoint(nat, port, endpoint);
 }
 
@@ -93,16 +92,25 @@ function addOutside(
 ): void {
   const why = endpoints.length > 0 ? 'has no local endpoints' : 'has no endpoints';
   const target = endpoints.length > 0 ? 'DROP' : 'REJECT';
+  // The filter sees only packets that were not translated. Pods and the node itself are served also without a local endpoint.
   for (const ip of port.externalIps) {
     const rule = `${match(port)} -d ${ip} --dport ${port.port}`;
-    if (outside.length > 0)
-      nat.rules.push(`-A KUBE-SERVICES ${comment(`${port.name} external IP`)} ${rule} -j ${externalChain(port)}`);
-    else filter.rules.push(`-A KUBE-SERVICES ${comment(`${port.name} ${why}`)} ${rule} -j ${target}`);
+    const isGuarded = port.guardedIps.includes(ip);
+    const sources = isGuarded ? port.sourceRanges.map((range) => ` -s ${range}`) : [''];
+    for (const source of endpoints.length > 0 ? sources : [])
+      nat.rules.push(
+        `-A KUBE-SERVICES ${comment(`${port.name} external IP`)} ${rule}${source} -j ${externalChain(port)}`,
+      );
+    if (outside.length === 0)
+      filter.rules.push(`-A KUBE-SERVICES ${comment(`${port.name} ${why}`)} ${rule} -j ${target}`);
+    else if (isGuarded)
+      filter.rules.push(`-A KUBE-SERVICES ${comment(`${port.name} not from its source ranges`)} ${rule} -j DROP`);
   }
   if (port.nodePort === 0) return;
   const rule = `${match(port)} --dport ${port.nodePort}`;
-  if (outside.length > 0) nat.rules.push(`-A KUBE-NODEPORTS ${comment(port.name)} ${rule} -j ${externalChain(port)}`);
-  else filter.rules.push(`-A KUBE-NODEPORTS ${comment(`${port.name} ${why}`)} ${rule} -j ${target}`);
+  if (endpoints.length > 0) nat.rules.push(`-A KUBE-NODEPORTS ${comment(port.name)} ${rule} -j ${externalChain(port)}`);
+  if (outside.length === 0)
+    filter.rules.push(`-A KUBE-NODEPORTS ${comment(`${port.name} ${why}`)} ${rule} -j ${target}`);
 }
 
 /** With `externalTrafficPolicy: Local` the client's address is kept, and only endpoints of this node answer clients from outside. */
@@ -121,8 +129,8 @@ function addExternalChain(nat: TableRules, port: ServicePort, clusterCidr: strin
     `-A ${chain} ${comment(`pod traffic for ${port.name} external destinations`)} -s ${clusterCidr} -j ${clusterChain(port)}`,
     `-A ${chain} ${comment(`masquerade LOCAL traffic for ${port.name} external destinations`)} ${local} -j KUBE-MARK-MASQ`,
     `-A ${chain} ${comment(`route LOCAL traffic for ${port.name} external destinations`)} ${local} -j ${clusterChain(port)}`,
-    `-A ${chain} -j ${localChain(port)}`,
   );
+  if (nat.chains.has(localChain(port))) nat.rules.push(`-A ${chain} -j ${localChain(port)}`);
 }
 
 /** A chain that picks one of `endpoints`: with affinity the client's last one, otherwise each with the same probability. */
@@ -164,10 +172,9 @@ function addEndpoint(nat: TableRules, port: ServicePort, endpoint: Endpoint): vo
   );
 }
 
-function table(name: string, { chains, rules }: TableRules, stale: readonly string[]): string {
-  const declared = [...chains, ...stale].map((chain) => `:${chain} - [0:0]`);
-  const removed = stale.map((chain) => `-X ${chain}`);
-  return `${[`*${name}`, ...declared, ...rules, ...removed, 'COMMIT'].join('\n')}\n`;
+function table(name: string, { chains, rules }: TableRules): string {
+  const declared = [...chains].map((chain) => `:${chain} - [0:0]`);
+  return `${[`*${name}`, ...declared, ...rules, 'COMMIT'].join('\n')}\n`;
 }
 
 const comment = (text: string): string => `-m comment --comment "${text}"`;

@@ -13,6 +13,11 @@ export interface ServicePort {
   readonly nodePort: number;
   /** External and load balancer addresses. */
   readonly externalIps: readonly string[];
+  /** Those of `externalIps` that only clients in `sourceRanges` (IPv4 CIDRs) may reach. */
+  readonly guardedIps: readonly string[];
+  readonly sourceRanges: readonly string[];
+  /** Where load balancers ask whether this node has endpoints. 0: nowhere. */
+  readonly healthCheckNodePort: number;
   /** Seconds that a client stays with an endpoint; 0: no affinity. */
   readonly affinitySeconds: number;
   /** Traffic from inside, and from outside, reaches only endpoints on this node. */
@@ -39,6 +44,7 @@ function portsOf(service: Service): ServicePort[] {
     .filter((entry) => entry.ipMode !== 'Proxy')
     .map((entry) => entry.ip ?? '');
   const externalIps = [...(spec.externalIPs ?? []), ...ingress].filter((ip) => ip !== '' && !ip.includes(':'));
+  const ranges = (spec.loadBalancerSourceRanges ?? []).map((range) => range.trim());
   return (spec.ports ?? []).map((port) => ({
     name: servicePortName(metadata.namespace ?? '', metadata.name, port.name ?? ''),
     protocol: protocolOf(port),
@@ -46,6 +52,9 @@ function portsOf(service: Service): ServicePort[] {
     clusterIp,
     nodePort: port.nodePort ?? 0,
     externalIps,
+    guardedIps: ranges.length > 0 ? ingress : [],
+    sourceRanges: ranges.filter((range) => /^[\d.]+\/\d+$/.test(range)),
+    healthCheckNodePort: spec.healthCheckNodePort ?? 0,
     affinitySeconds:
       spec.sessionAffinity === 'ClientIP' ? (spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? 10_800) : 0,
     internalLocal: spec.internalTrafficPolicy === 'Local',
