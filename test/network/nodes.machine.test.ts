@@ -18,7 +18,12 @@ beforeAll(async () => {
   await machine.apply(
     webPod('one', 'node-1'),
     webPod('two', 'node-2', {}, { ports: [{ name: 'http', containerPort: 8080, hostPort: 9090 }] }),
-    webPod('host', 'node-2', { hostNetwork: true }),
+    webPod(
+      'host',
+      'node-2',
+      { hostNetwork: true },
+      { startupProbe: { httpGet: { host: '127.0.0.1', port: 8080 }, periodSeconds: 1, failureThreshold: 60 } },
+    ),
     webService('web', 'two', 80),
   );
   await machine.kubectl('wait', '--for=condition=Ready', 'pods', '--all', '--timeout=90s');
@@ -60,6 +65,61 @@ describe('two nodes with real containers', () => {
     expect(await machine.kubectl('get', '--raw', '/api/v1/nodes/node-1/proxy/pods')).toContain('"name":"one"');
     const forward = `"$1" port-forward host 7000:8080 >&2 & trap "kill $!" EXIT; ${eventually('curl -fs 127.0.0.1:7000')}`;
     expect(await machine.shell(forward, kubectlPath())).toBe('node-2');
+  });
+});
+
+/** A command that succeeds where the packets for a page are dropped. */
+const unanswered = (address: string) => `{ timeout 1 wget -qO /dev/null ${address}; [ $? -gt 100 ]; }`;
+
+describe('services', () => {
+  it('with local traffic keep the address of a client, and tell load balancers where they have endpoints', async () => {
+    await machine.apply(
+      webService('local', 'two', 81, {
+        type: 'LoadBalancer',
+        externalTrafficPolicy: 'Local',
+        healthCheckNodePort: 30_082,
+      }),
+    );
+    expect(await machine.fetch('http://10.243.0.2:30082/healthz')).toContain('"localEndpoints":1');
+    expect(await machine.shell(eventually('curl -si 10.243.0.1:30082/healthz'))).toMatch(/^HTTP\/1.1 503/);
+    expect(await machine.fetch('http://10.243.0.2:30081/cgi-bin/client')).toBe('10.243.0.254');
+    expect(await machine.inPod('one', eventually('timeout 1 wget -qO- 10.243.0.1:30081'))).toBe('two');
+  });
+
+  it('lead a UDP client that keeps its port to a new endpoint', async () => {
+    // One socket asks until it is answered, before and after the name server has moved to other ports.
+    const question = String.raw`\0\1\0\0\0\1\0\0\0\0\0\0\7cluster\5local\0\0\6\0\1`;
+    const ask = eventually(`printf '${question}' >&3; timeout 0.3 cat <&3 | grep -ac hostmaster >&2`);
+    const script = `exec 3<>/dev/udp/10.96.0.10/53; ${ask}; "$@" stop dns-1; timeout 0.1 cat <&3 >&2 || true; "$@" start dns-1; ${ask}; echo answered`;
+    expect(await machine.shell(script, ...machine.orreryCommand)).toBe('answered');
+  });
+});
+
+describe('a network policy', () => {
+  const policy = (spec: object) => ({
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata: { name: 'only' },
+    spec,
+  });
+  const app = (name: string) => ({ podSelector: { matchLabels: { app: name } } });
+
+  it('lets in the pods and ports that it names, and the pod itself', async () => {
+    await machine.apply(policy({ ...app('two'), ingress: [{ from: [app('one')], ports: [{ port: 'http' }] }] }));
+    await machine.inPod('one', eventually(unanswered(`${two}:8081`)));
+    for (const pod of ['one', 'two']) expect(await machine.inPod(pod, 'wget -qO- 10.96.0.80')).toBe('two');
+  });
+
+  it('lets out to the addresses that it names, and to the name server', async () => {
+    const to = [{ ipBlock: { cidr: '10.0.0.0/8', except: [`${two}/32`] } }];
+    await machine.apply(policy({ ...app('one'), policyTypes: ['Egress'], egress: [{ to, ports: [{ port: 8080 }] }] }));
+    await machine.inPod('one', eventually(unanswered('10.96.0.80')));
+    expect(await machine.inPod('one', 'wget -qO- 10-243-0-2.default.pod:8080')).toBe('node-2');
+  });
+
+  it('holds no longer when it is deleted', async () => {
+    await machine.kubectl('delete', 'networkpolicy', 'only');
+    expect(await machine.inPod('one', eventually(`timeout 1 wget -qO- ${two}:8081`))).toBe('two');
   });
 });
 

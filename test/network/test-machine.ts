@@ -19,6 +19,7 @@ export class TestMachine {
   private readonly folder = mkdtempSync(join(tmpdir(), 'orrery-net-'));
   /** The cluster's data folder. */
   readonly data = join(this.folder, 'the data');
+  readonly orreryCommand = [process.execPath, join(repository, 'apps/orrery/bin/orrery.js'), '--data', this.data];
   private holder: ChildProcess | undefined;
 
   async start(): Promise<void> {
@@ -48,15 +49,8 @@ export class TestMachine {
     return succeeded(await this.run(['bash', '-ec', script, 'bash', ...args])).trim();
   }
 
-  orrery(verb: string, ...args: string[]): Promise<Outcome> {
-    return this.run([
-      process.execPath,
-      join(repository, 'apps/orrery/bin/orrery.js'),
-      verb,
-      '--data',
-      this.data,
-      ...args,
-    ]);
+  orrery(...args: string[]): Promise<Outcome> {
+    return this.run([...this.orreryCommand, ...args]);
   }
 
   async up(...args: string[]): Promise<void> {

@@ -48,9 +48,8 @@ export const dnsSettings: DnsConfig = {
 
 export const loopbackDns = { ...dnsService, settings: () => dnsSettings } as AnyService;
 
-/** dns, kube-proxy and pod-network as they run with real nodes, for `startCluster({ moreServices })`: simulated nodes have none of them. */
+/** kube-proxy and pod-network as they run on real nodes, for `startCluster({ moreServices })`: simulated nodes have neither. */
 export const nodeNetworkServices: readonly AnyService[] = [
-  loopbackDns,
   {
     ...kubeProxyService,
     settings: ({ network: { clusterCidr } }, { node }) => ({

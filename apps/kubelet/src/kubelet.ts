@@ -122,7 +122,7 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
       folders,
       objects,
       statuses,
-      probeNetwork: config.probeNetwork ?? (await hostProbeNetwork()),
+      probeNetwork: config.probeNetwork ?? (await hostProbeNetwork(config.networkNamespace)),
       probeMetrics: new ProbeMetrics(),
       podLogs: config.podLogs,
       sandbox: {
@@ -202,9 +202,9 @@ async function hostMachine(folder: string): Promise<Machine> {
   return new HostMachine(folder);
 }
 
-async function hostProbeNetwork(): Promise<ProbeNetwork> {
+async function hostProbeNetwork(networkNamespace: string | undefined): Promise<ProbeNetwork> {
   const { HostProbeNetwork } = await import('./probes/host-probe-network.driver.ts');
-  return new HostProbeNetwork();
+  return new HostProbeNetwork(networkNamespace);
 }
 
 /** Loaded only where something listens. */

@@ -14,8 +14,16 @@ export const podNetworkService: Service<PodNetworkConfig, PodNetworkSettings> = 
   name: 'pod-network',
   perNode: true,
   user: 'system:pod-network',
-  apiRights: [{ verbs: ['list', 'watch'], apiGroups: [''], resources: ['nodes'] }],
-  follows: [{ group: '', resource: 'nodes' }],
+  apiRights: [
+    { verbs: ['list', 'watch'], apiGroups: [''], resources: ['nodes', 'pods', 'namespaces'] },
+    { verbs: ['list', 'watch'], apiGroups: ['networking.k8s.io'], resources: ['networkpolicies'] },
+  ],
+  follows: [
+    { group: '', resource: 'nodes' },
+    { group: '', resource: 'pods' },
+    { group: '', resource: 'namespaces' },
+    { group: 'networking.k8s.io', resource: 'networkpolicies' },
+  ],
   settings: (cluster, { node }) => (cluster.containers === 'simulated' ? undefined : podNetworkSettings(cluster, node)),
   configure: configurePodNetwork,
   module: podNetworkModule,

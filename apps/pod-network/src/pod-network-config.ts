@@ -25,6 +25,8 @@ export interface PodNetworkConfig {
     /** The two ends of the link between node and machine. */
     readonly address: string;
     readonly machineAddress: string;
+    /** Cluster IP of a name server on the machine. */
+    readonly dnsServiceIp?: string | undefined;
   };
   /** Default: the node's network namespace. */
   readonly network?: NodeNetwork;

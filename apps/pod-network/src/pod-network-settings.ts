@@ -30,7 +30,12 @@ export function podNetworkSettings(
     clusterCidr: network.clusterCidr,
     serviceCidr: network.serviceCidr,
     ...(own && {
-      nodeHost: { networkNamespace: own.namespaces.network, address: own.address, machineAddress: network.gatewayIp },
+      nodeHost: {
+        networkNamespace: own.namespaces.network,
+        address: own.address,
+        machineAddress: network.gatewayIp,
+        dnsServiceIp: network.dnsServiceIp,
+      },
     }),
   };
 }

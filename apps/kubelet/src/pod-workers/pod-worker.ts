@@ -255,6 +255,8 @@ export class PodWorker {
       this.wakeAt(notBefore);
       return false;
     }
+    // The hook may wait for the network, which network policies open only to a pod whose address is reported.
+    if (container.lifecycle?.postStart && this.knownStatus().podIP !== this.podIp(runtime)) this.report(runtime, false);
     const outcome = await this.starter.start({
       pod: this.pod,
       container,

@@ -1,7 +1,9 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { connect as connectHttp2 } from 'node:http2';
 import { request as httpsRequest } from 'node:https';
-import { connect } from 'node:net';
+import { connect, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import { connectIn } from '@orrery/runtime';
 import { decodeHealthResponse, encodeHealthRequest } from './grpc-health.ts';
 import type { GrpcProbe, HttpProbe, ProbeNetwork, TcpProbe } from './probe-network.ts';
 
@@ -10,10 +12,13 @@ const redirectsMax = 10;
 
 /** Probes over the machine's network, with the error texts that Go's client has. */
 export class HostProbeNetwork implements ProbeNetwork {
+  /** `nodeNetwork`: file of the node's network namespace, where that is not the machine's. */
+  constructor(private readonly nodeNetwork?: string) {}
+
   async http(probe: HttpProbe): Promise<{ status: number; body: string }> {
     let url = new URL(`${probe.scheme.toLowerCase()}://${hostText(probe.host)}:${probe.port}${probe.path}`);
     for (let redirects = 0; redirects < redirectsMax; redirects++) {
-      const answer = await get(url, probe);
+      const answer = await get(url, probe, await this.onNodeLoopback(probe.host, portOf(url), probe.timeoutMs));
       if (answer.location === undefined) return answer;
       const next = new URL(answer.location, url);
       if (next.hostname !== url.hostname) return answer;
@@ -22,7 +27,9 @@ export class HostProbeNetwork implements ProbeNetwork {
     throw new Error(`Get "${withPort(url)}": stopped after 10 redirects`);
   }
 
-  tcp({ host, port, timeoutMs }: TcpProbe): Promise<void> {
+  async tcp({ host, port, timeoutMs }: TcpProbe): Promise<void> {
+    const connected = await this.onNodeLoopback(host, port, timeoutMs);
+    if (connected) return void connected.destroy();
     return new Promise((resolve, reject) => {
       const socket = connect({ host, port });
       socket.setTimeout(timeoutMs, () => socket.destroy(new Error(`dial tcp ${host}:${port}: i/o timeout`)));
@@ -62,9 +69,19 @@ export class HostProbeNetwork implements ProbeNetwork {
       stream.end(encodeHealthRequest(service));
     });
   }
+
+  /** A probe that names a loopback address means the node's, where a pod with `hostNetwork` listens. `undefined` where the machine can connect itself. */
+  private async onNodeLoopback(host: string, port: number, timeoutMs: number): Promise<Socket | undefined> {
+    const isLoopback = /^(localhost|::1|127(\.\d+){3})$/.test(host);
+    return isLoopback && this.nodeNetwork ? connectIn(this.nodeNetwork, host, port, timeoutMs) : undefined;
+  }
 }
 
-function get(url: URL, probe: HttpProbe): Promise<{ status: number; body: string; location?: string }> {
+function get(
+  url: URL,
+  probe: HttpProbe,
+  socket: Socket | undefined,
+): Promise<{ status: number; body: string; location?: string }> {
   return new Promise((resolve, reject) => {
     const send = url.protocol === 'https:' ? httpsRequest : httpRequest;
     const headers = Object.fromEntries(probe.headers.map(({ name, value }) => [name, value]));
@@ -74,7 +91,15 @@ function get(url: URL, probe: HttpProbe): Promise<{ status: number; body: string
     const late = `${place}: context deadline exceeded (Client.Timeout exceeded while awaiting headers)`;
     const fail = (error: Error) =>
       reject(new Error(signal.aborted ? late : `${place}: ${dialText(error, url.hostname, port)}`));
-    const options = { method: 'GET', headers, agent: false, signal, rejectUnauthorized: false };
+    const createConnection = () =>
+      url.protocol === 'https:' ? connectTls({ socket, rejectUnauthorized: false }) : socket;
+    const options = {
+      method: 'GET',
+      headers,
+      ...(socket ? { createConnection } : { agent: false }),
+      signal,
+      rejectUnauthorized: false,
+    };
     const request = send(url, options, (response) => {
       bodyOf(response).then((body) => {
         const status = response.statusCode ?? 0;

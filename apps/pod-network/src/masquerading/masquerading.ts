@@ -1,4 +1,4 @@
-import { ensureJumps, type Jump, type PacketFilter, removeChains } from '@orrery/packet-filter';
+import { type Jump, type PacketFilter, RuleKeeper } from '@orrery/packet-filter';
 
 const forwardChain = 'ORRERY-FORWARD';
 const inputChain = 'ORRERY-INPUT';
@@ -33,14 +33,7 @@ COMMIT
 `;
 }
 
-export async function applyMasquerading(filter: PacketFilter, podCidr: string, clusterCidr: string): Promise<void> {
-  await filter.restore(masqueradingRules(podCidr, clusterCidr));
-  await ensureJumps(filter, jumps);
-}
-
-export async function removeMasquerading(filter: PacketFilter): Promise<void> {
-  for (const jump of jumps) await filter.removeJump(jump);
-  await removeChains(filter, ['filter', 'nat'], (chain) =>
-    [inputChain, forwardChain, postroutingChain].includes(chain),
-  );
+/** Keeps the chains of `masqueradingRules`. */
+export function masqueradingKeeper(filter: PacketFilter): RuleKeeper {
+  return new RuleKeeper(filter, (chain) => [inputChain, forwardChain, postroutingChain].includes(chain), jumps);
 }

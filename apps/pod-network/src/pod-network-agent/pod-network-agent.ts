@@ -1,11 +1,12 @@
 import { Node } from '@orrery/api/objects';
 import { CoalescedSync, type Informer, type Informers } from '@orrery/client';
-import type { PacketFilter } from '@orrery/packet-filter';
+import { type PacketFilter, type RuleKeeper, ruleCheckInterval } from '@orrery/packet-filter';
 import type { Host } from '@orrery/runtime';
 import { Startup } from '@orrery/service';
 import { gatewayInterface, gatewayOf } from '../addresses/addresses.ts';
 import { cniConfiguration, cniFile } from '../cni-configuration/cni-configuration.ts';
-import { applyMasquerading, removeMasquerading } from '../masquerading/masquerading.ts';
+import { masqueradingKeeper, masqueradingRules } from '../masquerading/masquerading.ts';
+import { policyKeeper } from '../network-policy/policy-rules.ts';
 import { type NodeNetwork, NodeNetworkError } from '../node-network/node-network.ts';
 import type { PodNetworkConfig } from '../pod-network-config.ts';
 import { planRoutes } from './plan-routes.ts';
@@ -37,6 +38,7 @@ export class PodNetworkAgent {
   private readonly nodes: Informer<Node>;
   private readonly sync: CoalescedSync;
   private readonly startup = new Startup();
+  private readonly rules: RuleKeeper;
   private connectedCidr: string | undefined;
   private routes = new Map<string, string>();
 
@@ -45,6 +47,7 @@ export class PodNetworkAgent {
     private readonly parts: AgentParts,
   ) {
     this.nodes = parts.informers.for(Node);
+    this.rules = masqueradingKeeper(parts.packetFilter);
     this.sync = new CoalescedSync(() => this.apply(), parts.host.timers, parts.host.logger);
   }
 
@@ -53,6 +56,14 @@ export class PodNetworkAgent {
     await startup.run(this.parts.informers);
     await startup.run(sync);
     await startup.run(nodes.onChange(() => sync.request()));
+    const check = (): void => {
+      this.rules.doubt();
+      sync.request();
+    };
+    await startup.open(
+      async () => this.parts.host.timers.every(ruleCheckInterval, check),
+      (timer) => timer.cancel(),
+    );
     sync.request();
   }
 
@@ -68,19 +79,19 @@ export class PodNetworkAgent {
   }
 
   private async apply(): Promise<void> {
-    const { nodeName } = this.config;
+    const { nodeName, clusterCidr } = this.config;
     const podCidr = this.nodes.lister.get({ namespace: '', name: nodeName })?.spec.podCIDR;
     if (podCidr === undefined) return;
+    await this.rules.write(masqueradingRules(podCidr, clusterCidr));
     if (podCidr !== this.connectedCidr) await this.connect(podCidr);
     await this.updateRoutes();
   }
 
   private async connect(podCidr: string): Promise<void> {
     const { bridge, sink, clusterCidr, serviceCidr, cniConfig, addressesFolder, nodeHost } = this.config;
-    const { network, machineNetwork, packetFilter, host } = this.parts;
+    const { network, machineNetwork, host } = this.parts;
     await network.ensureBridge(bridge, gatewayInterface(podCidr));
     await network.ensureSink(sink, [clusterCidr, serviceCidr], gatewayOf(podCidr));
-    await applyMasquerading(packetFilter, podCidr, clusterCidr);
     // After the rules, one of which guards loopback addresses.
     await this.setParameters();
     // Probes, webhooks and proxies of the API server come from the machine.
@@ -134,7 +145,8 @@ export async function cleanupPodNetwork(
   config: Pick<PodNetworkConfig, 'bridge' | 'sink' | 'cniConfig'>,
   { network, packetFilter, host }: Omit<AgentParts, 'informers' | 'machineNetwork'>,
 ): Promise<void> {
-  await removeMasquerading(packetFilter);
+  await masqueradingKeeper(packetFilter).write('');
+  await policyKeeper(packetFilter).write('');
   await network.removeLink(config.bridge);
   await network.removeLink(config.sink);
   await config.cniConfig.remove(cniFile);

@@ -1,14 +1,14 @@
 import { spawn } from 'node:child_process';
-import type { Server } from 'node:net';
+import type { Server, Socket } from 'node:net';
 
 /** The words before a command that run it in the network namespace bound to the file `namespace`. None for this process' own. */
 export function inNetwork(namespace: string | undefined): string[] {
   return namespace === undefined ? [] : ['nsenter', `--net=${namespace}`, '--'];
 }
 
-/** A port could not be opened in a network namespace. */
-export class ListenError extends Error {
-  override readonly name = 'ListenError';
+/** A socket could not be opened in a network namespace. */
+export class NamespaceSocketError extends Error {
+  override readonly name = 'NamespaceSocketError';
   constructor(
     readonly namespace: string,
     reason: string,
@@ -26,15 +26,29 @@ export interface ListenAddress {
 }
 
 /** Opens a port and sends its socket to the parent. Connections that come before the parent has it are refused. */
-const opener = `
+const listener = `
 const server = require('node:net').createServer((early) => early.destroy());
 server.on('error', ({ message }) => { console.error(message); process.exit(1); });
 server.listen(Number(process.argv[2]), process.argv[1], () => process.send('open', server, () => process.exit(0)));`;
 
-/** Resolves when the server listens. Throws `ListenError` for another namespace, and Node's own errors for this one. */
+/** Connects to a port and sends the socket to the parent, without reading from it. */
+const connector = `
+const fail = (message) => { console.error(message); process.exit(1); };
+const socket = new (require('node:net').Socket)().pause().on('error', ({ message, code }) => fail(message || code));
+socket.setTimeout(Number(process.argv[3]), () => fail('i/o timeout'));
+socket.connect(Number(process.argv[2]), process.argv[1], () => process.send('open', socket, () => process.exit(0)));`;
+
+/** A TCP connection from inside a network namespace. It costs the start of a process. Throws `NamespaceSocketError`. */
+export function connectIn(namespace: string, host: string, port: number, timeoutMs: number): Promise<Socket> {
+  return openIn<Socket>(namespace, connector, [host, port, timeoutMs]);
+}
+
+/** Resolves when the server listens. Throws `NamespaceSocketError` for another namespace, and Node's own errors for this one. */
 export async function listenAt(server: Server, { bindAddress, port, networkNamespace }: ListenAddress): Promise<void> {
   const target =
-    networkNamespace === undefined ? { host: bindAddress, port } : await openIn(networkNamespace, bindAddress, port);
+    networkNamespace === undefined
+      ? { host: bindAddress, port }
+      : await openIn<Server>(networkNamespace, listener, [bindAddress, port]);
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);
     server.listen(target, resolve);
@@ -42,20 +56,27 @@ export async function listenAt(server: Server, { bindAddress, port, networkNames
 }
 
 /** Node cannot enter a namespace, but a socket stays in the one where it was made: a short-lived child makes it. */
-function openIn(namespace: string, bindAddress: string, port: number): Promise<Server> {
-  const [program = '', ...args] = [...inNetwork(namespace), process.execPath, '-e', opener, bindAddress, String(port)];
+function openIn<T extends Server | Socket>(
+  namespace: string,
+  script: string,
+  words: readonly (string | number)[],
+): Promise<T> {
+  const [program = '', ...args] = [...inNetwork(namespace), process.execPath, '-e', script, '--', ...words.map(String)];
   const child = spawn(program, args, { stdio: ['ignore', 'ignore', 'pipe', 'ipc'] });
   let complaint = '';
   child.stderr?.on('data', (chunk) => {
     complaint += chunk;
   });
   return new Promise((resolve, reject) => {
-    let opened: Server | undefined;
-    child.once('message', (_, server) => {
-      opened = (server as Server).on('connection', (early) => early.destroy());
+    let opened: T | undefined;
+    child.once('message', (_, handle) => {
+      opened = handle as T;
+      (handle as Server).on('connection', (early) => early.destroy()).on('error', reject);
     });
     child.once('error', reject);
     // The child accepts connections too, until it has ended.
-    child.once('close', () => (opened ? resolve(opened) : reject(new ListenError(namespace, complaint.trim()))));
+    child.once('close', () =>
+      opened ? resolve(opened) : reject(new NamespaceSocketError(namespace, complaint.trim())),
+    );
   });
 }

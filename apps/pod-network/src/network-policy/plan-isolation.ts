@@ -1,0 +1,133 @@
+import {
+  labelSelectorMatcher,
+  type Namespace,
+  type NetworkPolicy,
+  type NetworkPolicyPeer,
+  type NetworkPolicyPort,
+  type Pod,
+} from '@orrery/api/objects';
+import { type AddressRange, covers, everywhere, merged, rangesOf, without } from './address-ranges.ts';
+
+export type Direction = 'Ingress' | 'Egress';
+
+export interface PolicyObjects {
+  readonly policies: readonly NetworkPolicy[];
+  readonly pods: readonly Pod[];
+  readonly namespaces: readonly Namespace[];
+}
+
+/** Connections that a policy allows. */
+export interface Allowance {
+  readonly peers: readonly AddressRange[];
+  /** Left out: all protocols and ports. */
+  readonly ports?: { readonly protocol: string; readonly first: number; readonly last: number };
+}
+
+/** Addresses on this node that have, in one direction, only the allowed connections. */
+export interface Isolation {
+  readonly direction: Direction;
+  readonly addresses: readonly AddressRange[];
+  readonly allowed: readonly Allowance[];
+}
+
+/** What the policies ask of a node whose pods have addresses from `podCidr`. */
+export function planIsolation(objects: PolicyObjects, nodeName: string, podCidr: string): Isolation[] {
+  // A pod that has ended still shows its address, which another one may have by now.
+  const pods = objects.pods.filter(
+    ({ spec, status }) => !spec.hostNetwork && status.phase !== 'Succeeded' && status.phase !== 'Failed',
+  );
+  const local = pods.filter(({ spec }) => spec.nodeName === nodeName);
+  return (['Egress', 'Ingress'] as const).flatMap((direction) => {
+    const allowedOf = allowedByPod({ ...objects, pods }, local, direction);
+    const isolations = [...allowedOf].map(([pod, allowed]) => ({ direction, addresses: addressesOf(pod), allowed }));
+    const known = isolations.filter(({ addresses }) => addresses.length > 0);
+    if (known.length === isolations.length) return known;
+    // An isolated pod is starting, and may run before its address is reported: until then, addresses without a pod are closed.
+    return [...known, { direction, addresses: without(rangesOf(podCidr), local.flatMap(addressesOf)), allowed: [] }];
+  });
+}
+
+/** Those of the `local` pods that a policy selects, each with what all its policies allow together. */
+function allowedByPod(objects: PolicyObjects, local: readonly Pod[], direction: Direction): Map<Pod, Allowance[]> {
+  const allowed = new Map<Pod, Allowance[]>();
+  for (const {
+    metadata: { namespace = '' },
+    spec,
+  } of objects.policies) {
+    if (!spec.policyTypes?.includes(direction)) continue;
+    const selected = selectedPods({ podSelector: spec.podSelector ?? {} }, namespace, { ...objects, pods: local });
+    if (selected.length === 0) continue;
+    for (const pod of selected) if (!allowed.has(pod)) allowed.set(pod, []);
+    const rules = direction === 'Ingress' ? spec.ingress?.map(({ from, ports }) => ({ to: from, ports })) : spec.egress;
+    for (const { to, ports = [] } of rules ?? []) {
+      const peers = to?.length ? merged(to.flatMap((peer) => peerRanges(peer, namespace, objects))) : [everywhere];
+      const common = [
+        ...byNumber(peers, ports),
+        ...(direction === 'Egress' ? toNamedPorts(peers, ports, objects.pods) : []),
+      ];
+      for (const pod of selected)
+        allowed.get(pod)?.push(...common, ...(direction === 'Ingress' ? byName(peers, ports, pod) : []));
+    }
+  }
+  return allowed;
+}
+
+function peerRanges(peer: NetworkPolicyPeer, namespace: string, objects: PolicyObjects): AddressRange[] {
+  if (peer.ipBlock) return without(rangesOf(peer.ipBlock.cidr), (peer.ipBlock.except ?? []).flatMap(rangesOf));
+  return selectedPods(peer, namespace, objects).flatMap(addressesOf);
+}
+
+/** Without a selector of namespaces, the pods are those of the policy's own. */
+function selectedPods(
+  { podSelector = {}, namespaceSelector }: NetworkPolicyPeer,
+  own: string,
+  { pods, namespaces }: PolicyObjects,
+): Pod[] {
+  const [ofPods, ofNamespaces] = [
+    labelSelectorMatcher(podSelector),
+    namespaceSelector && labelSelectorMatcher(namespaceSelector),
+  ];
+  const names = new Set(
+    ofNamespaces
+      ? namespaces.filter(({ metadata }) => ofNamespaces.matches(metadata.labels)).map(({ metadata }) => metadata.name)
+      : [own],
+  );
+  return pods.filter(({ metadata }) => names.has(metadata.namespace ?? '') && ofPods.matches(metadata.labels));
+}
+
+function byNumber(peers: readonly AddressRange[], ports: readonly NetworkPolicyPort[]): Allowance[] {
+  if (ports.length === 0) return [{ peers }];
+  return ports.flatMap(({ protocol = 'TCP', port, endPort }) =>
+    typeof port === 'string' ? [] : [{ peers, ports: { protocol, first: port ?? 0, last: endPort ?? port ?? 65_535 } }],
+  );
+}
+
+/** A port's name means what the pod that is connected to says. */
+function byName(peers: readonly AddressRange[], ports: readonly NetworkPolicyPort[], { spec }: Pod): Allowance[] {
+  const sidecars = (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
+  return [...spec.containers, ...sidecars]
+    .flatMap((container) => container.ports ?? [])
+    .filter(
+      ({ name, protocol = 'TCP' }) =>
+        name && ports.some((one) => one.port === name && (one.protocol ?? 'TCP') === protocol),
+    )
+    .map(({ protocol = 'TCP', containerPort }) => ({
+      peers,
+      ports: { protocol, first: containerPort, last: containerPort },
+    }));
+}
+
+function toNamedPorts(
+  peers: readonly AddressRange[],
+  ports: readonly NetworkPolicyPort[],
+  pods: readonly Pod[],
+): Allowance[] {
+  if (!ports.some(({ port }) => typeof port === 'string')) return [];
+  return pods.flatMap((pod) =>
+    addressesOf(pod).flatMap((address) => (covers(peers, address) ? byName([address], ports, pod) : [])),
+  );
+}
+
+function addressesOf({ status }: Pod): AddressRange[] {
+  return rangesOf(status.podIP ?? '');
+}
