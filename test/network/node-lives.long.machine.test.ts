@@ -23,7 +23,7 @@ function killLauncher(): void {
 
 /** The machine reaches the service of `one`, and `one` reaches the service of `target` by its name. */
 async function expectTraffic(target: 'one' | 'two'): Promise<void> {
-  expect(await machine.fetch('http://10.96.0.81/')).toBe('one');
+  for (const address of ['10.96.0.81', '10.243.1.1']) expect(await machine.fetch(`http://${address}/`)).toBe('one');
   expect(await machine.inPod('one', eventually(`wget -qO- ${target}.default`))).toBe(target);
 }
 
@@ -40,7 +40,7 @@ describe('a cluster of real nodes, through its life', () => {
     await machine.apply(
       webPod('one', 'node-1'),
       webPod('two', 'node-2'),
-      webService('one', 'one', 81),
+      webService('one', 'one', 81, { type: 'LoadBalancer' }),
       webService('two', 'two', 82),
     );
     await expectTraffic('two');

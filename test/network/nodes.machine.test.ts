@@ -86,6 +86,13 @@ describe('services', () => {
     expect(await machine.inPod('one', eventually('timeout 1 wget -qO- 10.243.0.1:30081'))).toBe('two');
   });
 
+  it('of the type LoadBalancer get an address, which follows their endpoint to another node', async () => {
+    const address = await machine.kubectl('get', 'service', 'local', '-o', 'jsonpath={..ingress[0].ip}');
+    expect(await machine.fetch(`http://${address}/`)).toBe('two');
+    await machine.kubectl('set', 'selector', 'service', 'local', 'app=one');
+    expect(await machine.shell(eventually('curl -s --max-time 1 "$1" | grep -v two'), address)).toBe('one');
+  });
+
   it('lead a UDP client that keeps its port to a new endpoint', async () => {
     // One socket asks until it is answered, before and after the name server has moved to other ports.
     const question = String.raw`\0\1\0\0\0\1\0\0\0\0\0\0\7cluster\5local\0\0\6\0\1`;

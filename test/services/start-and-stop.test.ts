@@ -51,6 +51,8 @@ const equipped: Readonly<Record<string, Start>> = {
     ),
   'container-runtime': (context, signal) => started('container-runtime', context, signal, new InProcessLinks()),
   dns: (context, signal) => startService(services.dns, dnsSettings, context, facts, signal),
+  'load-balancer': (context, signal) =>
+    startService(services['load-balancer'], { cidr: '10.243.1.0/24' }, context, facts, signal),
   'pod-network': (context, signal) =>
     startService(podNetworkService, bridgeSettings(node, clusterCidr, '10.96.0.0/12'), context, facts, signal),
   'kube-proxy': (context, signal) =>

@@ -4,6 +4,7 @@ import { controllerManagerService } from '@orrery/controller-manager';
 import { dnsService } from '@orrery/dns';
 import { kubeProxyService } from '@orrery/kube-proxy';
 import { kubeletService } from '@orrery/kubelet';
+import { loadBalancerService } from '@orrery/load-balancer';
 import { podNetworkService } from '@orrery/pod-network';
 import { schedulerService } from '@orrery/scheduler';
 import { storageService } from '@orrery/storage';
@@ -15,6 +16,7 @@ export const services = {
   'controller-manager': controllerManagerService,
   scheduler: schedulerService,
   dns: dnsService,
+  'load-balancer': loadBalancerService,
   'container-runtime': containerRuntimeService,
   'pod-network': podNetworkService,
   kubelet: kubeletService,

@@ -18,6 +18,8 @@ export interface PodNetworkConfig {
   /** IPv4 CIDR of all pods, and of all cluster IPs. */
   readonly clusterCidr: string;
   readonly serviceCidr: string;
+  /** IPv4 CIDR of the load balancers' addresses, where the cluster gives them out. */
+  readonly loadBalancerCidr?: string;
   /** Where the node is a network namespace of the machine that this process runs on. Default: the node is the machine. */
   readonly nodeHost?: {
     /** File of the namespace. */

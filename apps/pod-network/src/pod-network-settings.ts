@@ -6,7 +6,15 @@ import type { PodNetworkConfig } from './pod-network-config.ts';
 export interface PodNetworkSettings
   extends Pick<
     PodNetworkConfig,
-    'nodeName' | 'mode' | 'addressesFolder' | 'bridge' | 'sink' | 'clusterCidr' | 'serviceCidr' | 'nodeHost'
+    | 'nodeName'
+    | 'mode'
+    | 'addressesFolder'
+    | 'bridge'
+    | 'sink'
+    | 'clusterCidr'
+    | 'serviceCidr'
+    | 'loadBalancerCidr'
+    | 'nodeHost'
   > {
   readonly cniConfigFolder: string;
 }
@@ -29,6 +37,7 @@ export function podNetworkSettings(
     sink: sinkDevice,
     clusterCidr: network.clusterCidr,
     serviceCidr: network.serviceCidr,
+    ...(network.loadBalancerCidr && { loadBalancerCidr: network.loadBalancerCidr }),
     ...(own && {
       nodeHost: {
         networkNamespace: own.namespaces.network,

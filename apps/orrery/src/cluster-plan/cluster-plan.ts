@@ -44,6 +44,7 @@ export type ApiChoices = Pick<
 
 export const clusterCidr = '10.244.0.0/16';
 export const serviceCidr = '10.96.0.0/12';
+export const loadBalancerCidr = '10.243.1.0/24';
 /** The API inside the cluster. */
 export const apiServiceIp = '10.96.0.1';
 /** The name server inside the cluster. */
@@ -61,8 +62,9 @@ export function networkOf(
   { containers, nodes }: Pick<ClusterShape, 'containers' | 'nodes'>,
   layout: ClusterLayout,
 ): ClusterNetwork {
-  if (containers === 'simulated' || nodes.length < 2) return clusterNetwork;
-  return { ...clusterNetwork, gatewayIp: machineIp, hosts: nodeHosts(nodes, layout) };
+  if (containers === 'simulated') return clusterNetwork;
+  if (nodes.length < 2) return { ...clusterNetwork, loadBalancerCidr };
+  return { ...clusterNetwork, loadBalancerCidr, gatewayIp: machineIp, hosts: nodeHosts(nodes, layout) };
 }
 
 /** Names and addresses for which the API server's certificate holds. */

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { IpNodeNetwork, sinkDevice } from '@orrery/pod-network';
 import { CommandNotFoundError, FileDisk, forEachBounded, type Processes } from '@orrery/runtime';
 import type { ClusterNetwork } from '@orrery/service';
+import { loadBalancerCidr } from '../cluster-plan/cluster-plan.ts';
 import { nodeCidr } from '../cluster-plan/node-hosts.ts';
 import { claimMachine, machineBridge } from './machine-claim.driver.ts';
 import { ipBatch, MachineNetworkError, mustRun } from './network-commands.ts';
@@ -24,14 +25,16 @@ export async function prepareMachineNetwork(
   const hosts = Object.entries(network.hosts ?? {});
   const firstNode = hosts[0]?.[1];
   if (firstNode) for (const range of [nodeCidr, clusterCidr, serviceCidr]) await mustBeFree(processes, range);
+  await mustBeFree(processes, loadBalancerCidr);
   await claimMachine(processes, root);
   await loadBridgeFilter(processes);
   // Not on the pods' bridge: the node's range is not known yet, and the network plugin takes no second address there.
   if (!firstNode) return new IpNodeNetwork(processes).ensureBridge(sinkDevice, `${gatewayIp}/32`);
   await ipBatch(processes, [
     `address replace ${gatewayIp}/24 dev ${machineBridge}`,
-    // Pod addresses that no node has must not leave by the machine's default route.
+    // Addresses that no node has must not leave by the machine's default route.
     `route replace ${clusterCidr} dev ${machineBridge}`,
+    `route replace ${loadBalancerCidr} dev ${machineBridge}`,
     // The machine has no rules for services: it uses the first node's.
     `route replace ${serviceCidr} via ${firstNode.address}`,
   ]);

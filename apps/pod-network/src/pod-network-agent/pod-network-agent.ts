@@ -91,7 +91,11 @@ export class PodNetworkAgent {
     const { bridge, sink, clusterCidr, serviceCidr, cniConfig, addressesFolder, nodeHost } = this.config;
     const { network, machineNetwork, host } = this.parts;
     await network.ensureBridge(bridge, gatewayInterface(podCidr));
-    await network.ensureSink(sink, [clusterCidr, serviceCidr], gatewayOf(podCidr));
+    await network.ensureSink(
+      sink,
+      [clusterCidr, serviceCidr].concat(this.config.loadBalancerCidr ?? []),
+      gatewayOf(podCidr),
+    );
     // After the rules, one of which guards loopback addresses.
     await this.setParameters();
     // Probes, webhooks and proxies of the API server come from the machine.

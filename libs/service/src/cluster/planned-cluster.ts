@@ -36,6 +36,8 @@ export interface ClusterNetwork {
   readonly clusterDns?: readonly string[];
   /** Cluster IP of the cluster's own name server. Left out: it does not run. */
   readonly dnsServiceIp?: string;
+  /** The `/24` from which Services of the type LoadBalancer get an address. Left out: they get none. */
+  readonly loadBalancerCidr?: string;
   /** The nodes that are hosts of their own, by name. Other nodes have the machine's network. */
   readonly hosts?: Readonly<Record<string, NodeHost>>;
 }
