@@ -25,6 +25,7 @@ beforeAll(async () => {
       { startupProbe: { httpGet: { host: '127.0.0.1', port: 8080 }, periodSeconds: 1, failureThreshold: 60 } },
     ),
     webService('web', 'two', 80),
+    webService('empty', 'none', 79),
   );
   await machine.kubectl('wait', '--for=condition=Ready', 'pods', '--all', '--timeout=90s');
   [one = '', two = ''] = (await machine.kubectl('get', 'pods', 'one', 'two', '-o', 'jsonpath={..podIP}')).split(' ');
@@ -72,6 +73,10 @@ describe('two nodes with real containers', () => {
 const unanswered = (address: string) => `{ timeout 1 wget -qO /dev/null ${address}; [ $? -gt 100 ]; }`;
 
 describe('services', () => {
+  it('without endpoints refuse a pod at once', async () => {
+    await expect(machine.inPod('one', 'wget -qO- 10.96.0.79')).rejects.toThrow('Connection refused');
+  });
+
   it('with local traffic keep the address of a client, and tell load balancers where they have endpoints', async () => {
     await machine.apply(
       webService('local', 'two', 81, {

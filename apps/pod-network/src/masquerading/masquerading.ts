@@ -16,13 +16,16 @@ const jumps: readonly Jump[] = [
 
 /**
  * Rules as `iptables-restore --noflush` input: pods may be forwarded to, and leave the cluster with the node's address. Packets from other hosts to
- * loopback addresses are dropped, because `route_localnet` would let them in (CVE-2020-8558).
+ * loopback addresses are dropped, because `route_localnet` would let them in (CVE-2020-8558). Packets that kube-proxy refuses are not accepted here,
+ * because its chains may come later: invalid ones, and those to a service without endpoints, which are on their way to the `sink`.
  */
-export function masqueradingRules(podCidr: string, clusterCidr: string): string {
+export function masqueradingRules(podCidr: string, clusterCidr: string, sink: string): string {
   return `*filter
 :${inputChain} - [0:0]
 :${forwardChain} - [0:0]
 -A ${inputChain} ! -i lo -d 127.0.0.0/8 -m conntrack ! --ctstate RELATED,ESTABLISHED,DNAT -j DROP
+-A ${forwardChain} -o ${sink} -j RETURN
+-A ${forwardChain} -m conntrack --ctstate INVALID -j RETURN
 -A ${forwardChain} -s ${clusterCidr} -j ACCEPT
 -A ${forwardChain} -d ${clusterCidr} -j ACCEPT
 COMMIT

@@ -79,10 +79,10 @@ export class PodNetworkAgent {
   }
 
   private async apply(): Promise<void> {
-    const { nodeName, clusterCidr } = this.config;
+    const { nodeName, clusterCidr, sink } = this.config;
     const podCidr = this.nodes.lister.get({ namespace: '', name: nodeName })?.spec.podCIDR;
     if (podCidr === undefined) return;
-    await this.rules.write(masqueradingRules(podCidr, clusterCidr));
+    await this.rules.write(masqueradingRules(podCidr, clusterCidr, sink));
     if (podCidr !== this.connectedCidr) await this.connect(podCidr);
     await this.updateRoutes();
   }
