@@ -132,11 +132,11 @@ describe('podStatus', () => {
     expect(web).toMatchObject({ restartCount: 2, ready: false, started: false });
   });
 
-  it('is not ready while terminating', () => {
+  it('stays ready while it terminates', () => {
     const pod = testPod({}, { deletionTimestamp: '2026-01-01T00:00:00Z' });
     const result = status(pod, testRuntime(testRun('web')));
     expect(result.phase).toBe('Running');
-    expect(condition(result, 'Ready')?.status).toBe('False');
+    expect(condition(result, 'Ready')?.status).toBe('True');
   });
 
   describe('of a pod that has ended', () => {

@@ -5,7 +5,7 @@ import { isInitialized, type ProbeVerdicts } from './plan-pod.ts';
 import { podAddresses } from './pod-addresses.ts';
 import { podConditions } from './pod-conditions.ts';
 import { podPhase } from './pod-phase.ts';
-import { initContainersOf, isTerminalPhase, isTerminating } from './pod-shape.ts';
+import { initContainersOf, isTerminalPhase } from './pod-shape.ts';
 import { qosClass } from './qos-class.ts';
 import { currentSandbox, type RuntimePod } from './runtime-pod.ts';
 
@@ -30,8 +30,7 @@ export function podStatus(input: PodStatusInput): PodStatus {
   const now = formatTime(input.now);
   const initialized = isInitialized(pod, runtime, input.verdicts);
   const { main, init, ephemeral } = containerStatuses({ ...input, initialized });
-  if (isTerminating(pod) || failure)
-    for (const status of [...main, ...init.filter(isNotCompleted)]) status.ready = false;
+  if (failure) for (const status of [...main, ...init.filter(isNotCompleted)]) status.ready = false;
   const known = pod.status.phase;
   const reached = podPhase({ pod, main, init, ended: input.ended });
   const phase = failure && input.ended ? 'Failed' : isTerminalPhase(known) ? (known as typeof reached) : reached;

@@ -295,7 +295,7 @@ export class PodWorker {
   }
 
   private async syncEnding(): Promise<void> {
-    this.probes.stop();
+    this.probes.keepOnlyReadiness();
     const { pod } = this;
     const { runtime: reader, statuses } = this.context;
     let runtime = await reader.read(pod.metadata.uid);
@@ -305,6 +305,7 @@ export class PodWorker {
       this.report(runtime, false);
       return;
     }
+    this.probes.stop();
     runtime = await reader.read(pod.metadata.uid);
     await this.messages.collect(pod, runtime);
     this.report(

@@ -25,7 +25,7 @@ export class ContainerProbes {
   private readonly spec: Container;
   private readonly container: RuntimeContainer;
   private podIp: string;
-  private stopped = false;
+  private readonly stopped = new Set<ProbeKind>();
 
   constructor(
     private readonly context: ProbeContext,
@@ -54,9 +54,11 @@ export class ContainerProbes {
     return { startup: verdict('startup'), liveness: verdict('liveness'), readiness: verdict('readiness') };
   }
 
-  stop(): void {
-    this.stopped = true;
-    for (const timer of this.timers.values()) timer.cancel();
+  stop(kinds: readonly ProbeKind[] = ['startup', 'liveness', 'readiness']): void {
+    for (const kind of kinds) {
+      this.stopped.add(kind);
+      this.timers.get(kind)?.cancel();
+    }
   }
 
   private scheduleOthers(): void {
@@ -82,7 +84,7 @@ export class ContainerProbes {
       podIp: this.podIp,
       timeoutMs: (probe.timeoutSeconds ?? 1) * 1000,
     });
-    if (this.stopped) return;
+    if (this.stopped.has(kind)) return;
     if (result.kind === 'failure') {
       this.context.events.containerEvent(
         this.pod,

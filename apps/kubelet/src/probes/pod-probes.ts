@@ -70,6 +70,11 @@ export class PodProbes {
     return this.containers.get(containerId)?.verdicts() ?? nothingKnown;
   }
 
+  /** For a pod that terminates: nothing is restarted any more, but services still use it while it is ready. */
+  keepOnlyReadiness(): void {
+    for (const probes of this.containers.values()) probes.stop(['startup', 'liveness']);
+  }
+
   stop(): void {
     for (const probes of this.containers.values()) probes.stop();
     this.containers.clear();
