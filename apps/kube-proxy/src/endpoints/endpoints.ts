@@ -23,6 +23,7 @@ export function endpointsByPort(slices: readonly EndpointSlice[], nodeName: stri
   for (const slice of slices) {
     const service = slice.metadata.labels?.['kubernetes.io/service-name'];
     if (service === undefined || slice.addressType !== 'IPv4') continue;
+    if (slice.metadata.labels?.['service.kubernetes.io/headless'] !== undefined) continue;
     for (const port of slice.ports ?? []) {
       if (port.port === undefined) continue;
       const name = servicePortName(slice.metadata.namespace ?? '', service, port.name ?? '');
