@@ -18,6 +18,8 @@ export interface PodNetworkConfig {
   /** IPv4 CIDR of all pods, and of all cluster IPs. */
   readonly clusterCidr: string;
   readonly serviceCidr: string;
+  /** IPv4 CIDR of the load balancers' addresses, where the cluster gives them out. */
+  readonly loadBalancerCidr?: string;
   /** Where the node is a network namespace of the machine that this process runs on. Default: the node is the machine. */
   readonly nodeHost?: {
     /** File of the namespace. */
@@ -25,6 +27,8 @@ export interface PodNetworkConfig {
     /** The two ends of the link between node and machine. */
     readonly address: string;
     readonly machineAddress: string;
+    /** Cluster IP of a name server on the machine. */
+    readonly dnsServiceIp?: string | undefined;
   };
   /** Default: the node's network namespace. */
   readonly network?: NodeNetwork;

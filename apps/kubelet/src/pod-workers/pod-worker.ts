@@ -255,6 +255,8 @@ export class PodWorker {
       this.wakeAt(notBefore);
       return false;
     }
+    // The hook may wait for the network, which network policies open only to a pod whose address is reported.
+    if (container.lifecycle?.postStart && this.knownStatus().podIP !== this.podIp(runtime)) this.report(runtime, false);
     const outcome = await this.starter.start({
       pod: this.pod,
       container,
@@ -293,7 +295,7 @@ export class PodWorker {
   }
 
   private async syncEnding(): Promise<void> {
-    this.probes.stop();
+    this.probes.keepOnlyReadiness();
     const { pod } = this;
     const { runtime: reader, statuses } = this.context;
     let runtime = await reader.read(pod.metadata.uid);
@@ -303,6 +305,7 @@ export class PodWorker {
       this.report(runtime, false);
       return;
     }
+    this.probes.stop();
     runtime = await reader.read(pod.metadata.uid);
     await this.messages.collect(pod, runtime);
     this.report(
