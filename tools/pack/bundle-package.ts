@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { type BuildOptions, build } from 'esbuild';
 import { onlyWhatIsUsed, placesOfModules } from '../bundle/program-plugins.ts';
+import { bundleBuiltIns, completedNodeModules, loadBuiltIns } from './node-20/older-node.ts';
 
 const root = join(import.meta.dirname, '../..');
 const entries = join(import.meta.dirname, 'entries');
@@ -16,13 +17,13 @@ const common = {
   bundle: true,
   format: 'esm',
   platform: 'node',
-  target: 'node22',
+  target: 'node20',
   // Names stay, so that stack traces can be read.
   minifyWhitespace: true,
   minifySyntax: true,
   alias: { '@peculiar/x509': '@peculiar/x509/build/x509.es.js' },
   banner: {
-    js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);",
+    js: `import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url); ${loadBuiltIns}`,
   },
   metafile: true,
   logLevel: 'error',
@@ -42,9 +43,10 @@ export async function bundlePackage(folder: string): Promise<Doors> {
     outdir: join(folder, programsFolder),
     chunkNames: 'part-[hash]',
     splitting: true,
-    plugins: [onlyWhatIsUsed, placesOfModules(join(root, programsFolder))],
+    plugins: [completedNodeModules, onlyWhatIsUsed, placesOfModules(join(root, programsFolder))],
   });
   await bundleHelpers(folder, Object.keys(metafile.inputs));
+  await bundleBuiltIns(folder);
   const exportsOf = new Map(Object.entries(metafile.outputs).map(([path, { exports }]) => [join(root, path), exports]));
   return new Map(doors.map((door) => [door, exportsOf.get(join(folder, programsFolder, 'doors', `${door}.js`)) ?? []]));
 }
@@ -62,6 +64,6 @@ async function bundleHelpers(folder: string, modules: readonly string[]): Promis
     ...common,
     entryPoints: Object.fromEntries(helpers.map((path) => [path.replace(/\.js$/, ''), join(root, path)])),
     outdir: folder,
-    plugins: [onlyWhatIsUsed],
+    plugins: [completedNodeModules, onlyWhatIsUsed],
   });
 }

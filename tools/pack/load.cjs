@@ -16,7 +16,7 @@ if (outside !== globalThis) for (const side of [outside, globalThis]) acceptFore
 const nodeModule = outside.process.getBuiltinModule('node:module');
 // What comes from the cache is counted less precisely by V8's coverage.
 if (process.env.NODE_V8_COVERAGE === undefined) {
-  nodeModule.enableCompileCache(join(__dirname, 'apps/orrery/dist/programs/compiled'));
+  nodeModule.enableCompileCache?.(join(__dirname, 'apps/orrery/dist/programs/compiled'));
 }
 const load = nodeModule.createRequire(__filename);
 

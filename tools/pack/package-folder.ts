@@ -2,14 +2,15 @@ import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path';
 import { bundlePackage } from './bundle-package.ts';
 import { writeDeclarations } from './declarations.ts';
+import { builtInsImport } from './node-20/older-node.ts';
 
 const root = join(import.meta.dirname, '../..');
-/** The oldest Node with all that the bundle asks of it: iterator helpers, `require` of ES modules, Zstandard. */
-const oldestNode = '>=22.15';
-/** Not named in the checkout's own `package.json`: `npx orrery` would install the checkout into npm's cache each time. */
+/** The oldest versions of Node that `require` ES modules. */
+const oldestNode = '^20.19 || >=22.12';
+/** The checkout's `package.json` names this file too, as `orrery-cli`, for installations from git (docs/adr/0030). */
 const command = 'bin/orrery.mjs';
 /** Files of the checkout that modules or users look for, in the same places. */
-const files = ['apps/orrery/bin/orrery.js', 'k8s-manifests/examples/hello.yaml'];
+const files = ['apps/orrery/bin/orrery.js', 'k8s-manifests/examples/hello.yaml', 'proto/orrery'];
 
 /**
  * Makes the package that people install, in `folder`, from what `npm run build` has written. Replaces `package.json`, `bin` and `dist` there; what else is in the
@@ -24,11 +25,12 @@ export async function makePackageFolder(folder: string): Promise<void> {
   for (const [door, names] of doors) writeFileSync(join(folder, `${door}.js`), doorFile(door, names));
   writeDeclarations(folder, doors.keys());
   cpSync(join(import.meta.dirname, 'command.mjs'), join(folder, command));
-  for (const path of files) cpSync(join(root, path), join(dist, path));
+  for (const path of files) cpSync(join(root, path), join(dist, path), { recursive: true });
   for (const file of ['load.cjs', 'foreign-errors.cjs', 'node-version.cjs'])
     cpSync(join(import.meta.dirname, file), join(dist, file));
   // The doors are CommonJS, which every runner can load; what they lead to are ES modules.
-  for (const layer of ['apps', 'libs']) writeJson(join(dist, layer, 'package.json'), { type: 'module' });
+  writeJson(join(dist, 'package.json'), { type: 'module', imports: builtInsImport });
+  writeJson(join(dist, 'types/package.json'), { type: 'commonjs' });
   writeJson(join(folder, 'package.json'), installable(manifest, [...doors.keys()]));
 }
 
@@ -50,7 +52,7 @@ function installable(
     license,
     keywords: ['kubernetes', 'testing', 'controller', 'operator', 'envtest'],
     engines: { node: oldestNode },
-    bin: { orrery: command },
+    bin: { orrery: command, 'orrery-cli': command },
     exports: { ...Object.fromEntries(exported), './package.json': './package.json' },
     files: ['bin', 'dist', ...doors.flatMap((door) => [`${door}.js`, `${door}.d.ts`])],
   };

@@ -1,0 +1,19 @@
+/* Adds to Node 20 the standard built-ins of Node 22, which the product uses freely. Later versions of Node do not load this file. */
+import { X509Certificate } from 'node:crypto';
+import 'core-js/modules/es.array.from-async.js';
+import 'core-js/modules/es.json.parse.js';
+import 'core-js/modules/es.map.group-by.js';
+import 'core-js/modules/es.object.group-by.js';
+import 'core-js/modules/es.promise.with-resolvers.js';
+import 'core-js/stable/iterator/index.js';
+import 'core-js/stable/set/index.js';
+
+for (const text of ['validFrom', 'validTo']) {
+  if (`${text}Date` in X509Certificate.prototype) continue;
+  Object.defineProperty(X509Certificate.prototype, `${text}Date`, {
+    configurable: true,
+    get() {
+      return new Date(this[text]);
+    },
+  });
+}
