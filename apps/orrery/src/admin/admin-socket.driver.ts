@@ -1,6 +1,9 @@
-import { createServer, request, type Server } from 'node:http';
+import { createServer, type IncomingMessage, request, type Server } from 'node:http';
+import { connect } from 'node:net';
+import { json } from 'node:stream/consumers';
+import { AdminStream } from './admin-stream.driver.ts';
 
-/** What the launcher answers on its unix socket. Bodies are JSON. */
+/** What the launcher answers on its unix socket. Bodies are JSON, or the lines of an `AdminStream`. */
 export type AdminHandler = (path: string) => Promise<unknown>;
 
 /** A launcher is there but could not do what was asked. */
@@ -17,7 +20,10 @@ export class NotRunningError extends Error {
 export async function serveAdmin(socketPath: string, handler: AdminHandler): Promise<{ stop(): Promise<void> }> {
   const server = createServer((incoming, outgoing) => {
     handler(incoming.url ?? '/').then(
-      (answer) => outgoing.writeHead(200).end(JSON.stringify(answer ?? {})),
+      (answer) =>
+        answer instanceof AdminStream
+          ? answer.writeTo(outgoing)
+          : outgoing.writeHead(200).end(JSON.stringify(answer ?? {})),
       (error: unknown) => outgoing.writeHead(500).end(JSON.stringify({ error: messageOf(error) })),
     );
   });
@@ -27,24 +33,47 @@ export async function serveAdmin(socketPath: string, handler: AdminHandler): Pro
 
 /** Asks the launcher behind the socket. Throws `NotRunningError` and `AdminError`. */
 export async function askAdmin<T>(socketPath: string, path: string): Promise<T> {
-  const { status, body } = await new Promise<{ status: number; body: string }>((resolve, reject) => {
-    const outgoing = request({ socketPath, path, method: 'POST' }, (incoming) => {
-      let text = '';
-      incoming.setEncoding('utf8');
-      incoming.on('data', (chunk: string) => {
-        text += chunk;
-      });
-      incoming.on('end', () => resolve({ status: incoming.statusCode ?? 0, body: text }));
-      incoming.on('error', reject);
-    });
-    outgoing.on('error', (error) =>
-      reject(new NotRunningError(`no cluster answers at ${socketPath}`, { cause: error })),
-    );
-    outgoing.end();
+  return (await json(await send(socketPath, path))) as T;
+}
+
+/** The lines of an `AdminStream`, until it ends or the cluster stops. Throws `NotRunningError` and `AdminError`. */
+export async function* followAdmin<T>(socketPath: string, path: string): AsyncGenerator<T> {
+  const incoming = (await send(socketPath, path)).setEncoding('utf8');
+  let rest = '';
+  try {
+    for await (const piece of incoming) {
+      const texts = (rest + piece).split('\n');
+      rest = texts.pop() ?? '';
+      for (const text of texts) {
+        const { line, error } = JSON.parse(text) as { line: T; error?: string };
+        if (error !== undefined) throw new AdminError(error);
+        yield line;
+      }
+    }
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ECONNRESET') throw error;
+  }
+}
+
+async function send(socketPath: string, path: string): Promise<IncomingMessage> {
+  const incoming = await new Promise<IncomingMessage>((resolve, reject) => {
+    request({ socketPath, path, method: 'POST' }, resolve)
+      .on('error', (cause) => reject(new NotRunningError(`no cluster answers at ${socketPath}`, { cause })))
+      .end();
   });
-  const answer = JSON.parse(body) as T & { error?: string };
-  if (status !== 200) throw new AdminError(answer.error ?? `the launcher answered ${status}`);
-  return answer;
+  if (incoming.statusCode === 200) return incoming;
+  const { error } = (await json(incoming)) as { error?: string };
+  throw new AdminError(error ?? `the launcher answered ${incoming.statusCode}`);
+}
+
+/** Whether a launcher listens at the socket. */
+export function isRunning(socketPath: string): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect(socketPath, () => {
+      socket.destroy();
+      resolve(true);
+    }).on('error', () => resolve(false));
+  });
 }
 
 function listen(server: Server, path: string): Promise<void> {

@@ -13,6 +13,6 @@ export type ApiFileFlag = (typeof apiFileFlags)[number];
 /** Paths as typed. */
 export type ApiFiles = Readonly<Partial<Record<ApiFileFlag, string>>>;
 
-export const apiFileOptions = Object.fromEntries(apiFileFlags.map((flag) => [flag, { type: 'string' }])) as Readonly<
-  Record<ApiFileFlag, { readonly type: 'string' }>
->;
+export const apiFileOptions = Object.fromEntries(
+  apiFileFlags.map((flag) => [flag, { value: 'FILE', about: "as upstream's API server reads it" }]),
+) as Readonly<Record<ApiFileFlag, { readonly value: string; readonly about: string }>>;

@@ -1,18 +1,34 @@
 import { describe, expect, it } from '@jest/globals';
+import { commands } from '../command-table.ts';
 import { parseCommandLine, UsageError } from './command-line.ts';
+import { completions } from './completion.ts';
+import { help } from './help.ts';
+import { restoreChoices } from './storage-command.ts';
+import { upOptions } from './up-options.ts';
+
+/** A command line with its options as the command reads them. */
+function understood(args: readonly string[]) {
+  const {
+    command: { name },
+    values,
+    operands,
+  } = parseCommandLine(args, commands);
+  const read = { up: upOptions, 'storage restore': restoreChoices }[name];
+  return { name, operands, options: read?.(values as never) };
+}
 
 describe('the command line', () => {
   it('has defaults for everything', () => {
-    expect(parseCommandLine(['up'])).toEqual({
+    expect(understood(['up'])).toEqual({
       name: 'up',
-      data: '.orrery',
+      operands: [],
       options: { bus: 'nats', processes: false, containers: 'auto', nodes: 1, storageReplicas: 1, port: 6443 },
     });
   });
 
   it('takes what an API server is to serve, admit and write down', () => {
     const args = ['--runtime-config', 'api/beta=true,v1=true', '--enable-admission-plugins', 'AlwaysPullImages'];
-    expect(parseCommandLine(['up', ...args, '--audit-policy', 'policy.yaml'])).toMatchObject({
+    expect(understood(['up', ...args, '--audit-policy', 'policy.yaml'])).toMatchObject({
       options: {
         runtimeConfig: ['api/beta=true', 'v1=true'],
         admission: { enable: ['AlwaysPullImages'], disable: [] },
@@ -23,12 +39,12 @@ describe('the command line', () => {
 
   it('takes DNS servers for the pods', () => {
     const clusterDns = ['10.96.0.10', 'fd00::a'];
-    expect(parseCommandLine(['up', '--cluster-dns', clusterDns.join()])).toMatchObject({ options: { clusterDns } });
+    expect(understood(['up', '--cluster-dns', clusterDns.join()])).toMatchObject({ options: { clusterDns } });
   });
 
   it('takes where services show their metrics, and that they do not', () => {
     const args = ['up', '--controller-manager-port', '20257', '--scheduler-port', '0'];
-    expect(parseCommandLine(args)).toMatchObject({ options: { controllerManagerPort: 20_257, schedulerPort: 0 } });
+    expect(understood(args)).toMatchObject({ options: { controllerManagerPort: 20_257, schedulerPort: 0 } });
   });
 
   it('takes which members are restored from a backup', () => {
@@ -43,10 +59,9 @@ describe('the command line', () => {
       '--bump-revision',
       '1000000',
     ];
-    expect(parseCommandLine(args)).toEqual({
+    expect(understood(args)).toEqual({
       name: 'storage restore',
-      data: '.orrery',
-      file: 'state.db',
+      operands: ['state.db'],
       options: { members: ['a', 'b', 'c'], member: 'b', bumpRevision: 1_000_000, skipHashCheck: false },
     });
   });
@@ -54,6 +69,9 @@ describe('the command line', () => {
   it.each([
     [[], 'help'],
     [['help'], 'help'],
+    [['--version'], 'version'],
+    [['--data', 'up', 'down'], 'down'],
+    [['down', '--bus', 'memory'], 'down'],
     [['up', '--help'], 'help'],
     [['down', '--data', '/tmp/x'], 'down'],
     [['kill', 'storage-1'], 'kill'],
@@ -61,16 +79,16 @@ describe('the command line', () => {
     [['storage', 'backup', 'state.db'], 'storage backup'],
     [['storage', 'snapshot-status', 'state.db', '--json'], 'storage snapshot-status'],
   ])('understands %j', (args, name) => {
-    expect(parseCommandLine(args).name).toBe(name);
+    expect(understood(args).name).toBe(name);
   });
 
   it.each([
     [['upp'], 'unknown command "upp"; orrery help lists the commands'],
-    [['up', 'now'], 'orrery up takes no "now"'],
+    [['up', 'dev', 'now'], 'orrery up takes no "now"'],
     [['up', '--bus', 'kafka'], '--bus must be nats or memory, not "kafka"'],
     [['up', '--nodes', 'many'], '--nodes must be a whole number from 1 to 250, not "many"'],
     [['up', '--cluster-dns', '10.96.0.10,dns'], '--cluster-dns must be a list of IP addresses, not "dns"'],
-    [['up', '--port', '70000'], '--port must be a whole number from 1 to 65535, not "70000"'],
+    [['up', '--port', '70000'], '--port must be a whole number from 0 to 65535, not "70000"'],
     [['up', '--scheduler-port', 'x'], '--scheduler-port must be a whole number from 0 to 65535, not "x"'],
     [['up', '--storage', 'http://a:2379'], '--storage must be etcd://HOST:PORT…, not "http://a:2379"'],
     [
@@ -98,7 +116,48 @@ describe('the command line', () => {
     [['storage', 'restore', 'f', '--bump-revision', '-1'], "'--bump-revision'"],
     [['up', '--fast'], "Unknown option '--fast'"],
   ])('refuses %j with a reason', (args, message) => {
-    expect(() => parseCommandLine(args)).toThrow(UsageError);
-    expect(() => parseCommandLine(args)).toThrow(message);
+    expect(() => understood(args)).toThrow(UsageError);
+    expect(() => understood(args)).toThrow(message);
+  });
+});
+
+describe('the help', () => {
+  const helpOf = (...words: string[]): string => help(words, commands, (_, text) => text);
+
+  it('of a command has its options and no others', () => {
+    expect(helpOf('storage', 'restore')).toMatch(
+      /^usage: orrery storage restore FILE.*--members LIST.*default storage-1/s,
+    );
+    expect(helpOf('storage', 'restore')).not.toContain('--bus');
+  });
+
+  it('of a group lists its commands', () => {
+    expect(helpOf('image').match(/^ {2}\w+ \w+/gm)).toEqual(['  image build', '  image load']);
+  });
+
+  it('has examples that the program understands', () => {
+    for (const { name, examples = [] } of commands) {
+      for (const example of examples) {
+        const words = /orrery ([^)|]+)/.exec(example)?.[1]?.trim().split(' ') ?? [];
+        expect(parseCommandLine(words, commands)).toMatchObject({ command: { name }, ignored: [] });
+      }
+    }
+  });
+});
+
+describe('completion', () => {
+  it.each([
+    ['sto', ['stop', 'storage']],
+    ['as-', []],
+    ['help image ', ['build', 'load']],
+    ['up --ep', ['--ephemeral']],
+    ['down --ep', []],
+    ['up --bus ', ['nats', 'memory']],
+    ['up --bus = m', ['memory']],
+    ['down ', ['CLUSTER']],
+    ['--name dev kill ', ['INSTANCE']],
+    ['log-level storage-1 d', ['debug']],
+  ])('finishes "%s"', async (line, words) => {
+    expect(await completions(line.split(' '), commands, async (placeholder) => [placeholder])).toEqual(words);
   });
 });

@@ -1,13 +1,6 @@
-/** What can be done with the cluster's state as a file. Paths are as typed. */
-export type StorageCommand =
-  | { readonly name: 'storage backup'; readonly data: string; readonly file: string }
-  | { readonly name: 'storage restore'; readonly data: string; readonly file: string; readonly options: RestoreChoices }
-  | {
-      readonly name: 'storage snapshot-status';
-      readonly file: string;
-      readonly json: boolean;
-      readonly skipHashCheck: boolean;
-    };
+import type { Flags, Values } from './command.ts';
+import { listed, wholeNumber } from './option-values.ts';
+import { UsageError } from './usage-error.ts';
 
 export interface RestoreChoices {
   /** All members of the new cluster. */
@@ -18,18 +11,28 @@ export interface RestoreChoices {
   readonly skipHashCheck: boolean;
 }
 
-export const STORAGE_HELP = `  storage backup FILE                  the cluster's state as a file, as etcdctl snapshot save writes it
-  storage restore FILE                 a new cluster's storage from such a file, ours or etcd's
-              --members LIST           (default storage-1; as many as --storage-replicas will say)
-              --member NAME            only this one, in the folder that --data names
-              --bump-revision N        leave revisions out that the old cluster may have used since
-              --skip-hash-check        take a database without its checksum
-  storage snapshot-status FILE         hash, revision, keys and size of such a file   --json
-`;
+export const snapshotFlags = { 'skip-hash-check': { about: 'take a database without its checksum' } } satisfies Flags;
 
-export const storageOptionTypes = {
-  members: { type: 'string' },
-  member: { type: 'string' },
-  'bump-revision': { type: 'string', default: '0' },
-  'skip-hash-check': { type: 'boolean', default: false },
-} as const;
+export const restoreFlags = {
+  members: { value: 'LIST', default: 'storage-1', about: 'as many as --storage-replicas will say' },
+  member: { value: 'NAME', about: 'only this one, in the folder that --data names' },
+  'bump-revision': { value: 'N', default: '0', about: 'leave revisions out that the old cluster may have used since' },
+  ...snapshotFlags,
+} satisfies Flags;
+
+/** Leaves room for a thousand restores before revisions get beyond what a number counts exactly. */
+const BUMP_REVISION_MAX = 1_000_000_000_000;
+
+/** Throws `UsageError`. */
+export function restoreChoices(values: Values<typeof restoreFlags>): RestoreChoices {
+  const members = listed(values.members);
+  if (members.length === 0 || new Set(members).size < members.length) {
+    throw new UsageError(`--members must be different names, not "${values.members}"`);
+  }
+  const { member } = values;
+  if (member !== undefined && !members.includes(member)) {
+    throw new UsageError(`--member must be one of --members ${members.join()}, not "${member}"`);
+  }
+  const bumpRevision = wholeNumber('bump-revision', values['bump-revision'], 0, BUMP_REVISION_MAX);
+  return { members, ...(member !== undefined && { member }), bumpRevision, skipHashCheck: values['skip-hash-check'] };
+}

@@ -4,17 +4,30 @@ import { HostVolumes } from '@orrery/kubelet';
 import { FileDisk } from '@orrery/runtime';
 import { askAdmin, NotRunningError } from '../admin/admin-socket.driver.ts';
 import { type ClusterLayout, clusterLayout } from '../cluster-plan/cluster-layout.ts';
+import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts';
 import { ProcessRecords } from '../process-records/process-records.driver.ts';
+import type { Terminal } from '../terminal/terminal.ts';
 import type { RunOptions } from './run-command.driver.ts';
 
-/** Stops a cluster and takes away everything on the machine but its data folder; also what a killed one has left. May be repeated. */
-export async function down(root: string, say: (line: string) => void): Promise<void> {
+/** Stops a cluster and undoes what `up` did; the data stays unless it is ephemeral or `remove` is set. May be repeated. */
+export async function down(root: string, remove: boolean, terminal: Terminal): Promise<void> {
+  const { ephemeral = false, merged } = readStartNote(root);
+  const stopped = await stopCluster(root);
+  if (merged) {
+    await (await import('../kubeconfig/user-kubeconfig.driver.ts')).unmerge(merged);
+    writeStartNote(root, { ephemeral });
+  }
+  const removed = (ephemeral || remove) && existsSync(root);
+  if (removed) rmSync(root, { recursive: true, force: true, maxRetries: 3 });
+  const kept = stopped ? `stopped; the data stays in ${root}` : `nothing runs from ${root}`;
+  terminal.result({ data: root, stopped, removed }, removed ? `stopped; ${root} is removed` : kept);
+}
+
+/** Takes away everything on the machine but the data folder; also what a killed cluster has left. False where none ever ran. */
+export async function stopCluster(root: string): Promise<boolean> {
   const layout = clusterLayout(root);
   const description = join(root, 'cluster.json');
-  if (!existsSync(description)) {
-    say(`nothing runs from ${root}`);
-    return;
-  }
+  if (!existsSync(description)) return false;
   const records = new ProcessRecords(new FileDisk(root));
   if (await askToStop(layout)) await records.awaitEnd('launcher', 30_000);
   await records.endLeftovers();
@@ -24,7 +37,7 @@ export async function down(root: string, say: (line: string) => void): Promise<v
   for (let node = 1; node <= options.nodes; node += 1)
     await new HostVolumes().unmount(layout.node(`node-${node}`).pods);
   rmSync(join(root, 'run'), { recursive: true, force: true });
-  say(`stopped; the data stays in ${root}`);
+  return true;
 }
 
 async function askToStop(layout: ClusterLayout): Promise<boolean> {

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from '@jest/globals';
-import { type GreetingFacts, greeting, quoted } from './greeting.ts';
+import { quoted } from '../terminal/quoted.ts';
+import { type GreetingFacts, greeting } from './greeting.ts';
 
 const byDefault: GreetingFacts = {
   tookMs: 900,

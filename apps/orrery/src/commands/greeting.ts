@@ -1,5 +1,6 @@
 import { join, relative, resolve } from 'node:path';
 import { dataFolderDefault } from '../command-line/command-line.ts';
+import { quoted } from '../terminal/quoted.ts';
 
 /** What there is to say about a cluster that has come up. Paths are absolute. */
 export interface GreetingFacts {
@@ -8,6 +9,8 @@ export interface GreetingFacts {
   /** How the services run: `all services in one process`. */
   readonly mode: string;
   readonly dataFolder: string;
+  /** Of a cluster that has one. */
+  readonly name?: string;
   readonly kubeconfig: string;
   readonly logs: string;
   /** Pods have no network of this machine: their services can only be reached through the API. */
@@ -50,9 +53,15 @@ function kubectlCommands({ example, currentFolder, simulated }: GreetingFacts): 
 
 /** `npx orrery down --data elsewhere`: a command of this program about this cluster. */
 export function commandOn(
-  { program, dataFolder, currentFolder }: Pick<GreetingFacts, 'program' | 'dataFolder' | 'currentFolder'>,
+  {
+    program,
+    dataFolder,
+    currentFolder,
+    name,
+  }: Pick<GreetingFacts, 'name' | 'program' | 'dataFolder' | 'currentFolder'>,
   verb: string,
 ): string {
+  if (name !== undefined) return [...program, verb, name].map(quoted).join(' ');
   const isDefault = resolve(currentFolder, dataFolderDefault) === dataFolder;
   const words = [...program, verb, ...(isDefault ? [] : ['--data', shown(dataFolder, currentFolder)])];
   return words.map(quoted).join(' ');
@@ -64,11 +73,6 @@ function shown(path: string, currentFolder: string): string {
   if (short === '') return '.';
   if (short === '..' || short.startsWith('../')) return path;
   return short.startsWith('-') ? `./${short}` : short;
-}
-
-/** One word to a POSIX shell, whatever is in it. */
-export function quoted(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
 /** Where `npx` looks for a program that is installed around `folder`. */

@@ -4,14 +4,11 @@ import { basename, delimiter, join, resolve } from 'node:path';
 import { buildImage, busyboxFiles, type ImageRecipe, importArchive, storeArchive } from '@orrery/container-runtime';
 import { clusterLayout } from '../cluster-plan/cluster-layout.ts';
 import { UsageError } from '../command-line/command-line.ts';
+import { plain } from '../terminal/plain.ts';
+import type { Terminal } from '../terminal/terminal.ts';
 
 /** Makes an image from one static binary and hands it to the cluster's nodes. A busybox gets all its names and a shell as entrypoint. */
-export async function imageBuild(
-  root: string,
-  reference: string,
-  binary: string,
-  say: (line: string) => void,
-): Promise<void> {
+export async function imageBuild(root: string, reference: string, binary: string, terminal: Terminal): Promise<void> {
   const path = find(binary);
   const name = basename(path);
   const recipe: ImageRecipe =
@@ -24,13 +21,13 @@ export async function imageBuild(
           env: { PATH: '/bin' },
         };
   await storeArchive(buildImage(recipe), reference, clusterLayout(root).archives);
-  say(`built ${reference} from ${path}`);
+  terminal.result({ reference, binary: path }, `built ${reference} from ${path}`);
 }
 
 /** Hands an image archive to the cluster's nodes. */
-export async function imageLoad(root: string, archive: string, say: (line: string) => void): Promise<void> {
+export async function imageLoad(root: string, archive: string, terminal: Terminal): Promise<void> {
   const { references } = await importArchive(resolve(archive), clusterLayout(root).archives);
-  for (const reference of references) say(`loaded ${reference}`);
+  terminal.result({ references }, ...references.map((reference) => `loaded ${plain(reference)}`));
 }
 
 function find(binary: string): string {

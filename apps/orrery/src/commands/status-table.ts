@@ -1,9 +1,11 @@
 import type { UnitStatus } from '../launcher/unit.ts';
+import { table } from '../terminal/table.ts';
+import type { Paint } from '../terminal/terminal.ts';
 
 const headings = ['SERVICE', 'INSTANCE', 'STATE', 'PROCESS', 'HEALTH', 'VERSION'] as const;
 
 /** One line for each part of the cluster, in columns. */
-export function statusTable(units: readonly UnitStatus[]): string {
+export function statusTable(units: readonly UnitStatus[], paint: Paint): string {
   const rows = units.map((unit) => [
     unit.service,
     unit.instance,
@@ -12,17 +14,7 @@ export function statusTable(units: readonly UnitStatus[]): string {
     healthText(unit),
     unit.version || '-',
   ]);
-  const widths = headings.map((heading, column) =>
-    Math.max(heading.length, ...rows.map((row) => row[column]?.length ?? 0)),
-  );
-  return [headings, ...rows]
-    .map((row) =>
-      row
-        .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-        .join('   ')
-        .trimEnd(),
-    )
-    .join('\n');
+  return table(headings, rows, paint, (row) => (units[row]?.healthy ? undefined : 'red'));
 }
 
 function healthText({ state, healthy, message }: UnitStatus): string {

@@ -9,29 +9,29 @@ import { claimDataFolder } from '../data-folder/data-folder.ts';
 import { clusterName } from '../launcher/cluster-launcher.ts';
 import { openForReading } from '../storage-backup/backup-file.driver.ts';
 import { snapshotTable } from '../storage-backup/snapshot-table.ts';
-
-type Say = (line: string) => void;
+import type { Terminal } from '../terminal/terminal.ts';
 
 /** Has the running cluster write its state into a new file, and reads it back. */
-export async function storageBackup(layout: ClusterLayout, file: string, say: Say): Promise<void> {
+export async function storageBackup(layout: ClusterLayout, file: string, terminal: Terminal): Promise<void> {
   const path = resolve(file);
   await askAdmin(layout.adminSocket, `/backup/${encodeURIComponent(path)}`);
   const { revision } = await statusOf(path, false);
-  say(`saved ${file} at revision ${revision}`);
+  terminal.result({ file: path, revision }, `saved ${file} at revision ${revision}`);
 }
 
-export async function storageSnapshotStatus(
-  file: string,
-  { json, skipHashCheck }: { readonly json: boolean; readonly skipHashCheck: boolean },
-  say: Say,
-): Promise<void> {
+export async function storageSnapshotStatus(file: string, skipHashCheck: boolean, terminal: Terminal): Promise<void> {
   const status = await statusOf(resolve(file), skipHashCheck);
   const { hash, revision, totalKeys: totalKey, totalBytes: totalSize } = status;
-  say(json ? JSON.stringify({ hash, revision, totalKey, totalSize }) : snapshotTable(status));
+  terminal.result({ hash, revision, totalKey, totalSize }, snapshotTable(status));
 }
 
 /** Makes the data folders of a new cluster's storage members, all or none. Throws `FolderNotEmptyError`. */
-export async function storageRestore(root: string, file: string, choices: RestoreChoices, say: Say): Promise<void> {
+export async function storageRestore(
+  root: string,
+  file: string,
+  choices: RestoreChoices,
+  terminal: Terminal,
+): Promise<void> {
   const { members, member, ...options } = choices;
   const backup = await openForReading(resolve(file));
   try {
@@ -45,9 +45,13 @@ export async function storageRestore(root: string, file: string, choices: Restor
         throw error;
       },
     );
-    for (const place of places) say(`restored ${place.member} into ${place.folder}`);
-    say(`${restored.keys} keys, ${restored.leases} leases, revision ${restored.revision}`);
-    if (restored.authentication) say('its users and roles were left out: storage has none');
+    for (const place of places) terminal.note(`restored ${place.member} into ${place.folder}`);
+    const { keys, leases, revision } = restored;
+    terminal.result(
+      { members: places, keys, leases, revision },
+      `${keys} keys, ${leases} leases, revision ${revision}`,
+    );
+    if (restored.authentication) terminal.note('its users and roles were left out: storage has none');
   } finally {
     await backup.close();
   }

@@ -1,127 +1,122 @@
-import { spawn } from 'node:child_process';
-import { existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { buildImage, busyboxFiles, storeArchive } from '@orrery/container-runtime';
-import { askAdmin, NotRunningError } from '../admin/admin-socket.driver.ts';
-import { type ClusterLayout, clusterLayout } from '../cluster-plan/cluster-layout.ts';
-import type { UpOptions } from '../command-line/command-line.ts';
-import { helloImages } from '../example-images/hello-images.ts';
+import { isRunning } from '../admin/admin-socket.driver.ts';
+import { type Cluster, chosenCluster, entriesOf, newTemporaryCluster } from '../clusters/known-clusters.driver.ts';
+import { ownCommand } from '../clusters/own-program.ts';
+import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts';
+import type { Call } from '../command-line/command.ts';
+import { type UpOptions, UsageError } from '../command-line/command-line.ts';
+import type { upFlags } from '../command-line/up-flags.ts';
+import { onProcessEnd } from '../ephemeral/process-facts.driver.ts';
+import { plainLines } from '../terminal/plain.ts';
+import type { Terminal } from '../terminal/terminal.ts';
 import { chooseContainers } from './container-choice.ts';
-import { etcdChoice } from './etcd-choice.driver.ts';
 import { commandOn, type GreetingFacts, greeting, installedPrograms } from './greeting.ts';
-import type { LauncherMessage, RunOptions } from './run-command.driver.ts';
+import { launch, StartError } from './launch.driver.ts';
+import type { RunOptions } from './run-command.driver.ts';
+import { optionsOf, ownerOf, withPort } from './up-choices.ts';
 
-/** The cluster did not come up; the message says why, as far as its log tells. */
-export class StartError extends Error {
-  override readonly name = 'StartError';
-}
+// Loaded where needed: whatever this process loads delays the cluster's own.
+const userKubeconfig = () => import('../kubeconfig/user-kubeconfig.driver.ts');
+const stopping = () => import('./down-command.driver.ts');
 
 /** Starts a cluster in the background, waits until its nodes are ready, and says what to try. */
-export async function up(root: string, options: UpOptions, say: (line: string) => void): Promise<void> {
-  const layout = clusterLayout(root);
-  const place = placeOf(layout);
-  if (await isRunning(layout)) {
-    const [status, down] = [commandOn(place, 'status'), commandOn(place, 'down')];
+export async function up({ values, operands, terminal }: Call<typeof upFlags>): Promise<void> {
+  const { ephemeral, 'kubeconfig-merge': merges } = values;
+  const chosen = chosenCluster(values, operands[0]);
+  const asked = optionsOf(values, chosen.name !== undefined);
+  const owner = ownerOf(values);
+  const isTemporary = ephemeral && chosen.name === undefined && values.data === undefined;
+  if (!isTemporary) await checkVacant(chosen, ephemeral);
+  // What is wrong with these is better said before anything starts.
+  if (asked.storage !== undefined) (await import('./etcd-choice.driver.ts')).etcdChoice(asked);
+  if (merges) (await userKubeconfig()).checkUserKubeconfig();
+  const containers = chooseContainers(asked, terminal.note, isTemporary ? undefined : chosen.root);
+
+  const begun = performance.now();
+  const cluster = isTemporary ? newTemporaryCluster() : chosen;
+  const options = { ...(await withPort(asked, cluster)), containers };
+  const pid = await start(cluster, options, { ephemeral, owner }, terminal);
+  const tookMs = Math.round(performance.now() - begun);
+  const context = merges ? await mergeKubeconfig(cluster, terminal) : undefined;
+  const ending = ephemeral && !values.detach && pid !== undefined ? stayUntilSignal(pid) : undefined;
+
+  const { name, root: data, kubeconfig } = cluster;
+  const text = greeting({ ...placeOf(cluster), tookMs, mode: modeOf(options), simulated: containers === 'simulated' });
+  terminal.result(
+    { name, server: `https://127.0.0.1:${options.port}`, port: options.port, kubeconfig, context, data, pid, owner },
+    plainLines(text).replace('ready', terminal.paint('green', 'ready')),
+    ...(owner === undefined ? [] : [ending ? 'Ctrl-C ends it.' : `It ends with process ${owner}.`]),
+  );
+  if ((await ending) === 'signal') await (await stopping()).down(data, false, terminal);
+}
+
+async function checkVacant(cluster: Cluster, ephemeral: boolean): Promise<void> {
+  const { root } = cluster;
+  if (await isRunning(cluster.adminSocket)) {
+    const [status, down] = ['status', 'down'].map((verb) => commandOn(placeOf(cluster), verb));
     throw new StartError(`a cluster is running from ${root} already; ${status} shows it, ${down} stops it`);
   }
-  // What is wrong with it is better said here than in a log.
-  etcdChoice(options);
-  const containers = chooseContainers(options, say);
-  const started = performance.now();
-  for (const folder of [layout.logs, dirname(layout.adminSocket)]) mkdirSync(folder, { recursive: true, mode: 0o700 });
-  if (containers === 'runc') await ensureExampleImages(layout);
-  await launch(root, layout, { ...options, containers }, say);
-  const simulated = containers === 'simulated';
-  say(greeting({ ...place, tookMs: Math.round(performance.now() - started), mode: modeOf(options), simulated }));
+  if (ephemeral && entriesOf(root).length > 0) {
+    throw new UsageError(
+      `--ephemeral would delete ${root}, which is not empty; choose another name or folder, or none`,
+    );
+  }
+}
+
+async function start(
+  cluster: Cluster,
+  options: RunOptions,
+  { ephemeral, owner }: { readonly ephemeral: boolean; readonly owner: number | undefined },
+  terminal: Terminal,
+): Promise<number | undefined> {
+  const { root } = cluster;
+  for (const folder of [cluster.logs, dirname(cluster.adminSocket)])
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+  writeStartNote(root, { ...readStartNote(root), ephemeral });
+  try {
+    if (options.containers === 'runc') await (await import('./example-images.ts')).ensureExampleImages(cluster);
+    return await launch(cluster, options, owner, terminal);
+  } catch (error) {
+    if (ephemeral) {
+      await (await stopping()).stopCluster(root);
+      rmSync(root, { recursive: true, force: true });
+    }
+    throw error;
+  }
+}
+
+/** Answers the name of the context. */
+async function mergeKubeconfig(cluster: Cluster, terminal: Terminal): Promise<string> {
+  const note = readStartNote(cluster.root);
+  const merged = await (await userKubeconfig()).merge(cluster, note.merged);
+  writeStartNote(cluster.root, { ...note, merged });
+  terminal.note(`${merged.context} is now the current context of ${merged.file}`);
+  const { KUBECONFIG } = process.env;
+  if (KUBECONFIG && KUBECONFIG !== merged.file) terminal.warn(`kubectl reads ${KUBECONFIG} until you unset KUBECONFIG`);
+  return merged.context;
+}
+
+/** Resolves on Ctrl-C, or when somebody else has stopped the cluster's process. */
+function stayUntilSignal(pid: number): Promise<'signal' | 'stopped'> {
+  return new Promise((resolve) => {
+    onProcessEnd(pid, () => resolve('stopped'));
+    for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => resolve('signal'));
+  });
 }
 
 /** Where the cluster is, seen from here. */
-function placeOf({ root, kubeconfig, logs }: ClusterLayout): Omit<GreetingFacts, 'tookMs' | 'mode' | 'simulated'> {
+function placeOf({ name, root, kubeconfig, logs }: Cluster): Omit<GreetingFacts, 'tookMs' | 'mode' | 'simulated'> {
   const currentFolder = process.cwd();
-  const isInstalled = installedPrograms(currentFolder, 'orrery').some((path) => existsSync(path));
-  const program = isInstalled ? ['npx', 'orrery'] : [fileURLToPath(new URL('../../bin/orrery.js', import.meta.url))];
+  const places = ['orrery', 'orrery-cli'].flatMap((program) => installedPrograms(currentFolder, program));
+  const program = places.some((path) => existsSync(path)) ? ['npx', 'orrery'] : [ownCommand];
   const manifest = fileURLToPath(new URL('../../../../k8s-manifests/examples/hello.yaml', import.meta.url));
   const example = existsSync(manifest) ? manifest : undefined;
-  return { dataFolder: root, kubeconfig, logs, currentFolder, program, example };
+  return { name, dataFolder: root, kubeconfig, logs, currentFolder, program, example };
 }
 
 function modeOf({ bus, processes }: UpOptions): string {
   if (bus === 'memory') return 'in one process, without a broker';
   return processes ? 'each service its own process' : 'all services in one process';
-}
-
-async function isRunning(layout: ClusterLayout): Promise<boolean> {
-  try {
-    await askAdmin(layout.adminSocket, '/status');
-    return true;
-  } catch (error) {
-    if (error instanceof NotRunningError) return false;
-    throw error;
-  }
-}
-
-/** The images of the example, from the machine's own busybox, so that the first session needs no registry. */
-async function ensureExampleImages(layout: ClusterLayout): Promise<void> {
-  const files = await busyboxFiles();
-  for (const recipe of helloImages(files)) await storeArchive(buildImage(recipe), recipe.reference, layout.archives);
-}
-
-/** Runs `orrery run` as a process of its own and resolves when its cluster is ready. Says what it waits for where that takes long. */
-async function launch(
-  root: string,
-  layout: ClusterLayout,
-  options: RunOptions,
-  say: (line: string) => void,
-): Promise<void> {
-  const main = fileURLToPath(new URL('../programs/orrery.js', import.meta.url));
-  const output = layout.logFile('launcher');
-  const file = openSync(output, 'w', 0o600);
-  const child = spawn(process.execPath, [main, 'run', '--data', root, ...argumentsOf(options)], {
-    detached: true,
-    stdio: ['ignore', file, file, 'ipc'],
-  });
-  const said = new Set<string>();
-  await new Promise<void>((resolve, reject) => {
-    child.on('message', (message: LauncherMessage) => {
-      if (message === 'ready') return resolve();
-      for (const obstacle of message.obstacles.filter((one) => !said.has(one))) say(`waiting for ${obstacle}`);
-      for (const obstacle of message.obstacles) said.add(obstacle);
-    });
-    child.once('error', reject);
-    child.once('exit', () => reject(new StartError(reasonFrom(output))));
-  });
-  child.disconnect();
-  child.unref();
-}
-
-function argumentsOf(options: RunOptions): string[] {
-  return [
-    ...['--bus', options.bus],
-    ...['--containers', options.containers],
-    ...['--nodes', String(options.nodes)],
-    ...(options.storage === undefined
-      ? ['--storage-replicas', String(options.storageReplicas)]
-      : ['--storage', options.storage]),
-    ...(options.etcdPort === undefined ? [] : ['--etcd-port', String(options.etcdPort)]),
-    ...['--port', String(options.port)],
-    ...(options.controllerManagerPort === undefined
-      ? []
-      : ['--controller-manager-port', String(options.controllerManagerPort)]),
-    ...(options.schedulerPort === undefined ? [] : ['--scheduler-port', String(options.schedulerPort)]),
-    ...(options.processes ? ['--processes'] : []),
-    ...['--cluster-dns', (options.clusterDns ?? []).join()],
-    ...['--runtime-config', (options.runtimeConfig ?? []).join()],
-    ...['--enable-admission-plugins', (options.admission?.enable ?? []).join()],
-    ...['--disable-admission-plugins', (options.admission?.disable ?? []).join()],
-    ...Object.entries(options.apiFiles ?? {}).flatMap(([flag, file]) => [`--${flag}`, file]),
-    ...(options.auditPolicy === undefined ? [] : ['--audit-policy', options.auditPolicy]),
-    ...(options.schedulerConfig === undefined ? [] : ['--scheduler-config', options.schedulerConfig]),
-    ...(options.schedulerPlugins ?? []).flatMap((plugin) => ['--scheduler-plugin', plugin]),
-  ];
-}
-
-function reasonFrom(output: string): string {
-  const text = readFileSync(output, 'utf8').trim();
-  return text === '' ? 'the cluster ended while it started' : text.replace(/^orrery: /, '');
 }

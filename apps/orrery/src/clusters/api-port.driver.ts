@@ -1,0 +1,21 @@
+import { randomInt } from 'node:crypto';
+import { createServer } from 'node:net';
+
+/** Below the node ports, and below the ports of outgoing connections, which could take it before the API listens. */
+const [portMin, portMax] = [11_000, 20_000];
+const triesMax = 100;
+
+/** A free port for the API: `former` where that is free, so that copies of the kubeconfig stay valid. */
+export async function freeApiPort(former: number | undefined): Promise<number> {
+  let port = former || randomInt(portMin, portMax);
+  // After the last try the API server says why it cannot listen.
+  for (let tries = 0; tries < triesMax && !(await isFree(port)); tries++) port = randomInt(portMin, portMax);
+  return port;
+}
+
+function isFree(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const server = createServer().once('error', () => resolve(false));
+    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
+  });
+}

@@ -1,0 +1,62 @@
+import { existsSync, mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { type ClusterLayout, clusterLayout } from '../cluster-plan/cluster-layout.ts';
+import { dataFolderDefault, type UpOptions, UsageError } from '../command-line/command-line.ts';
+
+/** A cluster's places on this machine, whether it exists or not. */
+export interface Cluster extends ClusterLayout {
+  readonly name?: string;
+}
+
+const validName = /^[a-z0-9][a-z0-9-]{0,31}$/;
+const temporaryPrefix = 'orrery-tmp-';
+
+/** The cluster that a command line means, by a name as `operand` or by its flags. Throws `UsageError`. */
+export function chosenCluster(flags: { readonly name?: string; readonly data?: string }, operand?: string): Cluster {
+  if ([operand, flags.name, flags.data].filter((choice) => choice !== undefined).length > 1) {
+    throw new UsageError('choose the cluster once: by its name, or by its folder with --data');
+  }
+  const name = operand ?? flags.name;
+  if (name === undefined) return clusterLayout(resolve(flags.data ?? dataFolderDefault));
+  if (!validName.test(name)) {
+    throw new UsageError(`a cluster's name has up to 32 lower-case letters, digits and dashes, unlike "${name}"`);
+  }
+  return { ...clusterLayout(join(homeOfNamed(), name)), name };
+}
+
+export function namedClusters(): Cluster[] {
+  return entriesOf(homeOfNamed())
+    .filter((name) => validName.test(name))
+    .map((name) => chosenCluster({ name }));
+}
+
+export function newTemporaryCluster(): Cluster {
+  return clusterLayout(mkdtempSync(resolve(tmpdir(), temporaryPrefix)));
+}
+
+/** Only this user's: the folder for temporary files is everybody's. */
+export function temporaryClusters(): Cluster[] {
+  return entriesOf(tmpdir())
+    .filter((entry) => entry.startsWith(temporaryPrefix))
+    .map((entry) => clusterLayout(resolve(tmpdir(), entry)))
+    .filter(({ root }) => statSync(root, { throwIfNoEntry: false })?.uid === process.getuid?.());
+}
+
+/** The options of the cluster's last start; `undefined` where there is no readable record of one. */
+export function lastOptions({ root }: Cluster): UpOptions | undefined {
+  try {
+    return JSON.parse(readFileSync(join(root, 'cluster.json'), 'utf8'));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Names in a folder; none where it does not exist. */
+export function entriesOf(folder: string): string[] {
+  return existsSync(folder) ? readdirSync(folder).sort() : [];
+}
+
+function homeOfNamed(): string {
+  return resolve(process.env.XDG_STATE_HOME || join(homedir(), '.local/state'), 'orrery');
+}

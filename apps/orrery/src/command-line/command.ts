@@ -1,0 +1,63 @@
+import type { Terminal } from '../terminal/terminal.ts';
+
+/** An option of a command. */
+export interface Flag {
+  readonly about: string;
+  /** The value's name in the help (`FILE`), or its choices (`nats|memory`). Absent: the flag is a switch. */
+  readonly value?: string;
+  readonly default?: string;
+  readonly short?: string;
+  readonly multiple?: true;
+}
+
+export type Flags = Readonly<Record<string, Flag>>;
+
+type ValueOf<F extends Flag> = F extends { multiple: true }
+  ? readonly string[] | undefined
+  : F extends { default: string }
+    ? string
+    : F extends { value: string }
+      ? string | undefined
+      : boolean;
+
+/** The flags as typed. */
+export type Values<F extends Flags> = { readonly [Name in keyof F]: ValueOf<F[Name]> };
+
+/** The folder that a cluster lives in unless `--data` or a name says otherwise. */
+export const dataFolderDefault = '.orrery';
+
+/** Flags that every command takes. */
+export const commonFlags = {
+  name: { value: 'CLUSTER', about: 'the cluster of that name' },
+  data: { value: 'FOLDER', about: `the cluster that lives there (default ${dataFolderDefault})` },
+  json: { about: 'print JSON, and nothing else on standard output' },
+  help: { short: 'h', about: 'show the help of the command' },
+} satisfies Flags;
+
+/** One use of a command. */
+export interface Call<F extends Flags = Record<never, Flag>> {
+  readonly values: Values<F> & Values<typeof commonFlags>;
+  /** As many as the command's `operands` allow. */
+  readonly operands: readonly string[];
+  readonly terminal: Terminal;
+}
+
+/** An entry of the table from which parsing, help and completion follow. */
+export interface Command<F extends Flags = Record<never, Flag>> {
+  /** One word or two: `up`, `image build`. */
+  readonly name: string;
+  /** `FILE` is needed, `[FILE]` may be left out, `[WORD...]` takes all the rest, `a|b` is a choice. */
+  readonly operands?: readonly string[];
+  readonly summary: string;
+  /** Command lines for its help. */
+  readonly examples?: readonly string[];
+  readonly flags?: F & Flags;
+  /** Only programs call it: lists of commands leave it out. */
+  readonly internal?: true;
+  run(call: Call<F>): Promise<void> | void;
+}
+
+/** Gives `run` the types of the entry's own flags. */
+export function command<F extends Flags = Record<never, Flag>>(entry: Command<F>): Command {
+  return entry;
+}

@@ -1,0 +1,44 @@
+import { apiFileOptions } from './api-files.ts';
+import type { Flags } from './command.ts';
+
+/** Flags that shape a cluster: `up` hands them to `run`. */
+export const clusterFlags = {
+  bus: { value: 'nats|memory', about: 'memory: one process, no broker, simulated pods (default nats)' },
+  processes: { about: 'every service its own process' },
+  containers: { value: 'auto|runc|simulated', default: 'auto', about: 'auto: real ones as root on Linux' },
+  nodes: { value: 'N', default: '1', about: 'how many nodes' },
+  port: { value: 'N', about: 'of the API; 0: a free one (default 6443; 0 with a name or --ephemeral)' },
+  controllers: { value: 'LIST', about: "as upstream's: * for the usual ones, NAME adds one, -NAME leaves one out" },
+  'storage-replicas': { value: '1|3|5', about: 'members of storage (default 1)' },
+  storage: {
+    value: 'URL',
+    about: 'an etcd cluster keeps the objects:\netcd://HOST:PORT[,HOST:PORT…][/PREFIX][?ca=FILE&cert=FILE&key=FILE]',
+  },
+  'etcd-port': { value: 'N', about: 'storage serves etcdctl on 127.0.0.1:N; certificates are in the data folder' },
+  'controller-manager-port': {
+    value: 'N',
+    about:
+      'of /metrics, /healthz and /configz; 0 for none\n(default 10257 with real containers or --processes, unless --port is 0)',
+  },
+  'scheduler-port': { value: 'N', about: 'the same for the scheduler (10259)' },
+  'cluster-dns': { value: 'LIST', default: '', about: "addresses of DNS servers that know the Services, as kubelet's" },
+  'runtime-config': { value: 'LIST', default: '', about: 'APIs beyond the stable ones: api/beta=true,…' },
+  'enable-admission-plugins': { value: 'LIST', default: '', about: 'beside the default ones' },
+  'disable-admission-plugins': { value: 'LIST', default: '', about: 'of the default ones' },
+  ...apiFileOptions,
+  'audit-policy': { value: 'FILE', about: 'writes services/apiserver-1/audit.log in the data folder' },
+  'scheduler-config': { value: 'FILE', about: "as upstream's scheduler reads it" },
+  'scheduler-plugin': { value: 'NAME=MODULE', multiple: true, about: 'adds a plugin of yours; may be repeated' },
+} satisfies Flags;
+
+export const runFlags = {
+  owner: { value: 'PID', about: 'the cluster stops when this process ends' },
+  ...clusterFlags,
+} satisfies Flags;
+
+export const upFlags = {
+  'kubeconfig-merge': { about: 'make it the current context of ~/.kube/config, until orrery down' },
+  ephemeral: { about: 'a throwaway cluster, by default with --bus memory; runs until Ctrl-C' },
+  detach: { short: 'd', about: 'with --ephemeral: return when it is ready; it ends with the calling process' },
+  ...runFlags,
+} satisfies Flags;

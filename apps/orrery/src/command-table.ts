@@ -1,0 +1,198 @@
+import { askAdmin } from './admin/admin-socket.driver.ts';
+import { chosenCluster } from './clusters/known-clusters.driver.ts';
+import { type Call, type Command, command } from './command-line/command.ts';
+import { completionScripts } from './command-line/completion.ts';
+import { envtestFlags } from './command-line/envtest-flags.ts';
+import { followFlags, following } from './command-line/follow-flags.ts';
+import { help } from './command-line/help.ts';
+import { restoreChoices, restoreFlags, snapshotFlags } from './command-line/storage-command.ts';
+import { runFlags, upFlags } from './command-line/up-flags.ts';
+import { UsageError } from './command-line/usage-error.ts';
+import { statusTable } from './commands/status-table.ts';
+import type { UnitStatus } from './launcher/unit.ts';
+
+const images = () => import('./commands/image-command.driver.ts');
+const storage = () => import('./commands/storage-command.driver.ts');
+
+/** All commands, in the order of the help. Each loads its code when it runs, so that `orrery status` answers at once. */
+export const commands: readonly Command[] = [
+  command({
+    name: 'up',
+    operands: ['[CLUSTER]'],
+    summary: 'start a cluster and wait until it is ready; it finds its earlier data',
+    examples: ['orrery up dev --bus memory --kubeconfig-merge', 'orrery up --detach --ephemeral --port 0 --json'],
+    flags: upFlags,
+    run: async (call) => (await import('./commands/up-command.driver.ts')).up(call),
+  }),
+  command({
+    name: 'down',
+    operands: ['[CLUSTER]'],
+    summary: 'stop it; nothing stays behind but the data',
+    flags: { remove: { about: 'delete the data of a named cluster as well' } },
+    run: async ({ values, operands, terminal }) => {
+      const { root, name } = chosenCluster(values, operands[0]);
+      // A folder that a person has chosen may hold other files.
+      if (values.remove && name === undefined) throw new UsageError('--remove needs the name of a cluster');
+      await (await import('./commands/down-command.driver.ts')).down(root, values.remove, terminal);
+    },
+  }),
+  command({
+    name: 'list',
+    summary: 'named clusters, ephemeral ones, and the one of this folder',
+    run: async (call) => (await import('./commands/list-command.ts')).list(call),
+  }),
+  command({
+    name: 'status',
+    operands: ['[CLUSTER]'],
+    summary: 'each service, its process, health and version',
+    run: async ({ values, operands, terminal }) => {
+      const units = await askAdmin<UnitStatus[]>(chosenCluster(values, operands[0]).adminSocket, '/status');
+      terminal.print(values.json ? JSON.stringify(units, undefined, 2) : statusTable(units, terminal.paint));
+    },
+  }),
+  command({
+    name: 'logs',
+    operands: ['[SERVICE]'],
+    summary: 'the log of a service, of one instance, or of all',
+    examples: ['orrery logs scheduler -f', 'orrery logs kubelet-node-1 --name dev --tail 20'],
+    flags: followFlags,
+    run: async ({ values, operands, terminal }) =>
+      (await import('./logs/logs-command.ts')).logs(chosenCluster(values), operands[0], following(values), terminal),
+  }),
+  command({
+    name: 'events',
+    operands: ['[SUBJECT]'],
+    summary: 'the registry log as lines; with -f the messages on the bus too',
+    examples: [
+      'orrery events -f',
+      'orrery events registry.core.pods',
+      'orrery events -f api.system:kube-scheduler --json',
+    ],
+    flags: followFlags,
+    run: async ({ values, operands, terminal }) =>
+      (await import('./events/events-command.ts')).events(
+        chosenCluster(values),
+        operands[0],
+        following(values),
+        terminal,
+      ),
+  }),
+  order('stop', 'stop one service of a running cluster'),
+  order('start', 'start it again'),
+  order('kill', 'kill -9 its process; it comes back'),
+  order('step-down', 'have another instance lead instead of this one'),
+  order('log-level', 'set how much it logs, until it is started again', 'debug|info|warn|error|silent'),
+  command({
+    name: 'envtest',
+    operands: ['[FOLDER]'],
+    summary: 'write kube-apiserver, etcd and kubectl for envtest, and print their folder',
+    examples: [
+      'KUBEBUILDER_ASSETS=$(orrery envtest) go test ./...',
+      "orrery envtest bin/k8s --nodes 0 --controllers ''",
+    ],
+    flags: envtestFlags,
+    run: async (call) => (await import('./envtest/envtest-command.driver.ts')).envtest(call),
+  }),
+  command({
+    name: 'image build',
+    operands: ['REFERENCE'],
+    summary: 'make an image from a static binary',
+    flags: { binary: { value: 'FILE', default: 'busybox', about: 'a path, or a program on PATH' } },
+    run: async ({ values, operands: [reference = ''], terminal }) =>
+      (await images()).imageBuild(chosenCluster(values).root, reference, values.binary, terminal),
+  }),
+  command({
+    name: 'image load',
+    operands: ['ARCHIVE'],
+    summary: 'give the nodes an OCI or docker archive',
+    run: async ({ values, operands: [archive = ''], terminal }) =>
+      (await images()).imageLoad(chosenCluster(values).root, archive, terminal),
+  }),
+  command({
+    name: 'storage backup',
+    operands: ['FILE'],
+    summary: "save the cluster's state, as etcdctl snapshot save does",
+    run: async ({ values, operands: [file = ''], terminal }) =>
+      (await storage()).storageBackup(chosenCluster(values), file, terminal),
+  }),
+  command({
+    name: 'storage restore',
+    operands: ['FILE'],
+    summary: "make a new cluster's storage from a backup, ours or etcd's",
+    flags: restoreFlags,
+    run: async ({ values, operands: [file = ''], terminal }) =>
+      (await storage()).storageRestore(chosenCluster(values).root, file, restoreChoices(values), terminal),
+  }),
+  command({
+    name: 'storage snapshot-status',
+    operands: ['FILE'],
+    summary: 'hash, revision, keys and size of a backup',
+    flags: snapshotFlags,
+    run: async ({ values, operands: [file = ''], terminal }) =>
+      (await storage()).storageSnapshotStatus(file, values['skip-hash-check'], terminal),
+  }),
+  command({
+    name: 'completion',
+    operands: ['bash|zsh|fish'],
+    summary: 'print the script with which a shell completes commands',
+    examples: ['source <(orrery completion bash)', 'orrery completion fish | source'],
+    run: ({ operands: [shell = ''], terminal }) => {
+      const script = completionScripts.get(shell);
+      if (script === undefined) throw new UsageError(`orrery completion knows bash, zsh and fish, not "${shell}"`);
+      terminal.result({ script }, script);
+    },
+  }),
+  command({
+    name: 'version',
+    summary: 'print the version',
+    flags: { version: { about: 'the same, without the command' } },
+    run: async ({ terminal }) => {
+      const { ORRERY_VERSION: version } = await import('@orrery/service');
+      terminal.result({ version }, `orrery ${version}`);
+    },
+  }),
+  command({
+    name: 'help',
+    operands: ['[COMMAND...]'],
+    summary: 'the commands, or the options of one',
+    run: ({ operands, terminal }) => terminal.print(help(operands, commands, terminal.paint)),
+  }),
+  command({
+    name: 'run',
+    summary: 'be the process of a cluster; orrery up starts it',
+    internal: true,
+    flags: runFlags,
+    run: async (call) => (await import('./commands/cluster-process.ts')).run(call),
+  }),
+  command({
+    name: 'complete',
+    operands: ['[WORD...]'],
+    summary: 'the ways to finish the last word; completion scripts ask it',
+    internal: true,
+    run: async (call) => (await import('./commands/complete-command.ts')).complete(call, commands),
+  }),
+  command({
+    name: 'as-kube-apiserver',
+    operands: ['[FLAG...]'],
+    summary: "be envtest's kube-apiserver",
+    internal: true,
+    flags: envtestFlags,
+    run: async (call) => (await import('./envtest/as-kube-apiserver.driver.ts')).asKubeApiServer(call),
+  }),
+  command({
+    name: 'as-etcd',
+    operands: ['[FLAG...]'],
+    summary: "be envtest's etcd",
+    internal: true,
+    run: async (call) => (await import('./envtest/as-etcd.ts')).asEtcd(call),
+  }),
+];
+
+/** A command that the launcher carries out on one instance of a service. */
+function order(name: string, summary: string, ...more: string[]): Command {
+  const run = async ({ values, operands, terminal }: Call): Promise<void> => {
+    await askAdmin(chosenCluster(values).adminSocket, `/${[name, ...operands].map(encodeURIComponent).join('/')}`);
+    terminal.result({ instance: operands[0], done: name });
+  };
+  return { name, operands: ['INSTANCE', ...more], summary, run };
+}

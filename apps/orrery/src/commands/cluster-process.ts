@@ -1,0 +1,20 @@
+import { HelperProcesses } from '@orrery/runtime';
+import { chosenCluster } from '../clusters/known-clusters.driver.ts';
+import type { Call } from '../command-line/command.ts';
+import type { runFlags } from '../command-line/up-flags.ts';
+import { upOptions } from '../command-line/up-options.ts';
+import { UsageError } from '../command-line/usage-error.ts';
+import { endWithOwner, ownerId } from '../ephemeral/owner.driver.ts';
+
+/** Makes this process that of a cluster, whose choices `up` has resolved. */
+export async function run({ values }: Call<typeof runFlags>): Promise<void> {
+  const { root } = chosenCluster(values);
+  const { containers, ...options } = upOptions(values);
+  if (containers === 'auto') throw new UsageError('orrery run needs --containers runc or simulated');
+  if (options.port === 0) throw new UsageError('orrery run needs a --port other than 0');
+  if (values.owner !== undefined) endWithOwner(ownerId(values.owner), root);
+  // Before all else is loaded: this process is forked once, while it is small.
+  const helper = containers === 'runc' && !options.processes ? new HelperProcesses() : undefined;
+  const { runCluster } = await import('./run-command.driver.ts');
+  await runCluster(root, { ...options, containers }, helper);
+}

@@ -1,0 +1,88 @@
+import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { CertificateAuthority } from '@orrery/certificates';
+import type { KeyPair } from '@orrery/service';
+import { type Cluster, newTemporaryCluster } from '../clusters/known-clusters.driver.ts';
+import { writeStartNote } from '../clusters/start-note.driver.ts';
+import type { Call } from '../command-line/command.ts';
+import type { envtestFlags } from '../command-line/envtest-flags.ts';
+import { UsageError } from '../command-line/usage-error.ts';
+import { textOf } from '../commands/etcd-choice.driver.ts';
+import { runCluster } from '../commands/run-command.driver.ts';
+import { endWithParent } from '../ephemeral/process-facts.driver.ts';
+import { authorizationConfiguration, envtestOptions } from './envtest-options.ts';
+import { type Credentials, envtestPlans } from './envtest-plans.ts';
+import { type ApiServerFlags, apiServerFlags, UpstreamFlags } from './upstream-flags.ts';
+
+/** Runs API server, controllers, scheduler and simulated nodes in this process, from the flags of upstream's API server. */
+export async function asKubeApiServer({ values, operands, terminal }: Call<typeof envtestFlags>): Promise<void> {
+  const flags = new UpstreamFlags(operands, apiServerFlags);
+  for (const name of flags.unknown()) terminal.warn(`--${name} is ignored`);
+  const options = envtestOptions(flags, values);
+  const credentials = await readCredentials(flags);
+  const cluster = newTemporaryCluster();
+  const { root } = cluster;
+  writeStartNote(root, { ephemeral: true });
+  process.once('exit', () => rmSync(root, { recursive: true, force: true }));
+  // The log goes with the folder, so a crash is told here as well.
+  process.on('uncaughtExceptionMonitor', (error) => terminal.note(error.stack ?? error.message));
+  endWithParent();
+  terminal.note(`orrery logs --data ${root} shows the logs of this cluster`);
+  linkAuditLog(cluster, flags.text('audit-log-path'));
+  const apiFiles = { ...options.apiFiles, 'authorization-config': authorizationFile(root, flags) };
+  await runCluster(root, { ...options, apiFiles }, undefined, (plans) => {
+    if (credentials.serving) trustInKubeconfig(cluster, credentials.serving);
+    return envtestPlans(plans, flags, credentials);
+  });
+}
+
+async function readCredentials(flags: ApiServerFlags): Promise<Credentials> {
+  return {
+    serving: await servingPair(flags),
+    clientAuthority: flags.all('client-ca-file').map(textOf).at(-1),
+    signingKey: flags.all('service-account-signing-key-file').map(textOf).at(-1),
+    verificationKeys: flags.all('service-account-key-file').map(textOf),
+  };
+}
+
+/** As upstream: the named files, else those in `--cert-dir`, which are made where they are missing. */
+async function servingPair(flags: ApiServerFlags): Promise<KeyPair | undefined> {
+  const [certificate, key] = [flags.text('tls-cert-file'), flags.text('tls-private-key-file')];
+  if (certificate && key) return { certificate: textOf(certificate), key: textOf(key) };
+  if (certificate || key) throw new UsageError('--tls-cert-file and --tls-private-key-file need each other');
+  const folder = flags.text('cert-dir');
+  if (folder === undefined) return undefined;
+  const files = { certificate: join(folder, 'apiserver.crt'), key: join(folder, 'apiserver.key') };
+  if (!Object.values(files).some((file) => existsSync(file))) {
+    const authority = await CertificateAuthority.create('envtest');
+    const made = await authority.issue({ commonName: 'kube-apiserver', names: ['localhost', '127.0.0.1'] });
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(files.key, made.key, { mode: 0o600 });
+    writeFileSync(files.certificate, `${made.certificate}\n${authority.keyPair.certificate}`);
+  }
+  return { certificate: textOf(files.certificate), key: textOf(files.key) };
+}
+
+function authorizationFile(root: string, flags: ApiServerFlags): string {
+  const given = flags.text('authorization-config');
+  if (given !== undefined) return given;
+  const file = join(root, 'authorization.json');
+  writeFileSync(file, JSON.stringify(authorizationConfiguration(flags)));
+  return file;
+}
+
+/** The API server writes only into its own folder; a link leads from there to the file that was asked for. */
+function linkAuditLog(cluster: Cluster, path: string | undefined): void {
+  if (path === undefined) return;
+  if (path === '-') throw new UsageError('--audit-log-path must name a file');
+  const link = join(cluster.service('apiserver-1'), 'audit.log');
+  for (const file of [path, link]) mkdirSync(dirname(file), { recursive: true });
+  appendFileSync(path, '', { mode: 0o600 });
+  symlinkSync(resolve(path), link);
+}
+
+/** Lets a person look into a running suite with kubectl. envtest keeps its authority to itself, so the certificate itself is trusted. */
+function trustInKubeconfig({ kubeconfig }: Cluster, { certificate }: KeyPair): void {
+  const trusted = Buffer.from(certificate).toString('base64');
+  writeFileSync(kubeconfig, readFileSync(kubeconfig, 'utf8').replace(/(?<=certificate-authority-data: ).*/, trusted));
+}

@@ -1,0 +1,50 @@
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { delimiter, join, resolve } from 'node:path';
+import { ownCommand } from '../clusters/own-program.ts';
+import type { Call } from '../command-line/command.ts';
+import type { envtestFlags } from '../command-line/envtest-flags.ts';
+import { wholeNumber } from '../command-line/option-values.ts';
+import { UsageError } from '../command-line/usage-error.ts';
+import { envtestPrograms, scriptHead } from './envtest-programs.ts';
+
+const scriptBytesMax = 64 * 1024;
+
+/** Writes the programs that envtest starts, and prints their folder for `KUBEBUILDER_ASSETS`. */
+export function envtest({ values: { nodes, controllers }, operands, terminal }: Call<typeof envtestFlags>): void {
+  const choices = [`--nodes=${wholeNumber('nodes', nodes, 0, 250)}`];
+  if (controllers !== undefined) choices.push(`--controllers=${controllers}`);
+  const programs = envtestPrograms({ orrery: [process.execPath, ownCommand], choices, kubectl: realKubectl() });
+  const folder = resolve(operands[0] ?? cacheFolder(programs));
+  const foreign = Object.keys(programs)
+    .map((name) => join(folder, name))
+    .find(isForeign);
+  if (foreign !== undefined) throw new UsageError(`${foreign} is another program; choose another folder`);
+  mkdirSync(folder, { recursive: true });
+  for (const [name, script] of Object.entries(programs)) {
+    // Replaced in one step: another test run may be starting it.
+    const draft = join(folder, `.${name}.${process.pid}`);
+    writeFileSync(draft, script, { mode: 0o755 });
+    renameSync(draft, join(folder, name));
+  }
+  terminal.result({ folder }, folder);
+}
+
+/** Named after the content, so that projects with other versions or choices do not overwrite each other's. */
+function cacheFolder(programs: object): string {
+  const name = createHash('sha256').update(JSON.stringify(programs)).digest('hex').slice(0, 12);
+  return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'orrery/envtest', name);
+}
+
+function realKubectl(): string | undefined {
+  return (process.env.PATH ?? '')
+    .split(delimiter)
+    .map((folder) => resolve(folder, 'kubectl'))
+    .find(isForeign);
+}
+
+function isForeign(path: string): boolean {
+  if (!existsSync(path) || !statSync(path).isFile()) return false;
+  return statSync(path).size > scriptBytesMax || !readFileSync(path, 'utf8').startsWith(scriptHead);
+}

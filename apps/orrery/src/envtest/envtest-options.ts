@@ -1,0 +1,42 @@
+import { apiFileFlags } from '../command-line/api-files.ts';
+import type { Values } from '../command-line/command.ts';
+import type { envtestFlags } from '../command-line/envtest-flags.ts';
+import { listed, oneOf, wholeNumber } from '../command-line/option-values.ts';
+import type { RunOptions } from '../commands/run-command.driver.ts';
+import type { ApiServerFlags } from './upstream-flags.ts';
+
+/** The flags of upstream's API server that `orrery up` has too, as its options. Throws `UsageError`. */
+export function envtestOptions(flags: ApiServerFlags, { nodes, controllers }: Values<typeof envtestFlags>): RunOptions {
+  return {
+    bus: 'memory',
+    processes: false,
+    containers: 'simulated',
+    nodes: wholeNumber('nodes', nodes, 0, 250),
+    ...(controllers !== undefined && { controllers: listed(controllers) }),
+    storageReplicas: 1,
+    storage: storageUrl(flags),
+    port: wholeNumber('secure-port', flags.text('secure-port') ?? '6443', 1, 65_535),
+    runtimeConfig: flags.list('runtime-config'),
+    admission: { enable: flags.list('enable-admission-plugins'), disable: flags.list('disable-admission-plugins') },
+    apiFiles: Object.fromEntries(apiFileFlags.map((name) => [name, flags.text(name)])),
+    auditPolicy: flags.text('audit-policy-file'),
+  };
+}
+
+/** `--authorization-mode` as an `AuthorizationConfiguration`. The simulated nodes always need the mode `Node`. */
+export function authorizationConfiguration(flags: ApiServerFlags): object {
+  const asked = flags
+    .list('authorization-mode')
+    .map((mode) => oneOf('authorization-mode', mode, ['RBAC', 'Node', 'ABAC', 'AlwaysAllow', 'AlwaysDeny']));
+  const modes = new Set(['Node', ...(asked.length > 0 ? asked : ['RBAC'])]);
+  const authorizers = [...modes].map((type) => ({ type, name: type.toLowerCase() }));
+  return { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AuthorizationConfiguration', authorizers };
+}
+
+function storageUrl(flags: ApiServerFlags): string | undefined {
+  const hosts = flags.list('etcd-servers').map((url) => url.replace(/^https?:\/\/|\/$/g, ''));
+  const files = (['ca', 'cert', 'key'] as const).flatMap((name) =>
+    flags.all(`etcd-${name}file`).map((file) => `${name}=${encodeURIComponent(file)}`),
+  );
+  return hosts.length === 0 ? undefined : `etcd://${hosts.join()}${files.length > 0 ? '?' : ''}${files.join('&')}`;
+}

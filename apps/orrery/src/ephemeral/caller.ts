@@ -1,0 +1,29 @@
+export interface ProcessFacts {
+  readonly parent: number;
+  /** Program and arguments, with spaces between them. */
+  readonly command: string;
+  /** Tells it from a later process with the same id. */
+  readonly startedAt: string;
+}
+
+const npx = /^npm (exec|x)\b/;
+const packageRunner = /^(\S*node )?\S*\b(pnpm|yarn|bunx)(\.c?js)? (exec )?orrery\b/;
+/** `bin/orrery.js` where it has started another Node. */
+const ownStarter = /^\S*node .*bin\/orrery(\.js)? /;
+const shell = /^(\S*\/|-)?(ba|da|a|z|k)?sh( |$)/;
+/** A script that ends with the one command or pipeline that starts the cluster. */
+const singleCommand = /^\S+ -c (?!.*\$\()(?=.*orrery)(>&|[^;&`\n])*$/;
+
+/**
+ * The process on whose behalf the command runs: `parent` or the first of its ancestors that is more than a go-between. Go-betweens, such as `npx`, `sh -c`
+ * and the subshell of `$(…)`, end with the command, and would take the cluster along.
+ */
+export function callerOf(parent: number, factsOf: (processId: number) => ProcessFacts | undefined): number {
+  const facts = factsOf(parent);
+  if (facts === undefined || facts.parent === 0) return parent;
+  const { command } = facts;
+  const isGoBetween = shell.test(command)
+    ? singleCommand.test(command) || factsOf(facts.parent)?.command === command
+    : [npx, packageRunner, ownStarter].some((pattern) => pattern.test(command));
+  return isGoBetween ? callerOf(facts.parent, factsOf) : parent;
+}

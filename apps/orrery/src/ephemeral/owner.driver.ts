@@ -1,0 +1,27 @@
+import { spawn } from 'node:child_process';
+import { ownProgram } from '../clusters/own-program.ts';
+import { wholeNumber } from '../command-line/option-values.ts';
+import { onProcessEnd } from './process-facts.driver.ts';
+
+/** The process id in `--owner`. Throws `UsageError`. */
+export function ownerId(typed: string): number {
+  return wholeNumber('owner', typed, 1, 2 ** 31 - 1);
+}
+
+/** Stops the cluster of this process when `owner` ends. `orrery down` then clears away what a cluster cannot while it runs; also after a signal. */
+export function endWithOwner(owner: number, root: string): void {
+  const down = (): void =>
+    void spawn(process.execPath, [ownProgram, 'down', '--data', root], {
+      cwd: '/',
+      detached: true,
+      stdio: 'ignore',
+    }).unref();
+  for (const signal of ['SIGTERM', 'SIGINT']) {
+    process.once(signal, () => {
+      process.off('exit', down).once('exit', down);
+      // Early in its start the cluster does not listen for signals yet.
+      if (process.listenerCount(signal) === 0) process.exit(1);
+    });
+  }
+  onProcessEnd(owner, () => process.kill(process.pid, 'SIGTERM')).unref();
+}

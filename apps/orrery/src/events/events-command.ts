@@ -1,0 +1,40 @@
+import { followAdmin } from '../admin/admin-socket.driver.ts';
+import type { Cluster } from '../clusters/known-clusters.driver.ts';
+import type { Following } from '../command-line/follow-flags.ts';
+import { UsageError } from '../command-line/usage-error.ts';
+import type { Terminal } from '../terminal/terminal.ts';
+import type { EventQuery, FeedLine } from './event-feed.ts';
+import { eventText } from './event-text.ts';
+import { messageDecoder } from './message-decoder.driver.ts';
+import { beginsWith, topicOf, topics } from './topics.ts';
+
+/** Prints the registry log of a running cluster and, while following, its bus. Ends when the cluster does. */
+export async function events(
+  { adminSocket }: Cluster,
+  subject: string | undefined,
+  following: Following,
+  terminal: Terminal,
+): Promise<void> {
+  const query: EventQuery = { pattern: subject ?? '*', ...following };
+  checkQuery(query);
+  const decode = messageDecoder();
+  for await (const line of followAdmin<FeedLine>(adminSocket, `/events/${encodeURIComponent(JSON.stringify(query))}`)) {
+    if (line === 'following') {
+      terminal.warn('following; Ctrl-C ends it');
+    } else {
+      const event = decode(line);
+      terminal.result(event, eventText(event, terminal.paint));
+    }
+  }
+}
+
+function checkQuery({ pattern, follow }: EventQuery): void {
+  const topic = topicOf(pattern);
+  if (beginsWith('registry', topic)) return;
+  if (!topics.has(topic)) {
+    throw new UsageError(
+      `a subject begins with one of ${[...topics.keys()].join(', ')}, as in registry.core.pods; not with "${topic}"`,
+    );
+  }
+  if (!follow) throw new UsageError(`messages on ${topic} are not kept: add --follow to see new ones`);
+}
