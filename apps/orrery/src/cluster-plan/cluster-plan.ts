@@ -30,6 +30,8 @@ export interface ClusterShape {
   /** See `ClusterNetwork`. */
   readonly clusterDns?: readonly string[];
   readonly api?: ApiChoices;
+  /** As upstream's `--controllers`. */
+  readonly controllers?: readonly string[];
   readonly scheduler?: SchedulerChoices;
 }
 
@@ -141,7 +143,8 @@ function planOf(
 }
 
 /** What a person has chosen about a service. */
-function choicesFor(service: string, { api, etcd, scheduler }: ClusterShape): object {
+function choicesFor(service: string, { api, etcd, scheduler, controllers }: ClusterShape): object {
+  if (service === 'controller-manager') return { ...(controllers && { controllers }) };
   if (service === 'scheduler') return { ...scheduler };
   return service === 'apiserver' ? { ...api, ...(etcd && { etcd }) } : {};
 }

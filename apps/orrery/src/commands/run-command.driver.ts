@@ -31,6 +31,7 @@ import { nodeNames } from '../cluster-plan/node-hosts.ts';
 import type { UpOptions } from '../command-line/command-line.ts';
 import { claimDataFolder } from '../data-folder/data-folder.ts';
 import { keepPrivate } from '../data-folder/private-files.driver.ts';
+import { eventFeed } from '../events/event-feed.ts';
 import { ClusterLauncher } from '../launcher/cluster-launcher.ts';
 import { Readiness } from '../launcher/readiness.ts';
 import { prepareMachineNetwork } from '../machine-network/machine-network.driver.ts';
@@ -55,9 +56,14 @@ const bufferPoolBytes = 64 * 1024;
 
 /**
  * Runs a cluster inside this process (and its children) until it is asked to stop: over the admin socket, or by SIGTERM or SIGINT. `helper`
- * starts the programs that real containers need, so that the services here need not wait for that.
+ * starts the programs that real containers need, so that the services here need not wait for that. `adapt` changes settings that no option reaches.
  */
-export async function runCluster(root: string, options: RunOptions, helper?: HelperProcesses): Promise<void> {
+export async function runCluster(
+  root: string,
+  options: RunOptions,
+  helper?: HelperProcesses,
+  adapt = (plans: ServicePlan[]) => plans,
+): Promise<void> {
   Buffer.poolSize = bufferPoolBytes;
   const layout = clusterLayout(root);
   const disk = new FileDisk(root);
@@ -88,7 +94,7 @@ export async function runCluster(root: string, options: RunOptions, helper?: Hel
   await disk.writeFile('cluster.json', Buffer.from(`${JSON.stringify(options)}\n`));
   if (options.containers === 'runc') await prepareMachineNetwork(processes, root, network);
   const launcher = new ClusterLauncher({
-    plans: planWith(made),
+    plans: adapt(planWith(made)),
     layout,
     bus: options.bus,
     brokerCertificates: made.broker,
@@ -99,7 +105,7 @@ export async function runCluster(root: string, options: RunOptions, helper?: Hel
     processId: process.pid,
     serviceCommand: (service) => [process.execPath, mainOf(service)],
   });
-  certificates.start((renewed) => launcher.renewCertificates(planWith(renewed), renewed.broker));
+  certificates.start((renewed) => launcher.renewCertificates(adapt(planWith(renewed)), renewed.broker));
   await serveUntilStopped(launcher, new Readiness(launcher, host, { nodes, startedAt }), layout, host);
   certificates.stop();
   await records.note('launcher', undefined);
@@ -204,7 +210,7 @@ function tellParent(message: LauncherMessage): void {
   if (process.connected) process.send?.(message);
 }
 
-/** `/status`, `/ready`, `/shutdown`, `/backup/FILE`, `/stop/UNIT`, `/start/UNIT`, `/kill/UNIT`, `/step-down/UNIT`, `/log-level/UNIT/LEVEL`. */
+/** `/status`, `/ready`, `/shutdown`, `/events/QUERY`, `/backup/FILE`, `/stop/UNIT`, `/start/UNIT`, `/kill/UNIT`, `/step-down/UNIT`, `/log-level/UNIT/LEVEL`. */
 async function answer(
   path: string,
   launcher: ClusterLauncher,
@@ -221,6 +227,8 @@ async function answer(
     case 'shutdown':
       host.timers.after(0, stop);
       return {};
+    case 'events':
+      return eventFeed(launcher, host.clock, JSON.parse(unit ?? ''));
     case 'backup':
       return writeNewFile(unit ?? '', launcher.backup());
     case 'stop':

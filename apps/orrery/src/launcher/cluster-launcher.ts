@@ -17,6 +17,7 @@ import { FileDisk, type Host, type Logger, type Processes, systemHost } from '@o
 import { ORRERY_VERSION, type ServiceFile, Startup } from '@orrery/service';
 import type { ClusterLayout } from '../cluster-plan/cluster-layout.ts';
 import type { ServicePlan } from '../cluster-plan/cluster-plan.ts';
+import { BusTap, busObserver } from '../events/bus-tap.ts';
 import type { ProcessRecords } from '../process-records/process-records.driver.ts';
 import { BrokerUnit } from './broker-unit.ts';
 import { busServices } from './bus-services.ts';
@@ -53,6 +54,7 @@ export interface LauncherParts {
 /** Runs the parts of one cluster: the broker first, then the services in the order of the plan, nodes' services side by side. */
 export class ClusterLauncher {
   readonly subjects = new Subjects(clusterName);
+  readonly tap: BusTap;
   private readonly startup = new Startup();
   private readonly units: Unit[] = [];
   private isStarted = false;
@@ -67,6 +69,7 @@ export class ClusterLauncher {
 
   constructor(private readonly parts: LauncherParts) {
     this.logger = parts.host.logger;
+    this.tap = new BusTap(this.subjects, parts.processes ? () => this.connect(busObserver.name) : undefined);
     this.plans = new Map(parts.plans.map((plan) => [plan.unit, plan]));
   }
 
@@ -85,7 +88,7 @@ export class ClusterLauncher {
     const { startup } = this;
     await this.startBroker();
     this.ownBus = await startup.open(
-      () => this.connect('orrery'),
+      async () => this.tap.tapped(await this.connect('orrery'), 'orrery'),
       (bus) => bus.close(),
     );
     const links = new InProcessLinks();
@@ -200,7 +203,7 @@ export class ClusterLauncher {
       nodes,
       password: () => Buffer.from(ids.bytes(24)).toString('base64url'),
       registryWriter: plans.some(({ service }) => service === 'storage') ? 'storage' : 'apiserver',
-      services: busServices(plans),
+      services: [...busServices(plans), busObserver],
     });
     const server = new NatsServer({
       folder: layout.broker,
@@ -255,7 +258,7 @@ export class ClusterLauncher {
       service: plan.service,
       instance: plan.unit,
       processId,
-      connect: () => this.connect(plan.role),
+      connect: async () => this.tap.tapped(await this.connect(plan.role), plan.unit),
       launch: (bus, signal) => {
         const context = { host: own, bus, subjects: this.subjects, instance: plan.instance };
         const current = this.plans.get(plan.unit) ?? plan;
