@@ -126,7 +126,8 @@ function destinationOf(config: WebhookClientConfig, services: Pick<ServiceResolv
   return {
     authority: url.host,
     serverName: host,
-    path: `${url.pathname}${url.search}`,
+    // Upstream's client cleans the path, and envtest relies on it: its URLs are like `https://host//mutate`.
+    path: `${url.pathname.replace(/\/{2,}/g, '/')}${url.search}`,
     connectTo: () => ({ host, port: url.port === '' ? 443 : Number(url.port), simulated: false }),
   };
 }
