@@ -8,6 +8,7 @@ import { readdirSync, rmSync, statSync } from 'node:fs';
 import { resolve as absolute, join } from 'node:path';
 import { build } from 'esbuild';
 import { onlyWhatIsUsed, placesOfModules } from './program-plugins.ts';
+import { quickLoading } from './quick-loading.ts';
 
 const apps = join(import.meta.dirname, '../../apps');
 const folder = join(apps, 'orrery/dist/programs');
@@ -32,7 +33,7 @@ const { metafile } = await build({
   sourcemap: 'linked',
   metafile: true,
   logLevel: 'error',
-  plugins: [onlyWhatIsUsed, placesOfModules(folder)],
+  plugins: [quickLoading, onlyWhatIsUsed, placesOfModules(folder)],
 });
 
 const written = new Set(Object.keys(metafile.outputs).map((path) => absolute(path)));

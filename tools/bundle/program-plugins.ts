@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { dirname, relative, sep } from 'node:path';
-import type { Plugin } from 'esbuild';
+import type { Plugin, ResolveResult } from 'esbuild';
 
 /** Modules find files, such as programs that they start, from where the compiler has put them. `folder` is that of the bundle. */
 export function placesOfModules(folder: string): Plugin {
@@ -21,14 +21,20 @@ const resolved = Symbol('resolved');
 
 export const onlyWhatIsUsed: Plugin = {
   name: 'only what is used',
-  setup: ({ onResolve, resolve }) =>
+  setup: ({ onResolve, resolve }) => {
+    // Each question is a round trip to esbuild's process, and the files of a folder ask the same ones.
+    const answers = new Map<string, Promise<ResolveResult>>();
     onResolve({ filter: /^/ }, async ({ path, pluginData, ...importer }) => {
       if (importer.kind === 'entry-point' || pluginData === resolved) return undefined;
-      const found = await resolve(path, { ...importer, pluginData: resolved });
+      const question = [importer.resolveDir, importer.kind, path].join('\0');
+      const answer = answers.get(question) ?? resolve(path, { ...importer, pluginData: resolved });
+      answers.set(question, answer);
+      const found = await answer;
       // Nest asks for packages that only some of its users have.
       if (found.errors.length > 0) return { external: true };
       // To import one of our own modules does nothing by itself.
       const isOurs = !found.path.includes(`${sep}node_modules${sep}`) && !found.external;
       return isOurs ? { ...found, sideEffects: false } : found;
-    }),
+    });
+  },
 };

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { type BuildOptions, build } from 'esbuild';
 import { onlyWhatIsUsed, placesOfModules } from '../bundle/program-plugins.ts';
+import { quickLoading } from '../bundle/quick-loading.ts';
 import { bundleBuiltIns, completedNodeModules, loadBuiltIns } from './node-20/older-node.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -43,7 +44,7 @@ export async function bundlePackage(folder: string): Promise<Doors> {
     outdir: join(folder, programsFolder),
     chunkNames: 'part-[hash]',
     splitting: true,
-    plugins: [completedNodeModules, onlyWhatIsUsed, placesOfModules(join(root, programsFolder))],
+    plugins: [completedNodeModules, quickLoading, onlyWhatIsUsed, placesOfModules(join(root, programsFolder))],
   });
   await bundleHelpers(folder, Object.keys(metafile.inputs));
   await bundleBuiltIns(folder);
@@ -64,6 +65,6 @@ async function bundleHelpers(folder: string, modules: readonly string[]): Promis
     ...common,
     entryPoints: Object.fromEntries(helpers.map((path) => [path.replace(/\.js$/, ''), join(root, path)])),
     outdir: folder,
-    plugins: [completedNodeModules, onlyWhatIsUsed],
+    plugins: [completedNodeModules, quickLoading, onlyWhatIsUsed],
   });
 }
