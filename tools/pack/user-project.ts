@@ -1,0 +1,82 @@
+import { execFile } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, delimiter, dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+
+export const checkout = join(import.meta.dirname, '../..');
+
+interface Manifest {
+  readonly scripts: Readonly<Record<string, string>>;
+  readonly devDependencies: Readonly<Record<string, string>>;
+}
+
+const manifestOf = (...folder: string[]): Manifest =>
+  JSON.parse(readFileSync(join(checkout, ...folder, 'package.json'), 'utf8'));
+
+/** The examples that are npm projects. */
+export const npmExamples = readdirSync(join(checkout, 'examples')).filter((name) =>
+  existsSync(join(checkout, 'examples', name, 'package.json')),
+);
+
+/** What the examples need beside Orrery, unless the checkout has it in the same version. */
+export function missingRunners(): string[] {
+  const ours = manifestOf().devDependencies;
+  return npmExamples
+    .flatMap((example) => Object.entries(manifestOf('examples', example).devDependencies))
+    .filter(([name, version]) => name !== 'orrery' && ours[name] !== version)
+    .map(([name, version]) => `${name}@${version}`)
+    .concat(`@types/node@${ours['@types/node']}`);
+}
+
+/** Somebody's npm project outside the checkout. Jest and the compiler come from the checkout, at the end of its PATH. */
+export class UserProject {
+  readonly folder: string;
+  readonly env: NodeJS.ProcessEnv;
+
+  /** Everything in it runs with the program `node`. */
+  constructor(folder: string, node = process.execPath) {
+    this.folder = folder;
+    mkdirSync(folder, { recursive: true });
+    if (!existsSync(join(folder, 'package.json'))) writeFileSync(join(folder, 'package.json'), '{ "private": true }');
+    const PATH = [
+      dirname(node),
+      join(folder, 'node_modules/.bin'),
+      process.env.PATH,
+      join(checkout, 'node_modules/.bin'),
+    ].join(delimiter);
+    this.env = { ...process.env, PATH, NODE_OPTIONS: '', NODE_COMPILE_CACHE: undefined, NO_COLOR: '1' };
+  }
+
+  /** Answers all that the program printed; a failure throws with it. */
+  async run(program: string, args: readonly string[], subfolder = '.'): Promise<string> {
+    const options = { cwd: join(this.folder, subfolder), env: this.env, maxBuffer: 64 << 20 };
+    const { stdout, stderr } = await promisify(execFile)(program, args, options).catch((error) => {
+      throw new Error(`${error.message}${error.stdout}`);
+    });
+    return stdout + stderr;
+  }
+
+  /** Packs the checkout's build, and answers the path of the file. */
+  async pack(): Promise<string> {
+    await this.run(process.execPath, [join(checkout, 'tools/pack/main.ts')]);
+    return join(this.folder, readdirSync(this.folder).find((file) => file.endsWith('.tgz')) ?? '');
+  }
+
+  async install(...args: string[]): Promise<void> {
+    await this.run('npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error', ...args]);
+  }
+
+  /** Copies an example into a subfolder of its name. */
+  copyExample(name: string): void {
+    cpSync(join(checkout, 'examples', name), join(this.folder, name), {
+      recursive: true,
+      filter: (path) => basename(path) !== 'node_modules',
+    });
+  }
+
+  /** Runs the script of `npm test`, without the time that npm takes to start. */
+  testExample(name: string): Promise<string> {
+    this.copyExample(name);
+    return this.run('sh', ['-c', manifestOf('examples', name).scripts.test ?? 'false'], name);
+  }
+}
