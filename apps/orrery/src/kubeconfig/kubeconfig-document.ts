@@ -44,9 +44,7 @@ export class KubeconfigDocument {
     const entries = { clusters: clusters[0], users: users[0], contexts: { context: { cluster: name, user: name } } };
     this.remove(name, '');
     for (const key of lists) {
-      const list = this.list(key);
-      list.flow = false;
-      list.add(this.document.createNode({ ...entries[key], name }));
+      this.list(key).add(this.document.createNode({ ...entries[key], name }));
     }
     this.use(name);
   }
@@ -60,6 +58,8 @@ export class KubeconfigDocument {
   }
 
   toString(): string {
+    // An empty list has no block form.
+    for (const list of lists.map((key) => this.list(key))) list.flow = list.items.length === 0;
     return this.document.toString({ lineWidth: 0, indentSeq: false });
   }
 
