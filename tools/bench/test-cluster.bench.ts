@@ -4,6 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { runProgram } from './cluster/child-process.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
 import { median } from './report/statistics.ts';
+import { envtestFigures } from './test-cluster/envtest-way.ts';
+import { installedFigures } from './test-cluster/installed-package.ts';
 import type { StartTimes } from './test-cluster/measure-start.ts';
 
 const runs = 5;
@@ -15,9 +17,14 @@ type Starter = (count: number, folder: string) => Promise<StartTimes[]>;
 
 export const testCluster: Benchmark = {
   name: 'test-cluster',
-  about: `startCluster() until its node is Ready, in plain Node and in a Jest test, alone and ${atOnce} at once`,
+  about: `startCluster() until its node is Ready, in plain Node and in a Jest test, alone and ${atOnce} at once; the package in each runner; envtest's way`,
   async run(bench: Bench): Promise<Figure[]> {
-    return [...(await measure('plain Node', inPlainNode, bench)), ...(await measure('a Jest test', inJest, bench))];
+    return [
+      ...(await measure('plain Node', inPlainNode, bench)),
+      ...(await measure('a Jest test', inJest, bench)),
+      ...(await installedFigures(bench)),
+      ...(await envtestFigures(bench)),
+    ];
   },
 };
 
