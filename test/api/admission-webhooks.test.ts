@@ -81,6 +81,12 @@ describe('admission webhooks', () => {
       await cluster.raw.request('DELETE', `${configMaps}/trusting`);
     });
 
+    it('are found behind a doubled slash, as envtest writes their URLs', async () => {
+      server.on('/slash', () => ({ allowed: false, status: { code: 403 } }));
+      await configure('Validating', 'slash', { clientConfig: server.clientConfig('//slash') });
+      expect((await create('a')).status).toBe(403);
+    });
+
     it('are counted', async () => {
       server.on('/counted', () => ({ allowed: false, status: { code: 403 } }));
       await configure('Validating', 'counted');
