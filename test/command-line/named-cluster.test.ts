@@ -79,6 +79,12 @@ describe('a cluster with a name', () => {
     });
   });
 
+  it('says that a folder is too deep for its socket', async () => {
+    await expect(user.orrery('up', '--bus=memory', '--port=0', `--data=${'x'.repeat(100)}`)).rejects.toThrow(
+      'shorter folder',
+    );
+  });
+
   it('leaves the kubeconfig as it was, and lets its followers end', async () => {
     const events = user.start(orreryScript, 'events', '-f', '--name=dev');
     await events.prints(/following/);

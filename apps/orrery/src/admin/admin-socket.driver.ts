@@ -1,5 +1,5 @@
 import { createServer, type IncomingMessage, request, type Server } from 'node:http';
-import { connect } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { AdminStream } from './admin-stream.driver.ts';
 
@@ -15,6 +15,9 @@ export class AdminError extends Error {
 export class NotRunningError extends Error {
   override readonly name = 'NotRunningError';
 }
+
+/** The system allows about 100 bytes for the path of a socket: no cluster can run from this folder. */
+export class SocketPathError extends NotRunningError {}
 
 /** Listens for the `orrery` command; only this machine's owner of the data folder can connect. */
 export async function serveAdmin(socketPath: string, handler: AdminHandler): Promise<{ stop(): Promise<void> }> {
@@ -56,8 +59,9 @@ export async function* followAdmin<T>(socketPath: string, path: string): AsyncGe
 }
 
 async function send(socketPath: string, path: string): Promise<IncomingMessage> {
+  const socket = await open(socketPath);
   const incoming = await new Promise<IncomingMessage>((resolve, reject) => {
-    request({ socketPath, path, method: 'POST' }, resolve)
+    request({ createConnection: () => socket, path, method: 'POST' }, resolve)
       .on('error', (cause) => reject(new NotRunningError(`no cluster answers at ${socketPath}`, { cause })))
       .end();
   });
@@ -66,13 +70,28 @@ async function send(socketPath: string, path: string): Promise<IncomingMessage> 
   throw new AdminError(error ?? `the launcher answered ${incoming.statusCode}`);
 }
 
-/** Whether a launcher listens at the socket. */
-export function isRunning(socketPath: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect(socketPath, () => {
-      socket.destroy();
-      resolve(true);
-    }).on('error', () => resolve(false));
+/** Whether a launcher listens at the socket. Throws `SocketPathError`. */
+export async function isRunning(socketPath: string): Promise<boolean> {
+  try {
+    (await open(socketPath)).destroy();
+    return true;
+  } catch (error) {
+    if (error instanceof SocketPathError) throw error;
+    return false;
+  }
+}
+
+function open(socketPath: string): Promise<Socket> {
+  return new Promise((resolve, reject) => {
+    const socket = connect(socketPath, () => resolve(socket)).on('error', (cause: NodeJS.ErrnoException) =>
+      reject(
+        cause.code === 'EINVAL'
+          ? new SocketPathError(`${socketPath} is too long for a socket; choose a shorter folder with --data`, {
+              cause,
+            })
+          : new NotRunningError(`no cluster answers at ${socketPath}; orrery list shows the clusters`, { cause }),
+      ),
+    );
   });
 }
 
