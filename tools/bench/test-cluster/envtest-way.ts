@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { createPublicKey } from 'node:crypto';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { get } from 'node:https';
 import { join } from 'node:path';
@@ -84,7 +85,7 @@ async function timeToFirstWrite(assets: string, parent: string): Promise<number>
     'disable-admission-plugins': 'ServiceAccount',
     'service-cluster-ip-range': '10.0.0.0/24',
     'service-account-issuer': server,
-    'service-account-key-file': join(folder, 'signing.key'),
+    'service-account-key-file': join(folder, 'signing.pub'),
     'service-account-signing-key-file': join(folder, 'signing.key'),
   });
   await until(apiServer, () => isHealthy(server, credentials.certificateAuthority));
@@ -99,11 +100,13 @@ async function writeCredentials(folder: string) {
   const serving = await authority.issue({ commonName: 'localhost', names: ['127.0.0.1'] });
   const admin = await authority.issue({ commonName: 'admin', organizations: ['system:masters'] });
   const certificateAuthority = authority.keyPair.certificate;
+  const signingKey = await createSigningKey();
   const files = {
     'ca.crt': certificateAuthority,
     'apiserver.crt': serving.certificate,
     'apiserver.key': serving.key,
-    'signing.key': await createSigningKey(),
+    'signing.key': signingKey,
+    'signing.pub': createPublicKey(signingKey).export({ type: 'spki', format: 'pem' }),
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   return { certificateAuthority, clientCertificate: admin.certificate, clientKey: admin.key };
