@@ -22,6 +22,8 @@ const common = {
   // Names stay, so that stack traces can be read.
   minifyWhitespace: true,
   minifySyntax: true,
+  // Node prints the whole line of an uncaught error.
+  lineLimit: 200,
   alias: { '@peculiar/x509': '@peculiar/x509/build/x509.es.js' },
   banner: {
     js: `import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url); ${loadBuiltIns}`,

@@ -29,6 +29,11 @@ describe('the package that people install', () => {
     expect(await project.run('tsc', ['--project', 'vitest-typescript'])).toBe('');
   });
 
+  it('writes the project of a new controller', async () => {
+    await orrery('new', 'controller', 'website');
+    expect(readFileSync(join(folder, 'website/src/kind.ts'), 'utf8')).toContain("kind: 'Website'");
+  });
+
   it('runs a cluster from the command line', async () => {
     expect(await orrery('up', '--bus=memory', '--port=0', `--owner=${process.pid}`)).toMatch(/ready/);
     expect(await orrery('events', 'registry.core.nodes')).toMatch(/ADDED +nodes node-1/);

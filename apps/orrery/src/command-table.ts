@@ -83,6 +83,18 @@ export const commands: readonly Command[] = [
   order('step-down', 'have another instance lead instead of this one'),
   order('log-level', 'set how much it logs, until it is started again', 'debug|info|warn|error|silent'),
   command({
+    name: 'new controller',
+    operands: ['NAME', '[FOLDER]'],
+    summary: 'write the project of an operator: kind, reconciler, test, manifests, Dockerfile',
+    examples: ['orrery new controller website'],
+    run: async ({ operands: [name = '', folder = name], terminal }) => {
+      const { newController } = await import('./new-controller/new-controller.driver.ts');
+      const lines: string[] = [];
+      await newController(name, folder, (line) => lines.push(line));
+      terminal.result({ folder }, lines.join('\n'));
+    },
+  }),
+  command({
     name: 'envtest',
     operands: ['[FOLDER]'],
     summary: 'write kube-apiserver, etcd and kubectl for envtest, and print their folder',
