@@ -7,10 +7,13 @@ function service(spec: object = {}, ...ingress: object[]): Service {
 }
 
 const planned = (services: readonly Service[]) =>
-  planAddresses(services, '10.0.0.0/24').map((one) => ('ip' in one ? one.ip : one.problem));
+  planAddresses(services, '10.0.0.0/24').map((one) =>
+    'ip' in one ? one.ip : 'problem' in one ? one.problem : 'released',
+  );
 const [ip, wish] = [{ ip: '10.0.0.1' }, { loadBalancerIP: '10.0.0.1' }];
 
 it.each([
+  ['takes back the address of another type', [service({ type: 'ClusterIP' }, ip)], ['released']],
   [
     'keeps addresses, and gives out the others once',
     [service(), service({}, ip), service()],

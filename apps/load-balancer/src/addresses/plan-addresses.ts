@@ -1,7 +1,11 @@
 import type { Service } from '@orrery/api/objects';
 
-/** A service with its address, or with the reason why it has none. */
-export type Assignment = { readonly service: Service } & ({ readonly ip: string } | { readonly problem: string });
+/** A service with its address, with the reason why it has none, or giving it back because its type has changed. */
+export type Assignment = { readonly service: Service } & (
+  | { readonly ip: string }
+  | { readonly problem: string }
+  | { readonly isReleased: true }
+);
 
 /** Addresses for the services that no other load balancer looks after. Their status is the only record of what is taken. */
 export function planAddresses(services: readonly Service[], cidr: string): Assignment[] {
@@ -10,12 +14,13 @@ export function planAddresses(services: readonly Service[], cidr: string): Assig
   const taken = new Set(services.flatMap(addressesOf));
   const own = services.filter(
     (service) =>
-      service.spec.type === 'LoadBalancer' &&
+      (service.spec.type === 'LoadBalancer' || addressesOf(service).length > 0) &&
       !service.spec.loadBalancerClass &&
       addressesOf(service).every((ip) => pool.has(ip)),
   );
   const wished = new Set(own.map(({ spec }) => spec.loadBalancerIP));
   return own.map((service) => {
+    if (service.spec.type !== 'LoadBalancer') return { service, isReleased: true };
     const [held] = addressesOf(service);
     const ip = service.spec.loadBalancerIP || held || [...pool].find((one) => !taken.has(one) && !wished.has(one));
     if (ip === undefined) return { service, problem: `all addresses of ${cidr} are taken` };
