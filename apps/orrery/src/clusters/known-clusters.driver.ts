@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { type ClusterLayout, clusterLayout } from '../cluster-plan/cluster-layout.ts';
@@ -54,7 +54,12 @@ export function lastOptions({ root }: Cluster): UpOptions | undefined {
 
 /** Names in a folder; none where it does not exist. */
 export function entriesOf(folder: string): string[] {
-  return existsSync(folder) ? readdirSync(folder).sort() : [];
+  try {
+    return readdirSync(folder).sort();
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
+    throw error;
+  }
 }
 
 function homeOfNamed(): string {
