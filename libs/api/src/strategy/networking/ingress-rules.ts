@@ -7,7 +7,7 @@ import type {
   IngressSpec,
   IngressTLS,
 } from '../../generated/kinds.ts';
-import { dns1035LabelErrors, dnsSubdomainErrors } from '../../selectors/label-format.ts';
+import { dnsLabelErrors, dnsSubdomainErrors } from '../../selectors/label-format.ts';
 import { wildcardSubdomainErrors } from '../domain-name/domain-name-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { portNameErrors, validatePortNumber } from '../pod/port-validation.ts';
@@ -133,7 +133,7 @@ function validateBackend({ resource, service }: Partial<IngressBackend>, at: str
   if (!service) return [invalidValue(at, '', 'resource or service backend is required')];
   const { name = '', port: { name: portName, number } = {} } = service;
   const findings =
-    name === '' ? [required(`${at}.service.name`)] : invalidTexts(`${at}.service.name`, name, dns1035LabelErrors(name));
+    name === '' ? [required(`${at}.service.name`)] : invalidTexts(`${at}.service.name`, name, dnsLabelErrors(name));
   if (portName && number) return [...findings, invalidValue(at, '', 'cannot set both port name & port number')];
   if (portName) findings.push(...invalidTexts(`${at}.service.port.name`, portName, portNameErrors(portName)));
   else if (number) findings.push(...validatePortNumber(number, `${at}.service.port.number`));

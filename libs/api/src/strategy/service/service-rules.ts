@@ -1,7 +1,7 @@
 import { type FieldError, forbiddenField, invalidValue } from '../../errors/field-error.ts';
 import type { Service, ServiceSpec } from '../../generated/kinds.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
-import { dns1035LabelErrors } from '../../selectors/label-format.ts';
+import { dnsLabelErrors } from '../../selectors/label-format.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateClusterIpsUpdate } from './cluster-ips-validation.ts';
 import { validateServiceStatus } from './load-balancer-validation.ts';
@@ -15,14 +15,16 @@ import {
 import { topologyHintsAnnotation, validateService } from './service-validation.ts';
 
 export const serviceRules: KindRules<Service> = {
-  nameErrors: dns1035LabelErrors,
+  nameErrors: dnsLabelErrors,
   allowsCreateOnUpdate: true,
   prepareForCreate: (service) => {
     service.status = { loadBalancer: {} };
     const { spec } = service;
     if (spec.clusterIP && !spec.clusterIPs?.length) spec.clusterIPs = [spec.clusterIP];
   },
-  prepareForUpdate: ({ spec }, { spec: old }) => {
+  prepareForUpdate: (service, { spec: old }) => {
+    const { spec } = service;
+    if (spec.type !== 'LoadBalancer') service.status = { ...service.status, loadBalancer: {} };
     keepAllocated(spec, old);
     alignClusterIps(spec, old);
     dropWhatTypeDoesNotHave(spec, old);

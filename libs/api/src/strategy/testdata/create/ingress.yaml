@@ -38,7 +38,7 @@ cases:
   - name: ports by number or by name
     patch: { spec: { defaultBackend: { service: { name: Web, port: { name: http, number: 80 } } } } }
     errors:
-      - "spec.defaultBackend.service.name: Invalid value: \"Web\": a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character (e.g. 'my-name',  or 'abc-123', regex used for validation is '[a-z]([-a-z0-9]*[a-z0-9])?')"
+      - "spec.defaultBackend.service.name: Invalid value: \"Web\": a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?')"
       - 'spec.defaultBackend: Invalid value: "": cannot set both port name & port number'
   - name: resources are named
     patch: { spec: { defaultBackend: { resource: { apiGroup: Example.com, kind: '', name: a/b } } } }

@@ -28,9 +28,9 @@ cases:
     patch: { spec: { clusterIP: 10.96.0.300 } }
     errors: ['spec.clusterIPs[0]: Invalid value: "10.96.0.300": must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)']
   - name: names are labels of the old kind
-    patch: { metadata: { name: 1web } }
+    patch: { metadata: { name: 1Web } }
     errors:
-      - "metadata.name: Invalid value: \"1web\": a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character (e.g. 'my-name',  or 'abc-123', regex used for validation is '[a-z]([-a-z0-9]*[a-z0-9])?')"
+      - "metadata.name: Invalid value: \"1Web\": a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?')"
   - name: a name elsewhere has no address
     patch: { spec: { type: ExternalName, externalName: A_, clusterIP: 10.0.0.1, ipFamilies: [IPv4] } }
     errors:
