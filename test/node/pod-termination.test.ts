@@ -26,14 +26,14 @@ describe('a pod that is deleted', () => {
     );
   const readiness = (pod: Pod | undefined) => pod?.status.conditions?.find(({ type }) => type === 'Ready')?.status;
 
-  it('is not ready any more, runs on for its grace period, and is killed at its end', async () => {
+  it('stays ready, runs on for its grace period, and is killed at its end', async () => {
     await pods.create('stubborn', {}, { terminationGracePeriodSeconds: 10 }, stubborn);
     await cluster.time.advance(50);
     await remove('stubborn');
     await cluster.time.advance('9s');
     const pod = await pods.get('stubborn');
     expect(pod?.status.phase).toBe('Running');
-    expect(readiness(pod)).toBe('False');
+    expect(readiness(pod)).toBe('True');
     await cluster.time.advance('2s');
     expect(await pods.get('stubborn')).toBeUndefined();
   });

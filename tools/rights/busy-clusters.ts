@@ -1,8 +1,18 @@
-import { ConfigMap, Deployment, type Draft, Pod, Secret, Service, ServiceAccount } from '@orrery/api';
+import {
+  ConfigMap,
+  Deployment,
+  type Draft,
+  Namespace,
+  NetworkPolicy,
+  Pod,
+  Secret,
+  Service,
+  ServiceAccount,
+} from '@orrery/api';
 import type { TestCluster, TestClusterOptions } from '@orrery/testing';
 import { deployment } from '../../test/cluster/deployment.fixture.ts';
 import { scenarios } from '../../test/controllers/controller-scenarios.ts';
-import { nodeNetworkServices } from '../../test/services/obedient-machine.ts';
+import { loopbackDns, nodeNetworkServices } from '../../test/services/obedient-machine.ts';
 
 /** A cluster, and something that gives its services work. */
 export interface BusyCluster {
@@ -45,6 +55,13 @@ async function runPods(cluster: TestCluster): Promise<void> {
   const { api } = cluster;
   await cluster.settle(
     Promise.all([
+      api.create(NetworkPolicy, { metadata: shopKey, spec: { podSelector: {} } }),
+      ...['10.243.1.1', '192.0.2.1'].map((loadBalancerIP, index) =>
+        api.create(Service, {
+          metadata: { namespace, name: `outside-${index}` },
+          spec: { type: 'LoadBalancer', loadBalancerIP, ports: [{ port: 80 }] },
+        }),
+      ),
       api.create(Secret, { metadata: shopKey, stringData: { password: 'secret' } }),
       api.create(ConfigMap, { metadata: shopKey, data: { colour: 'green' } }),
       api.create(Service, { metadata: shopKey, spec: { selector: labels, ports: [{ port: 80 }] } }),
@@ -52,6 +69,7 @@ async function runPods(cluster: TestCluster): Promise<void> {
   );
   await cluster.settle(Promise.all([api.create(Pod, shop), api.create(Pod, tooLarge)]));
   await cluster.waitFor(Pod, shopKey, (pod) => pod?.status.phase === 'Running');
+  await cluster.settle(api.create(Namespace, { metadata: { name: 'office' } }));
   await cluster.settle(api.delete(Pod, shopKey));
   await cluster.waitFor(Pod, shopKey, (pod) => pod === undefined);
 }
@@ -96,6 +114,7 @@ function controlPlane(controller: string): TestClusterOptions {
  * have to watch an API server. `encryptionPath`: an `EncryptionConfiguration`.
  */
 export function busyClusters(encryptionPath: string): BusyCluster[] {
+  const moreServices = [...nodeNetworkServices, loopbackDns];
   const encryption = { path: encryptionPath };
   return [
     ...Object.entries(scenarios).map(([name, { cluster: options, given, lifetime = workTime }]) => ({
@@ -109,10 +128,10 @@ export function busyClusters(encryptionPath: string): BusyCluster[] {
         await cluster.time.advance(lifetime);
       },
     })),
-    { name: 'pods', options: { moreServices: nodeNetworkServices }, work: runEverything },
+    { name: 'pods', options: { moreServices }, work: runEverything },
     {
       name: 'encrypted pods',
-      options: { moreServices: nodeNetworkServices, settings: { apiserver: { encryption } } },
+      options: { moreServices, settings: { apiserver: { encryption } } },
       work: runPods,
     },
   ];

@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { createPublicKey } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -59,9 +60,11 @@ export class UpstreamCluster implements AsyncDisposable {
       'tls-cert-file': files.serverCertificate,
       'tls-private-key-file': files.serverKey,
       'service-account-issuer': 'https://kubernetes.default.svc',
-      'service-account-key-file': files.signingKey,
+      'service-account-key-file': files.verifyingKey,
       'service-account-signing-key-file': files.signingKey,
       'authorization-mode': 'RBAC',
+      // On Debian's etcd 3.4 such watches end at once, and clients then only poll.
+      'feature-gates': 'WatchList=false',
     });
     const cluster = new UpstreamCluster(access, servers);
     const api = new HttpApiClient(access, new SystemTimers());
@@ -118,11 +121,16 @@ async function credentials(folder: string, server: string) {
   const certificateAuthority = authority.keyPair.certificate;
   const { certificate, key } = admin;
   const access: ClusterAccess = { server, certificateAuthority, clientCertificate: certificate, clientKey: key };
+  const signingKey = await createSigningKey();
   const files = {
     authority: write('ca.crt', certificateAuthority),
     serverCertificate: write('server.crt', serving.certificate),
     serverKey: write('server.key', serving.key),
-    signingKey: write('service-accounts.key', await createSigningKey()),
+    signingKey: write('service-accounts.key', signingKey),
+    verifyingKey: write(
+      'service-accounts.pub',
+      createPublicKey(signingKey).export({ type: 'spki', format: 'pem' }).toString(),
+    ),
     kubeconfig: write(
       'kubeconfig',
       kubeconfig({ cluster: 'upstream', server, certificateAuthority, user: 'admin', certificate, key }),

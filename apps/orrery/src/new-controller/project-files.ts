@@ -45,7 +45,7 @@ CMD ["node", "dist/main.js"]
 function readme({ kind, operator, image }: ProjectNames): string {
   return `# ${operator}
 
-Keeps a Deployment for each ${kind}. The kind is in \`src/kind.ts\`, what becomes of it in \`src/reconciler.ts\`. It needs Node 22.15 or later.
+Keeps a Deployment for each ${kind}. The kind is in \`src/kind.ts\`, what becomes of it in \`src/reconciler.ts\`. It needs Node 20.19, 22.12 or later.
 
     npm install
     npm test
