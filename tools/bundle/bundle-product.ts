@@ -45,7 +45,8 @@ export async function bundleProduct(): Promise<void> {
     plugins: [othersOutside, placesOfSources],
   });
   // V8 takes a code cache for any source of the same length.
-  if (!outputFiles.every(({ path, contents }) => holds(path, contents))) rmSync(productCodeCache, { force: true });
+  if (!outputFiles.every(({ path, contents }) => holds(path, contents)))
+    rmSync(dirname(productCodeCache), { force: true, recursive: true });
   for (const { path, contents } of outputFiles) replaceFile(path, contents);
   if (!existsSync(productCodeCache)) makeCodeCache();
   for (const { specifier } of entries) {
@@ -56,7 +57,6 @@ export async function bundleProduct(): Promise<void> {
 
 /** A product that cannot run a cluster gets none: the tests say what is wrong with it. */
 function makeCodeCache(): void {
-  // V8 takes the cache only under the flags that it was made with.
   const flags = process.execArgv.filter((flag) => !flag.startsWith('--inspect'));
   const program = join(import.meta.dirname, 'warm-product.ts');
   const { status, stdout } = spawnSync(process.execPath, [...flags, program], { maxBuffer: 1 << 28, timeout: 30_000 });

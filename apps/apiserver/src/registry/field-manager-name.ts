@@ -32,5 +32,5 @@ function nameOfComponent(user: string): string {
 
 /** Letters, marks, numbers, punctuation, symbols, and of all white space the blank. */
 export function isPrintable(character: string): boolean {
-  return character === ' ' || /^[\p{L}\p{M}\p{N}\p{P}\p{S}]$/u.test(character);
+  return (character >= ' ' && character <= '~') || /^[\p{L}\p{M}\p{N}\p{P}\p{S}]$/u.test(character);
 }

@@ -3,9 +3,10 @@ import type { Informers, Lister } from '@orrery/client';
 import { done, type Outcome, type ReconcileContext, Reconciler, watch } from '@orrery/controller';
 import { collectedRules } from './collected-rules.ts';
 
+const collectingIndex = 'collecting';
+
 /** Fills roles such as `admin` with the rules of the roles that carry their label. */
 @Reconciler({
-  for: ClusterRole,
   watches: [watch(ClusterRole, collectingRoles)],
   name: 'clusterrole-aggregation-controller',
 })
@@ -13,7 +14,9 @@ export class ClusterRoleAggregationReconciler {
   private readonly roles: Lister<ClusterRole>;
 
   constructor(informers: Informers) {
-    this.roles = informers.for(ClusterRole).lister;
+    this.roles = informers.for(ClusterRole, {
+      indexes: { [collectingIndex]: (role) => (role.aggregationRule ? [''] : []) },
+    }).lister;
   }
 
   async reconcile(key: ObjectKey, { api }: ReconcileContext): Promise<Outcome> {
@@ -27,6 +30,5 @@ export class ClusterRoleAggregationReconciler {
 
 /** Any role may belong to any of them, and there are few. */
 function collectingRoles(_: ClusterRole, informers: Informers): ObjectKey[] {
-  const roles = informers.for(ClusterRole).lister.list();
-  return roles.filter(({ aggregationRule }) => aggregationRule !== undefined).map(keyOf);
+  return informers.for(ClusterRole).lister.byIndex(collectingIndex, '').map(keyOf);
 }

@@ -56,7 +56,7 @@ export class GarbageCollectorReconciler {
       for (const uid of this.unresolved) this.enqueue(uid);
       this.unresolved.clear();
     }, signal);
-    for (const { uid } of this.graph.all()) this.enqueue(uid);
+    for (const { uid, deleting, owners } of this.graph.all()) if (deleting || owners.length > 0) this.enqueue(uid);
   }
 
   async reconcile({ name: uid }: ObjectKey, { api, signal }: ReconcileContext): Promise<Outcome> {

@@ -109,7 +109,7 @@ export class Controller {
     for (const { type, keys } of this.settings.watches) {
       this.subscribe(type, (object) => keys(object, this.parts.informers));
     }
-    this.workers = Array.from({ length: this.settings.concurrency }, () => this.work());
+    this.workers = [this.work()];
   }
 
   /** Resolves when no reconcile runs any more, or those that do not end can no longer write. May be called twice. */
@@ -169,6 +169,9 @@ export class Controller {
       const api = new TrackedApi(this.api, (type) => this.informersByType.get(typeId(type)));
       const run: Run = { key, id: keyText(key), api };
       this.runs.add(run);
+      // Workers are added as they are needed: most controllers of a cluster never have two keys at once.
+      const count = this.workers.length;
+      if (this.runs.size === count && count < this.settings.concurrency) this.workers.push(this.work());
       this.circles.begin(run.id);
       await this.reconcileOnce(run);
       this.runs.delete(run);
