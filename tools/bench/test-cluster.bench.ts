@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { missingRunners, UserProject } from '../pack/user-project.ts';
 import { runProgram } from './cluster/child-process.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
 import { median } from './report/statistics.ts';
@@ -19,10 +20,13 @@ export const testCluster: Benchmark = {
   name: 'test-cluster',
   about: `startCluster() until its node is Ready, in plain Node and in a Jest test, alone and ${atOnce} at once; the package in each runner; envtest's way`,
   async run(bench: Bench): Promise<Figure[]> {
+    const project = new UserProject(join(bench.folder, 'project'));
+    await project.install(await project.pack(), ...missingRunners());
     return [
-      ...(await measure('plain Node', inPlainNode, bench)),
+      ...(await measure('plain Node, from the package', inPlainNode(project.folder), bench)),
+      ...(await measure("plain Node, from the checkout's unbundled modules", inPlainNode(), bench)),
       ...(await measure('a Jest test', inJest, bench)),
-      ...(await installedFigures(bench)),
+      ...(await installedFigures(project, bench)),
       ...(await envtestFigures(bench)),
     ];
   },
@@ -53,11 +57,14 @@ async function measure(where: string, starter: Starter, { folder, progress }: Be
   ];
 }
 
-const inPlainNode: Starter = async (count) => {
-  const script = fileURLToPath(new URL('./test-cluster/start-once.ts', import.meta.url));
-  const one = async (): Promise<StartTimes> => JSON.parse(await runProgram(process.execPath, [script])) as StartTimes;
-  return Promise.all(Array.from({ length: count }, one));
-};
+const inPlainNode =
+  (...project: string[]): Starter =>
+  async (count) => {
+    const script = fileURLToPath(new URL('./test-cluster/start-once.ts', import.meta.url));
+    const one = async (): Promise<StartTimes> =>
+      JSON.parse(await runProgram(process.execPath, [script, ...project])) as StartTimes;
+    return Promise.all(Array.from({ length: count }, one));
+  };
 
 /** As many Jest projects with the same test as clusters, each run by a worker of its own. */
 const inJest: Starter = async (count, folder) => {

@@ -1,6 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { fileURLToPath } from 'node:url';
 import { Script } from 'node:vm';
 import { productBundle, productCodeCache } from './product-folder.ts';
 
@@ -12,14 +11,12 @@ export interface Product {
 
 /**
  * Runs the bundle of all packages, with V8's code cache where there is one. Node's own compile cache would not do: it is made before a module
- * runs, and so lacks the functions, whose compiling is a third of a first cluster's start.
+ * runs, and so lacks the functions, whose compiling is a good part of a first cluster's start.
  */
 export function loadProduct(): Product {
   const cachedData = existsSync(productCodeCache) ? readFileSync(productCodeCache) : undefined;
   const script = new Script(readFileSync(productBundle, 'utf8'), { filename: productBundle, cachedData });
-  const require = createRequire(productBundle);
   const module = { exports: {} };
-  // The bundler has turned `import(url)` into `require(url)`.
-  script.runInThisContext()(module, (name: string) => require(name.startsWith('file:') ? fileURLToPath(name) : name));
+  script.runInThisContext()(module, createRequire(productBundle));
   return { packages: module.exports, script };
 }

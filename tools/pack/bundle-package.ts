@@ -10,9 +10,6 @@ const entries = join(import.meta.dirname, 'entries');
 /** Where the launcher looks for the programs; the package keeps the places of the checkout, so that modules find files in both. */
 export const programsFolder = 'apps/orrery/dist/programs';
 
-/** What users import, by name, with what each exports. */
-export type Doors = ReadonlyMap<string, readonly string[]>;
-
 const common = {
   absWorkingDir: root,
   bundle: true,
@@ -32,26 +29,40 @@ const common = {
   logLevel: 'error',
 } satisfies BuildOptions;
 
-/** Bundles the programs and what users import into `folder`, from what the compiler has written. All share their parts, and so their classes. */
-export async function bundlePackage(folder: string): Promise<Doors> {
+const plugins = [completedNodeModules, quickLoading, onlyWhatIsUsed, placesOfModules(join(root, programsFolder))];
+
+/** Bundles the programs and what users import into `folder`, from what the compiler has written. Answers the names of what users import. */
+export async function bundlePackage(folder: string): Promise<string[]> {
   const doors = readdirSync(entries).map((file) => basename(file, '.ts'));
+  const apps = readdirSync(join(root, 'apps'));
   const { metafile } = await build({
     ...common,
-    entryPoints: {
-      ...Object.fromEntries(
-        readdirSync(join(root, 'apps')).map((app) => [app, join(root, 'apps', app, 'dist/main.js')]),
-      ),
-      ...Object.fromEntries(doors.map((door) => [`doors/${door}`, join(entries, `${door}.ts`)])),
-    },
+    entryPoints: Object.fromEntries(apps.map((app) => [app, join(root, 'apps', app, 'dist/main.js')])),
     outdir: join(folder, programsFolder),
     chunkNames: 'part-[hash]',
     splitting: true,
-    plugins: [completedNodeModules, quickLoading, onlyWhatIsUsed, placesOfModules(join(root, programsFolder))],
+    plugins,
   });
+  await bundleDoors(folder, doors);
   await bundleHelpers(folder, Object.keys(metafile.inputs));
   await bundleBuiltIns(folder);
-  const exportsOf = new Map(Object.entries(metafile.outputs).map(([path, { exports }]) => [join(root, path), exports]));
-  return new Map(doors.map((door) => [door, exportsOf.get(join(folder, programsFolder, 'doors', `${door}.js`)) ?? []]));
+  return doors;
+}
+
+/** One script for all doors, so that they share their classes and one code cache; each runs only its own modules. `load.cjs` runs it. */
+async function bundleDoors(folder: string, doors: readonly string[]): Promise<void> {
+  const contents = doors.map((door) => `exports.${door} = () => require('./${door}.ts');`).join('\n');
+  await build({
+    ...common,
+    stdin: { contents, resolveDir: entries },
+    outfile: join(folder, programsFolder, 'doors.js'),
+    format: 'cjs',
+    banner: { js: `(function (exports, require, bundleUrl) { 'use strict'; ${loadBuiltIns}` },
+    footer: { js: '})' },
+    supported: { 'dynamic-import': false },
+    define: { 'import.meta.url': 'bundleUrl' },
+    plugins,
+  });
 }
 
 /** The programs that modules start from beside themselves, each in one small file. */

@@ -1,5 +1,6 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { createRequire } from 'node:module';
+import { join, resolve } from 'node:path';
 import { bundlePackage } from './bundle-package.ts';
 import { writeDeclarations } from './declarations.ts';
 import { builtInsImport } from './node-20/older-node.ts';
@@ -22,16 +23,17 @@ export async function makePackageFolder(folder: string): Promise<void> {
   rmSync(dist, { recursive: true, force: true });
   mkdirSync(dist, { recursive: true });
   const doors = await bundlePackage(dist);
-  for (const [door, names] of doors) writeFileSync(join(folder, `${door}.js`), doorFile(door, names));
-  writeDeclarations(folder, doors.keys());
+  writeDeclarations(folder, doors);
   cpSync(join(import.meta.dirname, 'command.mjs'), join(folder, command));
   for (const path of files) cpSync(join(root, path), join(dist, path), { recursive: true });
   for (const file of ['load.cjs', 'foreign-errors.cjs', 'node-version.cjs'])
     cpSync(join(import.meta.dirname, file), join(dist, file));
-  // The doors are CommonJS, which every runner can load; what they lead to are ES modules.
+  // The doors are CommonJS, which every runner can load; the programs are ES modules.
   writeJson(join(dist, 'package.json'), { type: 'module', imports: builtInsImport });
   writeJson(join(dist, 'types/package.json'), { type: 'commonjs' });
-  writeJson(join(folder, 'package.json'), installable(manifest, [...doors.keys()]));
+  writeJson(join(folder, 'package.json'), installable(manifest, doors));
+  const loader = createRequire(import.meta.url)(resolve(dist, 'load.cjs')) as { door(name: string): object };
+  for (const door of doors) writeFileSync(join(folder, `${door}.js`), doorFile(door, Object.keys(loader.door(door))));
 }
 
 /** CommonJS, whose names importers can read without running it: for them there is the line that never runs. */

@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { missingRunners, UserProject } from '../../pack/user-project.ts';
+import type { UserProject } from '../../pack/user-project.ts';
 import type { Bench, Figure } from '../report/figure.ts';
 import { median } from '../report/statistics.ts';
 
@@ -30,9 +30,7 @@ interface Times {
 }
 
 /** The packed package in a project of its own, under each test runner. */
-export async function installedFigures({ folder, progress }: Bench): Promise<Figure[]> {
-  const project = new UserProject(join(folder, 'project'));
-  await project.install(await project.pack(), ...missingRunners());
+export async function installedFigures(project: UserProject, { progress }: Bench): Promise<Figure[]> {
   const figures: Figure[] = [];
   for (const runner of runners) {
     progress(`the package in ${runner.name}`);

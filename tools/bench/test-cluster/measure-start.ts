@@ -6,11 +6,13 @@ export interface StartTimes {
   readonly startMs: number;
 }
 
-/** Starts one cluster in real time, as a test does, and closes it. */
-export async function measureStart(): Promise<StartTimes> {
+/** Starts one cluster in real time, as a test does, and closes it. `installed` loads the package of a user's project instead of the checkout's modules. */
+export async function measureStart(installed?: NodeJS.Require): Promise<StartTimes> {
   const begun = performance.now();
-  const { startCluster } = await import('@orrery/testing');
-  const { Node } = await import('@orrery/api/objects');
+  const { startCluster }: typeof import('@orrery/testing') =
+    installed?.('orrery/testing') ?? (await import('@orrery/testing'));
+  const { Node }: typeof import('@orrery/api/objects') =
+    installed?.('orrery/api') ?? (await import('@orrery/api/objects'));
   const loaded = performance.now();
   const cluster = await startCluster({ time: 'real' });
   await cluster.waitFor(
