@@ -31,7 +31,7 @@ export default async () => {
   await bundleProduct();
   return {
     // Node does not give back the modules of finished test files, and spends more and more time on looking through them; a fresh process does.
-    workerIdleMemoryLimit: '350MB',
+    workerIdleMemoryLimit: '550MB',
     projects: [
       {
         ...common,

@@ -24,7 +24,7 @@ missing:
   - names: '[sig-storage]'
     reason: looks at files in containers; the nodes of these tests are simulated, and the name is not written yet
   - names: '[sig-network] DNS'
-    reason: there is no DNS server in the cluster yet
+    reason: needs programs in pods that ask; the records are tested in test/network, not under these names
   - names: '[sig-network] Proxy'
     reason: needs HTTP servers in containers; the nodes of these tests are simulated
   - names: '[sig-network] Service endpoints latency'

@@ -14,9 +14,7 @@ jest.setTimeout(30_000);
 const resources = ResourceTable.builtIn().all();
 const stored = resources.filter(({ verbs }) => verbs.includes('get') && verbs.includes('create'));
 const askedOnly = resources.filter(({ verbs, resource }) => verbs.length === 1 && resource !== 'bindings');
-/** `ORRERY_TEST_CLIENTS=raw`: what storage makes of objects is the same for every client. */
-const isRawOnly = process.env.ORRERY_TEST_CLIENTS === 'raw';
-const faceNames = isRawOnly ? ['raw'] : ['raw', 'client-node'];
+const faceNames = ['raw', 'client-node'];
 /** What each client must have done with every resource that can be stored. */
 const faceVerbs = ['create', 'get', 'list', 'watch', 'update', 'delete'];
 
@@ -29,7 +27,7 @@ beforeAll(async () => {
   cluster = await HttpsCluster.start({ settings: { apiserver: { runtimeConfig: ['api/all=true'] } } });
   raw = new RawFace(cluster);
   faces.push(raw);
-  if (!isRawOnly) faces.push(new ClientNodeFace(cluster.kubeconfig));
+  faces.push(new ClientNodeFace(cluster.kubeconfig));
   for (const name of faceNames) {
     await raw.ok('POST', '/api/v1/namespaces', { metadata: { name } });
     await raw.ok('POST', `/api/v1/namespaces/${name}/serviceaccounts`, { metadata: { name: 'default' } });

@@ -69,7 +69,7 @@ async function runPods(cluster: TestCluster): Promise<void> {
   );
   await cluster.settle(Promise.all([api.create(Pod, shop), api.create(Pod, tooLarge)]));
   await cluster.waitFor(Pod, shopKey, (pod) => pod?.status.phase === 'Running');
-  await cluster.settle(api.create(Namespace, { metadata: { name: 'office' } }));
+  await cluster.settle(api.create(Namespace, { metadata: { name: 'office' }, spec: {} }));
   await cluster.settle(api.delete(Pod, shopKey));
   await cluster.waitFor(Pod, shopKey, (pod) => pod === undefined);
 }

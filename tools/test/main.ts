@@ -15,22 +15,8 @@ import { readJestReport } from './jest-report.ts';
 import { runStep, type StepOutcome } from './step.ts';
 import { summary } from './summary.ts';
 
-/** Tests whose outcome depends on how objects are stored. The others ask what the API server does before and after that. */
-const storageTests = `test/api/(${[
-  'apply',
-  'cluster-objects',
-  'custom-resources',
-  'custom-resource-versions',
-  'delete-collection',
-  'lifecycle',
-  'lists',
-  'objects',
-  'pods-and-services',
-  'quota-and-limits',
-  'watches',
-].join('|')})\\.test`;
-
-const contractTest = 'test/contract/contract\\.test';
+/** The API tests that depend most on how objects are stored; the long run gives all of them to an etcd. */
+const storageTests = 'test/api/(lists|objects|watches)\\.test';
 
 const parallel = ['--selectProjects=parallel', '--maxWorkers=2'];
 const machine = ['--selectProjects=machine', '--runInBand'];
@@ -39,13 +25,11 @@ const plantedBugs = 'mutations.simulation';
 /** Storage among faults, each campaign with this many; for each run there is `killed-members` with fewer. */
 const campaigns = 'test/storage-faults/(killed-members|mixed-faults|partitions)';
 const faultsOfCampaign = '20';
-/** Tests of the machine project that are too long for each run. `killed-services` asks of each service what `stopped-services` does, and more. */
-const longMachineTests = 'test/(storage-faults/(mixed-faults|partitions)|faults/stopped-services)';
+const longCampaigns = 'test/storage-faults/(mixed-faults|partitions)';
 const longTests = '\\.long\\.';
 /** Tests that do more where `ORRERY_TEST_LONG` is set. */
 const thorough = [
   'test/faults/',
-  'test/contract/kubectl',
   'test/conformance/cli/',
   'test/api/(explain|every-kind)',
   'libs/raft/src/raft.property',
@@ -69,25 +53,28 @@ async function runEverything(): Promise<StepOutcome[]> {
     inTurn(
       () => runScript('lint'),
       () => runScript('typecheck'),
-      () => runJest('machine', [...machine, `--testPathIgnorePatterns=${longMachineTests}|${longTests}`]),
+      () => runJest('machine', [...machine, `--testPathIgnorePatterns=${longCampaigns}|${longTests}`]),
       () => runJest('simulation', [...simulation, `--testPathIgnorePatterns=${plantedBugs}`]),
-      () => runJest('on etcd', [...parallel, storageTests, contractTest], { ...etcd, ORRERY_TEST_CLIENTS: 'raw' }),
+      () => runJest('on etcd', [...parallel, storageTests], etcd),
     ),
   ]);
   return [build, ...rows.flat()];
 }
 
-function runLong(): Promise<StepOutcome[]> {
-  return inTurn(
-    () => runJest('long', [...parallel, longTests]),
-    () => runJest('long on the machine', [...machine, longTests]),
-    () => runJest('on etcd', [...parallel, 'test/api/', 'test/contract/'], etcd),
-    () => runJest('campaigns', [...machine, campaigns], { ORRERY_RUNS: faultsOfCampaign }),
-    () => runJest('stopped services', [...machine, 'test/faults/stopped-services']),
-    () => runJest('more seeds', [...parallel, ...thorough], { ORRERY_TEST_LONG: '1' }),
-    () => runJest('planted bugs', [...simulation, plantedBugs]),
-    () => runJest('simulation', [...simulation, 'storage.simulation'], { SIM_SEEDS: '200' }),
-  );
+async function runLong(): Promise<StepOutcome[]> {
+  const rows = await Promise.all([
+    inTurn(
+      () => runJest('long', [...parallel, longTests, ...thorough], { ORRERY_TEST_LONG: '1' }),
+      () => runJest('on etcd', [...parallel, 'test/api/', 'test/contract/'], etcd),
+      () => runJest('planted bugs', [...simulation, plantedBugs]),
+      () => runJest('simulation', [...simulation, 'storage.simulation'], { SIM_SEEDS: '200' }),
+    ),
+    inTurn(
+      () => runJest('long on the machine', [...machine, longTests]),
+      () => runJest('campaigns', [...machine, campaigns], { ORRERY_RUNS: faultsOfCampaign }),
+    ),
+  ]);
+  return rows.flat();
 }
 
 async function runChosen(jestArguments: readonly string[]): Promise<StepOutcome[]> {
