@@ -34,7 +34,8 @@ export class RunningPods implements Disposable {
     this.end();
   }
 
-  private open({ server, certificateAuthority, clientCertificate, clientKey }: ClusterAccess): Promise<void> {
+  private open(access: ClusterAccess): Promise<void> {
+    const { server, certificateAuthority, clientCertificate, clientKey } = access;
     return new Promise((resolve, reject) => {
       const url = new URL('/api/v1/pods?watch=1', server);
       const outgoing = request(url, { ca: certificateAuthority, cert: clientCertificate, key: clientKey });
@@ -43,6 +44,8 @@ export class RunningPods implements Disposable {
       outgoing.on('response', (response) => {
         resolve();
         response.on('error', () => undefined);
+        // Upstream ends a watch that falls behind in a burst. A new one begins with all pods as they are.
+        if (response.statusCode === 200) response.on('end', () => void this.open(access).catch(() => undefined));
         let rest = '';
         response.setEncoding('utf8').on('data', (text: string) => {
           const lines = (rest + text).split('\n');
