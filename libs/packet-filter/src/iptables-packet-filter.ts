@@ -1,4 +1,5 @@
 import type { Processes } from '@orrery/runtime';
+import type { IpFamily } from './ip-family.ts';
 import { type Jump, type PacketFilter, PacketFilterError, type Table } from './packet-filter.ts';
 
 /** Seconds that a command waits while another program holds the packet filter's lock. */
@@ -6,28 +7,33 @@ const lockWait = '5';
 
 /** The packet filter through Debian's `iptables`, in the network namespace of this process or, with `prefix`, in another one. */
 export class IptablesPacketFilter implements PacketFilter {
+  private readonly program: string;
+
   /** `prefix`: a command that runs its arguments elsewhere, such as `ip netns exec NAME`. */
   constructor(
     private readonly processes: Processes,
     private readonly prefix: readonly string[] = [],
-  ) {}
+    family: IpFamily = 'IPv4',
+  ) {
+    this.program = family === 'IPv4' ? 'iptables' : 'ip6tables';
+  }
 
   async chains(table: Table): Promise<string[]> {
-    const saved = await this.run(['iptables-save', '-t', table]);
+    const saved = await this.run([`${this.program}-save`, '-t', table]);
     return [...saved.matchAll(/^:(\S+) /gm)].map((match) => match[1] ?? '');
   }
 
   save(): Promise<string> {
-    return this.run(['iptables-save']);
+    return this.run([`${this.program}-save`]);
   }
 
   async restore(input: string): Promise<void> {
-    await this.run(['iptables-restore', '--noflush', '--wait', lockWait], input);
+    await this.run([`${this.program}-restore`, '--noflush', '--wait', lockWait], input);
   }
 
   async ensureJump({ table, chain, rule }: Jump): Promise<void> {
     if (await this.holds(table, chain, rule)) return;
-    await this.run(['iptables', '--wait', lockWait, '-t', table, '-I', chain, '1', ...rule]);
+    await this.run([this.program, '--wait', lockWait, '-t', table, '-I', chain, '1', ...rule]);
   }
 
   async ensureJumps(jumps: readonly Jump[]): Promise<void> {
@@ -39,13 +45,13 @@ export class IptablesPacketFilter implements PacketFilter {
 
   async removeJump({ table, chain, rule }: Jump): Promise<void> {
     while (await this.holds(table, chain, rule)) {
-      await this.run(['iptables', '--wait', lockWait, '-t', table, '-D', chain, ...rule]);
+      await this.run([this.program, '--wait', lockWait, '-t', table, '-D', chain, ...rule]);
     }
   }
 
   /** `-C` fails as well when the jump's target does not exist, which also means that there is no such rule. */
   private async holds(table: Table, chain: string, rule: readonly string[]): Promise<boolean> {
-    const { exitCode } = await this.start(['iptables', '--wait', lockWait, '-t', table, '-C', chain, ...rule]);
+    const { exitCode } = await this.start([this.program, '--wait', lockWait, '-t', table, '-C', chain, ...rule]);
     return exitCode === 0;
   }
 

@@ -8,7 +8,7 @@ export interface Jump {
   readonly rule: readonly string[];
 }
 
-/** The packet filter of one network namespace, IPv4. Failures are `PacketFilterError`. */
+/** The packet filter of one network namespace, for one IP family. Failures are `PacketFilterError`. */
 export interface PacketFilter {
   /** Names of the chains that a table has now. */
   chains(table: Table): Promise<string[]>;
