@@ -9,14 +9,15 @@ import type {
   PlannedCluster,
   PlannedInstance,
 } from '@orrery/service';
+import { UsageError } from '../command-line/usage-error.ts';
 import { services } from '../services.ts';
-import { machineIp, nodeHosts } from './node-hosts.ts';
+import { machineIp, machineIpv6, nodeHosts } from './node-hosts.ts';
 import type { AnyService, ServicePlan } from './service-plan.ts';
 
 export type { ServicePlan } from './service-plan.ts';
 
 /** What shapes a cluster. */
-export interface ClusterShape {
+export interface ClusterShape extends Pick<PlannedCluster, 'proxyMode' | 'kubeletConfiguration'> {
   readonly containers: 'runc' | 'simulated';
   readonly nodes: readonly string[];
   readonly storageReplicas: number;
@@ -29,6 +30,10 @@ export interface ClusterShape {
   readonly monitoringPorts?: MonitoringPorts;
   /** See `ClusterNetwork`. */
   readonly clusterDns?: readonly string[];
+  /** Nodes, pods and services have IPv6 addresses too. */
+  readonly dualStack?: boolean;
+  /** Services (`kube-proxy`) and instances (`kubelet-node-2`) that do not run. */
+  readonly without?: readonly string[];
   readonly api?: ApiChoices;
   /** As upstream's `--controllers`. */
   readonly controllers?: readonly string[];
@@ -58,15 +63,23 @@ const dnsServiceIp = '10.96.0.10';
 export const gatewayIp = '10.244.0.1';
 /** The addresses of a cluster whose nodes have the machine's network. */
 export const clusterNetwork: ClusterNetwork = { clusterCidr, serviceCidr, gatewayIp };
+const ipv6Network = { clusterCidr: 'fd00:10:244::/56', serviceCidr: 'fd00:10:96::/112', gatewayIp: 'fd00:10:244::1' };
 
 /** The addresses of a cluster. A single node with real containers is the machine itself; several are hosts of their own. */
 export function networkOf(
-  { containers, nodes }: Pick<ClusterShape, 'containers' | 'nodes'>,
+  { containers, nodes, dualStack }: Pick<ClusterShape, 'containers' | 'nodes' | 'dualStack'>,
   layout: ClusterLayout,
 ): ClusterNetwork {
-  if (containers === 'simulated') return clusterNetwork;
-  if (nodes.length < 2) return { ...clusterNetwork, loadBalancerCidr };
-  return { ...clusterNetwork, loadBalancerCidr, gatewayIp: machineIp, hosts: nodeHosts(nodes, layout) };
+  const network = { ...clusterNetwork, ...(dualStack && { ipv6: ipv6Network }) };
+  if (containers === 'simulated') return network;
+  if (nodes.length < 2) return { ...network, loadBalancerCidr };
+  return {
+    ...network,
+    loadBalancerCidr,
+    gatewayIp: machineIp,
+    hosts: nodeHosts(nodes, layout, dualStack),
+    ...(dualStack && { ipv6: { ...ipv6Network, gatewayIp: machineIpv6 } }),
+  };
 }
 
 /** Names and addresses for which the API server's certificate holds. */
@@ -99,12 +112,34 @@ export function planCluster(
   const network = { ...networkOf(shape, layout), ...nameServersOf(shape) };
   const cluster = { ...shape, network, layout, certificates, apiRights: apiRightsOf(all) };
   const planned = shape.etcd === undefined ? cluster : { ...cluster, storageReplicas: 0 };
-  return [
+  const plans = [
     ...all.filter(({ perNode }) => !perNode).flatMap((service) => planInCluster(service, planned, shape)),
     ...shape.nodes.flatMap((node) =>
       all.filter(({ perNode }) => perNode).flatMap((service) => planOnNode(service, planned, node)),
     ),
   ];
+  return leaveOut(plans, shape.without ?? [], all);
+}
+
+/** Throws `UsageError`. */
+function leaveOut(plans: ServicePlan[], names: readonly string[], all: readonly AnyService[]): ServicePlan[] {
+  const optional = all.map(({ name }) => name).filter((name) => name !== 'storage' && name !== 'apiserver');
+  const wrong = names.find((name) => !optional.includes(plans.find(({ unit }) => unit === name)?.service ?? name));
+  if (wrong !== undefined) {
+    throw new UsageError(`--without takes ${optional.join(', ')} or an instance of them, not "${wrong}"`);
+  }
+  return plans.filter(({ service, unit }) => !names.includes(service) && !names.includes(unit));
+}
+
+/** The nodes that become Ready without a program from elsewhere. */
+export function completeNodes({ nodes, without = [] }: Pick<ClusterShape, 'nodes' | 'without'>): string[] {
+  // The controller manager gives a node its pod addresses.
+  const needs = (node: string) => [
+    'controller-manager',
+    'controller-manager-1',
+    ...['kubelet', 'container-runtime', 'pod-network'].flatMap((name) => [name, `${name}-${node}`]),
+  ];
+  return nodes.filter((node) => !needs(node).some((name) => without.includes(name)));
 }
 
 /** Real pods ask the cluster's own server, unless others are named. */

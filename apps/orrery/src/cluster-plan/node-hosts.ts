@@ -5,18 +5,25 @@ import type { ClusterLayout, NodeHost } from '@orrery/service';
 export const nodeCidr = '10.243.0.0/24';
 /** The machine on that link. */
 export const machineIp = '10.243.0.254';
+export const nodeCidrIpv6 = 'fd00:10:243::/64';
+export const machineIpv6 = 'fd00:10:243::254';
 
 export function nodeNames(count: number): string[] {
   return Array.from({ length: count }, (_, index) => `node-${index + 1}`);
 }
 
 /** Each node as a host of its own, by name. */
-export function nodeHosts(nodes: readonly string[], layout: ClusterLayout): Record<string, NodeHost> {
+export function nodeHosts(
+  nodes: readonly string[],
+  layout: ClusterLayout,
+  dualStack = false,
+): Record<string, NodeHost> {
   return Object.fromEntries(
     nodes.map((node, index) => {
       const { root } = layout.node(node);
       const namespaces = { network: join(root, 'net'), uts: join(root, 'uts') };
-      return [node, { address: `10.243.0.${index + 1}`, namespaces }];
+      const second = dualStack && { ipv6Address: `fd00:10:243::${index + 1}` };
+      return [node, { address: `10.243.0.${index + 1}`, ...second, namespaces }];
     }),
   );
 }

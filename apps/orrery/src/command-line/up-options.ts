@@ -1,3 +1,4 @@
+import type { ProxyMode } from '@orrery/service';
 import { type ApiFiles, apiFileFlags } from './api-files.ts';
 import type { Values } from './command.ts';
 import { listed, oneOf, wholeNumber } from './option-values.ts';
@@ -28,6 +29,12 @@ export interface UpOptions {
   readonly schedulerPort?: number;
   /** Addresses of DNS servers that pods ask first. Default: the machine's own. */
   readonly clusterDns?: readonly string[];
+  readonly dualStack?: boolean;
+  readonly proxyMode?: ProxyMode;
+  /** A file with a `KubeletConfiguration`. */
+  readonly kubeletConfig?: string;
+  /** Services and instances that do not run. */
+  readonly without?: readonly string[];
   /** As the API server's `runtimeConfig`: `api/beta=true`, `resource.k8s.io/v1beta2=true`. Default: stable versions. */
   readonly runtimeConfig?: readonly string[];
   /** Admission plugins that run, or do not, other than by default. */
@@ -76,8 +83,24 @@ export function upOptions(values: UpValues): UpOptions {
     ...(values.controllers !== undefined && { controllers: listed(values.controllers) }),
     ...monitoringOptions(values),
     ...clusterDnsOption(values['cluster-dns']),
+    ...(values['dual-stack'] && { dualStack: true }),
+    ...nodeOptions(values),
     ...apiOptions(values),
     ...schedulerOptions(values),
+  };
+}
+
+/** What is chosen about the services of nodes. */
+export type NodeOptions = Pick<UpOptions, 'proxyMode' | 'kubeletConfig' | 'without'>;
+
+export function nodeOptions(values: Pick<UpValues, 'proxy-mode' | 'kubelet-config' | 'without'>): NodeOptions {
+  const { 'proxy-mode': mode, 'kubelet-config': kubeletConfig, without } = values;
+  return {
+    ...(mode !== undefined && {
+      proxyMode: oneOf<ProxyMode>('proxy-mode', mode, ['iptables', 'nftables', 'ipvs', 'userspace']),
+    }),
+    ...(kubeletConfig !== undefined && { kubeletConfig }),
+    ...(without !== undefined && { without: listed(without) }),
   };
 }
 

@@ -21,6 +21,7 @@ import { machineNames } from '../certificates/machine-names.driver.ts';
 import { type ClusterLayout, clusterLayout } from '../cluster-plan/cluster-layout.ts';
 import {
   apiServerNames,
+  completeNodes,
   etcdServerNames,
   networkOf,
   nodeAddress,
@@ -39,6 +40,7 @@ import { ProcessRecords } from '../process-records/process-records.driver.ts';
 import { writeNewFile } from '../storage-backup/backup-file.driver.ts';
 import { apiChoices } from './api-choices.driver.ts';
 import { etcdChoice } from './etcd-choice.driver.ts';
+import { kubeletChoice } from './kubelet-choice.ts';
 import { lastStart } from './last-start.driver.ts';
 import { schedulerChoices } from './scheduler-choices.driver.ts';
 
@@ -90,11 +92,13 @@ export async function runCluster(
   const names = () => certificateNames(options, nodes, network);
   const certificates = new CertificateKeeper({ disk, host, names, apiPort: options.port });
   const made = await certificates.ensure();
+  // Before the machine is changed: planning refuses wrong choices.
+  const plans = adapt(planWith(made));
   if (wasLeft) await removeOtherNodes(layout, options);
   await disk.writeFile('cluster.json', Buffer.from(`${JSON.stringify(options)}\n`));
   if (options.containers === 'runc') await prepareMachineNetwork(processes, root, network);
   const launcher = new ClusterLauncher({
-    plans: adapt(planWith(made)),
+    plans,
     layout,
     bus: options.bus,
     brokerCertificates: made.broker,
@@ -106,7 +110,8 @@ export async function runCluster(
     serviceCommand: (service) => [process.execPath, mainOf(service)],
   });
   certificates.start((renewed) => launcher.renewCertificates(adapt(planWith(renewed)), renewed.broker));
-  await serveUntilStopped(launcher, new Readiness(launcher, host, { nodes, startedAt }), layout, host);
+  const readiness = new Readiness(launcher, host, { nodes: completeNodes({ ...options, nodes }), startedAt });
+  await serveUntilStopped(launcher, readiness, layout, host);
   certificates.stop();
   await records.note('launcher', undefined);
   await helper?.stop();
@@ -138,6 +143,7 @@ function planner(
     monitoringPorts: monitoringPorts(options),
     api,
     scheduler,
+    ...kubeletChoice(options),
     ...(etcd && { etcd }),
   };
   return (certificates) => planCluster(shape, layout, certificates);

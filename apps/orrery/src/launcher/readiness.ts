@@ -42,6 +42,7 @@ export class Readiness {
   }
 
   private async nodesReady(): Promise<void> {
+    if (this.unreadyNodes.length === 0) return;
     const { bus, subjects } = this.launcher;
     const { host, awaited } = this;
     const api = new BusApiClient(bus, subjects, 'system:admin', { timers: host.timers });

@@ -13,6 +13,10 @@ export interface PlannedCluster {
   readonly apiPort: number;
   /** Where services serve their metrics over HTTPS. Left out: nowhere. */
   readonly monitoringPorts?: MonitoringPorts;
+  /** Left out: kube-proxy's default. */
+  readonly proxyMode?: ProxyMode;
+  /** A `KubeletConfiguration` for every node, parsed but not checked. */
+  readonly kubeletConfiguration?: Readonly<Record<string, unknown>>;
   readonly network: ClusterNetwork;
   readonly layout: ClusterLayout;
   readonly certificates: ClusterCertificates;
@@ -20,11 +24,14 @@ export interface PlannedCluster {
   readonly apiRights: Readonly<Record<string, ApiRights>>;
 }
 
+/** How kube-proxy carries traffic. */
+export type ProxyMode = 'iptables' | 'nftables' | 'ipvs' | 'userspace';
+
 /** Services with a port for metrics and health of their own. */
 export type MonitoredName = 'controller-manager' | 'scheduler';
 export type MonitoringPorts = Readonly<Partial<Record<MonitoredName, number>>>;
 
-/** Addresses of a cluster, IPv4. */
+/** Addresses of a cluster: IPv4, its first family, but for `ipv6`. */
 export interface ClusterNetwork {
   /** CIDR of all pods. */
   readonly clusterCidr: string;
@@ -40,11 +47,15 @@ export interface ClusterNetwork {
   readonly loadBalancerCidr?: string;
   /** The nodes that are hosts of their own, by name. Other nodes have the machine's network. */
   readonly hosts?: Readonly<Record<string, NodeHost>>;
+  /** The second family of a dual-stack cluster. */
+  readonly ipv6?: Pick<ClusterNetwork, 'clusterCidr' | 'serviceCidr' | 'gatewayIp'>;
 }
 
 /** A node with a network and a host name of its own on this machine. */
 export interface NodeHost {
   readonly address: string;
+  /** In a dual-stack cluster. */
+  readonly ipv6Address?: string;
   /** Files to which its namespaces are bound. */
   readonly namespaces: { readonly network: string; readonly uts: string };
 }
