@@ -17,7 +17,7 @@ import type { AnyService, ServicePlan } from './service-plan.ts';
 export type { ServicePlan } from './service-plan.ts';
 
 /** What shapes a cluster. */
-export interface ClusterShape extends Pick<PlannedCluster, 'proxyMode' | 'kubeletConfiguration'> {
+export interface ClusterShape extends Pick<PlannedCluster, 'proxyMode' | 'kubeletConfiguration' | 'cloudProvider'> {
   readonly containers: 'runc' | 'simulated';
   readonly nodes: readonly string[];
   readonly storageReplicas: number;

@@ -28,6 +28,10 @@ export const clusterFlags = {
   },
   'dual-stack': { about: 'nodes, pods and services have IPv6 addresses too' },
   'proxy-mode': { value: 'iptables|nftables|ipvs|userspace', about: 'of kube-proxy (default iptables)' },
+  'cloud-provider': {
+    value: 'URL',
+    about: 'of a cloud that speaks HTTP, or none (default: this machine, for real nodes)',
+  },
   'kubelet-config': { value: 'FILE', about: "as upstream's kubelet reads it" },
   without: { value: 'LIST', about: 'services or instances that do not run: kube-proxy,kubelet-node-2' },
   'runtime-config': { value: 'LIST', default: '', about: 'APIs beyond the stable ones: api/beta=true,…' },

@@ -30,6 +30,8 @@ export interface UpOptions {
   /** Addresses of DNS servers that pods ask first. Default: the machine's own. */
   readonly clusterDns?: readonly string[];
   readonly dualStack?: boolean;
+  /** A URL, or `none`. */
+  readonly cloudProvider?: string;
   readonly proxyMode?: ProxyMode;
   /** A file with a `KubeletConfiguration`. */
   readonly kubeletConfig?: string;
@@ -84,6 +86,7 @@ export function upOptions(values: UpValues): UpOptions {
     ...monitoringOptions(values),
     ...clusterDnsOption(values['cluster-dns']),
     ...(values['dual-stack'] && { dualStack: true }),
+    ...cloudOption(values['cloud-provider']),
     ...nodeOptions(values),
     ...apiOptions(values),
     ...schedulerOptions(values),
@@ -102,6 +105,12 @@ export function nodeOptions(values: Pick<UpValues, 'proxy-mode' | 'kubelet-confi
     ...(kubeletConfig !== undefined && { kubeletConfig }),
     ...(without !== undefined && { without: listed(without) }),
   };
+}
+
+function cloudOption(cloudProvider: string | undefined): Pick<UpOptions, 'cloudProvider'> {
+  if (cloudProvider === undefined) return {};
+  if (cloudProvider === 'none' || /^https?:$/.test(URL.parse(cloudProvider)?.protocol ?? '')) return { cloudProvider };
+  throw new UsageError(`--cloud-provider must be none or a URL with http or https, not "${cloudProvider}"`);
 }
 
 function monitoringOptions(values: UpValues): Pick<UpOptions, 'controllerManagerPort' | 'schedulerPort'> {

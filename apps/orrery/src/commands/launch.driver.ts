@@ -82,6 +82,7 @@ function argumentsOf(options: RunOptions): string[] {
     ...(options.proxyMode === undefined ? [] : ['--proxy-mode', options.proxyMode]),
     ...(options.kubeletConfig === undefined ? [] : [`--kubelet-config=${options.kubeletConfig}`]),
     ...(options.without === undefined ? [] : [`--without=${options.without.join()}`]),
+    ...(options.cloudProvider === undefined ? [] : ['--cloud-provider', options.cloudProvider]),
     ...['--cluster-dns', (options.clusterDns ?? []).join()],
     ...['--runtime-config', (options.runtimeConfig ?? []).join()],
     ...['--enable-admission-plugins', (options.admission?.enable ?? []).join()],

@@ -17,6 +17,8 @@ export interface PlannedCluster {
   readonly proxyMode?: ProxyMode;
   /** A `KubeletConfiguration` for every node, parsed but not checked. */
   readonly kubeletConfiguration?: Readonly<Record<string, unknown>>;
+  /** URL of an HTTP cloud provider, or `none`. Left out: the machine is the cloud of real nodes. */
+  readonly cloudProvider?: string;
   readonly network: ClusterNetwork;
   readonly layout: ClusterLayout;
   readonly certificates: ClusterCertificates;
