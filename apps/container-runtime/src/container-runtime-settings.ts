@@ -42,6 +42,7 @@ export function containerRuntimeSettings(
             cgroupParent: own ? `/orrery/${node}` : '/orrery',
             ...(own && { nodeNamespaces: own.namespaces }),
             archivesFolder: layout.archives,
+            optionsFile: `${layout.root}/container-runtime.json`,
           }
         : { kind: 'simulated', podLogsFolder: paths.podLogs, podVolumesFolder: paths.pods },
   };

@@ -42,6 +42,12 @@ export interface RuncDriverConfig {
   /** Image archives that need no registry. */
   readonly archivesFolder: string;
   readonly registries?: RegistriesConfig;
+  /** Handler of a RuntimeClass → OCI runtime, by name or absolute. */
+  readonly handlers?: Readonly<Record<string, string>>;
+  /** Where specifications of the Container Device Interface lie. Default `/etc/cdi` and `/var/run/cdi`. */
+  readonly cdiFolders?: readonly string[];
+  /** JSON in which a user may set `registries`, `handlers` and `cdiFolders`. It need not exist. */
+  readonly optionsFile?: string;
 }
 
 export interface RegistriesConfig {
@@ -49,4 +55,6 @@ export interface RegistriesConfig {
   readonly mirrors?: Readonly<Record<string, readonly string[]>>;
   /** Hosts (with port) that are spoken to without TLS. Loopback ones always are. */
   readonly insecureHosts?: readonly string[];
+  /** A pull fails when a registry has sent nothing for so long. Default 60,000. */
+  readonly silenceMaxMs?: number;
 }

@@ -26,6 +26,10 @@ export const runtimeServiceMethods = [
   'containerStats',
   'listContainerStats',
   'listPodSandboxStats',
+  'podSandboxStats',
+  'listMetricDescriptors',
+  'listPodSandboxMetrics',
+  'updatePodSandboxResources',
 ] as const satisfies readonly (keyof Cri)[];
 
 export const imageServiceMethods = [

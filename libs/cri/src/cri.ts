@@ -35,6 +35,12 @@ export interface Cri {
   containerStats(request: cri.ContainerStatsRequest): Promise<cri.ContainerStatsResponse>;
   listContainerStats(request: cri.ListContainerStatsRequest): Promise<cri.ListContainerStatsResponse>;
   listPodSandboxStats(request: cri.ListPodSandboxStatsRequest): Promise<cri.ListPodSandboxStatsResponse>;
+  podSandboxStats(request: cri.PodSandboxStatsRequest): Promise<cri.PodSandboxStatsResponse>;
+  listMetricDescriptors(request: cri.ListMetricDescriptorsRequest): Promise<cri.ListMetricDescriptorsResponse>;
+  listPodSandboxMetrics(request: cri.ListPodSandboxMetricsRequest): Promise<cri.ListPodSandboxMetricsResponse>;
+  updatePodSandboxResources(
+    request: cri.UpdatePodSandboxResourcesRequest,
+  ): Promise<cri.UpdatePodSandboxResourcesResponse>;
   /** Ends when `signal` aborts or the runtime goes away. */
   getContainerEvents(request: cri.GetEventsRequest, signal: AbortSignal): AsyncIterable<cri.ContainerEventResponse>;
 

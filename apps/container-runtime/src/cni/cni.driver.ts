@@ -1,9 +1,10 @@
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CriError } from '@orrery/cri';
 import { inNetwork, type Processes } from '@orrery/runtime';
 import type { SandboxRecord } from '../cri-service/records.ts';
 import { exists } from '../files/exists.driver.ts';
+import { bandwidthOf } from './bandwidth.ts';
 
 interface PluginConfig {
   readonly type: string;
@@ -44,31 +45,43 @@ export class Cni {
     return (await this.loadConfig()) ? undefined : 'cni plugin not initialized';
   }
 
-  /** Resolves with the sandbox' addresses, without their prefix lengths. Undoes what it did before it throws. */
+  /** Resolves with the sandbox' addresses, IPv4 first, without their prefix lengths. Undoes what it did before it throws. */
   async attach(sandbox: SandboxRecord, netnsPath: string): Promise<string[]> {
     const list = await this.loadConfig();
     if (!list) throw this.failure(sandbox, 'cni plugin not initialized');
     try {
       let result: CniResult = {};
+      // Before the plugins run: an address that they take just before a crash is given back later.
+      await this.remember(sandbox, { list, result });
       for (const plugin of list.plugins.filter((one) => hasWork(one, sandbox)))
         result = JSON.parse(
           await this.call('ADD', plugin, { list, sandbox, netnsPath, interfaceName: 'eth0', previous: result }),
         ) as CniResult;
-      await mkdir(this.stateFolder, { recursive: true });
-      await writeFile(this.pathOf(sandbox), JSON.stringify({ list, result } satisfies Attachment));
-      return (result.ips ?? []).map(({ address }) => address.replace(/\/\d+$/, ''));
+      await this.remember(sandbox, { list, result });
+      return (result.ips ?? [])
+        .map(({ address }) => address.replace(/\/\d+$/, ''))
+        .sort((a, b) => Number(a.includes(':')) - Number(b.includes(':')));
     } catch (error) {
       await this.undo({ list, result: {} }, sandbox, netnsPath).catch(() => {});
+      await rm(this.pathOf(sandbox), { force: true });
       throw this.failure(sandbox, error instanceof Error ? error.message : String(error), error);
     }
   }
 
   /** Twice is fine. `netnsPath` is empty where the namespace is gone already. */
   async detach(sandbox: SandboxRecord, netnsPath: string): Promise<void> {
+    await rm(`${this.pathOf(sandbox)}.new`, { force: true });
     const text = await readFile(this.pathOf(sandbox), 'utf8').catch(() => undefined);
     if (text === undefined) return;
     await this.undo(JSON.parse(text) as Attachment, sandbox, netnsPath);
     await rm(this.pathOf(sandbox), { force: true });
+  }
+
+  private async remember(sandbox: SandboxRecord, attachment: Attachment): Promise<void> {
+    const path = this.pathOf(sandbox);
+    await mkdir(this.stateFolder, { recursive: true });
+    await writeFile(`${path}.new`, JSON.stringify(attachment));
+    await rename(`${path}.new`, path);
   }
 
   private async undo({ list, result }: Attachment, sandbox: SandboxRecord, netnsPath: string): Promise<void> {
@@ -93,7 +106,12 @@ export class Cni {
       cniVersion: list.cniVersion,
       name: list.name,
       ...(previous && Object.keys(previous).length > 0 && { prevResult: previous }),
-      ...(plugin.capabilities?.portMappings && { runtimeConfig: { portMappings: portMappings(sandbox) } }),
+      ...(plugin.capabilities && {
+        runtimeConfig: {
+          ...(plugin.capabilities.portMappings && { portMappings: portMappings(sandbox) }),
+          ...(plugin.capabilities.bandwidth && { bandwidth: bandwidthOf(sandbox.config.annotations) }),
+        },
+      }),
     });
     const { name = '', namespace = '', uid = '' } = sandbox.config.metadata ?? {};
     const [program = '', ...args] = [...inNetwork(this.nodeNetwork), await this.findPlugin(plugin.type)];
@@ -144,7 +162,10 @@ export class Cni {
 }
 
 /** Without a host port, `portmap` hands on what it is given; when the pod goes, it would search the packet filter for nothing. */
-function hasWork({ type }: PluginConfig, sandbox: SandboxRecord): boolean {
+function hasWork(plugin: PluginConfig, sandbox: SandboxRecord): boolean {
+  const { type } = plugin;
+  if (type === 'bandwidth')
+    return 'ingressRate' in plugin || 'egressRate' in plugin || bandwidthOf(sandbox.config.annotations) !== undefined;
   return type !== 'portmap' || portMappings(sandbox).length > 0;
 }
 

@@ -21,6 +21,8 @@ export class LogFollower {
   private log: FileHandle | undefined;
   private working: Promise<void> = Promise.resolve();
   private loaded = false;
+  private closed = false;
+  private changes = 0;
 
   constructor(
     private readonly folder: string,
@@ -31,15 +33,33 @@ export class LogFollower {
   ) {}
 
   /** Call whenever a raw file may have grown. Resolves when what was there has been written. `final`: nothing follows. */
-  follow(final = false): Promise<void> {
-    return this.enqueue(async () => {
-      await this.loadOffsets();
-      for (const stream of ['stdout', 'stderr'] as const) while (await this.copySome(stream, final));
-    });
+  async follow(final = false): Promise<void> {
+    for (let more = true; more; ) {
+      more = false;
+      // In turns, so that a container that never pauses holds up neither its other stream nor a rotation.
+      await this.enqueue(async () => {
+        await this.loadOffsets();
+        for (const stream of ['stdout', 'stderr'] as const) if (await this.copySome(stream, final)) more = true;
+      });
+    }
   }
 
+  /** Like `follow`, for each change of a raw file: changes that come while it works make one further round. */
+  async notice(): Promise<void> {
+    if (this.changes++ > 0) return;
+    while (this.changes > 0) {
+      const seen = this.changes;
+      await this.follow();
+      this.changes -= seen;
+    }
+  }
+
+  /** The log is there afterwards, even if nothing is printed. */
   reopen(): Promise<void> {
-    return this.enqueue(() => this.closeLog());
+    return this.enqueue(async () => {
+      await this.closeLog();
+      await this.append(new Uint8Array());
+    });
   }
 
   /** Passes on raw output from now on. */
@@ -49,10 +69,12 @@ export class LogFollower {
   }
 
   async close(): Promise<void> {
+    this.closed = true;
     await this.enqueue(() => this.closeLog());
   }
 
   private async copySome(stream: StreamName, final: boolean): Promise<boolean> {
+    if (this.closed) return false;
     const bytes = await this.readRaw(stream);
     const offset = this.offsets[stream];
     const fresh = bytes.subarray(Math.max(0, this.seen[stream] - offset));
@@ -76,7 +98,7 @@ export class LogFollower {
     const file = await open(join(this.folder, stream)).catch(() => undefined);
     if (!file) return new Uint8Array();
     try {
-      const buffer = Buffer.alloc(readBytesMax);
+      const buffer = Buffer.allocUnsafe(readBytesMax);
       const { bytesRead } = await file.read(buffer, 0, readBytesMax, this.offsets[stream]);
       return buffer.subarray(0, bytesRead);
     } finally {

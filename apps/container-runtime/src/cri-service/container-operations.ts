@@ -1,6 +1,7 @@
-import { CriError, containerEventTypes } from '@orrery/cri';
+import { CriError, containerEventTypes, signalName } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import type { Milliseconds } from '@orrery/runtime';
+import { checkContainer } from './container-checks.ts';
 import { containerMatches } from './filters.ts';
 import { type ContainerExit, type ContainerRecord, containerName, type SandboxRecord } from './records.ts';
 import { emitEvent, newId, nowNanoseconds, type RuntimeContext } from './runtime-context.ts';
@@ -14,15 +15,17 @@ const startFailedExitCode = 128;
 export class ContainerOperations {
   /** Of each running container: resolves when its end has been recorded. */
   private readonly endings = new Map<string, Promise<void>>();
-  private readonly starting = new Set<string>();
-  private readonly namesInMaking = new Set<string>();
 
   constructor(private readonly context: RuntimeContext) {}
 
   /** Goes on waiting for the containers that an earlier process started. */
-  recover(): void {
-    for (const container of this.context.records.containers.values())
+  async recover(): Promise<void> {
+    const { driver, records } = this.context;
+    for (const container of records.containers.values()) {
+      const startedAt = container.lifecycle.phase === 'created' && (await driver.interruptedStart?.(container));
+      if (startedAt) container.lifecycle = { phase: 'running', startedAt };
       if (container.lifecycle.phase === 'running') this.awaitEnd(container);
+    }
   }
 
   async create({
@@ -34,41 +37,38 @@ export class ContainerOperations {
     const sandbox = records.sandbox(podSandboxId);
     if (!config?.metadata) throw new CriError('invalidArgument', 'container config must include metadata');
     if (sandbox.phase !== 'ready') throw new CriError('unknown', `sandbox container "${sandbox.id}" is not running`);
-    const name = this.reserveName(config, sandbox);
-    try {
-      const logDirectory = sandboxConfig?.logDirectory || sandbox.config.logDirectory;
-      const plan: ContainerPlan = {
-        id: newId(host),
-        sandboxId: sandbox.id,
-        config,
-        createdAt: nowNanoseconds(host),
-        logPath: logDirectory && config.logPath ? `${logDirectory}/${config.logPath}` : '',
-      };
-      const created = await driver.createContainer(plan, sandbox);
-      await records.saveContainer({
-        ...plan,
-        ...created,
-        lifecycle: { phase: 'created' },
-        resources: config.linux?.resources,
-      });
-      emitEvent(this.context, plan.id, sandbox.id, containerEventTypes.created);
-      return { containerId: plan.id };
-    } finally {
-      this.namesInMaking.delete(name);
-    }
+    checkContainer(config, driver.handlers.find(({ name }) => name === sandbox.runtimeHandler)?.features);
+    this.mustBeFree(config, sandbox);
+    const logDirectory = sandboxConfig?.logDirectory || sandbox.config.logDirectory;
+    const plan: ContainerPlan = {
+      id: newId(host),
+      sandboxId: sandbox.id,
+      config,
+      createdAt: nowNanoseconds(host),
+      logPath: logDirectory && config.logPath ? `${logDirectory}/${config.logPath}` : '',
+    };
+    const created = await driver.createContainer(plan, sandbox);
+    await records.saveContainer({
+      ...plan,
+      ...created,
+      stopSignal: signalName(config.stopSignal) ?? created.stopSignal,
+      lifecycle: { phase: 'created' },
+      resources: config.linux?.resources,
+    });
+    emitEvent(this.context, plan.id, sandbox.id, containerEventTypes.created);
+    return { containerId: plan.id };
   }
 
   async start({ containerId }: cri.StartContainerRequest): Promise<cri.StartContainerResponse> {
     const { driver, records } = this.context;
     const container = records.container(containerId);
     const sandbox = records.sandbox(container.sandboxId);
-    if (container.lifecycle.phase !== 'created' || this.starting.has(container.id))
+    if (container.lifecycle.phase !== 'created')
       throw new CriError(
         'unknown',
         `container "${container.id}" is in ${container.lifecycle.phase.toUpperCase()} state`,
       );
     if (sandbox.phase !== 'ready') throw new CriError('unknown', `sandbox container "${sandbox.id}" is not running`);
-    this.starting.add(container.id);
     try {
       const { startedAt } = await driver.startContainer(container, sandbox);
       container.lifecycle = { phase: 'running', startedAt };
@@ -76,8 +76,6 @@ export class ContainerOperations {
     } catch (error) {
       await this.recordFailedStart(container, error);
       throw error;
-    } finally {
-      this.starting.delete(container.id);
     }
     emitEvent(this.context, container.id, sandbox.id, containerEventTypes.started);
     this.awaitEnd(container);
@@ -94,8 +92,6 @@ export class ContainerOperations {
     const { driver, records } = this.context;
     const container = records.findContainer(containerId);
     if (!container) return {};
-    if (this.starting.has(container.id))
-      throw new CriError('unknown', `container "${container.id}" is in starting state, can't be removed`);
     await this.end(container, 0);
     await driver.removeContainer(container);
     if (!records.containers.has(container.id)) return {};
@@ -118,8 +114,14 @@ export class ContainerOperations {
     const { driver, records } = this.context;
     const container = records.container(containerId);
     if (!linux) return {};
-    if (container.lifecycle.phase === 'running') await driver.updateContainerResources(container, linux);
-    container.resources = linux;
+    // What the request leaves at zero or empty stays as it is.
+    const given = Object.entries(linux).filter(([, value]) =>
+      typeof value === 'object' ? Object.keys(value).length > 0 : value,
+    );
+    const swap = linux.memoryLimitInBytes ? { memorySwapLimitInBytes: linux.memorySwapLimitInBytes } : {};
+    const resources = { ...linux, ...container.resources, ...Object.fromEntries(given), ...swap };
+    if (container.lifecycle.phase !== 'exited') await driver.updateContainerResources(container, resources);
+    container.resources = resources;
     await records.saveContainer(container);
     return {};
   }
@@ -200,17 +202,15 @@ export class ContainerOperations {
     emitEvent(this.context, container.id, container.sandboxId, containerEventTypes.stopped);
   }
 
-  private reserveName(config: cri.ContainerConfig, sandbox: SandboxRecord): string {
+  private mustBeFree(config: cri.ContainerConfig, sandbox: SandboxRecord): void {
     const name = containerName(config, sandbox);
     const other = this.context.records
       .containersOf(sandbox.id)
       .find((one) => containerName(one.config, sandbox) === name);
-    if (other || this.namesInMaking.has(name))
+    if (other)
       throw new CriError(
         'alreadyExists',
-        `failed to reserve container name "${name}": name "${name}" is reserved for "${other?.id ?? 'a container in the making'}"`,
+        `failed to reserve container name "${name}": name "${name}" is reserved for "${other.id}"`,
       );
-    this.namesInMaking.add(name);
-    return name;
   }
 }

@@ -5,12 +5,14 @@ import { ContainerOperations } from './container-operations.ts';
 import { EventBroadcast } from './event-broadcast.ts';
 import { ExecOperations } from './exec-operations.ts';
 import { ImageOperations } from './image-operations.ts';
+import { metricDescriptors, podMetrics } from './pod-metrics.ts';
 import { RecordStore } from './record-store.ts';
 import type { RuntimeContext } from './runtime-context.ts';
 import type { RuntimeDriver } from './runtime-driver.ts';
 import { SandboxOperations } from './sandbox-operations.ts';
 import { StatsOperations } from './stats-operations.ts';
 import type { StreamingSessions } from './streaming-sessions.ts';
+import { Turns } from './turns.ts';
 
 /** CRI v1 over any driver. Call `start` before the first request. */
 export class CriService implements Cri {
@@ -23,7 +25,7 @@ export class CriService implements Cri {
 
   constructor(host: Host, driver: RuntimeDriver, streaming: StreamingSessions | undefined) {
     const records = new RecordStore(driver.durable ? host.disk : undefined, host.logger);
-    this.context = { host, driver, records, events: new EventBroadcast() };
+    this.context = { host, driver, records, turns: new Turns(), events: new EventBroadcast() };
     this.containers = new ContainerOperations(this.context);
     this.sandboxes = new SandboxOperations(this.context, this.containers);
     this.images = new ImageOperations(this.context);
@@ -34,8 +36,8 @@ export class CriService implements Cri {
   /** Finds what earlier processes left running. */
   async start(): Promise<void> {
     await this.context.records.load();
-    await this.context.driver.start();
-    this.containers.recover();
+    await this.context.driver.start(this.context.records);
+    await this.containers.recover();
     await this.sandboxes.recover();
   }
 
@@ -65,8 +67,8 @@ export class CriService implements Cri {
         ],
       },
       info: {},
-      runtimeHandlers: [{ name: '', features: { recursiveReadOnlyMounts: false, userNamespaces: false } }],
-      features: { supplementalGroupsPolicy: false, userNamespacesHostNetwork: false },
+      runtimeHandlers: this.context.driver.handlers,
+      features: { supplementalGroupsPolicy: true, userNamespacesHostNetwork: false },
     };
   }
 
@@ -81,18 +83,22 @@ export class CriService implements Cri {
   }
 
   runPodSandbox = (request: cri.RunPodSandboxRequest) => this.sandboxes.run(request);
-  stopPodSandbox = (request: cri.StopPodSandboxRequest) => this.sandboxes.stop(request);
-  removePodSandbox = (request: cri.RemovePodSandboxRequest) => this.sandboxes.remove(request);
+  stopPodSandbox = (request: cri.StopPodSandboxRequest) => this.inTurn(request, () => this.sandboxes.stop(request));
+  removePodSandbox = (request: cri.RemovePodSandboxRequest) =>
+    this.inTurn(request, () => this.sandboxes.remove(request));
   podSandboxStatus = async (request: cri.PodSandboxStatusRequest) => this.sandboxes.status(request);
   listPodSandbox = async (request: cri.ListPodSandboxRequest) => this.sandboxes.list(request);
 
-  createContainer = (request: cri.CreateContainerRequest) => this.containers.create(request);
-  startContainer = (request: cri.StartContainerRequest) => this.containers.start(request);
+  createContainer = (request: cri.CreateContainerRequest) =>
+    this.inTurn(request, () => this.containers.create(request));
+  startContainer = (request: cri.StartContainerRequest) => this.inTurn(request, () => this.containers.start(request));
   stopContainer = (request: cri.StopContainerRequest) => this.containers.stop(request);
-  removeContainer = (request: cri.RemoveContainerRequest) => this.containers.remove(request);
+  removeContainer = (request: cri.RemoveContainerRequest) =>
+    this.inTurn(request, () => this.containers.remove(request));
   listContainers = async (request: cri.ListContainersRequest) => this.containers.list(request);
   containerStatus = async (request: cri.ContainerStatusRequest) => this.containers.status(request);
-  updateContainerResources = (request: cri.UpdateContainerResourcesRequest) => this.containers.updateResources(request);
+  updateContainerResources = (request: cri.UpdateContainerResourcesRequest) =>
+    this.inTurn(request, () => this.containers.updateResources(request));
   reopenContainerLog = (request: cri.ReopenContainerLogRequest) => this.containers.reopenLog(request);
 
   execSync = (request: cri.ExecSyncRequest) => this.commands.execSync(request);
@@ -109,8 +115,28 @@ export class CriService implements Cri {
   containerStats = (request: cri.ContainerStatsRequest) => this.stats.container(request);
   listContainerStats = (request: cri.ListContainerStatsRequest) => this.stats.listContainers(request);
   listPodSandboxStats = (request: cri.ListPodSandboxStatsRequest) => this.stats.listSandboxes(request);
+  podSandboxStats = (request: cri.PodSandboxStatsRequest) => this.stats.sandbox(request);
+  listMetricDescriptors = async () => ({ descriptors: metricDescriptors() });
+  listPodSandboxMetrics = async () => ({
+    podMetrics: (await this.stats.listSandboxes({ filter: undefined })).stats.map(podMetrics),
+  });
+
+  /** Only news: the kubelet has resized the pod's cgroup, and nothing of a sandbox depends on its size. */
+  async updatePodSandboxResources({ podSandboxId }: cri.UpdatePodSandboxResourcesRequest) {
+    this.context.records.sandbox(podSandboxId);
+    return {};
+  }
 
   getContainerEvents(_request: cri.GetEventsRequest, signal: AbortSignal): AsyncIterable<cri.ContainerEventResponse> {
     return this.context.events.listen(signal);
+  }
+
+  private inTurn<T>(about: { podSandboxId: string } | { containerId: string }, work: () => Promise<T>): Promise<T> {
+    const { records, turns } = this.context;
+    const id =
+      'containerId' in about
+        ? records.findContainer(about.containerId)?.sandboxId
+        : records.findSandbox(about.podSandboxId)?.id;
+    return turns.take(id ?? '', work);
   }
 }

@@ -1,5 +1,7 @@
 /** The images of a node. References come as users write them; `images/image-reference.ts` says what they mean. */
 export interface Images {
+  /** Where images and the containers' own files live. */
+  readonly folder: string;
   list(): Promise<readonly ImageRecord[]>;
   /** By reference, digest reference or id. */
   find(reference: string): Promise<ImageRecord | undefined>;

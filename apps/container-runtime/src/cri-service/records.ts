@@ -33,6 +33,8 @@ export interface ContainerExit {
 /** What a driver found out about a container when it made it. */
 export interface CreatedContainer {
   readonly imageId: string;
+  /** Of its image volumes. */
+  readonly mountedImageIds?: readonly string[];
   /** Digest reference where the image came from a registry, else the id. */
   readonly imageRef: string;
   /** What asks the container to stop, as images write it: `SIGTERM`, `TERM`, `15`, `SIGRTMIN+3`. */

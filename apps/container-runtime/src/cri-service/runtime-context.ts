@@ -5,12 +5,15 @@ import type { RecordStore } from './record-store.ts';
 import type { ContainerRecord, Nanoseconds } from './records.ts';
 import type { RuntimeDriver } from './runtime-driver.ts';
 import { toContainerStatus, toSandboxStatus } from './status-messages.ts';
+import type { Turns } from './turns.ts';
 
 /** What all operations work with. */
 export interface RuntimeContext {
   readonly host: Host;
   readonly driver: RuntimeDriver;
   readonly records: RecordStore;
+  /** By sandbox: a kubelet that has started anew may remove what its forerunner's call is still making. */
+  readonly turns: Turns;
   readonly events: EventBroadcast<cri.ContainerEventResponse>;
 }
 

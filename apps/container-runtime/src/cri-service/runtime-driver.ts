@@ -14,9 +14,11 @@ export interface RuntimeDriver {
   /** Whether what it makes outlives this process, so that records have to. */
   readonly durable: boolean;
   readonly images: Images;
+  /** What a RuntimeClass may name; the empty name is the default. Known after `start`. */
+  readonly handlers: cri.RuntimeHandler[];
 
   /** Checks what it needs and clears what a crash left half done. */
-  start(): Promise<void>;
+  start(known: KnownRecords): Promise<void>;
   /** Lets go of watches and handles; sandboxes and containers stay. */
   stop(): Promise<void>;
   /** Why pods cannot get a network, or `undefined` when they can. */
@@ -36,6 +38,8 @@ export interface RuntimeDriver {
   createContainer(container: ContainerPlan, sandbox: SandboxRecord): Promise<CreatedContainer>;
   /** Resolves when the container's process runs. A container that could not be started will never `wait`. */
   startContainer(container: ContainerRecord, sandbox: SandboxRecord): Promise<{ startedAt: Nanoseconds }>;
+  /** When a process before this one started the container without living to record it; `undefined` where none did. */
+  interruptedStart?(container: ContainerRecord): Promise<Nanoseconds | undefined>;
   /** Resolves when a container that was started, by this process or by one before it, has ended. */
   waitContainer(container: ContainerRecord): Promise<ContainerExit>;
   /** Nothing happens where the container has ended. `signal` as images write it: `SIGTERM`, `TERM`, `15`, `SIGRTMIN+3`. */
@@ -55,6 +59,12 @@ export interface RuntimeDriver {
   attach(container: ContainerRecord, io: ProcessIo, signal: AbortSignal): Promise<void>;
   /** Carries bytes to and from a port that a process of the pod listens on, until both directions have ended. */
   portForward(sandbox: SandboxRecord, port: number, io: PortIo, signal: AbortSignal): Promise<void>;
+}
+
+/** All that exists, by id. */
+export interface KnownRecords {
+  readonly sandboxes: ReadonlyMap<string, SandboxRecord>;
+  readonly containers: ReadonlyMap<string, ContainerRecord>;
 }
 
 /** A container that is about to be. */
@@ -90,7 +100,7 @@ export interface ContainerUsage {
   readonly memoryWorkingSetBytes: bigint;
   readonly memoryUsageBytes: bigint;
   readonly memoryRssBytes: bigint;
-  readonly writableLayerBytes: bigint;
+  readonly writableLayer: { readonly bytes: number; readonly inodes: number };
   readonly pageFaults: bigint;
   /** Those that had to read from disk. */
   readonly majorPageFaults: bigint;

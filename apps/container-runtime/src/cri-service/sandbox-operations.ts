@@ -1,5 +1,6 @@
 import { CriError, containerEventTypes } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
+import { idRangesOf } from '../security/user-namespace.ts';
 import type { ContainerOperations } from './container-operations.ts';
 import { sandboxMatches } from './filters.ts';
 import { type SandboxRecord, sandboxName } from './records.ts';
@@ -25,10 +26,12 @@ export class SandboxOperations {
   }
 
   async run({ config, runtimeHandler }: cri.RunPodSandboxRequest): Promise<cri.RunPodSandboxResponse> {
-    const { host, driver, records } = this.context;
+    const { host, driver } = this.context;
     if (!config?.metadata) throw new CriError('invalidArgument', 'sandbox config must include metadata');
-    if (runtimeHandler !== '' && runtimeHandler !== 'runc')
-      throw new CriError('unknown', `no runtime for "${runtimeHandler}" is configured`);
+    const handler = driver.handlers.find(({ name }) => name === runtimeHandler);
+    if (!handler) throw new CriError('unknown', `no runtime for "${runtimeHandler}" is configured`);
+    if (idRangesOf(config) && !handler.features?.userNamespaces)
+      throw new CriError('unknown', 'user namespaces need Linux 6.3 with user.max_user_namespaces above 0, and perl');
     this.mustBeFree(config);
     const sandbox: SandboxRecord = {
       id: newId(host),
@@ -38,8 +41,13 @@ export class SandboxOperations {
       phase: 'creating',
       ips: [],
     };
-    await records.saveSandbox(sandbox);
+    return this.context.turns.take(sandbox.id, () => this.create(sandbox));
+  }
+
+  private async create(sandbox: SandboxRecord): Promise<cri.RunPodSandboxResponse> {
+    const { driver, records } = this.context;
     try {
+      await records.saveSandbox(sandbox);
       sandbox.ips = (await driver.createSandbox(sandbox)).ips;
     } catch (error) {
       await records.forgetSandbox(sandbox.id);

@@ -18,6 +18,16 @@ export class StatsOperations {
     return { stats: await Promise.all(matching.map((container) => this.statsOf(container))) };
   }
 
+  async sandbox({ podSandboxId }: cri.PodSandboxStatsRequest): Promise<cri.PodSandboxStatsResponse> {
+    const sandbox = this.context.records.sandbox(podSandboxId);
+    return {
+      stats: await this.podStats(
+        sandbox,
+        this.running().filter(({ sandboxId }) => sandboxId === sandbox.id),
+      ),
+    };
+  }
+
   async listSandboxes({ filter }: cri.ListPodSandboxStatsRequest): Promise<cri.ListPodSandboxStatsResponse> {
     const matching = [...this.context.records.sandboxes.values()].filter(
       (sandbox) => sandbox.phase === 'ready' && sandboxMatches(sandbox, filter && { ...filter, state: undefined }),
@@ -36,12 +46,17 @@ export class StatsOperations {
     const network = sandbox.config.linux?.securityContext?.namespaceOptions?.network ?? namespaceModes.pod;
     const [first] = running;
     const interfaces = first && network !== namespaceModes.node ? await driver.networkUsage(first) : [];
-    return toSandboxStats(sandbox, usages, interfaces, nowNanoseconds(host));
+    return toSandboxStats(sandbox, usages, interfaces, nowNanoseconds(host), driver.images.folder);
   }
 
   private async statsOf(container: ContainerRecord): Promise<cri.ContainerStats> {
     const { driver, host } = this.context;
-    return toContainerStats(container, await driver.containerUsage(container), nowNanoseconds(host));
+    return toContainerStats(
+      container,
+      await driver.containerUsage(container),
+      nowNanoseconds(host),
+      driver.images.folder,
+    );
   }
 
   private running(): ContainerRecord[] {

@@ -1,4 +1,4 @@
-import { containerStates, sandboxStates } from '@orrery/cri';
+import { containerStates, criSignal, sandboxStates } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import type { InterfaceCounters } from '@orrery/runtime';
 import type { ImageRecord } from './images.ts';
@@ -70,12 +70,12 @@ export function toContainerStatus(container: ContainerRecord): cri.ContainerStat
         supplementalGroups: user.supplementalGroups.map(BigInt),
       },
     },
-    stopSignal: config.stopSignal,
+    stopSignal: criSignal(container.stopSignal),
   };
 }
 
 export function toImage(image: ImageRecord): cri.Image {
-  const uid = /^\d+/.exec(image.user)?.[0];
+  const uid = /^\d+(?=:|$)/.exec(image.user)?.[0];
   return {
     id: image.id,
     repoTags: [...image.repoTags],
@@ -98,6 +98,7 @@ export function toContainerStats(
   container: ContainerRecord,
   usage: ContainerUsage,
   timestamp: bigint,
+  mountpoint: string,
 ): cri.ContainerStats {
   return {
     attributes: {
@@ -124,9 +125,9 @@ export function toContainerStats(
     },
     writableLayer: {
       timestamp,
-      fsId: undefined,
-      usedBytes: { value: usage.writableLayerBytes },
-      inodesUsed: undefined,
+      fsId: { mountpoint },
+      usedBytes: { value: BigInt(usage.writableLayer.bytes) },
+      inodesUsed: { value: BigInt(usage.writableLayer.inodes) },
     },
     swap: undefined,
     io: undefined,
@@ -139,6 +140,7 @@ export function toSandboxStats(
   running: readonly { readonly container: ContainerRecord; readonly usage: ContainerUsage }[],
   interfaces: readonly InterfaceCounters[],
   timestamp: bigint,
+  mountpoint: string,
 ): cri.PodSandboxStats {
   const usages = running.map(({ usage }) => usage);
   const sum = (amount: (usage: ContainerUsage) => bigint) => ({
@@ -166,7 +168,7 @@ export function toSandboxStats(
       },
       network: first && { timestamp, defaultInterface: first, interfaces: others },
       process: { timestamp, processCount: sum(({ processes }) => BigInt(processes)) },
-      containers: running.map(({ container, usage }) => toContainerStats(container, usage, timestamp)),
+      containers: running.map(({ container, usage }) => toContainerStats(container, usage, timestamp, mountpoint)),
       io: undefined,
     },
     windows: undefined,

@@ -44,6 +44,9 @@ export class BlobStore {
         await file.writeFile(chunk);
       }
       await file.datasync();
+    } catch (error) {
+      await rm(path);
+      throw error;
     } finally {
       await file.close();
     }

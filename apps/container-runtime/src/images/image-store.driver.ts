@@ -15,6 +15,7 @@ interface StoredImage extends ImageRecord {
   /** What its source called it: the digest of an index where it has images for several machines. Missing in lists of earlier releases. */
   readonly sourceDigest?: string;
   readonly layers: readonly string[];
+  readonly isRetired?: boolean;
 }
 
 /** An image, ready to be the root of a container. */
@@ -31,11 +32,17 @@ export class ImageStore implements Images {
   private readonly layers: LayerStore;
   private readonly images = new Map<string, StoredImage>();
   private readonly pulls = new Map<string, Promise<ImageRecord>>();
+  /** Removed images whose layers containers still stand on. */
+  private readonly retired = new Map<string, StoredImage>();
+  /** Container → ids of the images that it uses. */
+  private readonly holders = new Map<string, readonly string[]>();
+  /** The last write of the list, with the removal of what it no longer names. */
+  private settling: Promise<unknown> = Promise.resolve();
   /** Archives first: what somebody has loaded here is what they want to run. */
   private readonly sources: readonly ImageSource[];
 
   constructor(
-    private readonly folder: string,
+    readonly folder: string,
     private readonly archives: ArchiveSource,
     registry: ImageSource,
     host: Host,
@@ -51,7 +58,9 @@ export class ImageStore implements Images {
     await this.blobs.start();
     await this.layers.start();
     const list = await readFile(this.listPath, 'utf8').catch(() => '[]');
-    for (const image of JSON.parse(list) as StoredImage[]) this.images.set(image.id, image);
+    for (const image of JSON.parse(list) as StoredImage[])
+      (image.isRetired ? this.retired : this.images).set(image.id, image);
+    if (this.retired.size > 0) await this.settle();
   }
 
   async list(): Promise<readonly ImageRecord[]> {
@@ -60,7 +69,7 @@ export class ImageStore implements Images {
 
   /** Where an archive with another image of that name has been loaded since, it takes the place of the one that was pulled. */
   async find(reference: string): Promise<StoredImage | undefined> {
-    const byId = this.images.get(reference);
+    const byId = this.images.get(reference) ?? this.withIdStart(reference);
     if (byId || reference === '' || /^sha256:/.test(reference)) return byId;
     const parsed = parseImageReference(reference);
     const full = formatImageReference(parsed.digest === undefined ? parsed : { ...parsed, tag: undefined });
@@ -72,6 +81,12 @@ export class ImageStore implements Images {
     return this.named(full);
   }
 
+  /** `crictl` shows ids cut short. */
+  private withIdStart(text: string): StoredImage | undefined {
+    const digits = /^(?:sha256:)?([a-f0-9]{12,})$/.exec(text)?.[1];
+    return digits ? [...this.images.values()].find(({ id }) => id.startsWith(`sha256:${digits}`)) : undefined;
+  }
+
   private named(full: string): StoredImage | undefined {
     return [...this.images.values()].find(
       ({ repoTags, repoDigests }) => repoTags.includes(full) || repoDigests.includes(full),
@@ -80,22 +95,34 @@ export class ImageStore implements Images {
 
   async pull({ reference, credentials }: PullRequest): Promise<ImageRecord> {
     const parsed = parseImageReference(reference);
-    const full = formatImageReference(parsed);
-    const running = this.pulls.get(full);
-    if (running) return running;
-    const pull = this.pullNow(parsed, credentials).finally(() => this.pulls.delete(full));
-    this.pulls.set(full, pull);
-    return pull;
+    // A pull with other credentials has to prove them itself.
+    const key = JSON.stringify([parsed, credentials]);
+    const pull =
+      this.pulls.get(key) ??
+      this.settling.then(() => this.pullNow(parsed, credentials)).finally(() => this.pulls.delete(key));
+    this.pulls.set(key, pull);
+    const image = await pull;
+    await this.settle();
+    return image;
   }
 
   async remove(reference: string): Promise<void> {
     const image = await this.find(reference);
     if (!image) return;
     this.images.delete(image.id);
-    await this.save();
-    const kept = [...this.images.values()];
-    await this.blobs.removeExcept(new Set(kept.flatMap(({ id, manifestDigest }) => [id, manifestDigest])));
-    await this.layers.removeExcept(new Set(kept.flatMap(({ layers }) => layers)));
+    this.retired.set(image.id, { ...image, isRetired: true });
+    await this.settle();
+  }
+
+  /** The layers of these images stay until `release`, also where an image is removed. */
+  hold(containerId: string, ...imageIds: string[]): void {
+    this.holders.set(containerId, [...(this.holders.get(containerId) ?? []), ...imageIds]);
+  }
+
+  async release(containerId: string): Promise<void> {
+    const held = this.holders.get(containerId) ?? [];
+    this.holders.delete(containerId);
+    if (held.some((id) => this.retired.has(id))) await this.settle();
   }
 
   async usage(): Promise<ImageUsage> {
@@ -104,9 +131,12 @@ export class ImageStore implements Images {
     return { folder: this.folder, usedBytes, inodesUsed: files - ffree };
   }
 
-  async unpacked(reference: string): Promise<UnpackedImage> {
+  /** Holds the image for the container. */
+  async unpacked(reference: string, containerId: string): Promise<UnpackedImage> {
     const image = await this.find(reference);
-    if (!image) throw new CriError('notFound', `failed to get image from containerd "${reference}": not found`);
+    if (!image || !this.images.has(image.id))
+      throw new CriError('notFound', `failed to get image from containerd "${reference}": not found`);
+    this.hold(containerId, image.id);
     const config = await this.blobs.readJson<ImageConfig>(image.id);
     return { image, config, layers: image.layers.map((layer) => this.layers.pathOf(layer)) };
   }
@@ -135,7 +165,7 @@ export class ImageStore implements Images {
     if (!(await this.blobs.has(config.digest))) await this.blobs.put(found.blob(config.digest), config.digest);
     const imageConfig = await this.blobs.readJson<ImageConfig>(config.digest);
     const layers = await this.keepLayers(manifest.document, imageConfig, found);
-    const tag = reference.tag === undefined ? undefined : formatImageReference({ ...reference, digest: undefined });
+    const tag = reference.digest !== undefined ? undefined : formatImageReference({ ...reference, digest: undefined });
     const repoDigest = formatImageReference({ ...reference, tag: undefined, digest: found.digest });
     await this.takeTagFromOthers(tag, config.digest);
     const before = this.images.get(config.digest);
@@ -150,7 +180,6 @@ export class ImageStore implements Images {
       layers,
     };
     this.images.set(image.id, image);
-    await this.save();
     return image;
   }
 
@@ -196,9 +225,23 @@ export class ImageStore implements Images {
     return join(this.folder, 'images.json');
   }
 
-  private async save(): Promise<void> {
-    await writeFile(`${this.listPath}.new`, JSON.stringify([...this.images.values()], null, 1));
-    await rename(`${this.listPath}.new`, this.listPath);
+  /** Writes the list, and gives back the room of all that it does not name, packed layers too. One at a time. */
+  private settle(): Promise<void> {
+    const settled = this.settling.then(async () => {
+      const held = new Set([...this.holders.values()].flat());
+      for (const id of this.retired.keys()) if (!held.has(id)) this.retired.delete(id);
+      const kept = [...this.images.values(), ...this.retired.values()];
+      // A running pull builds on files that no image names yet; later ones wait for this.
+      const isQuiet = this.pulls.size === 0;
+      await writeFile(`${this.listPath}.new`, JSON.stringify(kept, null, 1));
+      await rename(`${this.listPath}.new`, this.listPath);
+      if (!isQuiet) return;
+      await this.blobs.removeExcept(new Set(kept.flatMap(({ id, manifestDigest }) => [id, manifestDigest])));
+      await this.layers.removeExcept(new Set(kept.flatMap(({ layers }) => layers)));
+    });
+    // The caller gets the failure.
+    this.settling = Promise.allSettled([settled]);
+    return settled;
   }
 }
 

@@ -78,9 +78,13 @@ export class LayerStore {
   }
 
   async removeExcept(kept: ReadonlySet<string>): Promise<void> {
-    for (const name of await readdir(this.folder))
-      if (!kept.has(name) && !name.startsWith('new-'))
-        await rm(join(this.folder, name), { recursive: true, force: true });
+    for (const name of await readdir(this.folder)) {
+      if (kept.has(name) || name.startsWith('new-')) continue;
+      // Under its own name, a layer that a crash left half removed would pass for whole.
+      const going = join(this.folder, `new-${name}`);
+      await rename(this.pathOf(name), going);
+      await rm(going, { recursive: true, force: true });
+    }
   }
 }
 

@@ -1,10 +1,12 @@
 import { createHash } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
 import { CriError } from '@orrery/cri';
 import type { RegistriesConfig } from '../container-runtime.config.ts';
 import type { RegistryCredentials } from '../cri-service/images.ts';
 import { mediaTypes } from './image-manifest.ts';
 import { formatImageReference, type ImageReference } from './image-reference.ts';
 import type { FoundImage, ImageSource } from './image-source.ts';
+import { isLoopback, RegistryHttp, readDocument } from './registry-http.driver.ts';
 
 const acceptManifests = [
   mediaTypes.ociIndex,
@@ -15,12 +17,27 @@ const acceptManifests = [
 
 /** Registries that speak the OCI distribution protocol: with tokens, mirrors, and TLS unless told otherwise. */
 export class RegistrySource implements ImageSource {
-  constructor(private readonly config: RegistriesConfig) {}
+  private readonly http: RegistryHttp;
+
+  constructor(
+    private readonly config: RegistriesConfig,
+    environment = process.env,
+  ) {
+    this.http = new RegistryHttp(config.silenceMaxMs ?? 60_000, environment);
+  }
 
   async find(reference: ImageReference, credentials: RegistryCredentials | undefined): Promise<FoundImage | undefined> {
     let failure: CriError | undefined;
     for (const baseUrl of this.baseUrls(reference.registry)) {
-      const repository = new Repository(`${baseUrl}/v2/${reference.repository}`, reference, credentials);
+      // A mirror may stand for several registries.
+      const query = this.config.mirrors?.[reference.registry]?.includes(baseUrl) ? `?ns=${reference.registry}` : '';
+      const repository = new Repository(
+        this.http,
+        `${baseUrl}/v2/${reference.repository}`,
+        query,
+        reference,
+        credentials,
+      );
       try {
         const found = await repository.resolve();
         if (found) return found;
@@ -36,7 +53,7 @@ export class RegistrySource implements ImageSource {
   private baseUrls(registry: string): string[] {
     const host = registry === 'docker.io' ? 'registry-1.docker.io' : registry;
     const name = host.replace(/:\d+$/, '');
-    const plain = this.config.insecureHosts?.includes(host) || name === 'localhost' || name.startsWith('127.');
+    const plain = this.config.insecureHosts?.includes(host) || isLoopback(name);
     return [...(this.config.mirrors?.[registry] ?? []), `${plain ? 'http' : 'https'}://${host}`];
   }
 }
@@ -46,14 +63,16 @@ class Repository {
   private authorization: string | undefined;
 
   constructor(
+    private readonly http: RegistryHttp,
     private readonly url: string,
+    private readonly query: string,
     private readonly reference: ImageReference,
     private readonly credentials: RegistryCredentials | undefined,
   ) {}
 
   async resolve(): Promise<FoundImage | undefined> {
     const response = await this.get(`manifests/${this.reference.digest ?? this.reference.tag}`, acceptManifests);
-    if (response.status === 404) return undefined;
+    if (response.statusCode === 404) return void response.destroy();
     const document = await this.body(response);
     const digest = `sha256:${createHash('sha256').update(document).digest('hex')}`;
     if (this.reference.digest !== undefined && digest !== this.reference.digest)
@@ -69,35 +88,45 @@ class Repository {
 
   private async *blob(digest: string): AsyncGenerator<Uint8Array> {
     const response = await this.get(`blobs/${digest}`, '*/*');
-    if (!response.ok || !response.body)
-      throw this.failure(`unexpected status code ${this.url}/blobs/${digest}: ${statusText(response)}`);
-    yield* response.body;
-  }
-
-  private async body(response: Response): Promise<Uint8Array> {
-    if (!response.ok) {
-      if (response.status === 401 || response.status === 403)
-        throw this.failure(
-          'pull access denied, repository does not exist or may require authorization: server message: insufficient_scope: authorization failed',
-        );
-      throw this.failure(`unexpected status from HEAD request to ${response.url}: ${statusText(response)}`);
+    this.mustBeOk(response, `unexpected status code ${this.url}/blobs/${digest}`);
+    try {
+      yield* response;
+    } catch (cause) {
+      throw new CriError('unknown', `failed to copy ${digest}: ${causeOf(cause)}`, { cause });
     }
-    return new Uint8Array(await response.arrayBuffer());
   }
 
-  private async get(path: string, accept: string): Promise<Response> {
+  private async body(response: IncomingMessage): Promise<Uint8Array> {
+    const isDenied = response.statusCode === 401 || response.statusCode === 403;
+    this.mustBeOk(
+      response,
+      isDenied
+        ? 'pull access denied, repository does not exist or may require authorization: authorization failed'
+        : `unexpected status from GET request to ${this.url}`,
+    );
+    return readDocument(response);
+  }
+
+  private mustBeOk(response: IncomingMessage, problem: string): void {
+    if (response.statusCode === 200) return;
+    response.destroy();
+    throw this.failure(`${problem}: ${response.statusCode} ${response.statusMessage}`);
+  }
+
+  /** Each request may ask for a token once: they run out within minutes. */
+  private async get(path: string, accept: string): Promise<IncomingMessage> {
     const response = await this.fetch(path, accept);
-    if (response.status !== 401 || this.authorization !== undefined) return response;
-    await response.body?.cancel();
-    this.authorization = await this.authorize(response.headers.get('www-authenticate') ?? '');
+    if (response.statusCode !== 401) return response;
+    response.destroy();
+    this.authorization = await this.authorize(response.headers['www-authenticate'] ?? '');
     return this.authorization === undefined ? response : this.fetch(path, accept);
   }
 
-  private async fetch(path: string, accept: string): Promise<Response> {
-    const headers: Record<string, string> = { accept };
+  private async fetch(path: string, accept: string): Promise<IncomingMessage> {
+    const headers: Record<string, string> = { accept, 'user-agent': 'orrery' };
     if (this.authorization !== undefined) headers.authorization = this.authorization;
     try {
-      return await fetch(`${this.url}/${path}`, { headers });
+      return await this.http.send(new URL(`${this.url}/${path}${this.query}`), { headers });
     } catch (error) {
       throw this.failure(`failed to do request: Head "${this.url}/${path}": ${causeOf(error)}`, error);
     }
@@ -118,9 +147,9 @@ class Repository {
     const scope = parameters.get('scope') ?? `repository:${this.reference.repository}:pull`;
     const response =
       credentials?.kind === 'identityToken'
-        ? await fetch(realm, {
-            method: 'POST',
-            body: new URLSearchParams({
+        ? await this.http.send(new URL(realm), {
+            headers: { 'content-type': 'application/x-www-form-urlencoded' },
+            form: new URLSearchParams({
               grant_type: 'refresh_token',
               service,
               scope,
@@ -128,14 +157,14 @@ class Repository {
               client_id: 'orrery',
             }),
           })
-        : await fetch(`${realm}?${new URLSearchParams({ service, scope })}`, {
-            headers: basic ? { authorization: basic } : {},
-          });
-    if (!response.ok)
-      throw this.failure(
-        `failed to authorize: failed to fetch oauth token: unexpected status: ${statusText(response)}`,
-      );
-    const answer = (await response.json()) as { token?: string; access_token?: string };
+        : await this.http.send(
+            new URL(`${realm}${realm.includes('?') ? '&' : '?'}${new URLSearchParams({ service, scope })}`),
+            {
+              headers: basic ? { authorization: basic } : {},
+            },
+          );
+    this.mustBeOk(response, 'failed to authorize: failed to fetch oauth token: unexpected status');
+    const answer = JSON.parse((await readDocument(response)).toString()) as { token?: string; access_token?: string };
     return `Bearer ${answer.token ?? answer.access_token ?? ''}`;
   }
 
@@ -149,12 +178,8 @@ function encodeBasic({ username, password }: { username: string; password: strin
   return `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`;
 }
 
-function statusText(response: Response): string {
-  return `${response.status} ${response.statusText}`;
-}
-
-/** `fetch` hides why it failed in a cause, and of several tries in their code. */
+/** A connection that failed at several addresses has only a code. */
 function causeOf(error: unknown): string {
-  const { cause, message } = error as { cause?: { message?: string; code?: string }; message?: string };
-  return cause?.message || cause?.code || message || String(error);
+  const { message, code } = error as NodeJS.ErrnoException;
+  return message || code || String(error);
 }

@@ -1,22 +1,31 @@
 import { createHash } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { parseImageReference } from './image-reference.ts';
+import type { FoundImage } from './image-source.ts';
 import { RegistrySource } from './registry-source.driver.ts';
 
 describe('a registry', () => {
   let server: Server;
   let host: string;
+  let token = 'granted';
+  let last: { url: string; authorization: string | undefined };
   const manifest = JSON.stringify({ schemaVersion: 2, config: {}, layers: [] });
   const digest = `sha256:${createHash('sha256').update(manifest).digest('hex')}`;
 
   beforeEach(async () => {
     server = createServer(({ url = '', headers }, response) => {
-      if (url.startsWith('/token')) {
+      last = { url, authorization: headers.authorization };
+      if (url.endsWith('/blobs/stalls')) response.writeHead(200).write('half');
+      else if (url.endsWith('/blobs/breaks')) response.writeHead(200).write('half', () => response.destroy());
+      else if (url.endsWith('/blobs/moved'))
+        response.writeHead(307, { location: `http://${host.replace('127.0.0.1', 'localhost')}/blobs/here` }).end();
+      else if (url.startsWith('/token')) {
         const good = headers.authorization === `Basic ${Buffer.from('me:secret').toString('base64')}`;
-        response.writeHead(good ? 200 : 401).end(JSON.stringify({ token: 'granted' }));
-      } else if (url.startsWith('/v2/private/') && headers.authorization !== 'Bearer granted') {
+        response.writeHead(good ? 200 : 401).end(JSON.stringify({ token }));
+      } else if (url.startsWith('/v2/private/') && headers.authorization !== `Bearer ${token}`) {
         response.writeHead(401, { 'www-authenticate': `Bearer realm="http://${host}/token",service="test"` }).end();
       } else if (/^\/v2\/(private|public)\/app\/manifests\/(1|sha256:)/.test(url))
         response.writeHead(200).end(manifest);
@@ -46,6 +55,36 @@ describe('a registry', () => {
       digest,
     });
     await expect(find('private/app:1')).rejects.toThrow('failed to authorize');
+  });
+
+  const blobText = (found: FoundImage | undefined, name: string) => text((found as FoundImage).blob(name));
+
+  it('is asked for a new token when one has run out, which no other host gets to see', async () => {
+    const found = await find('private/app:1', { kind: 'basic', username: 'me', password: 'secret' });
+    token = 'renewed';
+    expect(await blobText(found, digest)).toBe('a blob');
+    expect(await blobText(found, 'moved')).toBe('a blob');
+    expect(last).toEqual({ url: '/blobs/here', authorization: undefined });
+  });
+
+  it('fails a pull when it stops halfway', async () => {
+    await expect(blobText(await find('public/app:1'), 'breaks')).rejects.toThrow('failed to copy breaks: aborted');
+    const impatient = new RegistrySource({ silenceMaxMs: 100 }).find(
+      parseImageReference(`${host}/public/app:1`),
+      undefined,
+    );
+    await expect(impatient.then((found) => blobText(found, 'stalls'))).rejects.toThrow('no progress in 0.1s');
+  });
+
+  it('is reached through its mirror, or the proxy that the environment names', async () => {
+    const reference = parseImageReference('registry.invalid/public/app:1');
+    await new RegistrySource({ mirrors: { 'registry.invalid': [`http://${host}`] } }, {}).find(reference, undefined);
+    expect(last.url).toBe('/v2/public/app/manifests/1?ns=registry.invalid');
+    await new RegistrySource({ insecureHosts: ['registry.invalid'] }, { HTTP_PROXY: `http://${host}` }).find(
+      reference,
+      undefined,
+    );
+    expect(last.url).toBe('http://registry.invalid/v2/public/app/manifests/1');
   });
 
   it('says so when there is no such image, and when the content is not what was asked for', async () => {

@@ -1,4 +1,4 @@
-import { stat, statfs } from 'node:fs/promises';
+import { readFile, realpath, stat, statfs } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { CriError } from '@orrery/cri';
 import type { Processes, RunResult } from '@orrery/runtime';
@@ -12,6 +12,8 @@ export interface OverlayMount {
   readonly upper: string;
   readonly work: string;
   readonly target: string;
+  /** SELinux label of all its files. */
+  readonly label?: string | undefined;
 }
 
 export async function mountOverlay(processes: Processes, overlay: OverlayMount): Promise<void> {
@@ -39,11 +41,14 @@ export function runOnOverlay(
 }
 
 /** Lower folders by their names in `cwd`: all options together have to fit into one page. */
-function overlayOptions({ lower, upper, work }: OverlayMount): { readonly cwd: string; readonly options: string } {
+export function overlayOptions({ lower, upper, work, label }: OverlayMount): {
+  readonly cwd: string;
+  readonly options: string;
+} {
   const names = lower.map((path) => basename(path)).reverse();
   return {
     cwd: dirname(lower[0] ?? upper),
-    options: `lowerdir=${names.join(':')},upperdir=${upper},workdir=${work}`,
+    options: `lowerdir=${names.join(':')},upperdir=${upper},workdir=${work}${label ? `,context="${label}"` : ''}`,
   };
 }
 
@@ -93,4 +98,19 @@ export async function mustRun(
   const { exitCode, stdout, stderr } = await processes.run(command, args, cwd === undefined ? {} : { cwd });
   if (exitCode !== 0) throw new CriError('unknown', `${command} failed: ${stderr.trim() || `exit code ${exitCode}`}`);
   return stdout;
+}
+
+/** Throws unless mounts below `path` are passed on to other namespaces and back. */
+export async function mustBeShared(path: string): Promise<void> {
+  const real = `${await realpath(path)}/`;
+  let found = { point: '', isShared: false };
+  for (const line of (await readFile('/proc/self/mountinfo', 'utf8')).split('\n')) {
+    const point = (line.split(' ')[4] ?? '').replace(/\\(\d{3})/g, (_, octal: string) =>
+      String.fromCharCode(Number.parseInt(octal, 8)),
+    );
+    if (point.length >= found.point.length && (point === '/' || real.startsWith(`${point}/`)))
+      found = { point, isShared: line.includes(' shared:') };
+  }
+  if (!found.isShared)
+    throw new CriError('unknown', `path "${path}" is mounted on "${found.point}" but it is not a shared mount`);
 }

@@ -82,7 +82,7 @@ export function containerCapabilities(
     throw new CriError('unknown', `capabilities that the container adds are not to be had here: ${missing.join(', ')}`);
   const first = drop.includes('ALL') ? [] : add.includes('ALL') ? available : defaults;
   const names = new Set(first.filter((name) => available.includes(name)));
-  for (const name of drop) names.delete(name);
   for (const name of add) if (name !== 'ALL') names.add(name);
+  for (const name of drop) names.delete(name);
   return [...names].map((name) => `CAP_${name}`);
 }

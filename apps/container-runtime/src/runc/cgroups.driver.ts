@@ -1,30 +1,10 @@
-import { readFile, rmdir } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
+import { readdir, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type InterfaceCounters, interfaceCounters } from '@orrery/runtime';
 import type { ContainerUsage } from '../cri-service/runtime-driver.ts';
-import { exists } from '../files/exists.driver.ts';
 
 const root = '/sys/fs/cgroup';
-const controllers = [
-  'memory',
-  'cpu',
-  'cpuacct',
-  'cpuset',
-  'devices',
-  'freezer',
-  'blkio',
-  'pids',
-  'systemd',
-  'hugetlb',
-  'net_cls',
-  'net_prio',
-  'perf_event',
-  'rdma',
-  'misc',
-  'unified',
-  'cpu,cpuacct',
-  'net_cls,net_prio',
-];
 
 /** How often the kernel has killed something of the cgroup for want of memory. */
 export async function oomKills(cgroup: string): Promise<number> {
@@ -34,8 +14,8 @@ export async function oomKills(cgroup: string): Promise<number> {
   return Number(/^oom_kill (\d+)$/m.exec(text ?? '')?.[1] ?? 0);
 }
 
-export async function cgroupUsage(cgroup: string): Promise<ContainerUsage> {
-  const v2 = await read(join(root, cgroup, 'cpu.stat'));
+export async function cgroupUsage(cgroup: string, version: 1 | 2): Promise<Omit<ContainerUsage, 'writableLayer'>> {
+  const v2 = version === 2 ? await read(join(root, cgroup, 'cpu.stat')) : undefined;
   const number = (text: string | undefined, pattern = /(\d+)/) => BigInt(pattern.exec(text ?? '')?.[1] ?? 0);
   const memory = v2 === undefined ? join(root, 'memory', cgroup) : join(root, cgroup);
   const stats = await read(join(memory, 'memory.stat'));
@@ -49,7 +29,6 @@ export async function cgroupUsage(cgroup: string): Promise<ContainerUsage> {
     memoryUsageBytes: usage,
     memoryWorkingSetBytes: usage > inactive ? usage - inactive : 0n,
     memoryRssBytes: number(stats, v2 === undefined ? /^total_rss (\d+)$/m : /^anon (\d+)$/m),
-    writableLayerBytes: 0n,
     pageFaults: number(stats, v2 === undefined ? /^total_pgfault (\d+)$/m : /^pgfault (\d+)$/m),
     majorPageFaults: number(stats, v2 === undefined ? /^total_pgmajfault (\d+)$/m : /^pgmajfault (\d+)$/m),
     processes: Number(
@@ -63,20 +42,24 @@ export async function interfacesOf(pid: number): Promise<InterfaceCounters[]> {
   return interfaceCounters((await read(`/proc/${pid}/net/dev`)) ?? '');
 }
 
-/** Removes the cgroup and those above it that are empty, in every hierarchy. */
-export async function removeEmptyCgroups(cgroup: string): Promise<void> {
-  for (const base of [root, ...controllers.map((name) => join(root, name))])
-    for (let path = join(base, cgroup); path.length > base.length; path = dirname(path))
-      if (
-        !(await rmdir(path).then(
-          () => true,
-          () => false,
-        )) &&
-        (await exists(path))
-      )
-        break;
+/** Removes the cgroup from every hierarchy if it is empty; its empty parents too, as long as `withParents` says so. */
+export async function removeEmptyCgroups(cgroup: string, version: 1 | 2, withParents = () => false): Promise<void> {
+  const bases = version === 2 ? [root] : (await readdir(root)).map((name) => join(root, name));
+  for (const base of bases)
+    for (let path = join(base, cgroup); path.length > base.length; path = dirname(path)) {
+      const isGone = await rmdir(path).then(
+        () => true,
+        ({ code }: NodeJS.ErrnoException) => code === 'ENOENT',
+      );
+      if (!isGone || !withParents()) break;
+    }
 }
 
-function read(path: string): Promise<string | undefined> {
-  return readFile(path, 'utf8').catch(() => undefined);
+/** The kernel answers from memory: the thread pool would cost more than the read. */
+async function read(path: string): Promise<string | undefined> {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return undefined;
+  }
 }

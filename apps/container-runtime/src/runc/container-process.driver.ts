@@ -1,5 +1,5 @@
-import { type FSWatcher, watch } from 'node:fs';
-import { open, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { constants, type FSWatcher, watch } from 'node:fs';
+import { open, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CriError } from '@orrery/cri';
 import type { Host, Milliseconds, Processes, Timer } from '@orrery/runtime';
@@ -20,15 +20,20 @@ export interface ContainerProcessOptions {
   readonly tty: boolean;
   readonly stdin: boolean;
   readonly stdinOnce: boolean;
+  /** The command that the shim is run by. */
+  readonly wrapper?: readonly string[] | undefined;
 }
 
 export interface Runc {
   readonly path: string;
   readonly stateFolder: string;
+  /** It cannot keep the cgroup of a container that has ended, which alone tells of OOM kills. */
+  readonly forgetsEnded?: boolean;
 }
 
 /** A shim that was started by an earlier service, or whose starter has died, ends without a word when it is killed. */
 const shimCheckInterval: Milliseconds = 10_000;
+const startCheckInterval: Milliseconds = 50;
 
 /** A container's process behind its shim: started by this service or by one before it. */
 export class ContainerProcess {
@@ -37,6 +42,7 @@ export class ContainerProcess {
   private shimCheck: Timer | undefined;
   private changed = Promise.withResolvers<void>();
   private closed = false;
+  private readonly over = Promise.withResolvers<void>();
 
   constructor(
     private readonly options: ContainerProcessOptions,
@@ -49,25 +55,32 @@ export class ContainerProcess {
 
   /** Resolves when the process runs; throws what kept it from running. */
   async start(): Promise<void> {
-    const { folder, id, tty, stdin } = this.options;
+    const { folder, id, tty, stdin, wrapper = [] } = this.options;
     if (stdin || tty) await this.mustRun('mkfifo', [join(folder, 'stdin')]);
     for (const name of ['stdout', 'stderr']) await writeFile(join(folder, name), '');
     this.watchFolder();
-    const script = shimScript({ tty, stdin });
-    const shim = await this.processes.spawn(
+    const script = shimScript({ tty, stdin, keep: !this.runc.forgetsEnded });
+    const [program = '', ...args] = [
+      ...wrapper,
       '/bin/sh',
-      ['-c', script, shimName, this.runc.path, this.runc.stateFolder, id],
-      { cwd: folder, detached: true },
-    );
+      '-c',
+      script,
+      shimName,
+      this.runc.path,
+      this.runc.stateFolder,
+      id,
+    ];
+    const stderr = wrapper.length > 0 ? { file: join(folder, 'stderr') } : 'ignore';
+    const shim = await this.processes.spawn(program, args, { cwd: folder, detached: true, stderr });
     // The process list does not tell yet: it shows a program without its arguments until the kernel has loaded it.
     let shimEnded = false;
     void shim.exited.then(() => {
       shimEnded = true;
       this.lookAgain();
     });
-    await writeFile(join(folder, 'shim'), String(shim.pid));
+    await writeFile(join(folder, 'shim'), String(shim.pid), { flag: constants.O_WRONLY | constants.O_CREAT });
     await this.until(async () => shimEnded || (await this.exists('pid')) || (await this.exists('exit')));
-    if (await this.exists('pid')) return;
+    if (await this.exists('pid')) return this.follower.reopen();
     const why =
       lastRuncError(await this.read('runc.log')) ||
       (await this.read('stderr')) ||
@@ -95,6 +108,9 @@ export class ContainerProcess {
   }
 
   async signal(name: string): Promise<void> {
+    // A start that an earlier service began may still be under way; runc would not know the container.
+    while (!this.closed && !(await this.exists('pid')) && (await this.shimLives()))
+      await this.host.timers.sleep(startCheckInterval);
     const { exitCode, stderr } = await this.processes.run(this.runc.path, [
       '--root',
       this.runc.stateFolder,
@@ -103,7 +119,7 @@ export class ContainerProcess {
       // runc knows few names, and none of real-time signals.
       String(signalNumber(name)),
     ]);
-    if (exitCode !== 0 && !/not running|does not exist|no such process|already finished/i.test(stderr))
+    if (exitCode !== 0 && !/not running|does not exist|no such (process|file)|already finished/i.test(stderr))
       throw new CriError('unknown', `failed to kill container "${this.options.id}": ${stderr.trim()}`);
   }
 
@@ -118,9 +134,7 @@ export class ContainerProcess {
     });
     const left = () => ended.resolve();
     signal.addEventListener('abort', left, { once: true });
-    void this.until(() => this.exists('exit'))
-      .then(() => this.follower.follow(true))
-      .then(left);
+    void this.over.promise.then(left);
     void this.feed(io);
     void this.resize(io);
     try {
@@ -138,6 +152,7 @@ export class ContainerProcess {
   /** Lets go: what waits for the end waits forever. */
   close(): void {
     this.closed = true;
+    this.over.resolve();
     this.shimCheck?.cancel();
     this.watcher?.close();
     this.watcher = undefined;
@@ -186,8 +201,8 @@ export class ContainerProcess {
   private watchFolder(): void {
     if (this.watcher) return;
     this.watcher = watch(this.options.folder, (_event, name) => {
-      if (name === 'stdout' || name === 'stderr') void this.follower.follow();
-      else this.lookAgain();
+      if (name === 'stdout' || name === 'stderr') void this.follower.notice();
+      else if (!name?.startsWith('offsets')) this.lookAgain();
     });
   }
 
@@ -205,7 +220,7 @@ export class ContainerProcess {
     }
   }
 
-  private async shimLives(): Promise<boolean> {
+  async shimLives(): Promise<boolean> {
     const pid = await this.read('shim');
     const commandLine = await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '');
     return commandLine.includes(this.options.id);
@@ -226,8 +241,4 @@ export class ContainerProcess {
     const { exitCode, stderr } = await this.processes.run(command, args);
     if (exitCode !== 0) throw new CriError('unknown', `${command} failed: ${stderr.trim()}`);
   }
-}
-
-export async function removeFolder(folder: string): Promise<void> {
-  await rm(folder, { recursive: true, force: true });
 }

@@ -6,15 +6,21 @@
 /** Marks our scripts in the process list. */
 export const shimName = 'orrery-shim';
 
-const runContainer = '"$1" --root "$2" --log runc.log --log-format json run --keep --bundle bundle --pid-file pid "$3"';
+const runContainer =
+  '"$RUNC" --root "$STATE" --log "$PWD/runc.log" --log-format json run $KEEP --bundle bundle --pid-file "$PWD/pid" "$ID"';
 const recordExit = 'echo $code >exit.new; mv exit.new exit';
 /** Keeps the fifo open for writing, so that input ends when we say so and not when a client leaves. */
 const holdStdin = 'sleep 2147483647 >stdin & echo $! >stdin-holder';
 
-export function shimScript({ tty, stdin }: { tty: boolean; stdin: boolean }): string {
+/** The shim notes its id itself as well: the service may be killed before it has. */
+export function shimScript({ tty, stdin, keep }: { tty: boolean; stdin: boolean; keep: boolean }): string {
+  return `printf $$ 1<>shim; export RUNC="$1" STATE="$2" ID="$3" KEEP=${keep ? '--keep' : ''}; ${runToEnd(tty, stdin)}`;
+}
+
+function runToEnd(tty: boolean, stdin: boolean): string {
   if (tty)
     // The terminal that runc needs on its own side comes from `script`; the container's is made by runc.
-    return `${holdStdin}; export RUNC="$1" STATE="$2" ID="$3"; script -qefc 'exec "$RUNC" --root "$STATE" --log runc.log --log-format json run --keep --bundle bundle --pid-file pid "$ID"' /dev/null <stdin >>stdout 2>>stderr; code=$?; kill $(cat stdin-holder); ${recordExit}`;
+    return `${holdStdin}; script -qefc 'exec ${runContainer}' /dev/null <stdin >>stdout 2>>stderr; code=$?; kill $(cat stdin-holder); ${recordExit}`;
   if (stdin)
     return `${holdStdin}; ${runContainer} <stdin >>stdout 2>>stderr; code=$?; kill $(cat stdin-holder) 2>/dev/null; ${recordExit}`;
   return `${runContainer} </dev/null >>stdout 2>>stderr; code=$?; ${recordExit}`;

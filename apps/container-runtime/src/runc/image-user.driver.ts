@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import { CriError } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import { resolveInRoot } from '../images/scoped-path.driver.ts';
@@ -9,6 +9,10 @@ export interface ImageUser {
   readonly supplementalGroups: readonly number[];
   readonly home: string;
 }
+
+/** The policy by which the image's /etc/group gives a user no further groups. */
+const strictGroups = 1;
+const tableBytesMax = 16 * 1024 * 1024;
 
 /** Who a container runs as: what the pod says, else what the image says, looked up in the image's own /etc/passwd and /etc/group. */
 export async function resolveUser(
@@ -26,21 +30,30 @@ export async function resolveUser(
       'unknown',
       `failed to create containerd container: mount callback failed: no users found: unable to find user ${wanted}`,
     );
-  const group = security?.runAsGroup ? String(security.runAsGroup.value) : security?.runAsUser ? undefined : imageGroup;
+  const group = security?.runAsGroup
+    ? String(security.runAsGroup.value)
+    : wanted === imageName
+      ? imageGroup
+      : undefined;
   const groupRow = groups.find(([name, , gid]) => name === group || gid === group);
   const name = row?.[0];
   const listed = groups.filter(([, , , members = '']) => name !== undefined && members.split(',').includes(name));
-  const extra = (security?.supplementalGroups ?? []).map(Number);
+  const gid = group === undefined ? Number(row?.[3] ?? 0) : Number(groupRow?.[2] ?? group);
+  if (Number.isNaN(gid)) throw new CriError('unknown', `no groups found: unable to find group ${group}`);
+  const ofImage = security?.supplementalGroupsPolicy === strictGroups ? [] : listed.map(([, , id]) => id);
   return {
     uid: Number(row?.[2] ?? wanted),
-    gid: group === undefined ? Number(row?.[3] ?? 0) : Number(groupRow?.[2] ?? group),
-    supplementalGroups: [...new Set([...listed.map(([, , gid]) => Number(gid)), ...extra])],
+    gid,
+    supplementalGroups: [...new Set([gid, ...ofImage, ...(security?.supplementalGroups ?? [])].map(Number))],
     home: row?.[5] || '/',
   };
 }
 
 async function readTable(rootfs: string, path: string): Promise<string[][]> {
-  const text = await readFile(await resolveInRoot(rootfs, path, { followLast: true }), 'utf8').catch(() => '');
+  const file = await resolveInRoot(rootfs, path, { followLast: true });
+  const stats = await stat(file).catch(() => undefined);
+  // An image may have a pipe or a device there, which never ends.
+  const text = stats?.isFile() && stats.size <= tableBytesMax ? await readFile(file, 'utf8') : '';
   return text
     .split('\n')
     .filter(Boolean)

@@ -1,3 +1,5 @@
+import { readFile } from 'node:fs/promises';
+import { release } from 'node:os';
 import type { Logger, Processes } from '@orrery/runtime';
 import { exists } from '../files/exists.driver.ts';
 import { capabilities } from './capabilities.ts';
@@ -10,9 +12,21 @@ export interface MachineLimits {
   readonly capabilities: readonly string[];
   /** Whether a limit for memory and swap together can be set. */
   readonly countsSwap: boolean;
+  readonly cgroupVersion: 1 | 2;
+  readonly limitsHugePages: boolean;
+  readonly recursiveReadOnlyMounts: boolean;
+  readonly userNamespaces: boolean;
 }
 
-export const noLimits: MachineLimits = { oomScoreMin: -1000, capabilities, countsSwap: true };
+export const noLimits: MachineLimits = {
+  oomScoreMin: -1000,
+  capabilities,
+  countsSwap: true,
+  cgroupVersion: 2,
+  limitsHugePages: true,
+  recursiveReadOnlyMounts: true,
+  userNamespaces: true,
+};
 
 /** Tries it in a process that is started as containers are; nothing else tells whether the kernel will agree. */
 const probe = `
@@ -27,10 +41,17 @@ export async function findMachineLimits(processes: Processes, logger: Logger): P
   const { stdout } = await processes.run('sh', ['-c', probe]);
   const [score = '', mask = '', freedom] = stdout.split('\n');
   const allowed = BigInt(`0x${mask || 'ffffffffffffffff'}`);
+  const controllers = await readFile('/sys/fs/cgroup/cgroup.controllers', 'utf8').catch(() => undefined);
+  const userNamespacesMax = Number(await readFile('/proc/sys/user/max_user_namespaces', 'utf8').catch(() => 0));
   const limits: MachineLimits = {
     oomScoreMin: freedom === 'free' ? noLimits.oomScoreMin : Number(score),
     capabilities: capabilities.filter((_name, bit) => (allowed >> BigInt(bit)) & 1n),
     countsSwap: (await exists('/sys/fs/cgroup/memory')) ? await exists(swapLimitFile) : true,
+    cgroupVersion: controllers === undefined ? 1 : 2,
+    limitsHugePages: controllers?.includes('hugetlb') ?? (await exists('/sys/fs/cgroup/hugetlb')),
+    recursiveReadOnlyMounts: hasKernel('5.12'),
+    // From this kernel on tmpfs can be id-mapped, which every pod has.
+    userNamespaces: hasKernel('6.3') && userNamespacesMax > 0 && (await exists('/usr/bin/perl')),
   };
   for (const [message, fields] of restrictions(limits)) logger.warn(message, fields);
   return limits;
@@ -55,4 +76,9 @@ function restrictions({
     found.push(['this machine withholds capabilities: privileged containers lack them', { missing }]);
   if (!countsSwap) found.push(['this machine does not count swap: memory limits leave it out', {}]);
   return found;
+}
+
+function hasKernel(version: string): boolean {
+  const rank = (text: string) => text.split(/\D/, 2).reduce((sum, part) => sum * 1000 + Number(part), 0);
+  return rank(release()) >= rank(version);
 }

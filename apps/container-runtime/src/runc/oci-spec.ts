@@ -2,7 +2,10 @@ import { mountPropagations, namespaceModes } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import type { SandboxRecord } from '../cri-service/records.ts';
 import type { ContainerPlan } from '../cri-service/runtime-driver.ts';
+import type { ContainerEdits } from '../devices/cdi.driver.ts';
 import type { ImageConfig } from '../images/image-manifest.ts';
+import type { Confinement } from '../security/confinement.driver.ts';
+import { idRangesOf } from '../security/user-namespace.ts';
 import { containerCapabilities } from './capabilities.ts';
 import type { MachineLimits } from './machine-limits.driver.ts';
 
@@ -24,6 +27,7 @@ export interface SpecInput {
     readonly ipc?: string;
     readonly uts?: string;
     readonly pid?: string;
+    readonly user?: string;
   };
   /** The host's namespace files, where they are not those of this process. */
   readonly nodeNamespaces?: SpecInput['namespaces'] | undefined;
@@ -32,6 +36,11 @@ export interface SpecInput {
   readonly cgroupsPath: string;
   readonly devices: readonly SpecDevice[];
   readonly limits: MachineLimits;
+  readonly confinement?: Confinement;
+  /** Of its CDI devices; their device nodes are among `devices`. */
+  readonly edits?: readonly ContainerEdits[];
+  /** What pods without a host name of their own see. */
+  readonly nodeHostname?: string;
 }
 
 export interface SpecDevice {
@@ -39,6 +48,25 @@ export interface SpecDevice {
   readonly type: 'c' | 'b';
   readonly major: number;
   readonly minor: number;
+  readonly fileMode: number;
+  readonly uid: number;
+  readonly gid: number;
+  /** Some of `rwm`: read, write, make. */
+  readonly access: string;
+}
+
+export interface OciMount {
+  readonly destination: string;
+  readonly source: string;
+  readonly type: string;
+  readonly options: readonly string[];
+}
+
+export interface OciSpec {
+  readonly process: OciProcess;
+  readonly mounts: readonly OciMount[];
+  readonly linux: { readonly resources: object; readonly [field: string]: unknown };
+  readonly [section: string]: unknown;
 }
 
 export interface OciProcess {
@@ -50,7 +78,7 @@ export interface OciProcess {
   readonly [field: string]: unknown;
 }
 
-const defaultMaskedPaths = [
+export const defaultMaskedPaths = [
   '/proc/asound',
   '/proc/acpi',
   '/proc/kcore',
@@ -62,11 +90,12 @@ const defaultMaskedPaths = [
   '/sys/firmware',
   '/proc/scsi',
 ];
-const defaultReadonlyPaths = ['/proc/bus', '/proc/fs', '/proc/irq', '/proc/sys', '/proc/sysrq-trigger'];
+export const defaultReadonlyPaths = ['/proc/bus', '/proc/fs', '/proc/irq', '/proc/sys', '/proc/sysrq-trigger'];
 
 /** The OCI runtime specification of a container, as containerd would write it. */
-export function ociSpec(input: SpecInput): { process: OciProcess; [section: string]: unknown } {
-  const { container, sandbox, rootfs, namespaces } = input;
+export function ociSpec(input: SpecInput): OciSpec {
+  const { container, sandbox, rootfs, namespaces, confinement, edits = [] } = input;
+  const ranges = idRangesOf(sandbox.config);
   const { config } = container;
   const security = config.linux?.securityContext;
   const privileged = security?.privileged ?? false;
@@ -75,21 +104,29 @@ export function ociSpec(input: SpecInput): { process: OciProcess; [section: stri
     ociVersion: '1.0.2',
     process: ociProcess(input),
     root: { path: rootfs, readonly: security?.readonlyRootfs ?? false },
-    mounts: [...systemMounts(privileged), ...podMounts(input), ...config.mounts.map(toMount)],
+    mounts: allMounts(input, privileged),
+    hooks: Object.groupBy(
+      edits.flatMap(({ hooks }) => hooks ?? []),
+      ({ hookName }) => hookName,
+    ),
     annotations: {
       'io.kubernetes.cri.container-name': config.metadata?.name ?? '',
       'io.kubernetes.cri.sandbox-id': sandbox.id,
     },
     linux: {
       cgroupsPath: input.cgroupsPath,
-      sysctl: namespaces.network === undefined ? undefined : sandbox.config.linux?.sysctls,
+      sysctl: sysctlsOf(input),
+      seccomp: confinement?.seccomp,
+      mountLabel: confinement?.selinux?.files,
+      ...(ranges && { uidMappings: [toMapping(ranges.uids)], gidMappings: [toMapping(ranges.gids)] }),
       resources: ociResources(config.linux?.resources, input.limits, privileged, input.devices),
-      devices: input.devices.map((device) => ({ ...device, fileMode: 0o666, uid: 0, gid: 0 })),
-      maskedPaths: privileged ? [] : security?.maskedPaths.length ? security.maskedPaths : defaultMaskedPaths,
-      readonlyPaths: privileged ? [] : security?.readonlyPaths.length ? security.readonlyPaths : defaultReadonlyPaths,
+      devices: input.devices.map(({ access: _, ...device }) => device),
+      maskedPaths: privileged ? [] : (security?.maskedPaths ?? defaultMaskedPaths),
+      readonlyPaths: privileged ? [] : (security?.readonlyPaths ?? defaultReadonlyPaths),
       rootfsPropagation: needsSharedRoot(config) ? 'rshared' : 'rslave',
       namespaces: [
         { type: 'mount' },
+        ...(input.limits.cgroupVersion === 2 && !privileged ? [{ type: 'cgroup' }] : []),
         ...(ownPid ? [{ type: 'pid' }] : []),
         ...Object.entries({ ...input.nodeNamespaces, ...namespaces }).map(([type, path]) => ({ type, path })),
       ],
@@ -97,21 +134,37 @@ export function ociSpec(input: SpecInput): { process: OciProcess; [section: stri
   };
 }
 
-function ociProcess({ container, sandbox, image, user, limits }: SpecInput): OciProcess {
+function toMapping({ containerId, hostId, length }: cri.IDMapping): object {
+  return { containerID: containerId, hostID: hostId, size: length };
+}
+
+/** runc refuses those of the machine's namespaces, but cannot tell a node's network from a pod's. */
+function sysctlsOf({ sandbox, namespaces }: SpecInput): Record<string, string> {
+  const all = Object.entries(sandbox.config.linux?.sysctls ?? {});
+  return Object.fromEntries(
+    all.filter(([name]) => namespaces.network !== undefined || !/^(net|kernel.domainname)/.test(name)),
+  );
+}
+
+function ociProcess(input: SpecInput): OciProcess {
+  const { container, image, user, limits, confinement, edits = [] } = input;
   const { config } = container;
   const security = config.linux?.securityContext;
   const capabilities = containerCapabilities(security, limits.capabilities);
   return {
     terminal: config.tty,
-    user: { uid: user.uid, gid: user.gid, additionalGids: user.supplementalGroups },
-    args: argumentsOf(config, image),
-    env: environmentOf(config, image, sandbox, user.home),
-    cwd: config.workingDir || image.config?.WorkingDir || '/',
-    capabilities: {
-      bounding: capabilities,
-      effective: user.uid === 0 ? capabilities : [],
-      permitted: user.uid === 0 ? capabilities : [],
+    user: {
+      uid: user.uid,
+      gid: user.gid,
+      additionalGids: [...user.supplementalGroups, ...edits.flatMap(({ additionalGids }) => additionalGids ?? [])],
     },
+    args: argumentsOf(config, image),
+    env: environmentOf(input),
+    cwd: config.workingDir || image.config?.WorkingDir || '/',
+    // Other users than root lose them as their program starts, but for those that its file has.
+    capabilities: { bounding: capabilities, effective: capabilities, permitted: capabilities },
+    apparmorProfile: confinement?.apparmorProfile,
+    selinuxLabel: confinement?.selinux?.process,
     noNewPrivileges: security?.noNewPrivs ?? false,
     oomScoreAdj: Math.max(limits.oomScoreMin, Number(config.linux?.resources?.oomScoreAdj ?? 0n)),
   };
@@ -124,27 +177,48 @@ function argumentsOf(config: cri.ContainerConfig, image: ImageConfig): string[] 
   return [...entrypoint, ...(config.args.length > 0 ? config.args : (image.config?.Cmd ?? []))];
 }
 
-function environmentOf(
-  config: cri.ContainerConfig,
-  image: ImageConfig,
-  sandbox: SandboxRecord,
-  home: string,
-): string[] {
+function environmentOf({
+  container: { config },
+  image,
+  sandbox,
+  user,
+  nodeHostname = '',
+  edits = [],
+}: SpecInput): string[] {
   const env = new Map<string, string>([
     ['PATH', '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'],
-    ['HOSTNAME', sandbox.config.hostname],
-    ['HOME', home],
+    ['HOSTNAME', sandbox.config.hostname || nodeHostname],
+    ['HOME', user.home],
     ...(config.tty ? ([['TERM', 'xterm']] as const) : []),
   ]);
-  for (const variable of image.config?.Env ?? []) {
+  const own = config.envs.map(({ key, value }) => `${key}=${new TextDecoder().decode(value)}`);
+  for (const variable of [...(image.config?.Env ?? []), ...own, ...edits.flatMap((edit) => edit.env ?? [])]) {
     const equals = variable.indexOf('=');
     env.set(variable.slice(0, equals), variable.slice(equals + 1));
   }
-  for (const { key, value } of config.envs) env.set(key, new TextDecoder().decode(value));
   return [...env].map(([name, value]) => `${name}=${value}`);
 }
 
-function systemMounts(privileged: boolean): unknown[] {
+/** The container's own mounts take the place of the usual ones, and come outermost first, so that none hides another. */
+function allMounts(input: SpecInput, privileged: boolean): OciMount[] {
+  const parts = ({ destination }: OciMount) => destination.split('/').filter(Boolean);
+  const ofDevices = (input.edits ?? [])
+    .flatMap(({ mounts }) => mounts ?? [])
+    .map(({ hostPath, containerPath, type = 'bind', options = ['rbind'] }) => ({
+      destination: containerPath,
+      source: hostPath,
+      type,
+      options,
+    }));
+  const own = [...input.container.config.mounts.map(toMount), ...ofDevices];
+  const taken = new Set(own.map((mount) => `/${parts(mount).join('/')}`));
+  const isFree = ({ destination }: OciMount) =>
+    !taken.has(destination) && !(taken.has('/dev') && destination.startsWith('/dev/'));
+  const binds = [...podMounts(input).filter(isFree), ...own].sort((a, b) => parts(a).length - parts(b).length);
+  return [...systemMounts(privileged).filter(isFree), ...binds];
+}
+
+function systemMounts(privileged: boolean): OciMount[] {
   const access = privileged ? 'rw' : 'ro';
   return [
     { destination: '/proc', type: 'proc', source: 'proc', options: ['nosuid', 'noexec', 'nodev'] },
@@ -171,15 +245,18 @@ function systemMounts(privileged: boolean): unknown[] {
   ];
 }
 
-/** What the pod gives to each container, unless the container mounts something else there. */
-function podMounts({ container, podFiles }: SpecInput): unknown[] {
-  const taken = new Set(container.config.mounts.map(({ containerPath }) => containerPath));
-  return Object.entries(podFiles)
-    .filter(([destination]) => !taken.has(destination))
-    .map(([destination, source]) => ({ destination, source, type: 'bind', options: ['rbind', 'rprivate', 'rw'] }));
+/** What the pod gives to each container. Its files in /etc are as writable as the root. */
+function podMounts({ container, podFiles }: SpecInput): OciMount[] {
+  const readonly = container.config.linux?.securityContext?.readonlyRootfs;
+  return Object.entries(podFiles).map(([destination, source]) => ({
+    destination,
+    source,
+    type: 'bind',
+    options: ['rbind', 'rprivate', readonly && destination.startsWith('/etc/') ? 'ro' : 'rw'],
+  }));
 }
 
-function toMount(mount: cri.Mount): unknown {
+function toMount(mount: cri.Mount): OciMount {
   const propagation = {
     [mountPropagations.private]: 'rprivate',
     [mountPropagations.hostToContainer]: 'rslave',
@@ -189,7 +266,12 @@ function toMount(mount: cri.Mount): unknown {
     destination: mount.containerPath,
     source: mount.hostPath,
     type: 'bind',
-    options: ['rbind', propagation[mount.propagation as 0 | 1 | 2], mount.readonly ? 'ro' : 'rw'],
+    options: [
+      'rbind',
+      propagation[mount.propagation as 0 | 1 | 2],
+      mount.readonly ? 'ro' : 'rw',
+      ...(mount.recursiveReadOnly ? ['rro'] : []),
+    ],
   };
 }
 
@@ -200,16 +282,18 @@ function needsSharedRoot(config: cri.ContainerConfig): boolean {
 /** Zero means not given, as everywhere in CRI. */
 export function ociResources(
   resources: cri.LinuxContainerResources | undefined,
-  { countsSwap }: Pick<MachineLimits, 'countsSwap'>,
+  { countsSwap, limitsHugePages, cgroupVersion }: Partial<MachineLimits>,
   privileged = false,
   devices: readonly SpecDevice[] = [],
 ) {
   const given = (value: bigint | undefined) => (value ? Number(value) : undefined);
-  const allow = (type: string, major: number, minor?: number) => ({ allow: true, type, major, minor, access: 'rwm' });
   return {
     devices: privileged
       ? [{ allow: true, access: 'rwm' }]
-      : [{ allow: false, access: 'rwm' }, ...devices.map(({ type, major, minor }) => allow(type, major, minor))],
+      : [
+          { allow: false, access: 'rwm' },
+          ...devices.map(({ type, major, minor, access }) => ({ allow: true, type, major, minor, access })),
+        ],
     memory: {
       limit: given(resources?.memoryLimitInBytes),
       swap: countsSwap ? given(resources?.memorySwapLimitInBytes || resources?.memoryLimitInBytes) : undefined,
@@ -221,6 +305,9 @@ export function ociResources(
       cpus: resources?.cpusetCpus || undefined,
       mems: resources?.cpusetMems || undefined,
     },
-    unified: resources && Object.keys(resources.unified).length > 0 ? resources.unified : undefined,
+    hugepageLimits: limitsHugePages
+      ? resources?.hugepageLimits.map(({ pageSize, limit }) => ({ pageSize, limit: Number(limit) }))
+      : undefined,
+    unified: cgroupVersion === 2 ? resources?.unified : undefined,
   };
 }

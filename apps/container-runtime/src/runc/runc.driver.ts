@@ -1,5 +1,5 @@
-import { mkdir, readFile, stat, writeFile } from 'node:fs/promises';
-import { availableParallelism } from 'node:os';
+import { mkdir, readdir, stat, writeFile } from 'node:fs/promises';
+import { availableParallelism, hostname } from 'node:os';
 import { join } from 'node:path';
 import { CriError, namespaceModes } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
@@ -18,6 +18,7 @@ import type {
   ContainerPlan,
   ContainerUsage,
   ExecCommand,
+  KnownRecords,
   PortIo,
   ProcessIo,
   RuntimeDriver,
@@ -26,15 +27,18 @@ import { exists } from '../files/exists.driver.ts';
 import { ArchiveSource } from '../images/archive-source.driver.ts';
 import { ImageStore } from '../images/image-store.driver.ts';
 import { RegistrySource } from '../images/registry-source.driver.ts';
-import { mountOverlay, mustRun, unmount } from '../mounts/mounts.driver.ts';
-import { cgroupUsage, interfacesOf, removeEmptyCgroups } from './cgroups.driver.ts';
-import { ContainerProcess, type Runc, removeFolder } from './container-process.driver.ts';
+import { mustRun } from '../mounts/mounts.driver.ts';
+import { interfacesOf, removeEmptyCgroups } from './cgroups.driver.ts';
+import { type BundleOrder, ContainerBundle, type Launch } from './container-bundle.driver.ts';
+import { ContainerProcess, type Runc } from './container-process.driver.ts';
 import { connectToPort, execInContainer } from './exec-process.driver.ts';
-import { resolveUser } from './image-user.driver.ts';
 import { findMachineLimits, type MachineLimits } from './machine-limits.driver.ts';
-import { ociResources, ociSpec, type SpecDevice } from './oci-spec.ts';
+import { withNodeOptions } from './node-options.driver.ts';
+import { ociResources } from './oci-spec.ts';
+import { findHandlers, findProgram } from './runtime-handlers.driver.ts';
 import { SandboxNamespaces } from './sandbox-namespaces.driver.ts';
 import { Turnstile } from './turnstile.ts';
+import { UsageMeter } from './usage-meter.driver.ts';
 
 /** Sandboxes and containers that start at once, for each processor: more would only take time from each other and from the services. */
 const startsPerProcessor = 2;
@@ -50,7 +54,7 @@ export async function createRuncDriver(config: RuncDriverConfig, host: Host): Pr
   ]);
   if (exitCode !== 0) throw new CriError('unavailable', `${config.runcPath} --version failed`);
   const version = /version\s+(\S+)/.exec(stdout)?.[1] ?? 'unknown';
-  return new RuncDriver(config, host, processes, version, limits);
+  return new RuncDriver(await withNodeOptions(config), host, processes, version, limits);
 }
 
 /** Real containers: an OCI runtime, overlayfs, CNI and cgroups. Everything outlives this process. */
@@ -63,6 +67,10 @@ class RuncDriver implements RuntimeDriver {
   private readonly namespaces: SandboxNamespaces;
   private readonly running = new Map<string, ContainerProcess>();
   private readonly starts: Turnstile;
+  private readonly meters = new WeakMap<ContainerRecord, UsageMeter>();
+  private readonly sandboxIds = new Set<string>();
+  private runtimes = new Map<string, Runc>();
+  private nodeHostname: string | undefined;
 
   constructor(
     private readonly config: RuncDriverConfig,
@@ -87,9 +95,20 @@ class RuncDriver implements RuntimeDriver {
     this.namespaces = new SandboxNamespaces(join(folder, 'sandboxes'), processes);
   }
 
-  async start(): Promise<void> {
+  get handlers(): cri.RuntimeHandler[] {
+    const { recursiveReadOnlyMounts, userNamespaces } = this.limits;
+    return [...this.runtimes.keys()].map((name) => ({ name, features: { recursiveReadOnlyMounts, userNamespaces } }));
+  }
+
+  async start({ sandboxes, containers }: KnownRecords): Promise<void> {
     await mkdir(this.runc.stateFolder, { recursive: true });
+    this.runtimes = await findHandlers(this.runc, this.config.handlers ?? {}, this.processes);
+    for (const id of sandboxes.keys()) this.sandboxIds.add(id);
+    for (const { id, imageId, mountedImageIds = [] } of containers.values())
+      this.images.hold(id, imageId, ...mountedImageIds);
     await this.images.start();
+    for (const id of await readdir(this.folderOf('')).catch(() => []))
+      if (!containers.has(id) && !sandboxes.has(id)) await this.removeContainer({ id });
   }
 
   async stop(): Promise<void> {
@@ -108,23 +127,27 @@ class RuncDriver implements RuntimeDriver {
   }
 
   private async createSandboxNow(sandbox: SandboxRecord): Promise<{ ips: readonly string[] }> {
+    this.sandboxIds.add(sandbox.id);
     try {
-      await this.namespaces.create(sandbox);
+      await this.namespaces.create(sandbox, await this.hostnameOf(sandbox));
       const { network } = this.namespaces.pathsOf(sandbox);
       const ips = network === undefined ? [] : await this.cni.attach(sandbox, network);
       await this.namespaces.nameAddress(sandbox, ips[0]);
+      if (sharesProcesses(sandbox)) await this.startPause(sandbox);
       return { ips };
     } catch (error) {
-      await this.namespaces.remove(sandbox);
+      await this.removeSandbox(sandbox);
       throw error;
     }
   }
 
-  isSandboxAlive(sandbox: SandboxRecord): Promise<boolean> {
+  async isSandboxAlive(sandbox: SandboxRecord): Promise<boolean> {
+    if (sharesProcesses(sandbox) && !(await (await this.processOf({ id: sandbox.id })).shimLives())) return false;
     return this.namespaces.isAlive(sandbox);
   }
 
   async stopSandbox(sandbox: SandboxRecord): Promise<void> {
+    if (sharesProcesses(sandbox)) await this.stopPause(sandbox);
     const { network } = this.namespaces.pathsOf(sandbox);
     if (network !== undefined) await this.cni.detach(sandbox, (await this.namespaces.isAlive(sandbox)) ? network : '');
     await this.namespaces.release(sandbox);
@@ -133,43 +156,30 @@ class RuncDriver implements RuntimeDriver {
   async removeSandbox(sandbox: SandboxRecord): Promise<void> {
     await this.stopSandbox(sandbox);
     await this.namespaces.remove(sandbox);
-    await removeEmptyCgroups(this.cgroupParent(sandbox));
+    this.sandboxIds.delete(sandbox.id);
+    const cgroup = this.cgroupParent(sandbox);
+    // Cgroups elsewhere are another kubelet's. Parents stay while a pod may be about to start below them.
+    if (cgroup.startsWith(`${this.config.cgroupParent}/`))
+      await removeEmptyCgroups(cgroup, this.limits.cgroupVersion, () => this.sandboxIds.size === 0);
   }
 
   async createContainer(plan: ContainerPlan, sandbox: SandboxRecord): Promise<CreatedContainer> {
-    const { image, config, layers } = await this.images.unpacked(plan.config.image?.image ?? '');
-    const folder = this.folderOf(plan.id);
-    const [upper, work, rootfs] = ['upper', 'work', 'bundle/rootfs'].map((name) => join(folder, name)) as [
-      string,
-      string,
-      string,
-    ];
-    for (const path of [upper, work, rootfs]) await mkdir(path, { recursive: true });
     try {
-      await mountOverlay(this.processes, { lower: layers, upper, work, target: rootfs });
-      const user = await resolveUser(rootfs, config.config?.User ?? '', plan.config.linux?.securityContext);
-      for (const { hostPath } of plan.config.mounts) await makeMissing(hostPath);
-      const namespaces = { ...this.namespaces.pathsOf(sandbox), ...(await this.targetPid(plan)) };
-      const spec = ociSpec({
-        container: plan,
-        sandbox,
-        image: config,
-        rootfs,
-        user,
-        namespaces,
-        nodeNamespaces: this.config.nodeNamespaces,
-        podFiles: this.namespaces.podFiles(sandbox),
-        cgroupsPath: this.cgroupOf(plan.id, sandbox),
-        devices: await this.devicesOf(plan.config),
-        limits: this.limits,
-      });
-      await writeFile(join(folder, 'bundle', 'config.json'), JSON.stringify(spec));
-      await writeFile(join(folder, 'cgroup'), this.cgroupOf(plan.id, sandbox));
+      const { image, config, layers } = await this.images.unpacked(plan.config.image?.image ?? '', plan.id);
+      const mountedLayers = new Map<cri.Mount, readonly string[]>();
+      const mountedImageIds: string[] = [];
+      for (const mount of plan.config.mounts) {
+        if (!mount.image?.image) continue;
+        const mounted = await this.images.unpacked(mount.image.image, plan.id);
+        mountedLayers.set(mount, mounted.layers);
+        mountedImageIds.push(mounted.image.id);
+      }
       return {
         imageId: image.id,
         imageRef: image.repoDigests[0] ?? image.id,
+        mountedImageIds,
         stopSignal: config.config?.StopSignal || 'SIGTERM',
-        user,
+        user: await this.createBundle(plan, sandbox, { image: config, layers, mountedLayers }),
       };
     } catch (error) {
       await this.removeContainer(plan);
@@ -177,15 +187,19 @@ class RuncDriver implements RuntimeDriver {
     }
   }
 
+  async interruptedStart({ id }: ContainerRecord): Promise<bigint | undefined> {
+    return (await stat(join(this.folderOf(id), 'shim'), { bigint: true }).catch(() => undefined))?.mtimeNs;
+  }
+
   async startContainer(container: ContainerRecord): Promise<{ startedAt: bigint }> {
-    const running = this.processOf(container);
+    const running = await this.processOf(container);
     await this.starts.pass(() => running.start());
     this.running.set(container.id, running);
     return { startedAt: nowNanoseconds(this.host) };
   }
 
   async waitContainer(container: ContainerRecord): Promise<ContainerExit> {
-    const running = this.running.get(container.id) ?? this.processOf(container);
+    const running = this.running.get(container.id) ?? (await this.processOf(container));
     this.running.set(container.id, running);
     try {
       return await running.wait();
@@ -195,29 +209,31 @@ class RuncDriver implements RuntimeDriver {
   }
 
   async signalContainer(container: ContainerRecord, signal: string): Promise<void> {
-    await this.running.get(container.id)?.signal(signal);
+    await (this.running.get(container.id) ?? (await this.processOf(container))).signal(signal);
   }
 
   async removeContainer({ id }: Pick<ContainerRecord, 'id'>): Promise<void> {
+    const bundle = this.bundleOf(id);
+    const { runc } = await this.launchOf(id);
     // The end of a container has deleted it already.
-    if (await exists(join(this.runc.stateFolder, id)))
-      await this.processes.run(this.runc.path, ['--root', this.runc.stateFolder, 'delete', '--force', id]);
-    await unmount(this.processes, join(this.folderOf(id), 'bundle', 'rootfs'));
-    await removeFolder(this.folderOf(id));
+    if (await exists(join(runc.stateFolder, id))) {
+      await this.processes.run(runc.path, ['--root', runc.stateFolder, 'delete', '--force', id]);
+      await removeEmptyCgroups(await bundle.cgroup(), this.limits.cgroupVersion);
+    }
+    await bundle.remove();
+    await this.images.release(id);
   }
 
-  async updateContainerResources(container: ContainerRecord, resources: cri.LinuxContainerResources): Promise<void> {
-    const { memory, cpu } = ociResources(resources, this.limits);
-    const path = join(this.folderOf(container.id), 'resources.json');
-    await writeFile(path, JSON.stringify({ memory, cpu }));
-    await mustRun(this.processes, this.runc.path, [
-      '--root',
-      this.runc.stateFolder,
-      'update',
-      '--resources',
-      path,
-      container.id,
-    ]);
+  async updateContainerResources(
+    { id, lifecycle }: ContainerRecord,
+    resources: cri.LinuxContainerResources,
+  ): Promise<void> {
+    const { memory, cpu, unified } = ociResources(resources, this.limits);
+    if (lifecycle.phase === 'created') return this.bundleOf(id).changeResources({ memory, cpu, unified });
+    const path = join(this.folderOf(id), 'resources.json');
+    await writeFile(path, JSON.stringify({ memory, cpu, unified }));
+    const { runc } = await this.launchOf(id);
+    await mustRun(this.processes, runc.path, ['--root', runc.stateFolder, 'update', '--resources', path, id]);
   }
 
   async reopenContainerLog(container: ContainerRecord): Promise<void> {
@@ -225,7 +241,11 @@ class RuncDriver implements RuntimeDriver {
   }
 
   async containerUsage(container: ContainerRecord): Promise<ContainerUsage> {
-    return cgroupUsage(await readFile(join(this.folderOf(container.id), 'cgroup'), 'utf8').catch(() => '/none'));
+    const meter =
+      this.meters.get(container) ??
+      new UsageMeter(this.bundleOf(container.id), this.limits.cgroupVersion, this.host.clock);
+    this.meters.set(container, meter);
+    return meter.read();
   }
 
   async networkUsage({ id }: ContainerRecord): Promise<readonly InterfaceCounters[]> {
@@ -233,14 +253,14 @@ class RuncDriver implements RuntimeDriver {
     return pid ? interfacesOf(pid) : [];
   }
 
-  exec(container: ContainerRecord, command: ExecCommand, io: ProcessIo, signal: AbortSignal): Promise<number> {
+  async exec(container: ContainerRecord, command: ExecCommand, io: ProcessIo, signal: AbortSignal): Promise<number> {
     const options = {
       containerId: container.id,
       folder: this.folderOf(container.id),
       name: this.host.ids.suffix(10),
       command,
     };
-    return execInContainer(this.runc, this.processes, options, io, signal);
+    return execInContainer((await this.launchOf(container.id)).runc, this.processes, options, io, signal);
   }
 
   async attach(container: ContainerRecord, io: ProcessIo, signal: AbortSignal): Promise<void> {
@@ -252,34 +272,87 @@ class RuncDriver implements RuntimeDriver {
     return connectToPort(this.processes, network, port, io, signal);
   }
 
-  private processOf(container: ContainerRecord): ContainerProcess {
-    const { id, logPath, config } = container;
-    const { tty, stdin, stdinOnce } = config;
-    const options = { id, folder: this.folderOf(id), logPath, tty, stdin, stdinOnce };
-    return new ContainerProcess(options, this.runc, this.host, this.processes);
+  private async createBundle(
+    container: ContainerPlan,
+    sandbox: SandboxRecord,
+    content: Pick<BundleOrder, 'image' | 'layers' | 'mountedLayers'>,
+  ) {
+    const runc = this.runtimes.get(sandbox.runtimeHandler);
+    if (!runc) throw new CriError('unknown', `no runtime for "${sandbox.runtimeHandler}" is configured`);
+    return this.bundleOf(container.id).create({
+      ...content,
+      container,
+      sandbox,
+      runc,
+      namespaces: { ...this.namespaces.pathsOf(sandbox), ...(await this.joinedPids(container, sandbox)) },
+      nodeNamespaces: this.config.nodeNamespaces,
+      nodeHostname: await this.hostnameOf(sandbox),
+      podFiles: this.namespaces.podFiles(sandbox),
+      cgroupsPath: join(this.cgroupParent(sandbox), container.id),
+      cdiFolders: this.config.cdiFolders,
+      limits: this.limits,
+    });
   }
 
-  private async targetPid({ config }: ContainerPlan): Promise<{ pid?: string }> {
+  private async startPause(sandbox: SandboxRecord): Promise<void> {
+    const { pauseContainer } = await import('./pause-container.ts');
+    const plan = pauseContainer(sandbox, (await findProgram('busybox')) ?? '');
+    const empty = join(this.folderOf(sandbox.id), 'layers', 'empty');
+    await mkdir(empty, { recursive: true });
+    await this.createBundle(plan, sandbox, {
+      image: { rootfs: { type: 'layers', diff_ids: [] } },
+      layers: [empty],
+      mountedLayers: new Map(),
+    });
+    const pause = await this.processOf(plan);
+    await pause.start().finally(() => pause.close());
+  }
+
+  private async stopPause({ id }: SandboxRecord): Promise<void> {
+    const pause = await this.processOf({ id });
+    if (await pause.shimLives()) {
+      await pause.signal('SIGKILL');
+      await pause.wait();
+    }
+    await this.removeContainer({ id });
+  }
+
+  private async processOf({
+    id,
+    logPath = '',
+    config,
+  }: Partial<ContainerPlan> & { id: string }): Promise<ContainerProcess> {
+    const { tty = false, stdin = false, stdinOnce = false } = config ?? {};
+    const { runc, wrapper } = await this.launchOf(id);
+    const options = { id, folder: this.folderOf(id), logPath, tty, stdin, stdinOnce, wrapper };
+    return new ContainerProcess(options, runc, this.host, this.processes);
+  }
+
+  /** The process namespace of the pod or of another container, where the container has none of its own. */
+  private async joinedPids({ config }: ContainerPlan, sandbox: SandboxRecord): Promise<{ pid?: string }> {
     const options = config.linux?.securityContext?.namespaceOptions;
-    if (options?.pid !== namespaceModes.target) return {};
-    const target = this.running.get(options.targetId);
-    if (!target) throw new CriError('unknown', `target container "${options.targetId}" is not running`);
+    const ofPod = options?.pid === namespaceModes.pod && sharesProcesses(sandbox);
+    if (!ofPod && options?.pid !== namespaceModes.target) return {};
+    const id = ofPod ? sandbox.id : options.targetId;
+    const target = ofPod ? await this.processOf({ id }) : this.running.get(id);
+    if (!target || !(await target.shimLives()))
+      throw new CriError('unknown', `target container "${id}" is not running`);
     return { pid: `/proc/${await target.pid()}/ns/pid` };
   }
 
-  private async devicesOf(config: cri.ContainerConfig): Promise<SpecDevice[]> {
-    const devices: SpecDevice[] = [];
-    for (const { hostPath, containerPath } of config.devices) {
-      const { rdev, mode } = await stat(hostPath);
-      const type = (mode & 0o170000) === 0o060000 ? 'b' : 'c';
-      devices.push({
-        path: containerPath,
-        type,
-        major: (rdev >> 8) & 0xfff,
-        minor: (rdev & 0xff) | ((rdev >> 12) & 0xfff00),
-      });
-    }
-    return devices;
+  private async hostnameOf({ config }: SandboxRecord): Promise<string> {
+    const uts = this.config.nodeNamespaces?.uts;
+    if (config.hostname || !uts) return config.hostname || hostname();
+    this.nodeHostname ??= (await mustRun(this.processes, 'nsenter', [`--uts=${uts}`, 'uname', '-n'])).trim();
+    return this.nodeHostname;
+  }
+
+  private async launchOf(id: string): Promise<Launch> {
+    return (await this.bundleOf(id).launch()) ?? { runc: this.runc };
+  }
+
+  private bundleOf(id: string): ContainerBundle {
+    return new ContainerBundle(this.folderOf(id), this.processes);
   }
 
   private folderOf(id: string): string {
@@ -292,13 +365,8 @@ class RuncDriver implements RuntimeDriver {
       `${this.config.cgroupParent}/pod${sandbox.config.metadata?.uid || sandbox.id}`
     );
   }
-
-  private cgroupOf(containerId: string, sandbox: SandboxRecord): string {
-    return join(this.cgroupParent(sandbox), containerId);
-  }
 }
 
-/** As containerd: a mount of what does not exist is a mount of an empty folder. */
-async function makeMissing(path: string): Promise<void> {
-  if (!(await exists(path))) await mkdir(path, { recursive: true });
+function sharesProcesses({ config }: SandboxRecord): boolean {
+  return config.linux?.securityContext?.namespaceOptions?.pid === namespaceModes.pod;
 }

@@ -1,32 +1,37 @@
 import { mkdir, rm, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { namespaceModes } from '@orrery/cri';
-import type { Processes } from '@orrery/runtime';
+import { text } from 'node:stream/consumers';
+import { CriError, namespaceModes } from '@orrery/cri';
+import type { StreamingProcesses } from '@orrery/runtime';
 import type { SandboxRecord } from '../cri-service/records.ts';
 import { mountTmpfs, mustRun, unmount } from '../mounts/mounts.driver.ts';
+import { type IdRanges, idRangesOf } from '../security/user-namespace.ts';
 
 /** What statfs says of a bound namespace file. */
 const namespaceFileSystem = 0x6e736673;
-/** What a pod's own network begins with. */
-const nameAndLoopback = '[ -z "$1" ] || busybox hostname "$1"; busybox ip link set lo up';
+/** What a pod's own network begins with. As with containerd, every user may listen on low ports and ping, where the machine lets us say so. */
+const nameAndLoopback = `[ -z "$1" ] || busybox hostname -- "$1"
+echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start
+echo 0 2147483647 >/proc/sys/net/ipv4/ping_group_range
+busybox ip link set lo up`;
 const shmBytes = 64 * 1024 * 1024;
 
 /** A pod's namespaces and shared files. The namespaces are bound to files and need no process to hold them. */
 export class SandboxNamespaces {
   constructor(
     private readonly folder: string,
-    private readonly processes: Processes,
+    private readonly processes: StreamingProcesses,
   ) {}
 
   folderOf(id: string): string {
     return join(this.folder, id);
   }
 
-  async create(sandbox: SandboxRecord): Promise<void> {
+  async create(sandbox: SandboxRecord, nodeHostname: string): Promise<void> {
     const folder = this.folderOf(sandbox.id);
     await mkdir(join(folder, 'shm'), { recursive: true });
     const { hostname, dnsConfig } = sandbox.config;
-    await writeFile(join(folder, 'hostname'), `${hostname}\n`);
+    await writeFile(join(folder, 'hostname'), `${hostname || nodeHostname}\n`);
     await writeFile(join(folder, 'hosts'), `127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost\n`);
     await writeFile(join(folder, 'resolv.conf'), resolvConf(dnsConfig));
     await mountTmpfs(this.processes, join(folder, 'shm'), shmBytes);
@@ -37,16 +42,39 @@ export class SandboxNamespaces {
     }
     if (args.length === 0) return;
     const inside = this.onHostNetwork(sandbox) ? 'true' : nameAndLoopback;
-    await mustRun(this.processes, 'unshare', [...args, 'busybox', 'sh', '-c', inside, 'sh', hostname]);
+    const command = ['busybox', 'sh', '-c', inside, 'sh', hostname];
+    const ranges = idRangesOf(sandbox.config);
+    if (ranges) await this.createMapped(args, ranges);
+    await mustRun(this.processes, ranges ? 'nsenter' : 'unshare', [
+      ...args.filter((arg) => !arg.startsWith('--user')),
+      ...command,
+    ]);
+  }
+
+  /** Ids are mapped from outside, through a process that waits inside. */
+  private async createMapped(namespaces: readonly string[], { uids, gids }: IdRanges): Promise<void> {
+    const child = await this.processes.stream('unshare', [...namespaces, 'sh', '-c', 'echo; read end']);
+    const problem = text(child.stderr);
+    try {
+      const { done } = await child.stdout[Symbol.asyncIterator]().next();
+      if (done) throw new CriError('unknown', `failed to create user namespace: ${(await problem).trim()}`);
+      await writeFile(`/proc/${child.pid}/uid_map`, `0 ${uids.hostId} ${uids.length}`);
+      await writeFile(`/proc/${child.pid}/gid_map`, `0 ${gids.hostId} ${gids.length}`);
+    } finally {
+      child.stdin.destroy();
+      child.stdout.destroy();
+      await Promise.all([child.exited, problem]);
+    }
   }
 
   /** Namespace files by OCI type; the host's namespaces have none. */
-  pathsOf(sandbox: SandboxRecord): { network?: string; uts?: string; ipc?: string } {
+  pathsOf(sandbox: SandboxRecord): { network?: string; uts?: string; ipc?: string; user?: string } {
     const folder = this.folderOf(sandbox.id);
     const hostIpc = sandbox.config.linux?.securityContext?.namespaceOptions?.ipc === namespaceModes.node;
     return {
       ...(!this.onHostNetwork(sandbox) && { network: join(folder, 'net'), uts: join(folder, 'uts') }),
       ...(!hostIpc && { ipc: join(folder, 'ipc') }),
+      ...(idRangesOf(sandbox.config) && { user: join(folder, 'user') }),
     };
   }
 

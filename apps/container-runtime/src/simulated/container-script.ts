@@ -17,8 +17,13 @@ export interface ContainerScript {
   readonly logEvery: Milliseconds | undefined;
   /** Probes fail before that time after the start; `never`: always. */
   readonly readyAfter: Milliseconds | 'never';
-  /** Memory that usage shows. */
-  readonly memoryBytes: number;
+  /** Memory that usage shows; over its limit, the container is killed. */
+  readonly memoryBytes: number | undefined;
+  /** Thousandths of a core that it would use without a limit. */
+  readonly milliCores: number;
+  /** Size of its writable layer. */
+  readonly diskBytes: number;
+  readonly processes: number;
 }
 
 const prefix = 'simulation.orrery.dev/';
@@ -39,7 +44,10 @@ export function readContainerScript(container: string, annotations: Readonly<Rec
     logLines: log === undefined ? [] : log.split('\n'),
     logEvery: time('log-every'),
     readyAfter: value('ready-after') === 'never' || value('ready') === 'false' ? 'never' : (time('ready-after') ?? 0),
-    memoryBytes: count('memory-bytes') ?? 8 * 1024 * 1024,
+    memoryBytes: count('memory-bytes'),
+    milliCores: parseMilliCores(value('cpu')) ?? 10,
+    diskBytes: count('disk-bytes') ?? 0,
+    processes: count('processes') ?? 1,
   };
 }
 
@@ -69,4 +77,9 @@ export function parseDuration(text: string | undefined): Milliseconds | undefine
 
 function parseCount(text: string | undefined): number | undefined {
   return text !== undefined && /^\d+$/.test(text) ? Number(text) : undefined;
+}
+
+/** `250m`, `1.5`. */
+function parseMilliCores(text = ''): number | undefined {
+  return /^\d{1,9}(m|\.\d+)?$/.test(text) ? Number.parseFloat(text) * (text.endsWith('m') ? 1 : 1000) : undefined;
 }

@@ -1,4 +1,5 @@
 import { CriError, runsToCompletionAnnotation } from '@orrery/cri';
+import type * as cri from '@orrery/proto/cri';
 import type { Host, Timer } from '@orrery/runtime';
 import type { ContainerExit, ContainerRecord, Nanoseconds } from '../cri-service/records.ts';
 import { nowNanoseconds } from '../cri-service/runtime-context.ts';
@@ -18,6 +19,8 @@ export class SimulatedContainer {
   /** Undefined: the program finds its input at its end. */
   private readonly input: SimulatedInput | undefined;
   private startedMs: number | undefined;
+  /** Processor time used up to the last change of the limit, and the pace since. */
+  private cpu = { nanoseconds: 0, at: 0, milliCores: 0 };
 
   constructor(
     private readonly host: Host,
@@ -60,6 +63,23 @@ export class SimulatedContainer {
     else if (exitAfter !== undefined && crashes === undefined) this.later(exitAfter, () => this.end(exitCode ?? 0));
     else if (argv.length > 0) void this.runToEnd(argv);
     else if (this.runsToCompletion) this.later(0, () => this.end(0));
+  }
+
+  get cpuNanoseconds(): number {
+    const { nanoseconds, at, milliCores } = this.cpu;
+    return Math.floor(nanoseconds + (Math.floor(this.host.clock.now()) - at) * milliCores * 1000);
+  }
+
+  /** From now on the CPU limit throttles it, and the memory limit kills it. */
+  limit(resources: cri.LinuxContainerResources | undefined): void {
+    if (!this.running) return;
+    const { cpuQuota = 0n, cpuPeriod, memoryLimitInBytes = 0n } = resources ?? {};
+    const allowed =
+      cpuQuota > 0n ? (Number(cpuQuota) * 1000) / Number(cpuPeriod || 100_000n) : Number.POSITIVE_INFINITY;
+    const milliCores = Math.min(allowed, this.script.milliCores);
+    this.cpu = { nanoseconds: this.cpuNanoseconds, at: Math.floor(this.host.clock.now()), milliCores };
+    if (memoryLimitInBytes > 0n && (this.script.memoryBytes ?? 0) > memoryLimitInBytes)
+      this.later(0, () => this.end(137, true));
   }
 
   signal(name: string): void {
@@ -172,13 +192,12 @@ export class SimulatedContainer {
     this.timers.add(this.host.timers.after(delay, act));
   }
 
-  private end(exitCode: number): void {
+  private end(exitCode: number, oomKilled = this.script.oomKilled && exitCode !== 0): void {
     if (this.over.signal.aborted) return;
     this.over.abort();
     this.input?.end();
     for (const timer of this.timers) timer.cancel();
     this.timers.clear();
-    const oomKilled = this.script.oomKilled && exitCode !== 0;
     const exit: ContainerExit = {
       finishedAt: nowNanoseconds(this.host),
       exitCode: oomKilled ? 137 : exitCode,

@@ -1,4 +1,5 @@
 import { CriError, namespaceModes } from '@orrery/cri';
+import type * as cri from '@orrery/proto/cri';
 import type { Host, InterfaceCounters } from '@orrery/runtime';
 import type { ContainerExit, ContainerRecord, CreatedContainer, SandboxRecord } from '../cri-service/records.ts';
 import type {
@@ -9,6 +10,7 @@ import type {
   ProcessIo,
   RuntimeDriver,
 } from '../cri-service/runtime-driver.ts';
+import { defaultHandlers, wellKnownRuntimes } from '../cri-service/runtime-handlers.ts';
 import { readContainerScript } from './container-script.ts';
 import { type HostFolder, pathOnDisk } from './host-folder.ts';
 import { PodAddressPool } from './pod-address-pool.ts';
@@ -31,11 +33,19 @@ export interface SimulatedDriverOptions {
   readonly volumes: HostFolder | undefined;
 }
 
+/** A simulated node has every runtime that clusters commonly have. */
+const handlers = [...defaultHandlers, ...wellKnownRuntimes, 'gvisor', 'kata', 'nvidia'].map((name) => ({
+  name,
+  features: { recursiveReadOnlyMounts: true, userNamespaces: true },
+}));
+const usualMemoryBytes = 8 * 1024 * 1024;
+
 /** Pods with scripted behaviour: no root, no images, no resource of the operating system. Nothing survives its process. */
 export class SimulatedDriver implements RuntimeDriver {
   readonly runtimeName = 'orrery-simulated';
   readonly runtimeVersion = '0.1.0';
   readonly durable = false;
+  readonly handlers = handlers;
   readonly images: SimulatedImages;
   private readonly containers = new Map<string, SimulatedContainer>();
   private readonly containersOfSandbox = new Map<string, Set<string>>();
@@ -115,7 +125,9 @@ export class SimulatedDriver implements RuntimeDriver {
       user: {
         uid: Number(context?.runAsUser?.value ?? simulatedUser),
         gid: Number(context?.runAsGroup?.value ?? 0n),
-        supplementalGroups: (context?.supplementalGroups ?? []).map(Number),
+        supplementalGroups: [
+          ...new Set([context?.runAsGroup?.value ?? 0n, ...(context?.supplementalGroups ?? [])]),
+        ].map(Number),
       },
     };
   }
@@ -123,6 +135,7 @@ export class SimulatedDriver implements RuntimeDriver {
   async startContainer(container: ContainerRecord): Promise<{ startedAt: bigint }> {
     const simulated = this.container(container);
     await simulated.start();
+    simulated.limit(container.resources);
     return { startedAt: simulated.startedAt };
   }
 
@@ -139,26 +152,26 @@ export class SimulatedDriver implements RuntimeDriver {
     for (const siblings of this.containersOfSandbox.values()) siblings.delete(id);
   }
 
-  async updateContainerResources(): Promise<void> {}
+  async updateContainerResources(container: ContainerRecord, resources: cri.LinuxContainerResources): Promise<void> {
+    this.container(container).limit(resources);
+  }
 
   async reopenContainerLog(container: ContainerRecord): Promise<void> {
     await this.container(container).reopenLog();
   }
 
-  /** One hundredth of a core since the start. */
   async containerUsage(container: ContainerRecord): Promise<ContainerUsage> {
     const simulated = this.container(container);
-    const ran = BigInt(Math.floor(this.host.clock.now())) * 1_000_000n - simulated.startedAt;
-    const memory = simulated.running ? BigInt(simulated.script.memoryBytes) : 0n;
+    const memory = simulated.running ? BigInt(simulated.script.memoryBytes ?? usualMemoryBytes) : 0n;
     return {
-      cpuNanoseconds: simulated.running ? ran / 100n : 0n,
+      cpuNanoseconds: simulated.running ? BigInt(simulated.cpuNanoseconds) : 0n,
       memoryWorkingSetBytes: memory,
       memoryUsageBytes: memory,
       memoryRssBytes: memory,
-      writableLayerBytes: 0n,
+      writableLayer: { bytes: simulated.script.diskBytes, inodes: 1 },
       pageFaults: simulated.running ? memory / 4096n : 0n,
       majorPageFaults: 0n,
-      processes: simulated.running ? 1 : 0,
+      processes: simulated.running ? simulated.script.processes : 0,
     };
   }
 

@@ -9,6 +9,7 @@ export const simulatedUser = 65_532;
 
 /** Every image exists, except those whose repository says that it does not. Its id follows from its reference. */
 export class SimulatedImages implements Images {
+  readonly folder = '/';
   private readonly images = new Map<string, ImageRecord>();
 
   constructor(private readonly host: Host) {}
@@ -53,7 +54,7 @@ export class SimulatedImages implements Images {
 
   async usage(): Promise<ImageUsage> {
     const sizes = [...this.images.values()].map((image) => image.sizeBytes);
-    return { folder: '/', usedBytes: sizes.reduce((sum, size) => sum + size, 0), inodesUsed: this.images.size };
+    return { folder: this.folder, usedBytes: sizes.reduce((sum, size) => sum + size, 0), inodesUsed: this.images.size };
   }
 }
 

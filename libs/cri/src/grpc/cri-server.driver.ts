@@ -16,6 +16,7 @@ import { toGrpcCode } from './status-codes.ts';
 
 /** As upstream's kubelet: large lists fit into one message. */
 const messageBytesMax = 16 * 1024 * 1024;
+const itemsPerPart = 50;
 
 /** Answers CRI v1 calls at the socket until stopped. Fails with `alreadyExists` where somebody else answers already. */
 export async function serveCri(path: string, implementation: Cri): Promise<{ stop(): Promise<void> }> {
@@ -30,11 +31,19 @@ export async function serveCri(path: string, implementation: Cri): Promise<{ sto
   const gone = new AbortController();
   server.addService(cri.RuntimeServiceService, {
     ...handlers(implementation, runtimeServiceMethods),
+    streamPodSandboxes: inParts(implementation, 'listPodSandbox', 'podSandboxes'),
+    streamContainers: inParts(implementation, 'listContainers', 'containers'),
+    streamContainerStats: inParts(implementation, 'listContainerStats', 'containerStats'),
+    streamPodSandboxStats: inParts(implementation, 'listPodSandboxStats', 'podSandboxStats'),
+    streamPodSandboxMetrics: inParts(implementation, 'listPodSandboxMetrics', 'podSandboxMetrics'),
     getContainerEvents: (call: ServerWritableStream<cri.GetEventsRequest, cri.ContainerEventResponse>) => {
       void streamEvents(call, implementation, gone.signal);
     },
   });
-  server.addService(cri.ImageServiceService, handlers(implementation, imageServiceMethods));
+  server.addService(cri.ImageServiceService, {
+    ...handlers(implementation, imageServiceMethods),
+    streamImages: inParts(implementation, 'listImages', 'images'),
+  });
   await new Promise<void>((resolve, reject) => {
     server.bindAsync(`unix:${path}`, ServerCredentials.createInsecure(), (error) =>
       error
@@ -64,6 +73,21 @@ function handlers(implementation: Cri, methods: readonly UnaryMethod[]): Untyped
       },
     ]),
   );
+}
+
+/** The streamed form of a list, for lists that one message cannot hold. `field`: where its messages have the items. */
+function inParts(implementation: Cri, list: UnaryMethod, field: string) {
+  return async (call: ServerWritableStream<unknown, unknown>) => {
+    try {
+      const answer = await (implementation[list] as AnyUnary).call(implementation, call.request);
+      const [items = []] = Object.values(answer as Record<string, unknown[]>);
+      for (let at = 0; at < items.length; at += itemsPerPart)
+        call.write({ [field]: items.slice(at, at + itemsPerPart) });
+      call.end();
+    } catch (error) {
+      call.emit('error', asStatus(error));
+    }
+  };
 }
 
 async function streamEvents(

@@ -1,0 +1,30 @@
+import { join } from 'node:path';
+import type { Processes } from '@orrery/runtime';
+import { defaultHandlers, wellKnownRuntimes } from '../cri-service/runtime-handlers.ts';
+import { exists } from '../files/exists.driver.ts';
+import type { Runc } from './container-process.driver.ts';
+
+/** The OCI runtimes of this machine by the handler that a RuntimeClass names. `configured`: handler → program. */
+export async function findHandlers(
+  runc: Runc,
+  configured: Readonly<Record<string, string>>,
+  processes: Processes,
+): Promise<Map<string, Runc>> {
+  const handlers = new Map(defaultHandlers.map((name) => [name, runc]));
+  for (const name of new Set([...wellKnownRuntimes, ...Object.keys(configured)])) {
+    const path = await findProgram(configured[name] ?? name);
+    if (path === undefined && name in configured)
+      throw new Error(`runtime handler "${name}": there is no program ${configured[name]}`);
+    if (path === undefined) continue;
+    const { stdout } = await processes.run(path, ['run', '--help']);
+    handlers.set(name, { path, stateFolder: `${runc.stateFolder}-${name}`, forgetsEnded: !stdout.includes('--keep') });
+  }
+  return handlers;
+}
+
+/** The file that a shell would run. */
+export async function findProgram(name: string): Promise<string | undefined> {
+  const paths = name.includes('/') ? [name] : (process.env.PATH ?? '').split(':').map((folder) => join(folder, name));
+  const found = await Promise.all(paths.map(exists));
+  return paths[found.indexOf(true)];
+}
