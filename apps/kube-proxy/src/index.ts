@@ -1,9 +1,10 @@
 import type { Service } from '@orrery/service';
-import { kubeProxyModule } from './kube-proxy.module.ts';
-import type { KubeProxyConfig } from './kube-proxy-config.ts';
+import { type KubeProxyConfig, statusPorts } from './kube-proxy-config.ts';
 
+export { cleanupKubeProxy } from './iptables-rules/iptables-plane.ts';
 export type { KubeProxyConfig } from './kube-proxy-config.ts';
-export { cleanupKubeProxy } from './proxier/proxier.ts';
+export { proxyModeObstacle } from './modes/mode-obstacle.ts';
+export { removeServiceRules } from './modes/remove-rules.ts';
 
 /** Carries traffic to services: from a cluster IP or node port to one of the endpoints. */
 export const kubeProxyService: Service<KubeProxyConfig> = {
@@ -15,16 +16,19 @@ export const kubeProxyService: Service<KubeProxyConfig> = {
     { group: '', resource: 'nodes' },
     { group: 'discovery.k8s.io', resource: 'endpointslices' },
   ],
-  settings: ({ containers, network }, { node }) => {
+  settings: ({ containers, network, proxyMode = 'iptables' }, { node }) => {
     // Nothing leads to simulated pods.
     if (containers === 'simulated') return undefined;
     const own = network.hosts?.[node];
     return {
       nodeName: node,
-      mode: 'iptables',
+      mode: proxyMode,
       clusterCidr: network.clusterCidr,
-      ...(own && { networkNamespace: own.namespaces.network }),
+      ...(network.ipv6 && { secondClusterCidr: network.ipv6.clusterCidr }),
+      ...statusPorts,
+      ...(own && { networkNamespace: own.namespaces.network, tunesConntrack: true }),
     };
   },
-  module: kubeProxyModule,
+  // Loaded only in clusters that run it.
+  module: async (config, context) => (await import('./kube-proxy.module.ts')).kubeProxyModule(config, context),
 };

@@ -1,4 +1,3 @@
-import { runService } from '@orrery/service';
-import { kubeProxyService } from './index.ts';
+import { runKubeProxy } from './run-kube-proxy.driver.ts';
 
-await runService(kubeProxyService);
+await runKubeProxy();

@@ -1,15 +1,16 @@
 import type { Milliseconds } from '@orrery/runtime';
 import { ensureJumps, type Jump, type PacketFilter } from './packet-filter.ts';
+import { inner, parseTables, RuleParts, type Tables } from './rule-parts.ts';
 
 /** How often services look whether another program, a firewall that reloads for example, has removed their rules. */
 export const ruleCheckInterval: Milliseconds = 30_000;
 
-/** Rules by chain, by table. */
-type Tables = Map<string, Map<string, string[]>>;
-
-/** Keeps one owner's chains in a packet filter, and writes only those that have changed. One call of `write` at a time. */
+/** Keeps one owner's chains in a packet filter, and writes only those that have changed. One call of `write` or `commit` at a time. */
 export class RuleKeeper {
-  private written: Tables = new Map();
+  private readonly parts = new RuleParts();
+  /** All chains as of the last commit; `isWritten` where that has succeeded. */
+  private readonly committed: Tables = new Map();
+  private isWritten = false;
   private isDoubted = true;
 
   /** `owned` tells the owner's chains by name. Each of the `jumps` is in place while its target exists. */
@@ -25,24 +26,49 @@ export class RuleKeeper {
   }
 
   /** `rules`: all of the owner's chains, as `iptables-restore` input. Its other chains are removed. Throws `PacketFilterError`. */
-  async write(rules: string): Promise<void> {
+  write(rules: string): Promise<void> {
+    this.set('', rules);
+    return this.commit();
+  }
+
+  /** Notes a part of the rules for the next `commit`; an empty text removes it. Parts that add to the same chain follow in the order of their names. */
+  set(part: string, rules: string): void {
+    this.parts.set(part, rules);
+  }
+
+  /** Writes the chains of the parts that have changed, without looking at the others. Throws `PacketFilterError`. */
+  async commit(): Promise<void> {
     const { filter, jumps, isDoubted } = this;
     this.isDoubted = false;
-    const wanted = parseTables(rules);
     try {
-      const present = isDoubted ? await this.look() : this.written;
+      const found = isDoubted ? await this.look() : undefined;
+      const changes = this.takeChanges();
+      const [present, wanted] = found ? [found, this.committed] : changes;
       for (const jump of jumps) if (hasTarget(present, jump) && !hasTarget(wanted, jump)) await filter.removeJump(jump);
       const input = difference(present, wanted);
       if (input !== '') await filter.restore(input);
       const unsure = jumps.filter((jump) => hasTarget(wanted, jump) && (isDoubted || !hasTarget(present, jump)));
       if (unsure.length > 0) await ensureJumps(filter, unsure);
-      this.written = wanted;
+      this.isWritten = true;
     } catch (error) {
       // Some tables may have been changed and others not.
-      this.written = new Map();
+      this.isWritten = false;
       this.isDoubted = true;
       throw error;
     }
+  }
+
+  /** The changed chains, before and after. */
+  private takeChanges(): [Tables, Tables] {
+    const [before, after]: [Tables, Tables] = [new Map(), new Map()];
+    for (const { table, chain, rules } of this.parts.takeChanges()) {
+      const chains = inner(this.committed, table);
+      const old = chains.get(chain);
+      if (old) inner(before, table).set(chain, old);
+      if (rules) for (const target of [chains, inner(after, table)]) target.set(chain, rules);
+      else chains.delete(chain);
+    }
+    return [before, after];
   }
 
   /** The owner's chains in the filter. iptables tells rules in words of its own, so a chain of the written length counts as unchanged. */
@@ -50,7 +76,7 @@ export class RuleKeeper {
     const tables = this.filter.save ? parseTables(await this.filter.save()) : new Map<string, Map<string, string[]>>();
     for (const [table, chains] of tables) {
       for (const [chain, { length }] of chains) {
-        const written = this.written.get(table)?.get(chain);
+        const written = this.isWritten ? this.committed.get(table)?.get(chain) : undefined;
         if (!this.owned(chain)) chains.delete(chain);
         else if (written?.length === length) chains.set(chain, written);
       }
@@ -66,21 +92,6 @@ export class RuleKeeper {
 
 function hasTarget(tables: Tables, { table, rule }: Jump): boolean {
   return tables.get(table)?.has(rule[rule.indexOf('-j') + 1] ?? '') ?? false;
-}
-
-function parseTables(text: string): Tables {
-  const tables: Tables = new Map();
-  let chains = new Map<string, string[]>();
-  for (const line of text.split('\n')) {
-    const [first = '', second = ''] = line.split(' ', 2);
-    if (first === '-A') chains.get(second)?.push(line);
-    else if (first.startsWith(':')) chains.set(first.slice(1), []);
-    else if (first.startsWith('*')) {
-      chains = new Map();
-      tables.set(first.slice(1), chains);
-    }
-  }
-  return tables;
 }
 
 /** The `iptables-restore --noflush` input that leads from one state to the other; empty where they are the same. */

@@ -1,4 +1,6 @@
 import type { EndpointSlice } from '@orrery/api/objects';
+import type { IpFamily } from '@orrery/packet-filter';
+import { addressIn } from '../service-ports/addresses.ts';
 import { type ServicePortName, servicePortName } from '../service-ports/service-ports.ts';
 
 /** An address that serves a port of a service. */
@@ -12,26 +14,33 @@ export interface Endpoint {
   readonly terminating: boolean;
   /** On this node. */
   readonly local: boolean;
+  /** Known to be on another node. A slice that was written by hand may name none. */
+  readonly elsewhere?: boolean;
   /** The nodes and zones whose traffic it is meant for. */
   readonly forNodes?: readonly string[] | undefined;
   readonly forZones?: readonly string[] | undefined;
 }
 
 /** Endpoints of each service port, each address once, sorted by address. */
-export function endpointsByPort(slices: readonly EndpointSlice[], nodeName: string): Map<ServicePortName, Endpoint[]> {
+export function endpointsByPort(
+  slices: readonly EndpointSlice[],
+  nodeName: string,
+  family: IpFamily,
+): Map<ServicePortName, Endpoint[]> {
   const byPort = new Map<ServicePortName, Map<string, Endpoint>>();
   for (const slice of slices) {
     const service = slice.metadata.labels?.['kubernetes.io/service-name'];
-    if (service === undefined || slice.addressType !== 'IPv4') continue;
+    if (service === undefined || slice.addressType !== family) continue;
     if (slice.metadata.labels?.['service.kubernetes.io/headless'] !== undefined) continue;
     for (const port of slice.ports ?? []) {
-      if (port.port === undefined) continue;
+      // The API does not check this number, and one wrong rule would fail those of all services.
+      if (port.port === undefined || port.port < 1 || port.port > 65_535) continue;
       const name = servicePortName(slice.metadata.namespace ?? '', service, port.name ?? '');
       const endpoints = byPort.get(name) ?? new Map<string, Endpoint>();
       byPort.set(name, endpoints);
       for (const endpoint of slice.endpoints ?? []) {
         const { ready = true, serving = ready, terminating = false } = endpoint.conditions ?? {};
-        const ip = endpoint.addresses[0];
+        const ip = addressIn(family, endpoint.addresses[0] ?? '');
         if (ip === undefined) continue;
         const local = endpoint.nodeName === nodeName;
         const forNodes = endpoint.hints?.forNodes?.map((hint) => hint.name);
@@ -43,6 +52,7 @@ export function endpointsByPort(slices: readonly EndpointSlice[], nodeName: stri
           serving,
           terminating,
           local,
+          elsewhere: !local && endpoint.nodeName !== undefined,
           forNodes,
           forZones,
         });

@@ -1,24 +1,29 @@
-import type { Endpoint } from '../endpoints/endpoints.ts';
-import type { ServicePort, ServicePortName } from '../service-ports/service-ports.ts';
+import type { RoutedPort } from '../service-ports/routed-ports.ts';
+import type { HttpAnswer } from './http-port.ts';
 
 /** What a load balancer is told about a service with `externalTrafficPolicy: Local`. */
 export interface HealthCheck {
   readonly service: { readonly namespace: string; readonly name: string };
-  /** Addresses of its ready endpoints on this node. */
-  readonly local: Set<string>;
+  readonly port: number;
+  /** Its ready endpoints on this node. */
+  readonly localEndpoints: number;
 }
 
-/** By `healthCheckNodePort`. */
-export function healthChecks(
-  ports: readonly ServicePort[],
-  endpoints: ReadonlyMap<ServicePortName, readonly Endpoint[]>,
-): Map<number, HealthCheck> {
-  const checks = new Map<number, HealthCheck>();
-  for (const port of ports.filter(({ healthCheckNodePort }) => healthCheckNodePort > 0)) {
-    const [namespace = '', name = ''] = port.name.split(/[/:]/);
-    const check = checks.get(port.healthCheckNodePort) ?? { service: { namespace, name }, local: new Set<string>() };
-    checks.set(port.healthCheckNodePort, check);
-    for (const { ip, local, ready } of endpoints.get(port.name) ?? []) if (local && ready) check.local.add(ip);
-  }
-  return checks;
+/** `byFamily`: the service's ports in each IP family. A pod with two addresses counts once. */
+export function healthCheck(
+  service: HealthCheck['service'],
+  byFamily: readonly RoutedPort[][],
+): HealthCheck | undefined {
+  const port = byFamily.flat()[0]?.healthCheckNodePort;
+  if (!port) return undefined;
+  const readyIps = ({ local }: RoutedPort) => local.filter(({ ready }) => ready).map(({ ip }) => ip);
+  return { service, port, localEndpoints: Math.max(...byFamily.map((ports) => new Set(ports.flatMap(readyIps)).size)) };
+}
+
+export function healthAnswer({ service, localEndpoints }: HealthCheck, serviceProxyHealthy: boolean): HttpAnswer {
+  return {
+    status: localEndpoints > 0 && serviceProxyHealthy ? 200 : 503,
+    headers: { 'X-Load-Balancing-Endpoint-Weight': localEndpoints },
+    body: { service, localEndpoints, serviceProxyHealthy },
+  };
 }

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Endpoint } from '../endpoints/endpoints.ts';
+import { hostPort } from '../service-ports/addresses.ts';
 import type { ServicePort } from '../service-ports/service-ports.ts';
 
 const base32Alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
@@ -18,7 +19,7 @@ export const externalChain = (port: ServicePort): string => `KUBE-EXT-${hash(por
 
 /** One endpoint of a service port. */
 export const endpointChain = (port: ServicePort, endpoint: Endpoint): string =>
-  `KUBE-SEP-${hash(port.name, port.protocol, `${endpoint.ip}:${endpoint.port}`)}`;
+  `KUBE-SEP-${hash(port.name, port.protocol, hostPort(endpoint))}`;
 
 export function isDynamicChain(chain: string): boolean {
   return dynamicPrefixes.some((prefix) => chain.startsWith(prefix));

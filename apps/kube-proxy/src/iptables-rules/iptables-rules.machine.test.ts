@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { ensureJumps, IptablesPacketFilter } from '@orrery/packet-filter';
 import { type Processes, systemProcesses } from '@orrery/runtime';
-import { cleanupKubeProxy } from '../proxier/proxier.ts';
 import { isDynamicChain } from './chain-names.ts';
 import { jumps } from './fixed-chains.ts';
+import { cleanupKubeProxy } from './iptables-plane.ts';
 
 const folder = join(import.meta.dirname, 'testdata');
 const golden = readdirSync(folder).filter((name) => name.endsWith('.golden.txt'));

@@ -1,16 +1,10 @@
-import { type Endpoint, nearEndpoints, type Topology, usableEndpoints } from '../endpoints/endpoints.ts';
-import type { ServicePort, ServicePortName } from '../service-ports/service-ports.ts';
+import { familyOf } from '@orrery/packet-filter';
+import type { Endpoint } from '../endpoints/endpoints.ts';
+import { hostPort } from '../service-ports/addresses.ts';
+import type { RoutedPort } from '../service-ports/routed-ports.ts';
+import type { ServicePort } from '../service-ports/service-ports.ts';
 import { clusterChain, endpointChain, externalChain, localChain } from './chain-names.ts';
 import { masqueradeMark } from './fixed-chains.ts';
-
-/** What the rules of a node are made from. */
-export interface RuleInput {
-  readonly ports: readonly ServicePort[];
-  readonly endpoints: ReadonlyMap<ServicePortName, readonly Endpoint[]>;
-  /** Pod addresses: what comes from elsewhere to a cluster IP is masqueraded. */
-  readonly clusterCidr: string;
-  readonly topology: Topology;
-}
 
 /** Chain declarations and rules of one table, in the order in which they are evaluated. */
 interface TableRules {
@@ -18,8 +12,8 @@ interface TableRules {
   readonly rules: string[];
 }
 
-/** The whole of kube-proxy's rules as `iptables-restore --noflush` input. Structure and names of chains are upstream's. */
-export function iptablesRules(input: RuleInput): string {
+/** The rules of a node without services, as `iptables-restore --noflush` input. Structure and names of chains are upstream's. */
+export function commonRules(clusterCidr: string): string {
   const filter: TableRules = { chains: new Set(['KUBE-SERVICES', 'KUBE-NODEPORTS', 'KUBE-FORWARD']), rules: [] };
   const nat: TableRules = {
     chains: new Set(['KUBE-SERVICES', 'KUBE-NODEPORTS', 'KUBE-POSTROUTING', 'KUBE-MARK-MASQ']),
@@ -36,27 +30,30 @@ export function iptablesRules(input: RuleInput): string {
     `-A KUBE-POSTROUTING ${comment('kubernetes service traffic requiring SNAT')} -j MASQUERADE`,
     `-A KUBE-MARK-MASQ -j MARK --or-mark ${masqueradeMark}`,
   );
-  for (const port of input.ports) {
-    const all = input.endpoints.get(port.name) ?? [];
-    const endpoints = nearEndpoints(all, input.topology);
-    // Chosen among this node's alone: its last endpoint serves while it terminates, even where other nodes have ready ones.
-    const local = usableEndpoints(all.filter((endpoint) => endpoint.local));
-    addPort({ filter, nat }, port, endpoints, local, input.clusterCidr);
-  }
+  // IPv6 cannot route from loopback to a pod: such a connection would hang.
+  const reachable = familyOf(clusterCidr) === 'IPv6' ? '! -d ::1/128 ' : '';
   nat.rules.push(
     `-A KUBE-SERVICES ${comment('kubernetes service nodeports; NOTE: this must be the last rule in this chain')} ` +
-      '-m addrtype --dst-type LOCAL -j KUBE-NODEPORTS',
+      `${reachable}-m addrtype --dst-type LOCAL -j KUBE-NODEPORTS`,
   );
+  return `${table('filter', filter)}${table('nat', nat)}`;
+}
+
+/** One service's chains, and its rules in the common ones. What comes to a cluster IP from outside `clusterCidr` is masqueraded. */
+export function serviceRules(ports: readonly RoutedPort[], clusterCidr: string): string {
+  if (ports.length === 0) return '';
+  const filter: TableRules = { chains: new Set(), rules: [] };
+  const nat: TableRules = { chains: new Set(), rules: [] };
+  for (const port of ports) addPort({ filter, nat }, port, clusterCidr);
   return `${table('filter', filter)}${table('nat', nat)}`;
 }
 
 function addPort(
   { filter, nat }: { filter: TableRules; nat: TableRules },
-  port: ServicePort,
-  endpoints: readonly Endpoint[],
-  local: readonly Endpoint[],
+  port: RoutedPort,
   clusterCidr: string,
 ): void {
+  const { cluster: endpoints, local } = port;
   const inside = port.internalLocal ? local : endpoints;
   const outside = port.externalLocal ? local : endpoints;
   const insideChain = port.internalLocal ? localChain(port) : clusterChain(port);
@@ -168,7 +165,7 @@ function addEndpoint(nat: TableRules, port: ServicePort, endpoint: Endpoint): vo
   const affinity = port.affinitySeconds > 0 ? `-m recent --name ${chain} --set ` : '';
   nat.rules.push(
     `-A ${chain} ${comment(port.name)} -s ${endpoint.ip} -j KUBE-MARK-MASQ`,
-    `-A ${chain} ${comment(port.name)} ${affinity}${match(port)} -j DNAT --to-destination ${endpoint.ip}:${endpoint.port}`,
+    `-A ${chain} ${comment(port.name)} ${affinity}${match(port)} -j DNAT --to-destination ${hostPort(endpoint)}`,
   );
 }
 
@@ -179,5 +176,4 @@ function table(name: string, { chains, rules }: TableRules): string {
 
 const comment = (text: string): string => `-m comment --comment "${text}"`;
 const match = (port: ServicePort): string => `-p ${port.protocol} -m ${port.protocol}`;
-const arrow = (port: ServicePort, endpoint: Endpoint): string =>
-  comment(`${port.name} -> ${endpoint.ip}:${endpoint.port}`);
+const arrow = (port: ServicePort, endpoint: Endpoint): string => comment(`${port.name} -> ${hostPort(endpoint)}`);

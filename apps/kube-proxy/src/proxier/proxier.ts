@@ -1,108 +1,141 @@
-import { EndpointSlice, Node, Service } from '@orrery/api/objects';
-import { CoalescedSync, type Informer, type Informers } from '@orrery/client';
-import { type PacketFilter, RuleKeeper, removeChains, ruleCheckInterval } from '@orrery/packet-filter';
-import type { Host } from '@orrery/runtime';
-import { Startup } from '@orrery/service';
-import { endpointsByPort } from '../endpoints/endpoints.ts';
-import { HealthCheckPorts } from '../health-checks/health-check-ports.driver.ts';
-import { healthChecks } from '../health-checks/health-checks.ts';
-import { isDynamicChain } from '../iptables-rules/chain-names.ts';
-import { fixedChains, jumps } from '../iptables-rules/fixed-chains.ts';
-import { iptablesRules } from '../iptables-rules/iptables-rules.ts';
-import { servicePorts } from '../service-ports/service-ports.ts';
-import type { FlowCleaner } from '../udp-flows/flow-cleaner.ts';
-import { udpFronts } from '../udp-flows/stale-flows.ts';
+import { type ClusterSource, CoalescedSync, createInformers, type Informers } from '@orrery/client';
+import { familyOf, type IpFamily, ruleCheckInterval } from '@orrery/packet-filter';
+import { inNetwork, systemProcesses } from '@orrery/runtime';
+import { type MetricsRegistry, Startup } from '@orrery/service';
+import { type HealthCheck, healthAnswer, healthCheck } from '../health-checks/health-checks.ts';
+import type { HttpPort } from '../health-checks/http-port.ts';
+import { HttpPorts } from '../health-checks/http-ports.driver.ts';
+import { ProxyStatus } from '../health-checks/proxy-status.ts';
+import type { ActiveConfig } from '../kube-proxy-config.ts';
+import type { DataPlane } from '../modes/data-plane.ts';
+import { dataPlane } from '../modes/data-planes.ts';
+import { proxyModeObstacle } from '../modes/mode-obstacle.ts';
+import { NodePrograms } from '../node-programs/node-programs.ts';
+import { ServiceChanges } from './service-changes.ts';
+import { settleIn } from './settle-in.ts';
 
-/** What a proxier works with. */
-export interface ProxierParts {
-  readonly nodeName: string;
-  readonly clusterCidr: string;
-  readonly informers: Informers;
-  readonly packetFilter: PacketFilter;
-  readonly flows: FlowCleaner | undefined;
-  readonly networkNamespace: string | undefined;
-  readonly host: Host;
-}
-
-/** Keeps the node's packet filter as services and their endpoints want it. */
+/** Keeps the node's data planes, one for each IP family, as services and their endpoints want them. */
 export class Proxier {
   readonly checkName = 'rules';
-  private readonly services: Informer<Service>;
-  private readonly slices: Informer<EndpointSlice>;
-  private readonly sync: CoalescedSync;
+  readonly metrics: MetricsRegistry;
   private readonly startup = new Startup();
-  private readonly node: Informer<Node>;
-  private readonly rules: RuleKeeper;
-  private readonly healthPorts: HealthCheckPorts;
+  private readonly informers: Informers;
+  private readonly changes: ServiceChanges;
+  private readonly programs: NodePrograms;
+  private readonly planes = new Map<IpFamily, DataPlane>();
+  private readonly checks = new Map<string, HealthCheck>();
+  private readonly status: ProxyStatus;
+  private readonly httpPorts: HttpPorts;
+  private readonly sync: CoalescedSync;
+  /** Follows each `sync`. It starts programs for which neither rules nor the start should wait. */
+  private readonly followUp: CoalescedSync;
+  private settling: Promise<void> | undefined;
 
-  constructor(private readonly parts: ProxierParts) {
-    this.services = parts.informers.for(Service);
-    this.slices = parts.informers.for(EndpointSlice);
-    this.node = parts.informers.for(Node, { fieldSelector: `metadata.name=${parts.nodeName}` });
-    this.rules = new RuleKeeper(parts.packetFilter, isOwnChain, jumps);
-    this.healthPorts = new HealthCheckPorts(
-      parts.networkNamespace,
-      () => this.sync.problem === undefined,
-      parts.host.logger,
-    );
-    this.sync = new CoalescedSync(() => this.apply(), parts.host.timers, parts.host.logger);
+  constructor(
+    private readonly config: ActiveConfig,
+    private readonly source: ClusterSource,
+  ) {
+    const { timers, logger, clock, processes = systemProcesses } = source.host;
+    this.informers = createInformers(source);
+    this.changes = new ServiceChanges(this.informers, config.nodeName);
+    this.programs = new NodePrograms(processes, inNetwork(config.networkNamespace));
+    this.status = new ProxyStatus(config.mode, clock);
+    this.metrics = this.status.metrics;
+    this.httpPorts = new HttpPorts(config.networkNamespace, logger);
+    this.sync = new CoalescedSync(() => this.apply(), timers, logger);
+    this.followUp = new CoalescedSync(() => this.afterRules(), timers, logger);
   }
 
   /** Resolves when the rules for what exists now have been tried. */
   async onApplicationBootstrap(): Promise<void> {
-    const { services, slices, sync, startup } = this;
-    await startup.run(this.parts.informers);
-    await startup.run(this.healthPorts);
-    await startup.run(sync);
-    await startup.run(services.onChange(() => sync.request()));
-    await startup.run(slices.onChange(() => sync.request()));
-    await startup.run(
-      this.node.onChange(({ previous, current }) => {
-        if (zoneOf(previous) !== zoneOf(current)) sync.request();
-      }),
-    );
+    const { sync, startup, source } = this;
+    await startup.run({ stop: () => source.close() });
+    await this.openPlanes();
+    for (const part of [this.informers, this.httpPorts, this.followUp, sync]) await startup.run(part);
+    await this.changes.follow(startup, () => sync.request());
     const check = (): void => {
-      this.rules.doubt();
+      for (const part of [...this.planes.values(), this.httpPorts]) part.doubt();
       sync.request();
     };
     await startup.open(
-      async () => this.parts.host.timers.every(ruleCheckInterval, check),
+      async () => source.host.timers.every(ruleCheckInterval, check),
       (timer) => timer.cancel(),
     );
     sync.request();
     await sync.settled();
   }
 
-  /** Leaves the rules in place: connections go on while the proxy restarts. `cleanupKubeProxy` takes them away. */
+  /** Leaves the rules in place: connections go on while the proxy restarts. `removeServiceRules` takes them away. */
   beforeApplicationShutdown(): Promise<void> {
     return this.startup.stop();
   }
 
   health(): string | undefined {
-    return this.parts.informers.problem ?? this.sync.problem;
+    return this.informers.problem ?? this.sync.problem;
+  }
+
+  private async openPlanes(): Promise<void> {
+    const { programs, config } = this;
+    const obstacle = await proxyModeObstacle(config.mode, programs.processes);
+    if (obstacle) throw new Error(obstacle);
+    const parts = { programs, logger: this.source.host.logger, onLoss: () => this.sync.request() };
+    for (const clusterCidr of [config.clusterCidr, config.secondClusterCidr ?? []].flat()) {
+      const plane = await dataPlane(config.mode, { ...parts, clusterCidr, packetFilter: config.packetFilter });
+      this.planes.set(familyOf(clusterCidr), plane);
+      await this.startup.run(plane);
+    }
   }
 
   private async apply(): Promise<void> {
-    const { nodeName, clusterCidr, flows } = this.parts;
-    const ports = servicePorts(this.services.lister.list());
-    const endpoints = endpointsByPort(this.slices.lister.list(), nodeName);
-    const topology = { nodeName, zone: zoneOf(this.node.lister.get({ namespace: '', name: nodeName })) };
-    await this.rules.write(iptablesRules({ ports, endpoints, clusterCidr, topology }));
-    await flows?.clean(udpFronts(ports, endpoints));
-    await this.healthPorts.serve(healthChecks(ports, endpoints));
+    const { changes } = this;
+    const planes = [...this.planes].map(([family, plane]) => ({ family, plane, nodeIp: changes.nodeIp(family) }));
+    for (const [service, key] of changes.take()) {
+      const byFamily = planes.map(({ family }) => changes.ports(key, family));
+      for (const [index, { plane, nodeIp }] of planes.entries()) plane.set(service, byFamily[index] ?? [], nodeIp);
+      const check = healthCheck(key, byFamily);
+      if (check) this.checks.set(service, check);
+      else this.checks.delete(service);
+    }
+    // One family's failure does not hold up the other.
+    const errors: unknown[] = [];
+    for (const { family, plane } of planes)
+      await this.status.measure(family, () => plane.commit()).catch((error) => errors.push(error));
+    if (errors.length > 0) throw errors[0];
+    this.followUp.request();
   }
-}
 
-function zoneOf(node: Node | undefined): string | undefined {
-  return node?.metadata.labels?.['topology.kubernetes.io/zone'];
-}
+  private async afterRules(): Promise<void> {
+    const { config, planes, programs } = this;
+    if (!config.packetFilter) this.settling ??= settleIn(config, [...planes.keys()], programs, this.source.host.logger);
+    await this.settling;
+    await this.httpPorts.serve(this.wantedPorts());
+  }
 
-function isOwnChain(chain: string): boolean {
-  return fixedChains.includes(chain) || isDynamicChain(chain);
-}
-
-/** Takes every rule and chain of kube-proxy away from a packet filter. */
-export async function cleanupKubeProxy(packetFilter: PacketFilter): Promise<void> {
-  for (const jump of jumps) await packetFilter.removeJump(jump);
-  await removeChains(packetFilter, ['filter', 'nat'], isOwnChain);
+  private wantedPorts(): HttpPort[] {
+    const { healthzPort = 0, metricsPort = 0 } = this.config;
+    const bindAddress = this.planes.has('IPv6') ? '::' : '0.0.0.0';
+    const isHealthy = () => this.sync.problem === undefined;
+    const ports: HttpPort[] = [
+      {
+        purpose: 'health',
+        bindAddress,
+        port: healthzPort,
+        answer: (path) => this.status.healthPage(path, isHealthy(), this.changes.node),
+      },
+      {
+        purpose: 'metrics',
+        bindAddress: '127.0.0.1',
+        port: metricsPort,
+        answer: (path) => this.status.metricsPage(path),
+      },
+    ];
+    for (const [service, check] of this.checks)
+      ports.push({
+        purpose: `health of ${service}`,
+        bindAddress,
+        port: check.port,
+        answer: () => healthAnswer(check, isHealthy()),
+      });
+    return ports.filter(({ port }) => port > 0);
+  }
 }

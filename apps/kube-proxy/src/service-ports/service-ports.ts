@@ -1,4 +1,6 @@
 import type { Service, ServicePort as ServicePortSpec } from '@orrery/api/objects';
+import type { IpFamily } from '@orrery/packet-filter';
+import { addressesIn, isCidrIn } from './addresses.ts';
 
 /** `namespace/name:port`, without the colon for an unnamed port: upstream's name for one port of one service. */
 export type ServicePortName = string;
@@ -13,7 +15,7 @@ export interface ServicePort {
   readonly nodePort: number;
   /** External and load balancer addresses. */
   readonly externalIps: readonly string[];
-  /** Those of `externalIps` that only clients in `sourceRanges` (IPv4 CIDRs) may reach. */
+  /** Those of `externalIps` that only clients in `sourceRanges` (CIDRs) may reach. */
   readonly guardedIps: readonly string[];
   readonly sourceRanges: readonly string[];
   /** Where load balancers ask whether this node has endpoints. 0: nowhere. */
@@ -30,20 +32,15 @@ export function servicePortName(namespace: string, service: string, port: string
   return port === '' ? `${namespace}/${service}` : `${namespace}/${service}:${port}`;
 }
 
-/** Ports of all services with an IPv4 cluster IP, sorted by name. Headless and external-name services need no rules. */
-export function servicePorts(services: readonly Service[]): ServicePort[] {
-  return services.flatMap(portsOf).sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0));
-}
-
-function portsOf(service: Service): ServicePort[] {
-  const { spec, status, metadata } = service;
-  const clusterIp = spec.clusterIP ?? '';
-  if (spec.type === 'ExternalName' || clusterIp === '' || clusterIp === 'None' || clusterIp.includes(':')) return [];
+/** The ports of a service in one IP family; none without a cluster IP in it. */
+export function servicePorts({ spec, status, metadata }: Service, family: IpFamily): ServicePort[] {
+  const [clusterIp] = addressesIn(family, [spec.clusterIP ?? '', ...(spec.clusterIPs ?? [])]);
+  if (spec.type === 'ExternalName' || clusterIp === undefined) return [];
   if (metadata.labels?.['service.kubernetes.io/service-proxy-name'] !== undefined) return [];
   const ingress = (status.loadBalancer?.ingress ?? [])
     .filter((entry) => entry.ipMode !== 'Proxy')
     .map((entry) => entry.ip ?? '');
-  const externalIps = [...(spec.externalIPs ?? []), ...ingress].filter((ip) => ip !== '' && !ip.includes(':'));
+  const externalIps = addressesIn(family, [...(spec.externalIPs ?? []), ...ingress]);
   const ranges = (spec.loadBalancerSourceRanges ?? []).map((range) => range.trim());
   return (spec.ports ?? []).map((port) => ({
     name: servicePortName(metadata.namespace ?? '', metadata.name, port.name ?? ''),
@@ -52,8 +49,8 @@ function portsOf(service: Service): ServicePort[] {
     clusterIp,
     nodePort: port.nodePort ?? 0,
     externalIps,
-    guardedIps: ranges.length > 0 ? ingress : [],
-    sourceRanges: ranges.filter((range) => /^[\d.]+\/\d+$/.test(range)),
+    guardedIps: ranges.length > 0 ? addressesIn(family, ingress) : [],
+    sourceRanges: ranges.filter((range) => isCidrIn(family, range)),
     healthCheckNodePort: spec.healthCheckNodePort ?? 0,
     affinitySeconds:
       spec.sessionAffinity === 'ClientIP' ? (spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? 10_800) : 0,

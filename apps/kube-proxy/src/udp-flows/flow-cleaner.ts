@@ -1,50 +1,51 @@
-import { CommandNotFoundError, type Logger, type Processes, type RunResult } from '@orrery/runtime';
-import { staleFlows, type UdpFronts } from './stale-flows.ts';
+import type { IpFamily } from '@orrery/packet-filter';
+import type { Logger, RunResult } from '@orrery/runtime';
+import { Claims } from '../modes/claims.ts';
+import type { DataPlane } from '../modes/data-plane.ts';
+import type { NodePrograms } from '../node-programs/node-programs.ts';
+import type { RoutedPort } from '../service-ports/routed-ports.ts';
+import { staleFlows, type UdpFront, udpFronts } from './stale-flows.ts';
 
-/** Has the kernel forget UDP flows to endpoints that are gone. UDP has no end: a client that keeps its port would send there for as long as it sends. */
-export class FlowCleaner {
-  private cleaned: UdpFronts = new Map();
+/**
+ * Wraps a plane, and after each commit has the kernel forget UDP flows to endpoints that are gone. UDP has no end: a client that keeps its port would send
+ * there for as long as it sends.
+ */
+export class FlowCleaner implements DataPlane {
+  private readonly fronts = new Claims<UdpFront>(({ front }) => front);
 
-  /** `prefix`: a command that runs its arguments in the node's network namespace. */
   constructor(
-    private readonly processes: Processes,
-    private readonly prefix: readonly string[],
+    private readonly rules: DataPlane,
+    private readonly programs: NodePrograms,
+    private readonly family: IpFamily,
     private readonly logger: Logger,
   ) {}
 
-  /** To be called after the rules for `fronts` are in place. */
-  async clean(fronts: UdpFronts): Promise<void> {
+  set(service: string, ports: readonly RoutedPort[], nodeIp: string | undefined): void {
+    this.rules.set(service, ports, nodeIp);
+    this.fronts.set(service, ports.flatMap(udpFronts));
+  }
+
+  async commit(): Promise<void> {
+    await this.rules.commit();
     const changed = new Map(
-      [...fronts].filter(([front, serving]) => serving.join() !== this.cleaned.get(front)?.join()),
+      this.fronts.takeChanges().map(({ before, after }) => [(after ?? before)?.front ?? '', after?.serving ?? []]),
     );
-    for (const front of this.cleaned.keys()) if (!fronts.has(front)) changed.set(front, []);
     if (changed.size === 0) return;
     const { exitCode, stdout, stderr } = await this.conntrack('-L');
     if (exitCode !== 0)
       this.logger.warn('UDP clients may stay with endpoints that are gone; is conntrack installed?', { stderr });
-    // A deletion fails where the flow has ended meanwhile, which is as good.
-    for (const { ip, port, endpointIp, endpointPort } of staleFlows(stdout, changed))
-      await this.conntrack(
-        '-D',
-        '--orig-dst',
-        ip,
-        '--orig-port-dst',
-        port,
-        '--reply-src',
-        endpointIp,
-        '--reply-port-src',
-        endpointPort,
-      );
-    this.cleaned = fronts;
+    for (const { ip, port, endpointIp, endpointPort } of staleFlows(stdout, changed)) {
+      const original = ['--orig-dst', ip, '--orig-port-dst', port];
+      // A deletion fails where the flow has ended meanwhile, which is as good.
+      await this.conntrack('-D', ...original, '--reply-src', endpointIp, '--reply-port-src', endpointPort);
+    }
   }
 
-  private async conntrack(verb: string, ...conditions: string[]): Promise<RunResult> {
-    const [program = '', ...args] = [...this.prefix, 'conntrack', verb, '-p', 'udp', ...conditions];
-    try {
-      return await this.processes.run(program, args);
-    } catch (error) {
-      if (!(error instanceof CommandNotFoundError)) throw error;
-      return { exitCode: 127, stdout: '', stderr: error.message };
-    }
+  doubt(): void {
+    this.rules.doubt();
+  }
+
+  private conntrack(verb: string, ...conditions: string[]): Promise<RunResult> {
+    return this.programs.attempt(['conntrack', verb, '-f', this.family.toLowerCase(), '-p', 'udp', ...conditions]);
   }
 }

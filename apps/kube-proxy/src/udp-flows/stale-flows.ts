@@ -1,5 +1,4 @@
-import type { Endpoint } from '../endpoints/endpoints.ts';
-import type { ServicePort, ServicePortName } from '../service-ports/service-ports.ts';
+import type { RoutedPort } from '../service-ports/routed-ports.ts';
 
 /** For each `address:port` of a UDP service, and `:port` of a node port, the `address:port` of the endpoints that serve it. */
 export type UdpFronts = ReadonlyMap<string, readonly string[]>;
@@ -12,26 +11,23 @@ export interface Flow {
   readonly endpointPort: string;
 }
 
-export function udpFronts(
-  ports: readonly ServicePort[],
-  endpoints: ReadonlyMap<ServicePortName, readonly Endpoint[]>,
-): UdpFronts {
-  const fronts = new Map<string, string[]>();
-  for (const { name, protocol, clusterIp, externalIps, port, nodePort } of ports) {
-    if (protocol !== 'udp') continue;
-    const serving = (endpoints.get(name) ?? [])
-      .filter((one) => one.ready || one.serving)
-      .map((one) => `${one.ip}:${one.port}`);
-    for (const ip of [clusterIp, ...externalIps]) fronts.set(`${ip}:${port}`, serving);
-    if (nodePort > 0) fronts.set(`:${nodePort}`, serving);
-  }
-  return fronts;
+/** One entry of `UdpFronts`. */
+export interface UdpFront {
+  readonly front: string;
+  readonly serving: readonly string[];
+}
+
+export function udpFronts({ protocol, clusterIp, externalIps, port, nodePort, all }: RoutedPort): UdpFront[] {
+  if (protocol !== 'udp') return [];
+  const serving = all.filter((one) => one.ready || one.serving).map((one) => `${one.ip}:${one.port}`);
+  const fronts = [clusterIp, ...externalIps].map((ip) => `${ip}:${port}`);
+  return [...fronts, ...(nodePort > 0 ? [`:${nodePort}`] : [])].map((front) => ({ front, serving }));
 }
 
 /** The flows in the output of `conntrack -L` that go to a service but to none of its endpoints, each once. */
 export function staleFlows(listing: string, fronts: UdpFronts): Flow[] {
   const stale = new Map<string, Flow>();
-  const flows = listing.matchAll(/ dst=([\d.]+) sport=\d+ dport=(\d+) .*?src=([\d.]+) dst=\S+ sport=(\d+)/g);
+  const flows = listing.matchAll(/ dst=(\S+) sport=\d+ dport=(\d+) .*?src=(\S+) dst=\S+ sport=(\d+)/g);
   for (const [, ip = '', port = '', endpointIp = '', endpointPort = ''] of flows) {
     const serving = fronts.get(`${ip}:${port}`) ?? fronts.get(`:${port}`);
     const endpoint = `${endpointIp}:${endpointPort}`;

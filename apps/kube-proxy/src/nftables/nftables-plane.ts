@@ -1,0 +1,48 @@
+import { familyOf } from '@orrery/packet-filter';
+import type { DataPlane } from '../modes/data-plane.ts';
+import { nftTable } from '../modes/kernel-names.ts';
+import type { NodePrograms } from '../node-programs/node-programs.ts';
+import type { RoutedPort } from '../service-ports/routed-ports.ts';
+import { censusOf, NftTable } from './nft-table.ts';
+import { commonObjects, type NftSettings, portObjects } from './nftables-rules.ts';
+
+/** The mode `nftables`. */
+export class NftablesPlane implements DataPlane {
+  private readonly table: NftTable;
+  /** Whether the last commit has succeeded, so that the next one can build on it. */
+  private isWritten = false;
+  private isDoubted = false;
+
+  constructor(
+    private readonly programs: NodePrograms,
+    private readonly settings: NftSettings,
+  ) {
+    this.table = new NftTable(nftTable(familyOf(settings.clusterCidr)));
+    this.table.objects.set('', commonObjects(settings));
+  }
+
+  set(service: string, ports: readonly RoutedPort[]): void {
+    this.table.objects.set(
+      service,
+      ports.flatMap((port) => portObjects(port, this.settings)),
+    );
+  }
+
+  async commit(): Promise<void> {
+    const { table, programs, isWritten, isDoubted } = this;
+    const write = (commands: string[]) => programs.feed(['nft', '-f', '-'], commands);
+    this.isWritten = false;
+    this.isDoubted = false;
+    if (isWritten) await write(table.update());
+    if (isDoubted || !isWritten) {
+      // The listing fails where there is no table, which then counts as empty.
+      const present = censusOf((await programs.attempt(['nft', `list table ${table.name}`])).stdout);
+      if (!isWritten || !table.matches(present)) await write(table.rewrite(present));
+    }
+    this.isWritten = true;
+  }
+
+  doubt(): void {
+    this.isDoubted = true;
+  }
+}

@@ -1,0 +1,86 @@
+import { isDeepStrictEqual } from 'node:util';
+import { EndpointSlice, Node, type ObjectKey, Service } from '@orrery/api/objects';
+import type { Informer, Informers } from '@orrery/client';
+import type { IpFamily } from '@orrery/packet-filter';
+import type { Startup } from '@orrery/service';
+import { addressesIn } from '../service-ports/addresses.ts';
+import { type RoutedPort, routedPorts } from '../service-ports/routed-ports.ts';
+
+const sliceIndexes = { service: (slice: EndpointSlice) => [textOf(serviceOf(slice))] };
+
+/** Follows services, their slices and the node, and knows which services have changed. */
+export class ServiceChanges {
+  private readonly services: Informer<Service>;
+  private readonly slices: Informer<EndpointSlice>;
+  private readonly nodes: Informer<Node>;
+  private changed = new Map<string, ObjectKey>();
+
+  constructor(
+    informers: Informers,
+    private readonly nodeName: string,
+  ) {
+    this.services = informers.for(Service);
+    this.slices = informers.for(EndpointSlice, { indexes: sliceIndexes });
+    this.nodes = informers.for(Node, { fieldSelector: `metadata.name=${nodeName}` });
+  }
+
+  /** The first `take` after this call has all services: rules made from a part would cut the others off. */
+  async follow(startup: Startup, onChange: () => void): Promise<void> {
+    const note = ({ namespace = '', name }: { namespace?: string; name: string }): void => {
+      this.changed.set(textOf({ namespace, name }), { namespace, name });
+      onChange();
+    };
+    const noteAll = (): void => {
+      for (const { metadata } of this.services.lister.list()) note(metadata);
+    };
+    noteAll();
+    await startup.run(this.services.onChange(({ previous, current = previous }) => current && note(current.metadata)));
+    await startup.run(
+      this.slices.onChange(({ previous, current }) => {
+        for (const slice of [previous, current]) if (slice) note(serviceOf(slice));
+      }),
+    );
+    await startup.run(
+      this.nodes.onChange(({ previous, current }) => {
+        if (!isDeepStrictEqual(placeOf(previous), placeOf(current))) noteAll();
+      }),
+    );
+  }
+
+  /** The services that have changed since the last call, by `namespace/name`. */
+  take(): ReadonlyMap<string, ObjectKey> {
+    const { changed } = this;
+    this.changed = new Map();
+    return changed;
+  }
+
+  get node(): Node | undefined {
+    return this.nodes.lister.get({ namespace: '', name: this.nodeName });
+  }
+
+  nodeIp(family: IpFamily): string | undefined {
+    return addressesIn(family, placeOf(this.node).addresses)[0];
+  }
+
+  ports(key: ObjectKey, family: IpFamily): RoutedPort[] {
+    const service = this.services.lister.get(key);
+    const topology = { nodeName: this.nodeName, zone: placeOf(this.node).zone };
+    return service ? routedPorts(service, this.slices.lister.byIndex('service', textOf(key)), family, topology) : [];
+  }
+}
+
+function serviceOf({ metadata }: EndpointSlice): ObjectKey {
+  return { namespace: metadata.namespace ?? '', name: metadata.labels?.['kubernetes.io/service-name'] ?? '' };
+}
+
+function textOf({ namespace, name }: ObjectKey): string {
+  return `${namespace}/${name}`;
+}
+
+function placeOf(node: Node | undefined): { zone: string | undefined; addresses: string[] } {
+  const internal = node?.status.addresses?.filter(({ type }) => type === 'InternalIP') ?? [];
+  return {
+    zone: node?.metadata.labels?.['topology.kubernetes.io/zone'],
+    addresses: internal.map(({ address }) => address),
+  };
+}

@@ -1,0 +1,3 @@
+import { serveOrders } from './serve-orders.driver.ts';
+
+await serveOrders();
