@@ -1,3 +1,4 @@
+export { readNodePolicy } from './configuration/node-policy.ts';
 export { kubeletProcess, kubeletService } from './kubelet.service.ts';
 export type { KubeletConfig, KubeletHttpsConfig } from './kubelet-config.ts';
 export type { KubeletSettings } from './kubelet-settings.ts';

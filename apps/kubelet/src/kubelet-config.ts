@@ -9,6 +9,14 @@ import type { VolumeDriver } from './volumes/volume-driver.ts';
 export interface KubeletConfig {
   readonly nodeName: string;
   readonly nodeIp: string;
+  /** The second address of a node with both families. */
+  readonly nodeIpv6?: string;
+  /** File that names an API server to work for over HTTPS. Default: the cluster on the bus. */
+  readonly kubeconfig?: string;
+  /** Upstream's `KubeletConfiguration`; docs/node.md lists the fields that count. */
+  readonly configuration?: Readonly<Record<string, unknown>>;
+  /** A new node is tainted until a cloud controller manager has initialized it. */
+  readonly hasCloudProvider?: boolean;
   /** File of the node's network namespace, where the kubelet listens. Default: that of this process. */
   readonly networkNamespace?: string;
   /** The cgroup below which the node's pods are. Default `/orrery`. */

@@ -1,6 +1,7 @@
 import { UnixSocketCriEndpoint } from '@orrery/cri';
 import { FileDisk, type Host } from '@orrery/runtime';
 import type { PlannedCluster } from '@orrery/service';
+import { defaultEvictionHard } from './eviction/eviction-policy.ts';
 import type { KubeletConfig } from './kubelet-config.ts';
 import { simulatedMachine } from './node/machine.ts';
 import { SimulatedProbeNetwork } from './probes/simulated-probe-network.ts';
@@ -12,6 +13,10 @@ export interface KubeletSettings
     KubeletConfig,
     | 'nodeName'
     | 'nodeIp'
+    | 'nodeIpv6'
+    | 'kubeconfig'
+    | 'configuration'
+    | 'hasCloudProvider'
     | 'labels'
     | 'folder'
     | 'podLogsFolder'
@@ -39,8 +44,12 @@ export function kubeletSettings(cluster: PlannedCluster, node: string): KubeletS
   const paths = layout.node(node);
   const keyPair = certificates.kubelets[node];
   const own = network.hosts?.[node];
+  const nodeIpv6 = own?.ipv6Address ?? (real ? network.ipv6?.gatewayIp : undefined);
   return {
     nodeName: node,
+    ...(nodeIpv6 && { nodeIpv6 }),
+    configuration: { ...(real && { evictionHard: defaultEvictionHard }), ...cluster.kubeletConfiguration },
+    hasCloudProvider: (cluster.cloudProvider ?? 'none') !== 'none',
     nodeIp: own?.address ?? (real ? network.gatewayIp : '127.0.0.1'),
     ...(own && { networkNamespace: own.namespaces.network, cgroupRoot: `/orrery/${node}` }),
     criSocket: paths.criSocket,

@@ -1,20 +1,26 @@
 import { Node, Pod, Service } from '@orrery/api/objects';
 import type { Bus, Subjects } from '@orrery/bus';
-import { ApiEventRecorder, BusApiClient, createInformers, type Informers } from '@orrery/client';
+import { ApiEventRecorder, clusterSource, createInformers, type Informers } from '@orrery/client';
 import type { Cri } from '@orrery/cri';
 import type { Host } from '@orrery/runtime';
 import { type CertificateHolder, type HealthCheck, Startup } from '@orrery/service';
+import { cgroupDriverOf } from './cgroups/cgroup-driver.ts';
+import { PodCgroups } from './cgroups/pod-cgroups.ts';
+import { readNodePolicy } from './configuration/node-policy.ts';
 import { PodRuntime } from './cri/pod-runtime.ts';
 import { PodEvents } from './events/pod-events.ts';
 import { ImagePuller } from './images/image-puller.ts';
 import type { KubeletConfig, KubeletHttpsConfig } from './kubelet-config.ts';
 import type { Machine } from './node/machine.ts';
+import { nodeAllocatable } from './node/node-allocatable.ts';
 import { NodeLease } from './node/node-lease.ts';
 import { NodeRegistration } from './node/node-registration.ts';
+import { initialNodeState } from './node/node-state.ts';
 import { nodeCapacity } from './node/node-status.ts';
 import { PodCidrHandover } from './node/pod-cidr-handover.ts';
 import { parseResolvConf } from './pod-workers/dns-config.ts';
 import type { NodeContext } from './pod-workers/node-context.ts';
+import { NodeRequests } from './pod-workers/node-requests.ts';
 import { PodWorkers } from './pod-workers/pod-workers.ts';
 import { StatusWriter } from './pod-workers/status-writer.ts';
 import type { ProbeNetwork } from './probes/probe-network.ts';
@@ -30,6 +36,12 @@ import { ClaimedVolumes } from './volumes/claimed-volumes.ts';
 import { PodFolders } from './volumes/pod-folders.ts';
 import { PodVolumes } from './volumes/pod-volumes.ts';
 import { ServiceAccountTokens } from './volumes/service-account-tokens.ts';
+
+const uninitializedTaint = {
+  key: 'node.cloudprovider.kubernetes.io/uninitialized',
+  value: 'true',
+  effect: 'NoSchedule',
+};
 
 /** A node: everything that runs there, put together. Started once and stopped once. */
 export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfig, 'https'>> {
@@ -82,12 +94,19 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
 
   private async startParts(): Promise<void> {
     const { config, host, bus, subjects, startup } = this;
-    const api = new BusApiClient(bus, subjects, `system:node:${config.nodeName}`, {
-      timers: host.timers,
-      fieldManager: 'kubelet',
-    });
+    const policy = readNodePolicy(config.configuration);
+    const cluster = await startup.open(
+      async () =>
+        clusterSource(
+          { bus, subjects, host, fieldManager: 'kubelet' },
+          `system:node:${config.nodeName}`,
+          config.kubeconfig,
+        ),
+      (opened) => opened.close(),
+    );
+    const { api } = cluster;
     const events = new PodEvents(new ApiEventRecorder(api, host, { component: 'kubelet', hostName: config.nodeName }));
-    const informers = createInformers({ api, bus, subjects, host });
+    const informers = createInformers(cluster);
     this.informers = informers;
     const fieldSelector = `spec.nodeName=${config.nodeName}`;
     const pods = informers.for(Pod, { fieldSelector, route: config.nodeName });
@@ -103,8 +122,10 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
       machine.facts(),
       startup.run(informers),
     ]);
-    const capacity = nodeCapacity(facts, config.capacity);
-    const allocatable = capacity;
+    const capacity = nodeCapacity(facts, config.capacity, policy.maxPods);
+    const allocatable = nodeAllocatable(capacity, policy);
+    const [driver, tree] = await Promise.all([cgroupDriverOf(cri, policy), machine.cgroups?.()]);
+    const requests = new NodeRequests();
     const statuses = new StatusWriter(api, host.timers, host.logger);
     const objects = new CachedObjects(api, host.clock);
     const folders = new PodFolders(config.folder);
@@ -129,18 +150,24 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
         podLogsFolder: config.podLogsFolder,
         nodeHostname: config.nodeName,
         cgroupRoot: config.cgroupRoot,
+        cgroupDriver: driver,
         clusterDns: config.clusterDns ?? [],
         clusterDomain: config.clusterDomain ?? 'cluster.local',
         machineDns: parseResolvConf(facts.resolvConf),
       },
       nodeIp: config.nodeIp,
+      nodeIpv6: config.nodeIpv6,
+      policy,
+      state: initialNodeState(),
+      requests,
+      cgroups: new PodCgroups({ tree, root: config.cgroupRoot, driver, policy, capacity, allocatable, requests }),
       machineHosts: facts.hosts,
       allocatable,
       memoryCapacity: bytesOf(capacity.memory ?? '0'),
       services: () => services.lister.list(),
     };
     config.shareServices?.(context.services);
-    const workers = new PodWorkers(context, pods, () => registration.refresh());
+    const workers = new PodWorkers(context, pods, node.lister, () => registration.refresh());
     const source = {
       nodeName: config.nodeName,
       cri,
@@ -162,6 +189,9 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
     const registration: NodeRegistration = new NodeRegistration(host, api, cri, events, node.lister, {
       nodeName: config.nodeName,
       nodeIp: config.nodeIp,
+      nodeIpv6: config.nodeIpv6,
+      state: context.state,
+      taints: [...policy.registerWithTaints, ...(config.hasCloudProvider ? [uninitializedTaint] : [])],
       labels: config.labels ?? {},
       facts,
       capacity,

@@ -1,4 +1,5 @@
 import type { Container, Pod } from '@orrery/api/objects';
+import { fixedSize } from '../resize/pod-size.ts';
 
 /** Labels and annotations under which a kubelet finds its pods and containers in the runtime again; upstream's names. */
 export const podNameLabel = 'io.kubernetes.pod.name';
@@ -10,6 +11,9 @@ export const hashAnnotation = 'io.kubernetes.container.hash';
 export const terminationMessagePathAnnotation = 'io.kubernetes.container.terminationMessagePath';
 export const terminationMessagePolicyAnnotation = 'io.kubernetes.container.terminationMessagePolicy';
 export const podGracePeriodAnnotation = 'io.kubernetes.pod.terminationGracePeriod';
+/** Our own, left out where they would be empty or 0. */
+export const fixedSizeAnnotation = 'orrery.dev/fixed-size';
+export const roundAnnotation = 'orrery.dev/round';
 
 /** Labels of a pod's sandbox: the pod's own and those that name it. */
 export function sandboxLabels(pod: Pod): Record<string, string> {
@@ -20,8 +24,16 @@ export function containerLabels(pod: Pod, container: Container): Record<string, 
   return { ...podIdentity(pod), [containerNameLabel]: container.name };
 }
 
-export function containerAnnotations(pod: Pod, container: Container, restartCount: number): Record<string, string> {
+export function containerAnnotations(
+  pod: Pod,
+  container: Container,
+  restartCount: number,
+  round = 0,
+): Record<string, string> {
+  const size = fixedSize(pod, container);
   return {
+    ...(size && { [fixedSizeAnnotation]: size }),
+    ...(round > 0 && { [roundAnnotation]: String(round) }),
     [hashAnnotation]: containerHash(container),
     [restartCountAnnotation]: String(restartCount),
     [terminationMessagePathAnnotation]: container.terminationMessagePath ?? '/dev/termination-log',

@@ -2,7 +2,14 @@ import { type Cri, containerStates, isCriNotFound, sandboxStates } from '@orrery
 import type * as cri from '@orrery/proto/cri';
 import type { RuntimeContainer, RuntimePod, RuntimeSandbox } from '../pod-lifecycle/runtime-pod.ts';
 import { millisecondsOf } from './cri-values.ts';
-import { containerNameLabel, hashAnnotation, podUidLabel, restartCountAnnotation } from './pod-labels.ts';
+import {
+  containerNameLabel,
+  fixedSizeAnnotation,
+  hashAnnotation,
+  podUidLabel,
+  restartCountAnnotation,
+  roundAnnotation,
+} from './pod-labels.ts';
 
 /** Reads pods back from the runtime: the only truth about what runs, also after a restart of the kubelet. */
 export class PodRuntime {
@@ -17,6 +24,9 @@ export class PodRuntime {
       this.cri.listPodSandbox({ filter: { id: '', state: undefined, labelSelector } }),
       this.cri.listContainers({ filter: { id: '', state: undefined, podSandboxId: '', labelSelector } }),
     ]);
+    const ended = this.ended.get(podUid);
+    for (const id of ended?.keys() ?? [])
+      if (!containers.containers.some((listed) => listed.id === id)) ended?.delete(id);
     const known = await Promise.all([
       Promise.all(sandboxes.items.map((sandbox) => this.readSandbox(sandbox))),
       Promise.all(containers.containers.map((container) => this.readContainer(podUid, container))),
@@ -97,6 +107,7 @@ export class PodRuntime {
 }
 
 function runtimeContainer(listed: cri.Container, status: cri.ContainerStatus): RuntimeContainer {
+  const user = status.user?.linux;
   return {
     id: status.id,
     sandboxId: listed.podSandboxId,
@@ -112,6 +123,12 @@ function runtimeContainer(listed: cri.Container, status: cri.ContainerStatus): R
     imageId: status.imageRef || status.imageId,
     restartCount: Number(status.annotations[restartCountAnnotation] ?? status.metadata?.attempt ?? 0),
     hash: status.annotations[hashAnnotation] ?? '',
+    fixedSize: status.annotations[fixedSizeAnnotation],
+    round: Number(status.annotations[roundAnnotation] ?? 0),
+    resources: status.resources?.linux,
+    user: user && {
+      linux: { uid: Number(user.uid), gid: Number(user.gid), supplementalGroups: user.supplementalGroups.map(Number) },
+    },
   };
 }
 

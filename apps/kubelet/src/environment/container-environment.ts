@@ -1,5 +1,6 @@
-import type { Container, EnvVar, Service } from '@orrery/api/objects';
+import type { Container, EnvVar, FileKeySelector, Service } from '@orrery/api/objects';
 import { ContainerConfigError } from './container-config-error.ts';
+import { envFileValue } from './env-file.ts';
 import { expandVariables } from './expand-variables.ts';
 import { type FieldContext, fieldValue, resourceValue } from './field-reference.ts';
 import type { ObjectSource } from './object-source.ts';
@@ -9,6 +10,8 @@ export interface EnvironmentInput extends FieldContext {
   readonly container: Container;
   readonly services: readonly Service[];
   readonly objects: ObjectSource;
+  /** The text of a file in one of the pod's volumes; undefined where there is none. */
+  readonly volumeFile?: (volume: string, path: string) => Promise<string | undefined>;
 }
 
 /**
@@ -96,7 +99,17 @@ async function variableValue(
       throw ContainerConfigError.missingKey('Secret', namespace, name, key);
     return found === undefined ? undefined : decodeText(found);
   }
-  return undefined;
+  return valueFrom.fileKeyRef && fileValue(input, valueFrom.fileKeyRef);
+}
+
+async function fileValue(
+  input: EnvironmentInput,
+  { volumeName, path, key, optional }: FileKeySelector,
+): Promise<string | undefined> {
+  const value = envFileValue((await input.volumeFile?.(volumeName, path)) ?? '', key);
+  if (value === '' && !optional)
+    throw new ContainerConfigError(`environment variable key "${key}" not found in file "${path}"`);
+  return value || undefined;
 }
 
 function decodeText(base64: string): string {

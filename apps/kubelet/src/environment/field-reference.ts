@@ -1,4 +1,6 @@
 import type { Container, Pod } from '@orrery/api/objects';
+import { nodeAddresses } from '../pod-lifecycle/pod-addresses.ts';
+import { limitOf } from '../resources/pod-amounts.ts';
 import { scaledUp } from '../resources/resource-amount.ts';
 
 /** What a pod's own fields can refer to beyond its spec. */
@@ -6,6 +8,7 @@ export interface FieldContext {
   readonly pod: Pod;
   readonly podIps: readonly string[];
   readonly nodeIp: string;
+  readonly nodeIpv6?: string | undefined;
   /** The node's allocatable: stands in for limits that a container does not have. */
   readonly allocatable: Readonly<Record<string, string>>;
 }
@@ -34,8 +37,9 @@ export function fieldValue(context: FieldContext, fieldPath: string): string | u
     case 'spec.serviceAccountName':
       return pod.spec.serviceAccountName ?? '';
     case 'status.hostIP':
-    case 'status.hostIPs':
       return nodeIp;
+    case 'status.hostIPs':
+      return nodeAddresses(context).join(',');
     case 'status.podIP':
       return podIps[0] ?? '';
     case 'status.podIPs':
@@ -53,11 +57,9 @@ export function resourceValue(
   divisor: string | undefined,
 ): string | undefined {
   const [kind, name = ''] = splitOnce(resource, '.');
-  const own =
-    kind === 'limits' ? container.resources?.limits : kind === 'requests' ? container.resources?.requests : undefined;
-  if (own === undefined && kind !== 'limits' && kind !== 'requests') return undefined;
-  const fallback = kind === 'limits' ? context.allocatable[name] : '0';
-  const value = own?.[name] ?? fallback ?? '0';
+  if (kind !== 'limits' && kind !== 'requests') return undefined;
+  const limit = limitOf(context.pod, container, name) ?? context.allocatable[name];
+  const value = (kind === 'limits' ? limit : container.resources?.requests?.[name]) ?? '0';
   const unit = divisor === undefined || divisor === '0' || divisor === '' ? '1' : divisor;
   return scaledUp(value, unit);
 }

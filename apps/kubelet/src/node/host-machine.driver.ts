@@ -1,6 +1,8 @@
-import { readFile, statfs } from 'node:fs/promises';
+import { readdir, readFile, statfs } from 'node:fs/promises';
 import { arch, availableParallelism, platform, release, totalmem, uptime } from 'node:os';
+import { Quantity } from '@orrery/api/objects';
 import { interfaceCounters } from '@orrery/runtime';
+import { HostCgroups } from '../cgroups/host-cgroups.driver.ts';
 import type { Machine, MachineFacts, MachineUsage } from './machine.ts';
 
 /** Linux counts processor time in hundredths of a second, whatever its clock does. */
@@ -19,6 +21,7 @@ export class HostMachine implements Machine {
       cpus: availableParallelism(),
       memoryBytes: totalmem(),
       ephemeralStorageBytes: await this.storageBytes(),
+      hugePages: await hugePages(),
       operatingSystem: platform(),
       architecture: goArchitectures[arch()] ?? arch(),
       kernelVersion: release(),
@@ -29,6 +32,10 @@ export class HostMachine implements Machine {
       resolvConf: await resolvConfForPods(),
       hosts: await textOf('/etc/hosts'),
     };
+  }
+
+  cgroups(): Promise<HostCgroups> {
+    return HostCgroups.open();
   }
 
   async usage(): Promise<MachineUsage> {
@@ -62,6 +69,17 @@ export class HostMachine implements Machine {
     const found = await statfs(this.folder).catch(() => statfs('/'));
     return found.blocks * found.bsize;
   }
+}
+
+async function hugePages(): Promise<Record<string, string>> {
+  const folder = '/sys/kernel/mm/hugepages';
+  const amounts: Record<string, string> = {};
+  for (const name of await readdir(folder).catch(() => [])) {
+    const pageBytes = Number(/\d+/.exec(name)?.[0]) * 1024;
+    const pages = Number(await textOf(`${folder}/${name}/nr_hugepages`));
+    amounts[`hugepages-${Quantity.of(pageBytes, 'binarySI')}`] = `${Quantity.of(pages * pageBytes, 'binarySI')}`;
+  }
+  return amounts;
 }
 
 /** systemd-resolved listens on the machine's loopback, which pods do not reach: they get the servers that it asks itself. */

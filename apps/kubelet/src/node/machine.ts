@@ -1,10 +1,12 @@
 import type { InterfaceCounters, Milliseconds } from '@orrery/runtime';
+import type { CgroupTree } from '../cgroups/cgroup-files.ts';
 
 /** Facts about the machine that a node reports of itself. */
 export interface Machine {
   facts(): Promise<MachineFacts>;
   /** Absent where the machine does not exist: then its pods are all that uses anything. */
   usage?(): Promise<MachineUsage>;
+  cgroups?(): Promise<CgroupTree>;
 }
 
 /** What everything on the machine uses together. */
@@ -26,6 +28,8 @@ export interface MachineFacts {
   readonly cpus: number;
   readonly memoryBytes: number;
   readonly ephemeralStorageBytes: number;
+  /** Memory that is set aside as huge pages, by resource: `hugepages-2Mi`. */
+  readonly hugePages?: Readonly<Record<string, string>>;
   /** Go's names: `linux`, `amd64`. */
   readonly operatingSystem: string;
   readonly architecture: string;

@@ -1,15 +1,20 @@
-import { isAlreadyExists, isNotFound, Node, type NodeStatus } from '@orrery/api/objects';
+import { isAlreadyExists, isNotFound, Node, type NodeStatus, type Taint } from '@orrery/api/objects';
 import type { ApiClient, EventRecorder, Lister } from '@orrery/client';
 import type { Cri } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import { formatTime, type Host, type Milliseconds, type Timer } from '@orrery/runtime';
 import { canonicalJson } from '../pod-workers/canonical-json.ts';
 import type { MachineFacts } from './machine.ts';
-import { allocatableOf, nodeStatus, runtimeProblem } from './node-status.ts';
+import type { NodeState } from './node-state.ts';
+import { allocatableOf, nodeStatus, nodeStatusPatch, runtimeProblem } from './node-status.ts';
 
 export interface NodeRegistrationOptions {
   readonly nodeName: string;
   readonly nodeIp: string;
+  readonly nodeIpv6: string | undefined;
+  readonly state: NodeState;
+  /** Of a new Node object only. */
+  readonly taints: readonly Taint[];
   readonly labels: Readonly<Record<string, string>>;
   readonly facts: MachineFacts;
   readonly capacity: Readonly<Record<string, string>>;
@@ -34,6 +39,8 @@ export class NodeRegistration {
   private timer: Timer | undefined;
   private running: Promise<void> | undefined;
   private stopped = false;
+  /** Something has changed since the present report began. */
+  private isStale = false;
 
   constructor(
     private readonly host: Host,
@@ -55,8 +62,9 @@ export class NodeRegistration {
     await this.running;
   }
 
-  /** Something about the runtime has changed: looks at it now instead of at the next status. */
+  /** Something about the node has changed: looks at it now instead of at the next status. */
   refresh(): void {
+    this.isStale = true;
     if (this.stopped || !this.timer) return;
     this.timer.cancel();
     this.timer = undefined;
@@ -70,9 +78,14 @@ export class NodeRegistration {
 
   private async sync(): Promise<void> {
     let delay = this.options.statusIntervalMs;
+    this.isStale = false;
     try {
       const runtime = await this.runtimeStatus();
-      if (runtimeProblem(runtime) !== undefined) {
+      if (runtime)
+        this.options.state.hasRecursiveReadOnly = runtime.runtimeHandlers.some(
+          ({ name, features }) => name === '' && features?.recursiveReadOnlyMounts,
+        );
+      if (runtimeProblem(runtime?.status) !== undefined) {
         delay = Math.min(delay, notReadyInterval);
         if (runtime) this.options.onRuntimeNotReady();
       }
@@ -82,16 +95,18 @@ export class NodeRegistration {
       delay = Math.min(delay, 1_000);
     }
     if (this.stopped) return;
-    this.timer = this.host.timers.after(delay, () => {
+    this.timer = this.host.timers.after(this.isStale ? 0 : delay, () => {
       this.timer = undefined;
       this.running = this.sync();
     });
   }
 
-  private async report(runtime: cri.RuntimeStatus | undefined): Promise<void> {
+  private async report(runtime: cri.StatusResponse | undefined): Promise<void> {
     const { api, options } = this;
     const images = await this.cri.listImages({ filter: undefined }).catch(() => ({ images: [] }));
     const now = formatTime(this.host.clock.now());
+    const cached = this.nodes.get(this.key);
+    if (this.current && cached && isNewer(cached, this.current)) this.current = cached;
     const before = this.current?.status.conditions ?? [];
     const allocatable = allocatableOf(options.allocatable, this.current?.status);
     const status = nodeStatus({ ...options, allocatable, runtime, images: images.images, before, now });
@@ -102,13 +117,16 @@ export class NodeRegistration {
       return;
     }
     const isDue = this.host.clock.now() - this.reportedAt >= reportInterval;
-    if (text === this.reportedText && !isDue) {
+    // The control plane marks a silent node as unknown, and the node has to contradict it.
+    const changed = (status.conditions ?? []).filter(
+      (own) => before.find(({ type }) => type === own.type)?.status !== own.status,
+    );
+    if (text === this.reportedText && !isDue && changed.length === 0) {
       await this.recreateIfDeleted();
       return;
     }
-    const wasReady = isReady(this.current.status);
     try {
-      const patch = { type: 'strategic', body: { status } } as const;
+      const patch = { type: 'strategic', body: { status: nodeStatusPatch(status, this.current.status) } } as const;
       this.current = await api.patch(Node, this.key, patch, { subresource: 'status' });
     } catch (error) {
       if (!isNotFound(error)) throw error;
@@ -117,7 +135,7 @@ export class NodeRegistration {
       return;
     }
     this.reported(text);
-    if (isReady(status) !== wasReady) this.tellReadiness(status);
+    for (const { reason = '' } of changed) this.tell(reason.replace('Kubelet', 'Node'));
   }
 
   private get key() {
@@ -136,7 +154,7 @@ export class NodeRegistration {
     };
     const annotations = { 'volumes.kubernetes.io/controller-managed-attach-detach': 'true' };
     const metadata = { name: options.nodeName, labels, annotations };
-    const draft = { apiVersion: 'v1', kind: 'Node', metadata, spec: {}, status };
+    const draft = { apiVersion: 'v1', kind: 'Node', metadata, spec: { taints: [...options.taints] }, status };
     try {
       this.current = await api.create(Node, draft);
       this.events.event(this.current, 'Normal', 'Starting', 'Starting kubelet.');
@@ -151,9 +169,9 @@ export class NodeRegistration {
       const same = before?.status === condition.status && before.lastTransitionTime !== undefined;
       return same ? { ...condition, lastTransitionTime: before.lastTransitionTime } : condition;
     });
-    const body = { status: { ...status, conditions } };
+    const body = { status: nodeStatusPatch({ ...status, conditions }, known?.status) };
     this.current = await api.patch(Node, this.key, { type: 'strategic', body }, { subresource: 'status' });
-    this.tellReadiness(status);
+    this.tell(isReady(status) ? 'NodeReady' : 'NodeNotReady');
   }
 
   /** The cache may not have a new node yet; the API server is asked only then, as this is looked at often while a runtime starts. */
@@ -167,9 +185,9 @@ export class NodeRegistration {
     await this.report(await this.runtimeStatus());
   }
 
-  private async runtimeStatus(): Promise<cri.RuntimeStatus | undefined> {
+  private async runtimeStatus(): Promise<cri.StatusResponse | undefined> {
     try {
-      return (await this.cri.status({ verbose: false })).status;
+      return await this.cri.status({ verbose: false });
     } catch (error) {
       this.host.logger.debug('runtime status unknown', { error });
       return undefined;
@@ -181,9 +199,8 @@ export class NodeRegistration {
     this.reportedAt = this.host.clock.now();
   }
 
-  private tellReadiness(status: NodeStatus): void {
+  private tell(word: string): void {
     if (!this.current) return;
-    const word = isReady(status) ? 'NodeReady' : 'NodeNotReady';
     this.events.event(this.current, 'Normal', word, `Node ${this.options.nodeName} status is now: ${word}`);
   }
 }

@@ -1,18 +1,22 @@
-import type { NodeCondition, NodeStatus } from '@orrery/api/objects';
+import { deepEqual, type NodeCondition, type NodeStatus } from '@orrery/api/objects';
 import type * as cri from '@orrery/proto/cri';
+import { nodeAddresses } from '../pod-lifecycle/pod-addresses.ts';
 import type { MachineFacts } from './machine.ts';
+import type { NodeState } from './node-state.ts';
 
 export const kubeletVersion = 'v1.36.0-orrery';
 
 export interface NodeStatusInput {
   readonly nodeName: string;
   readonly nodeIp: string;
+  readonly nodeIpv6?: string | undefined;
+  readonly state: NodeState;
   readonly facts: MachineFacts;
   readonly capacity: Readonly<Record<string, string>>;
   readonly allocatable: Readonly<Record<string, string>>;
   readonly runtimeVersion: string;
   /** Undefined: the runtime cannot be reached. */
-  readonly runtime: cri.RuntimeStatus | undefined;
+  readonly runtime: cri.StatusResponse | undefined;
   readonly images: readonly cri.Image[];
   /** Of the kubelet's API; undefined where nothing listens. */
   readonly kubeletPort: number | undefined;
@@ -22,20 +26,50 @@ export interface NodeStatusInput {
 }
 
 const imagesMax = 50;
+/** The scheduler and the API server let pods use these only on nodes that declare them. */
+const declaredFeatures = [
+  'InPlacePodLevelResourcesVerticalScaling',
+  'InPlacePodVerticalScalingInitContainers',
+  'RestartAllContainersOnContainerExits',
+];
+
+/** Reason and message of each pressure while the node has it, and while it has not. */
+const pressureWords = [
+  {
+    type: 'MemoryPressure',
+    True: ['HasInsufficientMemory', 'insufficient memory available'],
+    False: ['HasSufficientMemory', 'sufficient memory available'],
+  },
+  {
+    type: 'DiskPressure',
+    True: ['HasDiskPressure', 'disk pressure'],
+    False: ['HasNoDiskPressure', 'no disk pressure'],
+  },
+  {
+    type: 'PIDPressure',
+    True: ['HasInsufficientPID', 'insufficient PID available'],
+    False: ['HasSufficientPID', 'sufficient PID available'],
+  },
+] as const;
 
 /** All that the node reports of itself. */
 export function nodeStatus(input: NodeStatusInput): NodeStatus {
-  const { facts, nodeIp, nodeName, capacity, allocatable, kubeletPort } = input;
+  const { facts, runtime, state, nodeName, capacity, allocatable, kubeletPort } = input;
   return {
     addresses: [
-      { type: 'InternalIP', address: nodeIp },
+      ...nodeAddresses(input).map((address) => ({ type: 'InternalIP', address })),
       { type: 'Hostname', address: nodeName },
     ],
-    allocatable: { ...allocatable },
-    capacity: { ...capacity },
+    allocatable: { ...allocatable, ...state.devices.allocatable },
+    capacity: { ...capacity, ...state.devices.capacity },
     conditions: nodeConditions(input),
     ...(kubeletPort === undefined ? {} : { daemonEndpoints: { kubeletEndpoint: { Port: kubeletPort } } }),
     images: nodeImages(input.images),
+    declaredFeatures,
+    ...(runtime?.runtimeHandlers.length && {
+      runtimeHandlers: runtime.runtimeHandlers.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
+    }),
+    ...(runtime?.features && { features: { supplementalGroupsPolicy: runtime.features.supplementalGroupsPolicy } }),
     nodeInfo: {
       machineID: facts.machineId,
       systemUUID: facts.systemUuid,
@@ -63,14 +97,19 @@ export function allocatableOf(
 }
 
 /** The machine's resources, those that the configuration names replaced. */
-export function nodeCapacity(facts: MachineFacts, own: Readonly<Record<string, string>> = {}): Record<string, string> {
+export function nodeCapacity(
+  facts: MachineFacts,
+  own: Readonly<Record<string, string>> = {},
+  maxPods = 110,
+): Record<string, string> {
   return {
     cpu: String(facts.cpus),
     'ephemeral-storage': `${Math.floor(facts.ephemeralStorageBytes / 1024)}Ki`,
     'hugepages-1Gi': '0',
     'hugepages-2Mi': '0',
     memory: `${Math.floor(facts.memoryBytes / 1024)}Ki`,
-    pods: '110',
+    pods: String(maxPods),
+    ...facts.hugePages,
     ...own,
   };
 }
@@ -94,12 +133,13 @@ export function runtimeProblem(runtime: cri.RuntimeStatus | undefined): string |
   return problems.length === 0 ? undefined : problems.length === 1 ? problems[0] : `[${problems.join(', ')}]`;
 }
 
-function nodeConditions({ runtime, before, now }: NodeStatusInput): NodeCondition[] {
-  const problem = runtimeProblem(runtime);
-  const conditions: [string, string, string, string][] = [
-    ['MemoryPressure', 'False', 'KubeletHasSufficientMemory', 'kubelet has sufficient memory available'],
-    ['DiskPressure', 'False', 'KubeletHasNoDiskPressure', 'kubelet has no disk pressure'],
-    ['PIDPressure', 'False', 'KubeletHasSufficientPID', 'kubelet has sufficient PID available'],
+function nodeConditions({ runtime, state, before, now }: NodeStatusInput): NodeCondition[] {
+  const problem = state.isShuttingDown ? 'node is shutting down' : runtimeProblem(runtime?.status);
+  const conditions: (readonly [string, string, string, string])[] = [
+    ...pressureWords.map((words) => {
+      const status = state.pressures.includes(words.type) ? 'True' : 'False';
+      return [words.type, status, `Kubelet${words[status][0]}`, `kubelet has ${words[status][1]}`] as const;
+    }),
     problem === undefined
       ? ['Ready', 'True', 'KubeletReady', 'kubelet is posting ready status']
       : ['Ready', 'False', 'KubeletNotReady', problem],
@@ -121,4 +161,14 @@ function nodeImages(images: readonly cri.Image[]): NonNullable<NodeStatus['image
     .filter(({ names }) => names.length > 0)
     .sort((a, b) => b.sizeBytes - a.sizeBytes)
     .slice(0, imagesMax);
+}
+
+/** The status as a strategic merge patch. Addresses merge by their type, which two of them may share: a changed list replaces the old one, but for what a cloud has added. */
+export function nodeStatusPatch({ addresses = [], ...status }: NodeStatus, known: NodeStatus | undefined): object {
+  const { own = [], others = [] } = Object.groupBy(known?.addresses ?? [], ({ type }) =>
+    addresses.some((one) => one.type === type) ? 'own' : 'others',
+  );
+  return deepEqual(own, addresses)
+    ? status
+    : { ...status, addresses: [...addresses, ...others, { $patch: 'replace' }] };
 }

@@ -20,7 +20,7 @@ export class PodCidrHandover {
 
   start(): void {
     this.subscription = this.node.onChange(({ current }) => {
-      const podCidr = current?.spec.podCIDR;
+      const podCidr = current?.spec.podCIDRs?.join(',') || current?.spec.podCIDR;
       if (podCidr !== undefined) this.work = this.work.then(() => this.handOver(podCidr));
     });
   }

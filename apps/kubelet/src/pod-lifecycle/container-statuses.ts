@@ -1,8 +1,8 @@
 import type { Container, ContainerState, ContainerStatus, Pod } from '@orrery/api/objects';
 import { formatTime } from '@orrery/runtime';
-import type { ProbeVerdicts } from './plan-pod.ts';
-import { ephemeralContainersOf, initContainersOf, isSidecar, shouldRestart } from './pod-shape.ts';
-import { newestContainer, type RuntimeContainer, type RuntimePod } from './runtime-pod.ts';
+import { type ProbeVerdicts, runsLost } from './plan-pod.ts';
+import { ephemeralContainersOf, findStatus, initContainersOf, isSidecar, shouldRestart } from './pod-shape.ts';
+import { isSuperseded, newestContainer, type RuntimeContainer, type RuntimePod } from './runtime-pod.ts';
 
 /** Why a container does not run yet, in the words of `state.waiting`. */
 export interface WaitingReason {
@@ -21,6 +21,10 @@ export interface ContainerStatusInput {
   /** Prefix of container ids: the runtime's name. */
   readonly runtimeName: string;
   readonly initialized: boolean;
+  /** The pod's spec has a size that running containers may not have yet. */
+  readonly isResizing?: boolean;
+  /** The runtime can make mounts read-only with all that is mounted below them. */
+  readonly hasRecursiveReadOnly?: boolean;
   /** Nothing runs any more and nothing will be started: containers whose turn had come show as ended. */
   readonly ended: boolean;
 }
@@ -33,14 +37,18 @@ export interface ContainerStatuses {
 
 type LastingStatuses = Omit<ContainerStatuses, 'ephemeral'>;
 
-/** The status of each container of the pod's spec, in the spec's order; ephemeral ones by name, as upstream. */
+/** The status of each container of the pod's spec, init containers in the spec's order, the others by name. */
 export function containerStatuses(input: ContainerStatusInput): ContainerStatuses {
-  const main = input.pod.spec.containers.map((container) => containerStatus(input, container, false));
+  const main = input.pod.spec.containers.map((container) => containerStatus(input, container, false)).sort(byName);
   const init = initContainersOf(input.pod).map((container) => containerStatus(input, container, true));
   const ephemeral = ephemeralContainersOf(input.pod)
     .map((container) => ephemeralStatus(input, container))
-    .sort((a, b) => (a.name < b.name ? -1 : 1));
+    .sort(byName);
   return { ...(input.ended ? concluded(input.pod, { main, init }) : { main, init }), ephemeral };
+}
+
+function byName(a: ContainerStatus, b: ContainerStatus): number {
+  return a.name < b.name ? -1 : 1;
 }
 
 /** Nobody probes or restarts an ephemeral container: it is never ready, and `started` is left out. */
@@ -86,12 +94,23 @@ function withEnd(status: ContainerStatus): ContainerStatus {
   return { ...status, state: { terminated }, ready: false, started: false };
 }
 
+const waitingAfter = {
+  inPostStart: { reason: 'PostStartHookError' },
+  replaced: { reason: 'ContainerCreating' },
+  pastRound: {
+    reason: 'RestartingAllContainers',
+    message: 'The container is removed because RestartAllContainers in place',
+  },
+};
+
 function containerStatus(input: ContainerStatusInput, container: Container, isInit: boolean): ContainerStatus {
   const current = newestContainer(input.runtime, container.name);
   if (!current) return neverStarted(input, container, isInit);
   const status = createdStatus(input, container, current, isInit);
-  const reason = input.waiting.get(container.name);
-  if (current.state !== 'running' && reason && shouldRestart(input.pod, container, exitCodeOf(current))) {
+  if (current.state === 'running') return status;
+  const isDue = isSuperseded(current) || shouldRestart(input.pod, container, exitCodeOf(current));
+  const reason = input.waiting.get(container.name) ?? (current.mark && waitingAfter[current.mark]);
+  if (isDue && reason && !input.ended) {
     if (status.state?.terminated) status.lastState = status.state;
     status.state = { waiting: { ...reason } };
   }
@@ -106,20 +125,48 @@ function createdStatus(
   isInit: boolean,
 ): ContainerStatus {
   const previous = input.runtime.containers.filter(({ name }) => name === container.name)[1];
-  const running = current.state === 'running';
+  const known = findStatus(input.pod, container.name);
+  const containerID = containerIdText(input, current);
+  const isHeld = current.state === 'running' && current.mark === 'inPostStart';
+  const running = current.state === 'running' && !isHeld;
+  const hasOldSize = input.isResizing && running && known?.containerID === containerID;
   const verdicts = input.verdicts(current.id);
   const started = running && (container.startupProbe === undefined || verdicts.startup === 'success');
   return {
     name: container.name,
-    state: stateOf(input, current),
-    lastState: previous?.state === 'exited' ? { terminated: terminatedState(input, previous) } : {},
+    state: stateOf(input, isHeld ? { ...current, state: 'created' } : current),
+    lastState:
+      previous?.state === 'exited'
+        ? { terminated: terminatedState(input, previous) }
+        : current.restartCount > 0
+          ? lostState(known, containerID)
+          : {},
     ready: isReady(container, current, started, verdicts, isInit),
     restartCount: current.restartCount,
     image: current.image,
     imageID: current.imageId,
-    containerID: containerIdText(input, current),
+    containerID,
     started,
+    ...(container.resources?.requests && { allocatedResources: container.resources.requests }),
+    resources: (hasOldSize ? known.resources : container.resources) ?? {},
+    ...mountStatuses(input, container),
+    ...(current.user && { user: current.user }),
   };
+}
+
+/** How the run before the present one has ended, where the runtime has lost it. */
+function lostState(known: ContainerStatus | undefined, presentId?: string): ContainerState {
+  if (!known?.state || known.state.waiting || known.containerID === presentId) return known?.lastState ?? {};
+  const message = 'The container could not be located when the pod was deleted.  The container used to be Running';
+  return { terminated: known.state.terminated ?? { exitCode: 137, reason: 'ContainerStatusUnknown', message } };
+}
+
+function mountStatuses(input: ContainerStatusInput, container: Container): Pick<ContainerStatus, 'volumeMounts'> {
+  const volumeMounts = container.volumeMounts?.map(({ name, mountPath, readOnly, recursiveReadOnly = 'Disabled' }) => {
+    const isRecursive = recursiveReadOnly !== 'Disabled' && input.hasRecursiveReadOnly;
+    return { name, mountPath, ...(readOnly && { readOnly, recursiveReadOnly: isRecursive ? 'Enabled' : 'Disabled' }) };
+  });
+  return volumeMounts ? { volumeMounts } : {};
 }
 
 function isReady(
@@ -129,12 +176,13 @@ function isReady(
   verdicts: ProbeVerdicts,
   isInit: boolean,
 ): boolean {
+  if (current.mark === 'pastRound') return false;
   if (isInit && !isSidecar(container)) return current.state === 'exited' && current.exitCode === 0;
   return started && (container.readinessProbe === undefined || verdicts.readiness === 'success');
 }
 
 function neverStarted(input: ContainerStatusInput, container: Container, isInit: boolean): ContainerStatus {
-  const known = knownStatus(input.pod, container.name, isInit);
+  const known = findStatus(input.pod, container.name);
   const image = container.image ?? '';
   if (input.ended && known) return known;
   const fallback = !isInit && input.initialized ? 'ContainerCreating' : 'PodInitializing';
@@ -143,18 +191,14 @@ function neverStarted(input: ContainerStatusInput, container: Container, isInit:
   return {
     name: container.name,
     state: { waiting: { ...reason } },
-    lastState: {},
+    lastState: lostState(known),
     ready: false,
-    restartCount: known?.restartCount ?? 0,
+    restartCount: runsLost(input.pod, container.name),
     image,
     imageID: '',
     started: false,
+    ...mountStatuses(input, container),
   };
-}
-
-function knownStatus(pod: Pod, name: string, isInit: boolean): ContainerStatus | undefined {
-  const known = isInit ? pod.status.initContainerStatuses : pod.status.containerStatuses;
-  return known?.find((status) => status.name === name);
 }
 
 function stateOf(input: ContainerStatusInput, container: RuntimeContainer): ContainerState {

@@ -1,9 +1,25 @@
 import type { Container, Pod } from '@orrery/api/objects';
 import type { Milliseconds } from '@orrery/runtime';
 import { containerHash } from '../cri/pod-labels.ts';
-import { ephemeralContainersOf, initContainersOf, isSidecar, podText, shouldRestart } from './pod-shape.ts';
-import { afterRetry, type BackOffEntry, durationText, retryAt } from './restart-back-off.ts';
-import { currentSandbox, newestContainer, type RuntimeContainer, type RuntimePod } from './runtime-pod.ts';
+import { fixedSize } from '../resize/pod-size.ts';
+import {
+  ephemeralContainersOf,
+  findContainer,
+  findStatus,
+  initContainersOf,
+  isSidecar,
+  podText,
+  shouldRestart,
+} from './pod-shape.ts';
+import { afterRetry, type BackOffEntry, type BackOffLimits, durationText, retryAt } from './restart-back-off.ts';
+import {
+  currentSandbox,
+  isSuperseded,
+  newestContainer,
+  type RuntimeContainer,
+  type RuntimePod,
+  runningContainers,
+} from './runtime-pod.ts';
 
 /** What the probes last said of one running container. `unknown`: not decided yet. */
 export interface ProbeVerdicts {
@@ -22,6 +38,7 @@ export interface PodObservation {
   readonly verdicts: (containerId: string) => ProbeVerdicts;
   /** By container name. */
   readonly backOffs: ReadonlyMap<string, BackOffEntry>;
+  readonly backOffLimits?: BackOffLimits;
 }
 
 export type PodAction =
@@ -41,8 +58,12 @@ export type PodAction =
       readonly spec: Container;
       /** Follows `Container web ` in the event. */
       readonly message: string;
-      readonly cause: 'startup' | 'liveness' | 'specChange';
+      readonly cause: 'startup' | 'liveness' | 'specChange' | 'restartAll';
+      /** Another run follows, even where this one ends well. */
+      readonly restarts: boolean;
     };
+
+export type KillAction = Extract<PodAction, { kind: 'killContainer' }>;
 
 export interface PodPlan {
   /** To be done in this order. Empty: the pod is as it should be, for now. */
@@ -71,6 +92,16 @@ export function isInitialized(pod: Pod, runtime: RuntimePod, verdicts: PodObserv
   });
 }
 
+export function needsRestartToResize(pod: Pod, spec: Container, run: RuntimeContainer): boolean {
+  return run.fixedSize !== undefined && run.fixedSize !== fixedSize(pod, spec);
+}
+
+/** Why the run does not match the spec any more, in the words of the event. */
+function specChange(pod: Pod, spec: Container, run: RuntimeContainer): string | undefined {
+  if (run.hash !== '' && run.hash !== containerHash(spec)) return 'definition changed';
+  return needsRestartToResize(pod, spec, run) ? 'resize requires restart' : undefined;
+}
+
 class PodPlanner {
   readonly actions: PodAction[] = [];
   readonly waiting = new Map<string, { reason: string; message: string }>();
@@ -86,11 +117,22 @@ class PodPlanner {
       this.planSandbox();
       return;
     }
-    if (hasMainContainer(pod, runtime, sandbox.id)) {
+    if (this.endPastRound()) return;
+    if (pod.spec.containers.some(({ name }) => this.inSandbox(name, sandbox.id))) {
       this.planSidecars(sandbox.id);
       this.planMainContainers();
     } else if (this.planInitContainers(sandbox.id)) this.planMainContainers();
     this.planEphemeralContainers();
+  }
+
+  /** True while containers of an earlier round still run. */
+  private endPastRound(): boolean {
+    const { pod, runtime } = this.observation;
+    for (const container of runningContainers(runtime)) {
+      const spec = container.mark === 'pastRound' && findContainer(pod, container.name);
+      if (spec) this.kill(spec, container, 'restartAll', 'is stopped with all containers of its pod');
+    }
+    return this.actions.length > 0;
   }
 
   private planSandbox(): void {
@@ -124,13 +166,13 @@ class PodPlanner {
   private planInitContainers(sandboxId: string): boolean {
     for (const container of initContainersOf(this.observation.pod)) {
       const current = this.inSandbox(container.name, sandboxId);
-      if (!current) {
+      if (!current || isStillborn(current)) {
         this.start(container, this.newest(container.name));
         return false;
       }
       const step = initStep(container, current, this.observation.verdicts);
       if (step === 'failed') {
-        if (shouldRestart(this.observation.pod, container, current.exitCode)) this.start(container, current);
+        if (this.comesBack(container, current)) this.start(container, current);
         else this.actions.push({ kind: 'killPod' });
         return false;
       }
@@ -145,8 +187,8 @@ class PodPlanner {
     if (this.mainContainersHaveEnded()) return;
     for (const container of initContainersOf(this.observation.pod).filter(isSidecar)) {
       const current = this.inSandbox(container.name, sandboxId);
-      if (!current || current.state === 'exited') this.start(container, current);
-      else if (current.state === 'running') this.killIfUnhealthy(container, current);
+      if (current?.state !== 'running') this.start(container, this.newest(container.name));
+      else this.killIfUnhealthy(container, current);
     }
   }
 
@@ -158,10 +200,11 @@ class PodPlanner {
     }
     for (const container of pod.spec.containers) {
       const current = this.newest(container.name);
-      if (!current || current.state === 'created' || current.state === 'unknown') this.start(container, current);
+      if (!current || isStillborn(current)) this.start(container, current);
       else if (current.state === 'exited') {
-        if (shouldRestart(pod, container, current.exitCode)) this.start(container, current);
-      } else this.killIfUnhealthy(container, current);
+        if (this.comesBack(container, current)) this.start(container, current);
+      } else if (current.mark === 'inPostStart') return;
+      else this.killIfUnhealthy(container, current);
     }
   }
 
@@ -179,51 +222,44 @@ class PodPlanner {
     const { pod } = this.observation;
     return pod.spec.containers.every((container) => {
       const current = this.newest(container.name);
-      return current?.state === 'exited' && !shouldRestart(pod, container, current.exitCode);
+      return current?.state === 'exited' && !this.comesBack(container, current);
     });
+  }
+
+  private comesBack(container: Container, ended: RuntimeContainer): boolean {
+    return isSuperseded(ended) || shouldRestart(this.observation.pod, container, ended.exitCode);
   }
 
   private killIfUnhealthy(spec: Container, container: RuntimeContainer): void {
     if (container.state !== 'running') return;
     const verdicts = this.observation.verdicts(container.id);
-    if (container.hash !== '' && container.hash !== containerHash(spec)) {
-      this.actions.push({
-        kind: 'killContainer',
-        container,
-        spec,
-        message: 'definition changed, will be restarted',
-        cause: 'specChange',
-      });
-    } else if (spec.startupProbe && verdicts.startup === 'failure') {
-      this.actions.push({
-        kind: 'killContainer',
-        container,
-        spec,
-        message: 'failed startup probe, will be restarted',
-        cause: 'startup',
-      });
-    } else if (spec.livenessProbe && verdicts.liveness === 'failure') {
-      this.actions.push({
-        kind: 'killContainer',
-        container,
-        spec,
-        message: 'failed liveness probe, will be restarted',
-        cause: 'liveness',
-      });
-    }
+    const change = specChange(this.observation.pod, spec, container);
+    const failed = (['startup', 'liveness'] as const).find(
+      (kind) => spec[`${kind}Probe`] && verdicts[kind] === 'failure',
+    );
+    if (change) this.kill(spec, container, 'specChange', change);
+    else if (failed) this.kill(spec, container, failed, `failed ${failed} probe`);
+  }
+
+  private kill(spec: Container, container: RuntimeContainer, cause: KillAction['cause'], why: string): void {
+    const isUnhealthy = cause === 'startup' || cause === 'liveness';
+    const restarts = !isUnhealthy || (spec.restartPolicy ?? this.observation.pod.spec.restartPolicy) !== 'Never';
+    const message = restarts ? `${why}, will be restarted` : why;
+    this.actions.push({ kind: 'killContainer', container, spec, message, cause, restarts });
   }
 
   private start(container: Container, previous: RuntimeContainer | undefined): void {
-    const { pod, now, backOffs } = this.observation;
-    const restartCount = previous ? previous.restartCount + 1 : 0;
+    const { pod, now, backOffs, backOffLimits } = this.observation;
+    const restartCount = previous ? previous.restartCount + 1 : runsLost(pod, container.name);
     if (previous?.state !== 'exited') {
       this.actions.push({ kind: 'startContainer', container, restartCount, backOff: undefined });
       return;
     }
-    const entry = backOffs.get(container.name);
-    const at = retryAt(entry, previous.finishedAt, now);
+    // A new image or size gets a fresh chance.
+    const entry = specChange(pod, container, previous) ? undefined : backOffs.get(container.name);
+    const at = retryAt(entry, previous.finishedAt, now, backOffLimits);
     if (at === undefined || !entry) {
-      const backOff = afterRetry(entry, previous.finishedAt, now);
+      const backOff = afterRetry(entry, previous.finishedAt, now, backOffLimits);
       this.actions.push({ kind: 'startContainer', container, restartCount, backOff });
       return;
     }
@@ -239,8 +275,21 @@ class PodPlanner {
   }
 
   private inSandbox(name: string, sandboxId: string): RuntimeContainer | undefined {
-    return this.observation.runtime.containers.find((c) => c.name === name && c.sandboxId === sandboxId);
+    return this.observation.runtime.containers.find(
+      (c) => c.name === name && c.sandboxId === sandboxId && c.mark !== 'pastRound',
+    );
   }
+}
+
+/** The restart count of the next run of a container that the runtime knows nothing of, as after a restart of the machine. */
+export function runsLost(pod: Pod, name: string): number {
+  const known = findStatus(pod, name);
+  return (known?.restartCount ?? 0) + (known?.containerID ? 1 : 0);
+}
+
+/** Made and never started, as by a kubelet that was killed in between. */
+function isStillborn({ state }: RuntimeContainer): boolean {
+  return state === 'created' || state === 'unknown';
 }
 
 function hasMainContainer(pod: Pod, runtime: RuntimePod, sandboxId: string): boolean {
@@ -262,6 +311,6 @@ function initStep(
     if (isSidecar(container)) return 'failed';
     return current.exitCode === 0 ? 'done' : 'failed';
   }
-  if (current.state !== 'running' || !isSidecar(container)) return 'running';
+  if (current.state !== 'running' || !isSidecar(container) || current.mark === 'inPostStart') return 'running';
   return container.startupProbe && verdicts(current.id).startup !== 'success' ? 'running' : 'done';
 }

@@ -9,7 +9,21 @@ export function podAddresses(
   { spec }: Pod,
   sandbox: Pick<RuntimeSandbox, 'ips'> | undefined,
   nodeIp: string,
+  nodeIpv6?: string,
 ): readonly string[] {
   const { ips = [] } = sandbox ?? {};
-  return ips.length === 0 && spec.hostNetwork === true && !nodeIp.startsWith('127.') ? [nodeIp] : ips;
+  return ips.length === 0 && spec.hostNetwork === true && !nodeIp.startsWith('127.')
+    ? nodeAddresses({ nodeIp, nodeIpv6 })
+    : ips;
+}
+
+/** The node's addresses, the primary one first. */
+export function nodeAddresses({
+  nodeIp,
+  nodeIpv6,
+}: {
+  readonly nodeIp: string;
+  readonly nodeIpv6?: string | undefined;
+}): string[] {
+  return nodeIpv6 ? [nodeIp, nodeIpv6] : [nodeIp];
 }

@@ -1,8 +1,28 @@
 import type { ContainerStatus, Pod, PodCondition } from '@orrery/api/objects';
+import type { PodFailure } from './pod-failure.ts';
 import type { PodPhase } from './pod-phase.ts';
 import { initContainersOf, isSidecar } from './pod-shape.ts';
+import { mayRestartAll } from './restart-rounds.ts';
+
+/** Where a resize stands, and the generation of the pod that asked for it. */
+export interface ResizeNote {
+  readonly generation: number | undefined;
+  readonly reason?: 'Deferred' | 'Infeasible' | 'Error';
+  readonly message?: string;
+}
+
+export interface Resize {
+  /** The node has not granted the size of the spec. */
+  readonly pending: ResizeNote | undefined;
+  /** The containers do not have the granted size yet. */
+  readonly progress: ResizeNote | undefined;
+}
 
 export interface ConditionsInput {
+  readonly resize: Resize | undefined;
+  readonly failure: PodFailure | undefined;
+  /** Containers of an earlier round still run. */
+  readonly isRestartingAll: boolean;
   readonly pod: Pod;
   readonly phase: PodPhase;
   readonly main: readonly ContainerStatus[];
@@ -14,33 +34,63 @@ export interface ConditionsInput {
   readonly now: string;
 }
 
-type Outcome = Pick<PodCondition, 'status' | 'reason' | 'message'>;
+type Outcome = Pick<PodCondition, 'status' | 'reason' | 'message'> & { readonly generation?: number | undefined };
 const yes: Outcome = { status: 'True' };
 
-const ownConditions = ['PodReadyToStartContainers', 'Initialized', 'Ready', 'ContainersReady', 'PodScheduled'];
+const ownConditions = [
+  'PodReadyToStartContainers',
+  'Initialized',
+  'Ready',
+  'ContainersReady',
+  'PodScheduled',
+  'PodResizePending',
+  'PodResizeInProgress',
+  'AllContainersRestarting',
+];
+const disruptionReason = 'TerminationByKubelet';
 
-/** Whether the kubelet writes conditions of that type; all others belong to somebody else. */
-export function isOwnCondition(type: string): boolean {
-  return ownConditions.includes(type);
+/** Whether the kubelet writes that condition; all others belong to somebody else. */
+export function isOwnCondition({ type, reason }: PodCondition): boolean {
+  return ownConditions.includes(type) || (type === 'DisruptionTarget' && reason === disruptionReason);
 }
 
 /** The conditions that the kubelet owns, in upstream's order; transition times are kept where the status stays. */
 export function podConditions(input: ConditionsInput): PodCondition[] {
   const containersReady = containersReadyOutcome(input);
-  const own: [string, Outcome][] = [
+  const { pending, progress } = input.resize ?? {};
+  const own: [string, Outcome | undefined][] = [
+    ['DisruptionTarget', disruptionOutcome(input)],
+    ['PodResizePending', pending && { ...yes, ...pending }],
+    ['PodResizeInProgress', progress && { ...yes, ...progress }],
     ['PodReadyToStartContainers', { status: input.sandboxReady ? 'True' : 'False' }],
     ['Initialized', initializedOutcome(input)],
     ['Ready', readyOutcome(input, containersReady)],
     ['ContainersReady', containersReady],
     ['PodScheduled', yes],
+    ['AllContainersRestarting', mayRestartAll(input.pod) ? restartingOutcome(input) : undefined],
   ];
-  return own.map(([type, outcome]) => condition(input, type, outcome));
+  return own.flatMap(([type, outcome]) => (outcome ? condition(input, type, outcome) : []));
+}
+
+function disruptionOutcome({ pod, failure }: ConditionsInput): Outcome | undefined {
+  if (failure?.isDisruption) return { ...yes, reason: disruptionReason, message: failure.message };
+  return pod.status.conditions?.find((known) => known.type === 'DisruptionTarget' && isOwnCondition(known));
+}
+
+function restartingOutcome({ phase, isRestartingAll }: ConditionsInput): Outcome {
+  if (!isRestartingAll) return endedOutcome(phase) ?? { status: 'False' };
+  return { ...yes, reason: 'RestartAllContainersStarted', message: 'container exited with restart policy rule' };
+}
+
+function endedOutcome(phase: PodPhase): Outcome | undefined {
+  if (phase === 'Succeeded') return { status: 'False', reason: 'PodCompleted' };
+  return phase === 'Failed' ? { status: 'False', reason: 'PodFailed' } : undefined;
 }
 
 function condition(input: ConditionsInput, type: string, outcome: Outcome): PodCondition {
   const previous = input.pod.status.conditions?.find((candidate) => candidate.type === type);
   const unchanged = previous?.status === outcome.status;
-  const generation = input.pod.metadata.generation;
+  const generation = outcome.generation ?? input.pod.metadata.generation;
   return {
     type,
     ...(generation ? { observedGeneration: generation } : {}),
@@ -62,13 +112,14 @@ function initializedOutcome({ pod, phase, init, initialized }: ConditionsInput):
 }
 
 function containersReadyOutcome({ pod, phase, main, init }: ConditionsInput): Outcome {
-  if (phase === 'Succeeded') return { status: 'False', reason: 'PodCompleted' };
-  if (phase === 'Failed') return { status: 'False', reason: 'PodFailed' };
+  const ended = endedOutcome(phase);
+  if (ended) return ended;
   const sidecars = init.filter((_, index) => {
     const container = initContainersOf(pod)[index];
     return container !== undefined && isSidecar(container);
   });
-  const unready = [...sidecars, ...main].filter((status) => !status.ready).map((status) => status.name);
+  const inSpecOrder = pod.spec.containers.flatMap(({ name }) => main.find((status) => status.name === name) ?? []);
+  const unready = [...sidecars, ...inSpecOrder].filter((status) => !status.ready).map((status) => status.name);
   if (unready.length === 0) return yes;
   const message = `containers with unready status: [${unready.join(' ')}]`;
   return { status: 'False', reason: 'ContainersNotReady', message };

@@ -19,7 +19,8 @@ export function podPhase({ pod, main, init, ended }: PhaseInput): PodPhase {
   const pendingInit = initialization !== 'done' && counts.running + counts.stopped === 0;
   if (pendingInit && !ended) return 'Pending';
   if (counts.waiting > 0 && !ended) return 'Pending';
-  if (counts.running > 0) return 'Running';
+  const hasRunningSidecar = init.some(({ state }) => state?.running);
+  if (counts.running > 0 || hasRunningSidecar) return 'Running';
   if (counts.stopped === 0) return ended ? 'Failed' : 'Pending';
   if (!ended && comesBack(pod, main)) return 'Running';
   return counts.succeeded === counts.stopped && counts.waiting === 0 ? 'Succeeded' : 'Failed';
@@ -29,7 +30,8 @@ export function podPhase({ pod, main, init, ended }: PhaseInput): PodPhase {
 function comesBack(pod: Pod, statuses: readonly ContainerStatus[]): boolean {
   return statuses.some(({ name, state, lastState }) => {
     const [container, end] = [findContainer(pod, name), state?.terminated ?? lastState?.terminated];
-    return container !== undefined && end !== undefined && asksForRestart(pod, container, end.exitCode);
+    if (container === undefined || end === undefined) return false;
+    return state?.waiting !== undefined || asksForRestart(pod, container, end.exitCode);
   });
 }
 

@@ -1,4 +1,4 @@
-import type { Container, EphemeralContainer, Pod } from '@orrery/api/objects';
+import type { Container, ContainerRestartRule, ContainerStatus, EphemeralContainer, Pod } from '@orrery/api/objects';
 
 /** An init container that keeps running beside the pod's containers. */
 export function isSidecar(container: Container): boolean {
@@ -7,6 +7,11 @@ export function isSidecar(container: Container): boolean {
 
 export function initContainersOf(pod: Pod): Container[] {
   return pod.spec.initContainers ?? [];
+}
+
+/** Init containers and containers, in the order in which they start. */
+export function plannedContainersOf(pod: Pod): Container[] {
+  return [...initContainersOf(pod), ...pod.spec.containers];
 }
 
 /** Containers that were added to the running pod to look inside it. */
@@ -18,6 +23,29 @@ export function ephemeralContainersOf(pod: Pod): EphemeralContainer[] {
 export function findContainer(pod: Pod, name: string): Container | undefined {
   const all = [...pod.spec.containers, ...initContainersOf(pod), ...ephemeralContainersOf(pod)];
   return all.find((container) => container.name === name);
+}
+
+/** What has been reported of an init container or a container. */
+export function findStatus({ status }: Pod, name: string): ContainerStatus | undefined {
+  const hasName = (one: ContainerStatus) => one.name === name;
+  return status.containerStatuses?.find(hasName) ?? status.initContainerStatuses?.find(hasName);
+}
+
+/** A pod from a file of the node, which says so by the hash that is its uid. */
+export function isStatic({ metadata }: Pod): boolean {
+  return metadata.annotations?.['kubernetes.io/config.hash'] === metadata.uid;
+}
+
+export function priorityOf({ spec }: Pod): number {
+  return spec.priority ?? 0;
+}
+
+/** The lowest priority of the system's own classes. */
+export const criticalPriority = 2_000_000_000;
+
+/** The node never evicts it, and makes room for it. */
+export function isCritical(pod: Pod): boolean {
+  return isStatic(pod) || priorityOf(pod) >= criticalPriority;
 }
 
 export function isTerminating(pod: Pod): boolean {
@@ -46,10 +74,7 @@ export function shouldRestart(pod: Pod, container: Container, exitCode: number |
 
 /** The container's rules come first, then its own restart policy, then the pod's. */
 export function asksForRestart(pod: Pod, container: Container, exitCode: number): boolean {
-  const rule = container.restartPolicyRules?.find(
-    ({ exitCodes }) => (exitCodes?.values ?? []).includes(exitCode) === (exitCodes?.operator === 'In'),
-  );
-  if (rule?.action === 'Restart') return true;
+  if (matchingRule(container, exitCode)) return true;
   switch (container.restartPolicy ?? pod.spec.restartPolicy) {
     case 'Never':
       return false;
@@ -58,4 +83,10 @@ export function asksForRestart(pod: Pod, container: Container, exitCode: number)
     default:
       return true;
   }
+}
+
+export function matchingRule(container: Container, exitCode: number): ContainerRestartRule | undefined {
+  return container.restartPolicyRules?.find(
+    ({ exitCodes }) => (exitCodes?.values ?? []).includes(exitCode) === (exitCodes?.operator === 'In'),
+  );
 }

@@ -66,6 +66,7 @@ describe('podStatus', () => {
       restartCount: 0,
       image: 'hello:1',
       imageID: 'hello@sha256:1',
+      resources: {},
       containerID: 'orrery://web-0',
     });
   });

@@ -1,9 +1,11 @@
-import type { Pod, PodStatus } from '@orrery/api/objects';
+import { formatAmounts, type Pod, type PodStatus } from '@orrery/api/objects';
 import { formatTime, type Milliseconds } from '@orrery/runtime';
+import { podLimits, podRequests } from '../resources/pod-amounts.ts';
 import { containerStatuses, type WaitingReason } from './container-statuses.ts';
 import { isInitialized, type ProbeVerdicts } from './plan-pod.ts';
-import { podAddresses } from './pod-addresses.ts';
-import { podConditions } from './pod-conditions.ts';
+import { nodeAddresses, podAddresses } from './pod-addresses.ts';
+import { isOwnCondition, podConditions, type Resize } from './pod-conditions.ts';
+import type { PodFailure } from './pod-failure.ts';
 import { podPhase } from './pod-phase.ts';
 import { initContainersOf, isTerminalPhase } from './pod-shape.ts';
 import { qosClass } from './qos-class.ts';
@@ -18,10 +20,13 @@ export interface PodStatusInput {
   readonly terminationMessages: ReadonlyMap<string, string>;
   readonly runtimeName: string;
   readonly nodeIp: string;
+  readonly nodeIpv6?: string | undefined;
+  readonly resize?: Resize;
+  readonly hasRecursiveReadOnly?: boolean;
   /** Nothing runs and nothing will be started any more. */
   readonly ended: boolean;
   /** Why the kubelet itself ended the pod (`Evicted`, `DeadlineExceeded`, …); the phase is then `Failed`. */
-  readonly failure: { readonly reason: string; readonly message: string } | undefined;
+  readonly failure: PodFailure | undefined;
 }
 
 /** The status that the kubelet reports of a pod. A pure function: same input, same status, so an unchanged one is not written. */
@@ -29,7 +34,9 @@ export function podStatus(input: PodStatusInput): PodStatus {
   const { pod, runtime, failure } = input;
   const now = formatTime(input.now);
   const initialized = isInitialized(pod, runtime, input.verdicts);
-  const { main, init, ephemeral } = containerStatuses({ ...input, initialized });
+  const resize = input.ended ? undefined : input.resize;
+  const isResizing = resize?.progress !== undefined;
+  const { main, init, ephemeral } = containerStatuses({ ...input, initialized, isResizing });
   if (failure) for (const status of [...main, ...init.filter(isNotCompleted)]) status.ready = false;
   const known = pod.status.phase;
   const reached = podPhase({ pod, main, init, ended: input.ended });
@@ -37,11 +44,25 @@ export function podStatus(input: PodStatusInput): PodStatus {
   const sandbox = currentSandbox(runtime);
   const hostNetwork = pod.spec.hostNetwork === true;
   const knownIps = sandbox === undefined ? pod.status.podIPs?.map(({ ip }) => ip) : undefined;
-  const ips = knownIps ?? podAddresses(pod, sandbox, input.nodeIp);
+  const ips = knownIps ?? podAddresses(pod, sandbox, input.nodeIp, input.nodeIpv6);
   const sandboxReady = sandbox !== undefined && (hostNetwork || sandbox.ips.length > 0);
-  const conditions = podConditions({ pod, phase, main, init, initialized, sandboxReady, now });
-  const foreign = (pod.status.conditions ?? []).filter(({ type }) => !conditions.some((own) => own.type === type));
-  const neverRan = failure !== undefined && runtime.containers.length === 0;
+  const isRestartingAll = runtime.containers.some(({ mark, state }) => mark === 'pastRound' && state === 'running');
+  const conditions = podConditions({
+    pod,
+    resize,
+    failure,
+    isRestartingAll,
+    phase,
+    main,
+    init,
+    initialized,
+    sandboxReady,
+    now,
+  });
+  const foreign = (pod.status.conditions ?? []).filter(
+    (other) => !isOwnCondition(other) && !conditions.some(({ type }) => type === other.type),
+  );
+  const neverRan = failure !== undefined && runtime.containers.length === 0 && !pod.status.containerStatuses;
   const text = failure ?? { reason: pod.status.reason, message: pod.status.message };
   return {
     ...(pod.metadata.generation ? { observedGeneration: pod.metadata.generation } : {}),
@@ -50,14 +71,24 @@ export function podStatus(input: PodStatusInput): PodStatus {
     ...(text.message ? { message: text.message } : {}),
     ...(text.reason ? { reason: text.reason } : {}),
     hostIP: input.nodeIp,
-    hostIPs: [{ ip: input.nodeIp }],
+    hostIPs: nodeAddresses(input).map((ip) => ({ ip })),
     ...(ips[0] ? { podIP: ips[0], podIPs: ips.map((ip) => ({ ip })) } : {}),
     startTime: pod.status.startTime ?? now,
     ...(initContainersOf(pod).length > 0 && !neverRan ? { initContainerStatuses: init } : {}),
     ...(neverRan ? {} : { containerStatuses: main }),
     ...(ephemeral.length > 0 && !neverRan ? { ephemeralContainerStatuses: ephemeral } : {}),
-    qosClass: pod.status.qosClass ?? qosClass(pod),
+    qosClass: qosClass(pod),
+    ...(neverRan ? {} : podSize(pod, isResizing)),
   };
+}
+
+/** What the node has granted the pod as a whole, and what its cgroup has. */
+function podSize(pod: Pod, isResizing: boolean): Pick<PodStatus, 'allocatedResources' | 'resources'> {
+  const requested = podRequests(pod);
+  if (requested.size === 0) return { resources: {} };
+  const [requests, limits] = [formatAmounts(requested), podLimits(pod)];
+  const granted = { requests, ...(limits.size > 0 && { limits: formatAmounts(limits) }) };
+  return { allocatedResources: requests, resources: (isResizing && pod.status.resources) || granted };
 }
 
 function isNotCompleted(status: { state?: { terminated?: { exitCode: number } } }): boolean {

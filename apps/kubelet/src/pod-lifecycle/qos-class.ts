@@ -1,10 +1,12 @@
-import type { Container, Pod } from '@orrery/api/objects';
+import type { Pod } from '@orrery/api/objects';
+import { plannedContainersOf } from './pod-shape.ts';
 
 export type QosClass = 'Guaranteed' | 'Burstable' | 'BestEffort';
 
-/** The pod's quality of service, from cpu and memory of all its containers. */
+/** The pod's quality of service: as the API server has fixed it, else from cpu and memory of all its containers. */
 export function qosClass(pod: Pod): QosClass {
-  const containers: Container[] = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])];
+  if (pod.status.qosClass) return pod.status.qosClass as QosClass;
+  const containers = plannedContainersOf(pod);
   const isSet = (quantity: string | undefined) => quantity !== undefined && quantity !== '0';
   const resources = ['cpu', 'memory'] as const;
   const anything = containers.some(({ resources: r }) =>
@@ -18,4 +20,9 @@ export function qosClass(pod: Pod): QosClass {
     }),
   );
   return guaranteed ? 'Guaranteed' : 'Burstable';
+}
+
+/** Higher for the class that is served first and given up last. */
+export function qosRank(pod: Pod): number {
+  return ['BestEffort', 'Burstable', 'Guaranteed'].indexOf(qosClass(pod));
 }

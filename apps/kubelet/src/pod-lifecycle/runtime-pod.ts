@@ -1,3 +1,5 @@
+import type { ContainerUser } from '@orrery/api/objects';
+import type * as cri from '@orrery/proto/cri';
 import type { Milliseconds } from '@orrery/runtime';
 
 /** What the runtime has of one pod. Newest first in both lists. */
@@ -34,7 +36,22 @@ export interface RuntimeContainer {
   readonly restartCount: number;
   /** See `containerHash`; empty when another program made the container. */
   readonly hash: string;
+  /** See `fixedSize` and `currentRound`, as of the run's start. */
+  readonly fixedSize?: string | undefined;
+  readonly round?: number;
+  /** Where the runtime tells them. */
+  readonly resources?: cri.LinuxContainerResources | undefined;
+  readonly user?: ContainerUser | undefined;
+  readonly mark?: RunMark | undefined;
 }
+
+export type RunMark =
+  /** Its postStart hook has not succeeded: it does not count as running, and the containers after it wait. */
+  | 'inPostStart'
+  /** The kubelet stops it to start another run, whatever its exit code. */
+  | 'replaced'
+  /** All containers have been told to begin again since it started. */
+  | 'pastRound';
 
 export const emptyRuntimePod: RuntimePod = { sandboxes: [], containers: [] };
 
@@ -51,4 +68,9 @@ export function newestContainer(runtime: RuntimePod, name: string): RuntimeConta
 
 export function runningContainers(runtime: RuntimePod): RuntimeContainer[] {
   return runtime.containers.filter((container) => container.state === 'running');
+}
+
+/** Another run follows this one, whatever the restart policy says. */
+export function isSuperseded({ mark }: RuntimeContainer): boolean {
+  return mark === 'replaced' || mark === 'pastRound';
 }

@@ -13,6 +13,10 @@ export interface ContainerConfigInput {
   readonly pod: Pod;
   readonly container: Container;
   readonly restartCount: number;
+  /** See `currentRound`. */
+  readonly round?: number;
+  /** Files of cgroup v2, with their texts. */
+  readonly unified?: Record<string, string>;
   /** As the runtime resolved it. */
   readonly imageRef: string;
   readonly environment: ReadonlyMap<string, string>;
@@ -43,7 +47,7 @@ export function containerConfig(input: ContainerConfigInput): cri.ContainerConfi
     devices: [],
     labels: containerLabels(pod, container),
     annotations: {
-      ...containerAnnotations(pod, container, restartCount),
+      ...containerAnnotations(pod, container, restartCount, input.round),
       ...(runsToCompletion(pod, container) && { [runsToCompletionAnnotation]: 'true' }),
     },
     logPath: containerLogPath(container.name, restartCount),
@@ -51,7 +55,7 @@ export function containerConfig(input: ContainerConfigInput): cri.ContainerConfi
     stdinOnce: container.stdinOnce === true,
     tty: container.tty === true,
     linux: {
-      resources: containerResources(pod, container, input.memoryCapacity),
+      resources: { ...containerResources(pod, container, input.memoryCapacity), unified: input.unified ?? {} },
       securityContext: containerSecurity(pod, container, input.targetId),
     },
     windows: undefined,

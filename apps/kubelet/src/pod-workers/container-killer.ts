@@ -9,86 +9,106 @@ export interface KillOrder {
   readonly pod: Pod;
   /** Undefined for a container that no pod's spec knows any more. */
   readonly spec: Container | undefined;
-  readonly container: RuntimeContainer;
+  readonly container: Pick<RuntimeContainer, 'id' | 'name'>;
   readonly podIp: string;
   readonly gracePeriodSeconds: number;
   /** What the `Killing` event says. */
   readonly message: string;
 }
 
+interface Kill {
+  /** When SIGKILL comes. */
+  deadline: Milliseconds;
+  /** The deadline that the runtime is told once the hook has ended; undefined until the container's turn has come. */
+  ordered?: Milliseconds | undefined;
+  readonly hook: Promise<void>;
+  readonly endOfHook: AbortController;
+}
+
 /** A hook may eat up the grace period; a container still gets this long. */
 const graceMinSeconds = 2;
+const retryDelay: Milliseconds = 500;
 
 /** Stops containers of one pod without making its worker wait: preStop hook, SIGTERM, grace period, SIGKILL. */
 export class ContainerKiller {
-  /** By container id: the moment at which SIGKILL comes. */
-  private readonly deadlines = new Map<string, Milliseconds>();
+  /** By container id, until the container has ended. */
+  private readonly kills = new Map<string, Kill>();
 
+  /** `wake` asks for a sync, at once or after a delay. */
   constructor(
     private readonly context: NodeContext,
-    private readonly done: () => void,
+    private readonly wake: (delay?: Milliseconds) => void,
   ) {}
 
-  get isBusy(): boolean {
-    return this.deadlines.size > 0;
-  }
-
-  isKilling(containerId: string): boolean {
-    return this.deadlines.has(containerId);
-  }
-
-  /** Asking again with less time shortens the grace period; asking again otherwise changes nothing. */
-  kill(order: KillOrder): void {
-    const { clock, logger } = this.context.host;
-    const deadline = clock.now() + order.gracePeriodSeconds * 1000;
-    const known = this.deadlines.get(order.container.id);
-    if (known !== undefined && deadline >= known) return;
-    this.deadlines.set(order.container.id, deadline);
-    if (known === undefined)
+  /** Begins the grace period and the hook, without the signal. Asking again with less time cuts both short; otherwise it changes nothing. */
+  announce(order: KillOrder): Kill {
+    const deadline = this.context.host.clock.now() + order.gracePeriodSeconds * 1000;
+    let kill = this.kills.get(order.container.id);
+    if (!kill) {
       this.context.events.containerEvent(order.pod, order.container.name, 'Normal', 'Killing', order.message);
-    const work =
-      known === undefined ? this.killGracefully(order) : this.stop(order.container.id, order.gracePeriodSeconds);
-    void work
-      .catch((error: unknown) => logger.warn('container not stopped', { container: order.container.id, error }))
-      .finally(() => {
-        this.deadlines.delete(order.container.id);
-        this.done();
-      });
+      const endOfHook = new AbortController();
+      kill = { deadline, endOfHook, hook: this.runPreStop(order, endOfHook) };
+      this.kills.set(order.container.id, kill);
+    } else if (deadline < kill.deadline) {
+      kill.deadline = deadline;
+      kill.endOfHook.abort();
+    }
+    return kill;
   }
 
-  private async killGracefully(order: KillOrder): Promise<void> {
-    const { clock } = this.context.host;
-    const startedAt = clock.now();
-    const graceMs = order.gracePeriodSeconds * 1000;
-    const handler = order.spec?.lifecycle?.preStop;
-    if (handler && order.spec && graceMs > 0) await this.runPreStop(order, order.spec, graceMs);
-    const spent = Math.floor((clock.now() - startedAt) / 1000);
-    const left = order.gracePeriodSeconds - spent;
-    await this.stop(order.container.id, order.gracePeriodSeconds === 0 ? 0 : Math.max(left, graceMinSeconds));
+  /** As `announce`, and the signal follows the hook. */
+  kill(order: KillOrder): void {
+    const kill = this.announce(order);
+    if (kill.ordered === kill.deadline) return;
+    kill.ordered = kill.deadline;
+    this.stop(order, kill).then(
+      () => this.wake(),
+      (error: unknown) => {
+        this.context.host.logger.warn('container not stopped', { container: order.container.id, error });
+        kill.ordered = undefined;
+        this.wake(retryDelay);
+      },
+    );
   }
 
-  private async runPreStop(order: KillOrder, spec: Container, graceMs: Milliseconds): Promise<void> {
-    const handler = spec.lifecycle?.preStop;
-    if (!handler) return;
-    const { timers } = this.context.host;
-    const timeout = new AbortController();
-    const target = { pod: order.pod, container: spec, containerId: order.container.id, podIp: order.podIp };
-    try {
-      await Promise.race([
-        runHook(this.context, handler, target, graceMs),
-        timers.sleep(graceMs, timeout.signal).catch(() => undefined),
-      ]);
-    } catch (error) {
-      const message = `PreStopHook failed: ${error instanceof Error ? error.message : String(error)}`;
-      this.context.events.containerEvent(order.pod, order.container.name, 'Warning', 'FailedPreStopHook', message);
-    } finally {
-      timeout.abort();
+  /** Gives up the hooks of all other containers: they have ended, or the kubelet does. */
+  keepOnly(running: readonly RuntimeContainer[]): void {
+    for (const [id, { endOfHook }] of this.kills) {
+      if (running.some((run) => run.id === id)) continue;
+      this.kills.delete(id);
+      endOfHook.abort();
     }
   }
 
-  private async stop(containerId: string, seconds: number): Promise<void> {
+  private async runPreStop(
+    { pod, spec, container, podIp, gracePeriodSeconds }: KillOrder,
+    end: AbortController,
+  ): Promise<void> {
+    const handler = spec?.lifecycle?.preStop;
+    if (!handler || gracePeriodSeconds === 0) return;
+    const graceMs = gracePeriodSeconds * 1000;
+    const target = { pod, container: spec, containerId: container.id, podIp };
     try {
-      await this.context.cri.stopContainer({ containerId, timeout: BigInt(seconds) });
+      await Promise.race([
+        runHook(this.context, handler, target, graceMs, end.signal),
+        this.context.host.timers.sleep(graceMs, end.signal),
+      ]);
+    } catch (error) {
+      if (end.signal.aborted) return;
+      const message = `PreStopHook failed: ${error instanceof Error ? error.message : String(error)}`;
+      this.context.events.containerEvent(pod, container.name, 'Warning', 'FailedPreStopHook', message);
+    } finally {
+      end.abort();
+    }
+  }
+
+  private async stop({ container, gracePeriodSeconds }: KillOrder, kill: Kill): Promise<void> {
+    await kill.hook;
+    if (!this.kills.has(container.id)) return;
+    const left = Math.ceil((kill.deadline - this.context.host.clock.now()) / 1000);
+    const timeout = BigInt(gracePeriodSeconds === 0 ? 0 : Math.max(left, graceMinSeconds));
+    try {
+      await this.context.cri.stopContainer({ containerId: container.id, timeout });
     } catch (error) {
       if (!isCriNotFound(error)) throw error;
     }

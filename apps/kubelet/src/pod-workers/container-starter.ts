@@ -6,13 +6,16 @@ import { containerEnvironment } from '../environment/container-environment.ts';
 import type { WaitingReason } from '../pod-lifecycle/container-statuses.ts';
 import { podAddresses } from '../pod-lifecycle/pod-addresses.ts';
 import { ephemeralContainersOf, gracePeriodSeconds } from '../pod-lifecycle/pod-shape.ts';
+import { currentRound } from '../pod-lifecycle/restart-rounds.ts';
 import { newestContainer, type RuntimePod, type RuntimeSandbox } from '../pod-lifecycle/runtime-pod.ts';
 import { nonRootProblem } from '../resources/security-context.ts';
 import { containerMounts } from '../volumes/container-mounts.ts';
 import { hostNetworkHostsFile, hostsFile } from '../volumes/hosts-file.ts';
 import { containerConfig } from './container-config.ts';
+import type { ContainerKiller } from './container-killer.ts';
 import { runHook } from './lifecycle-hook.ts';
 import type { NodeContext } from './node-context.ts';
+import type { RunMarks } from './run-marks.ts';
 import { podDomain, podHostname, sandboxConfig } from './sandbox-config.ts';
 
 export interface StartOrder {
@@ -20,6 +23,8 @@ export interface StartOrder {
   readonly container: Container;
   readonly restartCount: number;
   readonly sandbox: RuntimeSandbox;
+  /** Other containers of the pod may still have an older size. */
+  readonly isResizing: boolean;
   /** Where the target of an ephemeral container is looked up. */
   readonly runtime: RuntimePod;
   readonly volumePaths: ReadonlyMap<string, string>;
@@ -32,10 +37,17 @@ export type StartOutcome =
   /** Not started; `retryAt`: when to try again, undefined: after a short while. */
   | { readonly kind: 'failed'; readonly waiting: WaitingReason; readonly retryAt: Milliseconds | undefined };
 
+const envFileBytesMax = 1024 * 1024;
+
 /** Image, configuration, create, start: the steps of one container, with upstream's events and reasons where one fails. */
 export class ContainerStarter {
+  /** Made for the first hook. */
+  private endOfHooks: AbortController | undefined;
+
   constructor(
     private readonly context: NodeContext,
+    private readonly killer: ContainerKiller,
+    private readonly marks: RunMarks,
     private readonly wake: () => void,
   ) {}
 
@@ -52,7 +64,10 @@ export class ContainerStarter {
     if (problem) return this.failed(order, 'CreateContainerConfigError', problem);
     let step = 'CreateContainerConfigError';
     try {
-      const containerConfiguration = await this.configure(order, image.imageRef);
+      const [containerConfiguration] = await Promise.all([
+        this.configure(order, image.imageRef),
+        this.prepareCgroup(order),
+      ]);
       await this.context.volumeDriver.makeFolder(`${config.logDirectory}/${container.name}`);
       step = 'CreateContainerError';
       const { containerId } = await cri.createContainer({
@@ -73,14 +88,37 @@ export class ContainerStarter {
     }
   }
 
+  /** Gives up the postStart hooks that still run. */
+  stop(): void {
+    this.endOfHooks?.abort();
+  }
+
+  private async prepareCgroup({ pod, isResizing }: StartOrder): Promise<void> {
+    const { cgroups } = this.context;
+    await (isResizing ? cgroups.widen(pod) : cgroups.fit(pod)).catch((cause: Error) => {
+      throw new ContainerConfigError(`unable to ensure pod container exists: ${cause.message}`, { cause });
+    });
+  }
+
   private async configure(order: StartOrder, imageRef: string) {
     const { pod, container, restartCount, sandbox, volumePaths } = order;
-    const { folders, volumeDriver, memoryCapacity, nodeIp, allocatable, objects } = this.context;
+    const { folders, volumeDriver, cgroups, memoryCapacity, nodeIp, nodeIpv6, allocatable, objects } = this.context;
     const { uid } = pod.metadata;
     const targetId = targetContainerId(order);
-    const podIps = podAddresses(pod, sandbox, nodeIp);
+    const podIps = podAddresses(pod, sandbox, nodeIp, nodeIpv6);
     const services = this.context.services();
-    const environment = await containerEnvironment({ pod, container, podIps, nodeIp, allocatable, services, objects });
+    const volumeFile = (volume: string, path: string) => this.readInside(volumePaths.get(volume), path);
+    const environment = await containerEnvironment({
+      pod,
+      container,
+      podIps,
+      nodeIp,
+      nodeIpv6,
+      volumeFile,
+      allocatable,
+      services,
+      objects,
+    });
     const terminationMessageFile = folders.terminationMessage(uid, container.name, restartCount);
     await volumeDriver.writeFile(terminationMessageFile, new Uint8Array(0), 0o666);
     const hosts = folders.hostsFile(uid);
@@ -94,29 +132,53 @@ export class ContainerStarter {
       terminationMessageFile,
       driver: volumeDriver,
     });
-    return containerConfig({ pod, container, restartCount, imageRef, environment, mounts, memoryCapacity, targetId });
+    return containerConfig({
+      pod,
+      container,
+      restartCount,
+      imageRef,
+      environment,
+      mounts,
+      memoryCapacity,
+      targetId,
+      round: currentRound(pod, order.runtime),
+      unified: cgroups.containerFiles,
+    });
+  }
+
+  /** A container has written the file: it counts only as a plain file within the volume. */
+  private async readInside(volume: string | undefined, path: string): Promise<string | undefined> {
+    const { volumeDriver } = this.context;
+    const file = volume && (await volumeDriver.resolveInside(volume, path));
+    if (!file || (await volumeDriver.kindOf(file)) !== 'file') return undefined;
+    return Buffer.from((await volumeDriver.readFile(file, envFileBytesMax)) ?? []).toString('utf8');
   }
 
   /** Beside the worker: a hook that fails ends the container. */
   private runPostStart({ pod, container, sandbox }: StartOrder, containerId: string): void {
     const handler = container.lifecycle?.postStart;
     if (!handler) return;
-    const { nodeIp, events, cri, host } = this.context;
+    const { nodeIp, events } = this.context;
     const [podIp = ''] = podAddresses(pod, sandbox, nodeIp);
-    const grace = gracePeriodSeconds(pod);
-    runHook(this.context, handler, { pod, container, containerId, podIp }, grace * 1000)
-      .catch(async (error: unknown) => {
-        const message = error instanceof Error ? error.message : String(error);
-        events.containerEvent(
-          pod,
-          container.name,
-          'Warning',
-          'FailedPostStartHook',
-          `PostStartHook failed: ${message}`,
-        );
-        await cri.stopContainer({ containerId, timeout: BigInt(grace) });
-      })
-      .catch((error: unknown) => host.logger.warn('container not stopped', { containerId, error }))
+    this.endOfHooks ??= new AbortController();
+    const { signal } = this.endOfHooks;
+    this.marks.set(containerId, 'inPostStart');
+    const failed = (error: unknown) => {
+      if (signal.aborted) return;
+      const [message, cause] = ['FailedPostStartHook', error instanceof Error ? error.message : String(error)];
+      events.containerEvent(pod, container.name, 'Warning', message, `PostStartHook failed: ${cause}`);
+      const run = { id: containerId, name: container.name };
+      this.killer.kill({
+        pod,
+        spec: container,
+        container: run,
+        podIp,
+        gracePeriodSeconds: gracePeriodSeconds(pod),
+        message,
+      });
+    };
+    void runHook(this.context, handler, { pod, container, containerId, podIp }, undefined, signal)
+      .then(() => this.marks.delete(containerId), failed)
       .finally(this.wake);
   }
 

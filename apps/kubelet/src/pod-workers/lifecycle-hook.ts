@@ -10,16 +10,19 @@ export interface HookTarget {
   readonly podIp: string;
 }
 
-/** Runs a postStart or preStop handler to its end; rejects when it fails. `timeoutMs`: how long it may take. */
+const requestTimeout: Milliseconds = 600_000;
+
+/** Runs a postStart or preStop handler to its end; rejects when it fails. `timeoutMs`: how long it may take; undefined: a command or a sleep has no limit. */
 export async function runHook(
   context: NodeContext,
   handler: LifecycleHandler,
   target: HookTarget,
-  timeoutMs: Milliseconds,
+  timeoutMs: Milliseconds | undefined,
+  signal: AbortSignal,
 ): Promise<void> {
   if (handler.exec) {
     const cmd = handler.exec.command ?? [];
-    const timeout = BigInt(Math.max(1, Math.ceil(timeoutMs / 1000)));
+    const timeout = BigInt(Math.ceil((timeoutMs ?? 0) / 1000));
     const { exitCode, stderr, stdout } = await context.cri.execSync({ containerId: target.containerId, cmd, timeout });
     if (exitCode === 0) return;
     const output = Buffer.concat([stdout, stderr]).toString('utf8');
@@ -28,8 +31,10 @@ export async function runHook(
     );
   }
   if (handler.httpGet) {
-    await context.probeNetwork.http(httpProbe(handler.httpGet, { ...target, timeoutMs }));
+    await context.probeNetwork.http(
+      httpProbe(handler.httpGet, { ...target, timeoutMs: timeoutMs ?? requestTimeout }, 'kube-lifecycle'),
+    );
     return;
   }
-  if (handler.sleep) await context.host.timers.sleep(Math.min(handler.sleep.seconds * 1000, timeoutMs));
+  if (handler.sleep) await context.host.timers.sleep(handler.sleep.seconds * 1000, signal);
 }

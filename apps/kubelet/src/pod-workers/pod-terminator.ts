@@ -18,26 +18,36 @@ export class PodTerminator {
 
   /** True when nothing of the pod runs any more; otherwise the next containers are being stopped and the worker is woken after that. */
   async killPod(pod: Pod, runtime: RuntimePod, gracePeriodSeconds: number, podIp: string): Promise<boolean> {
-    const next = nextToStop(pod, runningContainers(runtime));
-    for (const container of next) {
+    const running = runningContainers(runtime);
+    const next = nextToStop(pod, running);
+    for (const container of running) {
       const spec = findContainer(pod, container.name);
-      const message = `Stopping container ${container.name}`;
-      this.killer.kill({ pod, spec, container, podIp, gracePeriodSeconds, message });
+      const order = {
+        pod,
+        spec,
+        container,
+        podIp,
+        gracePeriodSeconds,
+        message: `Stopping container ${container.name}`,
+      };
+      if (next.includes(container)) this.killer.kill(order);
+      else this.killer.announce(order);
     }
-    if (next.length > 0 || this.killer.isBusy) return false;
+    if (running.length > 0) return false;
     for (const sandbox of runtime.sandboxes) {
       if (sandbox.ready) await ignoreMissing(this.context.cri.stopPodSandbox({ podSandboxId: sandbox.id }));
     }
     return true;
   }
 
-  /** Containers, sandboxes and logs; the pod has been stopped. */
+  /** Containers, sandboxes, logs and the cgroup; the pod has been stopped. */
   async removeFromNode(pod: Pod, runtime: RuntimePod): Promise<void> {
     const { cri, podLogs } = this.context;
     for (const { id } of runtime.containers) await ignoreMissing(cri.removeContainer({ containerId: id }));
     for (const { id } of runtime.sandboxes) await ignoreMissing(cri.removePodSandbox({ podSandboxId: id }));
     const { name, namespace = '', uid } = pod.metadata;
     await podLogs.remove(podLogFolder(namespace, name, uid));
+    await this.context.cgroups.remove(pod);
   }
 
   /** The object has served its purpose: removes it for good, unless it is another one by now. */
@@ -60,7 +70,11 @@ export class PodTerminator {
       for (const old of runs.slice(1 + endedRunsKept)) {
         if (old.state === 'running') continue;
         await ignoreMissing(cri.removeContainer({ containerId: old.id }));
-        await podLogs.remove(`${podLogFolder(namespace, podName, uid)}/${containerLogPath(name, old.restartCount)}`);
+        const folder = podLogFolder(namespace, podName, uid);
+        const logs = (await podLogs.list(`${folder}/${name}`)).map((file) => `${name}/${file}`);
+        // Rotated logs begin with the log's name.
+        for (const log of logs)
+          if (log.startsWith(containerLogPath(name, old.restartCount))) await podLogs.remove(`${folder}/${log}`);
       }
     }
     for (const sandbox of runtime.sandboxes.slice(1)) {

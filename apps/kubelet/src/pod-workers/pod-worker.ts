@@ -1,40 +1,49 @@
-import type { Container, Pod, PodStatus } from '@orrery/api/objects';
-import { CriError, describeCriError } from '@orrery/cri';
-import { type Milliseconds, parseTime, type Timer } from '@orrery/runtime';
-import { type PodAction, type PodPlan, type ProbeVerdicts, planPod } from '../pod-lifecycle/plan-pod.ts';
+import type { Pod, PodStatus } from '@orrery/api/objects';
+import { parseTime } from '@orrery/runtime';
+import type { NodeAdmission } from '../admission/node-admission.ts';
+import {
+  type KillAction,
+  type PodAction,
+  type PodPlan,
+  type ProbeVerdicts,
+  planPod,
+} from '../pod-lifecycle/plan-pod.ts';
 import { podAddresses } from '../pod-lifecycle/pod-addresses.ts';
-import { isOwnCondition } from '../pod-lifecycle/pod-conditions.ts';
+import { isOwnCondition, type ResizeNote } from '../pod-lifecycle/pod-conditions.ts';
+import { adoptedFailure, type PodFailure } from '../pod-lifecycle/pod-failure.ts';
 import {
   gracePeriodSeconds,
-  initContainersOf,
   isTerminalPhase,
   isTerminating,
+  plannedContainersOf,
   podText,
 } from '../pod-lifecycle/pod-shape.ts';
 import { podStatus } from '../pod-lifecycle/pod-status.ts';
-import {
-  currentSandbox,
-  emptyRuntimePod,
-  newestContainer,
-  type RuntimeContainer,
-  type RuntimePod,
-} from '../pod-lifecycle/runtime-pod.ts';
+import { withPastRounds } from '../pod-lifecycle/restart-rounds.ts';
+import { currentSandbox, newestContainer, type RuntimePod, runningContainers } from '../pod-lifecycle/runtime-pod.ts';
 import { adoptedVerdicts, PodProbes } from '../probes/pod-probes.ts';
+import type { PodAllocations } from '../resize/pod-allocations.ts';
+import { PodResizer } from '../resize/pod-resizer.ts';
 import { PodVolumes } from '../volumes/pod-volumes.ts';
 import { VolumeError } from '../volumes/volume-error.ts';
+import { Alarm } from './alarm.ts';
 import { ContainerKiller } from './container-killer.ts';
 import { ContainerStarter } from './container-starter.ts';
 import type { NodeContext } from './node-context.ts';
 import { PodTerminator } from './pod-terminator.ts';
 import { RetryDelays } from './retry-delays.ts';
-import { sandboxConfig } from './sandbox-config.ts';
+import { RunMarks } from './run-marks.ts';
 import { StartAttempts } from './start-attempts.ts';
+import { startSandbox } from './start-sandbox.ts';
 import { TerminationMessages } from './termination-messages.ts';
 
-/** Why the kubelet ended a pod by itself. */
-export interface PodFailure {
-  readonly reason: string;
-  readonly message: string;
+/** What a worker has to do with the other pods of its node. */
+export interface WorkerLinks {
+  /** Undefined for a pod that an earlier kubelet has taken. */
+  readonly admission: NodeAdmission | undefined;
+  readonly allocations: PodAllocations;
+  /** Called once, when nothing of the pod is left on the node and in the API. */
+  finished(): void;
 }
 
 /** Plans that may follow each other within one sync before the worker takes a breath. */
@@ -45,7 +54,14 @@ const stepsMax = 100;
  * what the runtime has, so a worker may be thrown away and made anew at any line.
  */
 export class PodWorker {
-  readonly killer: ContainerKiller;
+  /** The newest state of the object. A sync works on `pod`: the state at its beginning, in the size that the node has granted. */
+  private latest: Pod;
+  private pendingResize: ResizeNote | undefined;
+  private isAdmitted: boolean;
+  private readonly ended = Promise.withResolvers<void>();
+  private readonly marks = new RunMarks();
+  private readonly resizer: PodResizer;
+  private readonly killer: ContainerKiller;
   private readonly starter: ContainerStarter;
   private readonly probes: PodProbes;
   private readonly messages: TerminationMessages;
@@ -59,21 +75,24 @@ export class PodWorker {
   private stopped = false;
   private wanted = false;
   private running: Promise<void> | undefined;
-  private timer: Timer | undefined;
-  private timerAt = Number.POSITIVE_INFINITY;
-  private readonly retries = new RetryDelays<'sync' | 'volumes' | 'sandbox'>();
+  private readonly alarm: Alarm;
+  private readonly retries = new RetryDelays<'sync' | 'volumes' | 'sandbox' | 'resize'>();
 
-  /** `finished` is called once, when nothing of the pod is left on the node and in the API. */
   constructor(
     private readonly context: NodeContext,
     private pod: Pod,
-    private readonly finished: () => void,
+    private readonly links: WorkerLinks,
   ) {
     const wake = () => this.wake();
+    this.latest = pod;
+    this.isAdmitted = links.admission === undefined;
+    this.failure = adoptedFailure(pod);
+    this.alarm = new Alarm(context.host, wake);
+    this.resizer = new PodResizer(context, pod);
     this.adopted = adoptedVerdicts(pod);
     const { host, cri, probeNetwork, probeMetrics, events } = context;
-    this.killer = new ContainerKiller(context, wake);
-    this.starter = new ContainerStarter(context, wake);
+    this.killer = new ContainerKiller(context, (delay) => (delay ? this.alarm.after(delay) : wake()));
+    this.starter = new ContainerStarter(context, this.killer, this.marks, wake);
     const { clock, timers } = host;
     this.probes = new PodProbes({ clock, timers, cri, probeNetwork, metrics: probeMetrics, events }, wake);
     this.messages = new TerminationMessages(context);
@@ -81,12 +100,16 @@ export class PodWorker {
   }
 
   get currentPod(): Pod {
-    return this.pod;
+    return this.latest;
+  }
+
+  private get isEnding(): boolean {
+    return this.isGone || isTerminating(this.latest) || this.failure !== undefined || isTerminalPhase(this.phase());
   }
 
   /** A newer state of the pod's object. */
   update(pod: Pod): void {
-    this.pod = pod;
+    this.latest = pod;
     this.context.statuses.observe(pod);
     this.wake();
   }
@@ -94,29 +117,39 @@ export class PodWorker {
   /** The pod's object is gone from the API: whatever runs is stopped. */
   remove(): void {
     this.isGone = true;
+    // The scheduler counts its room as free from now on.
+    this.links.allocations.release(this.pod.metadata.uid);
     this.wake();
   }
 
-  /** The node does not take the pod. */
-  reject(failure: PodFailure): void {
-    this.failure ??= failure;
+  /** Ends the pod; resolves when nothing of it runs and its volumes are gone, or the worker stops. */
+  fail(failure: PodFailure): Promise<void> {
+    if (!isTerminalPhase(this.phase())) this.failure = failure;
     this.wake();
+    return this.ended.promise;
   }
 
   /** Asks for a sync; returns at once. */
   wake(): void {
     this.wanted = true;
     if (this.running || this.stopped) return;
-    this.running = this.run().finally(() => {
-      this.running = undefined;
-    });
+    // Not at once: a sync may wake its own worker, which has to count as running by then.
+    this.running = Promise.resolve()
+      .then(() => this.run())
+      .finally(() => {
+        this.running = undefined;
+        if (this.wanted) this.wake();
+      });
   }
 
   async stop(): Promise<void> {
     this.stopped = true;
-    this.timer?.cancel();
+    this.alarm.stop();
+    this.ended.resolve();
     this.probes.stop();
     await this.running;
+    this.starter.stop();
+    this.killer.keepOnly([]);
   }
 
   /** Writes changed contents of volumes again; failures are told in an event and tried again at the next refresh. */
@@ -133,33 +166,53 @@ export class PodWorker {
         this.retries.succeeded('sync');
       } catch (error) {
         this.context.host.logger.warn('pod sync failed', { pod: this.pod.metadata.name, error });
-        this.wakeAt(this.context.host.clock.now() + this.retries.failed('sync'));
+        this.alarm.after(this.retries.failed('sync'));
       }
     }
   }
 
   private async sync(): Promise<void> {
+    if (!this.isAdmitted && !this.isEnding) await this.admit();
+    ({ pod: this.pod, pending: this.pendingResize } = this.links.allocations.grant(this.latest));
     this.checkDeadline();
-    const ending =
-      this.isGone || isTerminating(this.pod) || this.failure !== undefined || isTerminalPhase(this.phase());
-    if (ending) await this.syncEnding();
+    if (this.isEnding) await this.syncEnding();
     else await this.syncRunning();
   }
 
+  private async admit(): Promise<void> {
+    const failure = await this.links.admission?.admit(this.latest);
+    if (failure) this.context.events.event(this.pod, 'Warning', failure.reason, failure.message);
+    this.failure ??= failure;
+    this.isAdmitted = true;
+  }
+
+  private async read(): Promise<RuntimePod> {
+    const runtime = await this.context.runtime.read(this.pod.metadata.uid);
+    this.killer.keepOnly(runningContainers(runtime));
+    return runtime;
+  }
+
+  private async readMarked(): Promise<RuntimePod> {
+    return withPastRounds(this.pod, this.marks.on(await this.read()));
+  }
+
   private async syncRunning(): Promise<void> {
-    let runtime = await this.context.runtime.read(this.pod.metadata.uid);
+    this.resizer.aimAt(this.pod);
+    let runtime = await this.readMarked();
     if (!this.volumePaths && !(await this.setUpVolumes())) {
       this.report(runtime, false);
-      this.wakeAt(this.context.host.clock.now() + this.retries.failed('volumes'));
+      this.alarm.after(this.retries.failed('volumes'));
       return;
     }
-    for (let step = 0; step < stepsMax && !this.stopped; step++) {
+    for (let step = 0; step < stepsMax && !this.stopped && !this.isEnding; step++) {
       this.keepProbes(runtime);
       const plan = this.plan(runtime);
       const progress = await this.carryOut(plan, runtime);
-      if (progress) runtime = await this.context.runtime.read(this.pod.metadata.uid);
       if (!progress) break;
+      runtime = await this.readMarked();
     }
+    if (await this.resizer.resize(runtime)) this.retries.succeeded('resize');
+    else this.alarm.after(this.retries.failed('resize'));
     await this.messages.collect(this.pod, runtime);
     this.report(runtime, false);
     if (isTerminalPhase(this.phase())) this.wake();
@@ -174,9 +227,10 @@ export class PodWorker {
       now: clock.now(),
       verdicts: (id) => this.probes.verdicts(id),
       backOffs: this.starts.backOffs,
+      backOffLimits: this.context.policy.restartBackOff,
     });
     for (const name of this.starts.backingOff(plan.waiting)) this.tellBackOff(name);
-    if (plan.wakeAt !== undefined) this.wakeAt(plan.wakeAt);
+    if (plan.wakeAt !== undefined) this.alarm.at(plan.wakeAt);
     return plan;
   }
 
@@ -191,7 +245,9 @@ export class PodWorker {
     for (const action of actions) {
       const outcome = await this.perform(action, runtime);
       if (outcome === 'progress') progress = true;
-      if (outcome === 'stop') return progress;
+      const waitsForHook =
+        outcome === 'progress' && action.kind === 'startContainer' && action.container.lifecycle?.postStart;
+      if (outcome === 'stop' || waitsForHook) return progress;
     }
     return progress;
   }
@@ -199,48 +255,41 @@ export class PodWorker {
   private async perform(action: PodAction, runtime: RuntimePod): Promise<'progress' | 'nothing' | 'stop'> {
     switch (action.kind) {
       case 'killPod':
-        return (await this.terminator.killPod(this.pod, runtime, gracePeriodSeconds(this.pod), this.podIp(runtime)))
-          ? 'progress'
-          : 'stop';
+        if (!(await this.terminator.killPod(this.pod, runtime, gracePeriodSeconds(this.pod), this.podIp(runtime))))
+          return 'stop';
+        return runtime.sandboxes.some(({ ready }) => ready) ? 'progress' : 'nothing';
       case 'createSandbox':
         return (await this.createSandbox(action.attempt)) ? 'progress' : 'stop';
       case 'startContainer':
         return (await this.startContainer(action, runtime)) ? 'progress' : 'nothing';
-      case 'killContainer': {
-        if (this.killer.isKilling(action.container.id)) return 'nothing';
-        const probe = action.cause === 'startup' ? action.spec.startupProbe : action.spec.livenessProbe;
-        this.killer.kill({
-          pod: this.pod,
-          spec: action.spec,
-          container: action.container,
-          podIp: this.podIp(runtime),
-          gracePeriodSeconds: probe?.terminationGracePeriodSeconds ?? gracePeriodSeconds(this.pod),
-          message: `Container ${action.spec.name} ${action.message}`,
-        });
+      case 'killContainer':
+        this.killContainer(action, runtime);
         return 'nothing';
-      }
       default:
         return action satisfies never;
     }
   }
 
+  private killContainer({ spec, container, cause, message, restarts }: KillAction, runtime: RuntimePod): void {
+    const { pod } = this;
+    const probe = cause === 'startup' || cause === 'liveness' ? spec[`${cause}Probe`] : undefined;
+    const grace = cause === 'restartAll' ? 0 : (probe?.terminationGracePeriodSeconds ?? gracePeriodSeconds(pod));
+    if (restarts) this.marks.set(container.id, 'replaced');
+    this.killer.kill({
+      pod,
+      spec,
+      container,
+      podIp: this.podIp(runtime),
+      gracePeriodSeconds: grace,
+      message: `Container ${spec.name} ${message}`,
+    });
+  }
+
   private async createSandbox(attempt: number): Promise<boolean> {
-    const { cri, events, sandbox, host, volumeDriver } = this.context;
-    if (attempt > 0)
-      events.event(this.pod, 'Normal', 'SandboxChanged', 'Pod sandbox changed, it will be killed and re-created.');
-    try {
-      const config = sandboxConfig(this.pod, attempt, sandbox);
-      await volumeDriver.makeFolder(config.logDirectory);
-      await cri.runPodSandbox({ config, runtimeHandler: '' });
-      this.retries.succeeded('sandbox');
-      return true;
-    } catch (error) {
-      if (!(error instanceof CriError)) throw error;
-      const message = `Failed to create pod sandbox: ${describeCriError(error)}`;
-      events.event(this.pod, 'Warning', 'FailedCreatePodSandBox', message);
-      this.wakeAt(host.clock.now() + this.retries.failed('sandbox'));
-      return false;
-    }
+    const isThere = await startSandbox(this.context, this.pod, attempt);
+    if (isThere) this.retries.succeeded('sandbox');
+    else this.alarm.after(this.retries.failed('sandbox'));
+    return isThere;
   }
 
   private async startContainer(
@@ -252,7 +301,7 @@ export class PodWorker {
     if (!sandbox || !this.volumePaths || this.stopped) return false;
     const notBefore = this.starts.retryAt(container.name, clock.now());
     if (notBefore !== undefined) {
-      this.wakeAt(notBefore);
+      this.alarm.at(notBefore);
       return false;
     }
     // The hook may wait for the network, which network policies open only to a pod whose address is reported.
@@ -264,10 +313,14 @@ export class PodWorker {
       sandbox,
       runtime,
       volumePaths: this.volumePaths,
+      isResizing: this.resizer.progress !== undefined,
     });
     switch (outcome.kind) {
       case 'failed':
-        this.wakeAt(this.starts.failed(container.name, outcome.waiting, outcome.retryAt, clock.now()));
+        // A run that the runtime could not start counts as a crash.
+        if (backOff && outcome.waiting.reason === 'RunContainerError')
+          this.starts.backOffs.set(container.name, backOff);
+        this.alarm.at(this.starts.failed(container.name, outcome.waiting, outcome.retryAt, clock.now()));
         return false;
       case 'pulling':
         return false;
@@ -296,10 +349,11 @@ export class PodWorker {
 
   private async syncEnding(): Promise<void> {
     this.probes.keepOnlyReadiness();
+    this.starter.stop();
     const { pod } = this;
     const { runtime: reader, statuses } = this.context;
-    let runtime = await reader.read(pod.metadata.uid);
-    const grace = this.failure && !isTerminating(pod) ? Math.min(gracePeriodSeconds(pod), 30) : gracePeriodSeconds(pod);
+    let runtime = await this.read();
+    const grace = Math.min(gracePeriodSeconds(pod), this.failure?.graceSecondsMax ?? Number.POSITIVE_INFINITY);
     const before = runtime;
     if (!(await this.terminator.killPod(pod, runtime, grace, this.podIp(runtime)))) {
       this.report(runtime, false);
@@ -317,44 +371,51 @@ export class PodWorker {
     );
     await this.context.volumes.tearDown(pod.metadata.uid);
     this.volumePaths = undefined;
-    if (!this.isGone && !isTerminating(pod)) return;
-    await this.terminator.removeFromNode(pod, runtime);
+    this.links.allocations.release(pod.metadata.uid);
+    await this.context.cgroups.ended(pod);
+    const isLeaving = this.isGone || isTerminating(pod);
+    // An evicted pod gives back its disk too.
+    if (isLeaving || this.failure?.reason === 'Evicted') await this.terminator.removeFromNode(pod, runtime);
+    this.ended.resolve();
+    if (!isLeaving) return;
     if (!this.isGone) {
       await statuses.flushed(pod.metadata.uid);
       await this.terminator.deleteFromApi(pod);
     }
     this.stopped = true;
-    this.timer?.cancel();
+    this.alarm.stop();
     reader.forget(pod.metadata.uid);
     this.context.images.forget(pod.metadata.uid);
-    this.finished();
+    this.links.finished();
   }
 
   private keepProbes(runtime: RuntimePod): void {
-    const specs = [...this.pod.spec.containers, ...initContainersOf(this.pod)];
-    const running: { spec: Container; container: RuntimeContainer }[] = [];
-    for (const spec of specs) {
+    const running = plannedContainersOf(this.pod).flatMap((spec) => {
       const container = newestContainer(runtime, spec.name);
-      if (container?.state === 'running' && !this.killer.isKilling(container.id)) running.push({ spec, container });
-    }
+      return container?.state === 'running' && container.mark !== 'inPostStart' ? { spec, container } : [];
+    });
     this.probes.keep(this.pod, this.podIp(runtime), running, this.adopted);
   }
 
   private report(runtime: RuntimePod, ended: boolean): void {
     if (this.isGone) return;
-    const { runtimeName, nodeIp, host, statuses } = this.context;
+    const { runtimeName, nodeIp, nodeIpv6, state, host, statuses } = this.context;
     const status = podStatus({
       pod: { ...this.pod, status: this.knownStatus() },
-      runtime: runtime ?? emptyRuntimePod,
+      runtime,
       now: host.clock.now(),
       verdicts: (id) => this.probes.verdicts(id),
       waiting: this.starts.waiting,
       terminationMessages: this.messages.byContainer,
       runtimeName,
       nodeIp,
+      nodeIpv6,
+      hasRecursiveReadOnly: state.hasRecursiveReadOnly,
+      resize: { pending: this.pendingResize, progress: this.resizer.progress },
       ended,
       failure: this.failure,
     });
+    if (isTerminalPhase(status.phase)) this.links.allocations.release(this.pod.metadata.uid);
     statuses.set(this.pod, status);
   }
 
@@ -362,8 +423,8 @@ export class PodWorker {
   private knownStatus(): PodStatus {
     const own = this.context.statuses.current(this.pod.metadata.uid);
     if (!own) return this.pod.status;
-    const foreign = (this.pod.status.conditions ?? []).filter(({ type }) => !isOwnCondition(type));
-    return { ...own, conditions: [...(own.conditions ?? []).filter(({ type }) => isOwnCondition(type)), ...foreign] };
+    const foreign = (this.pod.status.conditions ?? []).filter((condition) => !isOwnCondition(condition));
+    return { ...own, conditions: [...(own.conditions ?? []).filter(isOwnCondition), ...foreign] };
   }
 
   private phase(): string | undefined {
@@ -381,23 +442,11 @@ export class PodWorker {
     const startedAt = parseTime(this.knownStatus().startTime ?? '') ?? this.context.host.clock.now();
     const deadline = startedAt + seconds * 1000;
     if (deadline > this.context.host.clock.now()) {
-      this.wakeAt(deadline);
+      this.alarm.at(deadline);
       return;
     }
     const message = 'Pod was active on the node longer than the specified deadline';
     this.failure = { reason: 'DeadlineExceeded', message };
     this.context.events.event(this.pod, 'Normal', 'DeadlineExceeded', message);
-  }
-
-  /** One timer a pod: the earliest moment at which something is due. */
-  private wakeAt(at: Milliseconds): void {
-    const { clock, timers } = this.context.host;
-    if (at >= this.timerAt && this.timerAt > clock.now()) return;
-    this.timer?.cancel();
-    this.timerAt = at;
-    this.timer = timers.after(Math.max(1, at - clock.now()), () => {
-      this.timerAt = Number.POSITIVE_INFINITY;
-      this.wake();
-    });
   }
 }

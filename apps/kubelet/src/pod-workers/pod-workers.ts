@@ -1,12 +1,14 @@
-import type { Pod } from '@orrery/api/objects';
+import type { Node, Pod } from '@orrery/api/objects';
 import type { Subscription } from '@orrery/bus';
-import type { Informer } from '@orrery/client';
+import type { Informer, Lister } from '@orrery/client';
 import type { Milliseconds, Timer } from '@orrery/runtime';
+import { NodeAdmission } from '../admission/node-admission.ts';
 import { podGracePeriodAnnotation, podNameLabel, podNamespaceLabel } from '../cri/pod-labels.ts';
-import { isTerminalPhase, isTerminating } from '../pod-lifecycle/pod-shape.ts';
+import type { PodFailure } from '../pod-lifecycle/pod-failure.ts';
+import { isTerminalPhase } from '../pod-lifecycle/pod-shape.ts';
+import { PodAllocations } from '../resize/pod-allocations.ts';
+import { asGranted } from '../resize/pod-size.ts';
 import type { NodeContext } from './node-context.ts';
-import { NodeRequests } from './node-requests.ts';
-import { admissionFailure } from './pod-admission.ts';
 import { PodWorker } from './pod-worker.ts';
 import { RuntimeEvents } from './runtime-events.ts';
 
@@ -16,7 +18,8 @@ const volumeRefreshInterval: Milliseconds = 60_000;
 export class PodWorkers {
   /** By uid. */
   private readonly workers = new Map<string, PodWorker>();
-  private readonly requests = new NodeRequests();
+  private readonly allocations: PodAllocations;
+  private readonly admission: NodeAdmission;
   private readonly runtimeEvents: RuntimeEvents;
   private subscription: Subscription | undefined;
   private refreshTimer: Timer | undefined;
@@ -24,10 +27,13 @@ export class PodWorkers {
   constructor(
     private readonly context: NodeContext,
     private readonly pods: Informer<Pod>,
+    nodes: Lister<Node>,
     /** Called when a runtime that was away answers again: it may have forgotten what it was told. */
     private readonly onRuntimeBack: () => void,
   ) {
     const { cri, host } = context;
+    this.allocations = new PodAllocations(context, (uid) => this.workers.get(uid)?.wake());
+    this.admission = new NodeAdmission(context, nodes, this.allocations, (pod, failure) => this.fail(pod, failure));
     this.runtimeEvents = new RuntimeEvents(cri, host.timers, host.logger, (uid) => this.runtimeChanged(uid));
   }
 
@@ -54,6 +60,16 @@ export class PodWorkers {
     return [...this.workers.values()].map((worker) => worker.currentPod);
   }
 
+  /** The pods that the node has taken and that have not ended, in their granted sizes. */
+  active(): Pod[] {
+    return this.allocations.pods();
+  }
+
+  /** Ends a pod; resolves when it has given back what it used. */
+  async fail(pod: Pod, failure: PodFailure): Promise<void> {
+    await this.workers.get(pod.metadata.uid)?.fail(failure);
+  }
+
   find(namespace: string, name: string): Pod | undefined {
     return this.list().find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
   }
@@ -62,27 +78,27 @@ export class PodWorkers {
     if (previous && previous.metadata.uid !== current?.metadata.uid) this.workers.get(previous.metadata.uid)?.remove();
     if (!current) return;
     const known = this.workers.get(current.metadata.uid);
-    if (known) {
-      known.update(current);
-      this.requests.observe(current);
-    } else this.add(current, present.has(current.metadata.uid));
+    if (known) known.update(current);
+    else this.add(current, present.has(current.metadata.uid));
   }
 
   private add(pod: Pod, isRunning: boolean): void {
     const { uid } = pod.metadata;
-    const worker = new PodWorker(this.context, pod, () => {
+    const { context, allocations } = this;
+    const wasAdmitted = isRunning || pod.status.containerStatuses !== undefined;
+    const granted = wasAdmitted ? asGranted(pod) : pod;
+    if (wasAdmitted && !isTerminalPhase(pod.status.phase)) allocations.book(granted);
+    const finished = () => {
       this.workers.delete(uid);
-      this.requests.forget(uid);
-      this.context.statuses.forget(uid);
+      context.statuses.forget(uid);
+    };
+    const worker = new PodWorker(context, granted, {
+      admission: wasAdmitted ? undefined : this.admission,
+      allocations,
+      finished,
     });
     this.workers.set(uid, worker);
-    const isNew = !isRunning && !isTerminating(pod) && !isTerminalPhase(pod.status.phase);
-    const failure = isNew ? admissionFailure(pod, this.requests, this.context.allocatable) : undefined;
-    this.requests.observe(pod);
-    if (failure) {
-      this.context.events.event(pod, 'Warning', failure.reason, failure.message);
-      worker.reject(failure);
-    } else worker.wake();
+    worker.update(pod);
   }
 
   private runtimeChanged(uid: string | undefined): void {

@@ -5,6 +5,8 @@ import { podUidLabel } from '../cri/pod-labels.ts';
 
 const relistInterval: Milliseconds = 1_000;
 const reconnectDelay: Milliseconds = 500;
+/** CRI-O with its events switched off ends each stream at once, without an error. */
+const emptyStreamsMax = 5;
 
 /**
  * Tells which pods changed in the runtime: from its stream of events, or, where the runtime has none, from a list every second.
@@ -36,9 +38,14 @@ export class RuntimeEvents {
 
   private async follow(): Promise<void> {
     const { signal } = this.abort;
+    let emptyStreams = 0;
     while (!signal.aborted) {
       try {
-        for await (const event of this.cri.getContainerEvents({}, signal)) this.changed(uidOf(event));
+        for await (const event of this.cri.getContainerEvents({}, signal)) {
+          emptyStreams = 0;
+          this.changed(uidOf(event));
+        }
+        if (++emptyStreams >= emptyStreamsMax) throw new CriError('unimplemented', 'the runtime sends no events');
       } catch (error) {
         if (signal.aborted) return;
         if (error instanceof CriError && error.code === 'unimplemented') {

@@ -2,10 +2,14 @@ import { isNotFound, Pod, type PodStatus } from '@orrery/api/objects';
 import type { ApiClient } from '@orrery/client';
 import type { Logger, Milliseconds, Timer, Timers } from '@orrery/runtime';
 import { isOwnCondition } from '../pod-lifecycle/pod-conditions.ts';
+import { isStatic } from '../pod-lifecycle/pod-shape.ts';
 import { canonicalJson } from './canonical-json.ts';
 
 interface Entry {
-  readonly pod: Pod;
+  /** Of the pod that runs. */
+  readonly uid: string;
+  /** The object that shows the status: the pod's own, or the mirror of a static pod once there is one. */
+  pod: Pod;
   wanted: PodStatus;
   /** `wanted` as canonical JSON. */
   wantedText: string;
@@ -42,9 +46,21 @@ export class StatusWriter {
     this.write(entry);
   }
 
+  /** From now on the status of a static pod is written to this object. */
+  mirror(pod: Pod, mirror: Pod): void {
+    const entry = this.entries.get(pod.metadata.uid) ?? this.newEntry(pod);
+    if (entry.pod.metadata.uid === mirror.metadata.uid) {
+      this.observe(mirror, entry.uid);
+      return;
+    }
+    this.forget(entry.uid);
+    this.newEntry(mirror, entry.uid);
+    this.set(pod, entry.wanted);
+  }
+
   /** Takes note of the pod as the server has it, and writes again where somebody else has changed a condition of this kubelet's. */
-  observe(pod: Pod): void {
-    const entry = this.entries.get(pod.metadata.uid);
+  observe(pod: Pod, uid = pod.metadata.uid): void {
+    const entry = this.entries.get(uid);
     if (!entry || entry.writing || Number(pod.metadata.resourceVersion) <= entry.written) return;
     if (sameOwnConditions(pod.status, entry.sent)) return;
     entry.sent = pod.status;
@@ -72,10 +88,11 @@ export class StatusWriter {
     for (const entry of this.entries.values()) entry.retry?.cancel();
   }
 
-  private newEntry(pod: Pod): Entry {
+  private newEntry(pod: Pod, uid = pod.metadata.uid): Entry {
     const sent = pod.status;
     const sentText = canonicalJson(sent);
     const entry: Entry = {
+      uid,
       pod,
       wanted: sent,
       wantedText: sentText,
@@ -85,12 +102,12 @@ export class StatusWriter {
       writing: undefined,
       retry: undefined,
     };
-    this.entries.set(pod.metadata.uid, entry);
+    this.entries.set(uid, entry);
     return entry;
   }
 
   private write(entry: Entry): void {
-    if (entry.writing || this.stopped || entry.wantedText === entry.sentText) return;
+    if (entry.writing || this.stopped || isStatic(entry.pod) || entry.wantedText === entry.sentText) return;
     entry.retry?.cancel();
     entry.writing = this.patch(entry).finally(() => {
       entry.writing = undefined;
@@ -99,7 +116,7 @@ export class StatusWriter {
 
   private async patch(entry: Entry): Promise<void> {
     const { name, namespace = '', uid } = entry.pod.metadata;
-    while (!this.stopped && this.entries.get(uid) === entry) {
+    while (!this.stopped && this.entries.get(entry.uid) === entry) {
       const { wanted: status, wantedText: text } = entry;
       if (text === entry.sentText) return;
       try {
@@ -124,7 +141,7 @@ function sameOwnConditions(one: PodStatus, other: PodStatus): boolean {
 }
 
 function ownVerdicts({ conditions = [] }: PodStatus): string {
-  const own = conditions.filter(({ type }) => isOwnCondition(type));
+  const own = conditions.filter(isOwnCondition);
   return own
     .map(({ type, status }) => `${type}=${status}`)
     .sort()
@@ -142,9 +159,14 @@ export function statusPatch(before: PodStatus, after: PodStatus): Record<string,
     if (gone.length > 0 && kept) patch[field] = [...kept, ...gone.map(({ ip }) => ({ ip, $patch: 'delete' }))];
   }
   const known = new Map((before.conditions ?? []).map((condition) => [condition.type, condition]));
-  patch.conditions = (after.conditions ?? [])
-    .filter(({ type }) => isOwnCondition(type))
-    .map((condition) => ({ ...goneFields(known.get(condition.type), condition), ...condition }));
+  const own = (after.conditions ?? []).filter(isOwnCondition);
+  const over = [...known.values()].filter(
+    (old) => isOwnCondition(old) && !after.conditions?.some(({ type }) => type === old.type),
+  );
+  patch.conditions = [
+    ...own.map((condition) => ({ ...goneFields(known.get(condition.type), condition), ...condition })),
+    ...over.map(({ type }) => ({ type, $patch: 'delete' })),
+  ];
   return patch;
 }
 

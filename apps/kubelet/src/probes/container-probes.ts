@@ -85,29 +85,19 @@ export class ContainerProbes {
       timeoutMs: (probe.timeoutSeconds ?? 1) * 1000,
     });
     if (this.stopped.has(kind)) return;
-    if (result.kind === 'failure') {
-      this.context.events.containerEvent(
-        this.pod,
-        this.spec.name,
-        'Warning',
-        'Unhealthy',
-        `${titles[kind]} probe failed: ${result.output}`,
-      );
-    } else if (result.kind === 'error') {
-      this.context.events.containerEvent(
-        this.pod,
-        this.spec.name,
-        'Warning',
-        'Unhealthy',
-        `${titles[kind]} probe errored: ${result.output}`,
-      );
-    }
+    const warn = (reason: string, text: string) =>
+      this.context.events.containerEvent(this.pod, this.spec.name, 'Warning', reason, `${titles[kind]} probe ${text}`);
+    if (result.kind !== 'success')
+      warn('Unhealthy', `${result.kind === 'failure' ? 'failed' : 'errored'}: ${result.output}`);
+    if (result.warning) warn('ProbeWarning', `warning: ${result.warning}`);
     const spent = this.context.clock.monotonic() - startedAt;
     if (result.kind !== 'error') {
       const outcome = result.kind === 'success' ? 'successful' : 'failed';
       this.context.metrics.count(titles[kind], this.pod, this.spec.name, { outcome, seconds: spent / 1000 });
       this.count(kind, result.kind, probe);
     }
+    // The container is being stopped for it.
+    if (kind !== 'readiness' && this.tallies.get(kind)?.verdict === 'failure') return;
     const startupIsOver = kind === 'startup' && this.tallies.get(kind)?.verdict === 'success';
     if (startupIsOver) {
       this.scheduleOthers();

@@ -35,6 +35,6 @@ export interface ProbeNetwork {
   http(probe: HttpProbe): Promise<{ readonly status: number; readonly body: string }>;
   /** Resolves when a connection could be opened. */
   tcp(probe: TcpProbe): Promise<void>;
-  /** Resolves when the health service answers SERVING. Left out: such probes fail. */
+  /** Resolves when the health service answers SERVING. Left out: an open port is enough. */
   grpc?(probe: GrpcProbe): Promise<void>;
 }

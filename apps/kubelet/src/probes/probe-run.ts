@@ -1,5 +1,6 @@
 import type { Probe } from '@orrery/api/objects';
 import { CriError } from '@orrery/cri';
+import { expandCommand } from '../environment/container-environment.ts';
 import type { ProbeContext } from './probe-context.ts';
 import { httpProbe, portNumber, probeTarget, type RequestTarget } from './probe-request.ts';
 
@@ -7,6 +8,8 @@ import { httpProbe, portNumber, probeTarget, type RequestTarget } from './probe-
 export interface ProbeResult {
   readonly kind: 'success' | 'failure' | 'error';
   readonly output: string;
+  /** Of a success that may not be one. */
+  readonly warning?: string;
 }
 
 /** Output of a probe that events show; the rest is cut. */
@@ -24,8 +27,8 @@ export async function runProbe(context: ProbeContext, probe: Probe, target: Requ
       await context.probeNetwork.tcp({ target: probeTarget(target), host: to, port, timeoutMs });
     } else if (probe.grpc) {
       const { port, service = '' } = probe.grpc;
-      if (!context.probeNetwork.grpc) throw new Error('gRPC probes are not offered here');
-      await context.probeNetwork.grpc({ target: probeTarget(target), host, port, service, timeoutMs });
+      const request = { target: probeTarget(target), host, port, service, timeoutMs };
+      await (context.probeNetwork.grpc?.(request) ?? context.probeNetwork.tcp(request));
     }
     return { kind: 'success', output: '' };
   } catch (error) {
@@ -33,7 +36,8 @@ export async function runProbe(context: ProbeContext, probe: Probe, target: Requ
   }
 }
 
-async function execProbe({ cri }: ProbeContext, cmd: string[], target: RequestTarget): Promise<ProbeResult> {
+async function execProbe({ cri }: ProbeContext, command: string[], target: RequestTarget): Promise<ProbeResult> {
+  const cmd = expandCommand(command, new Map(target.container.env?.map(({ name, value = '' }) => [name, value])));
   const timeout = BigInt(Math.ceil(target.timeoutMs / 1000));
   try {
     const { exitCode, stdout, stderr } = await cri.execSync({ containerId: target.containerId, cmd, timeout });
@@ -54,6 +58,8 @@ async function getProbe(
   target: RequestTarget,
 ): Promise<ProbeResult> {
   const { status, body } = await probeNetwork.http(httpProbe(action, target));
-  if (status >= 200 && status < 400) return { kind: 'success', output: body };
+  if (status >= 300 && status < 400)
+    return { kind: 'success', output: body, warning: `Probe terminated redirects, Response body: ${body}` };
+  if (status >= 200 && status < 300) return { kind: 'success', output: body };
   return { kind: 'failure', output: `HTTP probe failed with statuscode: ${status}` };
 }

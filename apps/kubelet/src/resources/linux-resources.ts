@@ -1,11 +1,14 @@
-import type { Container, Pod } from '@orrery/api/objects';
+import { type Amounts, type Container, type Pod, parseAmounts, podSpecRequests } from '@orrery/api/objects';
 import type * as cri from '@orrery/proto/cri';
-import { qosClass } from '../pod-lifecycle/qos-class.ts';
-import { bytesOf, milliOf } from './resource-amount.ts';
+import { initContainersOf, isSidecar, plannedContainersOf } from '../pod-lifecycle/pod-shape.ts';
+import { type QosClass, qosClass } from '../pod-lifecycle/qos-class.ts';
+import { limitOf, podLimits, podRequests } from './pod-amounts.ts';
+import { bytesOf } from './resource-amount.ts';
 
 const cpuPeriodMicroseconds = 100_000n;
 const sharesPerCpu = 1024;
 const sharesMin = 2;
+const sharesMax = 262_144;
 const quotaMin = 1000;
 
 /** A container's cpu, memory and OOM settings. `memoryCapacity`: of the node, in bytes. */
@@ -14,34 +17,40 @@ export function containerResources(
   container: Container,
   memoryCapacity: number,
 ): cri.LinuxContainerResources {
-  const { limits, requests } = container.resources ?? {};
-  const cpuRequest = requests?.cpu ?? limits?.cpu;
+  const named = Object.keys({ ...pod.spec.resources?.limits, ...container.resources?.limits });
+  const limits = Object.fromEntries(named.map((name) => [name, limitOf(pod, container, name) ?? '0']));
   return {
-    ...noResources(),
-    cpuShares: sharesOf(cpuRequest === undefined ? 0 : milliOf(cpuRequest)),
-    ...(limits?.cpu ? { cpuPeriod: cpuPeriodMicroseconds, cpuQuota: quotaOf(milliOf(limits.cpu)) } : {}),
-    memoryLimitInBytes: BigInt(limits?.memory ? bytesOf(limits.memory) : 0),
+    ...linuxResources(parseAmounts({ ...limits, ...container.resources?.requests }), parseAmounts(limits)),
     oomScoreAdj: BigInt(oomScoreAdjust(pod, container, memoryCapacity)),
   };
 }
 
-/** What all containers of the pod have together, for the pod's own cgroup. */
+/** What all containers of the pod have together, with its overhead: the pod's own cgroup. */
 export function podResources(pod: Pod): cri.LinuxContainerResources {
-  const containers = pod.spec.containers;
-  const cpu = sum(
-    containers.map(({ resources }) => milliOf(resources?.requests?.cpu ?? resources?.limits?.cpu ?? '0')),
-  );
-  const cpuLimits = containers.map(({ resources }) => resources?.limits?.cpu);
-  const memoryLimits = containers.map(({ resources }) => resources?.limits?.memory);
-  const cpuLimited = cpuLimits.every((limit) => limit !== undefined);
-  const memoryLimited = memoryLimits.every((limit) => limit !== undefined);
+  return linuxResources(podRequests(pod), podLimits(pod));
+}
+
+/** The same in two parts, as a runtime wants it that sizes a virtual machine. */
+export function sandboxResources(pod: Pod): Pick<cri.LinuxPodSandboxConfig, 'overhead' | 'resources'> {
+  const { overhead, ...spec } = pod.spec;
+  const amounts = parseAmounts(overhead);
+  return {
+    overhead: overhead ? linuxResources(amounts, amounts) : noResources(),
+    resources: podResources({ ...pod, spec }),
+  };
+}
+
+function linuxResources(requests: Amounts, limits: Amounts): cri.LinuxContainerResources {
+  const cpuLimit = limits.get('cpu')?.milliValue();
   return {
     ...noResources(),
-    cpuShares: sharesOf(cpu),
-    ...(cpuLimited
-      ? { cpuPeriod: cpuPeriodMicroseconds, cpuQuota: quotaOf(sum(cpuLimits.map((limit) => milliOf(limit ?? '0')))) }
-      : {}),
-    memoryLimitInBytes: BigInt(memoryLimited ? sum(memoryLimits.map((limit) => bytesOf(limit ?? '0'))) : 0),
+    cpuShares: sharesOf(requests.get('cpu')?.milliValue() ?? 0),
+    ...(cpuLimit ? { cpuPeriod: cpuPeriodMicroseconds, cpuQuota: quotaOf(cpuLimit) } : {}),
+    memoryLimitInBytes: BigInt(limits.get('memory')?.toNumber() ?? 0),
+    hugepageLimits: [...limits].flatMap(([name, amount]) => {
+      const size = /^hugepages-(\d+[KMG])i$/.exec(name)?.[1];
+      return size ? { pageSize: `${size}B`, limit: BigInt(amount.toNumber()) } : [];
+    }),
   };
 }
 
@@ -51,16 +60,33 @@ export function oomScoreAdjust(pod: Pod, container: Container, memoryCapacity: n
   const quality = qosClass(pod);
   if (quality === 'Guaranteed') return -997;
   if (quality === 'BestEffort') return 1000;
-  const request = bytesOf(container.resources?.requests?.memory ?? '0');
-  const score = Math.floor(1000 - (1000 * request) / memoryCapacity);
+  const requestOf = ({ resources }: Container) => bytesOf(resources?.requests?.memory ?? '0');
+  // A sidecar is not to be killed before the containers that it serves.
+  const serves = initContainersOf(pod).some((init) => init.name === container.name && isSidecar(init));
+  const request = Math.max(requestOf(container), serves ? Math.min(...pod.spec.containers.map(requestOf)) : 0);
+  const score = 1000 - Math.floor((1000 * (request + sharedMemoryRequest(pod))) / memoryCapacity);
   return Math.min(Math.max(score, 3), 999);
 }
 
+/** Each container's part of the memory that the pod requests beyond its containers. */
+function sharedMemoryRequest(pod: Pod): number {
+  const { resources, ...spec } = pod.spec;
+  if (!resources?.requests?.memory) return 0;
+  const ofContainers =
+    podSpecRequests({ ...pod, spec })
+      .get('memory')
+      ?.toNumber() ?? 0;
+  return Math.floor((bytesOf(resources.requests.memory) - ofContainers) / plannedContainersOf(pod).length);
+}
+
 /** The pod's cgroup below the node's root. */
-export function cgroupParent(pod: Pod, root = '/orrery'): string {
-  const quality = qosClass(pod);
-  const folder = quality === 'Guaranteed' ? '' : `/${quality.toLowerCase()}`;
-  return `${root}/kubepods${folder}/pod${pod.metadata.uid}`;
+export function cgroupParent(pod: Pod, root?: string): string {
+  return `${classCgroup(qosClass(pod), root)}/pod${pod.metadata.uid}`;
+}
+
+/** The cgroup of Guaranteed pods holds those of the other classes too. */
+export function classCgroup(quality: QosClass, root = '/orrery'): string {
+  return `${root}/kubepods${quality === 'Guaranteed' ? '' : `/${quality.toLowerCase()}`}`;
 }
 
 export function noResources(): cri.LinuxContainerResources {
@@ -78,14 +104,10 @@ export function noResources(): cri.LinuxContainerResources {
   };
 }
 
-function sharesOf(milliCpu: number): bigint {
-  return BigInt(Math.max(sharesMin, Math.floor((milliCpu * sharesPerCpu) / 1000)));
+export function sharesOf(milliCpu: number): bigint {
+  return BigInt(Math.min(sharesMax, Math.max(sharesMin, Math.floor((milliCpu * sharesPerCpu) / 1000))));
 }
 
 function quotaOf(milliCpu: number): bigint {
   return BigInt(Math.max(quotaMin, Math.floor((milliCpu * Number(cpuPeriodMicroseconds)) / 1000)));
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
 }

@@ -17,13 +17,18 @@ export type ClusterSource = { readonly host: Host; close(): void } & (
  * The cluster on whose bus a component lives, where it acts as `user`; or any Kubernetes, over HTTPS, where there is the path of a kubeconfig. `observer` counts the requests.
  */
 export function clusterSource(
-  { bus, subjects, host }: { readonly bus: Bus; readonly subjects: Subjects; readonly host: Host },
+  {
+    bus,
+    subjects,
+    host,
+    fieldManager,
+  }: { readonly bus: Bus; readonly subjects: Subjects; readonly host: Host; readonly fieldManager?: string },
   user: string,
   kubeconfig?: string,
   observer?: ApiObserver,
 ): ClusterSource {
   const { timers } = host;
-  const options = { timers, ...(observer && { observer }) };
+  const options = { timers, ...(fieldManager && { fieldManager }), ...(observer && { observer }) };
   if (kubeconfig === undefined) {
     return { api: new BusApiClient(bus, subjects, user, options), bus, subjects, host, close: () => undefined };
   }

@@ -6,6 +6,7 @@ import { isRestartable } from './container-validation.ts';
 import { mirrorAnnotation } from './pod-annotations-validation.ts';
 import { qosClassOf } from './pod-preparation.ts';
 
+type Sized = Pick<Container, 'resources'>;
 type Amounts = Readonly<Record<string, string>>;
 
 /** `pods/resize`: other requests and limits of CPU and memory for the containers of a running pod. */
@@ -14,8 +15,9 @@ export const podResizeRules: SubresourceRules<Pod> = {
   prepare: (pod, old) => {
     const containers = withResources(pod.spec.containers, old.spec.containers);
     const initContainers = withResources(pod.spec.initContainers, old.spec.initContainers);
+    const { resources: _, ...unchanged } = old.spec;
     pod.spec = {
-      ...old.spec,
+      ...unchanged,
       containers: containers ?? [],
       ...(initContainers && { initContainers }),
       ...(pod.spec.resources && { resources: pod.spec.resources }),
@@ -50,7 +52,7 @@ function validateResize(pod: Pod, old: Pod): FieldError[] {
   if (running && !running.resources) {
     findings.push(forbiddenField('spec', 'Pod running on node without support for resize'));
   }
-  findings.push(...validateContainers(pod, old));
+  findings.push(...validatePodLevel(pod, old), ...validateContainers(pod, old));
   const rest = { ...pod.spec, containers: [], initContainers: [], resources: old.spec.resources };
   if (findings.length === 0 && !semanticEqual(rest, { ...old.spec, containers: [], initContainers: [] })) {
     findings.push(forbiddenField('spec', 'only cpu and memory resources are mutable'));
@@ -84,32 +86,54 @@ function validateContainers({ spec }: Pod, { spec: old }: Pod): FieldError[] {
     (old[list] ?? []).flatMap((before, i) => {
       const now = spec[list]?.[i];
       if (!now) return [];
-      if (list === 'initContainers' && !isRestartable(before)) {
-        const text = 'resources for non-sidecar init containers are immutable';
-        return semanticEqual(now, before) ? [] : [forbiddenField('spec', text)];
+      const path = `spec.${list}[${i}]`;
+      const runsOnce = list === 'initContainers' && !isRestartable(before);
+      if (
+        runsOnce &&
+        !semanticEqual(now, before) &&
+        now.resizePolicy?.some(({ restartPolicy }) => restartPolicy === 'RestartContainer')
+      ) {
+        return [
+          forbiddenField(
+            path,
+            'non-sidecar init containers with a resize policy of RestartContainer cannot be resized',
+          ),
+        ];
       }
+      const immutable =
+        list === 'containers'
+          ? forbiddenField('spec', 'only cpu and memory resources are mutable')
+          : forbiddenField(path, 'only cpu and memory resources for init or sidecar containers are mutable');
       return [
-        ...validateRemoval(now, before, `spec.${list}[${i}].resources`),
-        ...validateOtherAmounts(now, before, list),
+        ...validateRemoval(now, before, `${path}.resources`),
+        ...(differsInSizeOnly(now, before) ? [] : [immutable]),
       ];
     }),
   );
 }
 
-function validateRemoval(now: Container, before: Container, path: string): FieldError[] {
+function validatePodLevel({ spec }: Pod, { spec: old }: Pod): FieldError[] {
+  if (old.resources && !spec.resources)
+    return [forbiddenField('spec.resources', 'pod-level resources cannot be removed')];
+  const findings = validateRemoval(spec, old, 'spec.resources', 'pod-level resource');
+  if (differsInSizeOnly({ resources: spec.resources }, { resources: old.resources })) return findings;
+  return [...findings, forbiddenField('spec', 'only cpu and memory resources are mutable at pod-level')];
+}
+
+function validateRemoval(now: Sized, before: Sized, path: string, noun = 'resource'): FieldError[] {
   return (['requests', 'limits'] as const).flatMap((kind) => {
     const kept = Object.keys(before.resources?.[kind] ?? {}).every((name) => now.resources?.[kind]?.[name]);
-    return kept ? [] : [forbiddenField(`${path}.${kind}`, `resource ${kind} cannot be removed`)];
+    return kept ? [] : [forbiddenField(`${path}.${kind}`, `${noun} ${kind} cannot be removed`)];
   });
 }
 
-function validateOtherAmounts(now: Container, before: Container, list: string): FieldError[] {
+function differsInSizeOnly(now: Sized, before: Sized): boolean {
   const rest = (amounts: Amounts = {}) => {
     const { cpu: _, memory: __, ...others } = amounts;
     return others;
   };
   // A changed resize policy counts like any other field.
-  const part = (container: Container) => ({
+  const part = (container: Sized) => ({
     ...container,
     resources: {
       ...container.resources,
@@ -117,7 +141,5 @@ function validateOtherAmounts(now: Container, before: Container, list: string): 
       requests: rest(container.resources?.requests),
     },
   });
-  if (semanticEqual(part(now), part(before))) return [];
-  const noun = list === 'containers' ? '' : ' for sidecar containers';
-  return [forbiddenField('spec', `only cpu and memory resources${noun} are mutable`)];
+  return semanticEqual(part(now), part(before));
 }

@@ -1,0 +1,56 @@
+import { mkdir, readdir, readFile, rmdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type CgroupLimits, type CgroupTree, cgroupFiles } from './cgroup-files.ts';
+
+/** The machine's cgroups. Limits for a controller that the kernel lacks are left out. */
+export class HostCgroups implements CgroupTree {
+  private constructor(
+    private readonly mount: string,
+    readonly version: 1 | 2,
+    /** In version 1 each is a folder with a hierarchy of its own. */
+    private readonly controllers: readonly string[],
+  ) {}
+
+  static async open(mount = '/sys/fs/cgroup'): Promise<HostCgroups> {
+    const names = await readdir(mount).catch((): string[] => []);
+    if (!names.includes('cgroup.controllers')) return new HostCgroups(mount, 1, names);
+    return new HostCgroups(mount, 2, (await readFile(join(mount, 'cgroup.controllers'), 'utf8')).trim().split(' '));
+  }
+
+  async set(path: string, limits: CgroupLimits): Promise<void> {
+    const byController = Map.groupBy(cgroupFiles(this.version, limits), ([name]) => name.slice(0, name.indexOf('.')));
+    const present = [...byController].filter(([controller]) => this.controllers.includes(controller));
+    await Promise.all(
+      present.map(async ([controller, files]) => {
+        const folder = this.folderOf(controller, path);
+        await mkdir(folder, { recursive: true });
+        if (this.version === 2) await this.handDown(controller, path);
+        for (const [name, text] of files) await writeFile(join(folder, name), text);
+      }),
+    );
+  }
+
+  async remove(path: string): Promise<void> {
+    const folders = new Set(this.controllers.map((controller) => this.folderOf(controller, path)));
+    await Promise.all(
+      [...folders].map((folder) =>
+        rmdir(folder).catch((error: NodeJS.ErrnoException) => {
+          if (error.code !== 'ENOENT') throw error;
+        }),
+      ),
+    );
+  }
+
+  private folderOf(controller: string, path: string): string {
+    return join(this.mount, this.version === 1 ? controller : '', path);
+  }
+
+  /** A cgroup of version 2 has a controller only where all above it pass it on. */
+  private async handDown(controller: string, path: string): Promise<void> {
+    let folder = this.mount;
+    for (const name of path.split('/').filter(Boolean)) {
+      await writeFile(join(folder, 'cgroup.subtree_control'), `+${controller}`);
+      folder = join(folder, name);
+    }
+  }
+}

@@ -1,0 +1,19 @@
+import { ContainerConfigError } from './container-config-error.ts';
+
+/** An empty line, a comment, `NAME= anything` (an empty value, as in a shell), or `NAME='value'`, which may span lines. */
+const entry = /[ \t]*(?:#[^\n]*|([^\s=#][^\n=]*)(?<![ \t])=(?:[ \t][^\n]*|'([^']*)'[ \t]*(?:#[^\n]*)?))?(?:\n|$)/y;
+
+/** The first value of a variable in the file of a `fileKeyRef`; empty where there is none. Throws `ContainerConfigError` at a wrong line before it. */
+export function envFileValue(file: string, key: string): string {
+  const text = file.replaceAll('\r\n', '\n');
+  for (let at = 0; at < text.length; at = entry.lastIndex) {
+    entry.lastIndex = at;
+    const found = entry.exec(text);
+    if (!found)
+      throw new ContainerConfigError(
+        `couldn't parse env file: line ${text.slice(0, at).split('\n').length} is not NAME='value'`,
+      );
+    if (found[1] === key) return found[2] ?? '';
+  }
+  return '';
+}
