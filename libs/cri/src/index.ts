@@ -1,5 +1,6 @@
 export * from './cri.ts';
 export * from './cri-signals.ts';
 export * from './cri-values.ts';
+export * from './image-reference.ts';
 export * from './in-process-cri-endpoint.ts';
 export * from './unix-socket-cri-endpoint.ts';

@@ -1,4 +1,4 @@
-/** The images of a node. References come as users write them; `images/image-reference.ts` says what they mean. */
+/** The images of a node. References come as users write them; `parseImageReference` says what they mean. */
 export interface Images {
   /** Where images and the containers' own files live. */
   readonly folder: string;

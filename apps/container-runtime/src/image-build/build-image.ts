@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
+import { normalizeImageReference } from '@orrery/cri';
 import { type ImageConfig, type ImageIndex, type ImageManifest, mediaTypes } from '../images/image-manifest.ts';
-import { normalizeImageReference } from '../images/image-reference.ts';
 import { type TarMember, writeTar } from '../tar/tar-writer.ts';
 
 /** What an image is to hold and to run. */

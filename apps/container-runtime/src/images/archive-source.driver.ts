@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { formatImageReference, type ImageReference, normalizeImageReference } from '@orrery/cri';
 import type { RegistryCredentials } from '../cri-service/images.ts';
 import { readTar } from '../tar/tar-reader.ts';
 import { type Descriptor, type ImageIndex, type ImageManifest, mediaTypes } from './image-manifest.ts';
-import { formatImageReference, type ImageReference, normalizeImageReference } from './image-reference.ts';
 import type { FoundImage, ImageSource } from './image-source.ts';
 import { uncompressed } from './uncompressed.driver.ts';
 

@@ -1,5 +1,5 @@
+import type { ImageReference } from '@orrery/cri';
 import type { RegistryCredentials } from '../cri-service/images.ts';
-import type { ImageReference } from './image-reference.ts';
 
 /** Where images come from. */
 export interface ImageSource {

@@ -1,12 +1,11 @@
 import { mkdir, readFile, rename, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { CriError } from '@orrery/cri';
+import { CriError, formatImageReference, type ImageReference, parseImageReference } from '@orrery/cri';
 import type { Host, Processes } from '@orrery/runtime';
 import type { ImageRecord, Images, ImageUsage, PullRequest } from '../cri-service/images.ts';
 import type { ArchiveSource } from './archive-source.driver.ts';
 import { BlobStore } from './blob-store.driver.ts';
 import { chooseManifest, type ImageConfig, type ImageIndex, type ImageManifest, isIndex } from './image-manifest.ts';
-import { formatImageReference, type ImageReference, parseImageReference } from './image-reference.ts';
 import type { FoundImage, ImageSource } from './image-source.ts';
 import { LayerStore } from './layer-store.driver.ts';
 

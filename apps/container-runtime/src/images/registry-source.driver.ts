@@ -1,10 +1,9 @@
 import { createHash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
-import { CriError } from '@orrery/cri';
+import { CriError, formatImageReference, type ImageReference } from '@orrery/cri';
 import type { RegistriesConfig } from '../container-runtime.config.ts';
 import type { RegistryCredentials } from '../cri-service/images.ts';
 import { mediaTypes } from './image-manifest.ts';
-import { formatImageReference, type ImageReference } from './image-reference.ts';
 import type { FoundImage, ImageSource } from './image-source.ts';
 import { isLoopback, RegistryHttp, readDocument } from './registry-http.driver.ts';
 

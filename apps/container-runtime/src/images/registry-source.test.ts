@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { parseImageReference } from './image-reference.ts';
+import { parseImageReference } from '@orrery/cri';
 import type { FoundImage } from './image-source.ts';
 import { RegistrySource } from './registry-source.driver.ts';
 

@@ -20,6 +20,8 @@ export interface ContainerProcessOptions {
   readonly tty: boolean;
   readonly stdin: boolean;
   readonly stdinOnce: boolean;
+  /** Its first process is not process 1 of a namespace, so the kernel does not end the others with it. */
+  readonly sharesProcesses?: boolean;
   /** The command that the shim is run by. */
   readonly wrapper?: readonly string[] | undefined;
 }
@@ -33,6 +35,7 @@ export interface Runc {
 
 /** A shim that was started by an earlier service, or whose starter has died, ends without a word when it is killed. */
 const shimCheckInterval: Milliseconds = 10_000;
+const orphanCheckInterval: Milliseconds = 1_000;
 const startCheckInterval: Milliseconds = 50;
 
 /** A container's process behind its shim: started by this service or by one before it. */
@@ -95,9 +98,12 @@ export class ContainerProcess {
   /** Resolves when the process has ended and its output is in the log. */
   async wait(): Promise<ContainerExit> {
     this.watchFolder();
-    this.shimCheck ??= this.host.timers.every(shimCheckInterval, () => this.lookAgain());
+    this.shimCheck ??= this.host.timers.every(
+      this.options.sharesProcesses ? orphanCheckInterval : shimCheckInterval,
+      () => this.lookAgain(),
+    );
     void this.follower.follow();
-    await this.until(async () => (await this.exists('exit')) || !(await this.shimLives()));
+    await this.until(() => this.hasEnded());
     const exit = (await this.exists('exit')) ? await this.recordedExit() : this.lostExit();
     await this.mustRun(this.runc.path, ['--root', this.runc.stateFolder, 'delete', '--force', this.options.id]).catch(
       () => {},
@@ -115,6 +121,7 @@ export class ContainerProcess {
       '--root',
       this.runc.stateFolder,
       'kill',
+      ...(name === 'SIGKILL' && this.options.sharesProcesses ? ['--all'] : []),
       this.options.id,
       // runc knows few names, and none of real-time signals.
       String(signalNumber(name)),
@@ -157,6 +164,15 @@ export class ContainerProcess {
     this.watcher?.close();
     this.watcher = undefined;
     void this.follower.close();
+  }
+
+  /** Kills what the first process has left behind: runc waits as long as any process holds the container's output. */
+  private async hasEnded(): Promise<boolean> {
+    if ((await this.exists('exit')) || !(await this.shimLives())) return true;
+    const pid = this.options.sharesProcesses && (await this.pid());
+    if (pid && !(await exists(`/proc/${pid}`)))
+      await this.signal('SIGKILL').catch((error: unknown) => this.host.logger.warn('orphans not killed', { error }));
+    return false;
   }
 
   private async feed({ stdin }: ProcessIo): Promise<void> {

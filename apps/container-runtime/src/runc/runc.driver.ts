@@ -324,7 +324,17 @@ class RuncDriver implements RuntimeDriver {
   }: Partial<ContainerPlan> & { id: string }): Promise<ContainerProcess> {
     const { tty = false, stdin = false, stdinOnce = false } = config ?? {};
     const { runc, wrapper } = await this.launchOf(id);
-    const options = { id, folder: this.folderOf(id), logPath, tty, stdin, stdinOnce, wrapper };
+    const pids = config?.linux?.securityContext?.namespaceOptions?.pid ?? namespaceModes.container;
+    const options = {
+      id,
+      folder: this.folderOf(id),
+      logPath,
+      tty,
+      stdin,
+      stdinOnce,
+      wrapper,
+      sharesProcesses: pids !== namespaceModes.container,
+    };
     return new ContainerProcess(options, runc, this.host, this.processes);
   }
 

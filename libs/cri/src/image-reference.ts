@@ -1,4 +1,4 @@
-import { CriError } from '@orrery/cri';
+import { CriError } from './cri.ts';
 
 /** Which image, and where it lives. `docker.io/library/busybox:1.36` has registry `docker.io` and repository `library/busybox`. */
 export interface ImageReference {
