@@ -16,6 +16,8 @@ export interface ImageRecipe {
   readonly workingDir?: string;
   readonly user?: string;
   readonly stopSignal?: string;
+  /** `false` builds and unpacks several times as fast. Default `true`. */
+  readonly isCompressed?: boolean;
 }
 
 export type ImageFile =
@@ -25,13 +27,16 @@ export type ImageFile =
 /** An OCI image layout as a tar archive; the same recipe gives the same bytes. */
 export function buildImage(recipe: ImageRecipe): Uint8Array {
   const layer = writeTar(layerMembers(recipe.files));
-  const packed = gzipSync(layer);
-  const config = encodeJson(imageConfig(recipe, digestOf(layer)));
+  const packed = recipe.isCompressed === false ? layer : gzipSync(layer);
+  const diffId = digestOf(layer);
+  const [mediaType, digest] =
+    packed === layer ? ['application/vnd.oci.image.layer.v1.tar', diffId] : [mediaTypes.ociLayerGzip, digestOf(packed)];
+  const config = encodeJson(imageConfig(recipe, diffId));
   const manifest = encodeJson({
     schemaVersion: 2,
     mediaType: mediaTypes.ociManifest,
     config: { mediaType: mediaTypes.ociConfig, digest: digestOf(config), size: config.length },
-    layers: [{ mediaType: mediaTypes.ociLayerGzip, digest: digestOf(packed), size: packed.length }],
+    layers: [{ mediaType, digest, size: packed.length }],
   } satisfies ImageManifest);
   const index = encodeJson({
     schemaVersion: 2,
@@ -46,7 +51,7 @@ export function buildImage(recipe: ImageRecipe): Uint8Array {
       },
     ],
   } satisfies ImageIndex);
-  const blobs = [config, manifest, packed];
+  const blobs = [config, manifest];
   return writeTar([
     { path: 'oci-layout', type: 'file', content: encodeJson({ imageLayoutVersion: '1.0.0' }) },
     { path: 'index.json', type: 'file', content: index },
@@ -55,6 +60,7 @@ export function buildImage(recipe: ImageRecipe): Uint8Array {
     ...blobs.map(
       (content): TarMember => ({ path: `blobs/sha256/${digestOf(content).slice(7)}`, type: 'file', content }),
     ),
+    { path: `blobs/sha256/${digest.slice(7)}`, type: 'file', content: packed },
   ]);
 }
 
