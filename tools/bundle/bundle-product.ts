@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, w
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build, type Plugin } from 'esbuild';
+import { asciiSource } from './ascii-source.ts';
 import { productBundle, productCodeCache, productFolder } from './product-folder.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -44,6 +45,7 @@ export async function bundleProduct(): Promise<void> {
     logLevel: 'error',
     plugins: [othersOutside, placesOfSources],
   });
+  for (const file of outputFiles) if (file.path === productBundle) file.contents = Buffer.from(asciiSource(file.text));
   // V8 takes a code cache for any source of the same length.
   if (!outputFiles.every(({ path, contents }) => holds(path, contents)))
     rmSync(dirname(productCodeCache), { force: true, recursive: true });

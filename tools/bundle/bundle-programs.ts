@@ -7,6 +7,7 @@
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import { resolve as absolute, join } from 'node:path';
 import { build } from 'esbuild';
+import { asciiScripts } from './ascii-source.ts';
 import { onlyWhatIsUsed, placesOfModules } from './program-plugins.ts';
 import { quickLoading } from './quick-loading.ts';
 
@@ -33,7 +34,7 @@ const { metafile } = await build({
   sourcemap: 'linked',
   metafile: true,
   logLevel: 'error',
-  plugins: [quickLoading, onlyWhatIsUsed, placesOfModules(folder)],
+  plugins: [quickLoading, onlyWhatIsUsed, placesOfModules(folder), asciiScripts],
 });
 
 const written = new Set(Object.keys(metafile.outputs).map((path) => absolute(path)));

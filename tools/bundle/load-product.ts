@@ -15,7 +15,8 @@ export interface Product {
  */
 export function loadProduct(): Product {
   const cachedData = existsSync(productCodeCache) ? readFileSync(productCodeCache) : undefined;
-  const script = new Script(readFileSync(productBundle, 'utf8'), { filename: productBundle, cachedData });
+  // The bundle is ASCII. Read as Latin-1 it stays outside the heap, where it would bring on a full collection during the first start.
+  const script = new Script(readFileSync(productBundle, 'latin1'), { filename: productBundle, cachedData });
   const module = { exports: {} };
   script.runInThisContext()(module, createRequire(productBundle));
   return { packages: module.exports, script };

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { type BuildOptions, build } from 'esbuild';
+import { asciiScripts } from '../bundle/ascii-source.ts';
 import { onlyWhatIsUsed, placesOfModules } from '../bundle/program-plugins.ts';
 import { quickLoading } from '../bundle/quick-loading.ts';
 import { bundleBuiltIns, completedNodeModules, loadBuiltIns } from './node-20/older-node.ts';
@@ -29,7 +30,13 @@ const common = {
   logLevel: 'error',
 } satisfies BuildOptions;
 
-const plugins = [completedNodeModules, quickLoading, onlyWhatIsUsed, placesOfModules(join(root, programsFolder))];
+const plugins = [
+  completedNodeModules,
+  quickLoading,
+  onlyWhatIsUsed,
+  placesOfModules(join(root, programsFolder)),
+  asciiScripts,
+];
 
 /** Bundles the programs and what users import into `folder`, from what the compiler has written. Answers the names of what users import. */
 export async function bundlePackage(folder: string): Promise<string[]> {

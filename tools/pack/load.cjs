@@ -39,7 +39,8 @@ exports.door = (name) => {
 
 function load() {
   const cachedData = mayCache && existsSync(cacheFile) ? readFileSync(cacheFile) : undefined;
-  const script = new Script(readFileSync(bundle, 'utf8'), { filename: bundle, cachedData });
+  // The bundle is ASCII. Read as Latin-1 it stays outside the heap, where it would bring on a full collection during the first start.
+  const script = new Script(readFileSync(bundle, 'latin1'), { filename: bundle, cachedData });
   const nodeRequire = outside.process.getBuiltinModule('node:module').createRequire(bundle);
   const doors = {};
   script.runInThisContext()(doors, nodeRequire, pathToFileURL(bundle).href);
