@@ -3,8 +3,8 @@ import type { ApiObject, ObjectList } from '@orrery/api/objects';
 import fc from 'fast-check';
 import { ObjectListReader } from './object-list-reader.ts';
 
-function read(text: string, cuts: readonly number[]): ObjectList<ApiObject> {
-  const reader = new ObjectListReader<ApiObject>();
+function readWith(wholeBytesMax: number, text: string, cuts: readonly number[]): ObjectList<ApiObject> {
+  const reader = new ObjectListReader<ApiObject>(wholeBytesMax);
   const bytes = Buffer.from(text);
   const ends = [...new Set(cuts.map((cut) => cut % (bytes.length + 1)))].sort((a, b) => a - b);
   let from = 0;
@@ -15,7 +15,8 @@ function read(text: string, cuts: readonly number[]): ObjectList<ApiObject> {
   return reader.end();
 }
 
-describe('an object list that is read while it comes', () => {
+describe.each([0, 100, 1e6])('an object list that is read while it comes, beyond %d bytes', (wholeBytesMax) => {
+  const read = (text: string, cuts: readonly number[]) => readWith(wholeBytesMax, text, cuts);
   const named = fc.record({ metadata: fc.record({ name: fc.string({ unit: 'binary' }) }), spec: fc.jsonValue() });
   const list = fc.record({
     kind: fc.constant('ThingList'),

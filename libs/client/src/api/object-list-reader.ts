@@ -26,15 +26,30 @@ export class ObjectListReader<T extends ApiObject> {
   private isInString = false;
   /** The last byte was a backslash within a string: the next one has no meaning. */
   private isEscaped = false;
+  /** The pieces of a list that is still short. */
+  private readonly unread: Uint8Array[] = [];
+  private bytes = 0;
+
+  /** A list of up to `wholeBytesMax` is parsed at once, which is much quicker than finding its items first. */
+  constructor(private readonly wholeBytesMax = 256 * 1024) {}
 
   take(piece: Uint8Array): void {
-    const text = Buffer.from(piece.buffer, piece.byteOffset, piece.byteLength);
-    for (let from = 0; from < text.length; )
-      from = this.isInItems ? this.takeItems(text, from) : this.takeFrame(text, from);
+    this.bytes += piece.length;
+    this.unread.push(piece);
+    if (this.bytes <= this.wholeBytesMax) return;
+    for (const { buffer, byteOffset, byteLength } of this.unread.splice(0)) {
+      const text = Buffer.from(buffer, byteOffset, byteLength);
+      for (let from = 0; from < text.length; )
+        from = this.isInItems ? this.takeItems(text, from) : this.takeFrame(text, from);
+    }
   }
 
   /** The whole list. Throws `SyntaxError` where the text was none, or not whole. */
   end(): ObjectList<T> {
+    if (this.unread.length > 0) {
+      const list = JSON.parse(Buffer.concat(this.unread).toString()) as ObjectList<T>;
+      return { ...list, items: list.items ?? [] };
+    }
     const frame = Buffer.from(this.frame, 'latin1').toString('utf8');
     return { ...(JSON.parse(frame) as ObjectList<T>), items: this.items };
   }
