@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { kubectlPath } from '../e2e/kubectl-versions.ts';
 import { succeeded } from '../e2e/orrery-command.ts';
-import { eventually, TestMachine } from './test-machine.ts';
+import { eventually, TestMachine, unanswered } from './test-machine.ts';
 import { webPod, webService } from './web.fixture.ts';
 
 jest.setTimeout(120_000);
@@ -68,9 +68,6 @@ describe('two nodes with real containers', () => {
     expect(await machine.shell(forward, kubectlPath())).toBe('node-2');
   });
 });
-
-/** A command that succeeds where the packets for a page are dropped. */
-const unanswered = (address: string) => `{ timeout 1 wget -qO /dev/null ${address}; [ $? -gt 100 ]; }`;
 
 describe('services', () => {
   it('without endpoints refuse a pod at once', async () => {

@@ -11,6 +11,7 @@ const setUp = `ip link set lo up
 mount --bind "$0" /etc/resolv.conf
 echo 0 > /proc/sys/net/ipv4/ip_forward
 iptables -P FORWARD DROP
+ip6tables -P FORWARD DROP
 echo ready
 exec cat`;
 
@@ -37,6 +38,14 @@ export class TestMachine {
     this.holder?.stdin?.end();
     succeeded(outcome);
     rmSync(this.folder, { recursive: true, force: true });
+  }
+
+  /** Lays a cable from this machine's `eth0` to a new link of another one. */
+  async plugInto(other: TestMachine, port: string, mtu: number): Promise<void> {
+    await this.shell(
+      `ip link add eth0 mtu ${mtu} type veth peer name ${port} mtu ${mtu} netns ${other.holder?.pid}; ip link set eth0 up`,
+    );
+    await other.shell(`ip link set ${port} up`);
   }
 
   run(command: readonly string[], input = ''): Promise<Outcome> {
@@ -78,8 +87,8 @@ export class TestMachine {
   /** All that a cluster may change on the machine, as text to compare. */
   state(): Promise<string> {
     return this.shell(
-      `ip -brief address; ip route; iptables-save | grep -E '^-A|KUBE|ORRERY' || true
-      cat /proc/sys/net/ipv4/ip_forward; grep -F "$HOME" /proc/mounts || true
+      `ip -brief address; ip route; ip -6 route; { iptables-save; ip6tables-save; } | grep -E '^-A|KUBE|ORRERY' || true
+      cat /proc/sys/net/{ipv4/ip_forward,ipv6/conf/all/forwarding}; grep -F "$HOME" /proc/mounts || true
       ps -eo args | grep "$HOME/[t]he data" || true`,
     );
   }
@@ -88,4 +97,9 @@ export class TestMachine {
 /** A script that repeats a command until it succeeds: nothing tells a client when a node has written its rules. */
 export function eventually(command: string): string {
   return `end=$(($(date +%s) + 40)); until ${command}; do [ $(date +%s) -lt $end ] || exit 1; sleep 0.1; done`;
+}
+
+/** A command that succeeds where the packets for a page are dropped. */
+export function unanswered(address: string): string {
+  return `{ timeout 1 wget -qO /dev/null ${address}; [ $? -gt 100 ]; }`;
 }

@@ -1,7 +1,8 @@
-/** Serves its host name at `/`, and the client's address at `/cgi-bin/client`, on two ports. */
+/** Serves its host name at `/`, and the client's address at `/cgi-bin/client`, on two ports; over IPv6 on 8086. */
 const server = `mkdir -p /www/cgi-bin; hostname | tee /www/index.html
 printf '#!/bin/sh\\necho\\necho $REMOTE_ADDR\\n' > /www/cgi-bin/client; chmod +x /www/cgi-bin/client
 httpd -p 0.0.0.0:8081 -h /www
+httpd -p '[::]:8086' -h /www
 exec httpd -f -p 0.0.0.0:8080 -h /www`;
 
 /** A web server on a node, with the label `app: NAME`. */

@@ -1,4 +1,4 @@
-import { plannedMonitoring, type Service } from '@orrery/service';
+import { inEachFamily, plannedMonitoring, type Service } from '@orrery/service';
 import type { ControllerManagerConfig } from './config/controller-manager-config.ts';
 import { ControllerManagerModule } from './controller-manager.module.ts';
 import { controllerAccounts, controllerUser } from './leading/controller-accounts.ts';
@@ -16,7 +16,7 @@ export const controllerManagerService: Service<ControllerManagerConfig> = {
   actsAs: [...new Set(Object.keys(controllerAccounts).map(controllerUser))],
   follows: 'everything',
   settings: (cluster) => ({
-    clusterCidr: cluster.network.clusterCidr,
+    clusterCidr: inEachFamily(cluster.network, 'clusterCidr').join(),
     leaderElect: true,
     certificateAuthority: cluster.certificates.authority.certificate,
     clusterSigning: cluster.certificates.authority,

@@ -5,6 +5,7 @@ import { completionScripts } from './command-line/completion.ts';
 import { envtestFlags } from './command-line/envtest-flags.ts';
 import { followFlags, following } from './command-line/follow-flags.ts';
 import { help } from './command-line/help.ts';
+import { joinFlags, nodeFlags, tokenFlags } from './command-line/join-flags.ts';
 import { restoreChoices, restoreFlags, snapshotFlags } from './command-line/storage-command.ts';
 import { runFlags, upFlags } from './command-line/up-flags.ts';
 import { UsageError } from './command-line/usage-error.ts';
@@ -82,6 +83,19 @@ export const commands: readonly Command[] = [
   order('kill', 'kill -9 its process; it comes back'),
   order('step-down', 'have another instance lead instead of this one'),
   order('log-level', 'set how much it logs, until it is started again', 'debug|info|warn|error|silent'),
+  command({
+    name: 'token create',
+    summary: 'print the command with which another machine joins; needs up --node-ip',
+    flags: tokenFlags,
+    run: async (call) => (await import('./commands/token-command.ts')).createToken(call),
+  }),
+  command({
+    name: 'join',
+    operands: ['HOST:PORT'],
+    summary: 'make this machine a node of the cluster there, until orrery down',
+    flags: joinFlags,
+    run: async (call) => (await import('./commands/join-command.driver.ts')).join(call),
+  }),
   command({
     name: 'new controller',
     operands: ['NAME', '[FOLDER]'],
@@ -175,6 +189,13 @@ export const commands: readonly Command[] = [
     internal: true,
     flags: runFlags,
     run: async (call) => (await import('./commands/cluster-process.ts')).run(call),
+  }),
+  command({
+    name: 'run-node',
+    summary: 'be the process of a joined machine; orrery join starts it',
+    internal: true,
+    flags: nodeFlags,
+    run: async (call) => (await import('./commands/cluster-process.ts')).runJoined(call),
   }),
   command({
     name: 'complete',

@@ -5,6 +5,8 @@ import { configurePodNetwork, type PodNetworkSettings, podNetworkSettings } from
 
 export { cniFile } from './cni-configuration/cni-configuration.ts';
 export { IpNodeNetwork } from './node-network/ip-node-network.ts';
+export { forwarding, KernelParameters } from './node-network/kernel-parameters.ts';
+export { routeProtocol } from './node-network/tunnel-commands.ts';
 export { cleanupPodNetwork } from './pod-network-agent/pod-network-agent.ts';
 export type { PodNetworkConfig } from './pod-network-config.ts';
 export { type PodNetworkSettings, podNetworkSettings, sinkDevice } from './pod-network-settings.ts';

@@ -5,8 +5,8 @@ import type { NodeNetwork } from './node-network/node-network.ts';
 /** Configuration of the network agent of one node. */
 export interface PodNetworkConfig {
   readonly nodeName: string;
-  /** `none`: pods of this node have no network of ours (simulated nodes). */
-  readonly mode: 'bridge' | 'none';
+  /** `none`: pods of this node have no network of ours (simulated nodes). `external`: the node is only prepared for another network plugin. */
+  readonly mode: 'bridge' | 'external' | 'none';
   /** Where the container runtime looks for its network configuration: as a disk, for writing. */
   readonly cniConfig: Disk;
   /** Absolute path of the folder in which the address plugin keeps what it has given out. */
@@ -18,6 +18,14 @@ export interface PodNetworkConfig {
   /** IPv4 CIDR of all pods, and of all cluster IPs. */
   readonly clusterCidr: string;
   readonly serviceCidr: string;
+  /** The same for IPv6, in a dual-stack cluster. */
+  readonly ipv6?: { readonly clusterCidr: string; readonly serviceCidr: string };
+  /** Other nodes may lie behind routers: their pods are reached through VXLAN, for which the pods' MTU leaves room. */
+  readonly tunnels?: boolean;
+  /** The cluster's own name server, where it runs on another machine. Policies never close the way to it. */
+  readonly nameServer?: { readonly address: string; readonly serviceIp: string };
+  /** Path of a kubeconfig, with which the API is followed over HTTPS. Default: over the bus. */
+  readonly kubeconfig?: string;
   /** IPv4 CIDR of the load balancers' addresses, where the cluster gives them out. */
   readonly loadBalancerCidr?: string;
   /** Where the node is a network namespace of the machine that this process runs on. Default: the node is the machine. */
@@ -27,6 +35,7 @@ export interface PodNetworkConfig {
     /** The two ends of the link between node and machine. */
     readonly address: string;
     readonly machineAddress: string;
+    readonly ipv6Address?: string | undefined;
     /** Cluster IP of a name server on the machine. */
     readonly dnsServiceIp?: string | undefined;
   };

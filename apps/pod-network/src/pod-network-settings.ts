@@ -3,19 +3,7 @@ import type { PlannedCluster } from '@orrery/service';
 import type { PodNetworkConfig } from './pod-network-config.ts';
 
 /** The configuration as plain data: folders by their absolute paths. */
-export interface PodNetworkSettings
-  extends Pick<
-    PodNetworkConfig,
-    | 'nodeName'
-    | 'mode'
-    | 'addressesFolder'
-    | 'bridge'
-    | 'sink'
-    | 'clusterCidr'
-    | 'serviceCidr'
-    | 'loadBalancerCidr'
-    | 'nodeHost'
-  > {
+export interface PodNetworkSettings extends Omit<PodNetworkConfig, 'cniConfig' | 'network' | 'packetFilter'> {
   readonly cniConfigFolder: string;
 }
 
@@ -30,7 +18,7 @@ export function podNetworkSettings(
   const own = network.hosts?.[node];
   return {
     nodeName: node,
-    mode: 'bridge',
+    mode: network.cni === 'none' ? 'external' : 'bridge',
     cniConfigFolder: layout.node(node).cniConfig,
     addressesFolder: `${layout.node(node).root}/addresses`,
     bridge: 'orrery0',
@@ -38,10 +26,13 @@ export function podNetworkSettings(
     clusterCidr: network.clusterCidr,
     serviceCidr: network.serviceCidr,
     ...(network.loadBalancerCidr && { loadBalancerCidr: network.loadBalancerCidr }),
+    ...(network.ipv6 && { ipv6: network.ipv6 }),
+    ...(network.spansMachines && { tunnels: true }),
     ...(own && {
       nodeHost: {
         networkNamespace: own.namespaces.network,
         address: own.address,
+        ipv6Address: own.ipv6Address,
         machineAddress: network.gatewayIp,
         dnsServiceIp: network.dnsServiceIp,
       },

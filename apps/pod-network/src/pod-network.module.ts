@@ -1,6 +1,6 @@
 import type { DynamicModule, Provider } from '@nestjs/common';
-import { BusApiClient, createInformers } from '@orrery/client';
-import { IptablesPacketFilter } from '@orrery/packet-filter';
+import { clusterSource, createInformers } from '@orrery/client';
+import { type IpFamily, IptablesPacketFilter, type PacketFilter } from '@orrery/packet-filter';
 import { inNetwork, systemProcesses } from '@orrery/runtime';
 import { contextProviders, type ServiceContext } from '@orrery/service';
 import { PolicyEnforcer } from './network-policy/policy-enforcer.ts';
@@ -10,17 +10,29 @@ import type { PodNetworkConfig } from './pod-network-config.ts';
 
 class PodNetworkModule {}
 
-function bridgeProviders(config: PodNetworkConfig, { bus, subjects, host }: ServiceContext): Provider[] {
-  const api = new BusApiClient(bus, subjects, 'system:pod-network', { timers: host.timers });
-  const informers = () => createInformers({ api, bus, subjects, host });
+function nodeProviders(config: PodNetworkConfig, context: ServiceContext): Provider[] {
+  const { host } = context;
+  const source = clusterSource(context, 'system:pod-network', config.kubeconfig);
   const processes = host.processes ?? systemProcesses;
   const onNode = inNetwork(config.nodeHost?.networkNamespace);
   const { network = new IpNodeNetwork(processes, onNode), packetFilter = new IptablesPacketFilter(processes, onNode) } =
     config;
-  const parts = { host, network, packetFilter, machineNetwork: new IpNodeNetwork(processes) };
+  const packetFilters = new Map<IpFamily, PacketFilter>([['IPv4', packetFilter]]);
+  if (config.ipv6) packetFilters.set('IPv6', new IptablesPacketFilter(processes, onNode, 'IPv6'));
+  const parts = {
+    host,
+    network,
+    packetFilters,
+    machineNetwork: config.nodeHost ? new IpNodeNetwork(processes) : network,
+  };
+  const enforcer = () => new PolicyEnforcer(config, createInformers(source), packetFilters, host);
   return [
-    { provide: PodNetworkAgent, useFactory: () => new PodNetworkAgent(config, { ...parts, informers: informers() }) },
-    { provide: PolicyEnforcer, useFactory: () => new PolicyEnforcer(config, informers(), packetFilter, host) },
+    {
+      provide: PodNetworkAgent,
+      useFactory: () => new PodNetworkAgent(config, { ...parts, informers: createInformers(source) }),
+    },
+    ...(config.mode === 'bridge' ? [{ provide: PolicyEnforcer, useFactory: enforcer }] : []),
+    { provide: 'connections', useValue: { onApplicationShutdown: () => source.close() } },
   ];
 }
 
@@ -30,7 +42,7 @@ export function podNetworkModule(config: PodNetworkConfig, context: ServiceConte
     module: PodNetworkModule,
     providers: [
       ...contextProviders(config, context),
-      ...(config.mode === 'bridge' ? bridgeProviders(config, context) : []),
+      ...(config.mode === 'none' ? [] : nodeProviders(config, context)),
     ],
   };
 }

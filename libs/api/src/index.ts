@@ -1,3 +1,5 @@
+export { hostAndPort } from './addresses/ip-address.ts';
+export { podAddress } from './addresses/object-addresses.ts';
 export { applyDefaults } from './defaulting/apply-defaults.ts';
 export * from './discovery/aggregated-discovery.ts';
 export {

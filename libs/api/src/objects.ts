@@ -1,5 +1,8 @@
 /** What everybody needs who reads and writes objects of the API; the rules that only an API server asks for are behind `index.ts`. */
 
+export * from './addresses/cidr.ts';
+export * from './addresses/ip-address.ts';
+export * from './addresses/object-addresses.ts';
 export type * from './devices/device-parts.ts';
 export * from './devices/resource-claims-of-pod.ts';
 export type { ApiGroupDiscovery, ApiGroupDiscoveryList } from './discovery/aggregated-discovery.ts';

@@ -1,3 +1,16 @@
+export {
+  addressInCidr,
+  bitLength,
+  type Cidr,
+  containsCidr,
+  type IpAddress,
+  ipAddressText,
+  lastOffset,
+  offsetInCidr,
+  parseCidr,
+  parseCidrs,
+  parseIpAddress,
+} from '@orrery/api/objects';
 export type { CompiledExpression } from './compiled-expression.ts';
 export { CostBudget } from './cost/cost-budget.ts';
 export type { CostEstimate } from './cost/cost-estimate.ts';
@@ -24,9 +37,7 @@ export { goTypeName, valueOfSchema } from './schema/schema-value.ts';
 export { CelCompileError, type CelIssue } from './syntax/cel-issue.ts';
 export { type CelType, type ObjectType, objectType, openObjectType, types, typeText } from './types/cel-type.ts';
 export { type CelValue, OpaqueValue, OptionalValue, typeNameOf, UintValue } from './values/cel-value.ts';
-export * from './values/cidr.ts';
 export { DurationValue } from './values/duration-value.ts';
-export { bitLength, type IpAddress, ipAddressText, parseIpAddress } from './values/ip-address.ts';
 export { jsonOfValue, valueOfJson } from './values/json-value.ts';
 export { ListValue } from './values/list-value.ts';
 export { MapValue } from './values/map-value.ts';

@@ -195,7 +195,7 @@ async function authorityKeyIdentifier(issuer: X509.X509Certificate): Promise<X50
 }
 
 /** Is a certificate that of the subject, and does it hold for all its names and addresses? */
-function holdsFor({ certificate }: KeyPair, { commonName, organizations = [], names = [] }: Subject): boolean {
+export function holdsFor({ certificate }: KeyPair, { commonName, organizations = [], names = [] }: Subject): boolean {
   const current = new X509Certificate(certificate);
   const { CN, O = [] } = current.toLegacyObject().subject;
   // A copy, because an array of another realm, where tests run, is never strictly equal.
@@ -207,6 +207,19 @@ function holdsFor({ certificate }: KeyPair, { commonName, organizations = [], na
 export async function createSigningKey(): Promise<string> {
   const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
   return privateKeyPem(keys.privateKey);
+}
+
+/** A new private key, PEM, and the request for its certificate as a CertificateSigningRequest holds it. */
+export async function createSigningRequest(subject: Subject): Promise<{ key: string; request: string }> {
+  const { Pkcs10CertificateRequestGenerator, SubjectAlternativeNameExtension } = await x509Library();
+  const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
+  const extensions = subject.names ? [new SubjectAlternativeNameExtension(subject.names.map(alternativeName))] : [];
+  const asked = { name: distinguishedName(subject), keys, signingAlgorithm: algorithm, extensions };
+  const request = await Pkcs10CertificateRequestGenerator.create(asked, webcrypto);
+  return {
+    key: await privateKeyPem(keys.privateKey),
+    request: Buffer.from(request.toString('pem')).toString('base64'),
+  };
 }
 
 function distinguishedName({ commonName, organizations = [] }: Subject): X509.JsonName {

@@ -1,4 +1,5 @@
 import type { APIService, ResourceInfo } from '@orrery/api';
+import { hostAndPort } from '@orrery/api';
 import { formatTime, type Host, type Milliseconds } from '@orrery/runtime';
 import type { MetricsRegistry } from '@orrery/service';
 import type { ObjectCache } from '../cache/object-cache.ts';
@@ -118,7 +119,7 @@ export class AvailabilityController {
     let url = path;
     try {
       const authority = servers.resolve(service);
-      url = `https://${authority.host}:${authority.port}${path}`;
+      url = `https://${hostAndPort(authority.host, authority.port)}${path}`;
       const { status } = await servers.get(service, authority, path, {}, checkTimeout, { verified: false });
       if (status >= 200 && status < 300) return passed;
       return failedDiscovery(`failing or missing response from ${url}: bad status from ${url}: ${status}`);

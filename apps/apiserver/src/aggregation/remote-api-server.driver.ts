@@ -1,4 +1,5 @@
 import { Agent } from 'node:https';
+import { hostAndPort } from '@orrery/api';
 import type { Milliseconds, Timers } from '@orrery/runtime';
 import type { UserInfo } from '../authentication/user-info.ts';
 import type { ApiRequest } from '../http/api-request.ts';
@@ -109,7 +110,7 @@ export class RemoteApiServers {
       ...authority,
       secure: true,
       path,
-      headers: { host: `${authority.host}:${authority.port}`, ...headersOfUser(user) },
+      headers: { host: hostAndPort(authority.host, authority.port), ...headersOfUser(user) },
       connection: {
         agent,
         servername: `${service.name}.${service.namespace}.svc`,

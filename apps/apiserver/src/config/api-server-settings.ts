@@ -1,4 +1,4 @@
-import { frontProxyName, type PlannedCluster } from '@orrery/service';
+import { frontProxyName, inEachFamily, type PlannedCluster } from '@orrery/service';
 import type { ApiServerConfig } from './api-server-config.ts';
 
 /** The settings of the API server of a planned cluster, but for what a person may choose. */
@@ -15,12 +15,12 @@ export function apiServerSettings(cluster: PlannedCluster): ApiServerConfig {
     },
     // Also where pods are simulated and reach nothing: the API takes no loopback address for an endpoint.
     advertiseAddress: network.gatewayIp,
-    ...(cluster.containers === 'simulated' && { simulatedPodCidr: network.clusterCidr }),
+    ...(cluster.containers === 'simulated' && { simulatedPodCidr: inEachFamily(network, 'clusterCidr').join() }),
     serviceAccount: {
       privateKey: certificates.serviceAccountKey,
       issuer: 'https://kubernetes.default.svc.cluster.local',
     },
-    serviceCidr: network.serviceCidr,
+    serviceCidr: inEachFamily(network, 'serviceCidr').join(),
     nodePortRange: { from: 30_000, to: 32_767 },
     kubelet: { ...certificates.apiserverToKubelet, certificateAuthority },
     proxyClient: {

@@ -1,4 +1,4 @@
-import { badRequest, type Pod, type Service, serviceUnavailable } from '@orrery/api';
+import { badRequest, hostAndPort, type Pod, type Service, serviceUnavailable } from '@orrery/api';
 import type { ApiRequest } from '../http/api-request.ts';
 import type { ApiResponse } from '../http/api-response.ts';
 import type { ObjectReader } from '../registry/object-reader.ts';
@@ -93,7 +93,7 @@ async function passOn(
     'x-forwarded-host': request.header('host') ?? '',
     'x-forwarded-proto': 'https',
   };
-  const authority = `${destination.host}:${destination.port}`;
+  const authority = hostAndPort(destination.host, destination.port);
   try {
     const response = await tunnel(request, {
       ...destination,

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
-import { badRequest, internal, notFound, serviceUnavailable } from '@orrery/api';
+import { badRequest, hostAndPort, internal, notFound, serviceUnavailable } from '@orrery/api';
 import type { KubeletClientConfig } from '../config/api-server-config.ts';
 import type { ApiRequest } from '../http/api-request.ts';
 import type { ApiResponse } from '../http/api-response.ts';
@@ -71,7 +71,7 @@ export class NodeConnection {
       ...authority,
       secure: true,
       path,
-      headers: { host: `${authority.host}:${authority.port}` },
+      headers: { host: hostAndPort(authority.host, authority.port) },
       connection: {
         agent: false as const,
         cert: certificate,

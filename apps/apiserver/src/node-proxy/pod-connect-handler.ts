@@ -1,5 +1,6 @@
 import {
   badRequest,
+  hostAndPort,
   internal,
   type Node,
   notFound,
@@ -78,7 +79,7 @@ export class PodConnectHandler {
     const kubeletPath = `${path.startsWith('/') ? '' : '/'}${path}${queryText(request.query)}`;
     const response = await this.kubelets.forward(asked, kubeletPath, request);
     const prefix = request.path.slice(0, request.path.length - path.length).replace(/\/$/, '');
-    return behindProxy(response, { prefix, authority: `${asked.host}:${asked.port}` });
+    return behindProxy(response, { prefix, authority: hostAndPort(asked.host, asked.port) });
   }
 
   private async log(context: ResourceContext, pod: Pod, kubelets: NodeConnection): Promise<ApiResponse> {

@@ -1,4 +1,4 @@
-import { ApiError } from '@orrery/api';
+import { ApiError, hostAndPort } from '@orrery/api';
 
 interface SystemError extends Error {
   readonly code?: string;
@@ -46,5 +46,5 @@ export function connectionProblem(cause: unknown): string {
 }
 
 function authorityText(address = '', port = 0): string {
-  return address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`;
+  return hostAndPort(address, port);
 }

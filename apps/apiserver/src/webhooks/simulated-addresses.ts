@@ -1,5 +1,5 @@
-import type { Endpoint, Node, Pod } from '@orrery/api';
-import { type Cidr, offsetInCidr, parseCidr } from '@orrery/cel';
+import { type Endpoint, type Node, type Pod, podAddress } from '@orrery/api';
+import { type Cidr, offsetInCidr, parseCidrs } from '@orrery/cel';
 import type { ObjectCache } from '../cache/object-cache.ts';
 
 /** How simulated nodes begin their `containerRuntimeVersion`. */
@@ -17,20 +17,20 @@ export interface SimulatedAddressesConfig {
  */
 export class SimulatedAddresses {
   /** `undefined`: all pods are real. */
-  private readonly podCidr: Cidr | undefined;
+  private readonly podCidrs: readonly Cidr[] | undefined;
   private readonly advertiseAddress: string;
 
   constructor(
     private readonly cache: ObjectCache,
     { simulatedPodCidr, advertiseAddress }: SimulatedAddressesConfig,
   ) {
-    this.podCidr = simulatedPodCidr === undefined ? undefined : parseCidr(simulatedPodCidr);
+    this.podCidrs = simulatedPodCidr === undefined ? undefined : parseCidrs(simulatedPodCidr);
     this.advertiseAddress = advertiseAddress;
   }
 
   /** Whether the address in a pod's status is simulated. One outside of the range was written by hand, and is real. */
   isOfPod(ip: string): boolean {
-    return this.podCidr !== undefined && offsetInCidr(this.podCidr, ip) !== undefined;
+    return this.podCidrs?.some((cidr) => offsetInCidr(cidr, ip) !== undefined) ?? false;
   }
 
   /**
@@ -38,7 +38,7 @@ export class SimulatedAddresses {
    * machine can itself be a pod of another cluster. It is simulated where a simulated pod has the same, or where the API server is said to be.
    */
   isOfEndpoint(ip: string, targetRef: Endpoint['targetRef']): boolean {
-    if (this.podCidr === undefined) return false;
+    if (this.podCidrs === undefined) return false;
     if (ip === this.advertiseAddress) return true;
     return this.isOfPod(ip) && (targetRef?.kind === 'Pod' || this.hasPod(ip));
   }
@@ -48,7 +48,7 @@ export class SimulatedAddresses {
    * may be another cluster's. A node may also still have its address from a time when this cluster had real containers.
    */
   isOfKubelet(ip: string, { status: { daemonEndpoints, nodeInfo } }: Node): boolean {
-    if (this.podCidr === undefined) return false;
+    if (this.podCidrs === undefined) return false;
     const listens = Boolean(daemonEndpoints?.kubeletEndpoint?.Port);
     const isSimulated = nodeInfo?.containerRuntimeVersion?.startsWith(simulatedRuntime) ?? false;
     return ip === this.advertiseAddress || (isSimulated && !listens);
@@ -56,6 +56,6 @@ export class SimulatedAddresses {
 
   private hasPod(ip: string): boolean {
     const pods = this.cache.resource('', 'pods').range('/registry/core/pods/');
-    return pods.some(({ object }) => (object as Pod).status.podIP === ip);
+    return pods.some(({ object }) => podAddress(object as Pod, ip.includes(':') ? 'IPv6' : 'IPv4') === ip);
   }
 }

@@ -2,7 +2,7 @@ import { EndpointSlice, keyOf, Node, type ObjectKey, Pod, Service } from '@orrer
 import type { Informers, Lister } from '@orrery/client';
 import { done, type Outcome, type ReconcileContext, Reconciler, SelectedPods, watch } from '@orrery/controller';
 import { managedBy, managedByLabel, planEndpointSlices, serviceNameLabel } from './plan-endpoint-slices.ts';
-import { type ServiceEndpoint, serviceEndpoint } from './service-endpoint.ts';
+import { familiesOf, type ServiceEndpoint, serviceEndpoint } from './service-endpoint.ts';
 import { hasEndpoints, podsOfService, servicesOfPod } from './services-of-pod.ts';
 
 const serviceIndex = 'service of managed slice';
@@ -50,7 +50,7 @@ export class EndpointSliceReconciler {
   private endpointsOf(service: Service): ServiceEndpoint[] {
     return podsOfService(service, this.pods).flatMap((pod) => {
       const node = this.nodes.get({ namespace: '', name: pod.spec.nodeName ?? '' });
-      return serviceEndpoint(service, pod, node) ?? [];
+      return familiesOf(service).flatMap((family) => serviceEndpoint(service, pod, node, family) ?? []);
     });
   }
 }

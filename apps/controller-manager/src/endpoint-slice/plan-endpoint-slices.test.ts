@@ -45,3 +45,14 @@ it('changes one slice for one pod', () => {
   const plan = planEndpointSlices(service, endpoints(0, 251), slices);
   expect([plan.create.length, plan.update.length, plan.remove.length]).toEqual([0, 1, 0]);
 });
+
+it('a service has slices for each of its families, and loses those of one that it gives up', () => {
+  const dual = { ...service, spec: { ipFamilies: ['IPv4', 'IPv6'] } } as Service;
+  const endpoint = { addresses: ['fd00::2'] };
+  const slices = planEndpointSlices(dual, [{ endpoint, ports: [] }], []).create as EndpointSlice[];
+  expect(slices).toMatchObject([
+    { addressType: 'IPv4', endpoints: [] },
+    { addressType: 'IPv6', endpoints: [endpoint] },
+  ]);
+  expect(planEndpointSlices(service, [], slices)).toEqual({ create: [], update: [], remove: [slices[1]] });
+});

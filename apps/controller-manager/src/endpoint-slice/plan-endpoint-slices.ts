@@ -7,7 +7,7 @@ import {
   semanticEqual,
 } from '@orrery/api/objects';
 import { controllerReference } from '@orrery/client';
-import type { ServiceEndpoint } from './service-endpoint.ts';
+import { familiesOf, type ServiceEndpoint } from './service-endpoint.ts';
 
 export const endpointsMax = 100;
 export const serviceNameLabel = 'kubernetes.io/service-name';
@@ -24,7 +24,7 @@ export interface EndpointSlicePlan {
 
 /**
  * Keeps endpoints in the slice where they are, fills free places, and only then makes new slices: a change of one pod changes one slice.
- * Endpoints with other port numbers live in other slices. A service without endpoints keeps one empty slice.
+ * Endpoints with other port numbers live in other slices. A service without endpoints keeps one empty slice for each of its families.
  */
 export function planEndpointSlices(
   service: Service,
@@ -32,6 +32,29 @@ export function planEndpointSlices(
   existing: readonly EndpointSlice[],
 ): EndpointSlicePlan {
   const current = existing.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  const families = familiesOf(service);
+  const plans = families.map((family) =>
+    planFamily(
+      service,
+      family,
+      endpoints.filter(({ endpoint }) => endpoint.addresses[0]?.includes(':') === (family === 'IPv6')),
+      current.filter(({ addressType }) => addressType === family),
+    ),
+  );
+  const abandoned = current.filter(({ addressType }) => !families.includes(addressType));
+  return {
+    create: plans.flatMap(({ create }) => create),
+    update: plans.flatMap(({ update }) => update),
+    remove: [...plans.flatMap(({ remove }) => remove), ...abandoned],
+  };
+}
+
+function planFamily(
+  service: Service,
+  family: string,
+  endpoints: readonly ServiceEndpoint[],
+  current: readonly EndpointSlice[],
+): EndpointSlicePlan {
   const groups = groupByPorts(endpoints);
   const contents = new Map<EndpointSlice, Endpoint[]>();
   const create: Draft<EndpointSlice>[] = [];
@@ -39,15 +62,16 @@ export function planEndpointSlices(
     const slices = current.filter((slice) => portsId(slice.ports ?? []) === id);
     const rest = fillSlices(slices, members, contents);
     for (let at = 0; at < rest.length; at += endpointsMax) {
-      create.push(newSlice(service, ports, rest.slice(at, at + endpointsMax)));
+      create.push(newSlice(service, family, ports, rest.slice(at, at + endpointsMax)));
     }
   }
-  return settle(service, current, contents, create);
+  return settle(service, family, current, contents, create);
 }
 
 /** Removes what nobody uses, keeps one empty slice where nothing else is left. */
 function settle(
   service: Service,
+  family: string,
   current: readonly EndpointSlice[],
   contents: ReadonlyMap<EndpointSlice, Endpoint[]>,
   create: readonly Draft<EndpointSlice>[],
@@ -60,7 +84,7 @@ function settle(
     .map((slice) => updated(service, slice, contents.get(slice) ?? [], slice === placeholder))
     .filter((slice, index) => !semanticEqual(slice, kept[index]));
   return {
-    create: isEmpty && placeholder === undefined ? [newSlice(service, [], [])] : create,
+    create: isEmpty && placeholder === undefined ? [newSlice(service, family, [], [])] : create,
     update,
     remove: current.filter((slice) => !kept.includes(slice)),
   };
@@ -128,6 +152,7 @@ function endpointId({ targetRef, addresses }: Endpoint): string {
 
 function newSlice(
   service: Service,
+  addressType: string,
   ports: readonly discoveryV1.EndpointPort[],
   endpoints: Endpoint[],
 ): Draft<EndpointSlice> {
@@ -138,14 +163,10 @@ function newSlice(
       labels: sliceLabels(service),
       ownerReferences: [controllerReference(service)],
     },
-    addressType: addressType(service),
+    addressType,
     endpoints,
     ports: [...ports],
   };
-}
-
-function addressType({ spec }: Service): string {
-  return spec.ipFamilies?.[0] ?? 'IPv4';
 }
 
 function sliceLabels(service: Service): Record<string, string> {

@@ -1,4 +1,4 @@
-import type { discoveryV1, Endpoint, Node, Pod, Service } from '@orrery/api/objects';
+import { type discoveryV1, type Endpoint, type Node, type Pod, podAddress, type Service } from '@orrery/api/objects';
 import { isPodReady, isPodTerminal } from '@orrery/controller';
 
 export const zoneLabel = 'topology.kubernetes.io/zone';
@@ -9,10 +9,21 @@ export interface ServiceEndpoint {
   readonly ports: readonly discoveryV1.EndpointPort[];
 }
 
-/** The endpoint that `pod` is for `service`; `undefined` where it has no address or has ended. */
-export function serviceEndpoint(service: Service, pod: Pod, node: Node | undefined): ServiceEndpoint | undefined {
-  const ip = pod.status.podIP ?? '';
-  if (ip === '' || isPodTerminal(pod)) return undefined;
+/** The families in which a service has endpoints. */
+export function familiesOf({ spec }: Service): readonly [string, ...string[]] {
+  const [first = 'IPv4', ...others] = spec.ipFamilies ?? [];
+  return [first, ...others];
+}
+
+/** The endpoint that `pod` is for `service`; `undefined` where it has no address in the family or has ended. */
+export function serviceEndpoint(
+  service: Service,
+  pod: Pod,
+  node: Node | undefined,
+  family = familiesOf(service)[0],
+): ServiceEndpoint | undefined {
+  const ip = podAddress(pod, family);
+  if (ip === undefined || isPodTerminal(pod)) return undefined;
   const { name, namespace = '', uid } = pod.metadata;
   const nodeName = pod.spec.nodeName;
   const zone = node?.metadata.labels?.[zoneLabel];

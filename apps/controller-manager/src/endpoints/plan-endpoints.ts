@@ -1,6 +1,6 @@
-import type { coreV1, Draft, Endpoints, Pod, Service } from '@orrery/api/objects';
+import { type coreV1, type Draft, type Endpoints, type Pod, podAddress, type Service } from '@orrery/api/objects';
 import { isPodReady, isPodTerminal } from '@orrery/controller';
-import { endpointPorts, isNamedIn } from '../endpoint-slice/service-endpoint.ts';
+import { endpointPorts, familiesOf, isNamedIn } from '../endpoint-slice/service-endpoint.ts';
 
 const addressesMax = 1000;
 const managedByLabel = 'endpoints.kubernetes.io/managed-by';
@@ -14,7 +14,7 @@ export const overCapacityAnnotation = 'endpoints.kubernetes.io/over-capacity';
  */
 export function planEndpoints(service: Service, pods: readonly Pod[]): Draft<Endpoints> {
   const isReady = (pod: Pod) => service.spec.publishNotReadyAddresses === true || isPodReady(pod);
-  const serving = pods.filter((pod) => belongs(service, pod) && hasPorts(service, pod)).sort(byAddress);
+  const serving = pods.filter((pod) => belongs(service, pod) && hasPorts(service, pod)).sort(byAddress(service));
   const isOver = serving.length > addressesMax;
   const listed = isOver ? [...serving.filter(isReady), ...serving.filter((pod) => !isReady(pod))] : serving;
   const subsets = servingsOf(service, listed.slice(0, addressesMax)).map(({ ports, pods: servers }) => {
@@ -39,8 +39,13 @@ export function planEndpoints(service: Service, pods: readonly Pod[]): Draft<End
   };
 }
 
+/** Endpoints have only the service's first family. */
+function ipOf(service: Service, pod: Pod): string {
+  return podAddress(pod, familiesOf(service)[0]) ?? '';
+}
+
 function belongs(service: Service, pod: Pod): boolean {
-  if ((pod.status.podIP ?? '') === '' || isPodTerminal(pod)) return false;
+  if (ipOf(service, pod) === '' || isPodTerminal(pod)) return false;
   return pod.metadata.deletionTimestamp === undefined || service.spec.publishNotReadyAddresses === true;
 }
 
@@ -54,9 +59,9 @@ function isPortless({ spec }: Service): boolean {
 }
 
 /** Upstream sorts addresses as texts, not as numbers. */
-function byAddress(a: Pod, b: Pod): number {
-  const key = ({ status, metadata }: Pod) => `${status.podIP} ${metadata.uid}`;
-  return key(a) < key(b) ? -1 : 1;
+function byAddress(service: Service): (a: Pod, b: Pod) => number {
+  const key = (pod: Pod) => `${ipOf(service, pod)} ${pod.metadata.uid}`;
+  return (a, b) => (key(a) < key(b) ? -1 : 1);
 }
 
 /** Ports and all the pods that serve each of them. */
@@ -90,7 +95,7 @@ function addressOf(service: Service, pod: Pod): coreV1.EndpointAddress {
   const { name, namespace, uid } = pod.metadata;
   const { nodeName, hostname } = pod.spec;
   return {
-    ip: pod.status.podIP ?? '',
+    ip: ipOf(service, pod),
     ...(isNamedIn(service, pod) && { hostname }),
     ...(nodeName && { nodeName }),
     targetRef: { kind: 'Pod', namespace, name, uid },

@@ -1,9 +1,9 @@
-import { Node, type ObjectKey } from '@orrery/api/objects';
+import { Node, type ObjectKey, parseCidr, podCidrsOf } from '@orrery/api/objects';
 import type { EventRecorder, Informers, Lister } from '@orrery/client';
 import { done, type Outcome, type ReconcileContext, Reconciler } from '@orrery/controller';
-import { freePodCidr } from './plan-pod-cidr.ts';
+import { freePodCidr, nodeBlocks } from './plan-pod-cidr.ts';
 
-/** Gives each node its range of pod addresses. One at a time, so that no two nodes get the same. */
+/** Gives each node a part of each of the ranges in `clusterCidr`, which commas separate. One at a time, so that no two nodes get the same. */
 @Reconciler({ for: Node, name: 'node-ipam-controller', concurrency: 1 })
 export class NodeIpamReconciler {
   private readonly nodes: Lister<Node>;
@@ -19,14 +19,18 @@ export class NodeIpamReconciler {
   async reconcile(key: ObjectKey, { api }: ReconcileContext): Promise<Outcome> {
     const node = this.nodes.get(key);
     if (node === undefined || node.spec.podCIDR !== undefined) return done();
-    const taken = new Set(this.nodes.list().flatMap(({ spec }) => spec.podCIDRs ?? spec.podCIDR ?? []));
-    const podCIDR = freePodCidr(this.clusterCidr, taken);
-    if (podCIDR === undefined) {
+    const taken = new Set(this.nodes.list().flatMap(podCidrsOf));
+    const podCIDRs = this.clusterCidr.split(',').map((range) => {
+      const free = freePodCidr(range, taken);
+      if (free !== undefined) return free;
       this.events.event(node, 'Normal', 'CIDRNotAvailable', `Node ${key.name} status is now: CIDRNotAvailable`);
-      throw new PodCidrsExhaustedError(this.clusterCidr);
-    }
+      throw new PodCidrsExhaustedError(range);
+    });
     const { uid } = node.metadata;
-    await api.patch(Node, key, { type: 'merge', body: { metadata: { uid }, spec: { podCIDR, podCIDRs: [podCIDR] } } });
+    await api.patch(Node, key, {
+      type: 'merge',
+      body: { metadata: { uid }, spec: { podCIDR: podCIDRs[0], podCIDRs } },
+    });
     return done();
   }
 }
@@ -35,6 +39,6 @@ export class NodeIpamReconciler {
 export class PodCidrsExhaustedError extends Error {
   override readonly name = 'PodCidrsExhaustedError';
   constructor(readonly clusterCidr: string) {
-    super(`no /24 is left in ${clusterCidr}`);
+    super(`no /${nodeBlocks[parseCidr(clusterCidr).family].length} is left in ${clusterCidr}`);
   }
 }

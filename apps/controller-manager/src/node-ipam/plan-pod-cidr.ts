@@ -1,26 +1,21 @@
-const nodeMaskSize = 24;
-const blockSize = 2 ** (32 - nodeMaskSize);
+import { addressInCidr, parseCidr } from '@orrery/api/objects';
 
-/** The first /24 of the cluster's pod range that overlaps none of `taken`, which may be of any size. */
+/** The prefix length and size of a node's range. */
+export const nodeBlocks = { IPv4: { length: 24, size: 1n << 8n }, IPv6: { length: 64, size: 1n << 64n } };
+
+/** The first block of the cluster's pod range that overlaps none of `taken`, which may be of any size and family. */
 export function freePodCidr(clusterCidr: string, taken: ReadonlySet<string>): string | undefined {
-  const cluster = rangeOf(clusterCidr);
-  const others = [...taken].filter((cidr) => !cidr.includes(':')).map(rangeOf);
-  let free = cluster.start;
-  for (const { start, end } of others.sort((a, b) => a.start - b.start)) {
-    if (start < free + blockSize && end > free) free = Math.ceil(end / blockSize) * blockSize;
+  const cluster = parseCidr(clusterCidr);
+  const block = nodeBlocks[cluster.family];
+  // The API has taken numbers with leading zeros in the past.
+  const others = [...taken]
+    .map((cidr) => parseCidr(cidr.replace(/\b0+(?=\d)/g, '')))
+    .filter(({ family }) => family === cluster.family);
+  let free = cluster.first;
+  for (const { first, size } of others.sort((a, b) => Number(a.first - b.first))) {
+    const end = first + size;
+    if (first < free + block.size && end > free) free = ((end + block.size - 1n) / block.size) * block.size;
   }
-  return free + blockSize <= cluster.end ? `${toAddress(free)}/${nodeMaskSize}` : undefined;
-}
-
-/** `end` is the first address behind the range. */
-function rangeOf(cidr: string): { start: number; end: number } {
-  const [address = '', length = ''] = cidr.split('/');
-  const size = 2 ** (32 - Number(length));
-  const number = address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
-  const start = number - (number % size);
-  return { start, end: start + size };
-}
-
-function toAddress(number: number): string {
-  return [24, 16, 8, 0].map((shift) => Math.floor(number / 2 ** shift) % 256).join('.');
+  if (free + block.size > cluster.first + cluster.size) return undefined;
+  return `${addressInCidr({ ...cluster, first: free }, 0)}/${block.length}`;
 }

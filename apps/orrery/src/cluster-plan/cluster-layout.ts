@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { ClusterLayout } from '@orrery/service';
+import type { ClusterLayout, ClusterNetwork } from '@orrery/service';
 
 export type { ClusterLayout } from '@orrery/service';
 
@@ -26,4 +26,12 @@ export function clusterLayout(root: string): ClusterLayout {
       };
     },
   };
+}
+
+export const machineCniFolder = '/etc/cni/net.d';
+
+/** A node that is the machine looks for another plugin's configuration where such plugins put it. Several nodes cannot share that folder. */
+export function layoutIn({ cni, hosts }: ClusterNetwork, layout: ClusterLayout): ClusterLayout {
+  if (cni !== 'none' || hosts) return layout;
+  return { ...layout, node: (name) => ({ ...layout.node(name), cniConfig: machineCniFolder }) };
 }

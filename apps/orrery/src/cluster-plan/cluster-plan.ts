@@ -11,6 +11,7 @@ import type {
 } from '@orrery/service';
 import { UsageError } from '../command-line/usage-error.ts';
 import { services } from '../services.ts';
+import { layoutIn } from './cluster-layout.ts';
 import { machineIp, machineIpv6, nodeHosts } from './node-hosts.ts';
 import type { AnyService, ServicePlan } from './service-plan.ts';
 
@@ -32,6 +33,9 @@ export interface ClusterShape extends Pick<PlannedCluster, 'proxyMode' | 'kubele
   readonly clusterDns?: readonly string[];
   /** Nodes, pods and services have IPv6 addresses too. */
   readonly dualStack?: boolean;
+  /** The addresses of a node that is this machine, one for each family, where other machines may be nodes too. */
+  readonly nodeIps?: readonly string[];
+  readonly cni?: 'none';
   /** Services (`kube-proxy`) and instances (`kubelet-node-2`) that do not run. */
   readonly without?: readonly string[];
   readonly api?: ApiChoices;
@@ -67,11 +71,18 @@ const ipv6Network = { clusterCidr: 'fd00:10:244::/56', serviceCidr: 'fd00:10:96:
 
 /** The addresses of a cluster. A single node with real containers is the machine itself; several are hosts of their own. */
 export function networkOf(
-  { containers, nodes, dualStack }: Pick<ClusterShape, 'containers' | 'nodes' | 'dualStack'>,
+  {
+    containers,
+    nodes,
+    dualStack,
+    nodeIps,
+    cni,
+  }: Pick<ClusterShape, 'containers' | 'nodes' | 'dualStack' | 'nodeIps' | 'cni'>,
   layout: ClusterLayout,
 ): ClusterNetwork {
-  const network = { ...clusterNetwork, ...(dualStack && { ipv6: ipv6Network }) };
+  const network = { ...clusterNetwork, ...(dualStack && { ipv6: ipv6Network }), ...(cni && { cni }) };
   if (containers === 'simulated') return network;
+  if (nodeIps) return seenFrom({ ...network, loadBalancerCidr, spansMachines: true }, nodeIps);
   if (nodes.length < 2) return { ...network, loadBalancerCidr };
   return {
     ...network,
@@ -80,6 +91,11 @@ export function networkOf(
     hosts: nodeHosts(nodes, layout, dualStack),
     ...(dualStack && { ipv6: { ...ipv6Network, gatewayIp: machineIpv6 } }),
   };
+}
+
+/** A network of several machines as the one with these addresses has it. */
+export function seenFrom(network: ClusterNetwork, [ipv4 = '', ipv6 = '']: readonly string[]): ClusterNetwork {
+  return { ...network, gatewayIp: ipv4, ...(network.ipv6 && { ipv6: { ...network.ipv6, gatewayIp: ipv6 } }) };
 }
 
 /** Names and addresses for which the API server's certificate holds. */
@@ -110,7 +126,7 @@ export function planCluster(
 ): ServicePlan[] {
   const all: readonly AnyService[] = [...Object.values<AnyService>(services), ...more];
   const network = { ...networkOf(shape, layout), ...nameServersOf(shape) };
-  const cluster = { ...shape, network, layout, certificates, apiRights: apiRightsOf(all) };
+  const cluster = { ...shape, network, layout: layoutIn(network, layout), certificates, apiRights: apiRightsOf(all) };
   const planned = shape.etcd === undefined ? cluster : { ...cluster, storageReplicas: 0 };
   const plans = [
     ...all.filter(({ perNode }) => !perNode).flatMap((service) => planInCluster(service, planned, shape)),
@@ -132,7 +148,8 @@ function leaveOut(plans: ServicePlan[], names: readonly string[], all: readonly 
 }
 
 /** The nodes that become Ready without a program from elsewhere. */
-export function completeNodes({ nodes, without = [] }: Pick<ClusterShape, 'nodes' | 'without'>): string[] {
+export function completeNodes({ nodes, without = [], cni }: Pick<ClusterShape, 'nodes' | 'without' | 'cni'>): string[] {
+  if (cni === 'none') return [];
   // The controller manager gives a node its pod addresses.
   const needs = (node: string) => [
     'controller-manager',
@@ -143,7 +160,10 @@ export function completeNodes({ nodes, without = [] }: Pick<ClusterShape, 'nodes
 }
 
 /** Real pods ask the cluster's own server, unless others are named. */
-function nameServersOf({ clusterDns, containers }: ClusterShape): Pick<ClusterNetwork, 'clusterDns' | 'dnsServiceIp'> {
+export function nameServersOf({
+  clusterDns,
+  containers,
+}: Pick<ClusterShape, 'clusterDns' | 'containers'>): Pick<ClusterNetwork, 'clusterDns' | 'dnsServiceIp'> {
   if (clusterDns) return { clusterDns };
   return containers === 'runc' ? { clusterDns: [dnsServiceIp], dnsServiceIp } : {};
 }
@@ -167,7 +187,7 @@ function planInCluster(service: AnyService, cluster: PlannedCluster, shape: Clus
   });
 }
 
-function planOnNode(service: AnyService, cluster: PlannedCluster, node: string): ServicePlan[] {
+export function planOnNode(service: AnyService, cluster: PlannedCluster, node: string): ServicePlan[] {
   const { name } = service;
   const settings = settingsOf(service, cluster, { instance: node, index: cluster.nodes.indexOf(node), node });
   if (settings === undefined) return [];

@@ -27,6 +27,8 @@ export const clusterFlags = {
     about: "addresses of DNS servers for pods, instead of the cluster's own",
   },
   'dual-stack': { about: 'nodes, pods and services have IPv6 addresses too' },
+  'node-ip': { value: 'IPV4[,IPV6]', about: 'an address of this machine, at which others can join its one node' },
+  cni: { value: 'orrery|none', about: 'none: the nodes wait for a network plugin of yours' },
   'proxy-mode': { value: 'iptables|nftables|ipvs|userspace', about: 'of kube-proxy (default iptables)' },
   'cloud-provider': {
     value: 'URL',

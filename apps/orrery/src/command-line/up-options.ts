@@ -30,6 +30,9 @@ export interface UpOptions {
   /** Addresses of DNS servers that pods ask first. Default: the machine's own. */
   readonly clusterDns?: readonly string[];
   readonly dualStack?: boolean;
+  /** Addresses of this machine that its node has, IPv4 first. With them, other machines can join. */
+  readonly nodeIps?: readonly string[];
+  readonly cni?: 'none';
   /** A URL, or `none`. */
   readonly cloudProvider?: string;
   readonly proxyMode?: ProxyMode;
@@ -85,7 +88,7 @@ export function upOptions(values: UpValues): UpOptions {
     ...(values.controllers !== undefined && { controllers: listed(values.controllers) }),
     ...monitoringOptions(values),
     ...clusterDnsOption(values['cluster-dns']),
-    ...(values['dual-stack'] && { dualStack: true }),
+    ...networkOptions(values),
     ...cloudOption(values['cloud-provider']),
     ...nodeOptions(values),
     ...apiOptions(values),
@@ -96,7 +99,7 @@ export function upOptions(values: UpValues): UpOptions {
 /** What is chosen about the services of nodes. */
 export type NodeOptions = Pick<UpOptions, 'proxyMode' | 'kubeletConfig' | 'without'>;
 
-export function nodeOptions(values: Pick<UpValues, 'proxy-mode' | 'kubelet-config' | 'without'>): NodeOptions {
+function nodeOptions(values: UpValues): NodeOptions {
   const { 'proxy-mode': mode, 'kubelet-config': kubeletConfig, without } = values;
   return {
     ...(mode !== undefined && {
@@ -104,6 +107,18 @@ export function nodeOptions(values: Pick<UpValues, 'proxy-mode' | 'kubelet-confi
     }),
     ...(kubeletConfig !== undefined && { kubeletConfig }),
     ...(without !== undefined && { without: listed(without) }),
+  };
+}
+
+function networkOptions(values: UpValues): Pick<UpOptions, 'dualStack' | 'nodeIps' | 'cni'> {
+  const { 'dual-stack': dualStack, 'node-ip': nodeIp, cni = 'orrery' } = values;
+  if (nodeIp !== undefined && Number(values.nodes) !== 1) {
+    throw new UsageError('--node-ip makes this machine one node; leave out --nodes, and add others with orrery join');
+  }
+  return {
+    ...(dualStack && { dualStack }),
+    ...(nodeIp !== undefined && { nodeIps: nodeIp.split(',') }),
+    ...(oneOf('cni', cni, ['orrery', 'none']) === 'none' && { cni: 'none' }),
   };
 }
 

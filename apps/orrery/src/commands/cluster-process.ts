@@ -1,6 +1,7 @@
 import { HelperProcesses } from '@orrery/runtime';
 import { chosenCluster } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
+import type { nodeFlags } from '../command-line/join-flags.ts';
 import type { runFlags } from '../command-line/up-flags.ts';
 import { upOptions } from '../command-line/up-options.ts';
 import { UsageError } from '../command-line/usage-error.ts';
@@ -17,4 +18,10 @@ export async function run({ values }: Call<typeof runFlags>): Promise<void> {
   const helper = containers === 'runc' && !options.processes ? new HelperProcesses() : undefined;
   const { runCluster } = await import('./run-command.driver.ts');
   await runCluster(root, { ...options, containers }, helper);
+}
+
+/** Makes this process that of a joined machine. */
+export async function runJoined({ values }: Call<typeof nodeFlags>): Promise<void> {
+  const helper = new HelperProcesses();
+  await (await import('./run-node.ts')).runNode(chosenCluster(values).root, values['node-ip']?.split(','), helper);
 }

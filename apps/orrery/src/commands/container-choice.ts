@@ -7,12 +7,16 @@ const realNodesByDefaultMax = 5;
 
 /** Resolves `--containers auto`: real containers where the machine can run them. `root` is the cluster's data folder. */
 export function chooseContainers(options: UpOptions, say: (line: string) => void, root?: string): 'runc' | 'simulated' {
-  if (options.bus === 'memory' || options.containers === 'simulated') return 'simulated';
+  const needsRealOnes = options.nodeIps !== undefined || options.cni !== undefined;
+  if (options.bus === 'memory' || options.containers === 'simulated') {
+    if (needsRealOnes) throw new UsageError('--node-ip and --cni none need real containers');
+    return 'simulated';
+  }
   const obstacles = obstaclesToRealContainers();
   if (options.containers === 'auto' && obstacles.length === 0)
     obstacles.push(...reasonsToSimulate(options.nodes, root));
   if (obstacles.length === 0) return 'runc';
-  if (options.containers === 'runc') throw new UsageError(obstacles.join('\n'));
+  if (options.containers === 'runc' || needsRealOnes) throw new UsageError(obstacles.join('\n'));
   say(`pods will be simulated:\n${obstacles.map((obstacle) => `  ${obstacle}`).join('\n')}`);
   return 'simulated';
 }

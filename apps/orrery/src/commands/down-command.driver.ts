@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { HostVolumes } from '@orrery/kubelet';
 import { FileDisk } from '@orrery/runtime';
@@ -7,7 +7,7 @@ import { type ClusterLayout, clusterLayout } from '../cluster-plan/cluster-layou
 import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts';
 import { ProcessRecords } from '../process-records/process-records.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import type { RunOptions } from './run-command.driver.ts';
+import { lastStart, nodesOf } from './last-start.driver.ts';
 
 /** Stops a cluster and undoes what `up` did; the data stays unless it is ephemeral or `remove` is set. May be repeated. */
 export async function down(root: string, remove: boolean, terminal: Terminal): Promise<void> {
@@ -26,16 +26,14 @@ export async function down(root: string, remove: boolean, terminal: Terminal): P
 /** Takes away everything on the machine but the data folder; also what a killed cluster has left. False where none ever ran. */
 export async function stopCluster(root: string): Promise<boolean> {
   const layout = clusterLayout(root);
-  const description = join(root, 'cluster.json');
-  if (!existsSync(description)) return false;
+  const options = lastStart(root);
+  if (!options) return false;
   const records = new ProcessRecords(new FileDisk(root));
   if (await askToStop(layout)) await records.awaitEnd('launcher', 30_000);
   await records.endLeftovers();
-  const options = JSON.parse(readFileSync(description, 'utf8')) as RunOptions;
   // Loaded where it is needed: it brings whole services along.
   if (options.containers === 'runc') await (await import('./clean-machine.driver.ts')).cleanMachine(layout);
-  for (let node = 1; node <= options.nodes; node += 1)
-    await new HostVolumes().unmount(layout.node(`node-${node}`).pods);
+  for (const node of nodesOf(options)) await new HostVolumes().unmount(layout.node(node).pods);
   rmSync(join(root, 'run'), { recursive: true, force: true });
   return true;
 }

@@ -1,10 +1,11 @@
+import { readNodePolicy } from '@orrery/kubelet';
 import type { PlannedCluster } from '@orrery/service';
 import { parseDocument } from 'yaml';
 import type { NodeOptions } from '../command-line/up-options.ts';
 import { UsageError } from '../command-line/usage-error.ts';
 import { textOf } from './etcd-choice.driver.ts';
 
-/** The contents of `--kubelet-config`; the kubelet checks the fields. Throws `UsageError`. */
+/** The contents of `--kubelet-config`. Throws `UsageError`. */
 export function kubeletChoice({ kubeletConfig: file }: NodeOptions): Pick<PlannedCluster, 'kubeletConfiguration'> {
   if (file === undefined) return {};
   const document = parseDocument(textOf(file));
@@ -14,5 +15,11 @@ export function kubeletChoice({ kubeletConfig: file }: NodeOptions): Pick<Planne
   if (typeof content !== 'object' || content === null || Array.isArray(content)) {
     throw new UsageError(`${file} holds no KubeletConfiguration`);
   }
-  return { kubeletConfiguration: content as Record<string, unknown> };
+  const kubeletConfiguration = content as Record<string, unknown>;
+  try {
+    readNodePolicy(kubeletConfiguration);
+  } catch (cause) {
+    throw new UsageError(`${file}: ${(cause as Error).message}`, { cause });
+  }
+  return { kubeletConfiguration };
 }

@@ -1,10 +1,20 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { nodeNames } from '../cluster-plan/node-hosts.ts';
 
 /** The nodes with which a cluster was started. */
 export interface LastStart {
   readonly containers: 'runc' | 'simulated';
   readonly nodes: number;
+  readonly dualStack?: boolean;
+  readonly nodeIps?: readonly string[];
+  readonly cni?: 'none';
+  /** Where the folder holds only a node of a cluster on another machine. */
+  readonly joined?: { readonly server: string; readonly node: string };
+}
+
+export function nodesOf({ joined, nodes }: LastStart): string[] {
+  return joined ? [joined.node] : nodeNames(nodes);
 }
 
 /** How the cluster in a data folder was last started; `undefined` where it never was. */

@@ -15,16 +15,24 @@ export class StartError extends Error {
 }
 
 /** Runs `orrery run` as a process of its own, and answers its id when the cluster is ready. Says what it waits for. */
-export async function launch(
+export function launch(
   layout: ClusterLayout,
   options: RunOptions,
   owner: number | undefined,
   terminal: Terminal,
 ): Promise<number | undefined> {
+  return launchCommand(layout, ['run', ...argumentsOf(options), ...(owner ? [`--owner=${owner}`] : [])], terminal);
+}
+
+/** The same for any command that sends `LauncherMessage`s. */
+export async function launchCommand(
+  layout: ClusterLayout,
+  args: readonly string[],
+  terminal: Terminal,
+): Promise<number | undefined> {
   const output = layout.logFile('launcher');
   const file = openSync(output, 'w', 0o600);
-  const args = ['run', '--data', layout.root, ...argumentsOf(options), ...(owner ? [`--owner=${owner}`] : [])];
-  const child = spawn(process.execPath, [ownProgram, ...args], {
+  const child = spawn(process.execPath, [ownProgram, ...args, '--data', layout.root], {
     detached: true,
     stdio: ['ignore', file, file, 'ipc'],
   });
@@ -78,6 +86,8 @@ function argumentsOf(options: RunOptions): string[] {
     ...(options.schedulerPort === undefined ? [] : ['--scheduler-port', String(options.schedulerPort)]),
     ...(options.controllers === undefined ? [] : [`--controllers=${options.controllers.join()}`]),
     ...(options.processes ? ['--processes'] : []),
+    ...(options.nodeIps === undefined ? [] : [`--node-ip=${options.nodeIps.join()}`]),
+    ...(options.cni === undefined ? [] : ['--cni', options.cni]),
     ...(options.dualStack ? ['--dual-stack'] : []),
     ...(options.proxyMode === undefined ? [] : ['--proxy-mode', options.proxyMode]),
     ...(options.kubeletConfig === undefined ? [] : [`--kubelet-config=${options.kubeletConfig}`]),

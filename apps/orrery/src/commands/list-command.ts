@@ -8,6 +8,7 @@ import {
 } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import { table } from '../terminal/table.ts';
+import { lastStart } from './last-start.driver.ts';
 
 export async function list({ values, terminal }: Call): Promise<void> {
   const all = [chosenCluster(values), ...namedClusters(), ...temporaryClusters()];
@@ -25,5 +26,6 @@ async function describe(cluster: Cluster) {
   if (options === undefined) return undefined;
   const { name, root: data, kubeconfig, adminSocket } = cluster;
   const state = (await isRunning(adminSocket)) ? 'running' : 'stopped';
-  return { name, state, nodes: options.nodes, server: `https://127.0.0.1:${options.port}`, kubeconfig, data };
+  const server = lastStart(data)?.joined?.server ?? `https://127.0.0.1:${options.port}`;
+  return { name, state, nodes: options.nodes, server, kubeconfig, data };
 }

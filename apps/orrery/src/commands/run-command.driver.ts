@@ -23,6 +23,7 @@ import {
   apiServerNames,
   completeNodes,
   etcdServerNames,
+  nameServersOf,
   networkOf,
   nodeAddress,
   planCluster,
@@ -33,6 +34,7 @@ import type { UpOptions } from '../command-line/command-line.ts';
 import { claimDataFolder } from '../data-folder/data-folder.ts';
 import { keepPrivate } from '../data-folder/private-files.driver.ts';
 import { eventFeed } from '../events/event-feed.ts';
+import { checkNodeAddresses } from '../join/node-addresses.driver.ts';
 import { ClusterLauncher } from '../launcher/cluster-launcher.ts';
 import { Readiness } from '../launcher/readiness.ts';
 import { prepareMachineNetwork } from '../machine-network/machine-network.driver.ts';
@@ -42,6 +44,7 @@ import { apiChoices } from './api-choices.driver.ts';
 import { etcdChoice } from './etcd-choice.driver.ts';
 import { kubeletChoice } from './kubelet-choice.ts';
 import { lastStart } from './last-start.driver.ts';
+import { checkProxyMode } from './proxy-choice.ts';
 import { schedulerChoices } from './scheduler-choices.driver.ts';
 
 /** Which containers a cluster runs, after `auto` has been resolved. */
@@ -66,6 +69,53 @@ export async function runCluster(
   helper?: HelperProcesses,
   adapt = (plans: ServicePlan[]) => plans,
 ): Promise<void> {
+  const { parts, disk, startedAt, wasLeft, exit } = await becomeLauncher(root, helper);
+  const { layout, host, childProcesses: processes } = parts;
+  const nodes = nodeNames(options.nodes);
+  const network = networkOf({ ...options, nodes }, layout);
+  if (options.nodeIps) checkNodeAddresses(options.nodeIps, network);
+  if (options.containers === 'runc') await checkProxyMode(options.proxyMode, processes);
+  const planWith = planner(layout, options, nodes, host.logger);
+  const names = () => certificateNames(options, nodes, network);
+  const certificates = new CertificateKeeper({ disk, host, names, apiPort: options.port });
+  const made = await certificates.ensure();
+  // Before the machine is changed: planning refuses wrong choices.
+  const plans = adapt(planWith(made));
+  if (wasLeft) await removeOtherNodes(layout, options);
+  await disk.writeFile('cluster.json', Buffer.from(`${JSON.stringify(options)}\n`));
+  if (options.containers === 'runc') await prepareMachineNetwork(processes, root, network);
+  const launcher = new ClusterLauncher({
+    ...parts,
+    plans,
+    bus: options.bus,
+    brokerCertificates: made.broker,
+    processes: options.processes,
+  });
+  certificates.start((renewed) => launcher.renewCertificates(adapt(planWith(renewed)), renewed.broker));
+  const readiness = new Readiness(launcher, host, { nodes: completeNodes({ ...options, nodes }), startedAt });
+  await serveUntilStopped(launcher, readiness, layout, host, async () => {
+    if (!network.spansMachines) return;
+    const { admitMachines } = await import('../join/admit-machines.ts');
+    const facts = {
+      network: { ...network, ...nameServersOf(options) },
+      proxyMode: options.proxyMode,
+      without: options.without,
+      ...kubeletChoice(options),
+    };
+    const cluster = {
+      facts,
+      apiPort: options.port,
+      authority: made.authority.certificate,
+      apiNames: () => names().apiserver,
+    };
+    await admitMachines({ bus: launcher.bus, subjects: launcher.subjects, host }, cluster);
+  });
+  certificates.stop();
+  await exit();
+}
+
+/** Takes over a data folder for this process. `wasLeft`: its last launcher ended without `orrery down`. */
+export async function becomeLauncher(root: string, helper: HelperProcesses | undefined) {
   Buffer.poolSize = bufferPoolBytes;
   const layout = clusterLayout(root);
   const disk = new FileDisk(root);
@@ -85,43 +135,20 @@ export async function runCluster(
   await records.endLeftovers();
   await keepPrivate(root);
   await records.note('launcher', process.pid);
-
-  const nodes = nodeNames(options.nodes);
-  const network = networkOf({ ...options, nodes }, layout);
-  const planWith = planner(layout, options, nodes, logger);
-  const names = () => certificateNames(options, nodes, network);
-  const certificates = new CertificateKeeper({ disk, host, names, apiPort: options.port });
-  const made = await certificates.ensure();
-  // Before the machine is changed: planning refuses wrong choices.
-  const plans = adapt(planWith(made));
-  if (wasLeft) await removeOtherNodes(layout, options);
-  await disk.writeFile('cluster.json', Buffer.from(`${JSON.stringify(options)}\n`));
-  if (options.containers === 'runc') await prepareMachineNetwork(processes, root, network);
-  const launcher = new ClusterLauncher({
-    plans,
-    layout,
-    bus: options.bus,
-    brokerCertificates: made.broker,
-    processes: options.processes,
-    host,
-    childProcesses: processes,
-    records,
-    processId: process.pid,
-    serviceCommand: (service) => [process.execPath, mainOf(service)],
-  });
-  certificates.start((renewed) => launcher.renewCertificates(adapt(planWith(renewed)), renewed.broker));
-  const readiness = new Readiness(launcher, host, { nodes: completeNodes({ ...options, nodes }), startedAt });
-  await serveUntilStopped(launcher, readiness, layout, host);
-  certificates.stop();
-  await records.note('launcher', undefined);
-  await helper?.stop();
-  process.exit(0);
+  const serviceCommand = (service: string) => [process.execPath, mainOf(service)] as const;
+  const exit = async (): Promise<void> => {
+    await records.note('launcher', undefined);
+    await helper?.stop();
+    process.exit(0);
+  };
+  const parts = { layout, host, childProcesses: processes, records, processId: process.pid, serviceCommand };
+  return { parts, disk, startedAt, wasLeft, exit };
 }
 
 /** Takes real nodes away that ended without `orrery down`, where the cluster is to have others now: no later `down` would know of them. */
-async function removeOtherNodes(layout: ClusterLayout, { containers, nodes }: RunOptions): Promise<void> {
+async function removeOtherNodes(layout: ClusterLayout, { containers, nodes, cni }: RunOptions): Promise<void> {
   const last = lastStart(layout.root);
-  if (last?.containers !== 'runc' || (containers === 'runc' && nodes === last.nodes)) return;
+  if (last?.containers !== 'runc' || (containers === 'runc' && nodes === last.nodes && cni === last.cni)) return;
   await (await import('./clean-machine.driver.ts')).cleanMachine(layout);
   for (const node of nodeNames(last.nodes)) await new HostVolumes().unmount(layout.node(node).pods);
 }
@@ -161,9 +188,9 @@ function monitoringPorts(options: RunOptions): MonitoringPorts {
 function certificateNames(
   options: RunOptions,
   nodes: readonly string[],
-  { hosts, gatewayIp }: ClusterNetwork,
+  { hosts, gatewayIp, spansMachines }: ClusterNetwork,
 ): CertificateNames {
-  const address = hosts ? gatewayIp : nodeAddress(options);
+  const address = hosts || spansMachines ? gatewayIp : nodeAddress(options);
   return {
     apiserver: [...new Set([...apiServerNames(), gatewayIp, ...machineNames()])],
     ...(Object.keys(monitoringPorts(options)).length > 0 && {
@@ -176,11 +203,12 @@ function certificateNames(
 }
 
 /** Starts the cluster and answers the `orrery` command from the first moment on. Throws what keeps a service from starting. */
-async function serveUntilStopped(
+export async function serveUntilStopped(
   launcher: ClusterLauncher,
   readiness: Readiness,
   { adminSocket }: ClusterLayout,
   host: Host,
+  afterStart: () => Promise<void>,
 ): Promise<void> {
   const { promise: stopRequested, resolve: stop } = Promise.withResolvers<void>();
   process.once('SIGTERM', () => stop());
@@ -188,7 +216,7 @@ async function serveUntilStopped(
   mkdirSync(dirname(adminSocket), { recursive: true, mode: 0o700 });
   rmSync(adminSocket, { force: true });
 
-  const launched = launcher.start();
+  const launched = launcher.start().then(afterStart);
   const ready = launched.then(() => readiness.reached());
   const admin = await serveAdmin(adminSocket, (path) => answer(path, launcher, host, ready, stop));
   const progress = host.timers.every(progressInterval, () => {

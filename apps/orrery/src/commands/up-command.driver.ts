@@ -1,7 +1,8 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isRunning } from '../admin/admin-socket.driver.ts';
+import { machineCniFolder } from '../cluster-plan/cluster-layout.ts';
 import { type Cluster, chosenCluster, entriesOf, newTemporaryCluster } from '../clusters/known-clusters.driver.ts';
 import { ownCommand } from '../clusters/own-program.ts';
 import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts';
@@ -13,6 +14,7 @@ import { plainLines } from '../terminal/plain.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { chooseContainers } from './container-choice.ts';
 import { commandOn, type GreetingFacts, greeting, installedPrograms } from './greeting.ts';
+import { lastStart } from './last-start.driver.ts';
 import { launch, StartError } from './launch.driver.ts';
 import type { RunOptions } from './run-command.driver.ts';
 import { optionsOf, ownerOf, withPort } from './up-choices.ts';
@@ -29,6 +31,7 @@ export async function up({ values, operands, terminal }: Call<typeof upFlags>): 
   const owner = ownerOf(values);
   const isTemporary = ephemeral && chosen.name === undefined && values.data === undefined;
   if (!isTemporary) await checkVacant(chosen, ephemeral);
+  if (!isTemporary) checkAgainstLastStart(chosen.root, asked);
   // What is wrong with these is better said before anything starts.
   if (asked.storage !== undefined) (await import('./etcd-choice.driver.ts')).etcdChoice(asked);
   if (merges) (await userKubeconfig()).checkUserKubeconfig();
@@ -40,6 +43,10 @@ export async function up({ values, operands, terminal }: Call<typeof upFlags>): 
   const pid = await start(cluster, options, { ephemeral, owner }, terminal);
   const tookMs = Math.round(performance.now() - begun);
   const context = merges ? await mergeKubeconfig(cluster, terminal) : undefined;
+  if (options.cni)
+    terminal.note(
+      `the nodes wait for a network plugin's configuration in ${options.nodes > 1 ? cluster.node('NODE').cniConfig : machineCniFolder}`,
+    );
   const ending = ephemeral && !values.detach && pid !== undefined ? stayUntilSignal(pid) : undefined;
 
   const { name, root: data, kubeconfig } = cluster;
@@ -52,7 +59,7 @@ export async function up({ values, operands, terminal }: Call<typeof upFlags>): 
   if ((await ending) === 'signal') await (await stopping()).down(data, false, terminal);
 }
 
-async function checkVacant(cluster: Cluster, ephemeral: boolean): Promise<void> {
+export async function checkVacant(cluster: Cluster, ephemeral: boolean): Promise<void> {
   const { root } = cluster;
   if (await isRunning(cluster.adminSocket)) {
     const [status, down] = ['status', 'down'].map((verb) => commandOn(placeOf(cluster), verb));
@@ -61,6 +68,20 @@ async function checkVacant(cluster: Cluster, ephemeral: boolean): Promise<void> 
   if (ephemeral && entriesOf(root).length > 0) {
     throw new UsageError(
       `--ephemeral would delete ${root}, which is not empty; choose another name or folder, or none`,
+    );
+  }
+}
+
+function checkAgainstLastStart(root: string, { dualStack }: UpOptions): void {
+  const last = lastStart(root);
+  if (last?.joined)
+    throw new UsageError(
+      `${root} holds a node of ${last.joined.server}: start it with orrery join, or choose another folder`,
+    );
+  // The pod ranges of a Node cannot be changed. A start that failed before its services has made no Node.
+  if (last && last.dualStack !== dualStack && existsSync(join(root, 'services'))) {
+    throw new UsageError(
+      `the cluster in ${root} was made ${dualStack ? 'without' : 'with'} --dual-stack: start it so, or choose another folder`,
     );
   }
 }

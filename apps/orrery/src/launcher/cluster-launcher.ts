@@ -158,6 +158,17 @@ export class ClusterLauncher {
     this.logger.info('certificates renewed', { unit: plan.unit });
   }
 
+  /** Starts services of this process again, with new plans. */
+  async restart(plans: readonly ServicePlan[]): Promise<void> {
+    await Promise.all(
+      plans.map(async (plan) => {
+        await this.unit(plan.unit).stop();
+        this.plans.set(plan.unit, plan);
+        if (this.ownBus) await this.unit(plan.unit).start();
+      }),
+    );
+  }
+
   async status(): Promise<UnitStatus[]> {
     return Promise.all(this.units.map((unit) => unit.status()));
   }

@@ -1,5 +1,5 @@
 import { Node, type NodeCondition } from '@orrery/api/objects';
-import { BusApiClient, createInformers } from '@orrery/client';
+import { clusterSource, createInformers } from '@orrery/client';
 import { type Host, type Milliseconds, parseTime } from '@orrery/runtime';
 import type { ClusterLauncher } from './cluster-launcher.ts';
 import type { UnitStatus } from './unit.ts';
@@ -11,6 +11,8 @@ const lookInterval: Milliseconds = 50;
 export interface AwaitedNodes {
   readonly nodes: readonly string[];
   readonly startedAt: Milliseconds;
+  /** Path of a kubeconfig, where the API is not on the launcher's bus. */
+  readonly kubeconfig?: string;
 }
 
 /** Whether a cluster can do its work: every service is healthy, which includes that its caches are filled, and every node is Ready. */
@@ -45,8 +47,8 @@ export class Readiness {
     if (this.unreadyNodes.length === 0) return;
     const { bus, subjects } = this.launcher;
     const { host, awaited } = this;
-    const api = new BusApiClient(bus, subjects, 'system:admin', { timers: host.timers });
-    const informers = createInformers({ api, bus, subjects, host });
+    const source = clusterSource({ bus, subjects, host }, 'system:admin', awaited.kubeconfig);
+    const informers = createInformers(source);
     const informer = informers.for(Node);
     const isReady = (name: string): boolean => {
       const conditions = informer.lister.get({ namespace: '', name })?.status.conditions ?? [];
@@ -61,6 +63,7 @@ export class Readiness {
     await informers.start();
     await allReady;
     await informers.stop();
+    source.close();
   }
 }
 

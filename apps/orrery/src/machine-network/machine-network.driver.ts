@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
-import { IpNodeNetwork, sinkDevice } from '@orrery/pod-network';
+import { IpNodeNetwork, routeProtocol, sinkDevice } from '@orrery/pod-network';
 import { CommandNotFoundError, FileDisk, forEachBounded, type Processes } from '@orrery/runtime';
-import type { ClusterNetwork } from '@orrery/service';
+import { type ClusterNetwork, inEachFamily } from '@orrery/service';
 import { loadBalancerCidr } from '../cluster-plan/cluster-plan.ts';
-import { nodeCidr } from '../cluster-plan/node-hosts.ts';
+import { nodeCidr, nodeCidrIpv6 } from '../cluster-plan/node-hosts.ts';
 import { claimMachine, machineBridge } from './machine-claim.driver.ts';
 import { ipBatch, MachineNetworkError, mustRun } from './network-commands.ts';
 import { connectNode, ensureNamespaces } from './node-namespaces.driver.ts';
@@ -21,34 +21,81 @@ export async function prepareMachineNetwork(
   root: string,
   network: ClusterNetwork,
 ): Promise<void> {
-  const { clusterCidr, serviceCidr, gatewayIp } = network;
-  const hosts = Object.entries(network.hosts ?? {});
-  const firstNode = hosts[0]?.[1];
-  if (firstNode) for (const range of [nodeCidr, clusterCidr, serviceCidr]) await mustBeFree(processes, range);
-  await mustBeFree(processes, loadBalancerCidr);
+  const { ipv6, spansMachines } = network;
+  if (ipv6 && !existsSync('/proc/sys/net/ipv6'))
+    throw new MachineNetworkError('dual stack needs IPv6, which this kernel lacks');
+  for (const range of neededRanges(network)) await mustBeFree(processes, range);
   await claimMachine(processes, root);
   await loadBridgeFilter(processes);
+  if (network.hosts) return connectHosts(processes, root, network);
+  if (spansMachines) return;
   // Not on the pods' bridge: the node's range is not known yet, and the network plugin takes no second address there.
-  if (!firstNode) return new IpNodeNetwork(processes).ensureBridge(sinkDevice, `${gatewayIp}/32`);
+  for (const address of inEachFamily(network, 'gatewayIp'))
+    await new IpNodeNetwork(processes).ensureBridge(sinkDevice, address);
+}
+
+/** A node alone does with a part of the IPv4 ranges, so it also starts on a machine that is itself a pod. Another plugin has routes of its own to pods. */
+function neededRanges(network: ClusterNetwork): string[] {
+  const { hosts, ipv6, spansMachines, cni } = network;
+  const families = [...(hosts || spansMachines ? [network] : []), ...(ipv6 ? [ipv6] : [])];
+  return [
+    ...(hosts ? [nodeCidr, ...(ipv6 ? [nodeCidrIpv6] : [])] : []),
+    ...families.flatMap(({ clusterCidr, serviceCidr }) => (cni && !hosts ? serviceCidr : [clusterCidr, serviceCidr])),
+    loadBalancerCidr,
+  ];
+}
+
+async function connectHosts(processes: Processes, root: string, network: ClusterNetwork): Promise<void> {
+  const { gatewayIp, serviceCidr, ipv6 } = network;
+  const hosts = Object.entries(network.hosts ?? {});
+  const firstNode = hosts[0]?.[1];
   await ipBatch(processes, [
     `address replace ${gatewayIp}/24 dev ${machineBridge}`,
     // Addresses that no node has must not leave by the machine's default route.
-    `route replace ${clusterCidr} dev ${machineBridge}`,
-    `route replace ${loadBalancerCidr} dev ${machineBridge}`,
+    ...[...inEachFamily(network, 'clusterCidr'), loadBalancerCidr].map(
+      (range) => `route replace ${range} dev ${machineBridge}`,
+    ),
     // The machine has no rules for services: it uses the first node's.
-    `route replace ${serviceCidr} via ${firstNode.address}`,
+    `route replace ${serviceCidr} via ${firstNode?.address}`,
+    ...(ipv6
+      ? [
+          `address replace ${ipv6.gatewayIp}/64 dev ${machineBridge} nodad`,
+          `route replace ${ipv6.serviceCidr} via ${firstNode?.ipv6Address}`,
+        ]
+      : []),
   ]);
-  await openUplink(processes, new FileDisk(root));
+  await openUplink(processes, new FileDisk(root), network);
   await forEachBounded(hosts, nodesAtOnceMax, async ([node, host]) => {
     await ensureNamespaces(processes, node, host);
     await connectNode(processes, node, host);
   });
 }
 
-/** Routes over Orrery's own devices are left to the claim, which can name their cluster. */
+interface ShownRoute {
+  readonly dst: string;
+  readonly dev?: string;
+  readonly protocol?: string;
+  readonly nexthops?: readonly { readonly dev?: string }[];
+}
+
+function isOrrerys({ nexthops, dev = nexthops?.[0]?.dev, protocol }: ShownRoute): boolean {
+  return protocol === routeProtocol || dev?.startsWith('orrery') === true;
+}
+
+/** Orrery's own routes are left to the claim, which can name their cluster. */
 async function mustBeFree(processes: Processes, range: string): Promise<void> {
-  const listed = await mustRun(processes, ['ip', '-4', '-json', 'route', 'show', 'table', 'all', 'root', range]);
-  const taken = (JSON.parse(listed) as { dst: string; dev?: string }[]).find(({ dev }) => !dev?.startsWith('orrery'));
+  const listed = await mustRun(processes, [
+    'ip',
+    range.includes(':') ? '-6' : '-4',
+    '-json',
+    'route',
+    'show',
+    'table',
+    'all',
+    'root',
+    range,
+  ]);
+  const taken = (JSON.parse(listed) as ShownRoute[]).find((route) => !isOrrerys(route));
   if (taken === undefined) return;
   throw new MachineNetworkError(
     `the cluster needs the addresses ${range}, but this machine routes ${taken.dst} to ${taken.dev ?? 'nowhere'}; ` +

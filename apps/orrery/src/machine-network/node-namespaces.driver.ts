@@ -2,15 +2,19 @@ import { mkdir, rm, statfs, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { inNetwork, type Processes } from '@orrery/runtime';
 import type { NodeHost } from '@orrery/service';
-import { machineIp } from '../cluster-plan/node-hosts.ts';
+import { machineIp, machineIpv6 } from '../cluster-plan/node-hosts.ts';
 import { machineBridge } from './machine-claim.driver.ts';
 import { ipBatch, mustRun } from './network-commands.ts';
 
 /** What statfs says of a bound namespace file. */
 const namespaceFileSystem = 0x6e736673;
-/** A node passes traffic to services on over the link that it came from; a redirect would have the sender go past its rules. */
+/**
+ * A node passes traffic to services on over the link that it came from; a redirect would have the sender go past its rules. A search for duplicate
+ * IPv6 addresses would hold up each new link.
+ */
 const firstSettings = `printf %s "$1" > /proc/sys/kernel/hostname
-for links in all default; do echo 0 > /proc/sys/net/ipv4/conf/$links/send_redirects; done`;
+for links in all default; do echo 0 > /proc/sys/net/ipv4/conf/$links/send_redirects; done
+[ ! -d /proc/sys/net/ipv6 ] || echo 0 > /proc/sys/net/ipv6/conf/default/accept_dad`;
 
 /** Makes the node's namespaces. Those of an earlier start stay, because pods may run in them. */
 export async function ensureNamespaces(processes: Processes, node: string, host: NodeHost): Promise<void> {
@@ -26,7 +30,7 @@ export async function ensureNamespaces(processes: Processes, node: string, host:
 export async function connectNode(
   processes: Processes,
   node: string,
-  { address, namespaces }: NodeHost,
+  { address, ipv6Address, namespaces }: NodeHost,
 ): Promise<void> {
   const port = `orrery-${node}`;
   if (!(await ipOnNode(processes, namespaces.network, 'link', 'show', 'eth0'))) {
@@ -54,6 +58,9 @@ export async function connectNode(
       `address replace ${address}/24 dev eth0`,
       'link set eth0 up',
       `route replace default via ${machineIp}`,
+      ...(ipv6Address
+        ? [`address replace ${ipv6Address}/64 dev eth0 nodad`, `route replace ::/0 via ${machineIpv6}`]
+        : []),
     ],
     inNetwork(namespaces.network),
   );

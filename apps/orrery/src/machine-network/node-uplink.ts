@@ -1,7 +1,15 @@
-import { ensureJumps, IptablesPacketFilter, type Jump, removeChains } from '@orrery/packet-filter';
-import { IpNodeNetwork } from '@orrery/pod-network';
+import {
+  ensureJumps,
+  type IpFamily,
+  IptablesPacketFilter,
+  ipFamilies,
+  type Jump,
+  removeChains,
+} from '@orrery/packet-filter';
+import { forwarding, IpNodeNetwork, KernelParameters } from '@orrery/pod-network';
 import type { Disk, Processes } from '@orrery/runtime';
-import { nodeCidr } from '../cluster-plan/node-hosts.ts';
+import type { ClusterNetwork } from '@orrery/service';
+import { nodeCidr, nodeCidrIpv6 } from '../cluster-plan/node-hosts.ts';
 import { machineBridge } from './machine-claim.driver.ts';
 
 const chain = 'ORRERY-NODES';
@@ -10,7 +18,7 @@ const jumps: readonly Jump[] = [
   { table: 'filter', chain: 'FORWARD', rule },
   { table: 'nat', chain: 'POSTROUTING', rule },
 ];
-const rules = `*filter
+const rules = (nodes: string) => `*filter
 :${chain} - [0:0]
 -A ${chain} -i ${machineBridge} -j ACCEPT
 -A ${chain} -o ${machineBridge} -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
@@ -18,30 +26,41 @@ COMMIT
 *nat
 :${chain} - [0:0]
 -A ${chain} -o lo -j RETURN
--A ${chain} -s ${nodeCidr} ! -o ${machineBridge} -j MASQUERADE
+-A ${chain} -s ${nodes} ! -o ${machineBridge} -j MASQUERADE
 COMMIT
 `;
 
-const forwarding = 'net/ipv4/ip_forward';
-/** In the data folder: the parameter's value before the first start. */
-const forwardingFile = 'run/ip-forward';
+/** Spreads connections, not only clients, over the nodes of a load balancer. */
+const multipathByPorts = 'net/ipv4/fib_multipath_hash_policy';
 
 /** Lets nodes reach each other whatever the machine's policy for forwarding is, and other machines with this one's address. */
-export async function openUplink(processes: Processes, dataFolder: Disk): Promise<void> {
-  const filter = new IptablesPacketFilter(processes);
-  await filter.restore(rules);
-  await ensureJumps(filter, jumps);
-  const before = await new IpNodeNetwork(processes).setParameter(forwarding, '1');
-  if (!(await dataFolder.readFile(forwardingFile))) await dataFolder.writeFile(forwardingFile, Buffer.from(before));
+export async function openUplink(processes: Processes, dataFolder: Disk, network: ClusterNetwork): Promise<void> {
+  const families = familiesOf(network);
+  for (const family of families) {
+    const filter = new IptablesPacketFilter(processes, [], family);
+    await filter.restore(rules(family === 'IPv4' ? nodeCidr : nodeCidrIpv6));
+    await ensureJumps(filter, jumps);
+  }
+  await parametersOf(processes, dataFolder).enable(
+    families.map((family) => forwarding[family]),
+    [multipathByPorts],
+  );
 }
 
 /** Undoes `openUplink`. May be repeated. */
-export async function closeUplink(processes: Processes, dataFolder: Disk): Promise<void> {
-  const filter = new IptablesPacketFilter(processes);
-  for (const jump of jumps) await filter.removeJump(jump);
-  await removeChains(filter, ['filter', 'nat'], (name) => name === chain);
-  const before = await dataFolder.readFile(forwardingFile);
-  if (!before) return;
-  await new IpNodeNetwork(processes).setParameter(forwarding, Buffer.from(before).toString());
-  await dataFolder.remove(forwardingFile);
+export async function closeUplink(processes: Processes, dataFolder: Disk, network: ClusterNetwork): Promise<void> {
+  for (const family of familiesOf(network)) {
+    const filter = new IptablesPacketFilter(processes, [], family);
+    for (const jump of jumps) await filter.removeJump(jump);
+    await removeChains(filter, ['filter', 'nat'], (name) => name === chain);
+  }
+  await parametersOf(processes, dataFolder).restore();
+}
+
+function familiesOf({ ipv6 }: ClusterNetwork): readonly IpFamily[] {
+  return ipv6 ? ipFamilies : ['IPv4'];
+}
+
+function parametersOf(processes: Processes, dataFolder: Disk): KernelParameters {
+  return new KernelParameters(new IpNodeNetwork(processes), dataFolder, 'run/ip-forward');
 }

@@ -1,15 +1,18 @@
+import { familyOf } from '@orrery/packet-filter';
+
 /** What a node's network configuration depends on. */
 export interface CniFacts {
   readonly bridge: string;
-  readonly podCidr: string;
+  readonly podCidrs: readonly string[];
+  readonly mtu: number;
   readonly addressesFolder: string;
 }
 
 /** Name of the configuration file; container runtimes take the first in the order of names. */
 export const cniFile = '10-orrery.conflist';
 
-/** A CNI network configuration list: a bridge with addresses from the node's range, and host ports. */
-export function cniConfiguration({ bridge, podCidr, addressesFolder }: CniFacts): string {
+/** A CNI network configuration list: a bridge with addresses from the node's ranges, host ports, and limits of bandwidth. */
+export function cniConfiguration({ bridge, podCidrs, mtu, addressesFolder }: CniFacts): string {
   const configuration = {
     cniVersion: '1.0.0',
     name: 'orrery',
@@ -17,17 +20,19 @@ export function cniConfiguration({ bridge, podCidr, addressesFolder }: CniFacts)
       {
         type: 'bridge',
         bridge,
+        mtu,
         isGateway: true,
         // A pod may reach itself through its own service.
         hairpinMode: true,
         ipam: {
           type: 'host-local',
           dataDir: addressesFolder,
-          ranges: [[{ subnet: podCidr }]],
-          routes: [{ dst: '0.0.0.0/0' }],
+          ranges: podCidrs.map((subnet) => [{ subnet }]),
+          routes: podCidrs.map((cidr) => ({ dst: familyOf(cidr) === 'IPv4' ? '0.0.0.0/0' : '::/0' })),
         },
       },
       { type: 'portmap', capabilities: { portMappings: true } },
+      { type: 'bandwidth', capabilities: { bandwidth: true } },
     ],
   };
   return `${JSON.stringify(configuration, undefined, 2)}\n`;

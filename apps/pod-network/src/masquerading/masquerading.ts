@@ -1,4 +1,5 @@
-import { type Jump, type PacketFilter, RuleKeeper } from '@orrery/packet-filter';
+import { familyOf, type Jump, type PacketFilter, RuleKeeper } from '@orrery/packet-filter';
+import { neighbourDiscovery } from '../addresses/neighbour-discovery.ts';
 
 const forwardChain = 'ORRERY-FORWARD';
 const inputChain = 'ORRERY-INPUT';
@@ -14,16 +15,25 @@ const jumps: readonly Jump[] = [
   },
 ];
 
+const loopbackGuard = `-A ${inputChain} ! -i lo -d 127.0.0.0/8 -m conntrack ! --ctstate RELATED,ESTABLISHED,DNAT -j DROP`;
+
+/** The only IPv4 rule of a node whose pods another plugin connects. */
+export const loopbackRules = `*filter\n:${inputChain} - [0:0]\n${loopbackGuard}\nCOMMIT\n`;
+
 /**
  * Rules as `iptables-restore --noflush` input: pods may be forwarded to, and leave the cluster with the node's address. Packets from other hosts to
  * loopback addresses are dropped, because `route_localnet` would let them in (CVE-2020-8558). Packets that kube-proxy refuses are not accepted here,
  * because its chains may come later: invalid ones, and those to a service without endpoints, which are on their way to the `sink`.
  */
 export function masqueradingRules(podCidr: string, clusterCidr: string, sink: string): string {
+  const ofFamily =
+    familyOf(podCidr) === 'IPv4'
+      ? [loopbackGuard]
+      : neighbourDiscovery.map((match) => `-A ${forwardChain} ${match} -j ACCEPT`);
   return `*filter
 :${inputChain} - [0:0]
 :${forwardChain} - [0:0]
--A ${inputChain} ! -i lo -d 127.0.0.0/8 -m conntrack ! --ctstate RELATED,ESTABLISHED,DNAT -j DROP
+${ofFamily.join('\n')}
 -A ${forwardChain} -o ${sink} -j RETURN
 -A ${forwardChain} -m conntrack --ctstate INVALID -j RETURN
 -A ${forwardChain} -s ${clusterCidr} -j ACCEPT

@@ -1,16 +1,26 @@
-/** IPv4 addresses as numbers, both ends included. */
-export type AddressRange = readonly [first: number, last: number];
+import { bitLength, ipAddressText, parseIpAddress } from '@orrery/api/objects';
+import type { IpFamily } from '@orrery/packet-filter';
 
-export const everywhere: AddressRange = [0, 2 ** 32 - 1];
+/** Addresses as numbers, both ends included. IPv6 begins at `ipv6Start`, so ranges of the two families never touch. */
+export type AddressRange = readonly [first: bigint, last: bigint];
 
-/** The range of an address or a CIDR; none for IPv6. */
+const ipv6Start = 1n << 33n;
+
+/** The range of an address or a CIDR; none for other text. */
 export function rangesOf(text: string): AddressRange[] {
-  const [, address, bits = '32'] = /^(\d+\.\d+\.\d+\.\d+)(?:\/(\d+))?$/.exec(text) ?? [];
+  // The API has taken numbers with leading zeros in the past.
+  const [written = '', prefix] = text.replace(/\b0+(?=\d)/g, '').split('/');
+  const address = parseIpAddress(written);
   if (address === undefined) return [];
-  const size = 2 ** (32 - Number(bits));
-  const number = address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
-  const first = number - (number % size);
-  return [[first, first + size - 1]];
+  const size = prefix === undefined ? 1n : 1n << BigInt(bitLength(address) - Number(prefix));
+  const first = address.bits - (address.bits % size) + (address.family === 6 ? ipv6Start : 0n);
+  return [[first, first + size - 1n]];
+}
+
+export const everywhere = ['0.0.0.0/0', '::/0'].flatMap(rangesOf);
+
+export function rangesIn(ranges: readonly AddressRange[], family: IpFamily): AddressRange[] {
+  return ranges.filter(([first]) => first < ipv6Start === (family === 'IPv4'));
 }
 
 export function without(ranges: readonly AddressRange[], holes: readonly AddressRange[]): AddressRange[] {
@@ -18,8 +28,8 @@ export function without(ranges: readonly AddressRange[], holes: readonly Address
   for (const [from, to] of holes) {
     left = left
       .flatMap(([first, last]): AddressRange[] => [
-        [first, Math.min(last, from - 1)],
-        [Math.max(first, to + 1), last],
+        [first, last < from ? last : from - 1n],
+        [first > to ? first : to + 1n, last],
       ])
       .filter(([first, last]) => first <= last);
   }
@@ -28,11 +38,11 @@ export function without(ranges: readonly AddressRange[], holes: readonly Address
 
 /** The same addresses in as few ranges as can be, in order. */
 export function merged(ranges: readonly AddressRange[]): AddressRange[] {
-  const result: [number, number][] = [];
-  for (const [first, last] of ranges.toSorted(([a], [b]) => a - b)) {
+  const result: [bigint, bigint][] = [];
+  for (const [first, last] of ranges.toSorted(([a], [b]) => Number(a - b))) {
     const previous = result.at(-1);
-    if (previous && first <= previous[1] + 1) previous[1] = Math.max(previous[1], last);
-    else result.push([first, last]);
+    if (!previous || first > previous[1] + 1n) result.push([first, last]);
+    else if (last > previous[1]) previous[1] = last;
   }
   return result;
 }
@@ -43,5 +53,7 @@ export function covers(ranges: readonly AddressRange[], [from, to]: AddressRange
 
 /** `10.0.0.1-10.0.0.9`. */
 export function rangeText(range: AddressRange): string {
-  return range.map((address) => [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join('.')).join('-');
+  return range
+    .map((bits) => ipAddressText(bits < ipv6Start ? { family: 4, bits } : { family: 6, bits: bits - ipv6Start }))
+    .join('-');
 }

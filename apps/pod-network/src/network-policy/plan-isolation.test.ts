@@ -34,7 +34,7 @@ function planned(specs: readonly object[], more: readonly Pod[] = []): string[] 
         spec: { podSelector: {}, policyTypes: ['Ingress'], ...spec },
       }) as NetworkPolicy,
   );
-  return planIsolation({ policies, pods: [...pods, ...more], namespaces }, 'here', '10.0.0.0/24').map(
+  return planIsolation({ policies, pods: [...pods, ...more], namespaces }, 'here', ['10.0.0.0/24']).map(
     ({ direction, addresses, allowed }) =>
       [
         `${direction} ${text(addresses)}`,
@@ -46,14 +46,22 @@ function planned(specs: readonly object[], more: readonly Pod[] = []): string[] 
 describe('planIsolation', () => {
   it.each<[string, object[], string]>([
     ['nothing without rules', [{}], 'Ingress 10.0.0.2'],
-    ['what any policy allows', [{ ingress: [{}] }, {}], 'Ingress 10.0.0.2; 0.0.0.0-255.255.255.255'],
+    [
+      'what any policy allows',
+      [{ ingress: [{}] }, {}],
+      'Ingress 10.0.0.2; 0.0.0.0-255.255.255.255,::-ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff',
+    ],
     ['running pods of its namespace', [{ ingress: [{ from: [web] }] }], 'Ingress 10.0.0.2; 10.0.1.2'],
     [
       'pods of another namespace',
       [{ ingress: [{ from: [{ ...web, namespaceSelector: { matchLabels: { name: 'office' } } }] }] }],
       'Ingress 10.0.0.2; 10.0.1.6',
     ],
-    ['nobody by an IPv6 block', [{ ingress: [{ from: [{ ipBlock: { cidr: '::/0' } }] }] }], 'Ingress 10.0.0.2; '],
+    [
+      'only IPv6 by an IPv6 block',
+      [{ ingress: [{ from: [{ ipBlock: { cidr: '::/96', except: ['::/97'] } }] }] }],
+      'Ingress 10.0.0.2; ::8000:0-::ffff:ffff',
+    ],
     [
       'ports by range, protocol and name',
       [

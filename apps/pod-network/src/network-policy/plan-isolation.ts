@@ -30,8 +30,8 @@ export interface Isolation {
   readonly allowed: readonly Allowance[];
 }
 
-/** What the policies ask of a node whose pods have addresses from `podCidr`. */
-export function planIsolation(objects: PolicyObjects, nodeName: string, podCidr: string): Isolation[] {
+/** What the policies ask of a node whose pods have addresses from `podCidrs`. */
+export function planIsolation(objects: PolicyObjects, nodeName: string, podCidrs: readonly string[]): Isolation[] {
   // A pod that has ended still shows its address, which another one may have by now.
   const pods = objects.pods.filter(
     ({ spec, status }) => !spec.hostNetwork && status.phase !== 'Succeeded' && status.phase !== 'Failed',
@@ -43,7 +43,10 @@ export function planIsolation(objects: PolicyObjects, nodeName: string, podCidr:
     const known = isolations.filter(({ addresses }) => addresses.length > 0);
     if (known.length === isolations.length) return known;
     // An isolated pod is starting, and may run before its address is reported: until then, addresses without a pod are closed.
-    return [...known, { direction, addresses: without(rangesOf(podCidr), local.flatMap(addressesOf)), allowed: [] }];
+    return [
+      ...known,
+      { direction, addresses: without(podCidrs.flatMap(rangesOf), local.flatMap(addressesOf)), allowed: [] },
+    ];
   });
 }
 
@@ -60,7 +63,7 @@ function allowedByPod(objects: PolicyObjects, local: readonly Pod[], direction: 
     for (const pod of selected) if (!allowed.has(pod)) allowed.set(pod, []);
     const rules = direction === 'Ingress' ? spec.ingress?.map(({ from, ports }) => ({ to: from, ports })) : spec.egress;
     for (const { to, ports = [] } of rules ?? []) {
-      const peers = to?.length ? merged(to.flatMap((peer) => peerRanges(peer, namespace, objects))) : [everywhere];
+      const peers = to?.length ? merged(to.flatMap((peer) => peerRanges(peer, namespace, objects))) : everywhere;
       const common = [
         ...byNumber(peers, ports),
         ...(direction === 'Egress' ? toNamedPorts(peers, ports, objects.pods) : []),
@@ -129,5 +132,5 @@ function toNamedPorts(
 }
 
 function addressesOf({ status }: Pod): AddressRange[] {
-  return rangesOf(status.podIP ?? '');
+  return (status.podIPs ?? [{ ip: status.podIP }]).flatMap(({ ip }) => rangesOf(ip ?? ''));
 }

@@ -1,11 +1,11 @@
-import { Namespace, NetworkPolicy, Node, Pod } from '@orrery/api/objects';
+import { Namespace, NetworkPolicy, Node, Pod, podCidrsOf } from '@orrery/api/objects';
 import { CoalescedSync, type Informer, type Informers, type Lister } from '@orrery/client';
-import { type PacketFilter, type RuleKeeper, ruleCheckInterval } from '@orrery/packet-filter';
+import { type IpFamily, type PacketFilter, type RuleKeeper, ruleCheckInterval } from '@orrery/packet-filter';
 import type { Host } from '@orrery/runtime';
 import { Startup } from '@orrery/service';
 import type { PodNetworkConfig } from '../pod-network-config.ts';
-import { planIsolation } from './plan-isolation.ts';
-import { policyKeeper, policyRules } from './policy-rules.ts';
+import { type Isolation, planIsolation } from './plan-isolation.ts';
+import { type PolicyPlace, policyKeeper, policyRules } from './policy-rules.ts';
 
 interface Peers {
   readonly pods: Lister<Pod>;
@@ -17,20 +17,20 @@ export class PolicyEnforcer {
   readonly checkName = 'network policies';
   private readonly policies: Informer<NetworkPolicy>;
   private readonly node: Informer<Node>;
-  private readonly rules: RuleKeeper;
+  private readonly rules: ReadonlyMap<IpFamily, RuleKeeper>;
   private readonly sync: CoalescedSync;
   private readonly startup = new Startup();
   private peers: Peers | undefined;
 
   constructor(
-    private readonly config: Pick<PodNetworkConfig, 'nodeName' | 'nodeHost'>,
+    private readonly config: Pick<PodNetworkConfig, 'nodeName'> & PolicyPlace,
     private readonly informers: Informers,
-    packetFilter: PacketFilter,
+    packetFilters: ReadonlyMap<IpFamily, PacketFilter>,
     private readonly host: Host,
   ) {
     this.policies = informers.for(NetworkPolicy);
     this.node = informers.for(Node, { fieldSelector: `metadata.name=${config.nodeName}` });
-    this.rules = policyKeeper(packetFilter);
+    this.rules = new Map([...packetFilters].map(([family, filter]) => [family, policyKeeper(filter)]));
     this.sync = new CoalescedSync(() => this.apply(), host.timers, host.logger);
   }
 
@@ -40,7 +40,7 @@ export class PolicyEnforcer {
     await startup.run(sync);
     for (const informer of [this.policies, this.node]) await startup.run(informer.onChange(() => sync.request()));
     const check = (): void => {
-      if (this.peers) this.rules.doubt();
+      if (this.peers) for (const keeper of this.rules.values()) keeper.doubt();
       sync.request();
     };
     await startup.open(
@@ -58,13 +58,20 @@ export class PolicyEnforcer {
   }
 
   private async apply(): Promise<void> {
-    const { nodeName, nodeHost } = this.config;
+    const isolations = await this.isolations();
+    for (const [family, keeper] of this.rules)
+      await keeper.write(isolations ? policyRules(isolations, this.config, family) : '');
+  }
+
+  /** `undefined` in a cluster without policies. */
+  private async isolations(): Promise<Isolation[] | undefined> {
+    const { nodeName } = this.config;
     const policies = this.policies.lister.list();
-    if (policies.length === 0) return this.rules.write('');
+    if (policies.length === 0) return undefined;
     this.peers ??= await this.followPeers();
     const objects = { policies, pods: this.peers.pods.list(), namespaces: this.peers.namespaces.list() };
-    const podCidr = this.node.lister.get({ namespace: '', name: nodeName })?.spec.podCIDR ?? '';
-    await this.rules.write(policyRules(planIsolation(objects, nodeName, podCidr), nodeHost));
+    const node = this.node.lister.get({ namespace: '', name: nodeName });
+    return planIsolation(objects, nodeName, node ? podCidrsOf(node) : []);
   }
 
   /** From the first policy on: a cluster without any need not keep all its pods on each node. */

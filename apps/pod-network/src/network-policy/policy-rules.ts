@@ -1,10 +1,13 @@
 import { hash } from 'node:crypto';
-import { type PacketFilter, RuleKeeper } from '@orrery/packet-filter';
+import { type IpFamily, type PacketFilter, RuleKeeper } from '@orrery/packet-filter';
+import { neighbourDiscovery } from '../addresses/neighbour-discovery.ts';
 import type { PodNetworkConfig } from '../pod-network-config.ts';
-import { type AddressRange, rangeText } from './address-ranges.ts';
+import { type AddressRange, rangesIn, rangeText } from './address-ranges.ts';
 import type { Allowance, Isolation } from './plan-isolation.ts';
 
 const entryChain = 'ORRERY-POLICY';
+
+export type PolicyPlace = Pick<PodNetworkConfig, 'bridge' | 'nodeHost' | 'nameServer'>;
 
 /**
  * Keeps the chains of policies. They are in `mangle`, which a forwarded packet passes after a service's address has become a pod's, and before any rule
@@ -15,24 +18,17 @@ export function policyKeeper(filter: PacketFilter): RuleKeeper {
   return new RuleKeeper(filter, (chain) => chain.startsWith(entryChain), [{ table: 'mangle', chain: 'FORWARD', rule }]);
 }
 
-/** `iptables-restore` input of one table, hence one step. It holds only numbers, no text of users. `nodeHost`: see `PodNetworkConfig`. */
-export function policyRules(isolations: readonly Isolation[], nodeHost: PodNetworkConfig['nodeHost']): string {
-  const entry = ['-m conntrack --ctstate RELATED,ESTABLISHED -j RETURN'];
-  if (nodeHost) {
-    // The kubelet's probes come from the machine.
-    entry.push(`-s ${nodeHost.machineAddress} -i eth0 -j RETURN`);
-    // The name server is no pod, so that the usual rule for the pods of kube-dns could not allow it.
-    if (nodeHost.dnsServiceIp)
-      entry.push(`-d ${nodeHost.machineAddress} -m conntrack --ctorigdst ${nodeHost.dnsServiceIp} -j RETURN`);
-  }
+/** `iptables-restore` input of one table, hence one step. It holds only numbers, no text of users. */
+export function policyRules(isolations: readonly Isolation[], place: PolicyPlace, family: IpFamily): string {
+  const entry = ['-m conntrack --ctstate RELATED,ESTABLISHED -j RETURN', ...firstRules(place, family)];
   const chains = new Map([[entryChain, entry]]);
   for (const { direction, addresses, allowed } of isolations) {
     const [own, other] = direction === 'Ingress' ? (['dst', 'src'] as const) : (['src', 'dst'] as const);
-    const rules = [...new Set(allowed.flatMap((allowance) => allowing(allowance, other)))].sort();
+    const rules = [...new Set(allowed.flatMap((allowance) => allowing(allowance, other, family)))].sort();
     // Pods with the same rules share a chain.
     const chain = `${entryChain}-${hash('sha256', rules.join('\n'), 'base64url').slice(0, 14)}`;
     chains.set(chain, [...rules, '-j DROP']);
-    for (const range of addresses) {
+    for (const range of rangesIn(addresses, family)) {
       // A pod always reaches itself, also through a service.
       const notItself = range[0] === range[1] ? ` ! --${other}-range ${rangeText(range)}` : '';
       entry.push(`${match(own, range)}${notItself} -j ${chain}`);
@@ -43,10 +39,28 @@ export function policyRules(isolations: readonly Isolation[], nodeHost: PodNetwo
   return ['*mangle', ...declared, ...lines, 'COMMIT', ''].join('\n');
 }
 
-function allowing({ peers, ports }: Allowance, side: 'src' | 'dst'): string[] {
+/** Rules that hold whatever the policies say. */
+function firstRules({ bridge, nodeHost, nameServer }: PolicyPlace, family: IpFamily): string[] {
+  if (family === 'IPv6') {
+    return [
+      ...neighbourDiscovery.map((discovery) => `${discovery} -j RETURN`),
+      // No policy names the link-local addresses of pods, so they would lead past all.
+      ...['-s', '-d'].map((side) => `-i ${bridge} ${side} fe80::/10 -j DROP`),
+    ];
+  }
+  const { address, serviceIp } = nameServer ?? { address: nodeHost?.machineAddress, serviceIp: nodeHost?.dnsServiceIp };
+  return [
+    // The kubelet's probes come from the machine.
+    ...(nodeHost ? [`-s ${nodeHost.machineAddress} -i eth0 -j RETURN`] : []),
+    // The name server is no pod, so that the usual rule for the pods of kube-dns could not allow it.
+    ...(serviceIp ? [`-d ${address} -m conntrack --ctorigdst ${serviceIp} -j RETURN`] : []),
+  ];
+}
+
+function allowing({ peers, ports }: Allowance, side: 'src' | 'dst', family: IpFamily): string[] {
   const protocol = ports?.protocol === 'UDP' ? 'udp' : ports?.protocol === 'SCTP' ? 'sctp' : 'tcp';
   const port = ports ? ` -p ${protocol} -m ${protocol} --dport ${ports.first}:${ports.last}` : '';
-  return peers.map((range) => `${match(side, range)}${port} -j RETURN`);
+  return rangesIn(peers, family).map((range) => `${match(side, range)}${port} -j RETURN`);
 }
 
 function match(side: 'src' | 'dst', range: AddressRange): string {

@@ -1,15 +1,23 @@
-import { Node } from '@orrery/api/objects';
+import { Node, podCidrsOf } from '@orrery/api/objects';
 import { CoalescedSync, type Informer, type Informers } from '@orrery/client';
-import { type PacketFilter, type RuleKeeper, ruleCheckInterval } from '@orrery/packet-filter';
+import { familyOf, type IpFamily, type PacketFilter, type RuleKeeper, ruleCheckInterval } from '@orrery/packet-filter';
 import type { Host } from '@orrery/runtime';
-import { Startup } from '@orrery/service';
-import { gatewayInterface, gatewayOf } from '../addresses/addresses.ts';
+import { inEachFamily, Startup } from '@orrery/service';
+import { gatewayInterface, gatewayOf, inFamily } from '../addresses/addresses.ts';
 import { cniConfiguration, cniFile } from '../cni-configuration/cni-configuration.ts';
-import { masqueradingKeeper, masqueradingRules } from '../masquerading/masquerading.ts';
+import { loopbackRules, masqueradingKeeper, masqueradingRules } from '../masquerading/masquerading.ts';
 import { policyKeeper } from '../network-policy/policy-rules.ts';
-import { type NodeNetwork, NodeNetworkError } from '../node-network/node-network.ts';
+import { forwarding, KernelParameters } from '../node-network/kernel-parameters.ts';
+import {
+  type NodeNetwork,
+  NodeNetworkError,
+  type TunnelEnd,
+  tunnelDevice,
+  tunnelOverhead,
+} from '../node-network/node-network.ts';
 import type { PodNetworkConfig } from '../pod-network-config.ts';
-import { planRoutes } from './plan-routes.ts';
+import { internalAddresses, planRoutes } from './plan-routes.ts';
+import { RouteKeeper } from './route-keeper.ts';
 
 /** What the agent changes, resolved from the configuration. */
 export interface AgentParts {
@@ -17,20 +25,29 @@ export interface AgentParts {
   readonly network: NodeNetwork;
   /** The network of this process, which differs from `network` where the node is a namespace. */
   readonly machineNetwork: NodeNetwork;
-  readonly packetFilter: PacketFilter;
+  readonly packetFilters: ReadonlyMap<IpFamily, PacketFilter>;
   readonly host: Host;
 }
 
-/** The kernel parameter that pods cannot do without. */
-const forwarding = 'net/ipv4/ip_forward';
+const noBridgeFilter =
+  'services and network policies will not work between pods of one node: load the kernel module br_netfilter';
 /** Kernel parameters that are set to 1 where possible, and what is missing without each. */
-const optionalParameters = {
-  'net/ipv4/conf/all/route_localnet': 'node ports will not answer on loopback addresses',
-  'net/bridge/bridge-nf-call-iptables':
-    'services and network policies will not work between pods of one node: load the kernel module br_netfilter',
+const optionalParameters: Record<IpFamily, Record<string, string>> = {
+  IPv4: {
+    'net/ipv4/conf/all/route_localnet': 'node ports will not answer on loopback addresses',
+    'net/bridge/bridge-nf-call-iptables': noBridgeFilter,
+  },
+  IPv6: { 'net/bridge/bridge-nf-call-ip6tables': noBridgeFilter },
 };
-/** What the parameters were before us, so that cleaning up can put them back. */
-const parametersFile = 'kernel-parameters.json';
+const ethernetMtu = 1500;
+
+/** The node as the agent has connected it. */
+interface Connection extends TunnelEnd {
+  /** Of pods. */
+  readonly mtu: number;
+  /** As `planRoutes` takes them. */
+  readonly subnets: readonly string[] | undefined;
+}
 
 /** Connects the pods of one node: waits for the node's range of addresses, then keeps bridge, routes and CNI configuration. */
 export class PodNetworkAgent {
@@ -38,16 +55,17 @@ export class PodNetworkAgent {
   private readonly nodes: Informer<Node>;
   private readonly sync: CoalescedSync;
   private readonly startup = new Startup();
-  private readonly rules: RuleKeeper;
-  private connectedCidr: string | undefined;
-  private routes = new Map<string, string>();
+  private readonly rules: ReadonlyMap<IpFamily, RuleKeeper>;
+  private readonly routes: RouteKeeper;
+  private connection: Connection | undefined;
 
   constructor(
     private readonly config: PodNetworkConfig,
     private readonly parts: AgentParts,
   ) {
     this.nodes = parts.informers.for(Node);
-    this.rules = masqueradingKeeper(parts.packetFilter);
+    this.rules = new Map([...parts.packetFilters].map(([family, filter]) => [family, masqueradingKeeper(filter)]));
+    this.routes = new RouteKeeper(parts.network, [...this.rules.keys()], parts.host.logger);
     this.sync = new CoalescedSync(() => this.apply(), parts.host.timers, parts.host.logger);
   }
 
@@ -57,7 +75,7 @@ export class PodNetworkAgent {
     await startup.run(sync);
     await startup.run(nodes.onChange(() => sync.request()));
     const check = (): void => {
-      this.rules.doubt();
+      for (const keeper of [...this.rules.values(), this.routes]) keeper.doubt();
       sync.request();
     };
     await startup.open(
@@ -75,88 +93,90 @@ export class PodNetworkAgent {
   health(): string | undefined {
     const problem = this.parts.informers.problem ?? this.sync.problem;
     if (problem !== undefined) return problem;
-    return this.connectedCidr === undefined ? `node ${this.config.nodeName} has no pod addresses yet` : undefined;
+    return this.connection === undefined ? `node ${this.config.nodeName} has no pod addresses yet` : undefined;
   }
 
   private async apply(): Promise<void> {
-    const { nodeName, clusterCidr, sink } = this.config;
-    const podCidr = this.nodes.lister.get({ namespace: '', name: nodeName })?.spec.podCIDR;
-    if (podCidr === undefined) return;
-    await this.rules.write(masqueradingRules(podCidr, clusterCidr, sink));
-    if (podCidr !== this.connectedCidr) await this.connect(podCidr);
-    await this.updateRoutes();
+    const { config, nodes } = this;
+    const node = nodes.lister.get({ namespace: '', name: config.nodeName });
+    if (node?.spec.podCIDR === undefined) return;
+    const podCidrs = podCidrsOf(node).filter((cidr) => this.rules.has(familyOf(cidr)));
+    const addresses = internalAddresses(node);
+    for (const podCidr of podCidrs) await this.rules.get(familyOf(podCidr))?.write(this.rulesFor(podCidr));
+    const { connection: last } = this;
+    const isSame = last?.address === (addresses[0] ?? '') && last.podCidrs.join() === podCidrs.join();
+    const connection = isSame ? last : await this.connect(podCidrs, addresses);
+    this.connection = connection;
+    if (config.mode === 'external') return;
+    const plan = planRoutes(nodes.lister.list(), node, inEachFamily(config, 'clusterCidr'), connection.subnets);
+    await this.routes.write(plan, connection, connection.mtu);
   }
 
-  private async connect(podCidr: string): Promise<void> {
-    const { bridge, sink, clusterCidr, serviceCidr, cniConfig, addressesFolder, nodeHost } = this.config;
+  private rulesFor(podCidr: string): string {
+    const { mode, sink } = this.config;
+    if (mode === 'external') return familyOf(podCidr) === 'IPv4' ? loopbackRules : '';
+    return masqueradingRules(podCidr, this.rangesOf(familyOf(podCidr)).clusterCidr, sink);
+  }
+
+  private rangesOf(family: IpFamily): Pick<PodNetworkConfig, 'clusterCidr' | 'serviceCidr' | 'loadBalancerCidr'> {
+    return (family === 'IPv6' && this.config.ipv6) || this.config;
+  }
+
+  private async connect(podCidrs: readonly string[], addresses: readonly string[]): Promise<Connection> {
+    const { mode, bridge, cniConfig, addressesFolder, tunnels } = this.config;
+    const [address = ''] = addresses;
+    const uplink = await this.parts.machineNetwork.uplink?.(tunnels ? address : undefined);
+    if (tunnels && !uplink) throw new NodeNetworkError("finding the node's link", `none has the address ${address}`);
+    // With room for VXLAN from the start: running pods keep their MTU when the first far node joins.
+    const mtu = tunnels && uplink ? uplink.mtu - tunnelOverhead : Math.min(uplink?.mtu ?? ethernetMtu, ethernetMtu);
+    for (const podCidr of podCidrs) await this.connectRange(podCidr, addresses);
+    if (mode === 'bridge')
+      await cniConfig.writeFile(cniFile, Buffer.from(cniConfiguration({ bridge, podCidrs, mtu, addressesFolder })));
+    this.parts.host.logger.info('pod network is ready', { podCidr: podCidrs.join(), bridge, mtu });
+    return { address, podCidrs, mtu, subnets: tunnels ? uplink?.subnets : undefined };
+  }
+
+  private async connectRange(podCidr: string, addresses: readonly string[]): Promise<void> {
+    const { mode, bridge, sink, nodeHost } = this.config;
     const { network, machineNetwork, host } = this.parts;
-    await network.ensureBridge(bridge, gatewayInterface(podCidr));
-    await network.ensureSink(
-      sink,
-      [clusterCidr, serviceCidr].concat(this.config.loadBalancerCidr ?? []),
-      gatewayOf(podCidr),
-    );
+    const family = familyOf(podCidr);
+    const { clusterCidr, serviceCidr, loadBalancerCidr = [] } = this.rangesOf(family);
+    const isOurs = mode === 'bridge';
+    if (isOurs) await network.ensureBridge(bridge, gatewayInterface(podCidr));
+    const source = isOurs ? gatewayOf(podCidr) : inFamily(addresses, family);
+    if (source)
+      await network.ensureSink(sink, [isOurs ? clusterCidr : [], serviceCidr, loadBalancerCidr].flat(), source);
     // After the rules, one of which guards loopback addresses.
-    await this.setParameters();
+    const parameters = new KernelParameters(network, nodeHost ? undefined : host.disk);
+    const optional = optionalParameters[family];
+    for (const [path, error] of await parameters.enable([forwarding[family]], Object.keys(optional)))
+      host.logger.warn(optional[path] ?? path, { error });
     // Probes, webhooks and proxies of the API server come from the machine.
-    if (nodeHost) await machineNetwork.ensureRoute(podCidr, nodeHost.address);
-    await cniConfig.writeFile(cniFile, Buffer.from(cniConfiguration({ bridge, podCidr, addressesFolder })));
-    this.connectedCidr = podCidr;
-    host.logger.info('pod network is ready', { podCidr, bridge });
-  }
-
-  /** The first agent on this machine remembers the values that it found; a restarted one must not take its own for them. */
-  private async setParameters(): Promise<void> {
-    const { network, host } = this.parts;
-    const known = await host.disk.readFile(parametersFile);
-    const before: Record<string, string> = {};
-    before[forwarding] = await network.setParameter(forwarding, '1');
-    for (const [path, consequence] of Object.entries(optionalParameters)) {
-      try {
-        before[path] = await network.setParameter(path, '1');
-      } catch (error) {
-        if (!(error instanceof NodeNetworkError)) throw error;
-        host.logger.warn(consequence, { error });
-      }
-    }
-    // The parameters of a namespace end with it.
-    if (!known && !this.config.nodeHost) await host.disk.writeFile(parametersFile, Buffer.from(JSON.stringify(before)));
-  }
-
-  private async updateRoutes(): Promise<void> {
-    const { network, host } = this.parts;
-    const wanted = planRoutes(this.nodes.lister.list(), this.config.nodeName);
-    for (const [cidr, via] of wanted) {
-      if (this.routes.get(cidr) === via) continue;
-      try {
-        await network.ensureRoute(cidr, via);
-      } catch (error) {
-        if (!(error instanceof NodeNetworkError)) throw error;
-        // A node that shares no link with this one must not cut off the others. The next change of a node tries again.
-        host.logger.warn('pods of another node cannot be reached', { cidr, via, error });
-        wanted.delete(cidr);
-      }
-    }
-    for (const cidr of this.routes.keys()) {
-      if (!wanted.has(cidr)) await network.removeRoute(cidr);
-    }
-    this.routes = wanted;
+    const via = inFamily([nodeHost?.address, nodeHost?.ipv6Address], family);
+    if (via) await machineNetwork.ensureRoute(podCidr, via);
   }
 }
 
 /** Takes away everything that an agent with this configuration has made; `host.disk` is the agent's own folder. */
 export async function cleanupPodNetwork(
   config: Pick<PodNetworkConfig, 'bridge' | 'sink' | 'cniConfig'>,
-  { network, packetFilter, host }: Omit<AgentParts, 'informers' | 'machineNetwork'>,
+  {
+    network,
+    packetFilter,
+    ipv6Filter,
+    host,
+  }: Pick<AgentParts, 'network' | 'host'> & { packetFilter: PacketFilter; ipv6Filter?: PacketFilter | undefined },
 ): Promise<void> {
-  await masqueradingKeeper(packetFilter).write('');
-  await policyKeeper(packetFilter).write('');
-  await network.removeLink(config.bridge);
-  await network.removeLink(config.sink);
+  for (const [family, filter] of [
+    ['IPv4', packetFilter],
+    ['IPv6', ipv6Filter],
+  ] as const) {
+    if (!filter) continue;
+    await masqueradingKeeper(filter).write('');
+    await policyKeeper(filter).write('');
+    for (const [cidr] of (await network.routes?.(family)) ?? []) await network.removeRoute(cidr);
+  }
+  for (const link of [config.bridge, config.sink, tunnelDevice]) await network.removeLink(link);
   await config.cniConfig.remove(cniFile);
-  const before = await host.disk.readFile(parametersFile);
-  if (!before) return;
-  const values = JSON.parse(Buffer.from(before).toString('utf8')) as Record<string, string>;
-  for (const [path, value] of Object.entries(values)) await network.setParameter(path, value);
-  await host.disk.remove(parametersFile);
+  await new KernelParameters(network, host.disk).restore();
 }

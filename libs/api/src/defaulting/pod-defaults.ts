@@ -12,6 +12,14 @@ export function defaultPod(pod: Pod): void {
   }
   defaultPodResources(spec);
   spec.enableServiceLinks ??= true;
+  if (pod.status) mirrorPodIp(pod.status);
+}
+
+/** `podIP` is the first of `podIPs`. It decides where they differ, because older writers know no list. */
+function mirrorPodIp(status: Pod['status']): void {
+  const first = status.podIPs?.[0]?.ip;
+  if (status.podIP && status.podIP !== first) status.podIPs = [{ ip: status.podIP }];
+  else if (first) status.podIP = first;
 }
 
 function defaultRequestsFromLimits(resources: Container['resources']): void {

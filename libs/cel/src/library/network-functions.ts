@@ -1,6 +1,6 @@
+import { bitLength, type IpAddress, ipAddressText, isMappedIpv4, parseIpAddress } from '@orrery/api/objects';
 import { types } from '../types/cel-type.ts';
 import { type CelValue, OpaqueValue } from '../values/cel-value.ts';
-import { bitLength, type IpAddress, ipAddressText, isMappedIpv4, parseIpAddress } from '../values/ip-address.ts';
 import { CelRuntimeError } from '../values/runtime-errors.ts';
 import { type CelLibrary, fn, method } from './cel-function.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
+import { ipAddressText, parseIpAddress } from '@orrery/api/objects';
 import fc from 'fast-check';
 import { DurationValue } from './duration-value.ts';
-import { ipAddressText, parseIpAddress } from './ip-address.ts';
 import { TimestampValue } from './timestamp-value.ts';
 
 describe('a timestamp', () => {

@@ -51,6 +51,18 @@ export interface ClusterNetwork {
   readonly hosts?: Readonly<Record<string, NodeHost>>;
   /** The second family of a dual-stack cluster. */
   readonly ipv6?: Pick<ClusterNetwork, 'clusterCidr' | 'serviceCidr' | 'gatewayIp'>;
+  /** Nodes may be other machines. `gatewayIp` is then the address at which they reach this one. */
+  readonly spansMachines?: boolean;
+  /** `none`: a network plugin from elsewhere connects the pods. */
+  readonly cni?: 'none';
+}
+
+/** An address or range of the cluster in each of its families, IPv4 first. */
+export function inEachFamily<Key extends 'clusterCidr' | 'serviceCidr' | 'gatewayIp'>(
+  network: Readonly<Record<Key, string>> & { readonly ipv6?: Readonly<Record<Key, string>> },
+  key: Key,
+): string[] {
+  return network.ipv6 ? [network[key], network.ipv6[key]] : [network[key]];
 }
 
 /** A node with a network and a host name of its own on this machine. */

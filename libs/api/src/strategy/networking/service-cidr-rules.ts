@@ -10,8 +10,17 @@ const cidrCountMax = 2;
 
 export const serviceCidrRules: KindRules<ServiceCIDR> = {
   validate: ({ spec }, old) => (old ? [] : validateCidrs(spec, 'spec.cidrs')),
-  validateUpdate: ({ spec }, old) => validateImmutable(spec.cidrs, old.spec.cidrs, 'spec.cidrs'),
+  validateUpdate: ({ spec }, old) => validateCidrsUpdate(spec, old.spec.cidrs ?? [], 'spec.cidrs'),
 };
+
+/** Ranges stay, but a single one may be joined by one of the other family. */
+function validateCidrsUpdate(spec: ServiceCIDRSpec, old: readonly string[], path: string): FieldError[] {
+  const { cidrs = [] } = spec;
+  const grows = old.length === 1 && cidrs.length === cidrCountMax;
+  if (!grows && cidrs.length !== old.length) return validateImmutable(spec.cidrs, old, path);
+  const changes = old.flatMap((cidr, i) => validateImmutable(cidrs[i], cidr, `${path}[${i}]`));
+  return grows ? [...changes, ...validateCidrs(spec, path)] : changes;
+}
 
 /** The whole spec is shown, by the names of its Go fields, as upstream shows it. */
 function validateCidrs({ cidrs = [] }: ServiceCIDRSpec, path: string): FieldError[] {

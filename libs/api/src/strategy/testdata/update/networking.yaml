@@ -7,4 +7,7 @@ cases:
   - name: ranges stay
     patch: { spec: { cidrs: ['10.101.0.0/16'] } }
     errors:
-      - 'spec.cidrs: Invalid value: ["10.101.0.0/16"]: field is immutable'
+      - 'spec.cidrs[0]: Invalid value: "10.101.0.0/16": field is immutable'
+  - name: a range of the other family may be added
+    patch: { spec: { cidrs: ['10.100.0.0/16', 'fd00::/112'] } }
+    errors: []

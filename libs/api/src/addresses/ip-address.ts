@@ -74,3 +74,8 @@ function longestZeros(groups: readonly bigint[]): { start: number; length: numbe
   }
   return best;
 }
+
+/** `host:port`, with an IPv6 address in brackets. */
+export function hostAndPort(host: string, port: number | string): string {
+  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+}

@@ -1,0 +1,60 @@
+import { CertificateSigningRequest, Node } from '@orrery/api/objects';
+import { readSigningRequest } from '@orrery/certificates';
+import { type ApiClient, CoalescedSync, clusterSource, createInformers, kindFactsOf } from '@orrery/client';
+import type { ServiceContext } from '@orrery/service';
+import { type JoinableCluster, joinObjects } from './join-objects.ts';
+import { joinLabel, servingRefusal, servingSigner } from './serving-approval.ts';
+
+type AdmittingCluster = JoinableCluster & { readonly apiNames: () => readonly string[] };
+
+/** Publishes what `orrery join` needs, and decides on the serving certificates of its kubelets for as long as the launcher's process lives. */
+export async function admitMachines(
+  context: Omit<ServiceContext, 'instance'>,
+  cluster: AdmittingCluster,
+): Promise<void> {
+  const source = clusterSource(context, 'system:admin');
+  for (const [type, key, content] of joinObjects(cluster)) {
+    const body = {
+      apiVersion: [type.group, type.version].filter(Boolean).join('/'),
+      kind: kindFactsOf(type)?.kind,
+      metadata: { name: key.name },
+      ...content,
+    };
+    await source.api.patch(type, key, { type: 'apply', body, force: true }, { fieldManager: 'orrery' });
+  }
+  const informers = createInformers(source);
+  const requests = informers.for(CertificateSigningRequest);
+  const decideAll = async (): Promise<void> => {
+    for (const request of requests.lister.list().filter(isOpen)) await decide(source.api, request, cluster);
+  };
+  const sync = new CoalescedSync(decideAll, context.host.timers, context.host.logger);
+  requests.onChange(() => sync.request());
+  await informers.start();
+}
+
+function isOpen({ metadata, spec, status }: CertificateSigningRequest): boolean {
+  return spec.signerName === servingSigner && metadata.labels?.[joinLabel] !== undefined && !status.conditions?.length;
+}
+
+async function decide(
+  api: ApiClient,
+  request: CertificateSigningRequest,
+  { facts, apiNames }: AdmittingCluster,
+): Promise<void> {
+  const taken = { network: facts.network, apiNames: apiNames(), nodes: (await api.list(Node)).items };
+  const refusal = await readSigningRequest(request.spec.request).then(
+    (asked) => servingRefusal(request.spec, asked, taken),
+    () => 'the request cannot be read',
+  );
+  const condition = {
+    type: refusal ? 'Denied' : 'Approved',
+    status: 'True',
+    reason: 'NodeAddressesChecked',
+    message: refusal,
+  };
+  await api.updateSubresource(
+    CertificateSigningRequest,
+    { ...request, status: { conditions: [condition] } },
+    'approval',
+  );
+}

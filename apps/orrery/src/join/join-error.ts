@@ -1,0 +1,4 @@
+/** This machine cannot be a node of the cluster; the message says why. */
+export class JoinError extends Error {
+  override readonly name = 'JoinError';
+}
