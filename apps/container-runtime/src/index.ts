@@ -10,6 +10,6 @@ export {
   containerRuntimeSettings,
   type SimulatedDriverSettings,
 } from './container-runtime-settings.ts';
-export { buildImage, type ImageFile, type ImageRecipe } from './image-build/build-image.ts';
+export * from './image-build/build-image.ts';
 export { busyboxFiles, importArchive, NoImageArchiveError, storeArchive } from './image-build/image-archives.driver.ts';
 export { SimulatedNetwork, type SimulatedProbeNetwork, simulatedProbeNetwork } from './simulated/simulated-network.ts';

@@ -19,6 +19,7 @@ export const runtimeServiceMethods = [
   'containerStatus',
   'updateContainerResources',
   'reopenContainerLog',
+  'checkpointContainer',
   'execSync',
   'exec',
   'attach',

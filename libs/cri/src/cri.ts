@@ -25,6 +25,7 @@ export interface Cri {
   containerStatus(request: cri.ContainerStatusRequest): Promise<cri.ContainerStatusResponse>;
   updateContainerResources(request: cri.UpdateContainerResourcesRequest): Promise<cri.UpdateContainerResourcesResponse>;
   reopenContainerLog(request: cri.ReopenContainerLogRequest): Promise<cri.ReopenContainerLogResponse>;
+  checkpointContainer(request: cri.CheckpointContainerRequest): Promise<cri.CheckpointContainerResponse>;
 
   execSync(request: cri.ExecSyncRequest): Promise<cri.ExecSyncResponse>;
   /** The answer's `url` is where the streaming server takes the upgraded connection. */

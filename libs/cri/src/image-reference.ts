@@ -9,6 +9,7 @@ export interface ImageReference {
   readonly digest: string | undefined;
 }
 
+const registryPattern = /^([A-Za-z0-9][A-Za-z0-9.-]*|\[[0-9A-Fa-f:]+\])(:\d+)?$/;
 const repositoryPattern = /^[a-z0-9]+(?:(?:\.|_{1,2}|-+)[a-z0-9]+)*(?:\/[a-z0-9]+(?:(?:\.|_{1,2}|-+)[a-z0-9]+)*)*$/;
 const tagPattern = /^[A-Za-z0-9_][A-Za-z0-9._-]{0,127}$/;
 const digestPattern = /^sha256:[a-f0-9]{64}$/;
@@ -22,10 +23,11 @@ export function parseImageReference(text: string): ImageReference {
   const tag = hasTag ? beforeDigest.slice(colon + 1) : digest === undefined ? 'latest' : undefined;
   const [first = '', rest] = splitOnce(name, '/');
   const namesRegistry = rest !== undefined && (/[.:]/.test(first) || first === 'localhost');
-  const registry = namesRegistry ? first : 'docker.io';
+  const registry = namesRegistry && first !== 'index.docker.io' ? first : 'docker.io';
   const path = namesRegistry ? rest : name;
   const repository = registry === 'docker.io' && !path.includes('/') ? `library/${path}` : path;
   if (
+    !registryPattern.test(registry) ||
     !repositoryPattern.test(repository) ||
     (tag !== undefined && !tagPattern.test(tag)) ||
     (digest !== undefined && !digestPattern.test(digest))

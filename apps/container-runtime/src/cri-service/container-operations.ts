@@ -10,6 +10,7 @@ import { toContainer, toContainerStatus } from './status-messages.ts';
 
 /** As containerd reports a container whose process could not be started. */
 const startFailedExitCode = 128;
+const checkpointTimeout: Milliseconds = 120_000;
 
 /** Containers: created → running → exited → removed. */
 export class ContainerOperations {
@@ -129,6 +130,17 @@ export class ContainerOperations {
   async reopenLog({ containerId }: cri.ReopenContainerLogRequest): Promise<cri.ReopenContainerLogResponse> {
     const container = this.running(containerId);
     await this.context.driver.reopenContainerLog(container);
+    return {};
+  }
+
+  async checkpoint({ containerId, location, timeout }: cri.CheckpointContainerRequest) {
+    const { driver, host } = this.context;
+    const container = this.running(containerId);
+    if (!driver.checkpointContainer) throw new CriError('unimplemented', `${driver.runtimeName} makes no checkpoints`);
+    if (!location.startsWith('/')) throw new CriError('invalidArgument', `location "${location}" is no absolute path`);
+    const late = new AbortController();
+    const timer = host.timers.after(Number(timeout) * 1000 || checkpointTimeout, () => late.abort());
+    await driver.checkpointContainer(container, location, late.signal).finally(() => timer.cancel());
     return {};
   }
 

@@ -100,6 +100,8 @@ export class CriService implements Cri {
   updateContainerResources = (request: cri.UpdateContainerResourcesRequest) =>
     this.inTurn(request, () => this.containers.updateResources(request));
   reopenContainerLog = (request: cri.ReopenContainerLogRequest) => this.containers.reopenLog(request);
+  checkpointContainer = (request: cri.CheckpointContainerRequest) =>
+    this.inTurn(request, () => this.containers.checkpoint(request));
 
   execSync = (request: cri.ExecSyncRequest) => this.commands.execSync(request);
   exec = async (request: cri.ExecRequest) => this.commands.exec(request);

@@ -49,6 +49,8 @@ export interface RuntimeDriver {
   updateContainerResources(container: ContainerRecord, resources: cri.LinuxContainerResources): Promise<void>;
   /** The log was moved away: go on in a new file under the old name. */
   reopenContainerLog(container: ContainerRecord): Promise<void>;
+  /** Writes memory and changed files of a running container to an archive at `location`. The container goes on. */
+  checkpointContainer?(container: ContainerRecord, location: string, signal: AbortSignal): Promise<void>;
   containerUsage(container: ContainerRecord): Promise<ContainerUsage>;
   /** What has gone through the network interfaces that a running container has, but for loopback. */
   networkUsage(container: ContainerRecord): Promise<readonly InterfaceCounters[]>;

@@ -29,6 +29,7 @@ import { ImageStore } from '../images/image-store.driver.ts';
 import { RegistrySource } from '../images/registry-source.driver.ts';
 import { mustRun } from '../mounts/mounts.driver.ts';
 import { interfacesOf, removeEmptyCgroups } from './cgroups.driver.ts';
+import { writeCheckpoint } from './checkpoint.driver.ts';
 import { type BundleOrder, ContainerBundle, type Launch } from './container-bundle.driver.ts';
 import { ContainerProcess, type Runc } from './container-process.driver.ts';
 import { connectToPort, execInContainer } from './exec-process.driver.ts';
@@ -238,6 +239,11 @@ class RuncDriver implements RuntimeDriver {
 
   async reopenContainerLog(container: ContainerRecord): Promise<void> {
     await this.running.get(container.id)?.reopenLog();
+  }
+
+  async checkpointContainer(container: ContainerRecord, location: string, signal: AbortSignal): Promise<void> {
+    const { runc } = await this.launchOf(container.id);
+    await writeCheckpoint(runc, this.processes, { container, folder: this.folderOf(container.id), location }, signal);
   }
 
   async containerUsage(container: ContainerRecord): Promise<ContainerUsage> {

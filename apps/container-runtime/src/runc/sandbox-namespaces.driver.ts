@@ -35,31 +35,39 @@ export class SandboxNamespaces {
     await writeFile(join(folder, 'hosts'), `127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost\n`);
     await writeFile(join(folder, 'resolv.conf'), resolvConf(dnsConfig));
     await mountTmpfs(this.processes, join(folder, 'shm'), shmBytes);
-    const args: string[] = [];
-    for (const [type, path] of Object.entries(this.pathsOf(sandbox))) {
-      await writeFile(path, '');
-      args.push(`--${type === 'network' ? 'net' : type}=${path}`);
-    }
-    if (args.length === 0) return;
+    const files = Object.entries(this.pathsOf(sandbox)).map(([type, path]) => ({
+      type: type === 'network' ? 'net' : type,
+      path,
+    }));
+    for (const { path } of files) await writeFile(path, '');
+    if (files.length === 0) return;
+    const args = files.filter(({ type }) => type !== 'user').map(({ type, path }) => `--${type}=${path}`);
     const inside = this.onHostNetwork(sandbox) ? 'true' : nameAndLoopback;
     const command = ['busybox', 'sh', '-c', inside, 'sh', hostname];
     const ranges = idRangesOf(sandbox.config);
-    if (ranges) await this.createMapped(args, ranges);
-    await mustRun(this.processes, ranges ? 'nsenter' : 'unshare', [
-      ...args.filter((arg) => !arg.startsWith('--user')),
-      ...command,
-    ]);
+    if (ranges) await this.createMapped(files, ranges);
+    await mustRun(this.processes, ranges ? 'nsenter' : 'unshare', [...args, ...command]);
   }
 
-  /** Ids are mapped from outside, through a process that waits inside. */
-  private async createMapped(namespaces: readonly string[], { uids, gids }: IdRanges): Promise<void> {
-    const child = await this.processes.stream('unshare', [...namespaces, 'sh', '-c', 'echo; read end']);
+  /** Ids are mapped and namespaces bound from outside, through a process that waits inside. */
+  private async createMapped(
+    files: readonly { type: string; path: string }[],
+    { uids, gids }: IdRanges,
+  ): Promise<void> {
+    const child = await this.processes.stream('unshare', [
+      ...files.map(({ type }) => `--${type}`),
+      'sh',
+      '-c',
+      'echo; read end',
+    ]);
     const problem = text(child.stderr);
     try {
       const { done } = await child.stdout[Symbol.asyncIterator]().next();
       if (done) throw new CriError('unknown', `failed to create user namespace: ${(await problem).trim()}`);
       await writeFile(`/proc/${child.pid}/uid_map`, `0 ${uids.hostId} ${uids.length}`);
       await writeFile(`/proc/${child.pid}/gid_map`, `0 ${gids.hostId} ${gids.length}`);
+      for (const { type, path } of files)
+        await mustRun(this.processes, 'mount', ['--bind', `/proc/${child.pid}/ns/${type}`, path]);
     } finally {
       child.stdin.destroy();
       child.stdout.destroy();

@@ -1,3 +1,4 @@
+import { addressInCidr, parseCidr } from '@orrery/api/objects';
 import { CriError } from '@orrery/cri';
 
 /**
@@ -11,7 +12,7 @@ export class PodAddressPool {
   private next = 0;
 
   constructor(readonly podCidr: string) {
-    const match = /^(\d+)\.(\d+)\.(\d+)\.(\d+)\/(\d+)$/.exec(podCidr);
+    const match = /^(\d+)\.(\d+)\.(\d+)\.(\d+)\/(\d+)(?:,|$)/.exec(podCidr);
     if (!match) throw new CriError('invalidArgument', `pod CIDR "${podCidr}" is not an IPv4 range`);
     const [a = 0, b = 0, c = 0, d = 0, bits = 0] = match.slice(1).map(Number);
     this.first = ((a << 24) | (b << 16) | (c << 8) | d) >>> 0;
@@ -31,6 +32,13 @@ export class PodAddressPool {
       'unknown',
       `failed to setup network for sandbox: no IP addresses available in range set: ${this.podCidr}`,
     );
+  }
+
+  /** An address that was taken, and in a dual-stack cluster the one at the same place in the second range. */
+  inEachFamily(address: string): string[] {
+    const [, second] = this.podCidr.split(',');
+    if (second === undefined) return [address];
+    return [address, addressInCidr(parseCidr(second), Number(parseCidr(`${address}/32`).first) - this.first)];
   }
 
   giveBack(address: string): void {

@@ -88,7 +88,7 @@ export class SimulatedDriver implements RuntimeDriver {
       labels: sandbox.config.labels,
       answers: () => this.podAnswers(sandbox.id),
     });
-    return { ips: [ip] };
+    return { ips: this.addresses.inEachFamily(ip) };
   }
 
   async isSandboxAlive(): Promise<boolean> {

@@ -5,7 +5,8 @@ import type { Clock, Milliseconds } from '@orrery/runtime';
 import { imageSpec } from '../cri/cri-values.ts';
 import type { PodEvents } from '../events/pod-events.ts';
 import { afterRetry, type BackOffEntry, imagePullLimits, retryAt } from '../pod-lifecycle/restart-back-off.ts';
-import { withDefaultTag } from './image-name.ts';
+import type { ImageAccess } from './image-access.ts';
+import { nameProblem, withDefaultTag } from './image-name.ts';
 
 /** Where the image of a container that is about to start stands. */
 export type ImageState =
@@ -41,10 +42,17 @@ export class ImagePuller {
     private readonly clock: Clock,
     private readonly events: PodEvents,
     private readonly parallelMax = 5,
+    private readonly access?: ImageAccess,
   ) {}
 
   /** Takes the next step for the container's image. Never waits for a pull: `wake` is called when one ends. */
   async prepare(pod: Pod, container: Container, sandbox: cri.PodSandboxConfig, wake: () => void): Promise<ImageState> {
+    const problem = nameProblem(container.image ?? '');
+    if (problem) {
+      this.events.containerEvent(pod, container.name, 'Warning', 'InspectFailed', problem);
+      this.events.containerEvent(pod, container.name, 'Warning', 'Failed', 'Error: InvalidImageName');
+      return { kind: 'failed', reason: 'InvalidImageName', message: problem, retryAt: undefined };
+    }
     const image = withDefaultTag(container.image ?? '');
     const policy = container.imagePullPolicy ?? (image.endsWith(':latest') ? 'Always' : 'IfNotPresent');
     const ofPod = this.pulls.get(pod.metadata.uid) ?? new Map<string, Pull>();
@@ -56,7 +64,7 @@ export class ImagePuller {
       ofPod.delete(image);
       return ready(present, pull.outcome.imageRef);
     }
-    if (present && policy !== 'Always') {
+    if (present && policy !== 'Always' && (await this.access?.mayUse(pod, image, present.id)) !== false) {
       const message = `Container image "${container.image}" already present on machine and can be accessed by the pod`;
       this.events.containerEvent(pod, container.name, 'Normal', 'Pulled', message);
       return ready(present, present.id);
@@ -116,17 +124,12 @@ export class ImagePuller {
     this.queue.push(async () => {
       const startedAt = this.clock.monotonic();
       try {
-        const { imageRef } = await this.cri.pullImage({
-          image: imageSpec(image),
-          auth: undefined,
-          sandboxConfig: sandbox,
-        });
-        const { image: found } = await this.cri.imageStatus({ image: imageSpec(imageRef), verbose: false });
+        const found = await this.pullFor(pod, image, sandbox);
         const now = this.clock.monotonic();
         const took = `${pullDuration(now - startedAt)} (${pullDuration(now - askedAt)} including waiting)`;
-        const message = `Successfully pulled image "${container.image}" in ${took}. Image size: ${found?.size ?? 0} bytes.`;
+        const message = `Successfully pulled image "${container.image}" in ${took}. Image size: ${found.size} bytes.`;
         this.events.containerEvent(pod, container.name, 'Normal', 'Pulled', message);
-        pull.outcome = { imageRef };
+        pull.outcome = { imageRef: found.id };
       } catch (error) {
         const text = failureText(error);
         this.events.containerEvent(
@@ -144,6 +147,17 @@ export class ImagePuller {
       wake();
     });
     this.drain();
+  }
+
+  private async pullFor(pod: Pod, image: string, sandboxConfig: cri.PodSandboxConfig): Promise<cri.Image> {
+    const find = async (name: string) => (await this.cri.imageStatus({ image: imageSpec(name), verbose: false })).image;
+    const pullWith = async (auth?: cri.AuthConfig) => {
+      const { imageRef } = await this.cri.pullImage({ image: imageSpec(image), auth, sandboxConfig });
+      const found = await find(imageRef);
+      if (!found) throw new CriError('notFound', `image "${image}" was removed as soon as it was pulled`);
+      return found;
+    };
+    return this.access ? this.access.pull(pod, image, (await find(image))?.id, pullWith) : pullWith();
   }
 
   private drain(): void {

@@ -49,7 +49,11 @@ describe('readLog', () => {
     const steps = [
       async () => (await disk.open('web/0.log')).append(Buffer.from(`${lines[1]}\n2026-01-01T00:00:03Z stdout F ha`)),
       async () => (await disk.open('web/0.log')).append(Buffer.from('lf\n')),
-      async () => disk.writeFile('web/0.log', Buffer.from('2026-01-01T00:00:04Z stdout F new\n')),
+      async () => {
+        await (await disk.open('web/0.log')).append(Buffer.from('2026-01-01T00:00:04Z stdout F last\n'));
+        await disk.rename('web/0.log', 'web/0.log.20260101-000004');
+        await disk.writeFile('web/0.log', Buffer.from('2026-01-01T00:00:04Z stdout F new\n'.repeat(9)));
+      },
     ];
     let left = steps.length;
     const watch: LogWatch = {
@@ -59,6 +63,6 @@ describe('readLog', () => {
         left--;
       },
     };
-    expect(await read(disk, { follow: true }, watch)).toBe('one\ntwo\nhalf\nnew\n');
+    expect(await read(disk, { follow: true }, watch)).toBe(`one\ntwo\nhalf\nlast\n${'new\n'.repeat(9)}`);
   });
 });

@@ -1,3 +1,4 @@
+import { basename, dirname } from 'node:path/posix';
 import { type Disk, type DiskFile, type Milliseconds, parseTime } from '@orrery/runtime';
 import { type LogLine, parseLogLine } from './log-line.ts';
 
@@ -23,6 +24,8 @@ export interface LogWatch {
 }
 
 const chunkBytes = 64 * 1024;
+/** Enough for the time of the first line. */
+const headBytes = 64;
 const lineFeed = 0x0a;
 
 /** A container's log as the API serves it. Ends at the log's end; with `follow`, when the container has ended or `signal` aborts. */
@@ -33,32 +36,73 @@ export async function* readLog(
   watch: LogWatch,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
-  let file = await disk.open(path);
   let left = options.limitBytes ?? Number.POSITIVE_INFINITY;
-  try {
-    let offset = options.tailLines === undefined ? 0 : await tailOffset(file, options.tailLines);
-    let rest = new Uint8Array(0);
-    for (;;) {
-      const live = options.follow && !signal.aborted && (await watch.isLive());
-      for (;;) {
-        const chunk = await file.read(offset, chunkBytes);
-        if (chunk.length === 0) break;
-        offset += chunk.length;
-        const { output, rest: remaining } = formatLines(joined(rest, chunk), options);
-        rest = remaining;
-        if (output.length === 0) continue;
-        yield output.length > left ? output.subarray(0, left) : output;
-        left -= output.length;
-        if (left <= 0) return;
-      }
-      if (!live) return;
-      await watch.changed(path, signal);
+  let rest = new Uint8Array(0);
+  for await (const chunk of rawLog(disk, path, options, watch, signal)) {
+    const { output, rest: remaining } = formatLines(joined(rest, chunk), options);
+    rest = remaining;
+    if (output.length === 0) continue;
+    yield output.length > left ? output.subarray(0, left) : output;
+    left -= output.length;
+    if (left <= 0) return;
+  }
+}
+
+/** The file's bytes. A file that begins otherwise than before is a new one: the log was rotated. */
+async function* rawLog(
+  disk: Disk,
+  path: string,
+  { tailLines, follow }: LogOptions,
+  watch: LogWatch,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array> {
+  let offset: number | undefined;
+  let head: Uint8Array = new Uint8Array(0);
+  for (;;) {
+    const live = follow && !signal.aborted && (await watch.isLive());
+    // Opening would make the folder of a pod that is gone anew.
+    if (!live && (await disk.list(dirname(path))).length === 0) return;
+    const file = await disk.open(path);
+    try {
+      offset ??= tailLines === undefined ? 0 : await tailOffset(file, tailLines);
+      const start = await file.read(0, headBytes);
+      // Until the new file has a line, the runtime may still write to the old one.
+      if (start.length > 0 || !live) {
+        if (Buffer.compare(head, start.subarray(0, head.length)) !== 0) {
+          yield* restOfRotated(disk, path, offset);
+          offset = 0;
+        }
+        head = start;
+        offset = yield* chunksFrom(file, offset);
+      } else if (head.length > 0) offset = yield* restOfRotated(disk, path, offset);
+    } finally {
       await file.close();
-      file = await disk.open(path);
-      if (file.size < offset) offset = 0;
     }
+    if (!live) return;
+    await watch.changed(path, signal);
+  }
+}
+
+async function* restOfRotated(disk: Disk, path: string, offset: number): AsyncGenerator<Uint8Array, number> {
+  const name = (await disk.list(dirname(path))).findLast(
+    (one) => one.startsWith(`${basename(path)}.`) && !one.endsWith('.gz'),
+  );
+  if (name === undefined) return offset;
+  const file = await disk.open(`${dirname(path)}/${name}`);
+  try {
+    return yield* chunksFrom(file, offset);
   } finally {
     await file.close();
+  }
+}
+
+/** Returns the offset of the end. */
+async function* chunksFrom(file: DiskFile, start: number): AsyncGenerator<Uint8Array, number> {
+  for (let offset = start; ; ) {
+    const chunk = await file.read(offset, chunkBytes);
+    if (chunk.length === 0) return offset;
+    offset += chunk.length;
+    yield chunk;
   }
 }
 

@@ -19,24 +19,26 @@ const maskedPaths = [
 const readonlyPaths = ['/proc/bus', '/proc/fs', '/proc/irq', '/proc/sys', '/proc/sysrq-trigger'];
 
 export function sandboxSecurity(pod: Pod): cri.LinuxSandboxSecurityContext {
-  const context = pod.spec.securityContext;
+  const { securityContext: context, containers, initContainers = [], ephemeralContainers = [] } = pod.spec;
   return {
     namespaceOptions: namespaceOptions(pod),
-    selinuxOptions: undefined,
+    selinuxOptions: selinux(context?.seLinuxOptions),
     runAsUser: int64(context?.runAsUser),
     runAsGroup: int64(context?.runAsGroup),
     readonlyRootfs: false,
     supplementalGroups: supplementalGroups(pod),
-    supplementalGroupsPolicy: 0,
-    privileged: pod.spec.containers.some((container) => container.securityContext?.privileged === true),
-    seccomp: seccompProfile(context?.seccompProfile ?? { type: 'RuntimeDefault' }),
+    supplementalGroupsPolicy: context?.supplementalGroupsPolicy === 'Strict' ? 1 : 0,
+    privileged: [...containers, ...initContainers, ...ephemeralContainers].some(
+      (container) => container.securityContext?.privileged === true,
+    ),
+    seccomp: securityProfile({ type: 'RuntimeDefault' }),
     apparmor: undefined,
     seccompProfilePath: '',
   };
 }
 
 /**
- * A container's own security context over the pod's. Without a seccomp profile it is unconfined, as upstream's default.
+ * A container's own security context over the pod's. Without a seccomp profile the node decides.
  * `targetId`: the container whose processes this one sees, where it would otherwise see only its own.
  */
 export function containerSecurity(
@@ -56,7 +58,7 @@ export function containerSecurity(
     },
     privileged,
     namespaceOptions: withTarget(namespaceOptions(pod), targetId),
-    selinuxOptions: undefined,
+    selinuxOptions: selinux(own?.seLinuxOptions ?? ofPod?.seLinuxOptions),
     runAsUser: int64(own?.runAsUser ?? ofPod?.runAsUser),
     runAsGroup: int64(own?.runAsGroup ?? ofPod?.runAsGroup),
     runAsUsername: '',
@@ -66,8 +68,8 @@ export function containerSecurity(
     noNewPrivs: own?.allowPrivilegeEscalation === false,
     maskedPaths: unmasked ? [] : maskedPaths,
     readonlyPaths: unmasked ? [] : readonlyPaths,
-    seccomp: seccompProfile(privileged ? undefined : (own?.seccompProfile ?? ofPod?.seccompProfile)),
-    apparmor: undefined,
+    seccomp: securityProfile(own?.seccompProfile ?? ofPod?.seccompProfile),
+    apparmor: securityProfile(own?.appArmorProfile ?? annotatedAppArmor(pod, container) ?? ofPod?.appArmorProfile),
     apparmorProfile: '',
     seccompProfilePath: '',
   };
@@ -102,7 +104,8 @@ function namespaceOptions({ spec }: Pod): cri.NamespaceOption {
     pid: spec.hostPID ? namespaceModes.node : containerPid,
     ipc: spec.hostIPC ? namespaceModes.node : namespaceModes.pod,
     targetId: '',
-    usernsOptions: undefined,
+    // The node adds the ids.
+    usernsOptions: spec.hostUsers === false ? { mode: namespaceModes.pod, uids: [], gids: [] } : undefined,
   };
 }
 
@@ -117,8 +120,26 @@ function supplementalGroups({ spec }: Pod): bigint[] {
   return groups.map((group) => BigInt(group));
 }
 
-function seccompProfile(profile: { type: string; localhostProfile?: string } | undefined): cri.SecurityProfile {
+function selinux(
+  options: Partial<Record<keyof cri.SELinuxOption, string | undefined>> | undefined,
+): cri.SELinuxOption | undefined {
+  const { user = '', role = '', type = '', level = '' } = options ?? {};
+  return options && { user, role, type, level };
+}
+
+/** The older way to name a profile. */
+function annotatedAppArmor({ metadata }: Pod, { name }: Container) {
+  const text = metadata.annotations?.[`container.apparmor.security.beta.kubernetes.io/${name}`];
+  if (text?.startsWith('localhost/')) return { type: 'Localhost', localhostProfile: text.slice('localhost/'.length) };
+  return text ? { type: text === 'unconfined' ? 'Unconfined' : 'RuntimeDefault' } : undefined;
+}
+
+function securityProfile(
+  profile: { type: string; localhostProfile?: string } | undefined,
+): cri.SecurityProfile | undefined {
   switch (profile?.type) {
+    case undefined:
+      return undefined;
     case 'RuntimeDefault':
       return { profileType: seccompProfileTypes.runtimeDefault, localhostRef: '' };
     case 'Localhost':

@@ -2,7 +2,7 @@
 export class KubeletApiError extends Error {
   override readonly name = 'KubeletApiError';
   constructor(
-    readonly statusCode: 400 | 401 | 403 | 404 | 500,
+    readonly statusCode: 400 | 401 | 403 | 404 | 405 | 406 | 500,
     message: string,
   ) {
     super(message);

@@ -1,9 +1,12 @@
 import type { Pod } from '@orrery/api/objects';
+import { containerStates } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
+import { formatTime } from '@orrery/runtime';
 import { type LogOptions, type LogWatch, readLog } from '../logs/log-reader.ts';
 import { currentSandbox, type RuntimeContainer } from '../pod-lifecycle/runtime-pod.ts';
 import type { NodeContext } from '../pod-workers/node-context.ts';
 import type { PodWorkers } from '../pod-workers/pod-workers.ts';
+import { kubeletMetrics } from '../stats/kubelet-metrics.ts';
 import type { NodeStats } from '../stats/node-stats.ts';
 import { containerLogPath, podLogFolder } from '../volumes/pod-folders.ts';
 import { KubeletApiError } from './kubelet-api-error.ts';
@@ -38,6 +41,8 @@ export type StreamRequest =
       readonly pod: string;
       readonly ports: readonly number[];
     };
+
+const runSecondsMax = 120n;
 
 /** What a kubelet tells of its pods, whatever the transport. */
 export class KubeletApi {
@@ -111,21 +116,65 @@ export class KubeletApi {
     return answer.url;
   }
 
+  /** What the command prints. */
+  async run(path: ContainerPath, command: readonly string[]): Promise<string> {
+    const containerId = await this.runningContainer(path);
+    const { stdout, stderr, exitCode } = await this.context.cri.execSync({
+      containerId,
+      cmd: [...command],
+      timeout: runSecondsMax,
+    });
+    const output = Buffer.concat([stdout, stderr]).toString();
+    if (exitCode !== 0)
+      throw new KubeletApiError(500, `command '${command.join(' ')}' exited with ${exitCode}: ${output}`);
+    return output;
+  }
+
+  /** Resolves with the path of the archive. `timeout`: seconds, 0 for the runtime's own. */
+  async checkpoint(path: ContainerPath, timeout: string): Promise<string> {
+    if (!/^\d{1,6}$/.test(timeout)) throw new KubeletApiError(400, 'cannot parse value of timeout parameter');
+    const { cri, folders, host } = this.context;
+    const { namespace, pod, container } = path;
+    const containerId = await this.runningContainer(path);
+    const location = `${folders.root}/checkpoints/checkpoint-${pod}_${namespace}-${container}-${formatTime(host.clock.now())}.tar`;
+    await cri.checkpointContainer({ containerId, location, timeout: BigInt(timeout) }).catch(({ message }: Error) => {
+      throw new KubeletApiError(500, `checkpointing of ${namespace}/${pod}/${container} failed (${message})`);
+    });
+    return location;
+  }
+
+  /** The pods that have running containers, as far as the runtime knows them. */
+  async runningPods(): Promise<object> {
+    const { sandboxes, containers } = await this.inRuntime();
+    const running = Map.groupBy(
+      containers.filter(({ state }) => state === containerStates.running),
+      ({ podSandboxId }) => podSandboxId,
+    );
+    const items = sandboxes
+      .filter(({ id }) => running.has(id))
+      .map(({ id, metadata }) => ({
+        metadata: { name: metadata?.name, namespace: metadata?.namespace, uid: metadata?.uid },
+        spec: { containers: running.get(id)?.map((one) => ({ name: one.metadata?.name, image: one.image?.image })) },
+      }));
+    return { kind: 'PodList', apiVersion: 'v1', metadata: {}, items };
+  }
+
   /** The node's metrics in the Prometheus text format. */
   async metrics(): Promise<string> {
-    const pods = this.workers.list();
-    const running = (await this.context.cri.listContainers({ filter: undefined })).containers.filter(
-      ({ state }) => Number(state) === 1,
-    );
-    return [
-      '# HELP kubelet_running_pods Number of pods that have a running pod sandbox',
-      '# TYPE kubelet_running_pods gauge',
-      `kubelet_running_pods ${pods.length}`,
-      '# HELP kubelet_running_containers Number of containers currently running',
-      '# TYPE kubelet_running_containers gauge',
-      `kubelet_running_containers{container_state="running"} ${running.length}`,
-      '',
-    ].join('\n');
+    return kubeletMetrics({
+      ...(await this.inRuntime()),
+      nodeName: this.context.sandbox.nodeHostname,
+      pods: this.currentPods(),
+    });
+  }
+
+  private async inRuntime(): Promise<{ sandboxes: cri.PodSandbox[]; containers: cri.Container[] }> {
+    const all = { filter: undefined };
+    const [{ items }, { containers }] = await Promise.all([
+      this.context.cri.listPodSandbox(all),
+      this.context.cri.listContainers(all),
+    ]);
+    return { sandboxes: items, containers };
   }
 
   private podOf({ namespace, pod }: { namespace: string; pod: string }): Pod {

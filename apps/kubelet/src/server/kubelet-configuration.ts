@@ -5,6 +5,10 @@ export function kubeletConfiguration(config: KubeletConfig, maxPods: number): ob
   const { https, clusterDomain = 'cluster.local', clusterDns = [], nodeStatusIntervalMs = 10_000 } = config;
   return {
     kubeletconfig: {
+      // Upstream's clients read the fields without a kind.
+      ...Object.fromEntries(
+        Object.entries(config.configuration ?? {}).filter(([name]) => name !== 'kind' && name !== 'apiVersion'),
+      ),
       enableServer: https !== undefined,
       ...(https && { address: https.bindAddress, port: https.port }),
       authentication: { x509: {}, webhook: { enabled: true, cacheTTL: '30s' }, anonymous: { enabled: false } },
@@ -14,7 +18,7 @@ export function kubeletConfiguration(config: KubeletConfig, maxPods: number): ob
       nodeStatusUpdateFrequency: `${nodeStatusIntervalMs / 1000}s`,
       nodeLeaseDurationSeconds: 40,
       maxPods,
-      cgroupDriver: 'cgroupfs',
+      cgroupDriver: config.configuration?.cgroupDriver ?? 'cgroupfs',
       cpuCFSQuota: true,
       cpuCFSQuotaPeriod: '100ms',
       podLogsDir: config.podLogsFolder,

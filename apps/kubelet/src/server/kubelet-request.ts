@@ -6,6 +6,8 @@ import type { ContainerPath, StreamRequest } from './kubelet-api.ts';
 /** Paths that take no options. */
 const pages = {
   '/healthz': 'healthz',
+  '/healthz/ping': 'healthz',
+  '/runningpods': 'runningPods',
   '/pods': 'pods',
   '/metrics': 'metrics',
   '/metrics/cadvisor': 'cadvisorMetrics',
@@ -23,6 +25,9 @@ export type KubeletRequest =
       readonly path: ContainerPath;
       readonly options: LogOptions & { readonly previous: boolean };
     }
+  | { readonly kind: 'nodeLogs'; readonly path: string; readonly query: URLSearchParams }
+  | { readonly kind: 'run'; readonly path: ContainerPath; readonly command: readonly string[] }
+  | { readonly kind: 'checkpoint'; readonly path: ContainerPath; readonly timeout: string }
   | { readonly kind: 'stream'; readonly request: StreamRequest };
 
 /** Where a request goes once `..` is resolved: who checks the client and who answers must see the same path. */
@@ -36,6 +41,7 @@ export function parseKubeletRequest(url: URL, now: number): KubeletRequest | und
   if (page !== undefined) return { kind: page };
   const [area, namespace, pod, ...rest] = url.pathname.split('/').slice(1).map(decodeURIComponent);
   const query = url.searchParams;
+  if (area === 'logs') return { kind: 'nodeLogs', path: [namespace, pod, ...rest].filter(Boolean).join('/'), query };
   if (!namespace || !pod) return undefined;
   if (area === 'portForward') {
     const ports = query
@@ -57,6 +63,10 @@ export function parseKubeletRequest(url: URL, now: number): KubeletRequest | und
   switch (area) {
     case 'containerLogs':
       return { kind: 'logs', path, options: logOptions(query, now) };
+    case 'run':
+      return { kind: 'run', path, command: (query.get('cmd') ?? '').split(' ') };
+    case 'checkpoint':
+      return { kind: 'checkpoint', path, timeout: query.get('timeout') ?? '0' };
     case 'exec':
       return { kind: 'stream', request: { kind: 'exec', path, command: query.getAll('command'), ...streams } };
     case 'attach':

@@ -15,6 +15,7 @@ import type { ClientAccess } from './client-access.ts';
 import type { KubeletApi } from './kubelet-api.ts';
 import { KubeletApiError } from './kubelet-api-error.ts';
 import { type KubeletRequest, parseKubeletRequest, requestUrl } from './kubelet-request.ts';
+import { sendNodeLogs } from './node-logs.driver.ts';
 import { passThrough, refuse } from './pass-through.driver.ts';
 
 const textMediaType = 'text/plain; charset=utf-8';
@@ -79,6 +80,9 @@ export class KubeletServer {
         end(response, 404, '404 page not found\n');
         return;
       }
+      // The right to read is not enough for these.
+      if ((wanted.kind === 'run' || wanted.kind === 'checkpoint') && request.method !== 'POST')
+        throw new KubeletApiError(405, '405: Method Not Allowed');
       await this.serve(wanted, response);
     } catch (error) {
       if (response.headersSent) response.destroy();
@@ -121,6 +125,14 @@ export class KubeletServer {
       case 'logs':
         await this.sendLogs(wanted, response);
         return;
+      case 'nodeLogs':
+        return sendNodeLogs(this.podLogsFolder, wanted, response);
+      case 'runningPods':
+        return endJson(response, await this.api.runningPods());
+      case 'run':
+        return end(response, 200, await this.api.run(wanted.path, wanted.command));
+      case 'checkpoint':
+        return endJson(response, { items: [await this.api.checkpoint(wanted.path, wanted.timeout)] });
       case 'stream':
         end(response, 400, 'Upgrade request required');
         return;

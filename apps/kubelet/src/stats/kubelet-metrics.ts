@@ -1,0 +1,27 @@
+import type { Pod } from '@orrery/api/objects';
+import { containerStates, sandboxStates } from '@orrery/cri';
+import type * as cri from '@orrery/proto/cri';
+import { MetricsRegistry } from '@orrery/service';
+
+export interface NodeContents {
+  readonly nodeName: string;
+  readonly pods: readonly Pod[];
+  readonly sandboxes: readonly cri.PodSandbox[];
+  readonly containers: readonly cri.Container[];
+}
+
+/** What `/metrics` answers, with upstream's names. */
+export function kubeletMetrics({ nodeName, pods, sandboxes, containers }: NodeContents): string {
+  const registry = new MetricsRegistry();
+  const gauge = (name: string, help: string, ...labels: string[]) =>
+    registry.gauge({ name: `kubelet_${name}`, help, labels });
+  gauge('node_name', 'Always 1; the label names the node', 'node').of(nodeName).set(1);
+  gauge('desired_pods', 'Number of pods that the node is to run').of().set(pods.length);
+  gauge('running_pods', 'Number of pods that have a running pod sandbox')
+    .of()
+    .set(sandboxes.filter(({ state }) => state === sandboxStates.ready).length);
+  const byState = gauge('running_containers', 'Number of containers currently running', 'container_state');
+  for (const [name, state] of Object.entries(containerStates))
+    byState.of(name).set(containers.filter((one) => one.state === state).length);
+  return registry.text();
+}
