@@ -1,6 +1,5 @@
 import { type DnsConfig, dnsService } from '@orrery/dns';
 import { kubeProxyService } from '@orrery/kube-proxy';
-import { loadBalancerService } from '@orrery/load-balancer';
 import type { AnyService } from '@orrery/orrery';
 import type { PacketFilter } from '@orrery/packet-filter';
 import { type PodNetworkConfig, podNetworkService } from '@orrery/pod-network';
@@ -49,9 +48,8 @@ export const dnsSettings: DnsConfig = {
 
 export const loopbackDns = { ...dnsService, settings: () => dnsSettings } as AnyService;
 
-/** load-balancer, kube-proxy and pod-network as they run on real nodes, for `startCluster({ moreServices })`: simulated nodes have none of them. */
+/** kube-proxy and pod-network as they run on real nodes, for `startCluster({ moreServices })`: simulated nodes have none of them. */
 export const nodeNetworkServices: readonly AnyService[] = [
-  { ...loadBalancerService, settings: () => ({ cidr: '10.243.1.0/24' }) } as AnyService,
   {
     ...kubeProxyService,
     settings: ({ network: { clusterCidr } }, { node }) => ({

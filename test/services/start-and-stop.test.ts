@@ -6,6 +6,7 @@ import { podNetworkService } from '@orrery/pod-network';
 import { type RunningService, type ServiceContext, startService } from '@orrery/service';
 import { storageService } from '@orrery/storage';
 import { startCluster, type TestCluster } from '@orrery/testing';
+import { ingressSettings, machineCloud } from '../ways-in/ways-in.fixture.ts';
 import { bridgeSettings, dnsSettings, packetFilter } from './obedient-machine.ts';
 import { PlantedError, WatchedPlace } from './watched-place.ts';
 
@@ -51,8 +52,10 @@ const equipped: Readonly<Record<string, Start>> = {
     ),
   'container-runtime': (context, signal) => started('container-runtime', context, signal, new InProcessLinks()),
   dns: (context, signal) => startService(services.dns, dnsSettings, context, facts, signal),
-  'load-balancer': (context, signal) =>
-    startService(services['load-balancer'], { cidr: '10.243.1.0/24' }, context, facts, signal),
+  'ingress-controller': (context, signal) =>
+    startService(services['ingress-controller'], ingressSettings, context, facts, signal),
+  'cloud-controller-manager': (context, signal) =>
+    startService(services['cloud-controller-manager'], machineCloud, context, facts, signal),
   'pod-network': (context, signal) =>
     startService(podNetworkService, bridgeSettings(node, clusterCidr, '10.96.0.0/12'), context, facts, signal),
   'kube-proxy': (context, signal) =>

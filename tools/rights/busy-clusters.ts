@@ -13,6 +13,7 @@ import type { TestCluster, TestClusterOptions } from '@orrery/testing';
 import { deployment } from '../../test/cluster/deployment.fixture.ts';
 import { scenarios } from '../../test/controllers/controller-scenarios.ts';
 import { loopbackDns, nodeNetworkServices } from '../../test/services/obedient-machine.ts';
+import { busyWaysIn } from './busy-ways-in.ts';
 
 /** A cluster, and something that gives its services work. */
 export interface BusyCluster {
@@ -56,12 +57,6 @@ async function runPods(cluster: TestCluster): Promise<void> {
   await cluster.settle(
     Promise.all([
       api.create(NetworkPolicy, { metadata: shopKey, spec: { podSelector: {} } }),
-      ...['10.243.1.1', '192.0.2.1'].map((loadBalancerIP, index) =>
-        api.create(Service, {
-          metadata: { namespace, name: `outside-${index}` },
-          spec: { type: 'LoadBalancer', loadBalancerIP, ports: [{ port: 80 }] },
-        }),
-      ),
       api.create(Secret, { metadata: shopKey, stringData: { password: 'secret' } }),
       api.create(ConfigMap, { metadata: shopKey, data: { colour: 'green' } }),
       api.create(Service, { metadata: shopKey, spec: { selector: labels, ports: [{ port: 80 }] } }),
@@ -128,6 +123,7 @@ export function busyClusters(encryptionPath: string): BusyCluster[] {
         await cluster.time.advance(lifetime);
       },
     })),
+    busyWaysIn(encryptionPath),
     { name: 'pods', options: { moreServices }, work: runEverything },
     {
       name: 'encrypted pods',

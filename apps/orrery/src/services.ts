@@ -1,10 +1,11 @@
 import { apiServerService } from '@orrery/apiserver';
+import { cloudControllerManagerService } from '@orrery/cloud-controller-manager';
 import { containerRuntimeService } from '@orrery/container-runtime';
 import { controllerManagerService } from '@orrery/controller-manager';
 import { dnsService } from '@orrery/dns';
+import { ingressControllerService } from '@orrery/ingress-controller';
 import { kubeProxyService } from '@orrery/kube-proxy';
 import { kubeletService } from '@orrery/kubelet';
-import { loadBalancerService } from '@orrery/load-balancer';
 import { podNetworkService } from '@orrery/pod-network';
 import { schedulerService } from '@orrery/scheduler';
 import { storageService } from '@orrery/storage';
@@ -16,7 +17,8 @@ export const services = {
   'controller-manager': controllerManagerService,
   scheduler: schedulerService,
   dns: dnsService,
-  'load-balancer': loadBalancerService,
+  'cloud-controller-manager': cloudControllerManagerService,
+  'ingress-controller': ingressControllerService,
   'container-runtime': containerRuntimeService,
   'pod-network': podNetworkService,
   kubelet: kubeletService,

@@ -1,0 +1,16 @@
+import type { Cloud } from './cloud.ts';
+
+/** The service's user in the API. */
+export const cloudUser = 'system:cloud-controller-manager';
+
+/** The cloud: this machine, a server that speaks the protocol of docs/cloud.md, or one in code. */
+export type CloudConfig = MachineCloudConfig | { readonly url: string } | { readonly cloud: Cloud };
+
+export interface MachineCloudConfig {
+  /** The addresses of load balancers: an IPv4 `/24`. */
+  readonly cidr: string;
+  /** Names of the machine's nodes. */
+  readonly nodes: readonly string[];
+  /** Addresses of the nodes to which the machine routes, by name. Left out: no routes, because the machine is the node. */
+  readonly nodeAddresses?: Readonly<Record<string, string>>;
+}

@@ -1,0 +1,16 @@
+import type { DynamicModule } from '@nestjs/common';
+import { contextProviders, type ServiceContext } from '@orrery/service';
+import type { CloudConfig } from './cloud-config.ts';
+import { CloudControllers } from './cloud-controllers.ts';
+
+class CloudControllerManagerModule {}
+
+export function cloudControllerManagerModule(config: CloudConfig, context: ServiceContext): DynamicModule {
+  return {
+    module: CloudControllerManagerModule,
+    providers: [
+      ...contextProviders(config, context),
+      { provide: CloudControllers, useFactory: () => new CloudControllers(config, context) },
+    ],
+  };
+}

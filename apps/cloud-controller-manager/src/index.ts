@@ -1,0 +1,32 @@
+import type { Service } from '@orrery/service';
+import { type CloudConfig, cloudUser } from './cloud-config.ts';
+
+export type * from './cloud.ts';
+export type { CloudConfig } from './cloud-config.ts';
+
+/** Gives Services of the type LoadBalancer an address, and nodes what the cloud knows of their machines. */
+export const cloudControllerManagerService: Service<CloudConfig> = {
+  name: 'cloud-controller-manager',
+  user: cloudUser,
+  apiRights: [
+    { verbs: ['list', 'watch', 'update'], apiGroups: [''], resources: ['services', 'nodes'] },
+    { verbs: ['list', 'watch'], apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'] },
+    { verbs: ['update'], apiGroups: [''], resources: ['services/status', 'nodes/status'] },
+    { verbs: ['delete'], apiGroups: [''], resources: ['nodes'] },
+    { verbs: ['create', 'patch'], apiGroups: [''], resources: ['events'] },
+  ],
+  follows: [
+    { group: '', resource: 'services' },
+    { group: '', resource: 'nodes' },
+    { group: 'discovery.k8s.io', resource: 'endpointslices' },
+  ],
+  settings: ({ cloudProvider: url, nodes, network: { loadBalancerCidr: cidr, hosts } }) => {
+    if (url !== undefined) return url === 'none' ? undefined : { url };
+    if (cidr === undefined) return undefined;
+    const addresses = Object.entries(hosts ?? {}).map(([node, { address }]) => [node, address]);
+    return { cidr, nodes, ...(hosts && { nodeAddresses: Object.fromEntries(addresses) }) };
+  },
+  // Loaded only in clusters that run it.
+  module: async (config, context) =>
+    (await import('./cloud-controller-manager.module.ts')).cloudControllerManagerModule(config, context),
+};

@@ -1,0 +1,40 @@
+import type { Service } from '@orrery/service';
+import { gatewayGroup, type IngressConfig, ingressUser } from './ingress-config.ts';
+
+export type { IngressConfig } from './ingress-config.ts';
+
+const read = ['list', 'watch'];
+
+/** Passes HTTP requests from outside on to Services, as Ingresses and HTTPRoutes say. */
+export const ingressControllerService: Service<IngressConfig> = {
+  name: 'ingress-controller',
+  user: ingressUser,
+  apiRights: [
+    { verbs: read, apiGroups: [''], resources: ['secrets', 'namespaces'] },
+    { verbs: [...read, 'create', 'patch', 'delete'], apiGroups: [''], resources: ['services'] },
+    { verbs: ['create', 'patch'], apiGroups: [''], resources: ['events'] },
+    { verbs: [...read, 'create', 'patch'], apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'] },
+    { verbs: read, apiGroups: ['apiextensions.k8s.io'], resources: ['customresourcedefinitions'] },
+    { verbs: read, apiGroups: ['networking.k8s.io'], resources: ['ingresses'] },
+    { verbs: [...read, 'create'], apiGroups: ['networking.k8s.io'], resources: ['ingressclasses'] },
+    { verbs: ['update'], apiGroups: ['networking.k8s.io'], resources: ['ingresses/status'] },
+    { verbs: read, apiGroups: [gatewayGroup], resources: ['gateways', 'httproutes', 'referencegrants'] },
+    { verbs: [...read, 'create'], apiGroups: [gatewayGroup], resources: ['gatewayclasses'] },
+    {
+      verbs: ['update'],
+      apiGroups: [gatewayGroup],
+      resources: ['gatewayclasses/status', 'gateways/status', 'httproutes/status'],
+    },
+  ],
+  follows: [
+    { group: 'networking.k8s.io', resource: 'ingresses' },
+    { group: 'apiextensions.k8s.io', resource: 'customresourcedefinitions' },
+    { group: '', resource: 'services' },
+    { group: 'discovery.k8s.io', resource: 'endpointslices' },
+  ],
+  settings: ({ containers, network: { gatewayIp } }) =>
+    containers === 'simulated' ? undefined : { bindAddress: gatewayIp, advertiseAddress: gatewayIp },
+  // Loaded only in clusters that run it.
+  module: async (config, context) =>
+    (await import('./ingress-controller.module.ts')).ingressControllerModule(config, context),
+};

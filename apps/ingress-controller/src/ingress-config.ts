@@ -1,0 +1,14 @@
+/** The service's user in the API. */
+export const ingressUser = 'system:ingress-controller';
+/** IngressClasses and GatewayClasses with this controller are served. */
+export const controllerName = 'orrery.local/ingress-controller';
+/** Of the IngressClass and the GatewayClass that the controller makes. */
+export const className = 'orrery';
+export const gatewayGroup = 'gateway.networking.k8s.io';
+
+export interface IngressConfig {
+  /** IPv4 address to listen on. The ports are free ones, which EndpointSlices tell. */
+  readonly bindAddress: string;
+  /** The address at which nodes reach those ports. */
+  readonly advertiseAddress: string;
+}

@@ -1,0 +1,11 @@
+import type { DynamicModule } from '@nestjs/common';
+import { contextProviders, type ServiceContext } from '@orrery/service';
+import type { IngressConfig } from './ingress-config.ts';
+import { IngressController } from './ingress-controller.ts';
+
+class IngressControllerModule {}
+
+export function ingressControllerModule(config: IngressConfig, context: ServiceContext): DynamicModule {
+  const controller = { provide: IngressController, useFactory: () => new IngressController(config, context) };
+  return { module: IngressControllerModule, providers: [...contextProviders(config, context), controller] };
+}

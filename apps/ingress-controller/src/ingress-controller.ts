@@ -1,0 +1,81 @@
+import { CustomResourceDefinition, Ingress } from '@orrery/api/objects';
+import { BusApiClient, CoalescedSync, createInformers } from '@orrery/client';
+import { type ServiceContext, Startup } from '@orrery/service';
+import type { ControllerContext, EntranceKeeper } from './entrances/entrance-keeper.ts';
+import { gatewayGroup, type IngressConfig, ingressUser } from './ingress-config.ts';
+
+const gatewayResources = ['gatewayclasses', 'gateways', 'httproutes', 'referencegrants'];
+
+/** Waits for the first Ingress and for the Gateway API's definitions, and only then loads what serves them. */
+export class IngressController {
+  readonly checkName = 'ingresses';
+  private readonly startup = new Startup();
+  private readonly context: ControllerContext;
+  private readonly parts = new Map<'ingresses' | 'gateways', EntranceKeeper>();
+
+  constructor(config: IngressConfig, { bus, subjects, host }: ServiceContext) {
+    const api = new BusApiClient(bus, subjects, ingressUser, { timers: host.timers });
+    this.context = { config, api, host, informers: createInformers({ api, bus, subjects, host }) };
+  }
+
+  async onApplicationBootstrap(): Promise<void> {
+    const { startup, parts } = this;
+    const { informers, host } = this.context;
+    const awaited = [informers.for(Ingress), informers.for(CustomResourceDefinition)];
+    const sync = new CoalescedSync(() => this.runNeededParts(), host.timers, host.logger);
+    await startup.run(sync);
+    await startup.run({ stop: async () => void (await Promise.all([...parts.values()].map((part) => part.stop()))) });
+    await startup.run(informers);
+    for (const informer of awaited) await startup.run(informer.onChange(() => sync.request()));
+  }
+
+  beforeApplicationShutdown(): Promise<void> {
+    return this.startup.stop();
+  }
+
+  health(): string | undefined {
+    return this.context.informers.problem;
+  }
+
+  private async runNeededParts(): Promise<void> {
+    const { context, parts } = this;
+    if (!parts.has('ingresses') && context.informers.for(Ingress).lister.list().length > 0) {
+      const { servedIngresses } = await this.held(import('./ingresses/served-ingresses.ts'));
+      this.launch('ingresses', servedIngresses(context));
+    }
+    const versions = gatewayResources.map((resource) => this.servedVersion(resource));
+    if (versions.includes(undefined)) {
+      await parts.get('gateways')?.stop();
+      parts.delete('gateways');
+    } else if (!parts.has('gateways')) {
+      const { servedGateways } = await this.held(import('./gateways/served-gateways.ts'));
+      this.launch(
+        'gateways',
+        servedGateways(context, (resource) => this.servedVersion(resource) ?? 'v1'),
+      );
+    }
+  }
+
+  /** Virtual time must not run on while a module is read. */
+  private held<T>(loading: Promise<T>): Promise<T> {
+    this.context.host.timers.hold?.(loading);
+    return loading;
+  }
+
+  /** The start is not awaited: it lasts until the part's resources can be listed, or until the part is stopped. */
+  private launch(name: 'ingresses' | 'gateways', part: EntranceKeeper): void {
+    if (this.startup.signal.aborted) return;
+    this.parts.set(name, part);
+    part.start().catch((error: unknown) => this.context.host.logger.info('a part has not started', { name, error }));
+  }
+
+  private servedVersion(resource: string): string | undefined {
+    const { lister } = this.context.informers.for(CustomResourceDefinition);
+    const definition = lister.get({ namespace: '', name: `${resource}.${gatewayGroup}` });
+    if (!definition?.status.conditions?.some(({ type, status }) => type === 'Established' && status === 'True'))
+      return undefined;
+    return ['v1', 'v1beta1'].find((version) =>
+      definition.spec.versions.some(({ name, served }) => served && name === version),
+    );
+  }
+}

@@ -1,0 +1,151 @@
+import http from 'node:http';
+import http2 from 'node:http2';
+import { connect, type Socket } from 'node:net';
+import type { Readable, Writable } from 'node:stream';
+import type { Milliseconds, Timers } from '@orrery/runtime';
+import type { Endpoint } from '../references/endpoint-pools.ts';
+import type { Headers } from '../routing/headers.ts';
+
+/** One request to one endpoint. */
+export interface Call {
+  readonly method: string;
+  readonly target: string;
+  readonly headers: Headers;
+  /** Not read before there is a connection, so that another endpoint can still have it. */
+  readonly body: Readable | undefined;
+  onAnswer(answer: Answer): void;
+  onUpgrade(headers: Headers, socket: Socket): void;
+  /** May come at any time and more than once. Without `isSent`, the endpoint has seen nothing of the request. */
+  onFailure(error: Error, isSent: boolean): void;
+}
+
+export interface Answer {
+  readonly status: number;
+  readonly headers: Headers;
+  /** Left out where HTTP/2's headers have ended the answer, as gRPC's errors do. */
+  readonly body?: Readable;
+  /** After the end of the body; `undefined` where the answer was cut off. */
+  trailers(): Headers | undefined;
+}
+
+/** The address of a pod that is gone may not answer at all. */
+const connectTime: Milliseconds = 3_000;
+/** Under the five seconds after which many servers close an idle connection, perhaps just as a request is sent. */
+const idleTime: Milliseconds = 4_000;
+
+/** Connections to endpoints, kept for further requests. Calls answer a function that gives them up. */
+export class BackendConnections {
+  private readonly agent = new http.Agent({ keepAlive: true, timeout: idleTime });
+  private readonly sessions = new Map<string, http2.ClientHttp2Session>();
+  private readonly sockets = new Set<Socket>();
+
+  constructor(private readonly timers: Timers) {
+    this.agent.createConnection = ({ host, port }) => this.connect({ host, port } as Endpoint);
+  }
+
+  http1({ host, port }: Endpoint, call: Call): () => void {
+    const { method, target: path, body } = call;
+    const isChunked = body !== undefined && call.headers['content-length'] === undefined;
+    const headers = isChunked ? { ...call.headers, 'transfer-encoding': 'chunked' } : call.headers;
+    const request = http.request({ agent: this.agent, host, port, method, path, headers });
+    let isSent = false;
+    const send = () => {
+      isSent = true;
+      sendBody(body, request);
+    };
+    request.on('socket', (socket) => (socket.connecting ? socket.once('connect', send) : send()));
+    request.on('error', (error) => call.onFailure(error, isSent));
+    request.on('response', (answer) => {
+      answer.on('error', (error) => call.onFailure(error, true));
+      call.onAnswer({
+        status: answer.statusCode ?? 502,
+        headers: answer.headers,
+        body: answer,
+        trailers: () => answer.trailers,
+      });
+    });
+    request.on('upgrade', (answer, socket, rest) => {
+      socket.unshift(rest);
+      call.onUpgrade(answer.headers, socket);
+    });
+    return () => request.destroy();
+  }
+
+  http2(endpoint: Endpoint, call: Call): () => void {
+    const { host, ...headers } = call.headers;
+    const pseudo = { ':method': call.method, ':path': call.target, ':authority': host?.toString() || endpoint.host };
+    const cancel = new AbortController();
+    const stream = this.session(endpoint).request(
+      { ...pseudo, ...headers, te: 'trailers' },
+      { endStream: !call.body, signal: cancel.signal },
+    );
+    let isSent = false;
+    let isAnswered = false;
+    let trailers: Headers = {};
+    const send = () => {
+      isSent = true;
+      sendBody(call.body, stream);
+    };
+    if (stream.pending) stream.once('ready', send);
+    else send();
+    stream.on('error', (error) => call.onFailure(error, isSent));
+    stream.on('close', () => {
+      if (!isAnswered || stream.rstCode) call.onFailure(new Error('the stream was reset'), isSent);
+    });
+    stream.on('trailers', (received) => {
+      trailers = received;
+    });
+    stream.on('response', (received, flags) => {
+      isAnswered = true;
+      const body = flags & http2.constants.NGHTTP2_FLAG_END_STREAM ? undefined : stream;
+      call.onAnswer({
+        status: received[':status'] ?? 502,
+        headers: received,
+        body,
+        trailers: () => (stream.rstCode ? undefined : trailers),
+      });
+      stream.resume();
+    });
+    return () => {
+      if (!stream.destroyed) cancel.abort();
+    };
+  }
+
+  close(): void {
+    for (const socket of this.sockets) socket.destroy();
+  }
+
+  private session(endpoint: Endpoint): http2.ClientHttp2Session {
+    const key = `${endpoint.host} ${endpoint.port}`;
+    const known = this.sessions.get(key);
+    if (known && !known.closed && !known.destroyed) return known;
+    const session = http2.connect('http://endpoint', {
+      createConnection: () => this.connect(endpoint),
+      settings: { enablePush: false },
+    });
+    const forget = () => this.sessions.get(key) === session && this.sessions.delete(key);
+    // Streams get the session's error too, and open ones outlast its `close()`.
+    session
+      .on('error', forget)
+      .on('close', forget)
+      .setTimeout(idleTime, () => session.close());
+    this.sessions.set(key, session);
+    return session;
+  }
+
+  private connect(endpoint: Endpoint): Socket {
+    const socket = connect({ ...endpoint, noDelay: true, keepAlive: true, keepAliveInitialDelay: 15_000 });
+    const timer = this.timers.after(connectTime, () => socket.destroy(new Error('no connection in time')));
+    this.sockets.add(socket);
+    socket.once('connect', () => timer.cancel());
+    return socket.once('close', () => {
+      timer.cancel();
+      this.sockets.delete(socket);
+    });
+  }
+}
+
+function sendBody(body: Readable | undefined, to: Writable): void {
+  if (body) body.pipe(to);
+  else to.end();
+}

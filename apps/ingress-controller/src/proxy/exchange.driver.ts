@@ -1,0 +1,164 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { constants, type Http2ServerRequest, type Http2ServerResponse } from 'node:http2';
+import type { Socket } from 'node:net';
+import { pipeline, type Readable } from 'node:stream';
+import type { Host } from '@orrery/runtime';
+import type { Pool } from '../references/endpoint-pools.ts';
+import { answerHeaders, type Onward, type OwnAnswer } from '../routing/decide.ts';
+import { endToEnd, type Headers } from '../routing/headers.ts';
+import type { Answer, BackendConnections, Call } from './backend-connections.driver.ts';
+
+export type Request = IncomingMessage | Http2ServerRequest;
+export type Response = ServerResponse | Http2ServerResponse;
+
+interface Client {
+  readonly request: Request;
+  readonly response: Response;
+  /** The connection of a request that asks for another protocol. */
+  readonly upgrading: Socket | undefined;
+}
+
+const attemptsMax = 3;
+const idempotent = new Set(['GET', 'HEAD', 'OPTIONS', 'PUT', 'DELETE']);
+const grpcType = /^application\/grpc($|[+;])/;
+
+/** The way of one request to an endpoint, and of its answer back. */
+export class Exchange {
+  private readonly body: Readable | undefined;
+  /** The attempt that counts; `undefined` when the exchange is over. */
+  private call: Call | undefined;
+  private giveUp: (() => void) | undefined;
+  private attempts = 0;
+
+  constructor(
+    private readonly client: Client,
+    private readonly onward: Onward,
+    private readonly connections: BackendConnections,
+    private readonly host: Host,
+  ) {
+    this.body = hasBody(client.request) ? client.request : undefined;
+  }
+
+  start(pool: Pool | undefined): void {
+    const { response, upgrading } = this.client;
+    const { timeout } = this.onward.route;
+    const timer =
+      timeout && !upgrading
+        ? this.host.timers.after(timeout, () => this.fail(504, 'the endpoint has not answered in time'))
+        : undefined;
+    response.on('close', () => {
+      timer?.cancel();
+      this.end();
+    });
+    if (upgrading && this.body) this.fail(400, 'a request for an upgrade cannot have a body');
+    else if (!pool?.endpoints.length) this.fail(503, 'the service has no ready endpoint');
+    else this.attempt(pool, pool.turn++);
+  }
+
+  private attempt(pool: Pool, turn: number): void {
+    const { request, response, upgrading } = this.client;
+    const { method, target, headers } = this.onward;
+    const endpoint = pool.endpoints[turn % pool.endpoints.length];
+    if (!endpoint) return;
+    // After an upgrade to h2c, further requests would pass by all routes.
+    const upgrade = upgrading && !/h2c/i.test(String(request.headers.upgrade)) ? request.headers.upgrade : undefined;
+    const call: Call = {
+      method,
+      target,
+      headers: upgrade ? { ...headers, connection: 'Upgrade', upgrade } : headers,
+      body: this.body,
+      onAnswer: (received) => this.guarded(() => this.pass(received)),
+      onUpgrade: (received, socket) => this.tunnel(received, socket, upgrade ? upgrading : undefined),
+      onFailure: (error, isSent) => {
+        if (this.call !== call) return;
+        const mayRepeat = !isSent || (!this.body && idempotent.has(method) && !response.headersSent);
+        this.host.logger.debug('an endpoint has failed', { ...endpoint, error });
+        if (mayRepeat && this.attempts < attemptsMax) this.attempt(pool, turn + 1);
+        else this.fail(502, 'the endpoint does not answer');
+      },
+    };
+    const isHttp2 = !upgrade && (pool.speaksHttp2 || grpcType.test(request.headers['content-type'] ?? ''));
+    this.attempts += 1;
+    this.call = call;
+    this.guarded(() => {
+      this.giveUp = isHttp2 ? this.connections.http2(endpoint, call) : this.connections.http1(endpoint, call);
+    });
+  }
+
+  private pass({ status, headers: received, body, trailers }: Answer): void {
+    const { response } = this.client;
+    const headers = answerHeaders(received, this.onward);
+    if (!body && 'stream' in response) {
+      response.stream.respond({ ...headers, ':status': status }, { endStream: true });
+      return;
+    }
+    const out = response as ServerResponse;
+    out.writeHead(status, headers);
+    if (!body) out.end();
+    // The first part of a stream of events may be long in coming.
+    else if (headers['content-length'] === undefined) out.flushHeaders();
+    body?.on('data', (chunk) => out.write(chunk) || body.pause());
+    out.on('drain', () => body?.resume());
+    body?.on('end', () => this.guarded(() => this.finish(trailers())));
+  }
+
+  private finish(trailers: Headers | undefined): void {
+    if (!this.call) return;
+    if (!trailers) throw new Error('the answer was cut off');
+    this.call = undefined;
+    this.client.response.addTrailers(endToEnd(trailers));
+    this.client.response.end();
+  }
+
+  private tunnel(received: Headers, endpoint: Socket, client: Socket | undefined): void {
+    if (!client) {
+      endpoint.destroy();
+      this.fail(502, 'the endpoint has changed the protocol unasked');
+      return;
+    }
+    const headers = { ...answerHeaders(received, this.onward), connection: 'Upgrade', upgrade: received.upgrade };
+    const lines = Object.entries(headers).flatMap(([name, values]) =>
+      [values].flat().map((value) => `${name}: ${value}\r\n`),
+    );
+    client.write(`HTTP/1.1 101 Switching Protocols\r\n${lines.join('')}\r\n`, 'latin1');
+    pipeline(client, endpoint, client, () => client.destroySoon());
+  }
+
+  /** Node throws at a message that one version of HTTP allows and the other does not. That must end the request only. */
+  private guarded(step: () => void): void {
+    try {
+      step();
+    } catch (error) {
+      this.host.logger.debug('a message cannot be passed on', { error });
+      this.fail(502, 'the message cannot be passed on');
+    }
+  }
+
+  private fail(status: number, text: string): void {
+    this.end();
+    answer(this.client.response, { status, text });
+  }
+
+  private end(): void {
+    this.call = undefined;
+    this.giveUp?.();
+    // The rest of an upload would block the client's next request.
+    this.body?.unpipe().resume();
+  }
+}
+
+/** Where an answer has begun already, it is broken off, so that the client does not take it for whole. */
+export function answer(response: Response, { status, text, headers }: OwnAnswer): void {
+  try {
+    for (const name of response.getHeaderNames()) response.removeHeader(name);
+    (response as ServerResponse).writeHead(status, { 'content-type': 'text/plain', ...headers }).end(`${text}\n`);
+  } catch {
+    if ('stream' in response) response.stream.close(constants.NGHTTP2_INTERNAL_ERROR);
+    else response.destroy();
+  }
+}
+
+function hasBody(request: Request): boolean {
+  if ('stream' in request) return !request.stream.endAfterHeaders;
+  return request.headers['transfer-encoding'] !== undefined || Number(request.headers['content-length']) > 0;
+}

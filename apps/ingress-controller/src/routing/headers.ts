@@ -1,0 +1,55 @@
+import type { HeaderChanges } from './route.ts';
+
+/** By their names in lower case. */
+export type Headers = Record<string, string | string[] | undefined>;
+
+/** These hold for one connection only (RFC 9110, 7.6.1), or are answered by the proxy. */
+const hopByHop = new Set([
+  'connection',
+  'keep-alive',
+  'proxy-connection',
+  'te',
+  'trailer',
+  'transfer-encoding',
+  'upgrade',
+  'http2-settings',
+  'expect',
+]);
+
+/** A copy of the headers that a proxy passes on. */
+export function endToEnd(headers: Headers): Headers {
+  const { connection = 'keep-alive' } = headers;
+  const named =
+    connection === 'keep-alive'
+      ? []
+      : String(connection)
+          .toLowerCase()
+          .split(',')
+          .map((name) => name.trim());
+  const passed: Headers = {};
+  for (const name in headers) {
+    if (name[0] !== ':' && !hopByHop.has(name) && !named.includes(name)) passed[name] = headers[name];
+  }
+  return passed;
+}
+
+export function changeHeaders(headers: Headers, changes: HeaderChanges | undefined): void {
+  if (changes === undefined) return;
+  for (const name of changes.remove ?? []) delete headers[name.toLowerCase()];
+  for (const { name, value } of changes.set ?? []) headers[name.toLowerCase()] = value;
+  for (const added of changes.add ?? []) {
+    const name = added.name.toLowerCase();
+    const values = [Object.hasOwn(headers, name) ? (headers[name] ?? []) : [], added.value].flat();
+    headers[name] = name === 'set-cookie' ? values : values.join(name === 'cookie' ? '; ' : ',');
+  }
+}
+
+/** Why the changes cannot be made. Connections to endpoints are shared, so a route must not change where its messages end. */
+export function problemOfChanges({ set = [], add = [], remove = [] }: HeaderChanges = {}): string | undefined {
+  const written = [...set, ...add];
+  const names = [...written.map(({ name }) => name), ...remove].map((name) => name.toLowerCase());
+  const fixed = names.find((name) => hopByHop.has(name) || name === 'content-length');
+  if (fixed) return `the header ${fixed} cannot be changed`;
+  const wrong = written.find(({ value }) => /[^\t -~]/.test(value));
+  return wrong && `the value of the header ${wrong.name} is not printable ASCII`;
+}

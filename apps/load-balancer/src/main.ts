@@ -1,4 +1,0 @@
-import { runService } from '@orrery/service';
-import { loadBalancerService } from './index.ts';
-
-await runService(loadBalancerService);
