@@ -6,12 +6,14 @@ import { ResponseReader } from './response-reader.ts';
 
 /** Where to; with `access` over TLS with its certificates. */
 export interface Endpoint {
+  /** Default: loopback. */
+  readonly host?: string;
   readonly port: number;
   readonly access?: ClusterAccess;
 }
 
 /**
- * One kept-alive HTTP/1.1 connection on loopback, one request at a time. Far cheaper than Node's client, so that a load generator on the same
+ * One kept-alive HTTP/1.1 connection, one request at a time. Far cheaper than Node's client, so that a load generator on the same
  * machine takes little from the server under test.
  */
 export class HttpConnection {
@@ -31,8 +33,7 @@ export class HttpConnection {
     socket.on('close', () => this.fail?.(new Error('the server closed the connection')));
   }
 
-  static async open({ port, access }: Endpoint): Promise<HttpConnection> {
-    const host = '127.0.0.1';
+  static async open({ host = '127.0.0.1', port, access }: Endpoint): Promise<HttpConnection> {
     if (!access) {
       const socket = connectTcp({ port, host });
       await once(socket, 'connect');

@@ -1,0 +1,202 @@
+import { once } from 'node:events';
+import http from 'node:http';
+import http2 from 'node:http2';
+import net from 'node:net';
+import { text } from 'node:stream/consumers';
+import tls from 'node:tls';
+import { afterEach, describe, expect, it } from '@jest/globals';
+import { CertificateAuthority } from '@orrery/certificates';
+import { VirtualTime, virtualHost } from '@orrery/runtime';
+import type { Certificate, Route } from '../routing/route.ts';
+import { BackendConnections } from './backend-connections.driver.ts';
+import { ProxyPort } from './proxy-port.driver.ts';
+
+const loopback = '127.0.0.1';
+const time = new VirtualTime();
+const host = virtualHost({ time, seed: 1 });
+const opened: { close(): unknown }[] = [];
+const routes: Route[] = [
+  {
+    hostname: '',
+    match: { type: 'Any', path: '' },
+    timeout: 60_000,
+    backends: [{ weight: 1, service: { namespace: 'a', name: 'b', port: 80 } }],
+  },
+];
+const grpc = { ':method': 'POST', 'content-type': 'application/grpc' };
+
+afterEach(() => {
+  for (const one of opened.splice(0)) one.close();
+});
+
+async function listening(server: net.Server): Promise<number> {
+  opened.push(server);
+  await once(server.listen(0, loopback), 'listening');
+  return (server.address() as net.AddressInfo).port;
+}
+
+const serving = (listener: http.RequestListener) => listening(http.createServer(listener));
+const echo = () => serving(async (request, response) => response.end(`${request.method} ${await text(request)}`));
+
+/** Each request tries `ports` from the first on. */
+async function proxyTo(ports: number[], scheme: 'http' | 'https' = 'http'): Promise<ProxyPort> {
+  const connections = new BackendConnections(host.timers);
+  const of = () => ({ endpoints: ports.map((port) => ({ host: loopback, port })), speaksHttp2: false, turn: 0 });
+  const proxy = new ProxyPort({ scheme, port: 80 }, { host, connections, pools: { of } });
+  opened.push(proxy, connections);
+  proxy.route([{ port: 80, hostname: '', routes }]);
+  await proxy.listen(loopback);
+  return proxy;
+}
+
+async function overHttp1({ boundPort: port }: ProxyPort, method = 'GET', body?: string): Promise<string> {
+  const headers = body ? { 'transfer-encoding': 'chunked' } : {};
+  const [response] = await once(http.request({ host: loopback, port, method, headers }).end(body), 'response');
+  return `${response.statusCode} ${await text(response)}`;
+}
+
+function streamTo(proxy: ProxyPort, headers: http2.OutgoingHttpHeaders, endStream = false) {
+  const session = http2.connect(`http://${loopback}:${proxy.boundPort}`);
+  opened.unshift({ close: () => session.destroy() });
+  return session.request(headers, { endStream });
+}
+
+async function overHttp2(proxy: ProxyPort, method = 'GET', body?: string): Promise<string> {
+  const stream = streamTo(proxy, { ':method': method }, !body).end(body);
+  const [headers] = await once(stream, 'response');
+  return `${headers[':status']} ${await text(stream)}`;
+}
+
+function sending(proxy: ProxyPort, bytes: string): net.Socket {
+  const socket = net.connect(proxy.boundPort, loopback);
+  socket.write(bytes);
+  return socket;
+}
+
+describe.each([
+  ['HTTP/1.1', overHttp1],
+  ['HTTP/2', overHttp2],
+])('a request in %s', (_, ask) => {
+  it('has its body passed both ways, whatever its method', async () => {
+    const proxy = await proxyTo([await echo()]);
+    const body = 'x'.repeat(1 << 20);
+    for (const method of ['POST', 'GET'])
+      expect((await ask(proxy, method, body)) === `200 ${method} ${body}`).toBe(true);
+    expect(await ask(proxy, 'HEAD')).toBe('200 ');
+  });
+
+  it('goes to the next endpoint, with its body, when one is gone', async () => {
+    const gone = net.createServer();
+    const proxy = await proxyTo([await listening(gone), await echo()]);
+    gone.close();
+    expect(await ask(proxy, 'POST', 'order')).toBe('200 POST order');
+  });
+
+  it('is sent a second time only where that does no harm', async () => {
+    const proxy = await proxyTo([await serving(({ socket }) => socket.destroy()), await echo()]);
+    expect(await ask(proxy)).toBe('200 GET ');
+    expect(await ask(proxy, 'POST')).toMatch(/^502/);
+  });
+
+  it('fails when its answer is cut off', async () => {
+    const port = await serving((_, response) => response.write('half', () => response.destroy()));
+    await expect(ask(await proxyTo([port]))).rejects.toThrow();
+  });
+
+  it('is told of no endpoints, of a circle, of an answer that is none, and of a late one', async () => {
+    const ports: number[] = [];
+    const proxy = await proxyTo(ports);
+    expect(await ask(proxy)).toMatch(/^503/);
+    ports[0] = proxy.boundPort;
+    expect(await ask(proxy)).toMatch(/^508/);
+    ports[0] = await serving(({ socket }) => socket.end('HTTP/1.1 099 Odd\r\n\r\n'));
+    expect(await ask(proxy)).toMatch(/^502/);
+    ports[0] = await serving(() => time.advance('1m'));
+    expect(await ask(proxy)).toMatch(/^504/);
+  });
+});
+
+it('ends the request of a client that has left', async () => {
+  const server = http.createServer();
+  const client = sending(await proxyTo([await listening(server)]), 'GET / HTTP/1.1\r\nhost: a\r\n\r\n');
+  const [, response] = await once(server, 'request');
+  client.destroy();
+  await once(response, 'close');
+});
+
+it.each(['nonsense', 'GET / HTTP/1.1\r\nhost: a/b', 'OPTIONS * HTTP/1.1\r\nhost: a'])('refuses %j', async (head) => {
+  expect(await text(sending(await proxyTo([]), `${head}\r\nconnection: close\r\n\r\n`))).toMatch(/^HTTP\/1.1 400/);
+});
+
+describe('an upgrade', () => {
+  const upgrade = 'GET / HTTP/1.1\r\nhost: a\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n';
+
+  it('joins client and endpoint', async () => {
+    const server = http.createServer().on('upgrade', (_, socket) => {
+      socket.write('HTTP/1.1 101 Yes\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\nfirst ');
+      socket.once('data', (bytes) => socket.end(bytes));
+    });
+    expect(await text(sending(await proxyTo([await listening(server)]), `${upgrade}ping`))).toMatch(
+      /^HTTP\/1.1 101.*\r\n\r\nfirst ping$/s,
+    );
+  });
+
+  it('that the endpoint refuses gets its answer, and nothing more is passed', async () => {
+    expect(await text(sending(await proxyTo([await echo()]), `${upgrade}PUT / HTTP/1.1\r\n\r\n`))).toMatch(
+      /^HTTP\/1.1 200.*GET $/s,
+    );
+  });
+});
+
+describe('a gRPC call', () => {
+  const called = async (handler: (stream: http2.ServerHttp2Stream) => void) =>
+    streamTo(await proxyTo([await listening(http2.createServer().on('stream', handler))]), grpc);
+
+  it('streams both ways and ends with its trailers', async () => {
+    const call = await called((stream) => {
+      stream.respond({}, { waitForTrailers: true });
+      stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' })).pipe(stream);
+    });
+    call.write('ping');
+    expect(String(await once(call, 'data'))).toBe('ping');
+    expect((await once(call.end(), 'trailers'))[0]['grpc-status']).toBe('0');
+  });
+
+  it('that fails at once ends with its headers', async () => {
+    const call = await called((stream) => stream.respond({ 'grpc-status': '5' }, { endStream: true }));
+    const [headers, flags] = await once(call, 'response');
+    expect([headers['grpc-status'], flags & http2.constants.NGHTTP2_FLAG_END_STREAM]).toEqual(['5', 1]);
+  });
+});
+
+it('shows each name its certificate, and a new one to new connections', async () => {
+  const authority = await CertificateAuthority.create('test');
+  const proxy = await proxyTo([await echo()], 'https');
+  const certificates = new Map<string, Certificate>();
+  const give = async (name: string, commonName: string) => {
+    const { certificate: cert, key } = await authority.issue({ commonName, names: [commonName] });
+    proxy.route([{ port: 443, hostname: '', routes, certificates: new Map(certificates.set(name, { cert, key })) }]);
+  };
+  const options = { host: loopback, port: proxy.boundPort, rejectUnauthorized: false };
+  const shown = async (servername: string) => {
+    const socket = tls.connect({ ...options, servername });
+    await once(socket, 'secureConnect');
+    const { CN } = socket.getPeerCertificate().subject;
+    socket.write('GET / HTTP/1.0\r\n\r\n');
+    expect(await text(socket)).toMatch(/^HTTP\/1.1 200/);
+    return CN;
+  };
+  await give('a.test', 'old');
+  await give('*.test', 'wild');
+  expect([await shown('a.test'), await shown('b.test')]).toEqual(['old', 'wild']);
+  await expect(shown('other')).rejects.toThrow();
+  const session = http2.connect('https://a.test', {
+    createConnection: () => tls.connect({ ...options, servername: 'a.test', ALPNProtocols: ['h2'] }),
+  });
+  await once(session, 'connect');
+  await give('a.test', 'new');
+  await give('', 'nameless');
+  expect([await shown('a.test'), await shown('')]).toEqual(['new', 'nameless']);
+  expect(await text(session.request())).toBe('GET ');
+  session.destroy();
+});
