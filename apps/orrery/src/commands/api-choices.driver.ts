@@ -34,12 +34,13 @@ function admissionChoice({ admission, apiFiles = {} }: UpOptions, logger: Logger
   return { admission: { ...admission, configuration: readAdmissionConfiguration(file, bytesOf, admission, warn) } };
 }
 
-function authenticationChoice({ apiFiles = {} }: UpOptions): Pick<ApiChoices, 'authentication'> {
+function authenticationChoice({ apiFiles = {}, nodeIps }: UpOptions): Pick<ApiChoices, 'authentication'> {
   const configuration = apiFiles['authentication-config'];
   const tokens = apiFiles['token-auth-file'];
-  if (configuration === undefined && tokens === undefined) return {};
+  if (configuration === undefined && tokens === undefined && nodeIps === undefined) return {};
   return {
     authentication: {
+      ...(nodeIps && { bootstrapTokens: true }),
       ...(configuration && { configuration: readAuthenticationConfiguration(bytesOf(configuration)) }),
       ...(tokens && { tokenFile: { path: tokens, content: textOf(tokens) } }),
     },
