@@ -5,6 +5,7 @@ import {
   frontProxyName,
   type KeyPair,
   kubeletClientName,
+  metricsServerUser,
   type ServerCertificates,
 } from '@orrery/service';
 
@@ -17,6 +18,8 @@ export interface CertificateNames {
   readonly nodes: Readonly<Record<string, readonly string[]>>;
   /** Of scheduler and controller manager, where they serve their metrics. */
   readonly monitoring?: readonly string[];
+  /** Of the metrics server, where it runs. */
+  readonly metricsServer?: readonly string[];
   /** Of storage, where it serves etcd's clients. */
   readonly etcd?: readonly string[];
   /** Of the NATS server, where there is one. */
@@ -65,6 +68,9 @@ export async function ensureClusterCertificates(
   const monitoring = names.monitoring
     ? await authority.ensure(known.monitoring, { commonName: 'kube-monitoring', names: names.monitoring })
     : known.monitoring;
+  const metricsServer =
+    names.metricsServer &&
+    (await authority.ensure(known.metricsServer, { commonName: metricsServerUser, names: names.metricsServer }));
   const all: ClusterCertificates = {
     authority: authority.keyPair,
     apiserver,
@@ -75,6 +81,7 @@ export async function ensureClusterCertificates(
     kubelets: { ...known.kubelets, ...Object.fromEntries(kubelets) },
     serviceAccountKey,
     ...(monitoring && { monitoring }),
+    ...(metricsServer && { metricsServer }),
     ...(etcd && { etcd }),
     ...(broker && { broker }),
   };

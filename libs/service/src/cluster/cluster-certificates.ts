@@ -18,6 +18,8 @@ export interface ClusterCertificates {
   readonly serviceAccountKey: string;
   /** With this scheduler and controller manager serve their metrics, where they do. */
   readonly monitoring?: KeyPair;
+  /** With this the metrics server serves and calls kubelets, where it runs. */
+  readonly metricsServer?: KeyPair;
   /** Of storage's etcd API, where it was asked for: an authority of its own, because whoever it signs may read and write everything. */
   readonly etcd?: ServerCertificates;
   /** Of the broker and all services, where they speak over a NATS server. */
@@ -35,3 +37,5 @@ export interface ServerCertificates {
 export const kubeletClientName = 'kube-apiserver-kubelet-client';
 /** The common name of `ClusterCertificates.frontProxy`. */
 export const frontProxyName = 'front-proxy-client';
+/** The common name of `ClusterCertificates.metricsServer`. */
+export const metricsServerUser = 'system:orrery-metrics-server';
