@@ -1,11 +1,22 @@
 import { EndpointSlice, keyOf, Node, type ObjectKey, Pod, Service } from '@orrery/api/objects';
 import type { Informers, Lister } from '@orrery/client';
-import { done, type Outcome, type ReconcileContext, Reconciler, SelectedPods, watch } from '@orrery/controller';
+import {
+  done,
+  type Outcome,
+  type ReconcileContext,
+  Reconciler,
+  requeueAfter,
+  SelectedPods,
+  watch,
+} from '@orrery/controller';
 import { managedBy, managedByLabel, planEndpointSlices, serviceNameLabel } from './plan-endpoint-slices.ts';
 import { familiesOf, type ServiceEndpoint, serviceEndpoint } from './service-endpoint.ts';
 import { hasEndpoints, podsOfService, servicesOfPod } from './services-of-pod.ts';
+import { balancesZones, withZoneHints } from './zone-balance.ts';
 
 const serviceIndex = 'service of managed slice';
+/** Few services depend on the sizes of zones, so those look again instead of all watching the nodes. */
+const zoneCheckMs = 30_000;
 
 /** Lists the pods behind each service with a selector. */
 @Reconciler({
@@ -44,13 +55,17 @@ export class EndpointSliceReconciler {
       if (!signal.aborted)
         await api.delete(EndpointSlice, keyOf(slice), { preconditions: { uid: slice.metadata.uid } });
     }
-    return done();
+    return balancesZones(service) ? requeueAfter(zoneCheckMs) : done();
   }
 
   private endpointsOf(service: Service): ServiceEndpoint[] {
-    return podsOfService(service, this.pods).flatMap((pod) => {
-      const node = this.nodes.get({ namespace: '', name: pod.spec.nodeName ?? '' });
-      return familiesOf(service).flatMap((family) => serviceEndpoint(service, pod, node, family) ?? []);
+    const pods = podsOfService(service, this.pods);
+    return familiesOf(service).flatMap((family) => {
+      const endpoints = pods.flatMap((pod) => {
+        const node = this.nodes.get({ namespace: '', name: pod.spec.nodeName ?? '' });
+        return serviceEndpoint(service, pod, node, family) ?? [];
+      });
+      return balancesZones(service) ? withZoneHints(endpoints, this.nodes.list()) : endpoints;
     });
   }
 }
