@@ -1,6 +1,6 @@
 import { createSocket } from 'node:dgram';
 import { Resolver } from 'node:dns/promises';
-import { once } from 'node:events';
+import { on, once } from 'node:events';
 import { connect } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -128,6 +128,22 @@ describe('names of the cluster', () => {
     await expect(client().resolve(name, type)).rejects.toMatchObject({ code });
   });
 
+  it('follow a change at once, however often they were asked for', async () => {
+    const ask = () =>
+      client()
+        .resolve4(`late.${svc}`)
+        .catch(({ code }) => code);
+    const questions = [{ name: `late.${svc}`, type: 'A' as const }];
+    const plainly = async () =>
+      packet.streamDecode(await buffer(connect(tcpPort, '127.0.0.1').end(packet.streamEncode({ questions })))).answers
+        ?.length;
+    expect([await ask(), await plainly()]).toEqual(['ENOTFOUND', 0]);
+    await createHeadless('late', [{ addresses: ['10.244.0.9'] }]);
+    expect([await ask(), await plainly()]).toEqual([['10.244.0.9'], 1]);
+    await write(cluster.api.delete(EndpointSlice, { namespace: 'default', name: 'late' }));
+    expect([await ask(), await plainly()]).toEqual(['ENOTFOUND', 0]);
+  });
+
   it('come cut short over UDP and whole over TCP', async () => {
     await createHeadless(
       'many',
@@ -179,6 +195,32 @@ describe('other names', () => {
     }
     expect(times).toEqual([20, 8, 20]);
     expect(outside.asked.filter((name) => name === 'kept.test')).toHaveLength(2);
+  });
+
+  it('do not hold up 10,000 questions for the cluster while their resolver is silent', async () => {
+    await using silent = createSocket('udp4');
+    await using socket = createSocket('udp4');
+    await once(silent.bind(0, '127.0.0.1'), 'listening');
+    const stubDomains = JSON.stringify({
+      'office.test': [office.address],
+      dead: [`127.0.0.1:${silent.address().port}`],
+    });
+    await write(cluster.api.patch(ConfigMap, kubeDns, { type: 'merge', body: { data: { stubDomains } } }));
+    const ask = (id: number, name: string) =>
+      socket.send(packet.encode({ id, questions: [{ name, type: 'A' }] }), udpPort, '127.0.0.1');
+    let [answered, failed] = [0, 0];
+    ask(0, `web.${svc}`);
+    for await (const [reply] of on(socket, 'message')) {
+      if (reply.readUInt16BE(6) === 0) failed++;
+      else if (reply.readUInt16BE(0) !== answered || ++answered === 10_000) break;
+      else {
+        if (answered <= 600) ask(answered, `${answered}.dead`);
+        ask(answered, `web.${svc}`);
+      }
+    }
+    // 500 wait for the resolver; the others are turned away.
+    expect([answered, failed]).toEqual([10_000, 100]);
+    await cluster.time.advance('3s');
   });
 
   it('keep their resolvers when the ConfigMap is wrong', async () => {

@@ -40,8 +40,12 @@ export class ClusterDns {
     await startup.run(settings.onChange(({ current }) => forwarder.configure(current?.data ?? {})));
     await startup.run(server);
     await startup.run(publishing);
-    await startup.run(services.onChange(() => publishing.request()));
-    await startup.run(slices.onChange(() => publishing.request()));
+    const changed = (): void => {
+      responder.kept.clear();
+      publishing.request();
+    };
+    await startup.run(services.onChange(changed));
+    await startup.run(slices.onChange(changed));
     publishing.request();
     // A refusal is logged and tried again. It does not hold up the start: its cause may be a webhook whose pod is still to run.
     await publishing.settled();

@@ -43,11 +43,18 @@ export class DnsServer {
   }
 
   private async openUdp(): Promise<UdpSocket> {
-    const socket = createSocket({ type: 'udp4', recvBufferSize: receiveBufferBytes });
+    const socket = createSocket({
+      type: 'udp4',
+      recvBufferSize: receiveBufferBytes,
+      // Clients have addresses, not names: Node's own look-up would check and defer each reply.
+      lookup: (address, _, found) => found(null, address, 4),
+    });
     socket.on('message', (message, client) => this.answerDatagram(socket, message, client).catch(this.lost));
     socket.on('error', this.lost);
     try {
-      await once(socket.bind(0, this.bindAddress), 'listening');
+      const listening = once(socket, 'listening');
+      socket.bind(0, this.bindAddress);
+      await listening;
     } catch (error) {
       socket.close();
       throw error;

@@ -5,6 +5,7 @@ import { codeOf, codes, flags, headerBytes } from '../messages/message-layout.ts
 import { decoded, type Query, readQuery, type Transport, withName } from '../messages/query.ts';
 import { type Reply, replyHeader, writeReply } from '../messages/reply.ts';
 import type { ClusterZone } from '../zone/cluster-zone.ts';
+import { ZoneReplies } from './zone-replies.ts';
 
 /** ExternalName services may name each other, also in a circle. */
 const aliasesMax = 8;
@@ -13,6 +14,8 @@ const targetsMax = 32;
 
 /** Turns a query into its reply: from the cluster's zone, or from other servers. */
 export class Responder {
+  readonly kept = new ZoneReplies();
+
   constructor(
     private readonly zone: ClusterZone,
     private readonly forwarder: Forwarder,
@@ -22,15 +25,21 @@ export class Responder {
   /** `undefined` for a message that is no query: two servers must not answer each other's replies for ever. */
   async respond(message: Buffer, transport: Transport): Promise<Buffer | undefined> {
     if (message.length < headerBytes || message.readUInt16BE(2) & flags.reply) return undefined;
+    const kept = this.kept.get(message, transport);
+    if (kept) return kept;
     const query = readQuery(message, transport);
     if (typeof query === 'number') return replyHeader(message, query);
-    const own = await this.fromZone(query, 0);
-    if (own) return writeReply(query, own);
-    return (await this.forwarder.forward(query)) ?? writeReply(query, { code: codes.serverFailure });
+    const own = this.fromZone(query, 0);
+    if (!own) return (await this.forwarder.forward(query)) ?? writeReply(query, { code: codes.serverFailure });
+    if (own instanceof Promise) return writeReply(query, await own);
+    const reply = writeReply(query, own);
+    // Several answers come in another order each time.
+    if ((own.answers?.length ?? 0) <= 1) this.kept.put(message, transport, reply);
+    return reply;
   }
 
-  /** `undefined` for a name outside the cluster. */
-  private async fromZone(query: Query, aliases: number): Promise<Reply | undefined> {
+  /** `undefined` for a name outside the cluster; a promise for an alias, which may lead there. */
+  private fromZone(query: Query, aliases: number): Reply | Promise<Reply> | undefined {
     const records = this.zone.lookUp(query.name);
     if (records === 'foreign') return undefined;
     const authorities = [this.zone.authority];
