@@ -375,7 +375,13 @@ export const rules: readonly Rule[] = [
     holds: 'no',
     how: 'Containers run without a profile, also where the pod asks for one.',
   },
-  { ids: ['4.3.1'], name: 'metrics not open to others', holds: 'yes', how: 'It has no port.', test: ports },
+  {
+    ids: ['4.3.1'],
+    name: 'metrics not open to others',
+    holds: 'yes',
+    how: 'Its metrics port listens on loopback only.',
+    test: ['test/network/proxy-modes.long.machine.test.ts', 'serves its metrics on loopback only'],
+  },
 ];
 
 export const pointlessRules: readonly PointlessRules[] = [
