@@ -63,7 +63,7 @@ export class OrreryCluster implements AsyncDisposable {
     return Inspector.attach(this.processId(unit), this.inspectorPort);
   }
 
-  private processId(unit: string): number {
+  processId(unit: string): number {
     const records = JSON.parse(readFileSync(join(this.folder, 'run/processes.json'), 'utf8')) as Record<
       string,
       { processId: number }

@@ -1,0 +1,59 @@
+import { spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { buildImage, busyboxFiles } from '@orrery/container-runtime';
+import { runProgram, Server } from '../cluster/child-process.ts';
+
+const pauseImage = 'orrery.local/pause:1';
+
+/** Runs in namespaces of its own: all processes and mounts go with it, and the kubelet cannot set the machine's kernel parameters. */
+const script = `cd "$0"
+for folder in /run /var/lib /var/log; do mount -t tmpfs none $folder; done
+for folder in /proc/sys/vm /proc/sys/kernel; do mount -o bind,ro $folder $folder; done
+containerd --config containerd.toml &
+for archive in images/*.tar; do ctr -n k8s.io images import "$archive"; done
+kubelet --config kubelet.json --kubeconfig kubeconfig --hostname-override node-1 --root-dir "$0/kubelet" & wait $!`;
+
+export function missingNodePrograms(): string[] {
+  return ['kubelet', 'containerd', 'ctr'].filter((program) => spawnSync(program, ['--version']).error);
+}
+
+/** Upstream's kubelet on containerd as `node-1` of the cluster in `folder`, which has neither kubelet nor runtime. */
+export async function startUpstreamNode(folder: string): Promise<AsyncDisposable> {
+  writeFileSync(
+    join(folder, 'images/pause.tar'),
+    buildImage({ reference: pauseImage, files: await busyboxFiles(), command: ['sleep', '86400'] }),
+  );
+  writeFileSync(
+    join(folder, 'containerd.toml'),
+    `version = 2
+root = "${folder}/containerd"
+disabled_plugins = ["io.containerd.internal.v1.opt"]
+[plugins."io.containerd.grpc.v1.cri"]
+sandbox_image = "${pauseImage}"
+restrict_oom_score_adj = true
+cni = { bin_dir = "/usr/lib/cni", conf_dir = "${folder}/nodes/node-1/cni" }`,
+  );
+  const configuration = {
+    apiVersion: 'kubelet.config.k8s.io/v1beta1',
+    kind: 'KubeletConfiguration',
+    enableServer: false,
+    healthzPort: 0,
+    failSwapOn: false,
+    failCgroupV1: false,
+    makeIPTablesUtilChains: false,
+    // It would otherwise take /kubepods for its own. This spares it work that ours does.
+    cgroupsPerQOS: false,
+    enforceNodeAllocatable: [],
+    featureGates: { KubeletInUserNamespace: true },
+  };
+  writeFileSync(join(folder, 'kubelet.json'), JSON.stringify(configuration));
+  const node = new Server('unshare', ['--pid', '--kill-child', '--mount-proc', 'sh', '-ec', script, folder]).silence();
+  return {
+    async [Symbol.asyncDispose]() {
+      node.child.kill('SIGKILL');
+      await node[Symbol.asyncDispose]();
+      await runProgram('sh', ['-c', 'sleep 2; cd /sys/fs/cgroup; rmdir */k8s.io/*/ */k8s.io k8s.io/*/ k8s.io; true']);
+    },
+  };
+}
