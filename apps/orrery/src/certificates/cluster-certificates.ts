@@ -18,8 +18,7 @@ export interface CertificateNames {
   readonly nodes: Readonly<Record<string, readonly string[]>>;
   /** Of scheduler and controller manager, where they serve their metrics. */
   readonly monitoring?: readonly string[];
-  /** Of the metrics server, where it runs. */
-  readonly metricsServer?: readonly string[];
+  readonly hasMetricsServer?: boolean;
   /** Of storage, where it serves etcd's clients. */
   readonly etcd?: readonly string[];
   /** Of the NATS server, where there is one. */
@@ -69,8 +68,7 @@ export async function ensureClusterCertificates(
     ? await authority.ensure(known.monitoring, { commonName: 'kube-monitoring', names: names.monitoring })
     : known.monitoring;
   const metricsServer =
-    names.metricsServer &&
-    (await authority.ensure(known.metricsServer, { commonName: metricsServerUser, names: names.metricsServer }));
+    names.hasMetricsServer && (await authority.ensure(known.metricsServer, { commonName: metricsServerUser }));
   const all: ClusterCertificates = {
     authority: authority.keyPair,
     apiserver,

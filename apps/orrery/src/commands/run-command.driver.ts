@@ -197,7 +197,7 @@ function certificateNames(
       monitoring: [...new Set(['localhost', '127.0.0.1', address, ...machineNames()])],
     }),
     nodes: Object.fromEntries(nodes.map((node) => [node, ['127.0.0.1', hosts?.[node]?.address ?? address]])),
-    ...(options.containers === 'runc' && { metricsServer: [gatewayIp] }),
+    ...(options.containers === 'runc' && { hasMetricsServer: true }),
     ...(options.etcdPort !== undefined && { etcd: etcdServerNames }),
     ...(options.bus === 'nats' && { broker: ['localhost', '127.0.0.1'] }),
   };
