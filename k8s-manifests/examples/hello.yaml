@@ -74,3 +74,20 @@ spec:
   - name: http
     port: 80
     targetPort: http
+---
+# The way in from outside: `kubectl get ingress hello` shows its address.
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata:
+  name: hello
+spec:
+  rules:
+  - http:
+      paths:
+      - path: /
+        pathType: Prefix
+        backend:
+          service:
+            name: hello
+            port:
+              name: http

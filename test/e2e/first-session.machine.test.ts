@@ -18,7 +18,7 @@ const cluster = new CommandLineCluster();
 
 describe('the first session, with real containers', () => {
   beforeAll(async () => {
-    await cluster.up('--containers', 'runc');
+    await cluster.up('--containers', 'runc', '--nodes', '3');
   }, 120_000);
   afterAll(() => cluster.remove(), 120_000);
 
@@ -40,8 +40,9 @@ describe('the first session, with real containers', () => {
         return names.split(' ').filter(Boolean);
       };
       let address = '';
-      const curl = async (): Promise<string> =>
-        succeeded(await run('curl', ['--silent', '--show-error', '--max-time', '5', `http://${address}/`]));
+      let ingress = '';
+      const curl = async (host = address): Promise<string> =>
+        succeeded(await run('curl', ['--silent', '--show-error', '--fail', '--max-time', '5', `http://${host}/`]));
 
       /** The first answer of that version; old pods may answer a little longer than a rollout lasts. */
       const answerOf = async (version: string): Promise<string> => {
@@ -52,7 +53,7 @@ describe('the first session, with real containers', () => {
 
       it('sees the cluster', async () => {
         expect(await kubectl('version')).toMatch(/v?1\.36|Minor:"36"/);
-        expect(await kubectl('get', 'nodes', '-o', 'wide')).toMatch(/node-1 +Ready /);
+        expect(await kubectl('get', 'nodes', '-o', 'wide')).toMatch(/node-1 +Ready .*node-2 +Ready .*node-3 +Ready /s);
         expect(await kubectl('get', '--raw', '/readyz')).toContain('ok');
       });
 
@@ -75,6 +76,12 @@ describe('the first session, with real containers', () => {
           answered.add(/Hello from (\S+) \(hello:1\)/.exec(await curl())?.[1] ?? 'nobody');
         }
         expect([...answered].sort()).toEqual(expected);
+      });
+
+      it('is answered by name in a pod, and through the ingress on the machine', async () => {
+        expect(await kubectl('exec', 'deploy/hello', '--', 'curl', '-s', 'http://hello')).toContain('(hello:1)');
+        ingress = await kubectl('get', 'ingress', 'hello', '-o', 'jsonpath={..ip}');
+        expect(await curl(ingress)).toContain('(hello:1)');
       });
 
       it('reads logs and runs commands', async () => {
@@ -107,7 +114,7 @@ describe('the first session, with real containers', () => {
         const client = (async () => {
           while (rolling) {
             requests += 1;
-            await curl().catch((error: unknown) => errors.push(String(error)));
+            await curl(requests % 2 === 0 ? address : ingress).catch((error: unknown) => errors.push(String(error)));
           }
         })();
         try {
@@ -171,7 +178,7 @@ describe('the first session, with real containers', () => {
       await kubectl('set', 'image', 'daemonset/agent', 'web=orrery.local/hello:2');
       await kubectl('rollout', 'status', 'daemonset/agent', '--timeout=60s');
       const images = 'jsonpath={.items[*].status.containerStatuses[*].image}';
-      expect(await kubectl('get', 'pods', '-l', 'app=agent', '-o', images)).toBe('orrery.local/hello:2');
+      expect(await kubectl('get', 'pods', '-l', 'app=agent', '-o', images)).toMatch(/^(orrery.local\/hello:2 ?){3}$/);
     });
 
     it('a Job tells each pod its index', async () => {

@@ -1,9 +1,24 @@
+import { crc32 } from 'node:zlib';
 import { buildImage, busyboxFiles, storeArchive } from '@orrery/container-runtime';
+import { FileDisk } from '@orrery/runtime';
 import type { ClusterLayout } from '../cluster-plan/cluster-layout.ts';
 import { helloImages } from '../example-images/hello-images.ts';
+import { machineProgramFiles } from '../example-images/machine-program.driver.ts';
 
-/** The images of the example, from the machine's own busybox, so that the first session needs no registry. */
+/** Beside the archives: what they were built from. */
+const stampFile = 'hello.stamp';
+
+/** The images of the example, from the machine's own busybox and curl, so that the first session needs no registry. */
 export async function ensureExampleImages(layout: ClusterLayout): Promise<void> {
-  const files = await busyboxFiles();
-  for (const recipe of helloImages(files)) await storeArchive(buildImage(recipe), recipe.reference, layout.archives);
+  const [busybox, curl] = await Promise.all([busyboxFiles(), machineProgramFiles('/usr/bin/curl')]);
+  const programs = { ...busybox, ...curl };
+  const sums = Object.values(programs).flatMap((file) => ('content' in file ? crc32(file.content) : []));
+  const stamp = Buffer.from(JSON.stringify([sums, helloImages({})]));
+  const folder = new FileDisk(layout.archives);
+  const before = await folder.readFile(stampFile);
+  if (before && stamp.equals(before)) return;
+  await Promise.all(
+    helloImages(programs).map((recipe) => storeArchive(buildImage(recipe), recipe.reference, layout.archives)),
+  );
+  await folder.writeFile(stampFile, stamp);
 }

@@ -13,12 +13,13 @@ trap 'kill $!' TERM
 wait $!
 `;
 
-/** The two versions of the image in `k8s-manifests/examples/hello.yaml`, made from the files of a busybox. */
-export function helloImages(busybox: Readonly<Record<string, ImageFile>>): ImageRecipe[] {
+/** The two versions of the image in `k8s-manifests/examples/hello.yaml`, made from the files of a busybox and other programs. */
+export function helloImages(programs: Readonly<Record<string, ImageFile>>): ImageRecipe[] {
   return [1, 2].map((version) => ({
     reference: `orrery.local/hello:${version}`,
-    files: { ...busybox, '/bin/hello': { content: startScript(version), mode: 0o755 } },
+    files: { ...programs, '/bin/hello': { content: startScript(version), mode: 0o755 } },
     entrypoint: ['/bin/hello'],
+    isCompressed: false,
     env: { PATH: '/bin' },
   }));
 }
