@@ -48,6 +48,28 @@ export class NodePods {
     return pod;
   }
 
+  /** The pod's status after that time. */
+  async statusAfter(time: string, name: string): Promise<Pod['status']> {
+    await this.cluster.time.advance(time);
+    return (await this.existing(name)).status;
+  }
+
+  /** Without a grace period. */
+  async deleteAll(): Promise<void> {
+    const { api, time } = this.cluster;
+    for (const { metadata } of (await this.cluster.settle(api.list(Pod))).items) {
+      await this.cluster.settle(
+        api.delete(Pod, { namespace: 'default', name: metadata.name }, { gracePeriodSeconds: 0 }),
+      );
+    }
+    await time.advance('1s');
+  }
+
+  async restartKubelet(): Promise<void> {
+    await this.cluster.crash('kubelet-node-1');
+    await this.cluster.start('kubelet-node-1');
+  }
+
   /** `<type> <reason> <message>` of the events of one pod. */
   async events(name: string): Promise<string[]> {
     const { items } = await this.cluster.settle(this.cluster.api.list(Event));
@@ -55,4 +77,18 @@ export class NodePods {
       .filter(({ involvedObject }) => involvedObject.name === name)
       .map(({ type, reason, message }) => `${type} ${reason} ${message}`);
   }
+}
+
+export const nodeKey = { namespace: '', name: 'node-1' };
+
+/** Annotations that script simulated containers, from keys such as `web.exit-after`. */
+export function script(keys: Record<string, string | number>): Record<string, string> {
+  return Object.fromEntries(Object.entries(keys).map(([key, value]) => [`simulation.orrery.dev/${key}`, `${value}`]));
+}
+
+export function conditionOf<T extends { type: string }>(
+  status: { conditions?: T[] } | undefined,
+  type: string,
+): T | undefined {
+  return status?.conditions?.find((condition) => condition.type === type);
 }

@@ -2,16 +2,19 @@ import { Node, Pod, Service } from '@orrery/api/objects';
 import type { Bus, Subjects } from '@orrery/bus';
 import { ApiEventRecorder, clusterSource, createInformers, type Informers } from '@orrery/client';
 import type { Cri } from '@orrery/cri';
+import { MemoryPluginSockets } from '@orrery/grpc/plugins';
 import type { Host } from '@orrery/runtime';
 import { type CertificateHolder, type HealthCheck, Startup } from '@orrery/service';
 import { cgroupDriverOf } from './cgroups/cgroup-driver.ts';
 import { PodCgroups } from './cgroups/pod-cgroups.ts';
 import { readNodePolicy } from './configuration/node-policy.ts';
 import { PodRuntime } from './cri/pod-runtime.ts';
+import { startEquipment } from './devices/start-equipment.ts';
 import { PodEvents } from './events/pod-events.ts';
-import { ImagePuller } from './images/image-puller.ts';
+import { ConsumptionMeter } from './eviction/consumption-meter.ts';
+import { Evictions } from './eviction/evictions.ts';
 import type { KubeletConfig, KubeletHttpsConfig } from './kubelet-config.ts';
-import type { Machine } from './node/machine.ts';
+import { type Machine, simulatedMachine } from './node/machine.ts';
 import { nodeAllocatable } from './node/node-allocatable.ts';
 import { NodeLease } from './node/node-lease.ts';
 import { NodeRegistration } from './node/node-registration.ts';
@@ -24,13 +27,19 @@ import { NodeRequests } from './pod-workers/node-requests.ts';
 import { PodWorkers } from './pod-workers/pod-workers.ts';
 import { StatusWriter } from './pod-workers/status-writer.ts';
 import type { ProbeNetwork } from './probes/probe-network.ts';
+import { withNodeSecurity } from './resources/node-security.ts';
 import { bytesOf } from './resources/resource-amount.ts';
 import { ClientAccess } from './server/client-access.ts';
 import { KubeletApi } from './server/kubelet-api.ts';
 import { kubeletConfiguration } from './server/kubelet-configuration.ts';
 import type { KubeletServer } from './server/kubelet-server.driver.ts';
+import { GracefulShutdown } from './shutdown/graceful-shutdown.ts';
+import { logindNotice } from './shutdown/logind-notice.ts';
+import { simulatedShutdownNotice } from './shutdown/shutdown-notice.ts';
 import { NodeStats } from './stats/node-stats.ts';
 import { ProbeMetrics } from './stats/probe-metrics.ts';
+import { UsageReader } from './stats/usage-reader.ts';
+import { startUpkeep } from './upkeep/node-upkeep.ts';
 import { CachedObjects } from './volumes/cached-objects.ts';
 import { ClaimedVolumes } from './volumes/claimed-volumes.ts';
 import { PodFolders } from './volumes/pod-folders.ts';
@@ -113,7 +122,7 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
     const services = informers.for(Service);
     const node = informers.for(Node, { fieldSelector: `metadata.name=${config.nodeName}` });
     const cri = await startup.open(
-      () => config.cri.connect(),
+      async () => withNodeSecurity(await config.cri.connect(), config),
       (connection) => connection.close(),
     );
     const machine = config.machine ?? (await hostMachine(config.folder));
@@ -130,6 +139,22 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
     const objects = new CachedObjects(api, host.clock);
     const folders = new PodFolders(config.folder);
     const tokens = new ServiceAccountTokens(api, host.clock);
+    const state = initialNodeState();
+    const sockets = new MemoryPluginSockets();
+    const equipment = await startEquipment(startup, {
+      api,
+      cri,
+      events,
+      folders,
+      host,
+      policy,
+      state,
+      machine,
+      sockets,
+      volumeDriver: config.volumes,
+      nodeName: config.nodeName,
+    });
+    const upkeep = await startUpkeep({ config, host, cri, events, objects, startup });
     const context: NodeContext = {
       host,
       api,
@@ -137,7 +162,7 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
       cri,
       runtime: new PodRuntime(cri),
       runtimeName: runtimeVersion.name,
-      images: new ImagePuller(cri, host.clock, events),
+      images: upkeep.puller,
       volumes: new PodVolumes(config.volumes, folders, objects, tokens, new ClaimedVolumes(api)),
       volumeDriver: config.volumes,
       folders,
@@ -158,7 +183,9 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
       nodeIp: config.nodeIp,
       nodeIpv6: config.nodeIpv6,
       policy,
-      state: initialNodeState(),
+      state,
+      hardware: equipment.hardware,
+      claimedDevices: equipment.claimedDevices,
       requests,
       cgroups: new PodCgroups({ tree, root: config.cgroupRoot, driver, policy, capacity, allocatable, requests }),
       machineHosts: facts.hosts,
@@ -204,9 +231,31 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
     const lease = new NodeLease(host, api, config.nodeName, config.leaseIntervalMs ?? 10_000, () => registration.node);
     const podCidr: PodCidrHandover = new PodCidrHandover(node, cri, host.logger, () => registration.refresh());
     this.kubeletApi = kubeletApi;
+    equipment.plugins.changed = () => {
+      registration.refresh();
+      for (const uid of context.hardware.holders()) workers.wake(uid);
+    };
     await startup.run(podCidr);
     await Promise.all([startup.run(registration), startup.run(statuses), startup.run(workers)]);
     await startup.run(lease);
+    const usage = new UsageReader(source);
+    const meter = new ConsumptionMeter(context, machine, () => usage.read(), capacity);
+    await startup.run(
+      new Evictions(context, {
+        meter,
+        pods,
+        workers,
+        registration,
+        removeUnusedImages: () => upkeep.collector.removeUnused(),
+      }),
+    );
+    if (policy.shutdownStages.length > 0) {
+      const notice =
+        machine !== simulatedMachine && host.processes
+          ? logindNotice(host.processes, host.logger)
+          : simulatedShutdownNotice(node);
+      await startup.run(new GracefulShutdown(context, workers, registration, notice));
+    }
     this.hasStarted = true;
   }
 

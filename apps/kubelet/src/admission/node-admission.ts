@@ -21,6 +21,10 @@ export class NodeAdmission {
 
   /** Undefined: the pod is taken. One that fits is booked before the call returns, so that pods are served in the order of their arrival. */
   async admit(pod: Pod): Promise<PodFailure | undefined> {
+    return (await this.findRoom(pod)) ?? this.context.hardware.assign(pod);
+  }
+
+  private async findRoom(pod: Pod): Promise<PodFailure | undefined> {
     const { api, state, policy, sandbox } = this.context;
     const forbidden = sysctlProblem(pod, policy.allowedUnsafeSysctls);
     const refusal = forbidden

@@ -2,7 +2,9 @@ import { type Amounts, addAmounts, Quantity, type Taint } from '@orrery/api/obje
 import type { Milliseconds } from '@orrery/runtime';
 import { sysctlNamespace } from '../admission/sysctls.ts';
 import { type EvictionPolicy, readEvictionPolicy } from '../eviction/eviction-policy.ts';
+import { type HardwarePolicy, readHardwarePolicy } from '../hardware/hardware-policy.ts';
 import { type BackOffLimits, crashLoopLimits } from '../pod-lifecycle/restart-back-off.ts';
+import { readShutdownStages, type ShutdownStage } from '../shutdown/shutdown-stages.ts';
 import { ConfigurationFields } from './configuration-fields.ts';
 
 /** How a node treats its pods: the fields of upstream's `KubeletConfiguration` on that subject, checked and with defaults. */
@@ -23,16 +25,25 @@ export interface NodePolicy {
   readonly staticPodPath: string | undefined;
   readonly fileCheckIntervalMs: Milliseconds;
   readonly eviction: EvictionPolicy;
+  readonly hardware: HardwarePolicy;
+  readonly shutdownStages: readonly ShutdownStage[];
 }
 
 /** Throws `ConfigurationError`. Fields on other subjects are left to their readers. */
 export function readNodePolicy(document: Readonly<Record<string, unknown>> = {}): NodePolicy {
   const fields = new ConfigurationFields(document);
   fields.choice('kind', ['KubeletConfiguration']);
+  const reserved = new Map(
+    addAmounts(reservation(fields.object('kubeReserved')), reservation(fields.object('systemReserved'))),
+  );
+  const hardware = readHardwarePolicy(fields, reserved);
+  if (hardware.reservedCpus.length > 0) reserved.set('cpu', Quantity.of(hardware.reservedCpus.length));
   return {
     maxPods: fields.integer('maxPods') || undefined,
     podPidsLimit: Math.max(0, fields.integer('podPidsLimit', -1) ?? 0),
-    reserved: addAmounts(reservation(fields.object('kubeReserved')), reservation(fields.object('systemReserved'))),
+    reserved,
+    hardware,
+    shutdownStages: readShutdownStages(fields),
     cgroupDriver: fields.choice('cgroupDriver', ['cgroupfs', 'systemd']),
     singleProcessOomKill: fields.flag('singleProcessOOMKill') ?? false,
     allowedUnsafeSysctls: unsafeSysctls(fields),

@@ -3,6 +3,9 @@ import { arch, availableParallelism, platform, release, totalmem, uptime } from 
 import { Quantity } from '@orrery/api/objects';
 import { interfaceCounters } from '@orrery/runtime';
 import { HostCgroups } from '../cgroups/host-cgroups.driver.ts';
+import { folderUse, hostSupplies } from '../eviction/host-supplies.driver.ts';
+import type { Supplies } from '../eviction/pod-consumption.ts';
+import { hostTopology } from '../hardware/host-topology.driver.ts';
 import type { Machine, MachineFacts, MachineUsage } from './machine.ts';
 
 /** Linux counts processor time in hundredths of a second, whatever its clock does. */
@@ -12,6 +15,9 @@ const goArchitectures: Readonly<Record<string, string>> = { x64: 'amd64', ia32: 
 
 /** The machine that this process runs on. */
 export class HostMachine implements Machine {
+  readonly folderUse = folderUse;
+  readonly topology = hostTopology;
+
   /** `folder`: on the disk whose size is the node's ephemeral storage. */
   constructor(private readonly folder: string) {}
 
@@ -32,6 +38,10 @@ export class HostMachine implements Machine {
       resolvConf: await resolvConfForPods(),
       hosts: await textOf('/etc/hosts'),
     };
+  }
+
+  supplies(imageFolder: string | undefined): Promise<Supplies> {
+    return hostSupplies(this.folder, imageFolder);
   }
 
   cgroups(): Promise<HostCgroups> {

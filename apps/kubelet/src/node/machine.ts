@@ -1,5 +1,7 @@
 import type { InterfaceCounters, Milliseconds } from '@orrery/runtime';
 import type { CgroupTree } from '../cgroups/cgroup-files.ts';
+import type { Supplies } from '../eviction/pod-consumption.ts';
+import type { NumaNode } from '../hardware/stock.ts';
 
 /** Facts about the machine that a node reports of itself. */
 export interface Machine {
@@ -7,6 +9,16 @@ export interface Machine {
   /** Absent where the machine does not exist: then its pods are all that uses anything. */
   usage?(): Promise<MachineUsage>;
   cgroups?(): Promise<CgroupTree>;
+  /** `imageFolder`: on the disk that holds images, where that may be another than the node's. */
+  supplies?(imageFolder: string | undefined): Promise<Supplies>;
+  folderUse?(path: string): Promise<FolderUse>;
+  /** Needed where CPUs or memory are pinned. */
+  topology?(): Promise<readonly NumaNode[]>;
+}
+
+export interface FolderUse {
+  readonly bytes: number;
+  readonly inodes: number;
 }
 
 /** What everything on the machine uses together. */
@@ -45,6 +57,8 @@ export interface MachineFacts {
 
 /** The machine of a simulated node: the same for all, so that runs repeat. */
 export const simulatedMachine: Machine = {
+  topology: async () =>
+    [0, 1].map((id) => ({ id, memoryBytes: 16 * 1024 ** 3, cores: [4 * id, 4 * id + 2].map((cpu) => [cpu, cpu + 1]) })),
   facts: async () => ({
     cpus: 8,
     memoryBytes: 32 * 1024 ** 3,

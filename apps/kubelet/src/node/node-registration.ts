@@ -1,5 +1,5 @@
 import { isAlreadyExists, isNotFound, Node, type NodeStatus, type Taint } from '@orrery/api/objects';
-import type { ApiClient, EventRecorder, Lister } from '@orrery/client';
+import type { ApiClient, EventRecorder, EventType, Lister } from '@orrery/client';
 import type { Cri } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import { formatTime, type Host, type Milliseconds, type Timer } from '@orrery/runtime';
@@ -74,6 +74,10 @@ export class NodeRegistration {
   /** The Node object as last seen. */
   get node(): Node | undefined {
     return this.current;
+  }
+
+  event(type: EventType, reason: string, message: string): void {
+    if (this.current) this.events.event(this.current, type, reason, message);
   }
 
   private async sync(): Promise<void> {
@@ -200,8 +204,7 @@ export class NodeRegistration {
   }
 
   private tell(word: string): void {
-    if (!this.current) return;
-    this.events.event(this.current, 'Normal', word, `Node ${this.options.nodeName} status is now: ${word}`);
+    this.event('Normal', word, `Node ${this.options.nodeName} status is now: ${word}`);
   }
 }
 

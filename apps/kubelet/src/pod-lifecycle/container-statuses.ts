@@ -1,4 +1,4 @@
-import type { Container, ContainerState, ContainerStatus, Pod } from '@orrery/api/objects';
+import type { Container, ContainerState, ContainerStatus, Pod, ResourceStatus } from '@orrery/api/objects';
 import { formatTime } from '@orrery/runtime';
 import { type ProbeVerdicts, runsLost } from './plan-pod.ts';
 import { ephemeralContainersOf, findStatus, initContainersOf, isSidecar, shouldRestart } from './pod-shape.ts';
@@ -21,6 +21,8 @@ export interface ContainerStatusInput {
   /** Prefix of container ids: the runtime's name. */
   readonly runtimeName: string;
   readonly initialized: boolean;
+  /** By container name. */
+  readonly deviceHealth?: (container: string) => ResourceStatus[];
   /** The pod's spec has a size that running containers may not have yet. */
   readonly isResizing?: boolean;
   /** The runtime can make mounts read-only with all that is mounted below them. */
@@ -127,6 +129,7 @@ function createdStatus(
   const previous = input.runtime.containers.filter(({ name }) => name === container.name)[1];
   const known = findStatus(input.pod, container.name);
   const containerID = containerIdText(input, current);
+  const devices = input.deviceHealth?.(container.name) ?? [];
   const isHeld = current.state === 'running' && current.mark === 'inPostStart';
   const running = current.state === 'running' && !isHeld;
   const hasOldSize = input.isResizing && running && known?.containerID === containerID;
@@ -150,6 +153,7 @@ function createdStatus(
     ...(container.resources?.requests && { allocatedResources: container.resources.requests }),
     resources: (hasOldSize ? known.resources : container.resources) ?? {},
     ...mountStatuses(input, container),
+    ...(devices.length > 0 && { allocatedResourcesStatus: devices }),
     ...(current.user && { user: current.user }),
   };
 }

@@ -1,30 +1,21 @@
 import { formatAmounts, type Pod, type PodStatus } from '@orrery/api/objects';
 import { formatTime, type Milliseconds } from '@orrery/runtime';
 import { podLimits, podRequests } from '../resources/pod-amounts.ts';
-import { containerStatuses, type WaitingReason } from './container-statuses.ts';
-import { isInitialized, type ProbeVerdicts } from './plan-pod.ts';
+import { type ContainerStatusInput, containerStatuses } from './container-statuses.ts';
+import { isInitialized } from './plan-pod.ts';
 import { nodeAddresses, podAddresses } from './pod-addresses.ts';
 import { isOwnCondition, podConditions, type Resize } from './pod-conditions.ts';
 import type { PodFailure } from './pod-failure.ts';
 import { podPhase } from './pod-phase.ts';
 import { initContainersOf, isTerminalPhase } from './pod-shape.ts';
 import { qosClass } from './qos-class.ts';
-import { currentSandbox, type RuntimePod } from './runtime-pod.ts';
+import { currentSandbox } from './runtime-pod.ts';
 
-export interface PodStatusInput {
-  readonly pod: Pod;
-  readonly runtime: RuntimePod;
+export interface PodStatusInput extends Omit<ContainerStatusInput, 'initialized' | 'isResizing'> {
   readonly now: Milliseconds;
-  readonly verdicts: (containerId: string) => ProbeVerdicts;
-  readonly waiting: ReadonlyMap<string, WaitingReason>;
-  readonly terminationMessages: ReadonlyMap<string, string>;
-  readonly runtimeName: string;
   readonly nodeIp: string;
   readonly nodeIpv6?: string | undefined;
   readonly resize?: Resize;
-  readonly hasRecursiveReadOnly?: boolean;
-  /** Nothing runs and nothing will be started any more. */
-  readonly ended: boolean;
   /** Why the kubelet itself ended the pod (`Evicted`, `DeadlineExceeded`, …); the phase is then `Failed`. */
   readonly failure: PodFailure | undefined;
 }
@@ -33,13 +24,16 @@ export interface PodStatusInput {
 export function podStatus(input: PodStatusInput): PodStatus {
   const { pod, runtime, failure } = input;
   const now = formatTime(input.now);
-  const initialized = isInitialized(pod, runtime, input.verdicts);
+  // The containers of a pod that has ended may have been removed.
+  const wasInitialized =
+    input.ended && pod.status.conditions?.some(({ type, status }) => type === 'Initialized' && status === 'True');
+  const initialized = wasInitialized || isInitialized(pod, runtime, input.verdicts);
   const resize = input.ended ? undefined : input.resize;
   const isResizing = resize?.progress !== undefined;
   const { main, init, ephemeral } = containerStatuses({ ...input, initialized, isResizing });
+  const reached = podPhase({ pod, main, init, ended: input.ended });
   if (failure) for (const status of [...main, ...init.filter(isNotCompleted)]) status.ready = false;
   const known = pod.status.phase;
-  const reached = podPhase({ pod, main, init, ended: input.ended });
   const phase = failure && input.ended ? 'Failed' : isTerminalPhase(known) ? (known as typeof reached) : reached;
   const sandbox = currentSandbox(runtime);
   const hostNetwork = pod.spec.hostNetwork === true;

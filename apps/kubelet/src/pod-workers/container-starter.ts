@@ -132,7 +132,7 @@ export class ContainerStarter {
       terminationMessageFile,
       driver: volumeDriver,
     });
-    return containerConfig({
+    const config = containerConfig({
       pod,
       container,
       restartCount,
@@ -144,6 +144,8 @@ export class ContainerStarter {
       round: currentRound(pod, order.runtime),
       unified: cgroups.containerFiles,
     });
+    config.CDIDevices = this.context.claimedDevices.cdiDevices(pod, container).map((name) => ({ name }));
+    return this.context.hardware.equip(uid, container.name, config);
   }
 
   /** A container has written the file: it counts only as a plain file within the volume. */

@@ -1,4 +1,5 @@
 import { isConflict, isNotFound, Pod } from '@orrery/api/objects';
+import type { ApiClient } from '@orrery/client';
 import { isCriNotFound } from '@orrery/cri';
 import { findContainer, initContainersOf, isSidecar } from '../pod-lifecycle/pod-shape.ts';
 import { type RuntimeContainer, type RuntimePod, runningContainers } from '../pod-lifecycle/runtime-pod.ts';
@@ -50,16 +51,6 @@ export class PodTerminator {
     await this.context.cgroups.remove(pod);
   }
 
-  /** The object has served its purpose: removes it for good, unless it is another one by now. */
-  async deleteFromApi(pod: Pod): Promise<void> {
-    const { name, namespace = '', uid } = pod.metadata;
-    try {
-      await this.context.api.delete(Pod, { namespace, name }, { gracePeriodSeconds: 0, preconditions: { uid } });
-    } catch (error) {
-      if (!isNotFound(error) && !isConflict(error)) throw error;
-    }
-  }
-
   /** Removes what restarts have left behind. */
   async collectGarbage(pod: Pod, runtime: RuntimePod): Promise<void> {
     const { cri, podLogs } = this.context;
@@ -81,6 +72,16 @@ export class PodTerminator {
       const inUse = runtime.containers.some((container) => container.sandboxId === sandbox.id);
       if (!sandbox.ready && !inUse) await ignoreMissing(cri.removePodSandbox({ podSandboxId: sandbox.id }));
     }
+  }
+}
+
+/** The object has served its purpose: removes it for good, unless it is another one by now. */
+export async function deleteFromApi(api: ApiClient, pod: Pod): Promise<void> {
+  const { name, namespace = '', uid } = pod.metadata;
+  try {
+    await api.delete(Pod, { namespace, name }, { gracePeriodSeconds: 0, preconditions: { uid } });
+  } catch (error) {
+    if (!isNotFound(error) && !isConflict(error)) throw error;
   }
 }
 

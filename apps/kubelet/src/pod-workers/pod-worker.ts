@@ -30,7 +30,7 @@ import { Alarm } from './alarm.ts';
 import { ContainerKiller } from './container-killer.ts';
 import { ContainerStarter } from './container-starter.ts';
 import type { NodeContext } from './node-context.ts';
-import { PodTerminator } from './pod-terminator.ts';
+import { deleteFromApi, PodTerminator } from './pod-terminator.ts';
 import { RetryDelays } from './retry-delays.ts';
 import { RunMarks } from './run-marks.ts';
 import { StartAttempts } from './start-attempts.ts';
@@ -71,6 +71,8 @@ export class PodWorker {
   private readonly starts = new StartAttempts();
   private volumePaths: Map<string, string> | undefined;
   private failure: PodFailure | undefined;
+  /** The pod has succeeded or failed. */
+  private isOver: boolean;
   private isGone = false;
   private stopped = false;
   private wanted = false;
@@ -85,6 +87,7 @@ export class PodWorker {
   ) {
     const wake = () => this.wake();
     this.latest = pod;
+    this.isOver = isTerminalPhase(pod.status.phase);
     this.isAdmitted = links.admission === undefined;
     this.failure = adoptedFailure(pod);
     this.alarm = new Alarm(context.host, wake);
@@ -104,7 +107,7 @@ export class PodWorker {
   }
 
   private get isEnding(): boolean {
-    return this.isGone || isTerminating(this.latest) || this.failure !== undefined || isTerminalPhase(this.phase());
+    return this.isGone || isTerminating(this.latest) || this.failure !== undefined || this.isOver;
   }
 
   /** A newer state of the pod's object. */
@@ -124,9 +127,14 @@ export class PodWorker {
 
   /** Ends the pod; resolves when nothing of it runs and its volumes are gone, or the worker stops. */
   fail(failure: PodFailure): Promise<void> {
-    if (!isTerminalPhase(this.phase())) this.failure = failure;
+    if (!this.isOver) this.failure = failure;
     this.wake();
     return this.ended.promise;
+  }
+
+  /** Removes the containers and logs of a pod that has ended; its status stays. */
+  async discardIfEnded(): Promise<void> {
+    if (this.isOver && !this.running) await this.terminator.removeFromNode(this.pod, await this.read());
   }
 
   /** Asks for a sync; returns at once. */
@@ -215,7 +223,7 @@ export class PodWorker {
     else this.alarm.after(this.retries.failed('resize'));
     await this.messages.collect(this.pod, runtime);
     this.report(runtime, false);
-    if (isTerminalPhase(this.phase())) this.wake();
+    if (this.isOver) this.wake();
     else await this.terminator.collectGarbage(this.pod, runtime);
   }
 
@@ -286,7 +294,8 @@ export class PodWorker {
   }
 
   private async createSandbox(attempt: number): Promise<boolean> {
-    const isThere = await startSandbox(this.context, this.pod, attempt);
+    const isThere =
+      (await this.context.claimedDevices.prepare(this.pod)) && (await startSandbox(this.context, this.pod, attempt));
     if (isThere) this.retries.succeeded('sandbox');
     else this.alarm.after(this.retries.failed('sandbox'));
     return isThere;
@@ -360,6 +369,7 @@ export class PodWorker {
       return;
     }
     this.probes.stop();
+    await this.context.claimedDevices.unprepare(pod.metadata.uid);
     runtime = await reader.read(pod.metadata.uid);
     await this.messages.collect(pod, runtime);
     this.report(
@@ -380,7 +390,7 @@ export class PodWorker {
     if (!isLeaving) return;
     if (!this.isGone) {
       await statuses.flushed(pod.metadata.uid);
-      await this.terminator.deleteFromApi(pod);
+      await deleteFromApi(this.context.api, pod);
     }
     this.stopped = true;
     this.alarm.stop();
@@ -410,12 +420,16 @@ export class PodWorker {
       runtimeName,
       nodeIp,
       nodeIpv6,
+      deviceHealth: (name) => this.context.hardware.deviceHealth(this.pod.metadata.uid, name),
       hasRecursiveReadOnly: state.hasRecursiveReadOnly,
       resize: { pending: this.pendingResize, progress: this.resizer.progress },
       ended,
       failure: this.failure,
     });
-    if (isTerminalPhase(status.phase)) this.links.allocations.release(this.pod.metadata.uid);
+    this.isOver = isTerminalPhase(status.phase);
+    // Others take the end of a pod as the sign that its devices are free: it is told when the pod has been wound up.
+    if (this.isOver && !ended && this.context.claimedDevices.holders().includes(this.pod.metadata.uid)) return;
+    if (this.isOver) this.links.allocations.release(this.pod.metadata.uid);
     statuses.set(this.pod, status);
   }
 
@@ -427,10 +441,6 @@ export class PodWorker {
     return { ...own, conditions: [...(own.conditions ?? []).filter(isOwnCondition), ...foreign] };
   }
 
-  private phase(): string | undefined {
-    return this.knownStatus().phase;
-  }
-
   private podIp(runtime: RuntimePod): string {
     const [ip = ''] = podAddresses(this.pod, currentSandbox(runtime), this.context.nodeIp);
     return ip;
@@ -438,7 +448,7 @@ export class PodWorker {
 
   private checkDeadline(): void {
     const seconds = this.pod.spec.activeDeadlineSeconds;
-    if (seconds === undefined || this.failure || isTerminalPhase(this.phase())) return;
+    if (seconds === undefined || this.failure || this.isOver) return;
     const startedAt = parseTime(this.knownStatus().startTime ?? '') ?? this.context.host.clock.now();
     const deadline = startedAt + seconds * 1000;
     if (deadline > this.context.host.clock.now()) {

@@ -1,5 +1,4 @@
 import type { Node, Pod } from '@orrery/api/objects';
-import type { Subscription } from '@orrery/bus';
 import type { Informer, Lister } from '@orrery/client';
 import type { Milliseconds, Timer } from '@orrery/runtime';
 import { NodeAdmission } from '../admission/node-admission.ts';
@@ -8,6 +7,7 @@ import type { PodFailure } from '../pod-lifecycle/pod-failure.ts';
 import { isTerminalPhase } from '../pod-lifecycle/pod-shape.ts';
 import { PodAllocations } from '../resize/pod-allocations.ts';
 import { asGranted } from '../resize/pod-size.ts';
+import { PodSources } from '../static-pods/pod-sources.ts';
 import type { NodeContext } from './node-context.ts';
 import { PodWorker } from './pod-worker.ts';
 import { RuntimeEvents } from './runtime-events.ts';
@@ -21,18 +21,18 @@ export class PodWorkers {
   private readonly allocations: PodAllocations;
   private readonly admission: NodeAdmission;
   private readonly runtimeEvents: RuntimeEvents;
-  private subscription: Subscription | undefined;
+  private sources: PodSources | undefined;
   private refreshTimer: Timer | undefined;
 
   constructor(
     private readonly context: NodeContext,
     private readonly pods: Informer<Pod>,
-    nodes: Lister<Node>,
+    private readonly nodes: Lister<Node>,
     /** Called when a runtime that was away answers again: it may have forgotten what it was told. */
     private readonly onRuntimeBack: () => void,
   ) {
     const { cri, host } = context;
-    this.allocations = new PodAllocations(context, (uid) => this.workers.get(uid)?.wake());
+    this.allocations = new PodAllocations(context, (uid) => this.wake(uid));
     this.admission = new NodeAdmission(context, nodes, this.allocations, (pod, failure) => this.fail(pod, failure));
     this.runtimeEvents = new RuntimeEvents(cri, host.timers, host.logger, (uid) => this.runtimeChanged(uid));
   }
@@ -41,14 +41,22 @@ export class PodWorkers {
   async start(): Promise<void> {
     await this.pods.synced();
     const present = await this.context.runtime.podsByUid();
-    this.subscription = this.pods.onChange(({ previous, current }) => this.podChanged(previous, current, present));
+    this.sources = new PodSources(this.context, this.pods, () => this.nodes.list()[0], {
+      changed: (previous, current) => this.podChanged(previous, current, present),
+      has: (namespace, name) => this.find(namespace, name) !== undefined,
+    });
+    await this.sources.start();
+    // Devices may have been given to a pod that never came to have a sandbox.
+    for (const uid of [...this.context.hardware.holders(), ...this.context.claimedDevices.holders()]) {
+      if (!present.has(uid)) present.set(uid, { labels: {}, containerNames: [] });
+    }
     this.runtimeEvents.start();
     await this.removeOrphans(present);
     this.refreshTimer = this.context.host.timers.every(volumeRefreshInterval, () => this.refreshVolumes());
   }
 
   async stop(): Promise<void> {
-    await this.subscription?.stop();
+    await this.sources?.stop();
     this.refreshTimer?.cancel();
     await this.runtimeEvents.stop();
     await Promise.all([...this.workers.values()].map((worker) => worker.stop()));
@@ -68,6 +76,15 @@ export class PodWorkers {
   /** Ends a pod; resolves when it has given back what it used. */
   async fail(pod: Pod, failure: PodFailure): Promise<void> {
     await this.workers.get(pod.metadata.uid)?.fail(failure);
+  }
+
+  wake(uid: string): void {
+    this.workers.get(uid)?.wake();
+  }
+
+  /** Gives back the disk that pods still take after their end. */
+  async discardEnded(): Promise<void> {
+    for (const worker of [...this.workers.values()]) await worker.discardIfEnded();
   }
 
   find(namespace: string, name: string): Pod | undefined {

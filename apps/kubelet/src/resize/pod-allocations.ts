@@ -1,11 +1,12 @@
 import { excessOf, type Pod, withoutZeros } from '@orrery/api/objects';
 import type { ResizeNote } from '../pod-lifecycle/pod-conditions.ts';
-import { priorityOf } from '../pod-lifecycle/pod-shape.ts';
-import { qosRank } from '../pod-lifecycle/qos-class.ts';
+import { plannedContainersOf, priorityOf } from '../pod-lifecycle/pod-shape.ts';
+import { qosClass, qosRank } from '../pod-lifecycle/qos-class.ts';
 import type { NodeContext } from '../pod-workers/node-context.ts';
 import { NodeRequests } from '../pod-workers/node-requests.ts';
 import { roomOf, shortageFor } from '../pod-workers/pod-admission.ts';
 import { podRequests } from '../resources/pod-amounts.ts';
+import { milliOf } from '../resources/resource-amount.ts';
 import { haveSameSize, resizeMessage, withSizeOf } from './pod-size.ts';
 
 interface Allocation {
@@ -24,7 +25,7 @@ export class PodAllocations {
 
   /** `changed` is told the uid of a pod whose resize has been decided. */
   constructor(
-    private readonly context: Pick<NodeContext, 'requests' | 'allocatable' | 'events' | 'policy'>,
+    private readonly context: Pick<NodeContext, 'requests' | 'allocatable' | 'events' | 'policy' | 'hardware'>,
     private readonly changed: (uid: string) => void,
   ) {}
 
@@ -45,6 +46,7 @@ export class PodAllocations {
   }
 
   release(uid: string): void {
+    this.context.hardware.release(uid);
     const allocation = this.allocations.get(uid);
     if (!allocation) return;
     this.allocations.delete(uid);
@@ -92,8 +94,10 @@ export class PodAllocations {
     wanted,
     granted,
   }: Allocation): { reason: 'Infeasible' | 'Deferred'; message: string } | undefined {
-    const { requests, allocatable } = this.context;
-    const infeasible = shortageFor(wanted, new NodeRequests(), allocatable)?.message;
+    const { requests, allocatable, policy } = this.context;
+    const infeasible =
+      pinningProblem(wanted, granted, policy.hardware.pinned) ??
+      shortageFor(wanted, new NodeRequests(), allocatable)?.message;
     if (infeasible) return { reason: 'Infeasible', message: infeasible };
     const shortage = shortageFor(wanted, requests, allocatable, roomOf(granted));
     return shortage && { reason: 'Deferred', message: shortage.message };
@@ -104,4 +108,15 @@ function mostDeservingFirst(a: Allocation, b: Allocation): number {
   const grows = ({ wanted, granted }: Allocation) =>
     Math.sign(withoutZeros(excessOf(podRequests(wanted), podRequests(granted))).size);
   return grows(a) - grows(b) || priorityOf(b.wanted) - priorityOf(a.wanted) || qosRank(b.wanted) - qosRank(a.wanted);
+}
+
+/** CPUs and memory that a container has for itself are chosen once. */
+function pinningProblem(wanted: Pod, granted: Pod, pinned: readonly string[]): string | undefined {
+  const sizes = (pod: Pod, name: string) =>
+    plannedContainersOf(pod)
+      .map(({ resources }) => milliOf(resources?.requests?.[name] ?? '0'))
+      .join();
+  const changed = pinned.find((name) => sizes(wanted, name) !== sizes(granted, name));
+  if (!changed || qosClass(wanted) !== 'Guaranteed') return undefined;
+  return `Resize is infeasible for Guaranteed Pods alongside ${changed === 'cpu' ? 'CPU Manager policy "static"' : 'Memory Manager policy "Static"'}`;
 }
