@@ -76,7 +76,7 @@ export function configureKubelet(
     ...rest,
     cri: new UnixSocketCriEndpoint(criSocket),
     podLogs: new FileDisk(rest.podLogsFolder),
-    volumes: new HostVolumes({ folder: rest.folder, ...(processes && { processes }) }),
+    volumes: new HostVolumes({ folder: rest.folder, simulated, ...(processes && { processes }) }),
     ...(simulated && {
       machine: simulatedMachine,
       probeNetwork: new SimulatedProbeNetwork(new UnixSocketCriEndpoint(criSocket)),

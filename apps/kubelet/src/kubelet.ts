@@ -21,6 +21,7 @@ import { NodeRegistration } from './node/node-registration.ts';
 import { initialNodeState } from './node/node-state.ts';
 import { nodeCapacity } from './node/node-status.ts';
 import { PodCidrHandover } from './node/pod-cidr-handover.ts';
+import { PluginWatcher } from './plugins/plugin-watcher.ts';
 import { parseResolvConf } from './pod-workers/dns-config.ts';
 import type { NodeContext } from './pod-workers/node-context.ts';
 import { NodeRequests } from './pod-workers/node-requests.ts';
@@ -41,10 +42,8 @@ import { ProbeMetrics } from './stats/probe-metrics.ts';
 import { UsageReader } from './stats/usage-reader.ts';
 import { startUpkeep } from './upkeep/node-upkeep.ts';
 import { CachedObjects } from './volumes/cached-objects.ts';
-import { ClaimedVolumes } from './volumes/claimed-volumes.ts';
 import { PodFolders } from './volumes/pod-folders.ts';
 import { PodVolumes } from './volumes/pod-volumes.ts';
-import { ServiceAccountTokens } from './volumes/service-account-tokens.ts';
 
 const uninitializedTaint = {
   key: 'node.cloudprovider.kubernetes.io/uninitialized',
@@ -138,9 +137,8 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
     const statuses = new StatusWriter(api, host.timers, host.logger);
     const objects = new CachedObjects(api, host.clock);
     const folders = new PodFolders(config.folder);
-    const tokens = new ServiceAccountTokens(api, host.clock);
     const state = initialNodeState();
-    const sockets = new MemoryPluginSockets();
+    const sockets = config.volumes.sockets ?? new MemoryPluginSockets();
     const equipment = await startEquipment(startup, {
       api,
       cri,
@@ -155,6 +153,18 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
       nodeName: config.nodeName,
     });
     const upkeep = await startUpkeep({ config, host, cri, events, objects, startup });
+    const volumes = new PodVolumes({
+      host,
+      api,
+      events,
+      nodeName: config.nodeName,
+      node,
+      driver: config.volumes,
+      folders,
+      objects,
+      signal: startup.signal,
+    });
+    await startup.run(volumes);
     const context: NodeContext = {
       host,
       api,
@@ -163,7 +173,7 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
       runtime: new PodRuntime(cri),
       runtimeName: runtimeVersion.name,
       images: upkeep.puller,
-      volumes: new PodVolumes(config.volumes, folders, objects, tokens, new ClaimedVolumes(api)),
+      volumes,
       volumeDriver: config.volumes,
       folders,
       objects,
@@ -256,6 +266,13 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
           : simulatedShutdownNotice(node);
       await startup.run(new GracefulShutdown(context, workers, registration, notice));
     }
+    await startup.run(
+      new PluginWatcher(sockets, config.folder, host, {
+        CSIPlugin: volumes.csiDrivers,
+        DevicePlugin: equipment.plugins,
+        DRAPlugin: equipment.drivers,
+      }),
+    );
     this.hasStarted = true;
   }
 

@@ -2,4 +2,5 @@ export * from './certificate-authority.driver.ts';
 export * from './certificate-life.ts';
 export type { KeyPair } from './key-pair.ts';
 export * from './signing-request.ts';
+export * from './stub-request.driver.ts';
 export * from './token-signer.ts';

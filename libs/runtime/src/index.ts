@@ -1,4 +1,5 @@
 export * from './async/for-each-bounded.ts';
+export * from './async/turns.ts';
 export * from './disk/disk.ts';
 export * from './disk/file-disk.ts';
 export * from './disk/memory-disk.ts';

@@ -1,4 +1,5 @@
 import {
+  attachmentName,
   CSIDriver,
   claimOfVolume,
   PersistentVolume,
@@ -8,7 +9,6 @@ import {
 } from '@orrery/api/objects';
 import type { Informers, Lister } from '@orrery/client';
 import { isPodTerminal, PodsOfNodes } from '@orrery/controller';
-import { attachmentName } from './attachment-names.ts';
 import type { NeededVolume } from './plan-attachments.ts';
 
 const volumeIndex = 'spec.source.persistentVolumeName';

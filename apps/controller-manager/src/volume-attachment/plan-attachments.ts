@@ -1,5 +1,4 @@
-import type { PersistentVolume, Pod, VolumeAttachment } from '@orrery/api/objects';
-import { isComputedName, nameOnNode } from './attachment-names.ts';
+import { nameOnNode, type PersistentVolume, type Pod, type VolumeAttachment } from '@orrery/api/objects';
 
 /** A volume that pods of a node need to have there. */
 export interface NeededVolume {
@@ -63,4 +62,9 @@ export function planAttachments(node: NodeVolumes): AttachmentPlan {
 function isShared({ spec }: PersistentVolume): boolean {
   const modes = spec.accessModes ?? [];
   return modes.length === 0 || modes.some((mode) => mode === 'ReadWriteMany' || mode === 'ReadOnlyMany');
+}
+
+/** Whether a controller like ours has made the attachment; a person's is left alone. */
+function isComputedName(name: string): boolean {
+  return /^csi-[0-9a-f]{64}$/.test(name);
 }

@@ -4,6 +4,7 @@ import {
   isAlreadyExists,
   keyOf,
   Node,
+  nameOnNode,
   type ObjectKey,
   PersistentVolume,
   PersistentVolumeClaim,
@@ -23,7 +24,6 @@ import {
   watch,
 } from '@orrery/controller';
 import type { Clock, Milliseconds } from '@orrery/runtime';
-import { nameOnNode } from './attachment-names.ts';
 import { AttachmentNotices } from './attachment-notices.ts';
 import { NeededVolumes } from './needed-volumes.ts';
 import { type NeededVolume, planAttachments } from './plan-attachments.ts';

@@ -38,7 +38,7 @@ export class PluginWatcher {
   constructor(
     private readonly sockets: PluginSockets,
     private readonly folder: string,
-    private readonly host: Pick<Host, 'timers' | 'logger'>,
+    private readonly host: Pick<Host, 'timers' | 'logger' | 'death'>,
     private readonly handlers: Readonly<Record<string, PluginHandler>>,
   ) {}
 
@@ -50,6 +50,7 @@ export class PluginWatcher {
         .catch((error: unknown) => this.host.logger.warn('plugins not listed', { error }));
     };
     this.watch = await this.sockets.watch(registry, look);
+    this.host.death?.addEventListener('abort', () => void this.stop(), { once: true });
     look();
   }
 

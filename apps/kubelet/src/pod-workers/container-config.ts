@@ -21,6 +21,7 @@ export interface ContainerConfigInput {
   readonly imageRef: string;
   readonly environment: ReadonlyMap<string, string>;
   readonly mounts: cri.Mount[];
+  readonly devices: cri.Device[];
   /** Of the node, in bytes. */
   readonly memoryCapacity: number;
   /** The container whose processes this one sees besides its own. */
@@ -44,7 +45,7 @@ export function containerConfig(input: ContainerConfigInput): cri.ContainerConfi
     workingDir: container.workingDir ?? '',
     envs: [...environment].map(([key, value]) => ({ key, value: Buffer.from(value, 'utf8') })),
     mounts: input.mounts,
-    devices: [],
+    devices: input.devices,
     labels: containerLabels(pod, container),
     annotations: {
       ...containerAnnotations(pod, container, restartCount, input.round),

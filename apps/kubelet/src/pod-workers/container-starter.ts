@@ -9,8 +9,10 @@ import { ephemeralContainersOf, gracePeriodSeconds } from '../pod-lifecycle/pod-
 import { currentRound } from '../pod-lifecycle/restart-rounds.ts';
 import { newestContainer, type RuntimePod, type RuntimeSandbox } from '../pod-lifecycle/runtime-pod.ts';
 import { nonRootProblem } from '../resources/security-context.ts';
-import { containerMounts } from '../volumes/container-mounts.ts';
+import { containerDevices, containerMounts } from '../volumes/container-mounts.ts';
 import { hostNetworkHostsFile, hostsFile } from '../volumes/hosts-file.ts';
+import { prepareImages } from '../volumes/sources/image.ts';
+import type { ReadyVolume, ReadyVolumes } from '../volumes/volume-plugin.ts';
 import { containerConfig } from './container-config.ts';
 import type { ContainerKiller } from './container-killer.ts';
 import { runHook } from './lifecycle-hook.ts';
@@ -27,7 +29,7 @@ export interface StartOrder {
   readonly isResizing: boolean;
   /** Where the target of an ephemeral container is looked up. */
   readonly runtime: RuntimePod;
-  readonly volumePaths: ReadonlyMap<string, string>;
+  readonly volumes: ReadyVolumes;
 }
 
 export type StartOutcome =
@@ -55,7 +57,7 @@ export class ContainerStarter {
     const { pod, container, sandbox } = order;
     const { images, events, cri } = this.context;
     const config = sandboxConfig(pod, sandbox.attempt, this.context.sandbox);
-    const image = await images.prepare(pod, container, config, this.wake);
+    const image = await prepareImages(container, order.volumes, (one) => images.prepare(pod, one, config, this.wake));
     if (image.kind === 'pulling') return { kind: 'pulling' };
     if (image.kind === 'failed') {
       return { kind: 'failed', waiting: { reason: image.reason, message: image.message }, retryAt: image.retryAt };
@@ -101,13 +103,13 @@ export class ContainerStarter {
   }
 
   private async configure(order: StartOrder, imageRef: string) {
-    const { pod, container, restartCount, sandbox, volumePaths } = order;
+    const { pod, container, restartCount, sandbox, volumes } = order;
     const { folders, volumeDriver, cgroups, memoryCapacity, nodeIp, nodeIpv6, allocatable, objects } = this.context;
     const { uid } = pod.metadata;
     const targetId = targetContainerId(order);
     const podIps = podAddresses(pod, sandbox, nodeIp, nodeIpv6);
     const services = this.context.services();
-    const volumeFile = (volume: string, path: string) => this.readInside(volumePaths.get(volume), path);
+    const volumeFile = (volume: string, path: string) => this.readInside(volumes.get(volume), path);
     const environment = await containerEnvironment({
       pod,
       container,
@@ -126,11 +128,13 @@ export class ContainerStarter {
     const mounts = await containerMounts({
       pod,
       container,
-      volumePaths,
+      volumes,
       environment,
       hostsFile: hosts,
       terminationMessageFile,
       driver: volumeDriver,
+      folders,
+      hasRecursiveReadOnly: this.context.state.hasRecursiveReadOnly,
     });
     const config = containerConfig({
       pod,
@@ -139,6 +143,7 @@ export class ContainerStarter {
       imageRef,
       environment,
       mounts,
+      devices: containerDevices(container, volumes),
       memoryCapacity,
       targetId,
       round: currentRound(pod, order.runtime),
@@ -148,12 +153,10 @@ export class ContainerStarter {
     return this.context.hardware.equip(uid, container.name, config);
   }
 
-  /** A container has written the file: it counts only as a plain file within the volume. */
-  private async readInside(volume: string | undefined, path: string): Promise<string | undefined> {
-    const { volumeDriver } = this.context;
-    const file = volume && (await volumeDriver.resolveInside(volume, path));
-    if (!file || (await volumeDriver.kindOf(file)) !== 'file') return undefined;
-    return Buffer.from((await volumeDriver.readFile(file, envFileBytesMax)) ?? []).toString('utf8');
+  private async readInside(volume: ReadyVolume | undefined, path: string): Promise<string | undefined> {
+    if (volume?.kind !== 'folder') return undefined;
+    const bytes = await this.context.volumeDriver.readInside(volume.path, path, envFileBytesMax);
+    return bytes && Buffer.from(bytes).toString('utf8');
   }
 
   /** Beside the worker: a hook that fails ends the container. */

@@ -24,8 +24,7 @@ import { currentSandbox, newestContainer, type RuntimePod, runningContainers } f
 import { adoptedVerdicts, PodProbes } from '../probes/pod-probes.ts';
 import type { PodAllocations } from '../resize/pod-allocations.ts';
 import { PodResizer } from '../resize/pod-resizer.ts';
-import { PodVolumes } from '../volumes/pod-volumes.ts';
-import { VolumeError } from '../volumes/volume-error.ts';
+import type { ReadyVolumes } from '../volumes/volume-plugin.ts';
 import { Alarm } from './alarm.ts';
 import { ContainerKiller } from './container-killer.ts';
 import { ContainerStarter } from './container-starter.ts';
@@ -69,7 +68,7 @@ export class PodWorker {
   /** What probes had found before this kubelet started, by container id. */
   private readonly adopted: ReadonlyMap<string, ProbeVerdicts>;
   private readonly starts = new StartAttempts();
-  private volumePaths: Map<string, string> | undefined;
+  private volumes: ReadyVolumes | undefined;
   private failure: PodFailure | undefined;
   /** The pod has succeeded or failed. */
   private isOver: boolean;
@@ -162,8 +161,7 @@ export class PodWorker {
 
   /** Writes changed contents of volumes again; failures are told in an event and tried again at the next refresh. */
   async refreshVolumes(): Promise<void> {
-    if (!this.volumePaths || isTerminating(this.pod) || !PodVolumes.needsRefresh(this.pod)) return;
-    await this.setUpVolumes();
+    if (this.volumes) await this.context.volumes.refresh(this.volumeFields());
   }
 
   private async run(): Promise<void> {
@@ -207,7 +205,8 @@ export class PodWorker {
   private async syncRunning(): Promise<void> {
     this.resizer.aimAt(this.pod);
     let runtime = await this.readMarked();
-    if (!this.volumePaths && !(await this.setUpVolumes())) {
+    this.volumes = await this.context.volumes.setUp(this.volumeFields(), () => this.wake());
+    if (!this.volumes) {
       this.report(runtime, false);
       this.alarm.after(this.retries.failed('volumes'));
       return;
@@ -307,7 +306,7 @@ export class PodWorker {
   ): Promise<boolean> {
     const sandbox = currentSandbox(runtime);
     const { clock } = this.context.host;
-    if (!sandbox || !this.volumePaths || this.stopped) return false;
+    if (!sandbox || !this.volumes || this.stopped) return false;
     const notBefore = this.starts.retryAt(container.name, clock.now());
     if (notBefore !== undefined) {
       this.alarm.at(notBefore);
@@ -321,7 +320,7 @@ export class PodWorker {
       restartCount,
       sandbox,
       runtime,
-      volumePaths: this.volumePaths,
+      volumes: this.volumes,
       isResizing: this.resizer.progress !== undefined,
     });
     switch (outcome.kind) {
@@ -341,19 +340,9 @@ export class PodWorker {
     }
   }
 
-  private async setUpVolumes(): Promise<boolean> {
-    const { pod, context } = this;
-    const { nodeIp, allocatable } = context;
-    try {
-      this.volumePaths = await context.volumes.setUp({ pod, podIps: [], nodeIp, allocatable });
-      this.retries.succeeded('volumes');
-      return true;
-    } catch (error) {
-      const cause = error instanceof VolumeError ? error.message : undefined;
-      if (cause === undefined) throw error;
-      context.events.event(pod, 'Warning', 'FailedMount', cause);
-      return false;
-    }
+  private volumeFields() {
+    const { nodeIp, allocatable } = this.context;
+    return { pod: this.pod, podIps: [], nodeIp, allocatable };
   }
 
   private async syncEnding(): Promise<void> {
@@ -380,7 +369,7 @@ export class PodWorker {
       true,
     );
     await this.context.volumes.tearDown(pod.metadata.uid);
-    this.volumePaths = undefined;
+    this.volumes = undefined;
     this.links.allocations.release(pod.metadata.uid);
     await this.context.cgroups.ended(pod);
     const isLeaving = this.isGone || isTerminating(pod);

@@ -137,7 +137,7 @@ export class PodWorkers {
       this.workers.get(uid)?.remove();
     }
     const { volumeDriver, folders, volumes } = this.context;
-    for (const uid of await volumeDriver.list(folders.pods())) if (!this.workers.has(uid)) await volumes.tearDown(uid);
+    for (const uid of await volumeDriver.list(folders.pods())) if (!this.workers.has(uid)) volumes.abandon(uid);
   }
 
   private refreshVolumes(): void {

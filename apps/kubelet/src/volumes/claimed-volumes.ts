@@ -12,20 +12,21 @@ import { VolumeError } from './volume-error.ts';
 /** Keeps a claim that is being deleted while pods use it. */
 const protection = 'kubernetes.io/pvc-protection';
 
+export interface ClaimedVolume {
+  readonly claim: PersistentVolumeClaim;
+  readonly volume: PersistentVolume;
+  /** As the pod asks for it. */
+  readonly readOnly: boolean;
+}
+
 /** Finds what is behind the claims that pods name. */
 export class ClaimedVolumes {
   constructor(private readonly api: ApiClient) {}
 
-  /** The folder of the node that the claim's volume is. Throws `VolumeError` where the claim has none yet, or one that is elsewhere. */
-  async hostPath(pod: Pod, volume: Volume): Promise<NonNullable<Volume['hostPath']>> {
-    const { hostPath, local } = (await this.volumeOf(pod, volume)).spec;
-    if (hostPath !== undefined) return hostPath;
-    if (local !== undefined) return { path: local.path };
-    throw new VolumeError('no volume plugin matched');
-  }
-
-  private async volumeOf(pod: Pod, volume: Volume): Promise<PersistentVolume> {
-    const key = claimOfVolume(pod, volume) ?? { namespace: '', name: '' };
+  /** Undefined for a volume that is no claim. Throws `VolumeError` where the claim has no volume that the pod may use. */
+  async find(pod: Pod, volume: Volume): Promise<ClaimedVolume | undefined> {
+    const key = claimOfVolume(pod, volume);
+    if (key === undefined) return undefined;
     const refuse = (cause: string) => new VolumeError(`error processing PVC ${keyText(key)}: ${cause}`);
     const claim = await this.api.get(PersistentVolumeClaim, key);
     if (claim === undefined) {
@@ -44,7 +45,8 @@ export class ClaimedVolumes {
       throw refuse(`failed to fetch PV ${volumeName} from API server: persistentvolumes "${volumeName}" not found`);
     }
     const uid = found.spec.claimRef?.uid;
-    if (uid === claim.metadata.uid) return found;
+    if (uid === claim.metadata.uid)
+      return { claim, volume: found, readOnly: volume.persistentVolumeClaim?.readOnly === true };
     throw refuse(
       `found PV object ${volumeName} but its pv.Spec.ClaimRef.UID ${uid} does not point to claim.UID ${claim.metadata.uid}`,
     );

@@ -1,36 +1,33 @@
 import type { Container, Pod } from '@orrery/api/objects';
 import { mountPropagations } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
+import { imageSpec } from '../cri/cri-values.ts';
 import { ContainerConfigError } from '../environment/container-config-error.ts';
 import { expandVariables } from '../environment/expand-variables.ts';
+import type { PodFolders } from './pod-folders.ts';
 import type { VolumeDriver } from './volume-driver.ts';
+import type { ReadyFolder, ReadyVolumes } from './volume-plugin.ts';
 
 export interface MountsInput {
   readonly pod: Pod;
   readonly container: Container;
-  /** Paths on the node by volume name. */
-  readonly volumePaths: ReadonlyMap<string, string>;
+  readonly volumes: ReadyVolumes;
   readonly environment: ReadonlyMap<string, string>;
   /** The pod's `/etc/hosts` on the node. */
   readonly hostsFile: string | undefined;
   /** The file that collects the termination message, on the node. */
   readonly terminationMessageFile: string;
   readonly driver: VolumeDriver;
+  readonly folders: PodFolders;
+  /** Whether the pod's runtime handler can make the mounts below a mount read-only. */
+  readonly hasRecursiveReadOnly: boolean;
 }
 
 /** All mounts of one container. Throws `ContainerConfigError`. */
 export async function containerMounts(input: MountsInput): Promise<cri.Mount[]> {
   const mounts: cri.Mount[] = [];
-  for (const volumeMount of input.container.volumeMounts ?? []) {
-    const volume = input.volumePaths.get(volumeMount.name);
-    if (volume === undefined)
-      throw new ContainerConfigError(
-        `cannot find volume "${volumeMount.name}" to mount into container "${input.container.name}"`,
-      );
-    const hostPath = await mountedPath(input, volumeMount, volume);
-    const containerPath = volumeMount.mountPath.startsWith('/') ? volumeMount.mountPath : `/${volumeMount.mountPath}`;
-    const readOnly = volumeMount.readOnly === true || isWrittenByNode(input.pod, volumeMount.name);
-    mounts.push(mount(hostPath, containerPath, readOnly, volumeMount.mountPropagation));
+  for (const [index, volumeMount] of (input.container.volumeMounts ?? []).entries()) {
+    mounts.push(await mountOfVolume(input, volumeMount, index));
   }
   const mounted = (path: string) => mounts.some(({ containerPath }) => containerPath === path);
   if (input.hostsFile && !mounted('/etc/hosts')) mounts.push(mount(input.hostsFile, '/etc/hosts', false));
@@ -39,32 +36,85 @@ export async function containerMounts(input: MountsInput): Promise<cri.Mount[]> 
   return mounts;
 }
 
-/** Contents from the API are read-only, whatever the mount says: many containers share them, and the node replaces them. */
-function isWrittenByNode({ spec }: Pod, name: string): boolean {
-  const volume = spec.volumes?.find((one) => one.name === name);
-  return Boolean(volume?.configMap ?? volume?.secret ?? volume?.projected ?? volume?.downwardAPI);
+/** The block volumes of one container. Throws `ContainerConfigError`. */
+export function containerDevices(container: Container, volumes: ReadyVolumes): cri.Device[] {
+  return (container.volumeDevices ?? []).map(({ name, devicePath }) => {
+    const volume = volumes.get(name);
+    if (!devicePath.startsWith('/'))
+      throw new ContainerConfigError(`error DevicePath \`${devicePath}\` must be an absolute path`);
+    if (volume?.kind !== 'device')
+      throw new ContainerConfigError(`cannot find volume "${name}" to pass into container "${container.name}"`);
+    return { hostPath: volume.path, containerPath: devicePath, permissions: volume.readOnly ? 'r' : 'mrw' };
+  });
 }
 
 type VolumeMount = NonNullable<Container['volumeMounts']>[number];
 
-async function mountedPath(input: MountsInput, volumeMount: VolumeMount, volume: string): Promise<string> {
-  const subPath = volumeMount.subPathExpr
-    ? expandVariables(volumeMount.subPathExpr, (name) => input.environment.get(name))
-    : (volumeMount.subPath ?? '');
-  if (subPath === '') return volume;
-  if (subPath.startsWith('/') || subPath.split('/').includes('..')) {
+async function mountOfVolume(input: MountsInput, volumeMount: VolumeMount, index: number): Promise<cri.Mount> {
+  const { name, mountPath, readOnly = false, mountPropagation, recursiveReadOnly = 'Disabled' } = volumeMount;
+  const volume = input.volumes.get(name);
+  if (volume === undefined || volume.kind === 'device') {
+    throw new ContainerConfigError(`cannot find volume "${name}" to mount into container "${input.container.name}"`);
+  }
+  const subPath = subPathOf(volumeMount, input.environment);
+  const containerPath = mountPath.startsWith('/') ? mountPath : `/${mountPath}`;
+  if (volume.kind === 'image') {
+    const image = { ...imageSpec(volume.imageRef ?? volume.reference), userSpecifiedImage: volume.reference };
+    return { ...mount('', containerPath, true), image, imageSubPath: subPath };
+  }
+  if (recursiveReadOnly === 'Enabled' && !input.hasRecursiveReadOnly) {
     throw new ContainerConfigError(
-      `failed to prepare subPath for volumeMount "${volumeMount.name}" of container "${input.container.name}"`,
+      `failed to resolve recursive read-only mode: volume "${name}" requested recursive read-only mode, but it is not supported by the runtime`,
     );
   }
-  const path = await input.driver.resolveInside(volume, subPath);
-  if (path === undefined) {
-    throw new ContainerConfigError(
-      `failed to prepare subPath for volumeMount "${volumeMount.name}" of container "${input.container.name}"`,
-    );
-  }
-  if ((await input.driver.kindOf(path)) === 'missing') await input.driver.makeFolderInVolume(path, volume);
+  const hostPath = subPath === '' ? volume.path : await partOfVolume(input, volumeMount, index, volume, subPath);
+  return {
+    ...mount(hostPath, containerPath, readOnly || volume.readOnly, mountPropagation),
+    recursiveReadOnly: recursiveReadOnly !== 'Disabled' && input.hasRecursiveReadOnly,
+    selinuxRelabel: volume.isOfPod === true,
+  };
+}
+
+function subPathOf({ subPath = '', subPathExpr }: VolumeMount, environment: ReadonlyMap<string, string>): string {
+  const missing = new Set<string>();
+  const lookUp = (name: string) => {
+    if (!environment.get(name)) missing.add(name);
+    return environment.get(name);
+  };
+  const path = subPathExpr ? expandVariables(subPathExpr, lookUp) : subPath;
+  if (missing.size > 0) throw new ContainerConfigError(`missing value for ${[...missing].sort().join(', ')}`);
+  if (path.startsWith('/')) throw new ContainerConfigError(`error SubPath \`${path}\` must not be an absolute path`);
+  if (path.split('/').includes('..'))
+    throw new ContainerConfigError(`unable to provision SubPath \`${path}\`: must not contain '..'`);
   return path;
+}
+
+/** The message leaves out the cause, which would tell a pod's author what exists on the node. */
+async function partOfVolume(
+  { driver, folders, pod, container }: MountsInput,
+  { name, mountPropagation }: VolumeMount,
+  index: number,
+  volume: ReadyFolder,
+  subPath: string,
+): Promise<string> {
+  try {
+    if (!volume.isOfPod) await driver.mounter?.awaitAnswer(volume.path);
+    const path = await driver.resolveInside(volume.path, subPath);
+    if (path === undefined) throw new Error(`${subPath} leads out of the volume`);
+    // A pinned path passes no mounts back; a container that may do so is privileged anyway.
+    if (driver.mounter === undefined || mountPropagation === 'Bidirectional') {
+      if ((await driver.kindOf(path)) === 'missing') await driver.makeFolderInVolume(path, volume.path);
+      return path;
+    }
+    const pinned = folders.subPath(pod.metadata.uid, name, container.name, index);
+    await driver.mounter.pin(volume.path, path, pinned);
+    return pinned;
+  } catch (cause) {
+    throw new ContainerConfigError(
+      `failed to prepare subPath for volumeMount "${name}" of container "${container.name}"`,
+      { cause },
+    );
+  }
 }
 
 function mount(hostPath: string, containerPath: string, readonly: boolean, propagation?: string): cri.Mount {

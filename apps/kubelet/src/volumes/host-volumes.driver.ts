@@ -1,47 +1,44 @@
-import {
-  chmod,
-  chown,
-  lstat,
-  mkdir,
-  open,
-  readdir,
-  readFile,
-  realpath,
-  rename,
-  rm,
-  stat,
-  symlink,
-  writeFile,
-} from 'node:fs/promises';
+import { chmod, chown, lstat, mkdir, open, readdir, realpath, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
+import { unixPluginSockets } from '@orrery/grpc/plugins';
 import { type Processes, systemProcesses } from '@orrery/runtime';
+import { writeAtomically } from './atomic-payload.driver.ts';
+import { HostMounter } from './host-mounter.driver.ts';
+import { handleOnly, isMissing, isRoot, pathOf, unlessMissing } from './machine-files.driver.ts';
+import type { Mounter } from './mounter.ts';
 import type { FolderOptions, PathKind, PayloadFile, VolumeDriver } from './volume-driver.ts';
-import { VolumeError } from './volume-error.ts';
 
 export interface HostVolumesOptions {
   /** The kubelet's own folder. With it, folders in shared memory below it are links into one file system, `memory`. */
   readonly folder?: string;
   /** What mounts and unmounts. Default: the machine's. */
   readonly processes?: Processes;
+  /** The pods are simulated: no server and no device is mounted for them. */
+  readonly simulated?: boolean;
 }
 
 /** Volumes on the machine's own file system. Folders in memory need root; without it they are ordinary folders. */
 export class HostVolumes implements VolumeDriver {
-  private readonly processes: Processes;
+  readonly sockets = unixPluginSockets;
+  readonly mounter: Mounter | undefined;
+  private readonly mounts: HostMounter;
   private sharedMemory: Promise<void> | undefined;
 
   constructor(private readonly options: HostVolumesOptions = {}) {
-    this.processes = options.processes ?? systemProcesses;
+    this.mounts = new HostMounter(options.processes ?? systemProcesses);
+    this.mounter = isRoot() && !options.simulated ? this.mounts : undefined;
   }
 
-  async makeFolder(path: string, { mode = 0o755, memory, group }: FolderOptions = {}): Promise<void> {
+  async makeFolder(path: string, options: FolderOptions = {}): Promise<void> {
+    const { mode = 0o755, memory, group } = options;
     const isNew = (await this.kindOf(path)) === 'missing';
     const shared = memory?.shared && isNew && isRoot() ? this.inSharedMemory(path) : undefined;
     if (shared !== undefined) await this.linkToMemory(path, shared);
     else await mkdir(path, { recursive: true });
     if (memory && isRoot() && shared === undefined && !(await isApart(path)))
       await this.mountMemory(path, mode, memory.sizeBytes);
-    if (!isNew) return;
+    // An empty folder may be from a kubelet that was killed here.
+    if (!isNew && (options.mode === undefined || (await this.list(path)).length > 0)) return;
     await chmod(path, mode);
     if (group !== undefined && isRoot()) {
       await chown(path, 0, group);
@@ -61,25 +58,8 @@ export class HostVolumes implements VolumeDriver {
     }
   }
 
-  /** Upstream's layout: files in a dated folder, `..data` links to it and is swapped by rename, visible names link through `..data`. */
-  async writePayload(folder: string, files: readonly PayloadFile[], group?: number): Promise<void> {
-    await mkdir(folder, { recursive: true });
-    const previous = (await this.list(folder)).filter((name) => name.startsWith('..') && name !== '..data');
-    const generation = `..payload_${nextGeneration(previous)}`;
-    await mkdir(join(folder, generation), { mode: 0o755 });
-    for (const file of files) {
-      const path = join(folder, generation, file.path);
-      await mkdir(dirname(path), { recursive: true });
-      await writeFile(path, file.data);
-      await chmod(path, group === undefined ? file.mode : file.mode | 0o440);
-      const isOwned = group !== undefined || file.owner !== undefined;
-      if (isOwned && isRoot()) await chown(path, file.owner ?? 0, group ?? 0);
-    }
-    await rm(join(folder, '..data_tmp'), { force: true });
-    await symlink(generation, join(folder, '..data_tmp'));
-    await rename(join(folder, '..data_tmp'), join(folder, '..data'));
-    await this.linkNames(folder, new Set(files.map(({ path }) => path.split('/')[0] ?? path)));
-    for (const old of previous) await rm(join(folder, old), { recursive: true, force: true });
+  writePayload(folder: string, files: readonly PayloadFile[], group?: number): Promise<void> {
+    return writeAtomically(folder, files, group);
   }
 
   async writeFile(path: string, data: Uint8Array, mode: number): Promise<void> {
@@ -100,6 +80,19 @@ export class HostVolumes implements VolumeDriver {
     } catch (error) {
       if (isMissing(error)) return undefined;
       throw error;
+    }
+  }
+
+  async readInside(folder: string, path: string, bytesMax: number): Promise<Uint8Array | undefined> {
+    const resolved = await this.resolveInside(folder, path);
+    const handle = resolved === undefined ? undefined : await unlessMissing(open(resolved, handleOnly));
+    if (handle === undefined) return undefined;
+    try {
+      // What the handle holds is judged, since a container may have changed the path meanwhile.
+      const isInside = (await realpath(pathOf(handle))).startsWith((await realpath(folder)) + sep);
+      return isInside && (await handle.stat()).isFile() ? await this.readFile(pathOf(handle), bytesMax) : undefined;
+    } finally {
+      await handle.close();
     }
   }
 
@@ -141,16 +134,16 @@ export class HostVolumes implements VolumeDriver {
   }
 
   async remove(path: string): Promise<void> {
-    await this.unmount(path);
+    await this.mounts.unmountBelow(path);
     await rm(path, { recursive: true, force: true });
     const shared = this.inSharedMemory(path);
     if (shared !== undefined) await rm(shared, { recursive: true, force: true });
   }
 
-  /** Ends all mounts at and below a folder; what lies on disk stays. */
+  /** Ends all mounts at and below a folder, and the loop devices of files there; what lies on disk stays. */
   async unmount(path: string): Promise<void> {
-    const mounts = await mountsBelow(path);
-    if (mounts.length > 0) await this.run('umount', ['-l', ...mounts.reverse()]);
+    await this.mounts.unmountBelow(path);
+    await this.mounts.detachLoopsBelow(path);
   }
 
   /** Where a folder of the kubelet has its counterpart in memory; undefined for what is not below the kubelet's folder. */
@@ -182,45 +175,12 @@ export class HostVolumes implements VolumeDriver {
   }
 
   private async mountMemory(path: string, mode: number, sizeBytes: number): Promise<void> {
-    const size = sizeBytes > 0 ? `,size=${sizeBytes}` : '';
-    await this.run('mount', ['-t', 'tmpfs', '-o', `mode=${mode.toString(8)}${size}`, 'tmpfs', path]);
+    const options = [`mode=${mode.toString(8)}`, ...(sizeBytes > 0 ? [`size=${sizeBytes}`] : [])];
+    await this.mounts.mount({ source: 'tmpfs', target: path, type: 'tmpfs', options });
   }
-
-  private async run(command: string, args: readonly string[]): Promise<void> {
-    const { exitCode, stderr } = await this.processes.run(command, args);
-    if (exitCode !== 0) throw new VolumeError(`${command} failed: ${stderr.trim() || `exit code ${exitCode}`}`);
-  }
-
-  private async linkNames(folder: string, names: ReadonlySet<string>): Promise<void> {
-    for (const existing of await this.list(folder)) {
-      if (!existing.startsWith('..') && !names.has(existing)) await rm(join(folder, existing), { force: true });
-    }
-    const present = new Set(await this.list(folder));
-    for (const name of names) if (!present.has(name)) await symlink(join('..data', name), join(folder, name));
-  }
-}
-
-function nextGeneration(previous: readonly string[]): number {
-  const numbers = previous.map((name) => Number(name.slice('..payload_'.length))).filter((n) => Number.isInteger(n));
-  return Math.max(0, ...numbers) + 1;
 }
 
 /** Whether a file system of its own is mounted there. */
 async function isApart(path: string): Promise<boolean> {
   return (await stat(path)).dev !== (await stat(dirname(path))).dev;
-}
-
-async function mountsBelow(path: string): Promise<string[]> {
-  const table = await readFile('/proc/self/mountinfo', 'utf8').catch(() => '');
-  const points = table.split('\n').map((line) => (line.split(' ')[4] ?? '').replaceAll('\\040', ' '));
-  return points.filter((point) => point === path || point.startsWith(path + sep));
-}
-
-function isRoot(): boolean {
-  return process.getuid?.() === 0;
-}
-
-function isMissing(error: unknown): boolean {
-  const code = typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined;
-  return code === 'ENOENT' || code === 'ENOTDIR';
 }

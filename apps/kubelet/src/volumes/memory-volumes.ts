@@ -1,3 +1,4 @@
+import { MemoryPluginSockets, type PluginSockets } from '@orrery/grpc/plugins';
 import type { Disk } from '@orrery/runtime';
 import type { FolderOptions, PathKind, PayloadFile, VolumeDriver } from './volume-driver.ts';
 
@@ -11,6 +12,7 @@ export class MemoryVolumes implements VolumeDriver {
   constructor(
     private readonly disk: Disk,
     private readonly root: string,
+    readonly sockets: PluginSockets = new MemoryPluginSockets(),
   ) {}
 
   async makeFolder(path: string, _options?: FolderOptions): Promise<void> {
@@ -34,6 +36,10 @@ export class MemoryVolumes implements VolumeDriver {
   async readFile(path: string, bytesMax: number): Promise<Uint8Array | undefined> {
     if (!this.isOurs(path)) return undefined;
     return (await this.disk.readFile(this.onDisk(path)))?.subarray(0, bytesMax);
+  }
+
+  readInside(folder: string, path: string, bytesMax: number): Promise<Uint8Array | undefined> {
+    return this.readFile(`${folder}/${path}`, bytesMax);
   }
 
   async kindOf(path: string): Promise<PathKind> {

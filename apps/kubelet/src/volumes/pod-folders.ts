@@ -14,6 +14,16 @@ export class PodFolders {
     return `${this.pod(uid)}/volumes/kubernetes.io~${plugin}/${name}`;
   }
 
+  /** `index` counts the container's mounts. */
+  subPath(uid: string, volume: string, container: string, index: number): string {
+    return `${this.pod(uid)}/volume-subpaths/${volume}/${container}/${index}`;
+  }
+
+  /** What the pods of the node share of CSI volumes. */
+  csi(): string {
+    return `${this.root}/plugins/kubernetes.io/csi`;
+  }
+
   hostsFile(uid: string): string {
     return `${this.pod(uid)}/etc-hosts`;
   }

@@ -1,140 +1,96 @@
-import type { Pod, Volume } from '@orrery/api/objects';
 import type { FieldContext } from '../environment/field-reference.ts';
-import type { ObjectSource } from '../environment/object-source.ts';
-import { bytesOf } from '../resources/resource-amount.ts';
-import type { ClaimedVolumes } from './claimed-volumes.ts';
-import { checkHostPath } from './host-path.ts';
-import type { PodFolders } from './pod-folders.ts';
-import type { ServiceAccountTokens } from './service-account-tokens.ts';
-import { tokenAccess } from './token-access.ts';
-import type { PayloadFile, VolumeDriver } from './volume-driver.ts';
-import { VolumeError } from './volume-error.ts';
-import { configMapFiles, downwardApiFiles, secretFiles } from './volume-payload.ts';
+import type { PluginHandler } from '../plugins/plugin-watcher.ts';
+import { keepTrying } from './keep-trying.ts';
+import { ServiceAccountTokens } from './service-account-tokens.ts';
+import { configMapPlugin } from './sources/config-map.ts';
+import { CsiPlugin } from './sources/csi.ts';
+import { downwardApiPlugin } from './sources/downward-api.ts';
+import { emptyDirPlugin } from './sources/empty-dir.ts';
+import { hostPathPlugin } from './sources/host-path.ts';
+import { imagePlugin } from './sources/image.ts';
+import { localPlugin } from './sources/local.ts';
+import { nfsPlugin } from './sources/nfs.ts';
+import { projectedPlugin } from './sources/projected.ts';
+import { secretPlugin } from './sources/secret.ts';
+import type { ReadyVolumes, VolumePlugin, VolumeTools } from './volume-plugin.ts';
+import { type VolumeStats, VolumesOfPod } from './volumes-of-pod.ts';
 
-/** Sets up pods' volumes and keeps those with contents from the API up to date. */
+const sources = [
+  projectedPlugin,
+  configMapPlugin,
+  secretPlugin,
+  downwardApiPlugin,
+  emptyDirPlugin,
+  hostPathPlugin,
+  imagePlugin,
+  localPlugin,
+  nfsPlugin,
+];
+
+/** The volumes of a node's pods. */
 export class PodVolumes {
-  /** What was last written, by folder: an unchanged payload is not written again. */
-  private readonly written = new Map<string, string>();
+  /** By uid. */
+  private readonly pods = new Map<string, VolumesOfPod>();
+  private readonly tools: VolumeTools;
+  private readonly csi: CsiPlugin;
+  private readonly plugins: readonly VolumePlugin[];
 
-  constructor(
-    private readonly driver: VolumeDriver,
-    private readonly folders: PodFolders,
-    private readonly objects: ObjectSource,
-    private readonly tokens: ServiceAccountTokens,
-    private readonly claimed: ClaimedVolumes,
-  ) {}
-
-  /** Makes all volumes ready; the result is the path of each on the node. Throws `VolumeError`, worded as the event is. */
-  async setUp(context: FieldContext): Promise<Map<string, string>> {
-    const paths = new Map<string, string>();
-    for (const volume of context.pod.spec.volumes ?? []) {
-      try {
-        paths.set(volume.name, await this.setUpOne(context, volume));
-      } catch (error) {
-        const cause = error instanceof Error ? error.message : String(error);
-        throw new VolumeError(`MountVolume.SetUp failed for volume "${volume.name}" : ${cause}`, { cause: error });
-      }
-    }
-    return paths;
-  }
-
-  /** True where some volume's contents may change while the pod runs. */
-  static needsRefresh(pod: Pod): boolean {
-    return (pod.spec.volumes ?? []).some(({ configMap, secret, projected, downwardAPI }) =>
-      Boolean(configMap ?? secret ?? projected ?? downwardAPI),
-    );
-  }
-
-  async tearDown(podUid: string): Promise<void> {
-    const folder = this.folders.pod(podUid);
-    await this.driver.remove(folder);
-    for (const path of [...this.written.keys()]) if (path.startsWith(`${folder}/`)) this.written.delete(path);
-    this.tokens.forget(podUid);
-  }
-
-  private async setUpOne(context: FieldContext, volume: Volume): Promise<string> {
-    const { uid } = context.pod.metadata;
-    const group = context.pod.spec.securityContext?.fsGroup;
-    if (volume.hostPath) return checkHostPath(this.driver, volume.hostPath);
-    if (volume.persistentVolumeClaim ?? volume.ephemeral) {
-      return checkHostPath(this.driver, await this.claimed.hostPath(context.pod, volume));
-    }
-    if (volume.emptyDir || isBare(volume)) {
-      const path = this.folders.volume(uid, 'empty-dir', volume.name);
-      const sizeBytes = volume.emptyDir?.sizeLimit ? bytesOf(volume.emptyDir.sizeLimit) : 0;
-      const memory = volume.emptyDir?.medium === 'Memory' ? { memory: { sizeBytes } } : {};
-      await this.driver.makeFolder(path, { mode: 0o777, ...memory, ...(group === undefined ? {} : { group }) });
-      return path;
-    }
-    const plugin = pluginOf(volume);
-    if (!plugin) throw new VolumeError('no volume plugin matched');
-    const path = this.folders.volume(uid, plugin, volume.name);
-    const files = await this.payload(context, volume);
-    const inMemory = plugin !== 'configmap' && plugin !== 'downward-api';
-    await this.driver.makeFolder(path, {
-      mode: 0o755,
-      ...(inMemory ? { memory: { sizeBytes: 0, shared: true } } : {}),
+  constructor(node: Omit<VolumeTools, 'tokens'>) {
+    const { api, host } = node;
+    const signal = host.death ? AbortSignal.any([node.signal, host.death]) : node.signal;
+    this.tools = { ...node, signal, tokens: new ServiceAccountTokens(api, host.clock) };
+    this.csi = new CsiPlugin(this.tools, () => {
+      for (const pod of this.pods.values()) pod.wake?.();
     });
-    const signature = JSON.stringify(
-      files.map(({ path: p, mode, owner, data }) => [p, mode, owner, Buffer.from(data).toString('base64')]),
-    );
-    if (this.written.get(path) !== signature) {
-      await this.driver.writePayload(path, files, group);
-      this.written.set(path, signature);
-    }
-    return path;
+    this.plugins = [...sources.map((plugin) => plugin(this.tools)), this.csi];
   }
 
-  private async payload(context: FieldContext, volume: Volume): Promise<PayloadFile[]> {
-    const namespace = context.pod.metadata.namespace ?? '';
-    if (volume.configMap) {
-      const { name = '', defaultMode, items, optional } = volume.configMap;
-      return configMapFiles(name, await this.objects.configMap(namespace, name), {
-        items,
-        optional,
-        mode: defaultMode,
-      });
-    }
-    if (volume.secret) {
-      const { secretName: name = '', defaultMode, items, optional } = volume.secret;
-      return secretFiles(name, await this.objects.secret(namespace, name), { items, optional, mode: defaultMode });
-    }
-    if (volume.downwardAPI)
-      return downwardApiFiles(context, volume.downwardAPI.items ?? [], volume.downwardAPI.defaultMode);
-    return this.projectedPayload(context, volume);
+  /** Takes the plugins of the type `CSIPlugin`. */
+  get csiDrivers(): PluginHandler {
+    return this.csi;
   }
 
-  private async projectedPayload(context: FieldContext, { projected }: Volume): Promise<PayloadFile[]> {
-    const { pod } = context;
-    const namespace = pod.metadata.namespace ?? '';
-    const mode = projected?.defaultMode ?? 0o644;
-    const files: PayloadFile[] = [];
-    for (const { configMap, secret, downwardAPI, serviceAccountToken } of projected?.sources ?? []) {
-      if (configMap) {
-        const { name = '', items, optional } = configMap;
-        files.push(...configMapFiles(name, await this.objects.configMap(namespace, name), { items, optional, mode }));
-      } else if (secret) {
-        const { name = '', items, optional } = secret;
-        files.push(...secretFiles(name, await this.objects.secret(namespace, name), { items, optional, mode }));
-      } else if (downwardAPI) files.push(...downwardApiFiles(context, downwardAPI.items ?? [], mode));
-      else if (serviceAccountToken) {
-        const { audience, expirationSeconds = 3600, path } = serviceAccountToken;
-        const token = await this.tokens.token(pod, audience, expirationSeconds);
-        files.push({ path, data: Buffer.from(token, 'utf8'), ...tokenAccess(pod, mode) });
-      }
-    }
-    return files;
+  /** Finds what an earlier kubelet has asked of drivers. Comes before all other calls. */
+  start(): Promise<void> {
+    return this.csi.start();
   }
-}
 
-/** A volume without a source is an emptyDir. */
-function isBare(volume: Volume): boolean {
-  return Object.keys(volume).length === 1;
-}
+  async stop(): Promise<void> {
+    await Promise.all([...this.pods.values()].map((pod) => pod.end()));
+  }
 
-function pluginOf(volume: Volume): string | undefined {
-  if (volume.configMap) return 'configmap';
-  if (volume.secret) return 'secret';
-  if (volume.downwardAPI) return 'downward-api';
-  return volume.projected ? 'projected' : undefined;
+  /**
+   * Sets up the volumes that the pod lacks; undefined while some are missing, with events that say why. Never waits for a driver or a server: `wake` is
+   * called when another call is worth it. After a failure the caller tries again by itself.
+   */
+  setUp(context: FieldContext, wake: () => void): Promise<ReadyVolumes | undefined> {
+    const { uid } = context.pod.metadata;
+    const pod = this.pods.get(uid) ?? new VolumesOfPod(this.tools, this.plugins);
+    this.pods.set(uid, pod);
+    return pod.setUp(context, wake);
+  }
+
+  /** Writes changed contents again, renews tokens and certificates, and grows volumes. Failures are told in events. */
+  async refresh(context: FieldContext): Promise<void> {
+    await this.pods.get(context.pod.metadata.uid)?.refresh(context);
+  }
+
+  /** Removes the pod's folder. Throws while a driver has not let go of a volume there. */
+  async tearDown(podUid: string): Promise<void> {
+    const { driver, folders, tokens } = this.tools;
+    await this.pods.get(podUid)?.end();
+    this.pods.delete(podUid);
+    for (const plugin of this.plugins) await plugin.tearDown?.(podUid);
+    await driver.remove(folders.pod(podUid));
+    tokens.forget(podUid);
+  }
+
+  /** Tears down, in the background, the volumes of a pod that has no worker: their driver may need the node's other pods to start first. */
+  abandon(podUid: string): void {
+    keepTrying(this.tools, { podUid }, () => this.tearDown(podUid));
+  }
+
+  stats(podUid: string): VolumeStats[] {
+    return this.pods.get(podUid)?.stats() ?? [];
+  }
 }

@@ -3,7 +3,7 @@ import type { ApiClient } from '@orrery/client';
 import { type Clock, type Milliseconds, parseTime } from '@orrery/runtime';
 
 interface CachedToken {
-  readonly token: string;
+  readonly status: TokenRequestStatus;
   readonly refreshAt: Milliseconds;
 }
 
@@ -15,7 +15,7 @@ interface TokenRequest {
 /** Longest time a token is used, however long it is valid. */
 const ageMax: Milliseconds = 24 * 3_600_000;
 
-/** Tokens for pods' projected volumes, bound to the pod; asked for again when four fifths of their life are over. */
+/** Tokens for pods' projected volumes and CSI drivers, bound to the pod; asked for again when four fifths of their life are over. */
 export class ServiceAccountTokens {
   /** By pod uid, then by audience and lifetime. Entries go when the pod goes. */
   private readonly cache = new Map<string, Map<string, CachedToken>>();
@@ -25,18 +25,18 @@ export class ServiceAccountTokens {
     private readonly clock: Clock,
   ) {}
 
-  async token(pod: Pod, audience: string | undefined, expirationSeconds: number): Promise<string> {
+  async token(pod: Pod, audience: string | undefined, expirationSeconds: number): Promise<TokenRequestStatus> {
     const key = `${audience ?? ''} ${expirationSeconds}`;
     const known = this.cache.get(pod.metadata.uid)?.get(key);
     const now = this.clock.now();
-    if (known && now < known.refreshAt) return known.token;
+    if (known && now < known.refreshAt) return known.status;
     const token = await this.request(pod, audience, expirationSeconds);
     const expiresAt = parseTime(token.status.expirationTimestamp ?? '') ?? now + expirationSeconds * 1000;
     const refreshAt = now + Math.min((expiresAt - now) * 0.8, ageMax);
     const ofPod = this.cache.get(pod.metadata.uid) ?? new Map<string, CachedToken>();
-    ofPod.set(key, { token: token.status.token ?? '', refreshAt });
+    ofPod.set(key, { status: token.status, refreshAt });
     this.cache.set(pod.metadata.uid, ofPod);
-    return token.status.token ?? '';
+    return token.status;
   }
 
   forget(podUid: string): void {

@@ -1,3 +1,6 @@
+import type { PluginSockets } from '@orrery/grpc/plugins';
+import type { Mounter } from './mounter.ts';
+
 /** One file of a payload. Paths are relative to the volume and may have folders. */
 export interface PayloadFile {
   readonly path: string;
@@ -23,7 +26,11 @@ export type PathKind = 'missing' | 'folder' | 'file' | 'socket' | 'characterDevi
 
 /** What pods' volumes need of the machine's file system. Paths are absolute. */
 export interface VolumeDriver {
-  /** Makes the folder and those on its way; nothing happens where it exists. */
+  /** Absent on a node whose pods are simulated: its remote volumes are empty folders. */
+  readonly mounter?: Mounter | undefined;
+  /** Absent on a node that takes no plugins. */
+  readonly sockets?: PluginSockets | undefined;
+  /** Makes the folder and those on its way; nothing happens to one that has contents. */
   makeFolder(path: string, options?: FolderOptions): Promise<void>;
   /** Makes the folder and those on its way below a volume; whoever may write to the volume may write to them. */
   makeFolderInVolume(path: string, volume: string): Promise<void>;
@@ -33,6 +40,8 @@ export interface VolumeDriver {
   writeFile(path: string, data: Uint8Array, mode: number): Promise<void>;
   /** Up to `bytesMax` bytes from the start; undefined where there is no such file. */
   readFile(path: string, bytesMax: number): Promise<Uint8Array | undefined>;
+  /** The same for a file that a container has written: undefined for all but a plain file within `folder`. */
+  readInside(folder: string, path: string, bytesMax: number): Promise<Uint8Array | undefined>;
   kindOf(path: string): Promise<PathKind>;
   /** Where `path` below `folder` really is; undefined where symbolic links lead out of `folder`. */
   resolveInside(folder: string, path: string): Promise<string | undefined>;

@@ -68,7 +68,8 @@ function selectKeys(
   for (const item of selection.items) {
     const bytes = data.get(item.key);
     if (bytes) files.push({ path: item.path, data: bytes, mode: item.mode ?? mode });
-    else if (!selection.optional) throw new VolumeError(`references non-existent ${what} key: ${item.key}`);
+    else if (!selection.optional)
+      throw new VolumeError(`${what === 'config' ? 'configmap ' : ''}references non-existent ${what} key: ${item.key}`);
   }
   return files;
 }

@@ -1,3 +1,5 @@
+import { hash } from 'node:crypto';
+
 /** Annotations by which binder, scheduler, provisioners and attachers tell each other how far a claim and its volume have come. */
 export const volumeAnnotations = {
   /** On claims that have been bound: from then on a missing volume is a loss. */
@@ -16,3 +18,19 @@ export const volumeAnnotations = {
   /** On volumes that are being resized: what the claim still has. */
   preResizeCapacity: 'volume.alpha.kubernetes.io/pre-resize-capacity',
 } as const;
+
+/** What tells a CSI volume from all others. */
+export interface CsiVolumeId {
+  readonly driver: string;
+  readonly volumeHandle: string;
+}
+
+/** The name of the attachment of a volume to a node; controller, kubelets and drivers each compute it. */
+export function attachmentName({ volumeHandle, driver }: CsiVolumeId, node: string): string {
+  return `csi-${hash('sha256', `${volumeHandle}${driver}${node}`)}`;
+}
+
+/** What the status of a node calls the volume. */
+export function nameOnNode({ driver, volumeHandle }: CsiVolumeId): string {
+  return `kubernetes.io/csi/${driver}^${volumeHandle}`;
+}

@@ -1,0 +1,23 @@
+import { constants, type FileHandle } from 'node:fs/promises';
+
+/** `O_PATH`: a handle of anything, also of a socket or a link, without opening it. */
+export const handleOnly = 0o10000000 | constants.O_NOFOLLOW;
+
+/** Leads to what the handle holds, whatever has become of its name. */
+export function pathOf(handle: FileHandle): string {
+  return `/proc/${process.pid}/fd/${handle.fd}`;
+}
+
+export function isRoot(): boolean {
+  return process.getuid?.() === 0;
+}
+
+export function isMissing(error: unknown): boolean {
+  const code = typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined;
+  return code === 'ENOENT' || code === 'ENOTDIR';
+}
+
+/** Undefined where `reading` finds no such file. */
+export function unlessMissing<T>(reading: Promise<T>): Promise<T | undefined> {
+  return reading.catch((error: unknown) => (isMissing(error) ? undefined : Promise.reject(error)));
+}

@@ -1,0 +1,43 @@
+import { dirname } from 'node:path';
+import { pathOnNode } from '../../plugins/standard-folder.ts';
+import type { PathKind, VolumeDriver } from '../volume-driver.ts';
+import { VolumeError } from '../volume-error.ts';
+import { sourcesOf, type VolumePlugin, type VolumeTools } from '../volume-plugin.ts';
+
+const wanted: Record<string, { kind: PathKind; text: string }> = {
+  Directory: { kind: 'folder', text: 'a directory' },
+  File: { kind: 'file', text: 'a file' },
+  Socket: { kind: 'socket', text: 'a socket file' },
+  CharDevice: { kind: 'characterDevice', text: 'a character device' },
+  BlockDevice: { kind: 'blockDevice', text: 'a block device' },
+};
+
+/** A path of the node, as it is: it keeps its owners, and stays when the pod goes. */
+export function hostPathPlugin({ driver, folders }: VolumeTools): VolumePlugin {
+  return {
+    matches: (order) => sourcesOf(order).hostPath !== undefined,
+    async setUp(order) {
+      const { path: named = '', type = '' } = sourcesOf(order).hostPath ?? {};
+      const path = pathOnNode(named, folders.root);
+      // Plugins count on these, which a node without pods and plugins has not made yet.
+      if (path === folders.pods() || path === `${folders.root}/plugins`) await driver.makeFolder(path);
+      if (type !== '') await checkType(driver, path, type);
+      return { kind: 'folder', path, readOnly: order.claimed?.readOnly ?? false };
+    },
+  };
+}
+
+/** Makes what the type says may be made. */
+async function checkType(driver: VolumeDriver, path: string, type: string): Promise<void> {
+  const kind = await driver.kindOf(path);
+  if (kind === 'missing' && type === 'DirectoryOrCreate') return driver.makeFolder(path, { mode: 0o755 });
+  if (kind === 'missing' && type === 'FileOrCreate') {
+    if ((await driver.kindOf(dirname(path))) === 'missing')
+      throw new VolumeError(`open ${path}: no such file or directory`);
+    return driver.writeFile(path, new Uint8Array(0), 0o644);
+  }
+  const expected = wanted[type.replace('OrCreate', '')];
+  // A simulated machine has a folder at each path, which stands for whatever the pod expects.
+  if (kind === expected?.kind || (kind === 'folder' && driver.mounter === undefined)) return;
+  throw new VolumeError(`hostPath type check failed: ${path} is not ${expected?.text ?? type}`);
+}

@@ -1,0 +1,49 @@
+import { isReachable } from '@orrery/api/objects';
+import { inStep, VolumeStepError } from '../volume-error.ts';
+import {
+  applyFsGroup,
+  isBlock,
+  nameOf,
+  type VolumeOrder,
+  type VolumePlugin,
+  type VolumeTools,
+} from '../volume-plugin.ts';
+
+/** A folder or a disk of one node, behind a claim. */
+export function localPlugin({ driver, folders, node }: VolumeTools): VolumePlugin {
+  /** A folder is used where it is, unless it is to have options. */
+  async function mounted(order: VolumeOrder, source: string, isDisk: boolean): Promise<string> {
+    const { local, mountOptions = [] } = order.claimed?.volume.spec ?? {};
+    if (driver.mounter === undefined || (!isDisk && mountOptions.length === 0)) return source;
+    const target = folders.volume(order.pod.metadata.uid, 'local-volume', nameOf(order));
+    const type = isDisk ? local?.fsType || 'ext4' : 'none';
+    if (isDisk && !order.claimed?.readOnly) await driver.mounter.formatIfBlank(source, type);
+    await driver.mounter.mount(
+      { source, target, type, options: isDisk ? mountOptions : ['bind', 'slave', ...mountOptions] },
+      order.signal,
+    );
+    return target;
+  }
+
+  return {
+    matches: ({ claimed }) => claimed?.volume.spec.local !== undefined,
+    async setUp(order) {
+      const { volume, readOnly = false } = order.claimed ?? {};
+      if (volume && !isReachable(volume, node.lister.list()[0])) {
+        throw new VolumeStepError('MountVolume.NodeAffinity check', 'no matching NodeSelectorTerms');
+      }
+      const source = volume?.spec.local?.path ?? '';
+      const kind = driver.mounter ? await driver.kindOf(source) : 'folder';
+      if (kind !== 'folder' && kind !== 'blockDevice') {
+        const cause =
+          kind === 'missing' ? `path "${source}" does not exist` : 'only directory and block device are supported';
+        throw new VolumeStepError('MountVolume.NewMounter initialization', cause);
+      }
+      if (isBlock(order)) return { kind: 'device', path: source, readOnly };
+      const path = await inStep('MountVolume.MountDevice', mounted(order, source, kind === 'blockDevice'));
+      if (!readOnly) await applyFsGroup(driver, order, path);
+      return { kind: 'folder', path, readOnly };
+    },
+    usage: (order, path) => (isBlock(order) ? undefined : driver.mounter?.usage(path, 'fileSystem')),
+  };
+}

@@ -1,0 +1,54 @@
+import { createHash } from 'node:crypto';
+import type { Volume } from '@orrery/api/objects';
+import type { PayloadFile } from '../volume-driver.ts';
+import type { VolumeOrder, VolumePlugin, VolumeTools } from '../volume-plugin.ts';
+
+/** A source whose files the node writes. */
+export interface PayloadSource {
+  readonly field: keyof Volume;
+  /** Its part of the folder's name. */
+  readonly folder: string;
+  /** Kept off the disk. */
+  readonly inMemory: boolean;
+  files(order: VolumeOrder): Promise<PayloadFile[]>;
+  forget?(podUid: string): void;
+}
+
+/** Contents from the API are read-only, whatever the mount says: many containers share them, and the node replaces them. */
+export function payloadPlugin({ driver, folders }: VolumeTools, source: PayloadSource): VolumePlugin {
+  /** Digests of what was last written, by pod uid, then by volume: an unchanged payload costs no look at the disk. */
+  const written = new Map<string, Map<string, string>>();
+  const pathOf = ({ pod, volume }: VolumeOrder) => folders.volume(pod.metadata.uid, source.folder, volume.name);
+
+  async function refresh(order: VolumeOrder): Promise<void> {
+    const { pod, volume } = order;
+    const files = await source.files(order);
+    const digest = digestOf(files);
+    const ofPod = written.get(pod.metadata.uid) ?? new Map<string, string>();
+    if (ofPod.get(volume.name) === digest) return;
+    const group = pod.spec.securityContext?.fsGroup;
+    const place = source.inMemory ? { mode: 0o1777, memory: { sizeBytes: 0, shared: true } } : { mode: 0o777 };
+    await driver.makeFolder(pathOf(order), { ...place, group });
+    await driver.writePayload(pathOf(order), files, group);
+    written.set(pod.metadata.uid, ofPod.set(volume.name, digest));
+  }
+
+  return {
+    matches: ({ volume }) => volume[source.field] !== undefined,
+    async setUp(order) {
+      await refresh(order);
+      return { kind: 'folder', path: pathOf(order), readOnly: true, isOfPod: true };
+    },
+    refresh,
+    tearDown(podUid) {
+      written.delete(podUid);
+      source.forget?.(podUid);
+    },
+  };
+}
+
+function digestOf(files: readonly PayloadFile[]): string {
+  const hash = createHash('sha256');
+  for (const { path, data } of files) hash.update(`${path}\0${data.length}\0`).update(data);
+  return hash.digest('base64');
+}

@@ -1,0 +1,92 @@
+import {
+  keyOf,
+  type ObjectKey,
+  type Pod,
+  type PodCertificateProjection,
+  PodCertificateRequest,
+  ServiceAccount,
+} from '@orrery/api/objects';
+import { ownerReference } from '@orrery/client';
+import { holdTime, type Milliseconds, parseTime } from '@orrery/runtime';
+import { VolumeError } from '../volume-error.ts';
+import type { VolumeTools } from '../volume-plugin.ts';
+
+/** PEM. */
+interface Credential {
+  readonly key: string;
+  readonly chain: string;
+  readonly refreshAt: Milliseconds;
+}
+
+/** Both are there during a renewal. */
+interface Progress {
+  issued?: Credential;
+  asked?: { readonly request: ObjectKey; readonly key: string };
+}
+
+/** Makes keys for pods, and has signers certify them by PodCertificateRequests. A kubelet that starts anew asks anew. */
+export class PodCertificates {
+  /** By pod uid, then by the place of the source. */
+  private readonly pods = new Map<string, Map<string, Progress>>();
+
+  constructor(private readonly tools: VolumeTools) {}
+
+  /** Takes the next step, and answers the newest credential. Throws `VolumeError` before the first, and after a refusal. */
+  async current(pod: Pod, place: string, source: PodCertificateProjection): Promise<Credential> {
+    const ofPod = this.pods.get(pod.metadata.uid) ?? new Map<string, Progress>();
+    const progress = ofPod.get(place) ?? {};
+    this.pods.set(pod.metadata.uid, ofPod.set(place, progress));
+    await this.collect(progress);
+    if (this.tools.host.clock.now() >= (progress.issued?.refreshAt ?? 0))
+      progress.asked ??= await this.ask(pod, source);
+    if (progress.issued === undefined) throw new VolumeError('credential bundle is not issued yet');
+    return progress.issued;
+  }
+
+  forget(podUid: string): void {
+    this.pods.delete(podUid);
+  }
+
+  private async collect(progress: Progress): Promise<void> {
+    const { asked } = progress;
+    if (asked === undefined) return;
+    // A node that reads a request which is gone is refused; a list tells that it is gone.
+    const { items } = await this.tools.api.list(PodCertificateRequest, {
+      namespace: asked.request.namespace,
+      fieldSelector: `spec.nodeName=${this.tools.nodeName},metadata.name=${asked.request.name}`,
+    });
+    const { conditions: [outcome] = [], certificateChain: chain = '', beginRefreshAt = '' } = items[0]?.status ?? {};
+    if (outcome !== undefined && outcome.type !== 'Issued') {
+      throw new VolumeError(
+        `PodCertificateRequest was permanently ${outcome.type.toLowerCase()}: reason="${outcome.reason}" message="${outcome.message}"`,
+      );
+    }
+    if (outcome) progress.issued = { key: asked.key, chain, refreshAt: parseTime(beginRefreshAt) ?? 0 };
+    if (outcome || items.length === 0) progress.asked = undefined;
+  }
+
+  private async ask(pod: Pod, source: PodCertificateProjection): Promise<Progress['asked']> {
+    const { api, host, node, nodeName } = this.tools;
+    const { namespace = '', name: podName, uid: podUID } = pod.metadata;
+    const { serviceAccountName = 'default' } = pod.spec;
+    const account = await api.get(ServiceAccount, { namespace, name: serviceAccountName });
+    const making = import('@orrery/certificates').then(({ newStubRequest }) => newStubRequest(source.keyType));
+    const { key, request } = await holdTime(host.timers, making);
+    const created = await api.create(PodCertificateRequest, {
+      metadata: { namespace, generateName: 'req-', ownerReferences: [ownerReference(pod)] },
+      spec: {
+        signerName: source.signerName,
+        podName,
+        podUID,
+        serviceAccountName,
+        serviceAccountUID: account?.metadata.uid ?? '',
+        nodeName,
+        nodeUID: node.lister.list()[0]?.metadata.uid ?? '',
+        maxExpirationSeconds: source.maxExpirationSeconds,
+        unverifiedUserAnnotations: source.userAnnotations,
+        stubPKCS10Request: request,
+      },
+    });
+    return { request: keyOf(created), key };
+  }
+}

@@ -1,0 +1,53 @@
+import type { VolumeProjection } from '@orrery/api/objects';
+import { tokenAccess } from '../token-access.ts';
+import type { PayloadFile } from '../volume-driver.ts';
+import { configMapFiles, downwardApiFiles, secretFiles } from '../volume-payload.ts';
+import type { VolumeOrder, VolumePlugin, VolumeTools } from '../volume-plugin.ts';
+import { payloadPlugin } from './payload-plugin.ts';
+import { PodCertificates } from './pod-certificates.ts';
+import { trustAnchors } from './trust-anchors.ts';
+
+/** Several sources in one folder; of two files with one path the later counts. */
+export function projectedPlugin(tools: VolumeTools): VolumePlugin {
+  const { api, objects, tokens } = tools;
+  const certificates = new PodCertificates(tools);
+
+  async function filesOf(order: VolumeOrder, source: VolumeProjection, index: number): Promise<PayloadFile[]> {
+    const { pod, volume } = order;
+    const { configMap, secret, downwardAPI, serviceAccountToken, clusterTrustBundle, podCertificate } = source;
+    const namespace = pod.metadata.namespace ?? '';
+    const mode = volume.projected?.defaultMode ?? 0o644;
+    const name = (configMap ?? secret)?.name ?? '';
+    const credential = (path: string | undefined, text = '') =>
+      path ? [{ path, data: Buffer.from(text), ...tokenAccess(pod, mode) }] : [];
+    if (configMap) return configMapFiles(name, await objects.configMap(namespace, name), { ...configMap, mode });
+    if (secret) return secretFiles(name, await objects.secret(namespace, name), { ...secret, mode });
+    if (downwardAPI) return downwardApiFiles(order, downwardAPI.items ?? [], mode);
+    if (clusterTrustBundle) return credential(clusterTrustBundle.path, await trustAnchors(api, clusterTrustBundle));
+    if (serviceAccountToken) {
+      const { audience, expirationSeconds = 3600, path } = serviceAccountToken;
+      return credential(path, (await tokens.token(pod, audience, expirationSeconds)).token);
+    }
+    if (!podCertificate) return [];
+    const { key, chain } = await certificates.current(pod, `${volume.name}/${index}`, podCertificate);
+    return [
+      ...credential(podCertificate.credentialBundlePath, key + chain),
+      ...credential(podCertificate.keyPath, key),
+      ...credential(podCertificate.certificateChainPath, chain),
+    ];
+  }
+
+  return payloadPlugin(tools, {
+    field: 'projected',
+    folder: 'projected',
+    inMemory: true,
+    async files(order) {
+      const files = new Map<string, PayloadFile>();
+      for (const [index, source] of (order.volume.projected?.sources ?? []).entries()) {
+        for (const file of await filesOf(order, source, index)) files.set(file.path, file);
+      }
+      return [...files.values()];
+    },
+    forget: (podUid) => certificates.forget(podUid),
+  });
+}

@@ -1,0 +1,88 @@
+import type { Node, PersistentVolume, Volume } from '@orrery/api/objects';
+import type { ApiClient, EventRecorder, Informer } from '@orrery/client';
+import type { Host } from '@orrery/runtime';
+import type { FieldContext } from '../environment/field-reference.ts';
+import type { ObjectSource } from '../environment/object-source.ts';
+import type { ClaimedVolume } from './claimed-volumes.ts';
+import type { VolumeUsage } from './mounter.ts';
+import type { PodFolders } from './pod-folders.ts';
+import type { ServiceAccountTokens } from './service-account-tokens.ts';
+import type { VolumeDriver } from './volume-driver.ts';
+
+/** One source of volumes. Each step may be repeated, also by a kubelet that has started anew; a pod has one step under way at a time. */
+export interface VolumePlugin {
+  matches(order: VolumeOrder): boolean;
+  setUp(order: VolumeOrder): Promise<ReadyVolume>;
+  /** Brings a volume that is set up to what the API says now. */
+  refresh?(order: VolumeOrder): Promise<void>;
+  /** Called for each pod, before its folder is unmounted and removed. The pod's object may be gone. */
+  tearDown?(podUid: string): void | Promise<void>;
+  /** May be called beside a step. */
+  usage?(order: VolumeOrder, path: string): Promise<VolumeUsage | undefined> | undefined;
+}
+
+/** One volume of one pod. */
+export interface VolumeOrder extends FieldContext {
+  readonly volume: Volume;
+  readonly claimed: ClaimedVolume | undefined;
+  /** Aborts when the pod ends or the kubelet stops. */
+  readonly signal: AbortSignal;
+}
+
+export interface ReadyFolder {
+  readonly kind: 'folder';
+  readonly path: string;
+  /** Whatever a container's mount says. */
+  readonly readOnly: boolean;
+  /** The node has made it for this pod alone. */
+  readonly isOfPod?: boolean;
+}
+
+export type ReadyVolume =
+  | ReadyFolder
+  | { readonly kind: 'device'; readonly path: string; readonly readOnly: boolean }
+  /** `imageRef` is set by the first pull, so that all containers of the pod see one image. */
+  | { readonly kind: 'image'; readonly reference: string; readonly pullPolicy: string | undefined; imageRef?: string };
+
+/** By the name that the pod gives them. */
+export type ReadyVolumes = ReadonlyMap<string, ReadyVolume>;
+
+/** What plugins have of their node. */
+export interface VolumeTools {
+  readonly host: Host;
+  readonly api: ApiClient;
+  readonly events: EventRecorder;
+  readonly nodeName: string;
+  /** Follows this node only. */
+  readonly node: Informer<Node>;
+  readonly driver: VolumeDriver;
+  readonly folders: PodFolders;
+  readonly objects: ObjectSource;
+  readonly tokens: ServiceAccountTokens;
+  /** Aborts when the kubelet stops. */
+  readonly signal: AbortSignal;
+}
+
+/** For the sources that a pod may name itself or through a claim. */
+export function sourcesOf({ volume, claimed }: VolumeOrder): Volume | PersistentVolume['spec'] {
+  return claimed?.volume.spec ?? volume;
+}
+
+/** What events and folders call the volume. */
+export function nameOf({ volume, claimed }: VolumeOrder): string {
+  return claimed?.volume.metadata.name ?? volume.name;
+}
+
+export function isBlock({ claimed }: VolumeOrder): boolean {
+  return claimed?.volume.spec.volumeMode === 'Block';
+}
+
+/** Gives a folder to the pod's `fsGroup`, where it has one. */
+export async function applyFsGroup(
+  { mounter }: VolumeDriver,
+  { pod, signal }: VolumeOrder,
+  folder: string,
+): Promise<void> {
+  const { fsGroup, fsGroupChangePolicy } = pod.spec.securityContext ?? {};
+  if (fsGroup !== undefined) await mounter?.giveToGroup(folder, fsGroup, fsGroupChangePolicy, signal);
+}

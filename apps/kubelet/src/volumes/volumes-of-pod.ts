@@ -1,0 +1,170 @@
+import { deepEqual, type Pod, type Volume } from '@orrery/api/objects';
+import { describeGrpcError } from '@orrery/grpc/plugins';
+import { formatTime, type Milliseconds } from '@orrery/runtime';
+import type { FieldContext } from '../environment/field-reference.ts';
+import { ClaimedVolumes } from './claimed-volumes.ts';
+import type { VolumeUsage } from './mounter.ts';
+import { VolumeError, VolumePendingError, VolumeStepError } from './volume-error.ts';
+import {
+  isBlock,
+  nameOf,
+  type ReadyVolume,
+  type ReadyVolumes,
+  type VolumeOrder,
+  type VolumePlugin,
+  type VolumeTools,
+} from './volume-plugin.ts';
+
+/** An entry of a pod's `volume` in `/stats/summary`. */
+export interface VolumeStats extends VolumeUsage {
+  readonly time: string;
+  readonly name: string;
+  readonly pvcRef?: { readonly name: string; readonly namespace: string };
+}
+
+const statsAgeMax: Milliseconds = 60_000;
+
+/** The volumes of one pod, one round of work at a time. Failures become events. */
+export class VolumesOfPod {
+  private readonly ready = new Map<string, ReadyVolume>();
+  private readonly made = new Map<string, { readonly plugin: VolumePlugin; readonly order: VolumeOrder }>();
+  private readonly measured = new Map<string, VolumeStats>();
+  private readonly ending = new AbortController();
+  private pod: Pod | undefined;
+  private round: Promise<void> | undefined;
+  private measureAt: Milliseconds = 0;
+  /** Set while the pod lacks a volume. */
+  wake: (() => void) | undefined;
+
+  constructor(
+    private readonly tools: VolumeTools,
+    private readonly plugins: readonly VolumePlugin[],
+  ) {}
+
+  async setUp(context: FieldContext, wake: () => void): Promise<ReadyVolumes | undefined> {
+    this.follow(context);
+    const isReady = ({ name }: Volume) => this.ready.has(name);
+    const missing = (context.pod.spec.volumes ?? []).filter(
+      (volume) => !isReady(volume) && usesOf(context.pod, volume).length > 0,
+    );
+    if (missing.length > 0 && this.round === undefined) {
+      const round = this.work(context, missing, (order) => this.setUpOne(order));
+      if (missing.some(mayTakeLong)) void round.then(() => missing.every(isReady) && wake());
+      else await round;
+    }
+    this.wake = missing.every(isReady) ? undefined : wake;
+    return this.wake ? undefined : this.ready;
+  }
+
+  async refresh(context: FieldContext): Promise<void> {
+    if (this.round !== undefined) return;
+    const volumes = [...this.made.values()].filter(({ plugin }) => plugin.refresh).map(({ order }) => order.volume);
+    await this.work(context, volumes, (order) => this.made.get(order.volume.name)?.plugin.refresh?.(order));
+  }
+
+  /** Resolves when no round is under way. */
+  async end(): Promise<void> {
+    this.ending.abort();
+    await this.round;
+  }
+
+  /** The last figures; old ones are measured again for the next caller. */
+  stats(): VolumeStats[] {
+    if (this.made.size > 0 && this.tools.host.clock.now() >= this.measureAt) void this.measure();
+    return [...this.measured.values()];
+  }
+
+  /** What the downward API shows of a pod is written as soon as it changes. */
+  private follow(context: FieldContext): void {
+    const shown = ({ metadata, spec }: Pod) => [
+      metadata.labels,
+      metadata.annotations,
+      spec.resources,
+      spec.containers.map(({ resources }) => resources),
+    ];
+    const before = this.pod ?? context.pod;
+    this.pod = context.pod;
+    if (before === context.pod || this.made.size === 0 || deepEqual(shown(before), shown(context.pod))) return;
+    void Promise.resolve(this.round).then(() => this.refresh({ ...context, pod: this.pod ?? context.pod }));
+  }
+
+  private work(
+    context: FieldContext,
+    volumes: readonly Volume[],
+    step: (order: VolumeOrder) => Promise<void> | undefined,
+  ): Promise<void> {
+    const { signal } = this.ending;
+    const each = async () => {
+      for (const volume of volumes) {
+        if (signal.aborted) return;
+        let order: VolumeOrder = { ...context, volume, claimed: undefined, signal };
+        try {
+          order = { ...order, claimed: await new ClaimedVolumes(this.tools.api).find(context.pod, volume) };
+          await step(order);
+        } catch (error) {
+          if (!signal.aborted && !(error instanceof VolumePendingError)) this.tell(order, error);
+        }
+      }
+    };
+    this.round = each().finally(() => {
+      this.round = undefined;
+    });
+    return this.round;
+  }
+
+  private async setUpOne(order: VolumeOrder): Promise<void> {
+    const { pod, volume } = order;
+    const [mode, wrongUse] = isBlock(order) ? ['Block', 'volumeMounts'] : ['Filesystem', 'volumeDevices'];
+    if (usesOf(pod, volume).includes(wrongUse)) {
+      throw new VolumeError(`volume ${volume.name} has volumeMode ${mode}, but is specified in ${wrongUse}`);
+    }
+    const plugin = this.plugins.find((one) => one.matches(order));
+    if (plugin === undefined) throw new VolumeError('no volume plugin matched');
+    this.ready.set(volume.name, await plugin.setUp(order));
+    this.made.set(volume.name, { plugin, order });
+  }
+
+  private tell(order: VolumeOrder, error: unknown): void {
+    const step = error instanceof VolumeStepError ? error.step : 'MountVolume.SetUp';
+    const reason = step.startsWith('MapVolume')
+      ? 'FailedMapVolume'
+      : step.startsWith('NodeExpand')
+        ? 'VolumeResizeFailed'
+        : 'FailedMount';
+    this.tools.events.event(
+      order.pod,
+      'Warning',
+      reason,
+      `${step} failed for volume "${nameOf(order)}" : ${describeGrpcError(error)}`,
+    );
+  }
+
+  private async measure(): Promise<void> {
+    const { clock, logger } = this.tools.host;
+    this.measureAt = Number.POSITIVE_INFINITY;
+    for (const [name, { plugin, order }] of this.made) {
+      const volume = this.ready.get(name);
+      if (volume === undefined || volume.kind === 'image') continue;
+      const usage = await plugin
+        .usage?.(order, volume.path)
+        ?.catch((error: unknown) => logger.debug('volume not measured', { name, error }));
+      const claim = order.claimed?.claim.metadata;
+      const pvcRef = claim && { name: claim.name, namespace: claim.namespace ?? '' };
+      if (usage) this.measured.set(name, { time: formatTime(clock.now()), ...usage, name, ...(pvcRef && { pvcRef }) });
+    }
+    this.measureAt = clock.now() + statsAgeMax;
+  }
+}
+
+/** The fields of containers that name the volume. One that none names is not set up. */
+function usesOf({ spec }: Pod, volume: Volume): string[] {
+  const containers = [...spec.containers, ...(spec.initContainers ?? []), ...(spec.ephemeralContainers ?? [])];
+  return (['volumeMounts', 'volumeDevices'] as const).filter((use) =>
+    containers.some((container) => container[use]?.some(({ name }) => name === volume.name)),
+  );
+}
+
+/** A driver or a server has a part in these. */
+function mayTakeLong({ persistentVolumeClaim, ephemeral, csi, nfs }: Volume): boolean {
+  return Boolean(persistentVolumeClaim ?? ephemeral ?? csi ?? nfs);
+}
