@@ -6,6 +6,7 @@ import {
   PodCertificateRequest,
   ServiceAccount,
 } from '@orrery/api/objects';
+import { newStubRequest } from '@orrery/certificates';
 import { ownerReference } from '@orrery/client';
 import { holdTime, type Milliseconds, parseTime } from '@orrery/runtime';
 import { VolumeError } from '../volume-error.ts';
@@ -70,8 +71,7 @@ export class PodCertificates {
     const { namespace = '', name: podName, uid: podUID } = pod.metadata;
     const { serviceAccountName = 'default' } = pod.spec;
     const account = await api.get(ServiceAccount, { namespace, name: serviceAccountName });
-    const making = import('@orrery/certificates').then(({ newStubRequest }) => newStubRequest(source.keyType));
-    const { key, request } = await holdTime(host.timers, making);
+    const { key, request } = await holdTime(host.timers, newStubRequest(source.keyType));
     const created = await api.create(PodCertificateRequest, {
       metadata: { namespace, generateName: 'req-', ownerReferences: [ownerReference(pod)] },
       spec: {
