@@ -157,6 +157,6 @@ it('a machine that returns is Ready with its patient pods, and ends the evicted 
 });
 
 it('orrery down leaves each machine as it was', async () => {
-  for (const machine of machines) succeeded(await machine.orrery('down'));
+  for (const machine of machines.toReversed()) succeeded(await machine.orrery('down'));
   expect(await states()).toEqual(untouched);
 });

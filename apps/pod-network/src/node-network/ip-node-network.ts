@@ -67,8 +67,9 @@ export class IpNodeNetwork implements NodeNetwork {
     if (exitCode !== 0) await this.ip(...addTunnel);
     // Only where it differs: setting it makes the device forget its neighbours.
     if (!stdout.includes(tunnelAddress(own))) await this.ip('link', 'set', tunnelDevice, 'address', tunnelAddress(own));
+    // With -force, the wrong line of one peer does not cut off those after it.
     for (const [program, lines] of Object.entries(tunnelCommands(own, mtu, peers)))
-      await this.run([program, '-batch', '-'], `${lines.join('\n')}\n`);
+      await this.run([program, '-force', '-batch', '-'], `${lines.join('\n')}\n`);
   }
 
   async removeRoute(cidr: string): Promise<void> {
