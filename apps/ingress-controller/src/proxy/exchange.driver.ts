@@ -50,6 +50,8 @@ export class Exchange {
       timer?.cancel();
       this.end();
     });
+    // A reset stream of HTTP/2 goes on to end as a whole one does.
+    this.body?.on('aborted', () => this.end());
     if (upgrading && this.body) this.fail(400, 'a request for an upgrade cannot have a body');
     else if (!pool?.endpoints.length) this.fail(503, 'the service has no ready endpoint');
     else this.attempt(pool, pool.turn++);

@@ -124,6 +124,20 @@ it('ends the request of a client that has left', async () => {
   await once(response, 'close');
 });
 
+it.each(['stream', 'connection'])('does not pass an upload as whole whose %s was ended', async (part) => {
+  const server = http.createServer();
+  const upload = streamTo(await proxyTo([await listening(server)]), { ':method': 'POST' });
+  upload.write('half');
+  const [request] = await once(server, 'request');
+  (part === 'stream' ? upload : upload.session)?.destroy();
+  await expect(text(request)).rejects.toThrow('aborted');
+});
+
+it('keeps its connection to an endpoint for the next request', async () => {
+  const proxy = await proxyTo([await serving(({ socket }, response) => response.end(String(socket.remotePort)))]);
+  expect(await overHttp1(proxy)).toBe(await overHttp2(proxy));
+});
+
 it.each(['nonsense', 'GET / HTTP/1.1\r\nhost: a/b', 'OPTIONS * HTTP/1.1\r\nhost: a'])('refuses %j', async (head) => {
   expect(await text(sending(await proxyTo([]), `${head}\r\nconnection: close\r\n\r\n`))).toMatch(/^HTTP\/1.1 400/);
 });
