@@ -1,9 +1,10 @@
-/** For `@orrery/testing` and the benchmarks, which assemble clusters as well. */
+/** For `@orrery/testing` and the tools, which assemble clusters as well. */
 export { CertificateAuthority, createSigningKey } from '@orrery/certificates';
 export { type ClusterCertificates, ensureClusterCertificates } from './certificates/cluster-certificates.ts';
 export { clusterLayout } from './cluster-plan/cluster-layout.ts';
 export { apiServerNames, type ClusterShape, planCluster, type ServicePlan } from './cluster-plan/cluster-plan.ts';
 export type { AnyService } from './cluster-plan/service-plan.ts';
+export { machineProgramFiles } from './example-images/machine-program.driver.ts';
 export { kubeconfig } from './kubeconfig/kubeconfig.ts';
 export { busServices } from './launcher/bus-services.ts';
 export { InProcessLinks, launchInProcess } from './launcher/service-catalog.ts';

@@ -1,11 +1,12 @@
 import { flushCompileCache } from 'node:module';
 import { MemoryBroker, NatsBus, type NatsBusOptions, Subjects } from '@orrery/bus';
 import { createLogger, FileDisk, type Host, systemHost } from '@orrery/runtime';
-import { startService } from './running-service.ts';
+import { withHostFacts } from './host-facts.driver.ts';
+import { type RunningService, startService } from './running-service.ts';
 import type { Service, Startable } from './service.ts';
 import { ORRERY_VERSION } from './version.ts';
 
-/** The configuration file of a service that runs as a process of its own. */
+/** The configuration file of a service that runs as a process of its own. Values may be `$(HOSTNAME)` and `$(ADDRESS)`. */
 export interface ServiceFile<Settings> {
   /** First token of all subjects. */
   readonly cluster: string;
@@ -15,6 +16,8 @@ export interface ServiceFile<Settings> {
   /** The service's own folder, absolute. */
   readonly folder: string;
   readonly logLevel?: 'debug' | 'info' | 'warn' | 'error';
+  /** Serves `/livez` and `/readyz` over HTTP on all addresses. Left out: no port. */
+  readonly probePort?: number;
   /** The service's own part, as plain data. */
   readonly settings: Settings;
 }
@@ -41,6 +44,10 @@ export async function runService<Settings, Config>(
     process.exit(1);
   });
 
+  let running: RunningService | undefined;
+  if (file.probePort !== undefined)
+    (await import('./health/probe-port.driver.ts')).serveProbes(file.probePort, () => running?.status());
+
   const { timers, clock, ids, random } = host;
   const bus = file.bus
     ? await NatsBus.connect({ ...file.bus, timers, clock, ids, random, logger })
@@ -52,8 +59,9 @@ export async function runService<Settings, Config>(
   const stopping = new AbortController();
   const asked = new Promise<void>((resolve) => stopping.signal.addEventListener('abort', () => resolve()));
   for (const signal of ['SIGTERM', 'SIGINT']) process.once(signal, () => stopping.abort());
-  const running = await startService(service, config, context, facts, stopping.signal).catch((error: unknown) => {
+  running = await startService(service, config, context, facts, stopping.signal).catch((error: unknown) => {
     if (!stopping.signal.aborted) throw error;
+    return undefined;
   });
   process.send?.('ready');
   // Now, because a killed process does not leave the next one what it has compiled.
@@ -79,7 +87,7 @@ async function readServiceFile<Settings>(path: string | undefined): Promise<Serv
   if (!content) return refuse(`there is no configuration file ${path}`);
   let file: ServiceFile<Settings>;
   try {
-    file = JSON.parse(Buffer.from(content).toString('utf8')) as ServiceFile<Settings>;
+    file = JSON.parse(Buffer.from(content).toString('utf8'), withHostFacts) as ServiceFile<Settings>;
   } catch (error) {
     return refuse(`${path} is not JSON: ${String(error)}`);
   }

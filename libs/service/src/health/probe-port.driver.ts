@@ -1,0 +1,22 @@
+import { createServer } from 'node:http';
+import type { statusv1 } from '@orrery/proto';
+import { HealthEndpoints } from './health-endpoints.ts';
+
+/**
+ * Answers a kubelet's probes for the life of the process; `status` is `undefined` until the service has started. Only readiness depends on the
+ * service's checks: a restart does not bring back a broker or an API server that is away.
+ */
+export function serveProbes(port: number, status: () => statusv1.StatusResponse | undefined): void {
+  const endpoints = new HealthEndpoints([{ name: 'service', readinessOnly: true, problem: () => problemOf(status()) }]);
+  createServer(async ({ url = '' }, response) => {
+    const [path = '', query] = url.split('?');
+    const answer = (await endpoints.answer(path, new URLSearchParams(query))) ?? { status: 404, text: 'not found\n' };
+    response.writeHead(answer.status, { 'content-type': 'text/plain; charset=utf-8' }).end(answer.text);
+  }).listen(port);
+}
+
+/** Names the failing checks without their messages, because the port asks for no credentials. */
+function problemOf(status: statusv1.StatusResponse | undefined): string | undefined {
+  if (status === undefined) return 'starting';
+  return status.checks.flatMap(({ name, healthy }) => (healthy ? [] : [name])).join(', ') || undefined;
+}
