@@ -14,11 +14,13 @@ import { apiWatches } from './api-watches.bench.ts';
 import { stopAllClusters } from './cluster/orrery-cluster.ts';
 import { coldStart } from './cold-start.bench.ts';
 import { idleMemory } from './idle-memory.bench.ts';
+import { ingress } from './ingress.bench.ts';
 import { podLatency } from './pod-latency.bench.ts';
 import { realPods } from './real-pods.bench.ts';
 import type { Benchmark } from './report/figure.ts';
 import { markdownTable, plainTable, type Result } from './report/tables.ts';
 import { scheduling } from './scheduling.bench.ts';
+import { serviceBenchmarks } from './services.bench.ts';
 import { storageSpeed } from './storage.bench.ts';
 import { testCluster } from './test-cluster.bench.ts';
 import { throughput } from './throughput.bench.ts';
@@ -39,6 +41,8 @@ const benchmarks: readonly Benchmark[] = [
   apiWatches,
   apiMemory,
   storageSpeed,
+  ingress,
+  ...serviceBenchmarks,
 ];
 
 const { values, positionals: names } = parseArgs({ options: { profile: { type: 'boolean' } }, allowPositionals: true });

@@ -41,6 +41,14 @@ const plugins = [
 /** Bundles the programs and what users import into `folder`, from what the compiler has written. Answers the names of what users import. */
 export async function bundlePackage(folder: string): Promise<string[]> {
   const doors = readdirSync(entries).map((file) => basename(file, '.ts'));
+  await bundlePrograms(folder);
+  await bundleDoors(folder, doors);
+  await bundleBuiltIns(folder);
+  return doors;
+}
+
+/** Bundles `orrery`, each service and their helpers into `folder`. Node 24 needs nothing else to run them. */
+export async function bundlePrograms(folder: string): Promise<void> {
   const apps = readdirSync(join(root, 'apps'));
   const { metafile } = await build({
     ...common,
@@ -50,10 +58,7 @@ export async function bundlePackage(folder: string): Promise<string[]> {
     splitting: true,
     plugins,
   });
-  await bundleDoors(folder, doors);
   await bundleHelpers(folder, Object.keys(metafile.inputs));
-  await bundleBuiltIns(folder);
-  return doors;
 }
 
 /** One script for all doors, so that they share their classes and one code cache; each runs only its own modules. `load.cjs` runs it. */

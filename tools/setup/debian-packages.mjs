@@ -16,5 +16,7 @@ export const debianPackages = [
     why: 'the API tests run on a real etcd too, and storage is compared with it',
   },
   { name: 'etcd-client', program: 'etcdctl', for: 'test', why: "storage answers etcd's own command line" },
-  { name: 'curl', program: 'curl', for: 'test', why: 'the end-to-end tests call services as a user would' },
+  { name: 'nftables', program: 'nft', for: 'test', why: 'the proxy mode nftables' },
+  { name: 'curl', program: 'curl', for: 'run', why: 'a part of the example images' },
+  { name: 'docker.io', program: 'dockerd', for: 'long', why: 'the images of the services are tried on Docker' },
 ];

@@ -51,7 +51,9 @@ async function installNpmPackages() {
 }
 
 async function installDebianPackages() {
-  const wanted = debianPackages.filter((entry) => entry.for === 'run' || forTests);
+  const wanted = debianPackages.filter(
+    (entry) => ({ run: true, test: forTests, long: process.argv.includes('--long') })[entry.for],
+  );
   const missing = wanted.filter((entry) => (entry.path ? !existsSync(entry.path) : !onPath(entry.program)));
   if (missing.length === 0) return;
   const names = missing.map((entry) => entry.name);
