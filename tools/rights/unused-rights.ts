@@ -9,8 +9,9 @@ export function unusedRights(asked: readonly AskedRequest[]): string[] {
 }
 
 function writtenRights(): string[] {
-  return Object.values<AnyService>(services).flatMap(({ user = '', apiRights = [] }) => {
-    if (apiRights === 'everything') return [];
+  return Object.values<AnyService>(services).flatMap(({ name, user = '', apiRights = [] }) => {
+    // The metrics server runs only beside real nodes, and its right at kubelets shows in no audit log.
+    if (apiRights === 'everything' || name === 'metrics-server') return [];
     return apiRights.flatMap(({ verbs, apiGroups, resources }) =>
       verbs.flatMap((verb) =>
         apiGroups.flatMap((group) =>

@@ -7,6 +7,9 @@ export function checkContainer(config: cri.ContainerConfig, features: cri.Runtim
     const problem = mountProblem(mount, features);
     if (problem) throw new CriError('invalidArgument', `mount "${mount.containerPath}": ${problem}`);
   }
+  const security = config.linux?.securityContext;
+  if (security?.runAsGroup && !security.runAsUser && !security.runAsUsername)
+    throw new CriError('invalidArgument', `user group "${security.runAsGroup.value}" is specified without user`);
 }
 
 function mountProblem(mount: cri.Mount, features: cri.RuntimeHandlerFeatures | undefined): string | undefined {

@@ -47,12 +47,17 @@ export async function removeEmptyCgroups(cgroup: string, version: 1 | 2, withPar
   const bases = version === 2 ? [root] : (await readdir(root)).map((name) => join(root, name));
   for (const base of bases)
     for (let path = join(base, cgroup); path.length > base.length; path = dirname(path)) {
-      const isGone = await rmdir(path).then(
-        () => true,
-        ({ code }: NodeJS.ErrnoException) => code === 'ENOENT',
-      );
-      if (!isGone || !withParents()) break;
+      if (!(await isRemoved(path)) || !withParents()) break;
+      // The kubelet has made those of the other classes too.
+      for (const name of ['burstable', 'besteffort']) await isRemoved(join(dirname(path), name));
     }
+}
+
+function isRemoved(path: string): Promise<boolean> {
+  return rmdir(path).then(
+    () => true,
+    ({ code }: NodeJS.ErrnoException) => code === 'ENOENT',
+  );
 }
 
 /** The kernel answers from memory: the thread pool would cost more than the read. */

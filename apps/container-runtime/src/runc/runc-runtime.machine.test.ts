@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { containerStates } from '@orrery/cri';
-import { LinuxContainerConfig } from '@orrery/proto/cri';
+import { LinuxContainerConfig, LinuxContainerResources, Mount } from '@orrery/proto/cri';
 import { FileDisk, type Host, SystemClock, SystemTimers, systemIds, virtualHost } from '@orrery/runtime';
 import type { RuncDriverConfig } from '../container-runtime.config.ts';
 import { containerConfig, imageSpec, sandboxConfig } from '../cri-service/cri-messages.fixture.ts';
@@ -169,6 +169,54 @@ function exists(program: string): boolean {
     expect(await readFile('/proc/self/mountinfo', 'utf8')).not.toContain(folder);
     expect(execFileSync('sh', ['-c', `ps -ef | grep -F ${folder} | grep -v grep || true`]).toString()).toBe('');
     expect((await runtime.listContainers({ filter: undefined })).containers).toEqual([]);
+  }, 60_000);
+
+  it('mounts images and devices, resizes, and keeps the layers of a removed image as long as they are used', async () => {
+    const pod = sandboxConfig({ name: 'mounts', logDirectory: '' });
+    const [image, data] = [imageSpec('hello:1'), imageSpec('data:1')];
+    await storeArchive(
+      buildImage({ reference: 'data:1', files: { '/sub/note': { content: 'noted' } } }),
+      'data:1',
+      config.archivesFolder,
+    );
+    for (const one of [image, data]) await runtime.pullImage({ image: one, auth: undefined, sandboxConfig: pod });
+    const layerCount = async () => (await readdir(join(config.folder, 'images/layers'))).length;
+    const before = await layerCount();
+    const { podSandboxId } = await runtime.runPodSandbox({ config: pod, runtimeHandler: '' });
+    try {
+      const mounts = [Mount.fromPartial({ containerPath: '/data', image: data, imageSubPath: 'sub' })];
+      const devices = [{ hostPath: '/dev/zero', containerPath: '/dev/given', permissions: 'r' }];
+      const { containerId } = await runtime.createContainer({
+        podSandboxId,
+        config: containerConfig({ image, mounts, devices }),
+        sandboxConfig: pod,
+      });
+      const resize = (change: Partial<LinuxContainerResources>) =>
+        runtime.updateContainerResources({
+          containerId,
+          linux: LinuxContainerResources.fromPartial(change),
+          windows: undefined,
+          annotations: {},
+        });
+      await resize({ memoryLimitInBytes: 33_554_432n });
+      await runtime.startContainer({ containerId });
+      await resize({ cpuShares: 100n });
+      await runtime.removeImage({ image: data });
+      await runtime.stop();
+      await boot();
+      const script =
+        'head -c 1000000 /dev/given >/big; rm /data/note; cd /sys/fs/cgroup; cat memory.max memory/memory.limit_in_bytes /data/note';
+      const { stdout } = await runtime.execSync({ containerId, cmd: ['sh', '-c', script], timeout: 10n });
+      expect(text(stdout)).toBe('33554432\nnoted');
+      const { status } = await runtime.containerStatus({ containerId, verbose: false });
+      expect(status?.resources?.linux).toMatchObject({ memoryLimitInBytes: 33_554_432n, cpuShares: 100n });
+      expect((await runtime.containerStats({ containerId })).stats?.writableLayer?.usedBytes?.value).toBeGreaterThan(
+        1_000_000n,
+      );
+    } finally {
+      await runtime.removePodSandbox({ podSandboxId });
+    }
+    expect(await layerCount()).toBe(before - 1);
   }, 60_000);
 
   it('runs what was loaded last under a name, whether or not anybody pulls it', async () => {

@@ -1,0 +1,31 @@
+import { metricsServerUser, type Service } from '@orrery/service';
+import type { MetricsServerConfig } from './metrics-server-config.ts';
+
+export type { MetricsServerConfig } from './metrics-server-config.ts';
+
+const namespace = 'kube-system';
+
+/** Tells what nodes and pods use. Kubelets are asked only when a client asks. */
+export const metricsServerService: Service<MetricsServerConfig> = {
+  name: 'metrics-server',
+  user: metricsServerUser,
+  apiRights: [
+    { verbs: ['list'], apiGroups: [''], resources: ['nodes', 'pods'] },
+    { verbs: ['get'], apiGroups: [''], resources: ['nodes/metrics'] },
+    { verbs: ['list', 'watch', 'create', 'delete'], apiGroups: ['apiregistration.k8s.io'], resources: ['apiservices'] },
+    { verbs: ['get', 'create'], apiGroups: [''], resources: ['services'], namespace },
+    { verbs: ['get', 'create', 'update'], apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], namespace },
+  ],
+  follows: [{ group: 'apiregistration.k8s.io', resource: 'apiservices' }],
+  settings: ({ network, certificates: { metricsServer, authority, frontProxyAuthority }, containers }) =>
+    containers === 'runc' && metricsServer
+      ? {
+          address: network.gatewayIp,
+          keyPair: metricsServer,
+          kubeletAuthority: authority.certificate,
+          frontProxyAuthority: frontProxyAuthority.certificate,
+        }
+      : undefined,
+  // Loaded only in clusters that run it.
+  module: async (config, context) => (await import('./metrics-server.module.ts')).metricsServerModule(config, context),
+};

@@ -1,0 +1,4 @@
+import { runService } from '@orrery/service';
+import { metricsServerService } from './index.ts';
+
+await runService(metricsServerService);

@@ -1,0 +1,58 @@
+import { booleanParameter, methodNotAllowed, Node, notFound, Pod, unknownResource } from '@orrery/api/objects';
+import type { ApiClient, ListOptions } from '@orrery/client';
+import type { NodeUsages } from '../usage/node-usages.ts';
+import { type Measured, nodeMetrics, podMetrics, toTable } from './metrics-objects.ts';
+
+export const group = 'metrics.k8s.io';
+export const version = 'v1beta1';
+const apiVersion = `${group}/${version}`;
+const route = new RegExp(`^/apis/${apiVersion}(?:/namespaces/([a-z0-9-]+)(?=/pods))?/(nodes|pods)(?:/([a-z0-9.-]+))?$`);
+
+const resources = [
+  { name: 'nodes', kind: 'NodeMetrics', namespaced: false },
+  { name: 'pods', kind: 'PodMetrics', namespaced: true },
+].map((resource) => ({ ...resource, singularName: '', verbs: ['get', 'list'] }));
+
+/** The resource metrics API, whatever the transport. */
+export class MetricsApi {
+  constructor(
+    private readonly api: Pick<ApiClient, 'list'>,
+    private readonly usages: NodeUsages,
+  ) {}
+
+  /** Throws `ApiError`. */
+  async answer(method: string, { pathname, searchParams: query }: URL, accept = ''): Promise<object> {
+    const path = pathname.replace(/\/$/, '');
+    if (path === `/apis/${apiVersion}`)
+      return { kind: 'APIResourceList', apiVersion: 'v1', groupVersion: apiVersion, resources };
+    const [, namespace, resource = '', name] = route.exec(path) ?? [];
+    const { kind, namespaced } = resources.find((one) => one.name === resource) ?? {};
+    if (!kind || (namespaced && name && !namespace)) throw unknownResource();
+    const verb = booleanParameter(query, 'watch') ? 'watch' : method.toLowerCase();
+    if (verb !== 'get') throw methodNotAllowed({ group, resource }, verb);
+    const which = {
+      ...(namespace && { namespace }),
+      labelSelector: query.get('labelSelector') ?? '',
+      fieldSelector: name ? `metadata.name=${name}` : (query.get('fieldSelector') ?? ''),
+    };
+    const found = await (namespaced ? this.pods(which) : this.nodes(which));
+    if (name && found.length === 0)
+      throw notFound({ group, resource: kind.toLowerCase() }, namespace ? `${namespace}/${name}` : name);
+    if (accept.includes('as=Table')) return toTable(found);
+    const items = found.map(({ object }) => object);
+    return name ? { kind, apiVersion, ...items[0] } : { kind: `${kind}List`, apiVersion, metadata: {}, items };
+  }
+
+  private async nodes(which: ListOptions): Promise<Measured[]> {
+    const { items } = await this.api.list(Node, which);
+    const usages = await this.usages.of(items);
+    return items.flatMap((node) => nodeMetrics(node, usages.get(node.metadata.name)) ?? []);
+  }
+
+  private async pods(which: ListOptions): Promise<Measured[]> {
+    const [pods, nodes] = await Promise.all([this.api.list(Pod, which), this.api.list(Node)]);
+    const needed = new Set(pods.items.map(({ spec }) => spec.nodeName));
+    const usages = await this.usages.of(nodes.items.filter(({ metadata }) => needed.has(metadata.name)));
+    return pods.items.flatMap((pod) => podMetrics(pod, usages.get(pod.spec.nodeName ?? '')) ?? []);
+  }
+}

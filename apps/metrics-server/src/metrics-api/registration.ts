@@ -1,0 +1,55 @@
+import { APIService, EndpointSlice, isAlreadyExists, Service } from '@orrery/api/objects';
+import type { ApiClient } from '@orrery/client';
+import { group, version } from './metrics-api.ts';
+
+export const apiServiceKey = { namespace: '', name: `${version}.${group}` };
+const serviceKey = { namespace: 'kube-system', name: 'orrery-metrics' };
+
+/**
+ * Leads the API server here, unless the APIService names another Service. All its other fields are as in metrics-server's own manifest, so
+ * that applying that over it leaves nothing of ours.
+ */
+export async function register(
+  api: ApiClient,
+  current: APIService | undefined,
+  address: string,
+  port: number,
+): Promise<void> {
+  if (current && !isOurs(current)) return;
+  await publishAddress(api, address, port);
+  if (current) return;
+  const spec = {
+    group,
+    version,
+    service: serviceKey,
+    insecureSkipTLSVerify: true,
+    groupPriorityMinimum: 100,
+    versionPriority: 100,
+  };
+  await api.create(APIService, { metadata: apiServiceKey, spec }).catch((error: unknown) => {
+    if (!isAlreadyExists(error)) throw error;
+  });
+}
+
+/** An API that is registered and does not answer keeps namespaces from being deleted. */
+export async function unregister(api: ApiClient, current: APIService | undefined): Promise<void> {
+  if (current && isOurs(current)) await api.delete(APIService, apiServiceKey);
+}
+
+function isOurs({ spec: { service } }: APIService): boolean {
+  return service?.namespace === serviceKey.namespace && service.name === serviceKey.name;
+}
+
+async function publishAddress(api: ApiClient, address: string, port: number): Promise<void> {
+  if (!(await api.get(Service, serviceKey)))
+    await api.create(Service, { metadata: serviceKey, spec: { clusterIP: 'None', ports: [{ port: 443 }] } });
+  const place = { endpoints: [{ addresses: [address] }], ports: [{ port }] };
+  const labels = {
+    'kubernetes.io/service-name': serviceKey.name,
+    'endpointslice.kubernetes.io/managed-by': serviceKey.name,
+  };
+  const slice = await api.get(EndpointSlice, serviceKey);
+  if (!slice) await api.create(EndpointSlice, { metadata: { ...serviceKey, labels }, addressType: 'IPv4', ...place });
+  else if (slice.ports?.[0]?.port !== port || slice.endpoints?.[0]?.addresses[0] !== address)
+    await api.update(EndpointSlice, { ...slice, ...place });
+}

@@ -1,0 +1,12 @@
+import type { KeyPair } from '@orrery/service';
+
+/** Certificates and keys are PEM. */
+export interface MetricsServerConfig {
+  /** IPv4, not loopback: where it listens, on a free port, and where the API server finds it. */
+  readonly address: string;
+  /** A client's, for kubelets. It serves with it too: the API server does not check that. */
+  readonly keyPair: KeyPair;
+  readonly kubeletAuthority: string;
+  /** Has signed the API server's certificate as a proxy. No other client is let in. */
+  readonly frontProxyAuthority: string;
+}
