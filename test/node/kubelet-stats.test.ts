@@ -22,9 +22,18 @@ describe('a node tells what its pods use', () => {
     const pods = new NodePods(cluster);
     const resources = { limits: { cpu: '500m', memory: '64Mi' } };
     const readinessProbe = { httpGet: { path: '/', port: 80 }, periodSeconds: 10 };
-    const annotations = { 'simulation.orrery.dev/web.memory-bytes': String(20 * mebibyte) };
+    const annotations = {
+      'simulation.orrery.dev/web.disk-bytes': '5000',
+      'simulation.orrery.dev/web.memory-bytes': String(20 * mebibyte),
+    };
     await pods.create('busy', { resources, readinessProbe }, {}, annotations);
     await pods.create('done', { command: ['true'] }, { restartPolicy: 'Never' });
+    await pods.create(
+      'greedy',
+      { resources },
+      { restartPolicy: 'Never' },
+      { 'simulation.orrery.dev/web.memory-bytes': String(65 * mebibyte) },
+    );
     await cluster.time.advance('100s');
   });
   afterAll(() => cluster.close());
@@ -49,6 +58,11 @@ describe('a node tells what its pods use', () => {
     const line = text.split('\n').find((candidate) => candidate.startsWith(`${series} `));
     return Number(line?.slice(series.length + 1).split(' ')[0]);
   };
+
+  it('and kills a simulated container that uses more than its limit', async () => {
+    const { status } = await new NodePods(cluster).existing('greedy');
+    expect(status.containerStatuses?.[0]?.state?.terminated).toMatchObject({ reason: 'OOMKilled', exitCode: 137 });
+  });
 
   it('to metrics-server', async () => {
     const text = await get(`${proxy}/metrics/resource`);
@@ -90,6 +104,7 @@ describe('a node tells what its pods use', () => {
       process_stats: { process_count: 1 },
     });
     expect(busy.cpu.usageNanoCores / 1e9).toBeCloseTo(0.01, 3);
+    expect(busy['ephemeral-storage']).toMatchObject({ usedBytes: 5000, availableBytes: 100 * 1024 ** 3 - 5000 });
     expect(busy.containers).toEqual([
       expect.objectContaining({
         name: 'web',

@@ -1,6 +1,7 @@
 import type { Cri } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import type { Host } from '@orrery/runtime';
+import { Turns } from '@orrery/runtime';
 import { ContainerOperations } from './container-operations.ts';
 import { EventBroadcast } from './event-broadcast.ts';
 import { ExecOperations } from './exec-operations.ts';
@@ -12,7 +13,6 @@ import type { RuntimeDriver } from './runtime-driver.ts';
 import { SandboxOperations } from './sandbox-operations.ts';
 import { StatsOperations } from './stats-operations.ts';
 import type { StreamingSessions } from './streaming-sessions.ts';
-import { Turns } from './turns.ts';
 
 /** CRI v1 over any driver. Call `start` before the first request. */
 export class CriService implements Cri {

@@ -1,11 +1,10 @@
 import type * as cri from '@orrery/proto/cri';
-import type { Host } from '@orrery/runtime';
+import type { Host, Turns } from '@orrery/runtime';
 import type { EventBroadcast } from './event-broadcast.ts';
 import type { RecordStore } from './record-store.ts';
 import type { ContainerRecord, Nanoseconds } from './records.ts';
 import type { RuntimeDriver } from './runtime-driver.ts';
 import { toContainerStatus, toSandboxStatus } from './status-messages.ts';
-import type { Turns } from './turns.ts';
 
 /** What all operations work with. */
 export interface RuntimeContext {

@@ -10,6 +10,7 @@ import { kubeletMetrics } from '../stats/kubelet-metrics.ts';
 import type { NodeStats } from '../stats/node-stats.ts';
 import { containerLogPath, podLogFolder } from '../volumes/pod-folders.ts';
 import { KubeletApiError } from './kubelet-api-error.ts';
+import { nodeSummary } from './node-summary.ts';
 
 export interface ContainerPath {
   readonly namespace: string;
@@ -159,12 +160,17 @@ export class KubeletApi {
     return { kind: 'PodList', apiVersion: 'v1', metadata: {}, items };
   }
 
+  summary(): Promise<object> {
+    return nodeSummary(this.context, this.stats);
+  }
+
   /** The node's metrics in the Prometheus text format. */
   async metrics(): Promise<string> {
     return kubeletMetrics({
       ...(await this.inRuntime()),
       nodeName: this.context.sandbox.nodeHostname,
-      pods: this.currentPods(),
+      pods: this.workers.list(),
+      volumes: this.workers.list().flatMap(({ metadata }) => this.context.volumes.stats(metadata.uid)),
     });
   }
 

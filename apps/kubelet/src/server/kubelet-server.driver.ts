@@ -108,7 +108,7 @@ export class KubeletServer {
         endJson(response, this.api.configuration);
         return;
       case 'statsSummary':
-        endJson(response, await this.api.stats.summary());
+        endJson(response, await this.api.summary());
         return;
       case 'metrics':
         end(response, 200, await this.api.metrics(), metricsMediaType);

@@ -4,7 +4,6 @@ import { cadvisorMetrics } from './cadvisor-metrics.ts';
 import type { NodeUsage } from './node-usage.ts';
 import type { ProbeMetrics } from './probe-metrics.ts';
 import { resourceMetrics } from './resource-metrics.ts';
-import { statsSummary } from './stats-summary.ts';
 import { UsageReader, type UsageSource } from './usage-reader.ts';
 
 /** What the node tells of its pods' resources and probes, in the shapes that programs around Kubernetes read. */
@@ -12,14 +11,14 @@ export class NodeStats {
   private readonly reader: UsageReader;
 
   constructor(
-    private readonly source: UsageSource & { readonly facts: MachineFacts; readonly logger: Logger },
+    readonly source: UsageSource & { readonly facts: MachineFacts; readonly logger: Logger },
     private readonly probeMetrics: ProbeMetrics,
   ) {
     this.reader = new UsageReader(source);
   }
 
-  async summary(): Promise<object> {
-    return statsSummary(await this.reader.read());
+  usage(): Promise<NodeUsage> {
+    return this.reader.read();
   }
 
   /** Says so itself where the runtime does not answer. */

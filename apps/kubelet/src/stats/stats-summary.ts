@@ -1,16 +1,23 @@
 import { formatTime, type InterfaceCounters, type Milliseconds } from '@orrery/runtime';
 import type { ContainerUsage, NodeUsage, PodUsage, ResourceUsage } from './node-usage.ts';
 
+/** Further fields for the node, and for pods by uid. */
+export interface SummaryAdditions {
+  readonly node: object;
+  readonly pods: ReadonlyMap<string, object>;
+}
+
 /** What `/stats/summary` answers: upstream's `Summary` of `stats/v1alpha1`. */
-export function statsSummary(node: NodeUsage): object {
+export function statsSummary(node: NodeUsage, additions: SummaryAdditions): object {
   return {
     node: {
       nodeName: node.name,
       startTime: formatTime(node.startedAt),
       ...resources(node),
       ...network(node.interfaces, node.at),
+      ...additions.node,
     },
-    pods: node.pods.map(podStats),
+    pods: node.pods.map((usage) => ({ ...podStats(usage), ...additions.pods.get(usage.pod.metadata.uid) })),
   };
 }
 
