@@ -56,6 +56,14 @@ const equipped: Readonly<Record<string, Start>> = {
     startService(services['ingress-controller'], ingressSettings, context, facts, signal),
   'cloud-controller-manager': (context, signal) =>
     startService(services['cloud-controller-manager'], machineCloud, context, facts, signal),
+  'metrics-server': (context, signal) => {
+    const {
+      apiserver: keyPair,
+      authority: { certificate },
+    } = cluster.certificates;
+    const config = { address: '127.0.0.1', keyPair, kubeletAuthority: certificate, frontProxyAuthority: certificate };
+    return startService(services['metrics-server'], config, context, facts, signal);
+  },
   'pod-network': (context, signal) =>
     startService(podNetworkService, bridgeSettings(node, clusterCidr, '10.96.0.0/12'), context, facts, signal),
   'kube-proxy': (context, signal) =>

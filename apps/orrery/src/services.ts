@@ -6,6 +6,7 @@ import { dnsService } from '@orrery/dns';
 import { ingressControllerService } from '@orrery/ingress-controller';
 import { kubeProxyService } from '@orrery/kube-proxy';
 import { kubeletService } from '@orrery/kubelet';
+import { metricsServerService } from '@orrery/metrics-server';
 import { podNetworkService } from '@orrery/pod-network';
 import { schedulerService } from '@orrery/scheduler';
 import { storageService } from '@orrery/storage';
@@ -19,6 +20,7 @@ export const services = {
   dns: dnsService,
   'cloud-controller-manager': cloudControllerManagerService,
   'ingress-controller': ingressControllerService,
+  'metrics-server': metricsServerService,
   'container-runtime': containerRuntimeService,
   'pod-network': podNetworkService,
   kubelet: kubeletService,
