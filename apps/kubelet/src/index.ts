@@ -4,6 +4,7 @@ export type { KubeletConfig, KubeletHttpsConfig } from './kubelet-config.ts';
 export type { KubeletSettings } from './kubelet-settings.ts';
 export { type Machine, simulatedMachine } from './node/machine.ts';
 export type { GrpcProbe, HttpProbe, ProbeNetwork, ProbeTarget, TcpProbe } from './probes/probe-network.ts';
+export { readUpkeepPolicy } from './upkeep/upkeep-policy.ts';
 export { HostVolumes } from './volumes/host-volumes.driver.ts';
 export { MemoryVolumes } from './volumes/memory-volumes.ts';
 export type { VolumeDriver } from './volumes/volume-driver.ts';

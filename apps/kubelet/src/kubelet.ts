@@ -1,55 +1,23 @@
 import { Node, Pod, Service } from '@orrery/api/objects';
 import type { Bus, Subjects } from '@orrery/bus';
-import { ApiEventRecorder, clusterSource, createInformers, type Informers } from '@orrery/client';
+import { clusterSource, createInformers, type Informers } from '@orrery/client';
 import type { Cri } from '@orrery/cri';
-import { MemoryPluginSockets } from '@orrery/grpc/plugins';
 import type { Host } from '@orrery/runtime';
 import { type CertificateHolder, type HealthCheck, Startup } from '@orrery/service';
-import { cgroupDriverOf } from './cgroups/cgroup-driver.ts';
-import { PodCgroups } from './cgroups/pod-cgroups.ts';
 import { readNodePolicy } from './configuration/node-policy.ts';
-import { PodRuntime } from './cri/pod-runtime.ts';
-import { startEquipment } from './devices/start-equipment.ts';
-import { PodEvents } from './events/pod-events.ts';
-import { ConsumptionMeter } from './eviction/consumption-meter.ts';
-import { Evictions } from './eviction/evictions.ts';
 import type { KubeletConfig, KubeletHttpsConfig } from './kubelet-config.ts';
-import { type Machine, simulatedMachine } from './node/machine.ts';
-import { nodeAllocatable } from './node/node-allocatable.ts';
-import { NodeLease } from './node/node-lease.ts';
-import { NodeRegistration } from './node/node-registration.ts';
-import { initialNodeState } from './node/node-state.ts';
-import { nodeCapacity } from './node/node-status.ts';
-import { PodCidrHandover } from './node/pod-cidr-handover.ts';
-import { PluginWatcher } from './plugins/plugin-watcher.ts';
-import { parseResolvConf } from './pod-workers/dns-config.ts';
+import type { Machine } from './node/machine.ts';
+import { type NodeBase, startNodeParts } from './node-parts.ts';
 import type { NodeContext } from './pod-workers/node-context.ts';
-import { NodeRequests } from './pod-workers/node-requests.ts';
 import { PodWorkers } from './pod-workers/pod-workers.ts';
-import { StatusWriter } from './pod-workers/status-writer.ts';
-import type { ProbeNetwork } from './probes/probe-network.ts';
 import { withNodeSecurity } from './resources/node-security.ts';
-import { bytesOf } from './resources/resource-amount.ts';
+import { runNode, type Served } from './run-node.ts';
 import { ClientAccess } from './server/client-access.ts';
 import { KubeletApi } from './server/kubelet-api.ts';
 import { kubeletConfiguration } from './server/kubelet-configuration.ts';
 import type { KubeletServer } from './server/kubelet-server.driver.ts';
-import { GracefulShutdown } from './shutdown/graceful-shutdown.ts';
-import { logindNotice } from './shutdown/logind-notice.ts';
-import { simulatedShutdownNotice } from './shutdown/shutdown-notice.ts';
 import { NodeStats } from './stats/node-stats.ts';
-import { ProbeMetrics } from './stats/probe-metrics.ts';
 import { UsageReader } from './stats/usage-reader.ts';
-import { startUpkeep } from './upkeep/node-upkeep.ts';
-import { CachedObjects } from './volumes/cached-objects.ts';
-import { PodFolders } from './volumes/pod-folders.ts';
-import { PodVolumes } from './volumes/pod-volumes.ts';
-
-const uninitializedTaint = {
-  key: 'node.cloudprovider.kubernetes.io/uninitialized',
-  value: 'true',
-  effect: 'NoSchedule',
-};
 
 /** A node: everything that runs there, put together. Started once and stopped once. */
 export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfig, 'https'>> {
@@ -101,6 +69,16 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
   }
 
   private async startParts(): Promise<void> {
+    const base = await this.connect();
+    const parts = await startNodeParts(base);
+    this.config.shareServices?.(parts.context.services);
+    const workers = new PodWorkers(parts.context, base.pods, base.node.lister);
+    await runNode(base, parts, workers, await this.serve(base, parts.context, workers));
+    this.hasStarted = true;
+  }
+
+  /** Resolves when the cluster and the runtime have answered. */
+  private async connect(): Promise<NodeBase> {
     const { config, host, bus, subjects, startup } = this;
     const policy = readNodePolicy(config.configuration);
     const cluster = await startup.open(
@@ -112,8 +90,6 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
         ),
       (opened) => opened.close(),
     );
-    const { api } = cluster;
-    const events = new PodEvents(new ApiEventRecorder(api, host, { component: 'kubelet', hostName: config.nodeName }));
     const informers = createInformers(cluster);
     this.informers = informers;
     const fieldSelector = `spec.nodeName=${config.nodeName}`;
@@ -130,81 +106,28 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
       machine.facts(),
       startup.run(informers),
     ]);
-    const capacity = nodeCapacity(facts, config.capacity, policy.maxPods);
-    const allocatable = nodeAllocatable(capacity, policy);
-    const [driver, tree] = await Promise.all([cgroupDriverOf(cri, policy), machine.cgroups?.()]);
-    const requests = new NodeRequests();
-    const statuses = new StatusWriter(api, host.timers, host.logger);
-    const objects = new CachedObjects(api, host.clock);
-    const folders = new PodFolders(config.folder);
-    const state = initialNodeState();
-    const sockets = config.volumes.sockets ?? new MemoryPluginSockets();
-    const equipment = await startEquipment(startup, {
-      api,
-      cri,
-      events,
-      folders,
+    return {
+      config,
       host,
+      startup,
       policy,
-      state,
+      api: cluster.api,
+      cri,
       machine,
-      sockets,
-      volumeDriver: config.volumes,
-      nodeName: config.nodeName,
-    });
-    const upkeep = await startUpkeep({ config, host, cri, events, objects, startup });
-    const volumes = new PodVolumes({
-      host,
-      api,
-      events,
-      nodeName: config.nodeName,
+      facts,
+      runtimeVersion,
+      pods,
+      services,
       node,
-      driver: config.volumes,
-      folders,
-      objects,
-      signal: startup.signal,
-    });
-    await startup.run(volumes);
-    const context: NodeContext = {
-      host,
-      api,
-      events,
-      cri,
-      runtime: new PodRuntime(cri),
-      runtimeName: runtimeVersion.name,
-      images: upkeep.puller,
-      volumes,
-      volumeDriver: config.volumes,
-      folders,
-      objects,
-      statuses,
-      probeNetwork: config.probeNetwork ?? (await hostProbeNetwork(config.networkNamespace)),
-      probeMetrics: new ProbeMetrics(),
-      podLogs: config.podLogs,
-      sandbox: {
-        podLogsFolder: config.podLogsFolder,
-        nodeHostname: config.nodeName,
-        cgroupRoot: config.cgroupRoot,
-        cgroupDriver: driver,
-        clusterDns: config.clusterDns ?? [],
-        clusterDomain: config.clusterDomain ?? 'cluster.local',
-        machineDns: parseResolvConf(facts.resolvConf),
-      },
-      nodeIp: config.nodeIp,
-      nodeIpv6: config.nodeIpv6,
-      policy,
-      state,
-      hardware: equipment.hardware,
-      claimedDevices: equipment.claimedDevices,
-      requests,
-      cgroups: new PodCgroups({ tree, root: config.cgroupRoot, driver, policy, capacity, allocatable, requests }),
-      machineHosts: facts.hosts,
-      allocatable,
-      memoryCapacity: bytesOf(capacity.memory ?? '0'),
-      services: () => services.lister.list(),
     };
-    config.shareServices?.(context.services);
-    const workers = new PodWorkers(context, pods, node.lister, () => registration.refresh());
+  }
+
+  private async serve(
+    { api, cri, machine, facts }: NodeBase,
+    context: NodeContext,
+    workers: PodWorkers,
+  ): Promise<Served> {
+    const { config, host, startup } = this;
     const source = {
       nodeName: config.nodeName,
       cri,
@@ -217,63 +140,14 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
       pods: () => kubeletApi.currentPods(),
     };
     const stats = new NodeStats(source, context.probeMetrics);
-    const configuration = kubeletConfiguration(config, Number(capacity.pods));
+    const configuration = kubeletConfiguration(config, Number(context.capacity.pods));
     const kubeletApi: KubeletApi = new KubeletApi(context, workers, stats, configuration);
     const access = new ClientAccess(api, host.clock, host.logger, config.nodeName);
     const server = this.https && (await kubeletServer(this.https, kubeletApi, config, host, access));
     this.server = server;
     if (server) await startup.run(server);
-    const registration: NodeRegistration = new NodeRegistration(host, api, cri, events, node.lister, {
-      nodeName: config.nodeName,
-      nodeIp: config.nodeIp,
-      nodeIpv6: config.nodeIpv6,
-      state: context.state,
-      taints: [...policy.registerWithTaints, ...(config.hasCloudProvider ? [uninitializedTaint] : [])],
-      labels: config.labels ?? {},
-      facts,
-      capacity,
-      allocatable,
-      runtimeVersion: `${runtimeVersion.name}://${runtimeVersion.version}`,
-      kubeletPort: server?.port,
-      statusIntervalMs: config.nodeStatusIntervalMs ?? 10_000,
-      onRuntimeNotReady: () => podCidr.again(),
-    });
-    const lease = new NodeLease(host, api, config.nodeName, config.leaseIntervalMs ?? 10_000, () => registration.node);
-    const podCidr: PodCidrHandover = new PodCidrHandover(node, cri, host.logger, () => registration.refresh());
     this.kubeletApi = kubeletApi;
-    equipment.plugins.changed = () => {
-      registration.refresh();
-      for (const uid of context.hardware.holders()) workers.wake(uid);
-    };
-    await startup.run(podCidr);
-    await Promise.all([startup.run(registration), startup.run(statuses), startup.run(workers)]);
-    await startup.run(lease);
-    const usage = new UsageReader(source);
-    const meter = new ConsumptionMeter(context, machine, () => usage.read(), capacity);
-    await startup.run(
-      new Evictions(context, {
-        meter,
-        pods,
-        workers,
-        registration,
-        removeUnusedImages: () => upkeep.collector.removeUnused(),
-      }),
-    );
-    if (policy.shutdownStages.length > 0) {
-      const notice =
-        machine !== simulatedMachine && host.processes
-          ? logindNotice(host.processes, host.logger)
-          : simulatedShutdownNotice(node);
-      await startup.run(new GracefulShutdown(context, workers, registration, notice));
-    }
-    await startup.run(
-      new PluginWatcher(sockets, config.folder, host, {
-        CSIPlugin: volumes.csiDrivers,
-        DevicePlugin: equipment.plugins,
-        DRAPlugin: equipment.drivers,
-      }),
-    );
-    this.hasStarted = true;
+    return { port: server?.port, usage: new UsageReader(source) };
   }
 
   /** Waits for a runtime that is not there yet: the services of a node start in any order. */
@@ -296,11 +170,6 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
 async function hostMachine(folder: string): Promise<Machine> {
   const { HostMachine } = await import('./node/host-machine.driver.ts');
   return new HostMachine(folder);
-}
-
-async function hostProbeNetwork(networkNamespace: string | undefined): Promise<ProbeNetwork> {
-  const { HostProbeNetwork } = await import('./probes/host-probe-network.driver.ts');
-  return new HostProbeNetwork(networkNamespace);
 }
 
 /** Loaded only where something listens. */

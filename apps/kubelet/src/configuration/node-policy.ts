@@ -22,6 +22,10 @@ export interface NodePolicy {
   readonly allowedUnsafeSysctls: readonly string[];
   readonly restartBackOff: BackOffLimits;
   readonly registerWithTaints: readonly Taint[];
+  /** These three stand in for what the launcher says. */
+  readonly clusterDns: readonly string[] | undefined;
+  readonly clusterDomain: string | undefined;
+  readonly statusIntervalMs: Milliseconds | undefined;
   readonly staticPodPath: string | undefined;
   readonly fileCheckIntervalMs: Milliseconds;
   readonly eviction: EvictionPolicy;
@@ -52,6 +56,9 @@ export function readNodePolicy(document: Readonly<Record<string, unknown>> = {})
     staticPodPath: fields.read('staticPodPath', 'an absolute path', (path) =>
       typeof path === 'string' && path.startsWith('/') ? path : undefined,
     ),
+    clusterDns: fields.has('clusterDNS') ? fields.texts('clusterDNS') : undefined,
+    clusterDomain: fields.text('clusterDomain'),
+    statusIntervalMs: fields.duration('nodeStatusUpdateFrequency') || undefined,
     fileCheckIntervalMs: fields.duration('fileCheckFrequency') || 20_000,
     eviction: readEvictionPolicy(fields),
   };

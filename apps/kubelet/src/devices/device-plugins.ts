@@ -42,7 +42,8 @@ export class DevicePlugins implements PluginHandler {
   private readonly folder: string;
   private readonly recordFolder: string;
   private recording = Promise.resolve();
-  private server: { stop(): Promise<void> } | undefined;
+  private watch: { stop(): void } | undefined;
+  private server: Promise<{ stop(): Promise<void> } | undefined> | undefined;
   private stopped = false;
 
   constructor(
@@ -56,18 +57,24 @@ export class DevicePlugins implements PluginHandler {
   async start(): Promise<void> {
     const { volumeDriver } = this.context;
     for (const resource of (await readRecord<string[]>(volumeDriver, this.recordFolder)) ?? []) this.list(resource, []);
-    await volumeDriver.makeFolder(this.folder);
+    this.watch = await this.sockets.watch(this.folder, () => void this.listen());
+    const stale = [...(await this.sockets.list(this.folder)).keys()];
+    if (stale.length === 0 && this.devices.size === 0) return;
+    await this.listen();
     // Plugins take the loss of their socket as the sign to register again.
-    for (const socket of (await this.sockets.list(this.folder)).keys()) await volumeDriver.remove(socket);
-    this.server = await this.sockets.serve(`${this.folder}/kubelet.sock`, {
-      [`/${version}.Registration/Register`]: (request) => this.answerRegistration(request),
-    });
+    for (const socket of stale) if (!socket.endsWith('/kubelet.sock')) await volumeDriver.remove(socket);
+  }
+
+  /** A container with these mounts is about to start: it may be a plugin. */
+  async expect(mounts: readonly { readonly hostPath: string }[]): Promise<void> {
+    if (mounts.some(({ hostPath }) => hostPath.includes('/device-plugins'))) await this.listen();
   }
 
   async stop(): Promise<void> {
     this.stopped = true;
     for (const { end } of this.connections.values()) end.abort();
-    await this.server?.stop();
+    this.watch?.stop();
+    await (await this.server)?.stop();
   }
 
   async register({ name, socket, versions }: Pick<Plugin, 'name' | 'socket' | 'versions'>): Promise<void> {
@@ -148,6 +155,18 @@ export class DevicePlugins implements PluginHandler {
         { cause },
       );
     });
+  }
+
+  /** From the first sign of a plugin on: gRPC is too heavy to load on every node. */
+  private async listen(): Promise<void> {
+    if (this.stopped) return;
+    const methods = {
+      [`/${version}.Registration/Register`]: (request: Uint8Array) => this.answerRegistration(request),
+    };
+    this.server ??= Promise.resolve()
+      .then(() => this.sockets.serve(`${this.folder}/kubelet.sock`, methods))
+      .catch((error: unknown) => void this.context.host.logger.error('device plugins cannot register', { error }));
+    await this.server;
   }
 
   private messages() {

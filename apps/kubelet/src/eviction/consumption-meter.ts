@@ -17,7 +17,6 @@ export class ConsumptionMeter {
     private readonly context: NodeContext,
     private readonly machine: Machine,
     private readonly usage: () => Promise<NodeUsage>,
-    private readonly capacity: Readonly<Record<string, string>>,
   ) {}
 
   async supplies(): Promise<Supplies> {
@@ -81,7 +80,7 @@ export class ConsumptionMeter {
   private async simulatedSupplies(): Promise<Supplies> {
     const { pods, memoryWorkingSetBytes } = await this.usage();
     const written = pods.flatMap(({ containers }) => containers.map(({ writableLayerBytes }) => writableLayerBytes));
-    const disk = leftOf(bytesOf(this.capacity['ephemeral-storage'] ?? '0'), written);
+    const disk = leftOf(bytesOf(this.context.capacity['ephemeral-storage'] ?? '0'), written);
     return {
       'memory.available': leftOf(this.context.memoryCapacity, [memoryWorkingSetBytes]),
       'nodefs.available': disk,

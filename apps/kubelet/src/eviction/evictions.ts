@@ -68,7 +68,8 @@ export class Evictions {
   private async look(): Promise<void> {
     try {
       await this.enforceLimits();
-      while (this.hasThresholds && !this.stopping.signal.aborted && (await this.relieve()));
+      const evicted = new Set<string>();
+      while (this.hasThresholds && !this.stopping.signal.aborted && (await this.relieve(evicted)));
     } catch (error) {
       this.context.host.logger.warn('resources of the node not checked', { error });
     }
@@ -85,8 +86,8 @@ export class Evictions {
     await Promise.all(evictions);
   }
 
-  /** True when a pod has been evicted. Garbage goes before pods do. */
-  private async relieve(): Promise<boolean> {
+  /** True when a pod has been evicted, and its uid noted. Garbage goes before pods do. */
+  private async relieve(evicted: Set<string>): Promise<boolean> {
     const { meter, workers, registration } = this.parts;
     const need = await this.need();
     if (!need) return false;
@@ -99,8 +100,10 @@ export class Evictions {
       );
       if ((await this.need())?.signal !== need.signal) return false;
     }
-    const [victim] = evictionOrder(await meter.consumption(workers.active(), isOfDisk), resource);
+    const others = workers.active().filter(({ metadata }) => !evicted.has(metadata.uid));
+    const [victim] = evictionOrder(await meter.consumption(others, isOfDisk), resource);
     if (!victim) return false;
+    evicted.add(victim.pod.metadata.uid);
     const graceSecondsMax = need.graceMs > 0 ? this.context.policy.eviction.podGraceSecondsMax : 0;
     await this.evict(victim.pod, { message: evictionMessage(victim, need), graceSecondsMax, isDisruption: true });
     return true;

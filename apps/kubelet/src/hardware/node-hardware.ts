@@ -74,6 +74,7 @@ export class NodeHardware {
   /** The configuration of a container that is about to start, with what it has been given. Throws `ContainerConfigError`. */
   async equip(uid: string, name: string, config: cri.ContainerConfig): Promise<cri.ContainerConfig> {
     const { shares = [], additions = [] } = this.assignmentOf(uid, name) ?? {};
+    await this.plugins.expect(config.mounts);
     for (const [resource, ids] of devicesIn(shares)) await this.plugins.preStart(resource, ids);
     const equipped = additions.reduce(withDevices, config);
     if (this.ofMachine.size === 0 || !config.linux?.resources) return equipped;

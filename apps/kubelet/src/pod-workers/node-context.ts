@@ -48,6 +48,7 @@ export interface NodeContext {
   readonly nodeIp: string;
   readonly nodeIpv6: string | undefined;
   readonly machineHosts: string;
+  readonly capacity: Readonly<Record<string, string>>;
   readonly allocatable: Readonly<Record<string, string>>;
   readonly memoryCapacity: number;
   services(): readonly Service[];

@@ -48,7 +48,10 @@ export class PodTerminator {
     for (const { id } of runtime.sandboxes) await ignoreMissing(cri.removePodSandbox({ podSandboxId: id }));
     const { name, namespace = '', uid } = pod.metadata;
     await podLogs.remove(podLogFolder(namespace, name, uid));
-    await this.context.cgroups.remove(pod);
+    // A cgroup that something else still uses must not keep the pod from going.
+    await this.context.cgroups
+      .remove(pod)
+      .catch((error: unknown) => this.context.host.logger.warn('cgroup not removed', { pod: name, error }));
   }
 
   /** Removes what restarts have left behind. */

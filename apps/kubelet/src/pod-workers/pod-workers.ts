@@ -16,6 +16,8 @@ const volumeRefreshInterval: Milliseconds = 60_000;
 
 /** A worker for each pod of the node, woken by whatever concerns it: its object, its containers, its probes. */
 export class PodWorkers {
+  /** Called when a runtime that was away answers again: it may have forgotten what it was told. */
+  onRuntimeBack: (() => void) | undefined;
   /** By uid. */
   private readonly workers = new Map<string, PodWorker>();
   private readonly allocations: PodAllocations;
@@ -28,8 +30,6 @@ export class PodWorkers {
     private readonly context: NodeContext,
     private readonly pods: Informer<Pod>,
     private readonly nodes: Lister<Node>,
-    /** Called when a runtime that was away answers again: it may have forgotten what it was told. */
-    private readonly onRuntimeBack: () => void,
   ) {
     const { cri, host } = context;
     this.allocations = new PodAllocations(context, (uid) => this.wake(uid));
@@ -123,7 +123,7 @@ export class PodWorkers {
       this.workers.get(uid)?.wake();
       return;
     }
-    this.onRuntimeBack();
+    this.onRuntimeBack?.();
     for (const worker of this.workers.values()) worker.wake();
   }
 

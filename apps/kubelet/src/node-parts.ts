@@ -1,0 +1,123 @@
+import type { Node, Pod, Service } from '@orrery/api/objects';
+import { ApiEventRecorder, type ClusterSource, type Informer } from '@orrery/client';
+import type { Cri } from '@orrery/cri';
+import { MemoryPluginSockets, type PluginSockets } from '@orrery/grpc/plugins';
+import type { Host } from '@orrery/runtime';
+import type { Startup } from '@orrery/service';
+import { cgroupDriverOf } from './cgroups/cgroup-driver.ts';
+import { PodCgroups } from './cgroups/pod-cgroups.ts';
+import type { NodePolicy } from './configuration/node-policy.ts';
+import { PodRuntime } from './cri/pod-runtime.ts';
+import { type Equipment, startEquipment } from './devices/start-equipment.ts';
+import { PodEvents } from './events/pod-events.ts';
+import type { KubeletConfig } from './kubelet-config.ts';
+import type { Machine, MachineFacts } from './node/machine.ts';
+import { nodeAllocatable } from './node/node-allocatable.ts';
+import { initialNodeState } from './node/node-state.ts';
+import { nodeCapacity } from './node/node-status.ts';
+import { parseResolvConf } from './pod-workers/dns-config.ts';
+import type { NodeContext } from './pod-workers/node-context.ts';
+import { NodeRequests } from './pod-workers/node-requests.ts';
+import type { SandboxSettings } from './pod-workers/sandbox-config.ts';
+import { StatusWriter } from './pod-workers/status-writer.ts';
+import type { ProbeNetwork } from './probes/probe-network.ts';
+import { bytesOf } from './resources/resource-amount.ts';
+import { ProbeMetrics } from './stats/probe-metrics.ts';
+import { startUpkeep } from './upkeep/node-upkeep.ts';
+import { CachedObjects } from './volumes/cached-objects.ts';
+import { PodFolders } from './volumes/pod-folders.ts';
+import { PodVolumes } from './volumes/pod-volumes.ts';
+
+/** What a kubelet has once it has reached its cluster and its runtime. */
+export interface NodeBase {
+  readonly config: KubeletConfig;
+  readonly policy: NodePolicy;
+  readonly host: Host;
+  readonly startup: Startup;
+  readonly api: ClusterSource['api'];
+  readonly pods: Informer<Pod>;
+  readonly services: Informer<Service>;
+  readonly node: Informer<Node>;
+  readonly cri: Cri;
+  readonly runtimeVersion: { readonly name: string; readonly version: string };
+  readonly machine: Machine;
+  readonly facts: MachineFacts;
+}
+
+export interface NodeParts {
+  readonly context: NodeContext;
+  readonly equipment: Equipment;
+  readonly upkeep: Awaited<ReturnType<typeof startUpkeep>>;
+  readonly sockets: PluginSockets;
+}
+
+/** Starts what the workers of pods share. */
+export async function startNodeParts(base: NodeBase): Promise<NodeParts> {
+  const { config, policy, host, startup, api, services, node, cri, runtimeVersion, machine, facts } = base;
+  const { nodeName } = config;
+  const events = new PodEvents(new ApiEventRecorder(api, host, { component: 'kubelet', hostName: config.nodeName }));
+  const capacity = nodeCapacity(facts, config.capacity, policy.maxPods);
+  const allocatable = nodeAllocatable(capacity, policy);
+  const [driver, tree] = await Promise.all([cgroupDriverOf(cri, policy), machine.cgroups?.()]);
+  const requests = new NodeRequests();
+  const statuses = new StatusWriter(api, host.timers, host.logger);
+  const objects = new CachedObjects(api, host.clock);
+  const folders = new PodFolders(config.folder);
+  const shared = {
+    host,
+    api,
+    cri,
+    events,
+    folders,
+    objects,
+    policy,
+    state: initialNodeState(),
+    volumeDriver: config.volumes,
+  };
+  const sockets = config.volumes.sockets ?? new MemoryPluginSockets();
+  const equipment = await startEquipment(startup, { ...shared, machine, sockets, nodeName });
+  const upkeep = await startUpkeep({ config, host, cri, events, objects, startup });
+  const volumes = new PodVolumes({ ...shared, nodeName, node, driver: config.volumes, signal: startup.signal });
+  await startup.run(volumes);
+  const context: NodeContext = {
+    ...shared,
+    runtime: new PodRuntime(cri),
+    runtimeName: runtimeVersion.name,
+    images: upkeep.puller,
+    volumes,
+    statuses,
+    probeNetwork: config.probeNetwork ?? (await hostProbeNetwork(config.networkNamespace)),
+    probeMetrics: new ProbeMetrics(),
+    podLogs: config.podLogs,
+    sandbox: sandboxSettings(base, driver),
+    nodeIp: config.nodeIp,
+    nodeIpv6: config.nodeIpv6,
+    hardware: equipment.hardware,
+    claimedDevices: equipment.claimedDevices,
+    requests,
+    cgroups: new PodCgroups({ tree, root: config.cgroupRoot, driver, policy, capacity, allocatable, requests }),
+    capacity,
+    machineHosts: facts.hosts,
+    allocatable,
+    memoryCapacity: bytesOf(capacity.memory ?? '0'),
+    services: () => services.lister.list(),
+  };
+  return { context, equipment, upkeep, sockets };
+}
+
+function sandboxSettings({ config, policy, facts }: NodeBase, driver: NodePolicy['cgroupDriver']): SandboxSettings {
+  return {
+    podLogsFolder: config.podLogsFolder,
+    nodeHostname: config.nodeName,
+    cgroupRoot: config.cgroupRoot,
+    cgroupDriver: driver,
+    clusterDns: policy.clusterDns ?? config.clusterDns ?? [],
+    clusterDomain: policy.clusterDomain ?? config.clusterDomain ?? 'cluster.local',
+    machineDns: parseResolvConf(facts.resolvConf),
+  };
+}
+
+async function hostProbeNetwork(networkNamespace: string | undefined): Promise<ProbeNetwork> {
+  const { HostProbeNetwork } = await import('./probes/host-probe-network.driver.ts');
+  return new HostProbeNetwork(networkNamespace);
+}
