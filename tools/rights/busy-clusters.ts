@@ -13,6 +13,7 @@ import type { TestCluster, TestClusterOptions } from '@orrery/testing';
 import { deployment } from '../../test/cluster/deployment.fixture.ts';
 import { scenarios } from '../../test/controllers/controller-scenarios.ts';
 import { loopbackDns, nodeNetworkServices } from '../../test/services/obedient-machine.ts';
+import { busyVolumes } from './busy-volumes.ts';
 import { busyWaysIn } from './busy-ways-in.ts';
 
 /** A cluster, and something that gives its services work. */
@@ -124,6 +125,7 @@ export function busyClusters(encryptionPath: string): BusyCluster[] {
       },
     })),
     busyWaysIn(encryptionPath),
+    busyVolumes(encryptionPath),
     { name: 'pods', options: { moreServices }, work: runEverything },
     {
       name: 'encrypted pods',

@@ -7,6 +7,7 @@ export const debianPackages = [
   { name: 'iproute2', program: 'ip', for: 'run', why: 'network namespaces and routes' },
   { name: 'containernetworking-plugins', path: '/usr/lib/cni/bridge', for: 'run', why: 'connects pods to the network' },
   { name: 'attr', program: 'setfattr', for: 'run', why: 'images whose programs have capabilities of their own' },
+  { name: 'e2fsprogs', program: 'mkfs.ext4', for: 'run', why: 'volumes whose size is enforced, and local disks' },
   { name: 'busybox-static', program: 'busybox', for: 'run', why: 'the content of the example images' },
   { name: 'kubernetes-client', program: 'kubectl', for: 'test', why: 'the end-to-end tests are run with real kubectl' },
   {

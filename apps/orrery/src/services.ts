@@ -10,6 +10,7 @@ import { metricsServerService } from '@orrery/metrics-server';
 import { podNetworkService } from '@orrery/pod-network';
 import { schedulerService } from '@orrery/scheduler';
 import { storageService } from '@orrery/storage';
+import { volumeProvisionerService } from '@orrery/volume-provisioner';
 
 /** The services of a cluster by name, in the order in which they start. Each says in its own folder what there is to know of it. */
 export const services = {
@@ -25,4 +26,5 @@ export const services = {
   'pod-network': podNetworkService,
   kubelet: kubeletService,
   'kube-proxy': kubeProxyService,
+  'volume-provisioner': volumeProvisionerService,
 };

@@ -10,6 +10,7 @@ const known = Object.keys({
   apiServers: true,
   services: true,
   moreServices: true,
+  volumeProvisioner: true,
   controllers: true,
   patience: true,
   settings: true,

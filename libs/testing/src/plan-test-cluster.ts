@@ -16,9 +16,9 @@ export function planTestCluster(
   options: TestClusterOptions,
   { nodes, certificates, apiPorts, etcd }: TestClusterFacts,
 ): ServicePlan[] {
-  const { services, storageReplicas = 1, apiServers = 1 } = options;
+  const { services, storageReplicas = 1, apiServers = 1, volumeProvisioner } = options;
   const shape = { containers: 'simulated' as const, nodes, storageReplicas, apiPort: apiPorts[0] ?? 0, etcd };
-  return planCluster(shape, clusterLayout('/orrery'), certificates, options.moreServices)
+  return planCluster({ ...shape, volumeProvisioner }, clusterLayout('/orrery'), certificates, options.moreServices)
     .filter(({ service, definition }) => definition !== undefined || (services?.includes(service) ?? true))
     .map((plan) => adapted(plan, options, apiPorts.length > 0))
     .flatMap((plan) => (plan.service === 'apiserver' ? replicas(plan, apiServers, apiPorts) : [plan]));

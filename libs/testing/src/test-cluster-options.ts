@@ -35,6 +35,8 @@ export interface TestClusterOptions {
   readonly services?: readonly TestServiceName[];
   /** Services of your own, beside Orrery's: each describes itself as they do. Default: none. */
   readonly moreServices?: readonly AnyService[];
+  /** The cluster has the default StorageClass, and its claims get (empty) volumes. Default no. */
+  readonly volumeProvisioner?: boolean;
   /** Names of the controllers that run: `*` for all, `-name` for all but one, as upstream's `--controllers`. Default `['*']`. */
   readonly controllers?: readonly string[];
   /** How much virtual time a start or a wait may take before it counts as stuck. Default `5m`. */

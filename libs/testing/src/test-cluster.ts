@@ -8,6 +8,7 @@ import {
 } from '@orrery/api/objects';
 import { type Bus, busUserName, Subjects } from '@orrery/bus';
 import { type ApiWatcher, BusApiClient, createInformers, type Informer, type Informers } from '@orrery/client';
+import type { PluginSockets } from '@orrery/grpc/plugins';
 import type { Kind, Operator, RunningOperator } from '@orrery/operator';
 import { type ClusterCertificates, InProcessLinks, launchInProcess, type ServicePlan } from '@orrery/orrery';
 import {
@@ -219,6 +220,11 @@ export class TestCluster {
   /** Where a simulated node has its containers' logs, or its pods' volumes. */
   nodeDisk(node: string, folder: 'logs' | 'volumes'): Disk {
     return this.links.nodeDisk(node, folder);
+  }
+
+  /** The sockets of a node, where a plugin that the test plays meets the kubelet. */
+  pluginSockets(node: string): PluginSockets {
+    return this.links.pluginSockets(node);
   }
 
   /** A host and a connection beside those of the services, until the cluster is closed. Each name has ids of its own. */

@@ -1,7 +1,11 @@
 import type { PersistentVolume, Pod, VolumeAttachment } from '@orrery/api/objects';
 import type { EventRecorder } from '@orrery/client';
 import type { PodsOfClaims } from '@orrery/controller';
+import { type Milliseconds, parseTime } from '@orrery/runtime';
 import type { NeededVolume } from './plan-attachments.ts';
+
+/** After it, pods hear that their driver has not answered. */
+export const attachPatience: Milliseconds = 120_000;
 
 /** Tells pods how it goes with their volumes, each thing once. */
 export class AttachmentNotices {
@@ -22,9 +26,12 @@ export class AttachmentNotices {
     this.trouble(name, otherNodes.join(), pods, (pod) => multiAttachMessage(volume, pod, others));
   }
 
-  /** What the driver says of an attachment that pods wait for. */
-  progress({ metadata, status }: VolumeAttachment, { volume, pods }: NeededVolume): void {
-    const { message, time } = status.attachError ?? {};
+  /** What the driver says of an attachment that pods wait for, or that it is silent. */
+  progress({ metadata, status }: VolumeAttachment, { volume, pods }: NeededVolume, now: Milliseconds): void {
+    const { driver, volumeHandle } = volume.spec.csi ?? {};
+    const isOverdue = !status.attached && now - (parseTime(metadata.creationTimestamp) ?? now) >= attachPatience;
+    const silence = `timed out waiting for external-attacher of ${driver} CSI driver to attach volume ${volumeHandle}`;
+    const { message = isOverdue ? silence : undefined, time } = status.attachError ?? {};
     if (message === undefined) return;
     const text = `AttachVolume.Attach failed for volume "${volume.metadata.name}" : ${message}`;
     this.trouble(metadata.name, `${time} ${message}`, pods, () => text);

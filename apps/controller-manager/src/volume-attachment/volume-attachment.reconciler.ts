@@ -1,5 +1,6 @@
 import {
   type AttachedVolume,
+  CSIDriver,
   claimsOfPod,
   isAlreadyExists,
   keyOf,
@@ -24,7 +25,7 @@ import {
   watch,
 } from '@orrery/controller';
 import type { Clock, Milliseconds } from '@orrery/runtime';
-import { AttachmentNotices } from './attachment-notices.ts';
+import { AttachmentNotices, attachPatience } from './attachment-notices.ts';
 import { NeededVolumes } from './needed-volumes.ts';
 import { type NeededVolume, planAttachments } from './plan-attachments.ts';
 
@@ -46,6 +47,7 @@ const releasePatience: Milliseconds = 360_000;
     watch(PersistentVolumeClaim, (claim, informers) => nodesOfPods(new PodsOfClaims(informers).of(keyOf(claim)))),
     watch(PersistentVolume, nodesOfVolume),
     watch(VolumeAttachment, nodesOfAttachment),
+    watch(CSIDriver, (_, informers) => informers.for(Node).lister.list().map(keyOf)),
   ],
   name: 'persistentvolume-attach-detach-controller',
 })
@@ -96,8 +98,10 @@ export class VolumeAttachmentReconciler {
     }
     for (const attachment of attachments) {
       const wanted = needed.get(attachment.metadata.name);
-      if (wanted !== undefined) this.notices.progress(attachment, wanted);
+      if (wanted !== undefined) this.notices.progress(attachment, wanted, this.clock.now());
     }
+    if (attachments.some(({ metadata, status }) => !status.attached && needed.has(metadata.name)))
+      return requeueAfter(attachPatience);
     return plan.held.length > 0 ? requeueAfter(releasePatience) : done();
   }
 

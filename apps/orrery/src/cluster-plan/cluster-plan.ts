@@ -22,6 +22,8 @@ export interface ClusterShape extends Pick<PlannedCluster, 'proxyMode' | 'kubele
   readonly containers: 'runc' | 'simulated';
   readonly nodes: readonly string[];
   readonly storageReplicas: number;
+  /** See `PlannedCluster`. */
+  readonly volumeProvisioner?: boolean;
   /** An etcd cluster that keeps the objects: no storage service is planned. */
   readonly etcd?: EtcdConfig;
   /** Storage serves etcd's clients on loopback: the first member on this port, the next ones on the next. */

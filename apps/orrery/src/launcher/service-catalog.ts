@@ -1,6 +1,7 @@
 import type { Service } from '@orrery/api/objects';
 import { containerRuntimeProcess, SimulatedNetwork, simulatedProbeNetwork } from '@orrery/container-runtime';
 import { InProcessCriEndpoint } from '@orrery/cri';
+import { MemoryPluginSockets, type PluginSockets } from '@orrery/grpc/plugins';
 import { kubeletProcess, MemoryVolumes, simulatedMachine } from '@orrery/kubelet';
 import { type Disk, type Host, MemoryDisk, subDisk } from '@orrery/runtime';
 import { configured, type RunningService, type ServiceContext, startService } from '@orrery/service';
@@ -12,6 +13,7 @@ export class InProcessLinks {
   readonly simulatedNetwork = new SimulatedNetwork();
   private readonly serviceLists = new Map<string, () => readonly Service[]>();
   private readonly endpoints = new Map<string, InProcessCriEndpoint>();
+  private readonly sockets = new Map<string, PluginSockets>();
   private readonly nodeDisks = new Map<string, Disk>();
 
   /** The services that a node's kubelet knows: simulated pods look for each other by them. */
@@ -28,6 +30,13 @@ export class InProcessLinks {
     const endpoint = this.endpoints.get(node) ?? new InProcessCriEndpoint();
     this.endpoints.set(node, endpoint);
     return endpoint;
+  }
+
+  /** Where the kubelet of a simulated node and its plugins meet. */
+  pluginSockets(node: string): PluginSockets {
+    const sockets = this.sockets.get(node) ?? new MemoryPluginSockets();
+    this.sockets.set(node, sockets);
+    return sockets;
   }
 
   /** Logs and volumes of a simulated node: gone with its pods, hence with the process. */
@@ -57,6 +66,10 @@ function configOf(plan: ServicePlan, service: AnyService, host: Host, links: InP
       return runtimeConfig(plan, host, links);
     case 'kubelet':
       return kubeletConfig(plan, host, links);
+    case 'volume-provisioner': {
+      const { simulated, nodeName } = plan.settings;
+      return Promise.resolve({ ...plan.settings, ...(simulated && { sockets: links.pluginSockets(nodeName) }) });
+    }
     default:
       return configured(service, plan.settings, host);
   }
@@ -90,7 +103,7 @@ async function kubeletConfig(plan: Extract<ServicePlan, { service: 'kubelet' }>,
     ...config,
     cri,
     podLogs: links.nodeDisk(nodeName, 'logs'),
-    volumes: new MemoryVolumes(links.nodeDisk(nodeName, 'volumes'), folder),
+    volumes: new MemoryVolumes(links.nodeDisk(nodeName, 'volumes'), folder, links.pluginSockets(nodeName)),
     machine: simulatedMachine,
     probeNetwork: simulatedProbeNetwork(links.simulatedNetwork),
     shareServices: (list: () => readonly Service[]) => links.shareServices(nodeName, list),

@@ -4,6 +4,8 @@ import type { ClusterLayout } from './cluster-layout.ts';
 /** A cluster for which services are planned. All paths are absolute, all keys PEM. */
 export interface PlannedCluster {
   readonly containers: 'runc' | 'simulated';
+  /** Nodes make volumes for claims. Left out: those with real containers do. */
+  readonly volumeProvisioner?: boolean;
   /** Names of the nodes. */
   readonly nodes: readonly string[];
   /** Members of the storage service; 0 where an etcd cluster keeps the objects. */

@@ -1,0 +1,67 @@
+import { type PluginMethods, type PluginSockets, serviceMethods } from '@orrery/grpc/plugins';
+import { ControllerDefinition, IdentityDefinition, NodeDefinition } from '@orrery/proto/csi';
+import { RegistrationDefinition } from '@orrery/proto/plugin-registration';
+import { type Host, systemProcesses } from '@orrery/runtime';
+import { ORRERY_VERSION, type Startup } from '@orrery/service';
+import { driverName, type VolumeProvisionerSettings } from '../volume-provisioner-config.ts';
+import { controllerService } from './controller-service.ts';
+import { HostVolumeDisk } from './host-volume-disk.driver.ts';
+import { nodeService } from './node-service.ts';
+import { bytesOf } from './sizes.ts';
+import { simulatedDisk } from './volume-disk.ts';
+import { VolumeStore } from './volume-store.ts';
+
+const identity = serviceMethods(IdentityDefinition, {
+  getPluginInfo: async () => ({ name: driverName, vendorVersion: ORRERY_VERSION }),
+  probe: async () => ({ ready: true }),
+  getPluginCapabilities: async () => ({
+    capabilities: [
+      { service: { type: 'CONTROLLER_SERVICE' as const } },
+      { service: { type: 'VOLUME_ACCESSIBILITY_CONSTRAINTS' as const } },
+      { volumeExpansion: { type: 'ONLINE' as const } },
+    ],
+  }),
+});
+
+/** Serves CSI and registers with the kubelet; answers the driver's socket. */
+export async function serveDriver(
+  startup: Startup,
+  {
+    nodeName,
+    kubeletFolder,
+    simulated,
+    capacity,
+    sockets,
+  }: VolumeProvisionerSettings & { readonly sockets: PluginSockets },
+  host: Host,
+): Promise<string> {
+  const folder = `${kubeletFolder}/plugins/${driverName}`;
+  const endpoint = `${folder}/csi.sock`;
+  const disk = simulated ? simulatedDisk : new HostVolumeDisk(`${folder}/volumes`, host.processes ?? systemProcesses);
+  const size = await disk.sizeBytes();
+  const store = new VolumeStore(nodeName, disk, host, capacity === undefined ? size : Number(bytesOf(capacity)));
+  await store.load();
+  const serve = async (socket: string, methods: PluginMethods) => {
+    const server = await startup.open(
+      () => sockets.serve(socket, methods),
+      (opened) => opened.stop(),
+    );
+    host.death?.addEventListener('abort', () => void server.stop(), { once: true });
+  };
+  await serve(endpoint, {
+    ...identity,
+    ...serviceMethods(ControllerDefinition, controllerService(store)),
+    ...serviceMethods(NodeDefinition, nodeService(store)),
+  });
+  await serve(
+    `${kubeletFolder}/plugins_registry/${driverName}-reg.sock`,
+    serviceMethods(RegistrationDefinition, {
+      getInfo: async () => ({ type: 'CSIPlugin', name: driverName, endpoint, supportedVersions: ['1.0.0'] }),
+      async notifyRegistrationStatus({ pluginRegistered, error }) {
+        if (!pluginRegistered) host.logger.warn('the kubelet has refused the driver', { error });
+        return {};
+      },
+    }),
+  );
+  return endpoint;
+}

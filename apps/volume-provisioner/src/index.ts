@@ -1,0 +1,59 @@
+import type { ApiRule, Service } from '@orrery/service';
+import {
+  snapshotGroup,
+  type VolumeProvisionerConfig,
+  type VolumeProvisionerSettings,
+  volumeProvisionerUser,
+} from './volume-provisioner-config.ts';
+
+export type { VolumeProvisionerConfig, VolumeProvisionerSettings } from './volume-provisioner-config.ts';
+
+const storage = 'storage.k8s.io';
+
+const follows = [
+  { group: '', resource: 'persistentvolumeclaims' },
+  { group: '', resource: 'persistentvolumes' },
+  { group: storage, resource: 'storageclasses' },
+  { group: 'apiextensions.k8s.io', resource: 'customresourcedefinitions' },
+  { group: snapshotGroup, resource: 'volumesnapshots' },
+  { group: snapshotGroup, resource: 'volumesnapshotcontents' },
+];
+
+const may = (verbs: string[], group: string, ...resources: string[]): ApiRule => ({
+  verbs,
+  apiGroups: [group],
+  resources,
+});
+
+/** Makes volumes on the disk of its node, and gives the cluster its default StorageClass. */
+export const volumeProvisionerService: Service<VolumeProvisionerConfig, VolumeProvisionerSettings> = {
+  name: 'volume-provisioner',
+  perNode: true,
+  user: volumeProvisionerUser,
+  apiRights: [
+    ...follows.map(({ group, resource }) => may(['list', 'watch'], group, resource)),
+    may(['patch'], '', 'persistentvolumeclaims', 'persistentvolumeclaims/status'),
+    may(['get', 'create', 'patch', 'delete'], '', 'persistentvolumes'),
+    may(['create', 'patch'], '', 'events'),
+    may(['create', 'patch'], storage, 'storageclasses'),
+    may(['get', 'create'], storage, 'csidrivers'),
+    { ...may(['create', 'patch'], storage, 'csistoragecapacities'), namespace: 'kube-system' },
+    may(['list'], snapshotGroup, 'volumesnapshotclasses'),
+    may(['get'], snapshotGroup, 'volumesnapshots'),
+    may(['get', 'create', 'patch', 'delete'], snapshotGroup, 'volumesnapshotcontents'),
+    may(['patch'], snapshotGroup, 'volumesnapshots/status', 'volumesnapshotcontents/status'),
+  ],
+  follows,
+  settings: ({ containers, layout, volumeProvisioner = containers === 'runc' }, { node, index }) =>
+    volumeProvisioner
+      ? {
+          nodeName: node,
+          kubeletFolder: layout.node(node).pods,
+          simulated: containers === 'simulated',
+          installs: index === 0,
+        }
+      : undefined,
+  // Loaded only in clusters that run it.
+  module: async (config, context) =>
+    (await import('./volume-provisioner.module.ts')).volumeProvisionerModule(config, context),
+};

@@ -1,0 +1,26 @@
+import type { PluginSockets } from '@orrery/grpc/plugins';
+
+export const volumeProvisionerUser = 'system:volume-provisioner';
+export const driverName = 'local.orrery.dev';
+/** Nodes have this label before the driver has started. */
+export const topologyKey = 'kubernetes.io/hostname';
+export const snapshotGroup = 'snapshot.storage.k8s.io';
+/** Of the service's own disk: a file for each volume and snapshot. */
+export const recordsFolder = 'volumes';
+
+export interface VolumeProvisionerSettings {
+  readonly nodeName: string;
+  /** Absolute. Sockets and data are below it. */
+  readonly kubeletFolder: string;
+  /** Volumes have sizes, but no contents. */
+  readonly simulated: boolean;
+  /** This instance keeps the CSIDriver and the default StorageClass. */
+  readonly installs: boolean;
+  /** What the sizes of volumes and snapshots may add up to, as a quantity. Default: the size of the file system; `100Gi` where simulated. */
+  readonly capacity?: string;
+}
+
+export interface VolumeProvisionerConfig extends VolumeProvisionerSettings {
+  /** Default: the machine's. */
+  readonly sockets?: PluginSockets;
+}
