@@ -30,6 +30,26 @@ describe('HostVolumes', () => {
     expect(await volumes.list(folder)).toEqual(['..data', await readlink(join(folder, '..data')), 'a', 'c'].sort());
   });
 
+  it('leaves an unchanged payload, and the place of a volume inside it, where they are', async () => {
+    await volumes.writePayload(folder, [file('deep/a', '1')]);
+    await mkdir(join(folder, 'nested'));
+    const before = await volumes.list(folder);
+    await volumes.writePayload(folder, [file('deep/a', '1')]);
+    expect(await volumes.list(folder)).toEqual(before);
+  });
+
+  it('reads only plain files inside a volume', async () => {
+    const volume = join(folder, 'volume');
+    await mkdir(join(volume, 'folder'), { recursive: true });
+    for (const path of ['beside', 'volume/file']) await writeFile(join(folder, path), 'x');
+    await symlink('../beside', join(volume, 'out'));
+    await symlink('file', join(volume, 'in'));
+    const read = await Promise.all(
+      ['file', 'in', 'out', 'folder', 'none'].map((path) => volumes.readInside(volume, path, 9)),
+    );
+    expect(read.map((bytes) => bytes?.length)).toEqual([1, 1, undefined, undefined, undefined]);
+  });
+
   it('writes files in place, so that a mount of one sees the change', async () => {
     const path = join(folder, 'hosts');
     await volumes.writeFile(path, Buffer.from('one'), 0o644);

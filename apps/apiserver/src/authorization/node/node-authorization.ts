@@ -78,6 +78,8 @@ export class NodeAuthorization implements AuthorizationMode {
         return this.resourceSlice(node, request);
       case 'podcertificaterequests.certificates.k8s.io':
         return this.podCertificate(node, request);
+      case 'clustertrustbundles.certificates.k8s.io':
+        return isRead(verb) && subresource === '' ? allowed : undefined;
       case 'nodes':
         return ownNode(node, request);
       case 'pods':

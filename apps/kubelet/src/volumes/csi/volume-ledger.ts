@@ -22,12 +22,15 @@ export class VolumeLedger {
   constructor(private readonly tools: Pick<VolumeTools, 'driver' | 'folders' | 'host'>) {}
 
   async load(): Promise<void> {
-    const { driver, host } = this.tools;
+    const { driver, folders, host } = this.tools;
     for (const name of await driver.list(this.folder)) {
       const file = `${this.folder}/${name}`;
       const text = new TextDecoder().decode(await driver.readFile(file, debtBytesMax));
       try {
-        this.entries.set(file, JSON.parse(text));
+        this.entries.set(
+          file,
+          JSON.parse(text, (key, value) => (key === 'path' ? folders.root + value : value)),
+        );
       } catch (error) {
         host.logger.info('unfinished record of a volume dropped', { file, error });
         await driver.remove(file);
@@ -48,7 +51,11 @@ export class VolumeLedger {
     const entry = { driver, volumeHandle, ...debt };
     const file = this.fileOf(entry, debt);
     if (this.entries.has(file)) return false;
-    await this.tools.driver.writeFile(file, Buffer.from(JSON.stringify(entry)), 0o600);
+    await this.tools.driver.writeFile(
+      file,
+      Buffer.from(JSON.stringify({ ...entry, path: this.storedPath(debt) })),
+      0o600,
+    );
     this.entries.set(file, entry);
     return true;
   }
@@ -65,8 +72,13 @@ export class VolumeLedger {
     return `${this.tools.folders.csi()}/_ledger`;
   }
 
+  /** Without the kubelet's folder, which may be moved or copied. */
+  private storedPath(debt: Debt): string | undefined {
+    return debt.kind === 'attached' ? undefined : debt.path.slice(this.tools.folders.root.length);
+  }
+
   private fileOf({ driver, volumeHandle }: CsiVolumeId, debt: Debt): string {
-    const path = debt.kind === 'attached' ? '' : debt.path;
+    const path = this.storedPath(debt);
     return `${this.folder}/${debt.kind}-${hash('sha256', JSON.stringify([driver, volumeHandle, path]))}.json`;
   }
 }
