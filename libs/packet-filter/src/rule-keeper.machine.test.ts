@@ -43,6 +43,15 @@ describe('a RuleKeeper', () => {
     expect(await inKernel()).toEqual(bothInKernel);
   });
 
+  it('writes and removes a large part beside the others', async () => {
+    keeper.set('large', rules(Object.fromEntries(Array.from({ length: 600 }, (_, index) => [`OUR-${index}`, 'DROP']))));
+    await keeper.commit();
+    expect(await inKernel()).toHaveLength(603);
+    keeper.set('large', '');
+    await keeper.commit();
+    expect(await inKernel()).toEqual(bothInKernel);
+  });
+
   it('leaves the old rules when new ones are refused', async () => {
     await expect(keeper.write(rules({ 'OUR-A': 'ACCEPT', 'OUR-B': 'NOWHERE' }))).rejects.toThrow('iptables-restore');
     expect(await inKernel()).toEqual(bothInKernel);

@@ -5,6 +5,12 @@ import { inner, parseTables, RuleParts, type Tables } from './rule-parts.ts';
 /** How often services look whether another program, a firewall that reloads for example, has removed their rules. */
 export const ruleCheckInterval: Milliseconds = 30_000;
 
+/**
+ * iptables over nftables sorts the names of the chains that it has to fetch, in quadratic time. Input with more chains than this begins with a listing,
+ * for which it fetches all at once.
+ */
+const namedChainsMax = 500;
+
 /** Keeps one owner's chains in a packet filter, and writes only those that have changed. One call of `write` or `commit` at a time. */
 export class RuleKeeper {
   private readonly parts = new RuleParts();
@@ -103,7 +109,10 @@ function difference(present: Tables, wanted: Tables): string {
     const declared = [...changed.map(([chain]) => chain), ...stale].map((chain) => `:${chain} - [0:0]`);
     if (declared.length === 0) return '';
     const rules = changed.flatMap(([, lines]) => lines);
-    return [`*${table}`, ...declared, ...rules, ...stale.map((chain) => `-X ${chain}`), 'COMMIT', ''].join('\n');
+    const listing = declared.length > namedChainsMax ? ['-S'] : [];
+    return [`*${table}`, ...listing, ...declared, ...rules, ...stale.map((chain) => `-X ${chain}`), 'COMMIT', ''].join(
+      '\n',
+    );
   });
   return texts.join('');
 }

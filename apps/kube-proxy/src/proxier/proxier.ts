@@ -14,6 +14,9 @@ import { NodePrograms } from '../node-programs/node-programs.ts';
 import { ServiceChanges } from './service-changes.ts';
 import { settleIn } from './settle-in.ts';
 
+/** Reading all rules back holds up changes, for seconds with 10,000 services: with more than these it is done less often. */
+const servicesPerInterval = 2000;
+
 /** Keeps the node's data planes, one for each IP family, as services and their endpoints want them. */
 export class Proxier {
   readonly checkName = 'rules';
@@ -29,6 +32,7 @@ export class Proxier {
   private readonly sync: CoalescedSync;
   /** Follows each `sync`. It starts programs for which neither rules nor the start should wait. */
   private readonly followUp: CoalescedSync;
+  private intervalsPassed = 0;
   private settling: Promise<void> | undefined;
 
   constructor(
@@ -53,12 +57,8 @@ export class Proxier {
     await this.openPlanes();
     for (const part of [this.informers, this.httpPorts, this.followUp, sync]) await startup.run(part);
     await this.changes.follow(startup, () => sync.request());
-    const check = (): void => {
-      for (const part of [...this.planes.values(), this.httpPorts]) part.doubt();
-      sync.request();
-    };
     await startup.open(
-      async () => source.host.timers.every(ruleCheckInterval, check),
+      async () => source.host.timers.every(ruleCheckInterval, () => this.check()),
       (timer) => timer.cancel(),
     );
     sync.request();
@@ -84,6 +84,13 @@ export class Proxier {
       this.planes.set(familyOf(clusterCidr), plane);
       await this.startup.run(plane);
     }
+  }
+
+  private check(): void {
+    this.httpPorts.doubt();
+    const intervals = Math.ceil(this.changes.serviceCount / servicesPerInterval) || 1;
+    if (++this.intervalsPassed % intervals === 0) for (const plane of this.planes.values()) plane.doubt();
+    this.sync.request();
   }
 
   private async apply(): Promise<void> {

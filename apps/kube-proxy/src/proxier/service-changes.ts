@@ -54,6 +54,10 @@ export class ServiceChanges {
     return changed;
   }
 
+  get serviceCount(): number {
+    return this.services.lister.list().length;
+  }
+
   get node(): Node | undefined {
     return this.nodes.lister.get({ namespace: '', name: this.nodeName });
   }
