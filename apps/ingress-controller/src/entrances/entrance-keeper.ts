@@ -17,7 +17,7 @@ import {
   type Informer,
   type Informers,
 } from '@orrery/client';
-import type { Host } from '@orrery/runtime';
+import type { Host, Milliseconds } from '@orrery/runtime';
 import { Startup } from '@orrery/service';
 import type { IngressConfig } from '../ingress-config.ts';
 import { BackendConnections } from '../proxy/backend-connections.driver.ts';
@@ -49,6 +49,10 @@ export interface EntranceSource {
   plan(references: References): Plan;
 }
 
+/** A plan reads all objects, so the next one waits a multiple of its time: a burst of changes shares few plans. Endpoints do not wait. */
+const restFactor = 20;
+const restMax: Milliseconds = 500;
+
 /** Serves what a source plans: keeps the ports and their routes, and the objects that tell of them. */
 export class EntranceKeeper {
   private readonly startup = new Startup();
@@ -65,6 +69,7 @@ export class EntranceKeeper {
   /** Of the last plan. */
   private references: References | undefined;
   private hasClass = false;
+  private restEnd: Milliseconds = 0;
 
   constructor(
     private readonly context: ControllerContext,
@@ -125,9 +130,14 @@ export class EntranceKeeper {
   }
 
   private async apply(): Promise<void> {
+    const { clock, timers } = this.context.host;
+    if (this.restEnd > clock.monotonic()) await timers.sleep(this.restEnd - clock.monotonic());
+    const begun = clock.monotonic();
     this.references = new References(this.services.lister, this.secrets.lister);
     const plan = this.source.plan(this.references);
-    await this.writer.write(plan, await this.ports.keep(plan.entrances));
+    const bound = await this.ports.keep(plan.entrances);
+    this.restEnd = begun + Math.min((clock.monotonic() - begun) * restFactor, restMax);
+    await this.writer.write(plan, bound);
     if (this.hasClass) return;
     await this.context.api.create(this.source.ownClass.type, this.source.ownClass.draft).catch((error: unknown) => {
       if (!isAlreadyExists(error)) throw error;
