@@ -105,6 +105,16 @@ describe('a CSI driver', () => {
     await driver.stop();
     await cluster().waitFor(CSINode, first, (found) => !found?.spec.drivers?.length);
   });
+
+  it('that turns out to need no attaching loses its attachments', async () => {
+    await create(Pod, podWith('early', claimed('disk'), onFirst));
+    await cluster().waitFor(Node, first, (node) => node?.status.volumesInUse?.length === 1);
+    await cluster().waitForAll(VolumeAttachment, (all) => all.length === 1);
+    await remove(CSIDriver, clusterWide(driver.name));
+    await create(CSIDriver, { metadata: { name: driver.name }, spec: { attachRequired: false } });
+    await cluster().waitForAll(VolumeAttachment, (all) => all.length === 0);
+    await remove(Pod, named('early'));
+  });
 });
 
 describe('the volume provisioner', () => {

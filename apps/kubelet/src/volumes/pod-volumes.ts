@@ -1,4 +1,3 @@
-import type { FieldContext } from '../environment/field-reference.ts';
 import type { PluginHandler } from '../plugins/plugin-watcher.ts';
 import { keepTrying } from './keep-trying.ts';
 import { ServiceAccountTokens } from './service-account-tokens.ts';
@@ -12,7 +11,7 @@ import { localPlugin } from './sources/local.ts';
 import { nfsPlugin } from './sources/nfs.ts';
 import { projectedPlugin } from './sources/projected.ts';
 import { secretPlugin } from './sources/secret.ts';
-import type { ReadyVolumes, VolumePlugin, VolumeTools } from './volume-plugin.ts';
+import type { PodContext, ReadyVolumes, VolumePlugin, VolumeTools } from './volume-plugin.ts';
 import { type VolumeStats, VolumesOfPod } from './volumes-of-pod.ts';
 
 const sources = [
@@ -63,7 +62,7 @@ export class PodVolumes {
    * Sets up the volumes that the pod lacks; undefined while some are missing, with events that say why. Never waits for a driver or a server: `wake` is
    * called when another call is worth it. After a failure the caller tries again by itself.
    */
-  setUp(context: FieldContext, wake: () => void): Promise<ReadyVolumes | undefined> {
+  setUp(context: PodContext, wake: () => void): Promise<ReadyVolumes | undefined> {
     const { uid } = context.pod.metadata;
     const pod = this.pods.get(uid) ?? new VolumesOfPod(this.tools, this.plugins);
     this.pods.set(uid, pod);
@@ -71,7 +70,7 @@ export class PodVolumes {
   }
 
   /** Writes changed contents again, renews tokens and certificates, and grows volumes. Failures are told in events. */
-  async refresh(context: FieldContext): Promise<void> {
+  async refresh(context: PodContext): Promise<void> {
     await this.pods.get(context.pod.metadata.uid)?.refresh(context);
   }
 

@@ -21,8 +21,13 @@ export interface VolumePlugin {
   usage?(order: VolumeOrder, path: string): Promise<VolumeUsage | undefined> | undefined;
 }
 
+export interface PodContext extends FieldContext {
+  /** Ends a pod that will never get its volumes here. Without it the pod waits. */
+  readonly fail?: (failure: { readonly reason: string; readonly message: string }) => void;
+}
+
 /** One volume of one pod. */
-export interface VolumeOrder extends FieldContext {
+export interface VolumeOrder extends PodContext {
   readonly volume: Volume;
   readonly claimed: ClaimedVolume | undefined;
   /** Aborts when the pod ends or the kubelet stops. */

@@ -1,13 +1,13 @@
 import { deepEqual, type Pod, type Volume } from '@orrery/api/objects';
 import { describeGrpcError } from '@orrery/grpc/plugins';
 import { formatTime, type Milliseconds } from '@orrery/runtime';
-import type { FieldContext } from '../environment/field-reference.ts';
 import { ClaimedVolumes } from './claimed-volumes.ts';
 import type { VolumeUsage } from './mounter.ts';
 import { VolumeError, VolumePendingError, VolumeStepError } from './volume-error.ts';
 import {
   isBlock,
   nameOf,
+  type PodContext,
   type ReadyVolume,
   type ReadyVolumes,
   type VolumeOrder,
@@ -41,7 +41,7 @@ export class VolumesOfPod {
     private readonly plugins: readonly VolumePlugin[],
   ) {}
 
-  async setUp(context: FieldContext, wake: () => void): Promise<ReadyVolumes | undefined> {
+  async setUp(context: PodContext, wake: () => void): Promise<ReadyVolumes | undefined> {
     this.follow(context);
     const isReady = ({ name }: Volume) => this.ready.has(name);
     const missing = (context.pod.spec.volumes ?? []).filter(
@@ -56,7 +56,7 @@ export class VolumesOfPod {
     return this.wake ? undefined : this.ready;
   }
 
-  async refresh(context: FieldContext): Promise<void> {
+  async refresh(context: PodContext): Promise<void> {
     if (this.round !== undefined) return;
     const volumes = [...this.made.values()].filter(({ plugin }) => plugin.refresh).map(({ order }) => order.volume);
     await this.work(context, volumes, (order) => this.made.get(order.volume.name)?.plugin.refresh?.(order));
@@ -75,7 +75,7 @@ export class VolumesOfPod {
   }
 
   /** What the downward API shows of a pod is written as soon as it changes. */
-  private follow(context: FieldContext): void {
+  private follow(context: PodContext): void {
     const shown = ({ metadata, spec }: Pod) => [
       metadata.labels,
       metadata.annotations,
@@ -89,7 +89,7 @@ export class VolumesOfPod {
   }
 
   private work(
-    context: FieldContext,
+    context: PodContext,
     volumes: readonly Volume[],
     step: (order: VolumeOrder) => Promise<void> | undefined,
   ): Promise<void> {

@@ -45,7 +45,11 @@ export class CsiVolumes {
   constructor(private readonly tools: VolumeTools) {
     this.drivers = new CsiDrivers(tools);
     this.ledger = new VolumeLedger(tools);
-    this.attachments = new Attachments(tools, this.ledger);
+    this.attachments = new Attachments(tools, this.ledger, ({ fail, volume }) => {
+      this.drivers.announceAgain();
+      const message = `Pod was rejected: Node has reached its volume attachment limit, rejecting pod. unattached volumes=[${volume.name}]`;
+      fail?.({ reason: 'VolumeAttachmentLimitExceeded', message });
+    });
   }
 
   /** `attached` is called when the node's attached volumes change. */
@@ -58,7 +62,7 @@ export class CsiVolumes {
       if (current === undefined || previous?.metadata.uid === current.metadata.uid) return;
       // A Node that is made anew knows nothing of drivers and volumes.
       this.drivers.announceAgain();
-      keepTrying(this.tools, {}, async () => void (await this.attachments.report()));
+      this.attachments.reportSoon();
     });
   }
 
@@ -86,6 +90,7 @@ export class CsiVolumes {
 
   async refresh(asked: VolumeOrder): Promise<void> {
     const order = await this.orderOf(asked);
+    await this.attachments.dropIfNeedless(order);
     const republishes = order.driverSpec?.requiresRepublish;
     if (!republishes && !(order.claimed && awaitsNode(order.claimed))) return;
     await this.turns.take(nameOnNode(order.source), async () => {
@@ -213,9 +218,7 @@ export class CsiVolumes {
       this.turns.take(name, async () => {
         if ([...this.wanted.values()].some((ofPod) => ofPod.has(name))) return;
         for (const debt of this.ledger.of(id)) if (debt.kind === 'staged') await this.undo(id, debt);
-        if (!isAttached) return;
-        await this.ledger.settle(id, { kind: 'attached' });
-        await this.attachments.report();
+        if (isAttached) await this.attachments.drop(id);
       }),
     );
   }
