@@ -32,7 +32,7 @@ async function startHost(name: string) {
     options: { udpFrom?: number; patienceMs?: number } = {},
   ): Promise<string> => {
     child.stdin.write(`${JSON.stringify({ ip, port, patienceMs: 10_000, ...options })}\n`);
-    return (await lines.next()).value;
+    return (await lines.next()).value ?? 'ended';
   };
   return {
     child,
