@@ -98,7 +98,7 @@ export const nodeSimulated: Benchmark = {
 async function medianStart(folder: string, isUpstream: boolean): Promise<number> {
   await using cluster = await OrreryCluster.up(folder, [
     ...realNode,
-    ...(isUpstream ? ['--without', 'kubelet,container-runtime'] : []),
+    ...(isUpstream ? ['--without', 'kubelet,container-runtime,pod-network,kube-proxy'] : []),
   ]);
   await using _node = isUpstream ? await startUpstreamNode(folder) : undefined;
   using watch = await RunningPods.follow(cluster.access);

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildImage, busyboxFiles } from '@orrery/container-runtime';
 import { runProgram, Server } from '../cluster/child-process.ts';
@@ -18,7 +18,7 @@ export function missingNodePrograms(): string[] {
   return ['kubelet', 'containerd', 'ctr'].filter((program) => spawnSync(program, ['--version']).error);
 }
 
-/** Upstream's kubelet on containerd as `node-1` of the cluster in `folder`, which has neither kubelet nor runtime. */
+/** Upstream's kubelet on containerd as `node-1` of the cluster in `folder`, which has none of a node's services. */
 export async function startUpstreamNode(folder: string): Promise<AsyncDisposable> {
   writeFileSync(
     join(folder, 'images/pause.tar'),
@@ -32,8 +32,11 @@ disabled_plugins = ["io.containerd.internal.v1.opt"]
 [plugins."io.containerd.grpc.v1.cri"]
 sandbox_image = "${pauseImage}"
 restrict_oom_score_adj = true
-cni = { bin_dir = "/usr/lib/cni", conf_dir = "${folder}/nodes/node-1/cni" }`,
+cni = { bin_dir = "/usr/lib/cni", conf_dir = "${folder}/cni" }`,
   );
+  const plugins = [{ type: 'ptp', ipam: { type: 'host-local', subnet: '10.244.250.0/24' } }];
+  mkdirSync(join(folder, 'cni'));
+  writeFileSync(join(folder, 'cni/pods.conflist'), JSON.stringify({ cniVersion: '1.0.0', name: 'pods', plugins }));
   const configuration = {
     apiVersion: 'kubelet.config.k8s.io/v1beta1',
     kind: 'KubeletConfiguration',

@@ -24,7 +24,8 @@ export async function cdiEdits(
   folders: readonly string[] = ['/etc/cdi', '/var/run/cdi'],
 ): Promise<ContainerEdits[]> {
   if (names.length === 0) return [];
-  const { parse } = await import('yaml');
+  // In a bundle, a CommonJS package has only its default export.
+  const { parse } = (await import('yaml')).default;
   const known = new Map<string, ContainerEdits[]>();
   const unreadable: string[] = [];
   for (const path of (await Promise.all(folders.map(specFiles))).flat()) {

@@ -6,11 +6,9 @@ import { statsSummary } from '../stats/stats-summary.ts';
 
 /** `/stats/summary`, with disks and processes as eviction counts them. */
 export async function nodeSummary(context: NodeContext, stats: NodeStats): Promise<object> {
-  const { machine, facts } = stats.source;
+  const { machine } = stats.source;
   const usage = await stats.usage();
-  const meter = new ConsumptionMeter(context, machine, async () => usage, {
-    'ephemeral-storage': String(facts.ephemeralStorageBytes),
-  });
+  const meter = new ConsumptionMeter(context, machine, async () => usage);
   const [supplies, pods, { imageFilesystems }] = await Promise.all([
     meter.supplies(),
     meter.consumption(
