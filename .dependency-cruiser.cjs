@@ -46,7 +46,11 @@ module.exports = {
       from: { path: '^((?:apps|libs)/[^/]+)/' },
       to: {
         path: '^(apps|libs)/[^/]+/src/',
-        pathNot: ['^$1/', '^(apps|libs)/[^/]+/src/(index|objects|yaml|cri|etcd|nest|main)\\.ts$'],
+        pathNot: [
+          '^$1/',
+          '^(apps|libs)/[^/]+/src/(index|objects|yaml|cri|etcd|nest|main)\\.ts$',
+          '^libs/(proto/src/(csi|dra|device-plugin|plugin-registration)|grpc/src/plugins)\\.ts$',
+        ],
       },
     },
     {

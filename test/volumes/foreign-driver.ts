@@ -24,7 +24,7 @@ export class ForeignDriver {
         maxVolumesPerNode: 7n,
         accessibleTopology: { segments: { 'example.com/rack': 'a' } },
       }),
-      nodeGetCapabilities: async () => ({ capabilities: [{ rpc: { type: 'STAGE_UNSTAGE_VOLUME' } }] }),
+      nodeGetCapabilities: async () => ({ capabilities: [{ rpc: { type: 'STAGE_UNSTAGE_VOLUME' as const } }] }),
       nodeStageVolume: ({ volumeId }) => done(this.staged.add(volumeId)),
       nodeUnstageVolume: ({ volumeId }) => done(this.staged.delete(volumeId)),
       nodePublishVolume: (request) => done(this.published.set(request.targetPath, request)).finally(this.beforeAnswer),
