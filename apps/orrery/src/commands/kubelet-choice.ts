@@ -1,4 +1,4 @@
-import { readNodePolicy } from '@orrery/kubelet';
+import { readNodePolicy, readUpkeepPolicy } from '@orrery/kubelet';
 import type { PlannedCluster } from '@orrery/service';
 import { parseDocument } from 'yaml';
 import type { NodeOptions } from '../command-line/up-options.ts';
@@ -18,6 +18,7 @@ export function kubeletChoice({ kubeletConfig: file }: NodeOptions): Pick<Planne
   const kubeletConfiguration = content as Record<string, unknown>;
   try {
     readNodePolicy(kubeletConfiguration);
+    readUpkeepPolicy(kubeletConfiguration);
   } catch (cause) {
     throw new UsageError(`${file}: ${(cause as Error).message}`, { cause });
   }

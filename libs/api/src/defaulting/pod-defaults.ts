@@ -12,6 +12,7 @@ export function defaultPod(pod: Pod): void {
   }
   defaultPodResources(spec);
   spec.enableServiceLinks ??= true;
+  if ((spec.terminationGracePeriodSeconds ?? 0) < 0) spec.terminationGracePeriodSeconds = 1;
   if (pod.status) mirrorPodIp(pod.status);
 }
 
