@@ -19,6 +19,7 @@ import type { ClusterLayout } from '../cluster-plan/cluster-layout.ts';
 import type { ServicePlan } from '../cluster-plan/cluster-plan.ts';
 import { BusTap, busObserver } from '../events/bus-tap.ts';
 import type { ProcessRecords } from '../process-records/process-records.driver.ts';
+import { services } from '../services.ts';
 import { BrokerUnit } from './broker-unit.ts';
 import { busServices } from './bus-services.ts';
 import { InProcessUnit } from './in-process-unit.ts';
@@ -208,7 +209,8 @@ export class ClusterLauncher {
   private async startNats(): Promise<void> {
     const { layout, host, childProcesses, plans, records, brokerCertificates: certificates } = this.parts;
     const { timers, clock, ids, random, logger } = host;
-    const nodes = plans.filter((plan) => plan.service === 'kubelet').map((plan) => plan.instance);
+    const ofNodes = plans.filter((plan) => (plan.definition ?? services[plan.service]).perNode);
+    const nodes = [...new Set(ofNodes.map((plan) => plan.instance))];
     const users = serviceUsers({
       cluster: clusterName,
       nodes,
