@@ -43,6 +43,11 @@ describe('a resize', () => {
     expect(conditionOf(status, 'PodResizeInProgress')).toBeUndefined();
   });
 
+  it('finds no limit on a pod that only requests as a whole', async () => {
+    const { spec } = await pods.create('whole', { resources: { limits: { cpu: '1' } } }, cpu('2'));
+    expect(spec.resources).toEqual(cpu('2').resources);
+  });
+
   it('waits for room, also across a restart of the kubelet', async () => {
     await pods.create('other', cpu('6'));
     await pods.create('growing', cpu('1'));

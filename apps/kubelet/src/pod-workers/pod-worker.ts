@@ -342,7 +342,7 @@ export class PodWorker {
 
   private volumeFields() {
     const { nodeIp, allocatable } = this.context;
-    return { pod: this.pod, podIps: [], nodeIp, allocatable };
+    return { pod: this.pod, podIps: [], nodeIp, allocatable, fail: (failure: PodFailure) => void this.fail(failure) };
   }
 
   private async syncEnding(): Promise<void> {

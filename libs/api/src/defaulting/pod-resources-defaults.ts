@@ -14,13 +14,6 @@ export function defaultPodResources(spec: PodSpec): void {
   const limits = aggregateContainers(spec, 'limits');
   resources.limits = filledIn(resources.limits, limits, (name) => isHugePages(name) && !requested.has(name));
   if (Object.keys(resources.limits ?? {}).length > 0) defaultRequests(spec, resources);
-  if (!saysLimits) {
-    resources.limits = filledIn(
-      resources.limits,
-      limits,
-      (name) => isCountable(name) && everyContainerLimits(spec, name),
-    );
-  }
   for (const list of ['limits', 'requests'] as const) if (resources[list] === undefined) delete resources[list];
 }
 
@@ -33,10 +26,6 @@ function defaultRequests(spec: PodSpec, resources: NonNullable<PodSpec['resource
 
 function isCountable(name: string): boolean {
   return isPodLevelResource(name) && isOvercommitAllowed(name);
-}
-
-function everyContainerLimits({ containers = [], initContainers = [] }: PodSpec, name: string): boolean {
-  return [...containers, ...initContainers].every(({ resources }) => resources?.limits?.[name] !== undefined);
 }
 
 function filledIn(
