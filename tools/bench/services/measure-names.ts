@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EndpointSlice } from '@orrery/api';
@@ -27,14 +27,14 @@ interface Question {
 export async function measureNames(cluster: OrreryCluster, { api, count }: NumberedServices): Promise<Figure[]> {
   const questions = Array.from({ length: count }, (_, index) => lookUp(keyOf(index + 1).name)).flat();
   const slice = await api.get(EndpointSlice, { namespace: 'kube-system', name: 'kube-dns' });
-  const figures = await measure('Orrery', slice?.ports?.[0]?.port ?? 0, questions);
+  const figures = await measure('Orrery', cluster.launcherProcessId, slice?.ports?.[0]?.port ?? 0, questions);
   if (spawnSync('coredns', ['-version']).error) return figures;
   const corefile = join(cluster.folder, 'Corefile');
   const zone = `kubernetes cluster.local {\nkubeconfig ${join(cluster.folder, 'kubeconfig')}\n}`;
   writeFileSync(corefile, `.:${coreDnsPort} {\nbind ${nodeIp}\n${zone}\ncache 30\n}\n`);
   await using coreDns = new Server('coredns', ['-conf', corefile]);
   await once(coreDns.child.stdout ?? coreDns.child, 'data', { signal: AbortSignal.timeout(30_000) });
-  return [...figures, ...(await measure('CoreDNS', coreDnsPort, questions))];
+  return [...figures, ...(await measure('CoreDNS', coreDns.child.pid ?? 0, coreDnsPort, questions))];
 }
 
 /** What a pod asks for `NAME.default`: the first domain of its search path misses. */
@@ -48,11 +48,23 @@ function lookUp(service: string): Question[] {
   );
 }
 
-async function measure(name: string, port: number, questions: readonly Question[]): Promise<Figure[]> {
+async function measure(
+  name: string,
+  processId: number,
+  port: number,
+  questions: readonly Question[],
+): Promise<Figure[]> {
+  const before = processorMs(processId);
   const full = await load(port, questions, (_, replies) => replies + openQuestions);
+  const costMs = (processorMs(processId) - before) / full.times.length;
   const { sent, times } = await load(port, questions, (elapsedMs) => (elapsedMs * steadyRate) / 1000);
   return [
-    { name: `DNS answers: ${name}`, value: full.times.length / seconds, unit: '/s' },
+    {
+      name: `DNS answers: ${name}`,
+      value: full.times.length / seconds,
+      unit: '/s',
+      note: `${(costMs * 1000).toFixed()} µs of processor each`,
+    },
     {
       name: `DNS at ${steadyRate} questions a second, p99: ${name}`,
       value: percentile(times, 0.99),
@@ -60,6 +72,11 @@ async function measure(name: string, port: number, questions: readonly Question[
       note: `${sent - times.length} of ${sent} lost or wrong`,
     },
   ];
+}
+
+function processorMs(processId: number): number {
+  const [user, system] = readFileSync(`/proc/${processId}/stat`, 'utf8').replace(/.*\) /, '').split(' ').slice(11);
+  return (Number(user) + Number(system)) * 10;
 }
 
 /** `due`: how many questions should have been sent by now. Returns the milliseconds of each right reply. */

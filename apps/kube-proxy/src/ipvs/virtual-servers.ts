@@ -1,7 +1,7 @@
 import { familyOf, type IpFamily } from '@orrery/packet-filter';
-import type { Change } from '../modes/claims.ts';
+import type { Change } from '../data-plane/claims.ts';
+import type { RoutedPort } from '../endpoints/routed-ports.ts';
 import { hostPort } from '../service-ports/addresses.ts';
-import type { RoutedPort } from '../service-ports/routed-ports.ts';
 
 /** An address and port at which IPVS takes connections, in the words of `ipvsadm`. */
 export interface VirtualServer {

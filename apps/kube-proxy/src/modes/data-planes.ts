@@ -1,10 +1,10 @@
 import { familyOf, IptablesPacketFilter, type PacketFilter } from '@orrery/packet-filter';
 import type { Logger } from '@orrery/runtime';
 import type { ProxyMode } from '@orrery/service';
+import type { DataPlane } from '../data-plane/data-plane.ts';
 import { IptablesPlane } from '../iptables-rules/iptables-plane.ts';
 import type { NodePrograms } from '../node-programs/node-programs.ts';
 import { FlowCleaner } from '../udp-flows/flow-cleaner.ts';
-import type { DataPlane } from './data-plane.ts';
 
 export interface PlaneParts {
   /** The pods' range, which also tells the IP family. */

@@ -11,10 +11,10 @@ import {
   type StreamingProcesses,
   systemProcesses,
 } from '@orrery/runtime';
+import type { DataPlane } from '../data-plane/data-plane.ts';
+import { routedPorts } from '../endpoints/routed-ports.ts';
 import { proxyModes } from '../kube-proxy-config.ts';
 import { NodePrograms } from '../node-programs/node-programs.ts';
-import { routedPorts } from '../service-ports/routed-ports.ts';
-import type { DataPlane } from './data-plane.ts';
 import { dataPlane } from './data-planes.ts';
 import { proxyModeObstacle } from './mode-obstacle.ts';
 import { removeServiceRules } from './remove-rules.ts';

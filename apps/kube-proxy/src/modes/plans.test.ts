@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { familyOf } from '@orrery/packet-filter';
 import { parseAllDocuments } from 'yaml';
+import { type RoutedPort, routedPorts } from '../endpoints/routed-ports.ts';
 import { IptablesPlane } from '../iptables-rules/iptables-plane.ts';
 import { ipvsCommands, savedServers, virtualServers } from '../ipvs/virtual-servers.ts';
 import { NftTable } from '../nftables/nft-table.ts';
 import { portObjects } from '../nftables/nftables-rules.ts';
-import { type RoutedPort, routedPorts } from '../service-ports/routed-ports.ts';
 
 /** Each `x.yaml` holds services and endpoint slices; `x.golden.txt` the iptables rules that node-1 has for them. */
 const shared = join(import.meta.dirname, '../iptables-rules/testdata');

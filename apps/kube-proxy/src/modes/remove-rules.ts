@@ -1,9 +1,9 @@
 import { type IpFamily, IptablesPacketFilter, ipFamilies } from '@orrery/packet-filter';
 import type { StreamingProcesses } from '@orrery/runtime';
 import type { ProxyMode } from '@orrery/service';
+import { ipvsDevice, nftTable } from '../data-plane/kernel-names.ts';
 import { cleanupKubeProxy } from '../iptables-rules/iptables-plane.ts';
 import { NodePrograms } from '../node-programs/node-programs.ts';
-import { ipvsDevice, nftTable } from './kernel-names.ts';
 
 /** The tool whose rules a mode writes. */
 const tools = { iptables: 'iptables', userspace: 'iptables', nftables: 'nft', ipvs: 'nft' };

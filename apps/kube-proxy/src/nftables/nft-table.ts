@@ -1,4 +1,4 @@
-import { type Change, Claims } from '../modes/claims.ts';
+import { type Change, Claims } from '../data-plane/claims.ts';
 
 /** A part of an nftables table. `head` is its declaration; an element's `name` is that of its set or map; packets fill a set that `isDynamic`. */
 export type NftObject =

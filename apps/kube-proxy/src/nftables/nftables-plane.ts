@@ -1,8 +1,8 @@
 import { familyOf } from '@orrery/packet-filter';
-import type { DataPlane } from '../modes/data-plane.ts';
-import { nftTable } from '../modes/kernel-names.ts';
+import type { DataPlane } from '../data-plane/data-plane.ts';
+import { nftTable } from '../data-plane/kernel-names.ts';
+import type { RoutedPort } from '../endpoints/routed-ports.ts';
 import type { NodePrograms } from '../node-programs/node-programs.ts';
-import type { RoutedPort } from '../service-ports/routed-ports.ts';
 import { censusOf, NftTable } from './nft-table.ts';
 import { commonObjects, type NftSettings, portObjects } from './nftables-rules.ts';
 

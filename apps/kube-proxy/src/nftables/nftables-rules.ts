@@ -1,9 +1,9 @@
 import { familyOf } from '@orrery/packet-filter';
+import { nftFamily } from '../data-plane/kernel-names.ts';
 import type { Endpoint } from '../endpoints/endpoints.ts';
+import type { RoutedPort } from '../endpoints/routed-ports.ts';
 import { masqueradeMark } from '../iptables-rules/fixed-chains.ts';
-import { nftFamily } from '../modes/kernel-names.ts';
 import { hostPort } from '../service-ports/addresses.ts';
-import type { RoutedPort } from '../service-ports/routed-ports.ts';
 import type { NftObject } from './nft-table.ts';
 
 export interface NftSettings {

@@ -2,12 +2,12 @@ import { type ClusterSource, CoalescedSync, createInformers, type Informers } fr
 import { familyOf, type IpFamily, ruleCheckInterval } from '@orrery/packet-filter';
 import { inNetwork, systemProcesses } from '@orrery/runtime';
 import { type MetricsRegistry, Startup } from '@orrery/service';
+import type { DataPlane } from '../data-plane/data-plane.ts';
 import { type HealthCheck, healthAnswer, healthCheck } from '../health-checks/health-checks.ts';
 import type { HttpPort } from '../health-checks/http-port.ts';
 import { HttpPorts } from '../health-checks/http-ports.driver.ts';
 import { ProxyStatus } from '../health-checks/proxy-status.ts';
 import type { ActiveConfig } from '../kube-proxy-config.ts';
-import type { DataPlane } from '../modes/data-plane.ts';
 import { dataPlane } from '../modes/data-planes.ts';
 import { proxyModeObstacle } from '../modes/mode-obstacle.ts';
 import { NodePrograms } from '../node-programs/node-programs.ts';

@@ -3,8 +3,8 @@ import { EndpointSlice, Node, type ObjectKey, Service } from '@orrery/api/object
 import type { Informer, Informers } from '@orrery/client';
 import type { IpFamily } from '@orrery/packet-filter';
 import type { Startup } from '@orrery/service';
+import { type RoutedPort, routedPorts } from '../endpoints/routed-ports.ts';
 import { addressesIn } from '../service-ports/addresses.ts';
-import { type RoutedPort, routedPorts } from '../service-ports/routed-ports.ts';
 
 const sliceIndexes = { service: (slice: EndpointSlice) => [textOf(serviceOf(slice))] };
 

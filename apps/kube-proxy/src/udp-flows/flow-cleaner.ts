@@ -1,9 +1,9 @@
 import type { IpFamily } from '@orrery/packet-filter';
 import type { Logger, RunResult } from '@orrery/runtime';
-import { Claims } from '../modes/claims.ts';
-import type { DataPlane } from '../modes/data-plane.ts';
+import { Claims } from '../data-plane/claims.ts';
+import type { DataPlane } from '../data-plane/data-plane.ts';
+import type { RoutedPort } from '../endpoints/routed-ports.ts';
 import type { NodePrograms } from '../node-programs/node-programs.ts';
-import type { RoutedPort } from '../service-ports/routed-ports.ts';
 import { staleFlows, type UdpFront, udpFronts } from './stale-flows.ts';
 
 /**

@@ -1,5 +1,5 @@
 import type { Endpoint } from '../endpoints/endpoints.ts';
-import type { RoutedPort } from '../service-ports/routed-ports.ts';
+import type { RoutedPort } from '../endpoints/routed-ports.ts';
 import type { RelayOrder } from './relay-order.ts';
 
 type Policy = 'cluster' | 'local';

@@ -1,7 +1,7 @@
-import { Claims } from '../modes/claims.ts';
-import type { DataPlane } from '../modes/data-plane.ts';
+import { Claims } from '../data-plane/claims.ts';
+import type { DataPlane } from '../data-plane/data-plane.ts';
+import type { RoutedPort } from '../endpoints/routed-ports.ts';
 import type { NodePrograms } from '../node-programs/node-programs.ts';
-import type { RoutedPort } from '../service-ports/routed-ports.ts';
 import { Relay } from './relay.driver.ts';
 import type { RelayOrder } from './relay-order.ts';
 import { relayOrders, throughRelay } from './relayed-ports.ts';
