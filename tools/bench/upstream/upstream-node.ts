@@ -6,10 +6,11 @@ import { runProgram, Server } from '../cluster/child-process.ts';
 
 const pauseImage = 'orrery.local/pause:1';
 
-/** Runs in namespaces of its own: all processes and mounts go with it, and the kubelet cannot set the machine's kernel parameters. */
+/** Runs in namespaces of its own: all processes and mounts go with it, and the kernel parameters that the kubelet sets are plain files. */
 const script = `cd "$0"
 for folder in /run /var/lib /var/log; do mount -t tmpfs none $folder; done
 for folder in /proc/sys/vm /proc/sys/kernel; do mount -o bind,ro $folder $folder; done
+for name in vm/overcommit_memory kernel/panic kernel/panic_on_oops; do copy=$(mktemp -p /run); echo 0 >$copy; mount --bind $copy /proc/sys/$name; done
 containerd --config containerd.toml &
 for archive in images/*.tar; do ctr -n k8s.io images import "$archive"; done
 kubelet --config kubelet.json --kubeconfig kubeconfig --hostname-override node-1 --root-dir "$0/kubelet" & wait $!`;
@@ -48,7 +49,6 @@ cni = { bin_dir = "/usr/lib/cni", conf_dir = "${folder}/cni" }`,
     // It would otherwise take /kubepods for its own. This spares it work that ours does.
     cgroupsPerQOS: false,
     enforceNodeAllocatable: [],
-    featureGates: { KubeletInUserNamespace: true },
   };
   writeFileSync(join(folder, 'kubelet.json'), JSON.stringify(configuration));
   const node = new Server('unshare', ['--pid', '--kill-child', '--mount-proc', 'sh', '-ec', script, folder]).silence();
