@@ -1,7 +1,7 @@
 import { UnixSocketCriEndpoint } from '@orrery/cri';
 import { FileDisk, type Host } from '@orrery/runtime';
 import type { PlannedCluster } from '@orrery/service';
-import { defaultEvictionHard } from './eviction/eviction-policy.ts';
+import { defaultEvictionHard } from './configuration/eviction-policy.ts';
 import type { KubeletConfig } from './kubelet-config.ts';
 import { simulatedMachine } from './node/machine.ts';
 import { SimulatedProbeNetwork } from './probes/simulated-probe-network.ts';

@@ -2,7 +2,7 @@ import { type Amounts, addAmounts, noAmounts, type Pod } from '@orrery/api/objec
 import type { PodFailure } from '../pod-lifecycle/pod-failure.ts';
 import { isCritical, priorityOf } from '../pod-lifecycle/pod-shape.ts';
 import { qosRank } from '../pod-lifecycle/qos-class.ts';
-import { roomOf } from '../pod-workers/pod-admission.ts';
+import { roomOf } from './pod-admission.ts';
 
 export const preempted: PodFailure = {
   reason: 'Preempting',

@@ -3,10 +3,10 @@ import type { Lister } from '@orrery/client';
 import { type PodFailure, rejection } from '../pod-lifecycle/pod-failure.ts';
 import { isCritical } from '../pod-lifecycle/pod-shape.ts';
 import type { NodeContext } from '../pod-workers/node-context.ts';
-import { admissionFailure, portFailure, shortageFor } from '../pod-workers/pod-admission.ts';
 import type { PodAllocations } from '../resize/pod-allocations.ts';
 import { preempted, victimsFor } from './critical-preemption.ts';
 import { placementFailure, stateFailure } from './node-fit.ts';
+import { admissionFailure, portFailure, shortageFor } from './pod-admission.ts';
 import { sysctlProblem } from './sysctls.ts';
 
 /** Decides whether the node takes a new pod, and books its room. */

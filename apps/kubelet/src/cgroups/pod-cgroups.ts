@@ -1,8 +1,8 @@
 import type { Pod } from '@orrery/api/objects';
 import type * as cri from '@orrery/proto/cri';
+import type { NodeRequests } from '../admission/node-requests.ts';
 import type { NodePolicy } from '../configuration/node-policy.ts';
 import { qosClass } from '../pod-lifecycle/qos-class.ts';
-import type { NodeRequests } from '../pod-workers/node-requests.ts';
 import { cgroupParent, classCgroup, podResources, sharesOf } from '../resources/linux-resources.ts';
 import { bytesOf, milliOf } from '../resources/resource-amount.ts';
 import { type CgroupLimits, type CgroupTree, slicePath } from './cgroup-files.ts';

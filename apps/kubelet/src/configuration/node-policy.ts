@@ -1,11 +1,11 @@
 import { type Amounts, addAmounts, Quantity, type Taint } from '@orrery/api/objects';
 import type { Milliseconds } from '@orrery/runtime';
 import { sysctlNamespace } from '../admission/sysctls.ts';
-import { type EvictionPolicy, readEvictionPolicy } from '../eviction/eviction-policy.ts';
-import { type HardwarePolicy, readHardwarePolicy } from '../hardware/hardware-policy.ts';
 import { type BackOffLimits, crashLoopLimits } from '../pod-lifecycle/restart-back-off.ts';
-import { readShutdownStages, type ShutdownStage } from '../shutdown/shutdown-stages.ts';
 import { ConfigurationFields } from './configuration-fields.ts';
+import { type EvictionPolicy, readEvictionPolicy } from './eviction-policy.ts';
+import { type HardwarePolicy, readHardwarePolicy } from './hardware-policy.ts';
+import { readShutdownStages, type ShutdownStage } from './shutdown-stages.ts';
 
 /** How a node treats its pods: the fields of upstream's `KubeletConfiguration` on that subject, checked and with defaults. */
 export interface NodePolicy {

@@ -1,5 +1,4 @@
 import type { Container, Pod } from '@orrery/api/objects';
-import { fixedSize } from '../resize/pod-size.ts';
 
 /** Labels and annotations under which a kubelet finds its pods and containers in the runtime again; upstream's names. */
 export const podNameLabel = 'io.kubernetes.pod.name';
@@ -28,9 +27,8 @@ export function containerAnnotations(
   pod: Pod,
   container: Container,
   restartCount: number,
-  round = 0,
+  { round = 0, size = '' }: { readonly round?: number; readonly size?: string } = {},
 ): Record<string, string> {
-  const size = fixedSize(pod, container);
   return {
     ...(size && { [fixedSizeAnnotation]: size }),
     ...(round > 0 && { [roundAnnotation]: String(round) }),

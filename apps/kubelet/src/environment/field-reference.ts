@@ -1,6 +1,6 @@
 import type { Container, Pod } from '@orrery/api/objects';
 import { nodeAddresses } from '../pod-lifecycle/pod-addresses.ts';
-import { limitOf } from '../resources/pod-amounts.ts';
+import { limitOf } from '../pod-lifecycle/pod-amounts.ts';
 import { scaledUp } from '../resources/resource-amount.ts';
 
 /** What a pod's own fields can refer to beyond its spec. */

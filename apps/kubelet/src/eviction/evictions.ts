@@ -2,14 +2,14 @@ import type { Pod } from '@orrery/api/objects';
 import type { Subscription } from '@orrery/bus';
 import type { Informer } from '@orrery/client';
 import type { Milliseconds } from '@orrery/runtime';
+import { signals } from '../configuration/eviction-policy.ts';
 import type { NodeRegistration } from '../node/node-registration.ts';
 import type { PodFailure } from '../pod-lifecycle/pod-failure.ts';
-import { Alarm } from '../pod-workers/alarm.ts';
 import type { NodeContext } from '../pod-workers/node-context.ts';
 import type { PodWorkers } from '../pod-workers/pod-workers.ts';
-import { waitAtMost } from '../pod-workers/wait-at-most.ts';
+import { Alarm } from '../timing/alarm.ts';
+import { waitAtMost } from '../timing/wait-at-most.ts';
 import type { ConsumptionMeter } from './consumption-meter.ts';
-import { signals } from './eviction-policy.ts';
 import { evictionMessage, evictionOrder, hasStorageLimit, storageExcess } from './plan-eviction.ts';
 import { type Need, PressureGauge } from './pressure-gauge.ts';
 

@@ -1,8 +1,8 @@
 import { type Pod, Quantity } from '@orrery/api/objects';
+import { levelAmount, type StarvedResource, signals } from '../configuration/eviction-policy.ts';
+import { podLimits, podRequests } from '../pod-lifecycle/pod-amounts.ts';
 import { isCritical, plannedContainersOf, priorityOf } from '../pod-lifecycle/pod-shape.ts';
-import { podLimits, podRequests } from '../resources/pod-amounts.ts';
 import { bytesOf } from '../resources/resource-amount.ts';
-import { levelAmount, type StarvedResource, signals } from './eviction-policy.ts';
 import type { PodConsumption } from './pod-consumption.ts';
 import type { Need } from './pressure-gauge.ts';
 

@@ -1,5 +1,5 @@
 import type { Pod } from '@orrery/api/objects';
-import type { Signal, StarvedResource } from './eviction-policy.ts';
+import type { Signal, StarvedResource } from '../configuration/eviction-policy.ts';
 
 /** How much the node has of something. */
 export interface Supply {

@@ -1,5 +1,11 @@
 import type { Milliseconds } from '@orrery/runtime';
-import { type EvictionPolicy, levelAmount, type Pressure, signals, type Threshold } from './eviction-policy.ts';
+import {
+  type EvictionPolicy,
+  levelAmount,
+  type Pressure,
+  signals,
+  type Threshold,
+} from '../configuration/eviction-policy.ts';
 import type { Supplies, Supply } from './pod-consumption.ts';
 
 /** A threshold that is met, and what is left. */

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { totalmem } from 'node:os';
-import { parseCpuList } from './cpu-list.ts';
+import { parseCpuList } from '../configuration/cpu-list.ts';
 import type { NumaNode } from './stock.ts';
 
 /** A kernel without NUMA has one node with everything. */

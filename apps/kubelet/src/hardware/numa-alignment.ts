@@ -1,4 +1,4 @@
-import type { HardwarePolicy } from './hardware-policy.ts';
+import type { HardwarePolicy } from '../configuration/hardware-policy.ts';
 import { type Lot, type Stock, totalOf } from './stock.ts';
 
 /** Amounts by resource. */

@@ -1,8 +1,8 @@
 import { type Cri, containerStates } from '@orrery/cri';
 import type { Host, Milliseconds } from '@orrery/runtime';
 import { containerNameLabel, podUidLabel } from '../cri/pod-labels.ts';
-import { Alarm } from '../pod-workers/alarm.ts';
 import { noResources } from '../resources/linux-resources.ts';
+import { Alarm } from '../timing/alarm.ts';
 
 /** For containers that were being started at a change, and for updates that have failed. */
 const checkInterval: Milliseconds = 10_000;

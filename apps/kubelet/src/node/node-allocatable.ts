@@ -1,6 +1,6 @@
 import { addAmounts, excessOf, formatAmounts, onlyNamed, parseAmounts, withoutZeros } from '@orrery/api/objects';
+import { levelAmount, signals } from '../configuration/eviction-policy.ts';
 import type { NodePolicy } from '../configuration/node-policy.ts';
-import { levelAmount, signals } from '../eviction/eviction-policy.ts';
 
 /** What pods may request: the capacity without reservations, hard eviction thresholds, and the memory that is set aside as huge pages. */
 export function nodeAllocatable(

@@ -3,7 +3,7 @@ import type { ApiClient, EventRecorder, EventType, Lister } from '@orrery/client
 import type { Cri } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import { formatTime, type Host, type Milliseconds, type Timer } from '@orrery/runtime';
-import { canonicalJson } from '../pod-workers/canonical-json.ts';
+import { canonicalJson } from '../pod-lifecycle/canonical-json.ts';
 import type { MachineFacts } from './machine.ts';
 import type { NodeState } from './node-state.ts';
 import { allocatableOf, nodeStatus, nodeStatusPatch, runtimeProblem } from './node-status.ts';

@@ -1,4 +1,4 @@
-import type { Pressure } from '../eviction/eviction-policy.ts';
+import type { Pressure } from '../configuration/eviction-policy.ts';
 
 /** What parts of the kubelet have found out about the node: its status reports it, and admission goes by it. */
 export interface NodeState {

@@ -1,7 +1,6 @@
 import type { Container, Pod } from '@orrery/api/objects';
 import type { Milliseconds } from '@orrery/runtime';
 import { containerHash } from '../cri/pod-labels.ts';
-import { fixedSize } from '../resize/pod-size.ts';
 import {
   ephemeralContainersOf,
   findContainer,
@@ -11,6 +10,7 @@ import {
   podText,
   shouldRestart,
 } from './pod-shape.ts';
+import { fixedSize } from './pod-size.ts';
 import { afterRetry, type BackOffEntry, type BackOffLimits, durationText, retryAt } from './restart-back-off.ts';
 import {
   currentSandbox,

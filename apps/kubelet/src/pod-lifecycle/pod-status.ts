@@ -1,9 +1,9 @@
 import { formatAmounts, type Pod, type PodStatus } from '@orrery/api/objects';
 import { formatTime, type Milliseconds } from '@orrery/runtime';
-import { podLimits, podRequests } from '../resources/pod-amounts.ts';
 import { type ContainerStatusInput, containerStatuses } from './container-statuses.ts';
 import { isInitialized } from './plan-pod.ts';
 import { nodeAddresses, podAddresses } from './pod-addresses.ts';
+import { podLimits, podRequests } from './pod-amounts.ts';
 import { isOwnCondition, podConditions, type Resize } from './pod-conditions.ts';
 import type { PodFailure } from './pod-failure.ts';
 import { podPhase } from './pod-phase.ts';

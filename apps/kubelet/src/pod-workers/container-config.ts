@@ -5,6 +5,7 @@ import { containerAnnotations, containerLabels } from '../cri/pod-labels.ts';
 import { expandCommand } from '../environment/container-environment.ts';
 import { withDefaultTag } from '../images/image-name.ts';
 import { ephemeralContainersOf, initContainersOf, isSidecar } from '../pod-lifecycle/pod-shape.ts';
+import { fixedSize } from '../pod-lifecycle/pod-size.ts';
 import { containerResources } from '../resources/linux-resources.ts';
 import { containerSecurity } from '../resources/security-context.ts';
 import { containerLogPath } from '../volumes/pod-folders.ts';
@@ -48,7 +49,7 @@ export function containerConfig(input: ContainerConfigInput): cri.ContainerConfi
     devices: input.devices,
     labels: containerLabels(pod, container),
     annotations: {
-      ...containerAnnotations(pod, container, restartCount, input.round),
+      ...containerAnnotations(pod, container, restartCount, { round: input.round, size: fixedSize(pod, container) }),
       ...(runsToCompletion(pod, container) && { [runsToCompletionAnnotation]: 'true' }),
     },
     logPath: containerLogPath(container.name, restartCount),

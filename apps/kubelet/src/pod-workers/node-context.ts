@@ -2,6 +2,7 @@ import type { Service } from '@orrery/api/objects';
 import type { ApiClient } from '@orrery/client';
 import type { Cri } from '@orrery/cri';
 import type { Disk, Host } from '@orrery/runtime';
+import type { NodeRequests } from '../admission/node-requests.ts';
 import type { PodCgroups } from '../cgroups/pod-cgroups.ts';
 import type { NodePolicy } from '../configuration/node-policy.ts';
 import type { PodRuntime } from '../cri/pod-runtime.ts';
@@ -16,7 +17,6 @@ import type { ProbeMetrics } from '../stats/probe-metrics.ts';
 import type { PodFolders } from '../volumes/pod-folders.ts';
 import type { PodVolumes } from '../volumes/pod-volumes.ts';
 import type { VolumeDriver } from '../volumes/volume-driver.ts';
-import type { NodeRequests } from './node-requests.ts';
 import type { SandboxSettings } from './sandbox-config.ts';
 import type { StatusWriter } from './status-writer.ts';
 

@@ -24,8 +24,8 @@ import { currentSandbox, newestContainer, type RuntimePod, runningContainers } f
 import { adoptedVerdicts, PodProbes } from '../probes/pod-probes.ts';
 import type { PodAllocations } from '../resize/pod-allocations.ts';
 import { PodResizer } from '../resize/pod-resizer.ts';
+import { Alarm } from '../timing/alarm.ts';
 import type { ReadyVolumes } from '../volumes/volume-plugin.ts';
-import { Alarm } from './alarm.ts';
 import { ContainerKiller } from './container-killer.ts';
 import { ContainerStarter } from './container-starter.ts';
 import type { NodeContext } from './node-context.ts';

@@ -5,10 +5,10 @@ import { NodeAdmission } from '../admission/node-admission.ts';
 import { podGracePeriodAnnotation, podNameLabel, podNamespaceLabel } from '../cri/pod-labels.ts';
 import type { PodFailure } from '../pod-lifecycle/pod-failure.ts';
 import { isTerminalPhase } from '../pod-lifecycle/pod-shape.ts';
+import { asGranted } from '../pod-lifecycle/pod-size.ts';
 import { PodAllocations } from '../resize/pod-allocations.ts';
-import { asGranted } from '../resize/pod-size.ts';
-import { PodSources } from '../static-pods/pod-sources.ts';
 import type { NodeContext } from './node-context.ts';
+import { PodSources } from './pod-sources.ts';
 import { PodWorker } from './pod-worker.ts';
 import { RuntimeEvents } from './runtime-events.ts';
 

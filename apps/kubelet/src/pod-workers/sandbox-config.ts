@@ -1,6 +1,7 @@
 import type { Pod } from '@orrery/api/objects';
 import { portProtocols } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
+import { hostPortsOf } from '../admission/node-requests.ts';
 import { dottedSysctl } from '../admission/sysctls.ts';
 import { slicePath } from '../cgroups/cgroup-files.ts';
 import { sandboxLabels } from '../cri/pod-labels.ts';
@@ -8,7 +9,6 @@ import { cgroupParent, sandboxResources } from '../resources/linux-resources.ts'
 import { sandboxSecurity } from '../resources/security-context.ts';
 import { podLogFolder } from '../volumes/pod-folders.ts';
 import { type DnsSettings, dnsConfig } from './dns-config.ts';
-import { hostPortsOf } from './node-requests.ts';
 
 export interface SandboxSettings extends DnsSettings {
   /** Absolute folder of all pods' logs. */

@@ -1,9 +1,9 @@
 import { isNotFound, Pod, type PodStatus } from '@orrery/api/objects';
 import type { ApiClient } from '@orrery/client';
 import type { Logger, Milliseconds, Timer, Timers } from '@orrery/runtime';
+import { canonicalJson } from '../pod-lifecycle/canonical-json.ts';
 import { isOwnCondition } from '../pod-lifecycle/pod-conditions.ts';
 import { isStatic } from '../pod-lifecycle/pod-shape.ts';
-import { canonicalJson } from './canonical-json.ts';
 
 interface Entry {
   /** Of the pod that runs. */

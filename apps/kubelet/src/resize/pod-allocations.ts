@@ -1,13 +1,13 @@
 import { excessOf, type Pod, withoutZeros } from '@orrery/api/objects';
+import { NodeRequests } from '../admission/node-requests.ts';
+import { roomOf, shortageFor } from '../admission/pod-admission.ts';
+import { podRequests } from '../pod-lifecycle/pod-amounts.ts';
 import type { ResizeNote } from '../pod-lifecycle/pod-conditions.ts';
 import { plannedContainersOf, priorityOf } from '../pod-lifecycle/pod-shape.ts';
+import { haveSameSize, resizeMessage, withSizeOf } from '../pod-lifecycle/pod-size.ts';
 import { qosClass, qosRank } from '../pod-lifecycle/qos-class.ts';
 import type { NodeContext } from '../pod-workers/node-context.ts';
-import { NodeRequests } from '../pod-workers/node-requests.ts';
-import { roomOf, shortageFor } from '../pod-workers/pod-admission.ts';
-import { podRequests } from '../resources/pod-amounts.ts';
 import { milliOf } from '../resources/resource-amount.ts';
-import { haveSameSize, resizeMessage, withSizeOf } from './pod-size.ts';
 
 interface Allocation {
   /** The pod as it was when its present size was granted. */

@@ -3,6 +3,7 @@ import type * as cri from '@orrery/proto/cri';
 import { needsRestartToResize } from '../pod-lifecycle/plan-pod.ts';
 import type { ResizeNote } from '../pod-lifecycle/pod-conditions.ts';
 import { plannedContainersOf } from '../pod-lifecycle/pod-shape.ts';
+import { haveSameSize, resizeMessage } from '../pod-lifecycle/pod-size.ts';
 import {
   newestContainer,
   type RuntimeContainer,
@@ -11,7 +12,6 @@ import {
 } from '../pod-lifecycle/runtime-pod.ts';
 import type { NodeContext } from '../pod-workers/node-context.ts';
 import { containerResources, podResources } from '../resources/linux-resources.ts';
-import { haveSameSize, resizeMessage } from './pod-size.ts';
 
 interface Change {
   readonly run: RuntimeContainer;

@@ -1,8 +1,8 @@
 import { type Amounts, type Container, type Pod, parseAmounts, podSpecRequests } from '@orrery/api/objects';
 import type * as cri from '@orrery/proto/cri';
+import { limitOf, podLimits, podRequests } from '../pod-lifecycle/pod-amounts.ts';
 import { initContainersOf, isSidecar, plannedContainersOf } from '../pod-lifecycle/pod-shape.ts';
 import { type QosClass, qosClass } from '../pod-lifecycle/qos-class.ts';
-import { limitOf, podLimits, podRequests } from './pod-amounts.ts';
 import { bytesOf } from './resource-amount.ts';
 
 const cpuPeriodMicroseconds = 100_000n;

@@ -1,9 +1,9 @@
+import { stageOf } from '../configuration/shutdown-stages.ts';
 import type { NodeRegistration } from '../node/node-registration.ts';
 import type { NodeContext } from '../pod-workers/node-context.ts';
 import type { PodWorkers } from '../pod-workers/pod-workers.ts';
-import { waitAtMost } from '../pod-workers/wait-at-most.ts';
+import { waitAtMost } from '../timing/wait-at-most.ts';
 import type { ShutdownNotice } from './shutdown-notice.ts';
-import { stageOf } from './shutdown-stages.ts';
 
 const terminated = {
   reason: 'Terminated',

@@ -10,7 +10,7 @@ import {
   strategyOf,
 } from '@orrery/api';
 import { readYaml } from '@orrery/api/yaml';
-import { canonicalJson } from '../pod-workers/canonical-json.ts';
+import { canonicalJson } from '../pod-lifecycle/canonical-json.ts';
 
 /** The pod that a file describes, with the API server's defaults and checks. Its uid is a hash: other contents are another pod. Throws where it is none. */
 export function staticPodOf(manifest: Uint8Array | string, nodeName: string, now: string): Pod {

@@ -9,7 +9,7 @@ import {
   podSpecRequests,
   withoutZeros,
 } from '@orrery/api/objects';
-import { plannedContainersOf } from '../pod-lifecycle/pod-shape.ts';
+import { plannedContainersOf } from './pod-shape.ts';
 
 /** What a pod takes of each resource, with the overhead of its runtime class. */
 export function podRequests(pod: Pod): Amounts {

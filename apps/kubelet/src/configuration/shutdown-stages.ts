@@ -1,6 +1,6 @@
 import type { Pod } from '@orrery/api/objects';
-import type { ConfigurationFields } from '../configuration/configuration-fields.ts';
 import { criticalPriority, priorityOf } from '../pod-lifecycle/pod-shape.ts';
+import type { ConfigurationFields } from './configuration-fields.ts';
 
 /** The time that pods from a priority upward get when the machine shuts down. */
 export interface ShutdownStage {

@@ -1,7 +1,7 @@
 import { type Amounts, type ContainerPort, type Pod, Quantity } from '@orrery/api/objects';
+import { podRequests } from '../pod-lifecycle/pod-amounts.ts';
 import { initContainersOf, isSidecar, isTerminalPhase } from '../pod-lifecycle/pod-shape.ts';
 import { qosClass } from '../pod-lifecycle/qos-class.ts';
-import { podRequests } from '../resources/pod-amounts.ts';
 
 interface PodRequests {
   readonly requests: Amounts;

@@ -1,5 +1,5 @@
 import type { Amounts } from '@orrery/api/objects';
-import type { ConfigurationFields } from '../configuration/configuration-fields.ts';
+import type { ConfigurationFields } from './configuration-fields.ts';
 import { parseCpuList } from './cpu-list.ts';
 
 /** The settings of upstream's CPU, memory and topology managers. */

@@ -1,6 +1,6 @@
 import { Quantity } from '@orrery/api/objects';
 import type { Milliseconds } from '@orrery/runtime';
-import { amountOf, type ConfigurationFields } from '../configuration/configuration-fields.ts';
+import { amountOf, type ConfigurationFields } from './configuration-fields.ts';
 
 /** What can run low, the most urgent first, with the node's condition and the resource's name in messages. */
 export const signals = {

@@ -4,12 +4,12 @@ import type { Informer } from '@orrery/client';
 import { FileDisk, holdTime, type Milliseconds } from '@orrery/runtime';
 import { pathOnNode } from '../plugins/standard-folder.ts';
 import { isTerminalPhase, isTerminating } from '../pod-lifecycle/pod-shape.ts';
-import { Alarm } from '../pod-workers/alarm.ts';
-import type { NodeContext } from '../pod-workers/node-context.ts';
-import { deleteFromApi } from '../pod-workers/pod-terminator.ts';
-import { RetryDelays } from '../pod-workers/retry-delays.ts';
-import type { ManifestFolder } from './manifest-folder.ts';
-import { mirroredUid, mirrorPod } from './mirror-pod.ts';
+import type { ManifestFolder } from '../static-pods/manifest-folder.ts';
+import { mirroredUid, mirrorPod } from '../static-pods/mirror-pod.ts';
+import { Alarm } from '../timing/alarm.ts';
+import type { NodeContext } from './node-context.ts';
+import { deleteFromApi } from './pod-terminator.ts';
+import { RetryDelays } from './retry-delays.ts';
 
 export interface PodListener {
   changed(previous: Pod | undefined, current: Pod | undefined): void;
@@ -46,7 +46,7 @@ export class PodSources {
     const path = policy.staticPodPath;
     if (path) {
       // It brings the API server's rules with it.
-      const { ManifestFolder } = await holdTime(host.timers, import('./manifest-folder.ts'));
+      const { ManifestFolder } = await holdTime(host.timers, import('../static-pods/manifest-folder.ts'));
       this.folder = new ManifestFolder(new FileDisk(pathOnNode(path, folders.root)), sandbox.nodeHostname, host);
     }
     this.subscription = this.pods.onChange(({ previous, current }) => {

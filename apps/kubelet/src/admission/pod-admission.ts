@@ -1,7 +1,7 @@
 import { type Amounts, isExtendedResource, noAmounts, type Pod, Quantity } from '@orrery/api/objects';
-import { predicateFailure } from '../admission/node-fit.ts';
+import { podRequests } from '../pod-lifecycle/pod-amounts.ts';
 import { type PodFailure, rejection } from '../pod-lifecycle/pod-failure.ts';
-import { podRequests } from '../resources/pod-amounts.ts';
+import { predicateFailure } from './node-fit.ts';
 import { hostPortsOf, type NodeRequests } from './node-requests.ts';
 
 type Allocatable = Readonly<Record<string, string>>;

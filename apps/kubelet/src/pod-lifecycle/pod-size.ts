@@ -1,7 +1,13 @@
-import { type Container, type Pod, parseAmounts, type ResourceRequirements, sameAmounts } from '@orrery/api/objects';
-import { findContainer, findStatus, plannedContainersOf } from '../pod-lifecycle/pod-shape.ts';
-import { limitOf } from '../resources/pod-amounts.ts';
-import { milliOf } from '../resources/resource-amount.ts';
+import {
+  type Container,
+  type Pod,
+  parseAmounts,
+  Quantity,
+  type ResourceRequirements,
+  sameAmounts,
+} from '@orrery/api/objects';
+import { limitOf } from './pod-amounts.ts';
+import { findContainer, findStatus, plannedContainersOf } from './pod-shape.ts';
 
 type Resources = ResourceRequirements | undefined;
 
@@ -34,7 +40,9 @@ export function asGranted(pod: Pod): Pod {
 /** The amounts that a container's resize policy allows to change with a restart only; empty where there are none. */
 export function fixedSize(pod: Pod, container: Container): string {
   const amounts = (name: string) =>
-    [container.resources?.requests?.[name], limitOf(pod, container, name)].map((text = '0') => milliOf(text));
+    [container.resources?.requests?.[name], limitOf(pod, container, name)].map((text = '0') =>
+      Quantity.parse(text).milliValue(),
+    );
   return (container.resizePolicy ?? [])
     .filter(({ restartPolicy }) => restartPolicy === 'RestartContainer')
     .map(({ resourceName }) => `${resourceName}=${amounts(resourceName).join('/')}`)
