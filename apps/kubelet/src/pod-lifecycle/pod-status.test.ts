@@ -165,12 +165,12 @@ describe('podStatus', () => {
 
     it('counts a container as failed whose turn had come and whose end nobody knows', () => {
       const main = { containers: [testContainer('web'), testContainer('log')] };
-      expect(states(status(testPod(main), emptyRuntimePod, { ended: true }))).toEqual([`web: ${lost}`, `log: ${lost}`]);
+      expect(states(status(testPod(main), emptyRuntimePod, { ended: true }))).toEqual([`log: ${lost}`, `web: ${lost}`]);
       const initialized = testPod({ ...main, initContainers: steps });
       const runs = steps.map(({ name }) => endedRun(name, 0)).reverse();
       expect(states(status(initialized, testRuntime(...runs), { ended: true })).slice(3)).toEqual([
-        `web: ${lost}`,
         `log: ${lost}`,
+        `web: ${lost}`,
       ]);
     });
 
