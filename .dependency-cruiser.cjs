@@ -58,7 +58,10 @@ module.exports = {
       comment:
         'Strategies, defaults and OpenAPI are for API servers; the others load @orrery/api/objects, an eighth of it.',
       severity: 'error',
-      from: { path: '^(apps|libs)/', pathNot: '^(apps/apiserver|libs/custom-resource|libs/api)/' },
+      from: {
+        path: '^(apps|libs)/',
+        pathNot: '^(apps/apiserver|apps/kubelet/src/static-pods|libs/custom-resource|libs/api)/',
+      },
       to: { path: '^libs/api/src/index\\.ts$' },
     },
     {
