@@ -126,8 +126,8 @@ describe('a real container', () => {
     expect(await machine.inPod('mapped', owners)).toBe('0');
     expect(statSync(join(shared, 'after')).uid).toBe(0);
     const facts = 'echo $(cat /proc/self/uid_map) $(grep -c " /proc/sys " /proc/mounts)';
-    expect(await machine.inPod('mapped', facts)).toBe('0 1073741824 65536 0');
-    expect(await machine.inPod('neighbour', facts)).toBe('0 1073807360 65536 1');
+    expect(await machine.inPod('mapped', facts)).toBe('0 1549729792 65536 0');
+    expect(await machine.inPod('neighbour', facts)).toBe('0 1549795328 65536 1');
   });
 
   it('sees the processes of a pod that shares them, and ends with its first one', async () => {

@@ -1,3 +1,4 @@
+import { crc32 } from 'node:zlib';
 import { type Cri, CriError, seccompProfileTypes } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import { ConfigurationFields } from '../configuration/configuration-fields.ts';
@@ -7,19 +8,27 @@ const firstIdAnnotation = 'orrery.dev/first-host-id';
 const idsPerPod = 65_536;
 /** Above the ids that machines give their users in /etc/subuid. */
 const firstId = 2 ** 30;
+/** Nodes of one machine begin at different ones of so many ranges. */
+const beginnings = 8192;
 
 /** The runtime, with what only the node knows added to security contexts: ids of user namespaces, seccomp's folder and default, the image's user. */
 export function withNodeSecurity<T extends Cri>(
   runtime: T,
   {
+    nodeName,
     folder,
     configuration = {},
-  }: { readonly folder: string; readonly configuration?: Readonly<Record<string, unknown>> | undefined },
+  }: {
+    readonly nodeName: string;
+    readonly folder: string;
+    readonly configuration?: Readonly<Record<string, unknown>> | undefined;
+  },
 ): T {
   const security = new NodeSecurity(
     runtime,
     `${folder}/seccomp`,
     new ConfigurationFields(configuration).flag('seccompDefault') ?? false,
+    firstId + (crc32(nodeName) % beginnings) * idsPerPod,
   );
   return {
     ...runtime,
@@ -36,6 +45,7 @@ class NodeSecurity {
     private readonly runtime: Cri,
     private readonly seccompFolder: string,
     private readonly seccompDefault: boolean,
+    private readonly firstIdOfNode: number,
   ) {}
 
   runPodSandbox(request: cri.RunPodSandboxRequest): Promise<cri.RunPodSandboxResponse> {
@@ -83,7 +93,7 @@ class NodeSecurity {
       );
     const { items } = await this.runtime.listPodSandbox({ filter: undefined });
     const taken = new Set(items.map(({ annotations }) => Number(annotations[firstIdAnnotation])));
-    let hostId = firstId;
+    let hostId = this.firstIdOfNode;
     while (taken.has(hostId)) hostId += idsPerPod;
     return hostId;
   }
