@@ -107,6 +107,7 @@ describe('a CSI driver', () => {
   });
 
   it('that turns out to need no attaching loses its attachments', async () => {
+    await startDriver();
     await create(Pod, podWith('early', claimed('disk'), onFirst));
     await cluster().waitFor(Node, first, (node) => node?.status.volumesInUse?.length === 1);
     await cluster().waitForAll(VolumeAttachment, (all) => all.length === 1);

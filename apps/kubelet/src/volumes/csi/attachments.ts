@@ -21,7 +21,6 @@ export class Attachments {
   /** What the driver's controller has left for the node. Throws `VolumePendingError` until the volume is attached. */
   async publishContext(order: CsiOrder): Promise<Record<string, string>> {
     const { claimed, source, driverSpec } = order;
-    await this.dropIfNeedless(order);
     if (claimed === undefined || driverSpec?.attachRequired === false) return {};
     await this.ledger.add(source, { kind: 'attached' });
     const { status } = await this.report();
@@ -34,7 +33,7 @@ export class Attachments {
     throw new VolumePendingError('not attached yet');
   }
 
-  /** A CSIDriver may come later than its pods, and say that there is nothing to attach. */
+  /** A CSIDriver may come later than its pods, and say that there is nothing to attach. For volumes that are set up: staging may need what was begun. */
   async dropIfNeedless({ source, driverSpec }: CsiOrder): Promise<void> {
     if (driverSpec?.attachRequired === false && this.ledger.of(source).some(({ kind }) => kind === 'attached'))
       await this.drop(source);
