@@ -19,7 +19,7 @@ function job(spec: Partial<Job['spec']>, script: Record<string, string> = { 'exi
 describe('jobs', () => {
   let cluster: TestCluster;
   beforeEach(async () => {
-    cluster = await startCluster({ patience: '30s' });
+    cluster = await startCluster({ patience: '40s' });
     const account = { namespace: 'default', name: 'default' };
     await cluster.waitFor(ServiceAccount, account, (found) => found !== undefined);
   });
@@ -68,6 +68,7 @@ describe('jobs', () => {
     ]);
     expect((await current())?.status.failed).toBe(3);
     expect(cluster.time.now() - begin).toBeGreaterThan(29_000);
+    expect(cluster.time.now() - begin).toBeLessThan(31_000);
     expect(await pods()).toHaveLength(3);
   });
 
