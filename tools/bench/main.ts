@@ -15,6 +15,7 @@ import { stopAllClusters } from './cluster/orrery-cluster.ts';
 import { coldStart } from './cold-start.bench.ts';
 import { idleMemory } from './idle-memory.bench.ts';
 import { ingress } from './ingress.bench.ts';
+import { nodeFull, nodeLatency, nodeSimulated } from './node.bench.ts';
 import { podLatency } from './pod-latency.bench.ts';
 import { realPods } from './real-pods.bench.ts';
 import type { Benchmark } from './report/figure.ts';
@@ -35,6 +36,9 @@ const benchmarks: readonly Benchmark[] = [
   workloads,
   crowdedMemory,
   realPods,
+  nodeLatency,
+  nodeFull,
+  nodeSimulated,
   scheduling,
   apiReads,
   apiCreates,
