@@ -47,11 +47,11 @@ export class PodTerminator {
     for (const { id } of runtime.containers) await ignoreMissing(cri.removeContainer({ containerId: id }));
     for (const { id } of runtime.sandboxes) await ignoreMissing(cri.removePodSandbox({ podSandboxId: id }));
     const { name, namespace = '', uid } = pod.metadata;
-    await podLogs.remove(podLogFolder(namespace, name, uid));
     // A cgroup that something else still uses must not keep the pod from going.
     await this.context.cgroups
       .remove(pod)
       .catch((error: unknown) => this.context.host.logger.warn('cgroup not removed', { pod: name, error }));
+    await podLogs.remove(podLogFolder(namespace, name, uid));
   }
 
   /** Removes what restarts have left behind. */

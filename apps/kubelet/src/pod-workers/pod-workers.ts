@@ -131,7 +131,13 @@ export class PodWorkers {
   private async removeOrphans(
     present: ReadonlyMap<string, { labels: Record<string, string>; containerNames: string[] }>,
   ): Promise<void> {
-    for (const [uid, { labels, containerNames }] of present) {
+    // Logs go last: a kubelet that was killed while it removed a pod has left them, and maybe its cgroup.
+    const logged = (await this.context.podLogs.list('')).flatMap((folder) => {
+      const [namespace = '', name = '', uid] = folder.split('_');
+      const labels = { [podNamespaceLabel]: namespace, [podNameLabel]: name };
+      return uid ? [[uid, { labels, containerNames: [] }] as const] : [];
+    });
+    for (const [uid, { labels, containerNames }] of [...present, ...logged]) {
       if (this.workers.has(uid)) continue;
       this.add(orphanPod(uid, labels, containerNames), true);
       this.workers.get(uid)?.remove();
