@@ -175,8 +175,11 @@ describe('other names', () => {
     };
     await write(cluster.api.create(ConfigMap, { metadata: kubeDns, data }));
   });
+  const [silent, socket] = [createSocket('udp4'), createSocket('udp4')];
   afterAll(() => {
     for (const { socket } of [outside, office]) socket.close();
+    silent.close();
+    socket.close();
   });
 
   it.each([
@@ -198,8 +201,6 @@ describe('other names', () => {
   });
 
   it('do not hold up 10,000 questions for the cluster while their resolver is silent', async () => {
-    await using silent = createSocket('udp4');
-    await using socket = createSocket('udp4');
     await once(silent.bind(0, '127.0.0.1'), 'listening');
     const stubDomains = JSON.stringify({
       'office.test': [office.address],
