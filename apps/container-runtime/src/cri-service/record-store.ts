@@ -113,6 +113,7 @@ export class RecordStore {
 
   /** The records of a folder, in the order of their making. */
   private async read<T extends { createdAt: bigint }>(disk: Disk, folder: string): Promise<T[]> {
+    await disk.removeUnfinished?.(folder);
     const records: T[] = [];
     for (const file of await disk.list(folder)) {
       const bytes = await disk.readFile(`${folder}/${file}`);

@@ -38,6 +38,8 @@ export interface Disk {
   list(path: string): Promise<string[]>;
   /** Removes a file or folder with all below it; nothing happens where there is none. */
   remove(path: string): Promise<void>;
+  /** Removes what `writeFile` calls that a crash interrupted have left in a folder. Not while another one writes there. */
+  removeUnfinished?(path: string): Promise<void>;
 }
 
 /** The device is full. What was acknowledged before is safe; this write did not happen. */

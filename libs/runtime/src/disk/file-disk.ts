@@ -71,6 +71,11 @@ export class FileDisk implements Disk {
     }
   }
 
+  async removeUnfinished(path: string): Promise<void> {
+    const names = await readdir(join(this.root, path)).catch(() => []);
+    for (const name of names) if (name.endsWith(TEMPORARY)) await this.remove(join(path, name));
+  }
+
   async remove(path: string): Promise<void> {
     const target = join(this.root, path);
     await rm(target, { recursive: true, force: true });
