@@ -170,6 +170,16 @@ describe('the volume provisioner', () => {
     await hasRoom('1000Mi,1Gi');
   });
 
+  it('has a ReadWriteOncePod volume mounted for one pod at a time, also without the scheduler', async () => {
+    await create(PersistentVolumeClaim, claim('sole', { accessModes: ['ReadWriteOncePod'] }));
+    await create(Pod, podWith('holder', claimed('sole'), on('node-1')));
+    await running('holder');
+    await create(Pod, podWith('next', claimed('sole'), onFirst));
+    await told('next', 'ReadWriteOncePod access mode and is already in use by another pod');
+    await remove(Pod, named('holder'));
+    await running('next');
+  });
+
   it('says why a claim gets nothing', async () => {
     await create(PersistentVolumeClaim, claim('huge', ofSize('1Ti')));
     await create(Pod, podWith('huge', claimed('huge')));

@@ -3,7 +3,7 @@ import { type CsiVolumeId, nameOnNode, semanticEqual } from '@orrery/api/objects
 import { Turns } from '@orrery/runtime';
 import { keepTrying } from '../keep-trying.ts';
 import type { VolumeUsage } from '../mounter.ts';
-import { inStep } from '../volume-error.ts';
+import { inStep, VolumeError } from '../volume-error.ts';
 import {
   applyFsGroup,
   isBlock,
@@ -75,6 +75,7 @@ export class CsiVolumes {
       ? ['MapVolume.SetUpDevice', 'MapVolume.MapPodDevice']
       : ['MountVolume.MountDevice', 'MountVolume.SetUp'];
     await this.turns.take(nameOnNode(source), async () => {
+      this.checkSoleUse(order);
       const context = await this.attachments.publishContext(order);
       const driver = await inStep(
         order.claimed ? staging : publishing,
@@ -151,6 +152,16 @@ export class CsiVolumes {
 
   private async orderOf(order: VolumeOrder): Promise<CsiOrder> {
     return csiOrder(order, await this.drivers.specOf(csiSourceOf(order).driver), this.tools.folders);
+  }
+
+  /** The scheduler sees to this too, but not for pods that name their node. */
+  private checkSoleUse({ claimed, source, pod }: CsiOrder): void {
+    const isTaken = this.ledger
+      .of(source)
+      .some((debt) => debt.kind === 'published' && debt.podUid !== pod.metadata.uid);
+    if (isTaken && claimed?.volume.spec.accessModes?.includes('ReadWriteOncePod')) {
+      throw new VolumeError('volume uses the ReadWriteOncePod access mode and is already in use by another pod');
+    }
   }
 
   private want(podUid: string, id: CsiVolumeId): void {
