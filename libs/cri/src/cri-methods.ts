@@ -1,4 +1,4 @@
-import type { Cri } from './cri.ts';
+import { type Cri, CriError } from './cri.ts';
 
 /** Methods of one request and one answer, by the gRPC service that offers them. */
 export const runtimeServiceMethods = [
@@ -57,4 +57,10 @@ export function unaryCri(make: (method: UnaryMethod) => AnyUnary): Omit<Cri, 'ge
     Cri,
     'getContainerEvents'
   >;
+}
+
+/** Calls a method of an implementation, which may lack the optional ones. */
+export function callUnary(implementation: Cri, method: UnaryMethod, request: unknown): Promise<unknown> {
+  const answer = (implementation[method] as AnyUnary | undefined)?.call(implementation, request);
+  return answer ?? Promise.reject(new CriError('unimplemented', `method ${method} not implemented`));
 }

@@ -25,7 +25,7 @@ export interface Cri {
   containerStatus(request: cri.ContainerStatusRequest): Promise<cri.ContainerStatusResponse>;
   updateContainerResources(request: cri.UpdateContainerResourcesRequest): Promise<cri.UpdateContainerResourcesResponse>;
   reopenContainerLog(request: cri.ReopenContainerLogRequest): Promise<cri.ReopenContainerLogResponse>;
-  checkpointContainer(request: cri.CheckpointContainerRequest): Promise<cri.CheckpointContainerResponse>;
+  checkpointContainer?(request: cri.CheckpointContainerRequest): Promise<cri.CheckpointContainerResponse>;
 
   execSync(request: cri.ExecSyncRequest): Promise<cri.ExecSyncResponse>;
   /** The answer's `url` is where the streaming server takes the upgraded connection. */
@@ -36,10 +36,10 @@ export interface Cri {
   containerStats(request: cri.ContainerStatsRequest): Promise<cri.ContainerStatsResponse>;
   listContainerStats(request: cri.ListContainerStatsRequest): Promise<cri.ListContainerStatsResponse>;
   listPodSandboxStats(request: cri.ListPodSandboxStatsRequest): Promise<cri.ListPodSandboxStatsResponse>;
-  podSandboxStats(request: cri.PodSandboxStatsRequest): Promise<cri.PodSandboxStatsResponse>;
-  listMetricDescriptors(request: cri.ListMetricDescriptorsRequest): Promise<cri.ListMetricDescriptorsResponse>;
-  listPodSandboxMetrics(request: cri.ListPodSandboxMetricsRequest): Promise<cri.ListPodSandboxMetricsResponse>;
-  updatePodSandboxResources(
+  podSandboxStats?(request: cri.PodSandboxStatsRequest): Promise<cri.PodSandboxStatsResponse>;
+  listMetricDescriptors?(request: cri.ListMetricDescriptorsRequest): Promise<cri.ListMetricDescriptorsResponse>;
+  listPodSandboxMetrics?(request: cri.ListPodSandboxMetricsRequest): Promise<cri.ListPodSandboxMetricsResponse>;
+  updatePodSandboxResources?(
     request: cri.UpdatePodSandboxResourcesRequest,
   ): Promise<cri.UpdatePodSandboxResourcesResponse>;
   /** Ends when `signal` aborts or the runtime goes away. */

@@ -2,7 +2,7 @@ import type * as cri from '@orrery/proto/cri';
 import type { Host } from '@orrery/runtime';
 import type { Cri, CriEndpoint } from './cri.ts';
 import { CriError } from './cri.ts';
-import { type AnyUnary, unaryCri } from './cri-methods.ts';
+import { callUnary, unaryCri } from './cri-methods.ts';
 
 /**
  * Runtime and kubelet in one process: calls go straight through. Messages are handed over, not copied: who has sent or received one does
@@ -48,7 +48,7 @@ export class InProcessCriEndpoint implements CriEndpoint {
     };
     const unary = unaryCri((method) => async (request) => {
       const { implementation } = reach();
-      return (implementation[method] as AnyUnary).call(implementation, request);
+      return callUnary(implementation, method, request);
     });
     return {
       ...unary,

@@ -155,7 +155,7 @@ export class ContainerStarter {
 
   private async readInside(volume: ReadyVolume | undefined, path: string): Promise<string | undefined> {
     if (volume?.kind !== 'folder') return undefined;
-    const bytes = await this.context.volumeDriver.readInside(volume.path, path, envFileBytesMax);
+    const bytes = await this.context.volumeDriver.readInside?.(volume.path, path, envFileBytesMax);
     return bytes && Buffer.from(bytes).toString('utf8');
   }
 

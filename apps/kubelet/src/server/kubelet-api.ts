@@ -138,6 +138,7 @@ export class KubeletApi {
     const { namespace, pod, container } = path;
     const containerId = await this.runningContainer(path);
     const location = `${folders.root}/checkpoints/checkpoint-${pod}_${namespace}-${container}-${formatTime(host.clock.now())}.tar`;
+    if (!cri.checkpointContainer) throw new KubeletApiError(500, 'the runtime makes no checkpoints');
     await cri.checkpointContainer({ containerId, location, timeout: BigInt(timeout) }).catch(({ message }: Error) => {
       throw new KubeletApiError(500, `checkpointing of ${namespace}/${pod}/${container} failed (${message})`);
     });

@@ -103,7 +103,8 @@ async function partOfVolume(
     if (path === undefined) throw new Error(`${subPath} leads out of the volume`);
     // A pinned path passes no mounts back; a container that may do so is privileged anyway.
     if (driver.mounter === undefined || mountPropagation === 'Bidirectional') {
-      if ((await driver.kindOf(path)) === 'missing') await driver.makeFolderInVolume(path, volume.path);
+      if ((await driver.kindOf(path)) === 'missing')
+        await (driver.makeFolderInVolume?.(path, volume.path) ?? driver.makeFolder(path));
       return path;
     }
     const pinned = folders.subPath(pod.metadata.uid, name, container.name, index);

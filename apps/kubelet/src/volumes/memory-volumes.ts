@@ -19,10 +19,6 @@ export class MemoryVolumes implements VolumeDriver {
     if (this.isOurs(path)) this.folders.add(path);
   }
 
-  makeFolderInVolume(path: string): Promise<void> {
-    return this.makeFolder(path);
-  }
-
   async writePayload(folder: string, files: readonly PayloadFile[]): Promise<void> {
     this.folders.add(folder);
     await this.disk.remove(this.onDisk(folder));

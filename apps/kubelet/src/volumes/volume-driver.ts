@@ -32,16 +32,16 @@ export interface VolumeDriver {
   readonly sockets?: PluginSockets | undefined;
   /** Makes the folder and those on its way; nothing happens to one that has contents. */
   makeFolder(path: string, options?: FolderOptions): Promise<void>;
-  /** Makes the folder and those on its way below a volume; whoever may write to the volume may write to them. */
-  makeFolderInVolume(path: string, volume: string): Promise<void>;
+  /** Makes the folder and those on its way below a volume; whoever may write to the volume may write to them. Left out: `makeFolder`. */
+  makeFolderInVolume?(path: string, volume: string): Promise<void>;
   /** Replaces all files of a volume at once: a reader sees the old set or the new one, never a mix. */
   writePayload(folder: string, files: readonly PayloadFile[], group?: number): Promise<void>;
   /** Writes one file in place, so that a bind mount of it sees the change. */
   writeFile(path: string, data: Uint8Array, mode: number): Promise<void>;
   /** Up to `bytesMax` bytes from the start; undefined where there is no such file. */
   readFile(path: string, bytesMax: number): Promise<Uint8Array | undefined>;
-  /** The same for a file that a container has written: undefined for all but a plain file within `folder`. */
-  readInside(folder: string, path: string, bytesMax: number): Promise<Uint8Array | undefined>;
+  /** The same for a file that a container has written: undefined for all but a plain file within `folder`. Left out: no file is found. */
+  readInside?(folder: string, path: string, bytesMax: number): Promise<Uint8Array | undefined>;
   kindOf(path: string): Promise<PathKind>;
   /** Where `path` below `folder` really is; undefined where symbolic links lead out of `folder`. */
   resolveInside(folder: string, path: string): Promise<string | undefined>;

@@ -11,7 +11,13 @@ import {
 } from '@grpc/grpc-js';
 import * as cri from '@orrery/proto/cri';
 import { type Cri, CriError } from '../cri.ts';
-import { type AnyUnary, imageServiceMethods, runtimeServiceMethods, type UnaryMethod } from '../cri-methods.ts';
+import {
+  type AnyUnary,
+  callUnary,
+  imageServiceMethods,
+  runtimeServiceMethods,
+  type UnaryMethod,
+} from '../cri-methods.ts';
 import { toGrpcCode } from './status-codes.ts';
 
 /** As upstream's kubelet: large lists fit into one message. */
@@ -66,8 +72,7 @@ function handlers(implementation: Cri, methods: readonly UnaryMethod[]): Untyped
     methods.map((method) => [
       method,
       (call: ServerUnaryCall<unknown, unknown>, reply: sendUnaryData<unknown>) => {
-        (implementation[method] as AnyUnary)
-          .call(implementation, call.request)
+        callUnary(implementation, method, call.request)
           .then((answer) => reply(null, answer))
           .catch((error: unknown) => reply(asStatus(error)));
       },
