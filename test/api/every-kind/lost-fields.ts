@@ -26,7 +26,8 @@ const serverMetadata = [
 
 /** What strategies clear or replace on creation, by resource. */
 const resetOnCreate: Readonly<Record<string, readonly string[]>> = {
-  '/nodes': ['spec.configSource', 'status.config'],
+  // `podCIDR` replaces a list that begins otherwise.
+  '/nodes': ['spec.configSource', 'spec.podCIDRs', 'status.config'],
   // Only some kinds of sources are kept.
   '/persistentvolumeclaims': ['spec.dataSource'],
   '/secrets': ['stringData'],

@@ -256,7 +256,8 @@ describe.each(modes.flatMap((mode) => ipFamilies.map((family) => ({ mode, family
           relay?.kill('SIGKILL');
         });
         await plane.commit();
-        expect(await b.reaches(clusterIp)).toBe('a');
+        // Two turns of each endpoint only: a refusal by ICMPv6 counts after a retransmission, a second or more.
+        for (let turn = 0; turn < 4; turn++) expect(await b.ask(clusterIp)).toMatch(/^a /);
       });
 
     it('is removed without a trace', async () => {
