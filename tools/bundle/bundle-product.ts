@@ -1,8 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build, type Plugin } from 'esbuild';
+import { packagesIn } from '../format/workspaces.ts';
 import { asciiSource } from './ascii-source.ts';
 import { productBundle, productCodeCache, productFolder } from './product-folder.ts';
 
@@ -86,20 +87,18 @@ const placesOfSources: Plugin = {
 
 function packageEntries(): Entry[] {
   const folders = ['libs', 'apps'].flatMap((layer) =>
-    readdirSync(join(root, layer)).map((name) => join(root, layer, name)),
+    packagesIn(join(root, layer)).map((name) => join(root, layer, name)),
   );
-  return folders
-    .filter((folder) => existsSync(join(folder, 'package.json')))
-    .flatMap((folder) => {
-      const { name, exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as {
-        name: string;
-        exports: Record<string, { source: string }>;
-      };
-      return Object.entries(exports).map(([path, { source }]) => ({
-        specifier: name + path.slice(1),
-        source: join(folder, source),
-      }));
-    });
+  return folders.flatMap((folder) => {
+    const { name, exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as {
+      name: string;
+      exports: Record<string, { source: string }>;
+    };
+    return Object.entries(exports).map(([path, { source }]) => ({
+      specifier: name + path.slice(1),
+      source: join(folder, source),
+    }));
+  });
 }
 
 function holds(path: string, contents: Uint8Array): boolean {

@@ -7,6 +7,7 @@
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import { resolve as absolute, join } from 'node:path';
 import { build } from 'esbuild';
+import { packagesIn } from '../format/workspaces.ts';
 import { asciiScripts } from './ascii-source.ts';
 import { onlyWhatIsUsed, placesOfModules } from './program-plugins.ts';
 import { quickLoading } from './quick-loading.ts';
@@ -17,7 +18,7 @@ const folder = join(apps, 'orrery/dist/programs');
 const oldPartsKeptMs = 7 * 24 * 3600 * 1000;
 
 const { metafile } = await build({
-  entryPoints: Object.fromEntries(readdirSync(apps).map((name) => [name, join(apps, name, 'dist/main.js')])),
+  entryPoints: Object.fromEntries(packagesIn(apps).map((name) => [name, join(apps, name, 'dist/main.js')])),
   outdir: folder,
   chunkNames: 'part-[hash]',
   bundle: true,

@@ -38,8 +38,8 @@ const recipes = components.flatMap(({ programs }) => programs).map(recipeOf);
 const archive = buildImages(recipes);
 mkdirSync(dirname(target), { recursive: true });
 writeFileSync(target, archive);
-process.stdout.write(`${target} (${Math.round(archive.length / 1e6)} MB):\n`);
-for (const { reference } of recipes) process.stdout.write(`  ${reference}\n`);
+const lines = recipes.map(({ reference }) => `  ${reference}\n`);
+process.stdout.write(`${target} (${Math.round(archive.length / 1e6)} MB):\n${lines.join('')}`);
 
 function recipeOf(program: string): ImageRecipe {
   return {

@@ -4,6 +4,7 @@
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { packagesIn } from './workspaces.ts';
 
 interface Manifest {
   readonly name: string;
@@ -24,7 +25,7 @@ const launcher = '@orrery/orrery';
 /** Adds the links that are missing below `root`, and answers the files that it has changed. */
 export function linkPackages(root: string): string[] {
   const workspaces = ['libs', 'apps'].flatMap((kind) =>
-    readdirSync(join(root, kind)).map((name) => readWorkspace(root, `${kind}/${name}`)),
+    packagesIn(join(root, kind)).map((name) => readWorkspace(root, `${kind}/${name}`)),
   );
   const byName = new Map(workspaces.map((workspace) => [workspace.manifest.name, workspace]));
   const changed: string[] = [];

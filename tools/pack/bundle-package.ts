@@ -4,6 +4,7 @@ import { type BuildOptions, build } from 'esbuild';
 import { asciiScripts } from '../bundle/ascii-source.ts';
 import { onlyWhatIsUsed, placesOfModules } from '../bundle/program-plugins.ts';
 import { quickLoading } from '../bundle/quick-loading.ts';
+import { packagesIn } from '../format/workspaces.ts';
 import { bundleBuiltIns, completedNodeModules, loadBuiltIns } from './node-20/older-node.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -49,7 +50,7 @@ export async function bundlePackage(folder: string): Promise<string[]> {
 
 /** Bundles `orrery`, each service and their helpers into `folder`. Node 24 needs nothing else to run them. */
 export async function bundlePrograms(folder: string): Promise<void> {
-  const apps = readdirSync(join(root, 'apps'));
+  const apps = packagesIn(join(root, 'apps'));
   const { metafile } = await build({
     ...common,
     entryPoints: Object.fromEntries(apps.map((app) => [app, join(root, 'apps', app, 'dist/main.js')])),

@@ -1,5 +1,6 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { packagesIn } from '../format/workspaces.ts';
 
 const root = join(import.meta.dirname, '../..');
 const entries = join(import.meta.dirname, 'entries');
@@ -50,7 +51,7 @@ export function writeDeclarations(folder: string, doors: Iterable<string>): void
 /** Where the declarations of each of our packages begin, by what importers write. */
 function declarationsOfPackages(): Map<string, string> {
   const folders = ['libs', 'apps'].flatMap((layer) =>
-    readdirSync(join(root, layer)).map((name) => join(root, layer, name)),
+    packagesIn(join(root, layer)).map((name) => join(root, layer, name)),
   );
   return new Map(
     folders
