@@ -22,6 +22,8 @@ export async function measureRequests(cluster: OrreryCluster, { count }: Numbere
   const direct = await requestRates('no service', nodeIp, targetPorts[0]);
   const proxied = await eachProxy(cluster, ['iptables', 'nftables', 'userspace'], async (name) => {
     await untilAnswer(count, targetPorts[0]);
+    // Attempts before the rules are tracked without NAT, and would catch a connection from the same port.
+    await runProgram('conntrack', ['-F']);
     return requestRates(name, clusterIpOf(count), 80);
   });
   return [...direct, ...proxied];
