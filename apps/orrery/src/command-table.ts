@@ -1,6 +1,6 @@
 import { askAdmin } from './admin/admin-socket.driver.ts';
 import { chosenCluster } from './clusters/known-clusters.driver.ts';
-import { type Call, type Command, command } from './command-line/command.ts';
+import { type Command, command } from './command-line/command.ts';
 import { completionScripts } from './command-line/completion.ts';
 import { envtestFlags } from './command-line/envtest-flags.ts';
 import { followFlags, following } from './command-line/follow-flags.ts';
@@ -10,6 +10,7 @@ import { restoreChoices, restoreFlags, snapshotFlags } from './command-line/stor
 import { runFlags, upFlags } from './command-line/up-flags.ts';
 import { UsageError } from './command-line/usage-error.ts';
 import { statusTable } from './commands/status-table.ts';
+import { instanceCommands } from './instance-commands.ts';
 import type { UnitStatus } from './launcher/unit.ts';
 
 const images = () => import('./commands/image-command.driver.ts');
@@ -78,11 +79,7 @@ export const commands: readonly Command[] = [
         terminal,
       ),
   }),
-  order('stop', 'stop one service of a running cluster'),
-  order('start', 'start it again'),
-  order('kill', 'kill -9 its process; it comes back'),
-  order('step-down', 'have another instance lead instead of this one'),
-  order('log-level', 'set how much it logs, until it is started again', 'debug|info|warn|error|silent'),
+  ...instanceCommands,
   command({
     name: 'token create',
     summary: 'print the command with which another machine joins; needs up --node-ip',
@@ -220,12 +217,3 @@ export const commands: readonly Command[] = [
     run: async (call) => (await import('./envtest/as-etcd.ts')).asEtcd(call),
   }),
 ];
-
-/** A command that the launcher carries out on one instance of a service. */
-function order(name: string, summary: string, ...more: string[]): Command {
-  const run = async ({ values, operands, terminal }: Call): Promise<void> => {
-    await askAdmin(chosenCluster(values).adminSocket, `/${[name, ...operands].map(encodeURIComponent).join('/')}`);
-    terminal.result({ instance: operands[0], done: name });
-  };
-  return { name, operands: ['INSTANCE', ...more], summary, run };
-}
