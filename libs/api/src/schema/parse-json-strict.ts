@@ -2,7 +2,7 @@ import { type InexactInteger, isInexactInteger, mayHoldInexactIntegers } from '.
 import { jsonSyntaxFault } from './json-syntax-fault.ts';
 
 /** Objects and lists inside of each other. Go's decoder takes 10,000; here, what comes after walks objects by recursion. */
-const nestingMax = 1_000;
+export const nestingMax = 1_000;
 
 /** A parsed text, with the fields that it gives more than once. */
 export interface StrictJson {

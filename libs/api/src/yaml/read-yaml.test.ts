@@ -94,6 +94,17 @@ describe('a YAML file', () => {
     expect(() => readYaml('a: 1\nb: [')).toThrow(/^yaml: line \d: /);
   });
 
+  it.each(['[', '{a: ', '- '])('is refused where "%s" nests too deeply', (opening) => {
+    expect(() => readYaml(opening.repeat(500_000))).toThrow('yaml: exceeded max depth of 1000');
+  });
+
+  it('tells repeated keys in the order of the text, each within its own map', () => {
+    expect(readYaml('a:\n  a: 1\n  b: 1\n  "b": 2\nb: 1\na: 2').repeatedKeys).toEqual([
+      { key: 'b', line: 4 },
+      { key: 'a', line: 6 },
+    ]);
+  });
+
   it('tells which keys it repeats', () => {
     expect(readYaml('a: 1\nb: 2\na: 3')).toEqual({ value: { a: 3, b: 2 }, repeatedKeys: [{ key: 'a', line: 3 }] });
   });

@@ -1,4 +1,5 @@
-import { type Document, parseDocument, type YAMLParseError } from 'yaml';
+import { Composer, type CST, type Document, isScalar, Lexer, LineCounter, Parser, visit } from 'yaml';
+import { nestingMax } from '../schema/parse-json-strict.ts';
 import { asGoReads } from './yaml-schema.ts';
 import { yamlText } from './yaml-text.ts';
 
@@ -20,17 +21,53 @@ export interface RepeatedKey {
  */
 export function readYaml(source: Uint8Array | string): YamlDocument {
   const text = yamlText(source);
-  const document = parseDocument(text, asGoReads);
-  const fault = document.errors.find(({ code }) => !harmless.has(code));
-  if (fault !== undefined) throw new SyntaxError(`yaml: ${faultText(fault)}`);
-  const repeated = document.errors.filter(({ code }) => code === 'DUPLICATE_KEY');
+  const lines = new LineCounter();
+  const lineAt = (at: number): number => lines.linePos(at).line;
+  // The library's own search for repeated keys compares each key of a map with all others.
+  const [document] = new Composer({ ...asGoReads, uniqueKeys: false }).compose(
+    tokensOf(text, lines),
+    true,
+    text.length,
+  );
+  if (document === undefined) return { value: null, repeatedKeys: [] };
+  const [fault] = document.errors;
+  if (fault !== undefined) throw new SyntaxError(`yaml: line ${lineAt(fault.pos[0])}: ${fault.message.split('\n')[0]}`);
   return {
     value: jsonOf(document),
-    repeatedKeys: repeated.map(({ pos, linePos }) => ({ key: keyAt(text, pos[0]), line: linePos?.[0].line ?? 1 })),
+    repeatedKeys: repetitionsIn(document).map((at) => ({ key: keyAt(text, at), line: lineAt(at) })),
   };
 }
 
-const harmless: ReadonlySet<string> = new Set(['DUPLICATE_KEY', 'MULTIPLE_DOCS']);
+/** Ends at the first stray token, and where nesting gets too deep: the library would go on for seconds. */
+function* tokensOf(text: string, lines: LineCounter): Generator<CST.Token> {
+  const parser = new Parser(lines.addNewLine);
+  lines.addNewLine(0);
+  for (const lexeme of new Lexer().lex(text)) {
+    for (const token of parser.next(lexeme)) {
+      yield token;
+      if (token.type === 'error') return;
+    }
+    // The document and the innermost scalar are on the stack too.
+    if (parser.stack.length > nestingMax + 2) throw new SyntaxError(`yaml: exceeded max depth of ${nestingMax}`);
+  }
+  yield* parser.end();
+}
+
+/** Where in the text keys stand that their map has named before. */
+function repetitionsIn(document: Document): number[] {
+  const places: number[] = [];
+  visit(document, {
+    Map(_, { items }) {
+      const seen = new Set<unknown>();
+      for (const { key } of items) {
+        if (!isScalar(key)) continue;
+        if (seen.has(key.value)) places.push(key.range?.[0] ?? 0);
+        seen.add(key.value);
+      }
+    },
+  });
+  return places.sort((a, b) => a - b);
+}
 
 /** Aliases are followed only now: they may lead nowhere, or multiply beyond what the library takes. */
 function jsonOf(document: Document): unknown {
@@ -44,10 +81,4 @@ function jsonOf(document: Document): unknown {
 /** The key that begins at `at`. */
 function keyAt(text: string, at: number): string {
   return /^["']?([^:"'\s]*)/.exec(text.slice(at, at + 256))?.[1] ?? '';
-}
-
-function faultText(error: YAMLParseError): string {
-  const line = error.linePos?.[0].line;
-  const message = (error.message.split('\n')[0] ?? '').replace(/ at line \d+, column \d+:?$/, '');
-  return line === undefined ? message : `line ${line}: ${message}`;
 }
