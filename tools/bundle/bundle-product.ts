@@ -42,7 +42,8 @@ export async function bundleProduct(): Promise<void> {
     target: 'node24',
     conditions: ['source'],
     tsconfig: join(root, 'tsconfig.base.json'),
-    sourcemap: 'linked',
+    // Not linked: Jest would decode the map anew for each test file in which an error's stack is read.
+    sourcemap: 'external',
     logLevel: 'error',
     plugins: [othersOutside, placesOfSources],
   });

@@ -2,6 +2,7 @@ import { enableCompileCache } from 'node:module';
 import { runInContext } from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
 import { loadProduct } from '../bundle/load-product.ts';
+import { withSources } from '../bundle/product-sources.ts';
 import { acceptForeignErrors } from '../pack/foreign-errors.cjs';
 
 const busyGlobals = `Array, ArrayBuffer, BigInt, Boolean, Buffer, DataView, Error, Float64Array, Int32Array, JSON, Map, Math, Number, Object,
@@ -21,6 +22,12 @@ export default class ProductEnvironment extends TestEnvironment {
     acceptForeignErrors(this.global);
     // In a test file's context each use of a global is a call into Node. Constants of the same names are found first, and cost nothing.
     runInContext(`const { ${busyGlobals} } = globalThis;`, this.getVmContext());
+  }
+
+  handleTestEvent({ name, test }) {
+    if (name !== 'test_done') return;
+    for (const error of test.errors.flat())
+      if (typeof error?.stack === 'string') error.stack = withSources(error.stack);
   }
 }
 
