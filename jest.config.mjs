@@ -30,6 +30,8 @@ const simulationTests = '\\.simulation\\.test\\.ts$';
 export default async () => {
   await bundleProduct();
   return {
+    // Machines may be slow; what hangs ends all the same.
+    testTimeout: 30_000,
     // Node does not give back the modules of finished test files, and spends more and more time on looking through them; a fresh process does.
     workerIdleMemoryLimit: '550MB',
     projects: [

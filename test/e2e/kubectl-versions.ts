@@ -1,6 +1,8 @@
-import { accessSync, constants, existsSync, readdirSync, realpathSync } from 'node:fs';
+import { accessSync, constants, existsSync, mkdirSync, readdirSync, realpathSync, symlinkSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { repository } from './orrery-command.ts';
+
+const cache = join(repository, 'node_modules/.cache/orrery');
 
 /** A kubectl on this machine. */
 export interface Kubectl {
@@ -11,7 +13,7 @@ export interface Kubectl {
 
 /** Debian's kubectl, which `npm test` unpacks beside whatever the machine has, and all that the machine has, oldest first. */
 export function kubectlVersions(): Kubectl[] {
-  const debian = join(repository, 'node_modules/.cache/orrery/kubernetes-client/usr/bin/kubectl');
+  const debian = join(cache, 'kubernetes-client/usr/bin/kubectl');
   const found: Kubectl[] = existsSync(debian) ? [{ label: "Debian's kubectl", path: debian }] : [];
   const typed = onPath();
   if (typed === undefined) return found;
@@ -20,7 +22,7 @@ export function kubectlVersions(): Kubectl[] {
     .filter((name) => /^kubectl\.\d/.test(name))
     .sort();
   if (siblings.length === 0) return [...found, { label: 'kubectl', path: real }];
-  return [...found, ...siblings.map((name) => ({ label: name, path: join(dirname(real), name) }))];
+  return [...found, ...siblings.map((name) => ({ label: name, path: namedKubectl(join(dirname(real), name)) }))];
 }
 
 /** The newest kubectl, and in the long tests the oldest as well; none where there is none. */
@@ -30,9 +32,21 @@ export function triedKubectls(): Kubectl[] {
   return all.filter((_, index) => index === all.length - 1 || (isLong && index === 0));
 }
 
-/** What a person who types `kubectl` gets, or else Debian's; `kubectl` itself where there is none at all. */
+/** The newest; `kubectl` itself where there is none at all. Where versions lie side by side, the one on PATH would only start one of them. */
 export function kubectlPath(): string {
-  return onPath() ?? kubectlVersions()[0]?.path ?? 'kubectl';
+  return kubectlVersions().at(-1)?.path ?? 'kubectl';
+}
+
+/** A link of that name to a program such as `kubectl.1.33`: kubectl owns fields under the name by which it was started. */
+function namedKubectl(program: string): string {
+  const link = join(cache, 'kubectls', program, 'kubectl');
+  mkdirSync(dirname(link), { recursive: true });
+  try {
+    symlinkSync(program, link);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+  }
+  return link;
 }
 
 function onPath(): string | undefined {

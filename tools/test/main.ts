@@ -34,6 +34,7 @@ const thorough = [
   'test/api/(explain|every-kind)',
   'libs/raft/src/raft.property',
 ];
+const firstSession = 'test/e2e/first-session';
 const etcd = { ORRERY_TEST_STORAGE: 'etcd' };
 
 const folder = mkdtempSync(join(tmpdir(), 'orrery-test-'));
@@ -70,7 +71,7 @@ async function runLong(): Promise<StepOutcome[]> {
       () => runJest('simulation', [...simulation, 'storage.simulation'], { SIM_SEEDS: '200' }),
     ),
     inTurn(
-      () => runJest('long on the machine', [...machine, longTests]),
+      () => runJest('long on the machine', [...machine, longTests, firstSession], { ORRERY_TEST_LONG: '1' }),
       () => runJest('campaigns', [...machine, campaigns], { ORRERY_RUNS: faultsOfCampaign }),
     ),
   ]);
@@ -106,8 +107,7 @@ function runJest(name: string, args: readonly string[], environment: NodeJS.Proc
     '--disable-warning=ExperimentalWarning',
     '--max-semi-space-size=64',
   ];
-  // Machines may be slow; what hangs ends all the same.
-  const common = ['--passWithNoTests', '--testTimeout=30000', '--json', `--outputFile=${report}`];
+  const common = ['--passWithNoTests', '--json', `--outputFile=${report}`];
   return runStep(
     name,
     [...node, 'node_modules/jest/bin/jest.js', ...common, ...args],
