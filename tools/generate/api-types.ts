@@ -113,14 +113,29 @@ export function generateApi(factsFolder: string, outFolder: string): void {
       `export type { ${[...modules.keys()].sort().join(', ')} };`,
     ].join('\n'),
   );
-  for (const table of ['resources', 'types']) {
-    const text = JSON.stringify(JSON.parse(readFileSync(join(factsFolder, `${table}.json`), 'utf8')));
-    write(
-      outFolder,
-      `${table}-table.ts`,
-      `/** Parsed on first use: a JSON text loads several times faster than the same object literal. */\nexport const ${table}Json: string = ${JSON.stringify(text)};`,
-    );
-  }
+  writeTables(outFolder, types, resources);
+}
+
+function writeTables(outFolder: string, types: Record<string, TypeFact>, resources: readonly ResourceFact[]): void {
+  const resourcesJson = JSON.stringify(JSON.stringify(resources));
+  write(
+    outFolder,
+    'resources-table.ts',
+    `/** Parsed on first use: a JSON text loads several times faster than the same object literal. */\nexport const resourcesJson: string = ${resourcesJson};`,
+  );
+  const texts = Object.entries(types).map(([name, fact]) => [name, JSON.stringify(fact)]);
+  const names = Object.entries(types).flatMap(([name, { gvk = [] }]) => gvk.map((kind) => [kind, name]));
+  const table = (entries: string[][]) =>
+    `Readonly<Record<string, string>> = ${JSON.stringify(Object.fromEntries(entries))};`;
+  write(
+    outFolder,
+    'types-table.ts',
+    [
+      '/** A JSON text for each type: a program reads few of them. */',
+      `export const typeTexts: ${table(texts)}`,
+      `export const typeNamesByKind: ${table(names)}`,
+    ].join('\n'),
+  );
 }
 
 /** v1 of a group wins over v1beta1; the core group's Event over that of events.k8s.io; autoscaling v2 over v1. */

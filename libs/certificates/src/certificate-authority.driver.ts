@@ -1,4 +1,4 @@
-import { createPrivateKey, type KeyObject, webcrypto, X509Certificate } from 'node:crypto';
+import { createPrivateKey, generateKeyPairSync, type KeyObject, webcrypto, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import { type Clock, type Milliseconds, SystemClock } from '@orrery/runtime';
@@ -205,8 +205,9 @@ export function holdsFor({ certificate }: KeyPair, { commonName, organizations =
 
 /** A private key for signing service account tokens (ES256), PEM. */
 export async function createSigningKey(): Promise<string> {
-  const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
-  return privateKeyPem(keys.privateKey);
+  // Not by Web Crypto: a cluster in a test would load it for this alone.
+  const { privateKey } = generateKeyPairSync('ec', { namedCurve: algorithm.namedCurve });
+  return privateKey.export({ format: 'pem', type: 'pkcs8' }).toString();
 }
 
 /** A new private key, PEM, and the request for its certificate as a CertificateSigningRequest holds it. */

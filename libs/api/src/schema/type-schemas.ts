@@ -1,5 +1,5 @@
 import { invariant } from '@orrery/runtime';
-import { typesJson } from '../generated/types-table.ts';
+import { typeNamesByKind, typeTexts } from '../generated/types-table.ts';
 
 /** The type of a field, a list's items or a map's values. */
 export type FieldType =
@@ -117,32 +117,37 @@ export class TypeSchemas {
   private static builtInSchemas: TypeSchemas | undefined;
   private readonly read = new Map<string, ObjectSchema>();
 
-  private constructor(private readonly facts: Readonly<Record<string, TypeFact>>) {}
+  private constructor(
+    /** The JSON of each `TypeFact`. */
+    private readonly texts: Readonly<Record<string, string>>,
+    private readonly kinds: Readonly<Record<string, string>> = {},
+  ) {}
 
   /** The types of Kubernetes 1.36. */
   static builtIn(): TypeSchemas {
-    TypeSchemas.builtInSchemas ??= new TypeSchemas(JSON.parse(typesJson) as Record<string, TypeFact>);
+    TypeSchemas.builtInSchemas ??= new TypeSchemas(typeTexts, typeNamesByKind);
     return TypeSchemas.builtInSchemas;
   }
 
   /** Types of other groups: their fields with the type as the facts write it; `*` before it: held by a pointer. */
   static of(types: Readonly<Record<string, Readonly<Record<string, string>>>>): TypeSchemas {
-    const facts = Object.entries(types).map(([typeName, fields]): [string, TypeFact] => {
+    const texts = Object.entries(types).map(([typeName, fields]): [string, string] => {
       const read = Object.entries(fields).map(([name, t]): [string, FieldFact] => [
         name,
         t.startsWith('*') ? { t: t.slice(1), zero: 'kept' } : { t },
       ]);
-      return [typeName, { fields: Object.fromEntries(read) }];
+      return [typeName, JSON.stringify({ fields: Object.fromEntries(read) })];
     });
-    return new TypeSchemas(Object.fromEntries(facts));
+    return new TypeSchemas(Object.fromEntries(texts));
   }
 
   /** Fails for a name that is no type with fields: names come from the tables, never from users. */
   get(typeName: string): ObjectSchema {
     const known = this.read.get(typeName);
     if (known) return known;
-    const fact = this.facts[typeName];
-    invariant(fact, `unknown type ${typeName}`);
+    const text = this.texts[typeName];
+    invariant(text, `unknown type ${typeName}`);
+    const fact = JSON.parse(text) as TypeFact;
     const fields = Object.entries(fact.fields ?? {}).map(([name, field]) => fieldSchema(name, field));
     const schema: ObjectSchema = {
       typeName,
@@ -157,7 +162,7 @@ export class TypeSchemas {
   }
 
   has(typeName: string): boolean {
-    return typeName in this.facts;
+    return typeName in this.texts;
   }
 
   /** The type behind a name: an object, or one of those with a form of their own (quantity, time, free JSON). */
@@ -167,15 +172,11 @@ export class TypeSchemas {
 
   /** Name of the type of each kind, by `group/version/kind`. */
   namesByKind(): ReadonlyMap<string, string> {
-    const names = new Map<string, string>();
-    for (const [typeName, { gvk }] of Object.entries(this.facts)) {
-      for (const kind of gvk ?? []) names.set(kind, typeName);
-    }
-    return names;
+    return new Map(Object.entries(this.kinds));
   }
 
   names(): readonly string[] {
-    return Object.keys(this.facts);
+    return Object.keys(this.texts);
   }
 }
 

@@ -26,22 +26,28 @@ function scanObject(scanner: JsonScanner, withNodeName: boolean): ObjectFacts {
   let version: string | undefined;
   let uid: string | undefined;
   let nodeName = withNodeName ? undefined : '';
+  const missing = () => [version, uid, nodeName].filter((fact) => fact === undefined).length;
   for (const name of scanner.fields()) {
     if (name === 'apiVersion') version = afterSlash(scanner.text() ?? '');
-    else if (name === 'metadata') uid = textField(scanner, 'uid');
-    else if (name === 'spec' && withNodeName) nodeName = textField(scanner, 'nodeName');
+    else if (name === 'metadata') uid = textField(scanner, 'uid', uid === undefined && missing() === 1);
+    else if (name === 'spec' && withNodeName)
+      nodeName = textField(scanner, 'nodeName', nodeName === undefined && missing() === 1);
     else scanner.skip();
-    if (version !== undefined && uid !== undefined && nodeName !== undefined) break;
+    if (missing() === 0) break;
   }
   return { version: version ?? '', uid: uid ?? '', nodeName: nodeName ?? '' };
 }
 
-/** One field of the object that comes next, all of which is read; empty where it is no text. */
-function textField(scanner: JsonScanner, wanted: string): string {
+/** One field of the object that comes next; empty where it is no text. The rest of the object is read too, unless this is the last fact. */
+function textField(scanner: JsonScanner, wanted: string, isLast: boolean): string {
   let found = '';
   for (const name of scanner.fields()) {
-    if (name === wanted) found = scanner.text() ?? '';
-    else scanner.skip();
+    if (name !== wanted) {
+      scanner.skip();
+      continue;
+    }
+    found = scanner.text() ?? '';
+    if (isLast) break;
   }
   return found;
 }

@@ -7,11 +7,15 @@ type Claim = (length: number) => void;
 
 /** What a device writes as a whole or not at all. */
 const SECTOR = 512;
+/** Never written to. */
+const EMPTY_SECTOR = new Uint8Array(SECTOR);
 
 /** The bytes of one file of a `MemoryDisk`, and what a power cut would leave of them. */
 export class MemoryFile {
   /** May be shorter than the file: the rest is zeros. */
   private buffer = new Uint8Array(0);
+  /** No byte from here on has ever been written: a log's next sectors need no copies. */
+  private zerosFrom = 0;
   private length = 0;
   private durableLength = 0;
   /** What the device holds of the sectors that were changed since they were last synced, by number. */
@@ -142,14 +146,18 @@ export class MemoryFile {
     this.durableLength = Math.max(this.durableLength, offset + length);
   }
 
-  /** Remembers what the device holds of a range that is about to change. Nothing was ever there behind the buffer's end. */
+  /** Remembers what the device holds of a range that is about to change. */
   private keepOld(from: number, to: number): void {
     for (const sector of sectors(from, to)) {
       if (this.stale.has(sector)) continue;
-      const old = new Uint8Array(SECTOR);
-      old.set(this.buffer.subarray(sector * SECTOR, (sector + 1) * SECTOR));
-      this.stale.set(sector, old);
+      this.stale.set(sector, sector * SECTOR < this.zerosFrom ? this.copyOf(sector) : EMPTY_SECTOR);
     }
+  }
+
+  private copyOf(sector: number): Uint8Array {
+    const copy = new Uint8Array(SECTOR);
+    copy.set(this.buffer.subarray(sector * SECTOR, (sector + 1) * SECTOR));
+    return copy;
   }
 
   /** What is found of a sector after the power cut. */
@@ -173,7 +181,9 @@ export class MemoryFile {
     this.buffer.fill(0, Math.min(offset, this.buffer.length));
   }
 
+  /** Before bytes below `length` are changed. */
   private reserve(length: number): void {
+    this.zerosFrom = Math.max(this.zerosFrom, length);
     if (length <= this.buffer.length) return;
     const grown = new Uint8Array(Math.max(length, 2 * this.buffer.length, SECTOR));
     grown.set(this.buffer);

@@ -15,14 +15,16 @@ export function prepareMetaForCreate(object: ApiObject, info: ResourceInfo, cont
   delete metadata.resourceVersion;
   if (info.namespaced && !metadata.namespace && context.namespace !== '') metadata.namespace = context.namespace;
   dropEmpty(metadata);
-  const { name, generateName, ...rest } = metadata;
+  const { name, generateName, namespace, uid: _, creationTimestamp: __, ...rest } = metadata;
   const chosen = name || (generateName ? generatedName(generateName, context) : '');
+  // Upstream's order; the registry log finds the uid without reading the managed fields.
   object.metadata = {
     name: chosen,
     ...(generateName && { generateName }),
-    ...rest,
+    ...(namespace && { namespace }),
     uid: context.newUid(),
     creationTimestamp: context.now,
+    ...rest,
   } as ObjectMeta;
 }
 
