@@ -13,7 +13,7 @@ const layers = [
     'libs/cri',
     'libs/packet-filter',
   ],
-  ['libs/service', 'libs/client', 'libs/controller', 'libs/operator', 'libs/registry-log'],
+  ['libs/service', 'libs/client', 'libs/controller', 'libs/operator', 'libs/registry-log', 'libs/chaos'],
   // Every app is a service but the launcher.
   ['apps/(?!orrery/)[^/]+'],
   ['apps/orrery', 'libs/testing', 'libs/sim'],
@@ -49,7 +49,7 @@ module.exports = {
         pathNot: [
           '^$1/',
           '^(apps|libs)/[^/]+/src/(index|objects|yaml|cri|etcd|nest|main)\\.ts$',
-          '^libs/(proto/src/(csi|dra|device-plugin|plugin-registration)|grpc/src/plugins)\\.ts$',
+          '^libs/(proto/src/(chaos|csi|dra|device-plugin|plugin-registration)|grpc/src/plugins)\\.ts$',
         ],
       },
     },

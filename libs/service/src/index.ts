@@ -1,6 +1,7 @@
 export * from './cluster/cluster-certificates.ts';
 export * from './cluster/cluster-layout.ts';
 export * from './cluster/planned-cluster.ts';
+export { faultLimits } from './faults/fault-limits.ts';
 export * from './health/health-endpoints.ts';
 export * from './metrics/client-metrics.ts';
 export * from './metrics/leader-metrics.ts';

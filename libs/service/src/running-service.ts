@@ -3,6 +3,7 @@ import type { DynamicModule, INestMicroservice, LoggerService } from '@nestjs/co
 import { NestFactory } from '@nestjs/core';
 import type { statusv1 } from '@orrery/proto';
 import { AbortedError, holdTime, type Logger } from '@orrery/runtime';
+import { FaultSeams } from './faults/fault-seams.ts';
 import { type InstanceFacts, InstanceStatus } from './instance/instance-status.ts';
 import type { ServiceContext, Startable } from './service.ts';
 
@@ -38,11 +39,12 @@ export async function startService<Config>(
   const logger = host.logger.child({ service: service.name, instance });
   const startedAtMs = host.clock.now();
   const instanceFacts = { ...facts, service: service.name, instance, startedAtMs };
+  const seams = new FaultSeams(context, config);
   const { app, status } = await holdTime(
     host.timers,
-    createApplication(service.module(config, context), context, instanceFacts, logger),
+    createApplication(service.module(config, seams.context), seams, instanceFacts, logger),
   );
-  const stop = once(() => app.close());
+  const stop = once(() => seams.close(() => app.close()));
   try {
     await listen(app, stop, signal);
   } catch (error) {
@@ -74,14 +76,15 @@ interface Application {
 /** Makes all providers; starts nothing. What only applications need is loaded with the first one: parts of a service are also used without. */
 async function createApplication(
   module: DynamicModule | Promise<DynamicModule>,
-  { bus, subjects, instance, host }: ServiceContext,
+  seams: FaultSeams,
   facts: InstanceFacts,
   logger: Logger,
 ): Promise<Application> {
+  const { bus, subjects, instance, host } = seams.context;
   const { BusErrorFilter, BusServer } = await import('@orrery/bus/nest');
   const { instanceModule } = await import('./instance/instance-module.ts');
   const strategy = new BusServer(bus, subjects, { service: facts.service, instance });
-  const app = await NestFactory.createMicroservice(instanceModule(await module, strategy, facts, host.logger), {
+  const app = await NestFactory.createMicroservice(instanceModule(await module, strategy, facts, host.logger, seams), {
     strategy,
     logger: new NestLogger(logger),
     abortOnError: false,

@@ -1,6 +1,6 @@
 import type { DynamicModule } from '@nestjs/common';
 import type { Bus, BusService, Subjects } from '@orrery/bus';
-import type { Host } from '@orrery/runtime';
+import type { Host, Milliseconds } from '@orrery/runtime';
 import type { ApiRights, PlannedCluster, PlannedInstance } from './cluster/planned-cluster.ts';
 import type { MetricsRegistry } from './metrics/metrics-registry.ts';
 
@@ -13,6 +13,16 @@ export interface ServiceContext {
   readonly subjects: Subjects;
   /** Unique among the instances of one service: `storage-1`, `node-1`. */
   readonly instance: string;
+  /** The process that is played for the service, as in a test cluster. Left out: faults act on the real one. */
+  readonly process?: ProcessControl;
+}
+
+/** How faults reach the process of a service. */
+export interface ProcessControl {
+  /** Ends it as `kill -9` does, in a moment; its supervisor starts it again. */
+  kill(): void;
+  /** Lets it stand still for `duration`. The returned function ends that early, where the process can still call it. */
+  pause(duration: Milliseconds): () => void;
 }
 
 /**

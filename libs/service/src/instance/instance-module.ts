@@ -2,6 +2,7 @@ import type { DynamicModule } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 import { BusServer } from '@orrery/bus/nest';
 import type { Logger } from '@orrery/runtime';
+import { FaultSeams } from '../faults/fault-seams.ts';
 import { InstanceController } from './instance.controller.ts';
 import { InstanceOrders } from './instance-orders.ts';
 import { type InstanceFacts, InstanceStatus } from './instance-status.ts';
@@ -14,6 +15,7 @@ export function instanceModule(
   server: BusServer,
   facts: InstanceFacts,
   logger: Logger,
+  seams: FaultSeams,
 ): DynamicModule {
   return {
     module: InstanceModule,
@@ -23,6 +25,7 @@ export function instanceModule(
     exports: [BusServer],
     providers: [
       { provide: BusServer, useValue: server },
+      { provide: FaultSeams, useValue: seams },
       {
         provide: InstanceStatus,
         inject: [ModulesContainer],

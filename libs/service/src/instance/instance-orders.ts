@@ -1,13 +1,9 @@
 import type { ModulesContainer } from '@nestjs/core';
 import type { controlv1 } from '@orrery/proto';
 import { isLogLevel, type Logger } from '@orrery/runtime';
+import { OrderRefusedError } from '../order-refused-error.ts';
 import type { CertificateHolder, Leader } from '../service.ts';
 import { providersOf } from './providers-of.ts';
-
-/** The instance cannot do what it was told. */
-export class OrderRefusedError extends Error {
-  override readonly name = 'OrderRefusedError';
-}
 
 /** Carries out what an operator tells an instance to do. */
 export class InstanceOrders {

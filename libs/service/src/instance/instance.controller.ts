@@ -1,6 +1,7 @@
 import { Controller, Inject } from '@nestjs/common';
 import { BusRequest } from '@orrery/bus/nest';
 import { controlv1, statusv1 } from '@orrery/proto';
+import { FaultSeams } from '../faults/fault-seams.ts';
 import { InstanceOrders } from './instance-orders.ts';
 import { InstanceStatus } from './instance-status.ts';
 
@@ -10,6 +11,7 @@ export class InstanceController {
   constructor(
     @Inject(InstanceStatus) private readonly current: InstanceStatus,
     @Inject(InstanceOrders) private readonly orders: InstanceOrders,
+    @Inject(FaultSeams) private readonly seams: FaultSeams,
   ) {}
 
   @BusRequest('status.{service}.{instance}', { whileStarting: true })
@@ -21,5 +23,11 @@ export class InstanceController {
   async control(data: Uint8Array): Promise<Uint8Array> {
     await this.orders.carryOut(controlv1.Request.decode(data));
     return controlv1.Response.encode({}).finish();
+  }
+
+  /** The broker lets only the administrator's user publish here. */
+  @BusRequest('chaos.{service}.{instance}', { whileStarting: true })
+  chaos(data: Uint8Array): Promise<Uint8Array> {
+    return this.seams.answer(data);
   }
 }

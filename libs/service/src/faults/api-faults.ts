@@ -1,0 +1,39 @@
+import { type ApiError, conflict, internal, tooManyRequests } from '@orrery/api/objects';
+import { apiv1, encodeMessage } from '@orrery/proto';
+import { type ActiveFault, type ActiveFaults, delayOf } from './active-faults.ts';
+
+/** Group, resource and name of a request's path. */
+const resourcePath =
+  /^\/(?:api|apis\/([^/]+))\/[^/]+(?:\/namespaces\/[^/]+(?=\/(?!status$|finalize$)))?\/([^/]+)(?:\/([^/]+))?/;
+
+/** The answer to an `orrery.api.v1.Request`: that of `send`, or a refusal in its place. A refused request is not carried out. */
+export async function* withApiFaults(
+  faults: ActiveFaults,
+  data: Uint8Array,
+  send: () => AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
+  const { method, path } = apiv1.Request.decode(data);
+  const [, group = '', resource = '', name = ''] = resourcePath.exec(path.split('?')[0] ?? '') ?? [];
+  const meant = (fault: ActiveFault): boolean => fault.resource === '' || fault.resource === resource;
+  const strikes = (kind: 'api-error' | 'api-throttle' | 'api-conflict') => faults.striking(kind, meant).length > 0;
+  if (strikes('api-error')) return yield refusal(internal('a fault lets this request fail'));
+  if (strikes('api-throttle')) return yield refusal(tooManyRequests('Too many requests, please try again later.', 1));
+  const isUpdate = method === 'PUT' || method === 'PATCH';
+  if (isUpdate && strikes('api-conflict')) return yield refusal(conflict({ group, resource }, name));
+
+  // Candidates that do not lead write these too.
+  const isAct = method !== 'GET' && resource !== 'leases' && resource !== 'events' && !resource.endsWith('reviews');
+  let isFirst = true;
+  for await (const chunk of send()) {
+    if (isFirst && isAct && apiv1.ResponseChunk.decode(chunk).status < 300) faults.striking('count-writes');
+    if (isFirst) await faults.wait(delayOf(faults.striking('api-late', meant)));
+    isFirst = false;
+    yield chunk;
+  }
+}
+
+function refusal({ status }: ApiError): Uint8Array {
+  const body = Buffer.from(JSON.stringify(status));
+  const chunk = { status: status.code ?? 500, contentType: 'application/json', body, warnings: [] };
+  return encodeMessage(apiv1.ResponseChunk, chunk);
+}

@@ -1,0 +1,106 @@
+import { type Fault, type FaultState, Request, Response } from '@orrery/proto/chaos';
+import { holdTime, type Milliseconds, sleepOrStop } from '@orrery/runtime';
+import { OrderRefusedError } from '../order-refused-error.ts';
+import type { ProcessControl } from '../service.ts';
+import { type ActiveFault, ActiveFaults, hookKinds } from './active-faults.ts';
+import { FaultHooks } from './fault-hooks.ts';
+import { faultLimits } from './fault-limits.ts';
+import type { FaultSeams } from './fault-seams.ts';
+import { ownProcess } from './own-process.driver.ts';
+
+/** The processor is taken away for a share of each period, as the kernel does at a container's limit. */
+const cpuPeriod: Milliseconds = 100;
+
+/** Carries out what comes on an instance's chaos subject. */
+export class FaultOrders {
+  private readonly faults: ActiveFaults;
+
+  constructor(private readonly seams: FaultSeams) {
+    const { host, instance } = seams.plain;
+    this.faults = new ActiveFaults({ ...host, logger: host.logger.child({ instance }) }, () => {
+      seams.hooks = this.faults.size > 0 ? hooks : undefined;
+    });
+    const hooks = new FaultHooks(this.faults, seams.plain);
+  }
+
+  /** Throws `OrderRefusedError`. */
+  async answer(data: Uint8Array): Promise<Uint8Array> {
+    return Response.encode(Response.fromPartial(await this.carryOut(Request.decode(data)))).finish();
+  }
+
+  close(): void {
+    this.faults.close();
+  }
+
+  private async carryOut(request: Request): Promise<Partial<Response>> {
+    const { order } = request;
+    const { plain, config } = this.seams;
+    const control = plain.process ?? (request.ownProcess ? ownProcess : undefined);
+    switch (order?.$case) {
+      case 'begin':
+        return { faults: this.begin(order.value, control) };
+      case 'end':
+        return { faults: this.faults.end(order.value.idPrefix) };
+      case 'list':
+        return { faults: this.faults.states() };
+      case 'kill':
+        if (!control) {
+          throw new OrderRefusedError('it shares its process with other services; orrery up --processes parts them');
+        }
+        plain.host.logger.warn('killed by a fault', { instance: plain.instance });
+        control.kill();
+        return {};
+      case 'killContainers': {
+        const { killContainers } = await holdTime(plain.host.timers, import('./kill-containers.ts'));
+        return { containersKilled: await killContainers(config, order.value) };
+      }
+      default:
+        throw new OrderRefusedError('this release does not know the order');
+    }
+  }
+
+  private begin(order: Fault, control: ProcessControl | undefined): FaultState[] {
+    const isNew = !this.faults.has(order.id);
+    if (isNew) this.check(order);
+    const fault = this.faults.begin({ ...order, durationMs: Math.min(order.durationMs, faultLimits.durationMax) });
+    if (isNew && fault.kind === 'pause') void this.stall(fault, fault.durationMs, control);
+    if (isNew && fault.kind === 'cpu') void this.throttle(fault, control);
+    if (isNew && fault.kind === 'memory') occupyMemory(fault);
+    return this.faults.states().filter(({ id }) => id === fault.id);
+  }
+
+  private check({ kind, megabytes }: Fault): void {
+    const { activeMax, megabytesMax } = faultLimits;
+    if (!hookKinds.some((known) => known === kind)) throw new OrderRefusedError(`this release has no fault "${kind}"`);
+    if (this.faults.isClosed) throw new OrderRefusedError('it is stopping');
+    if (this.faults.size >= activeMax) throw new OrderRefusedError(`it has ${activeMax} faults already`);
+    if (this.faults.of('memory').reduce((sum, other) => sum + other.megabytes, megabytes) > megabytesMax) {
+      throw new OrderRefusedError(`faults take at most ${megabytesMax} MB from one instance`);
+    }
+  }
+
+  /** Without `control` the process is shared: only the instance's messages and writes stand still. */
+  private async stall(fault: ActiveFault, duration: Milliseconds, control: ProcessControl | undefined): Promise<void> {
+    const stalled = this.faults.stall(duration, fault.ended.signal);
+    const resume = control?.pause(duration);
+    fault.strikes += 1;
+    await stalled;
+    resume?.();
+  }
+
+  private async throttle(fault: ActiveFault, control: ProcessControl | undefined): Promise<void> {
+    const { signal } = fault.ended;
+    while (!signal.aborted) {
+      await this.stall(fault, fault.rate * cpuPeriod, control);
+      await sleepOrStop(this.seams.plain.host.timers, (1 - fault.rate) * cpuPeriod, signal);
+    }
+  }
+}
+
+/** Filled, because the kernel gives no memory for pages that were never written. Detached at the end: the collector might not come for long. */
+function occupyMemory(fault: ActiveFault): void {
+  const ballast = new ArrayBuffer(fault.megabytes * 2 ** 20);
+  new Uint8Array(ballast).fill(1);
+  fault.strikes += 1;
+  fault.ended.signal.addEventListener('abort', () => ballast.transfer?.(0));
+}

@@ -1,0 +1,128 @@
+import type { Bus, Log, LogEntry } from '@orrery/bus';
+import { type Disk, type DiskFile, holdTime } from '@orrery/runtime';
+import type { ServiceContext } from '../service.ts';
+import type { FaultHooks } from './fault-hooks.ts';
+import type { FaultOrders } from './fault-orders.ts';
+import type { FaultyFollower } from './faulty-follower.ts';
+
+/**
+ * The places where faults enter a service: its bus, disk and clock. Each asks whether `hooks` is set, and otherwise passes the call on. The code of the faults
+ * is loaded with the first order.
+ */
+export class FaultSeams {
+  /** Set while a fault is active. */
+  hooks: FaultHooks | undefined;
+  /** What the service gets in place of the plain context. */
+  readonly context: ServiceContext;
+  private orders: Promise<FaultOrders> | undefined;
+
+  /** `config` is the service's own. */
+  constructor(
+    readonly plain: ServiceContext,
+    readonly config: unknown,
+  ) {
+    const { bus, host } = plain;
+    const { clock } = host;
+    const now = () => (this.hooks ? clock.now() + this.hooks.clockOffset() : clock.now());
+    this.context = {
+      ...plain,
+      bus: this.busOn(bus),
+      host: { ...host, clock: { now, monotonic: clock.monotonic.bind(clock) }, disk: this.diskOn(host.disk) },
+    };
+  }
+
+  /** Carries out an `orrery.chaos.v1.Request`. */
+  async answer(request: Uint8Array): Promise<Uint8Array> {
+    this.orders ??= holdTime(
+      this.plain.host.timers,
+      import('./fault-orders.ts').then(({ FaultOrders }) => new FaultOrders(this)),
+    );
+    return (await this.orders).answer(request);
+  }
+
+  /** Ends all faults and refuses further ones, so that `stop` can end the service in good order. */
+  async close(stop: () => Promise<void>): Promise<void> {
+    if (this.orders) (await this.orders).close();
+    await stop();
+  }
+
+  private busOn(bus: Bus): Bus {
+    return {
+      publish: (subject, data) => (this.hooks?.bus ?? bus).publish(subject, data),
+      request: (subject, data, options) => (this.hooks?.bus ?? bus).request(subject, data, options),
+      requestMany: (subject, data, options) => (this.hooks?.bus ?? bus).requestMany(subject, data, options),
+      subscribe: (subject, handler, options) =>
+        bus.subscribe(subject, (got) => (this.hooks ? this.hooks.bus.deliver(got, handler) : handler(got)), options),
+      serve: (subject, handler, options) =>
+        bus.serve(subject, (got) => (this.hooks ? this.hooks.bus.answer(got, handler) : handler(got)), options),
+      serveMany: (subject, handler, options) =>
+        bus.serveMany(
+          subject,
+          (got, signal) => (this.hooks ? this.hooks.bus.stream(got, signal, handler) : handler(got, signal)),
+          options,
+        ),
+      log: async (name, options) => this.logOn(await bus.log(name, options), name),
+      onReconnect: (listener) => bus.onReconnect(listener),
+      flush: () => bus.flush(),
+      close: () => bus.close(),
+    };
+  }
+
+  private logOn(log: Log, name: string): Log {
+    const ask = <T>(work: () => Promise<T>) => (this.hooks ? this.hooks.bus.askBroker(name, work) : work());
+    return {
+      append: (entry, previous) => (this.hooks ? ask(() => log.append(entry, previous)) : log.append(entry, previous)),
+      lastPosition: () => ask(() => log.lastPosition()),
+      firstPosition: () => ask(() => log.firstPosition()),
+      entryAt: (position) => ask(() => log.entryAt(position)),
+      follow: (options) => ({ [Symbol.asyncIterator]: () => this.followerOn(log.follow(options), options.signal) }),
+    };
+  }
+
+  /** A follower waits for its next entry long before a fault begins, so the entry is looked at when it comes. */
+  private followerOn(source: AsyncIterable<LogEntry>, signal: AbortSignal): AsyncIterator<LogEntry> {
+    const entries = source[Symbol.asyncIterator]();
+    let faulty: FaultyFollower | undefined;
+    const arrived = (result: IteratorResult<LogEntry>) => {
+      if (this.hooks === undefined) return result;
+      faulty = this.hooks.follower(result, entries, signal);
+      return faulty.next();
+    };
+    return {
+      next: () => (faulty ? faulty.next() : entries.next().then(arrived)),
+      return: async () => (await (faulty ?? entries).return?.()) ?? { done: true, value: undefined },
+    };
+  }
+
+  private diskOn(disk: Disk): Disk {
+    return {
+      open: async (path) => this.fileOn(await disk.open(path), path),
+      readFile: (path) => disk.readFile(path),
+      writeFile: (path, data) => this.write('durable', path, () => disk.writeFile(path, data)),
+      rename: (from, to) => disk.rename(from, to),
+      list: (path) => disk.list(path),
+      remove: (path) => disk.remove(path),
+      ...(disk.removeUnfinished && { removeUnfinished: disk.removeUnfinished.bind(disk) }),
+    };
+  }
+
+  private fileOn(file: DiskFile, path: string): DiskFile {
+    return {
+      get size() {
+        return file.size;
+      },
+      append: (data) => this.write('append', path, () => file.append(data)),
+      writeDurably: (offset, data) =>
+        this.hooks ? this.hooks.disk.writeDurably(file, path, offset, data) : file.writeDurably(offset, data),
+      allocate: (size) => this.write('durable', path, () => file.allocate(size)),
+      sync: () => this.write('sync', path, () => file.sync()),
+      read: (offset, length) => file.read(offset, length),
+      truncate: (size) => file.truncate(size),
+      close: () => file.close(),
+    };
+  }
+
+  private write(kind: 'append' | 'sync' | 'durable', path: string, work: () => Promise<void>): Promise<void> {
+    return this.hooks ? this.hooks.disk.write(kind, path, work) : work();
+  }
+}

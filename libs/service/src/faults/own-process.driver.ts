@@ -1,0 +1,18 @@
+import type { ProcessControl } from '../service.ts';
+
+/** Long enough for the reply to the order to leave. */
+const farewellMs = 20;
+
+/** The process that this code runs in. It needs no rights, and no supervisor to end a pause. */
+export const ownProcess: ProcessControl = {
+  kill: () =>
+    void setTimeout(() => {
+      process.kill(process.pid, 'SIGKILL');
+      // The first process of a container is spared its own signals.
+      process.exit(137);
+    }, farewellMs),
+  pause: (duration) => {
+    const blocking = setImmediate(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, duration));
+    return () => clearImmediate(blocking);
+  },
+};

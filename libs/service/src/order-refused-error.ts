@@ -1,0 +1,4 @@
+/** The instance cannot do what it was told. */
+export class OrderRefusedError extends Error {
+  override readonly name = 'OrderRefusedError';
+}
