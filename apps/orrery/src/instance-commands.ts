@@ -1,4 +1,5 @@
 import { askAdmin } from './admin/admin-socket.driver.ts';
+import { chaosCommands } from './chaos/chaos-commands.ts';
 import { chosenCluster } from './clusters/known-clusters.driver.ts';
 import type { Call, Command } from './command-line/command.ts';
 
@@ -9,6 +10,7 @@ export const instanceCommands: readonly Command[] = [
   order('kill', 'kill -9 its process; it comes back'),
   order('step-down', 'have another instance lead instead of this one'),
   order('log-level', 'set how much it logs, until it is started again', 'debug|info|warn|error|silent'),
+  ...chaosCommands,
 ];
 
 /** A command that the launcher carries out on one instance of a service. */

@@ -4,6 +4,7 @@ export * from './faulty-link.driver.ts';
 export * from './free-port.driver.ts';
 export * from './raw-api.ts';
 export * from './start-cluster.ts';
+export type * from './test-chaos.ts';
 export * from './test-cluster.ts';
 export * from './test-cluster-options.ts';
 export * from './test-reconciler/reconciler-test.ts';

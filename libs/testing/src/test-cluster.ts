@@ -10,7 +10,7 @@ import { type Bus, busUserName, Subjects } from '@orrery/bus';
 import { type ApiWatcher, BusApiClient, createInformers, type Informer, type Informers } from '@orrery/client';
 import type { PluginSockets } from '@orrery/grpc/plugins';
 import type { Kind, Operator, RunningOperator } from '@orrery/operator';
-import { type ClusterCertificates, InProcessLinks, launchInProcess, type ServicePlan } from '@orrery/orrery';
+import { type ClusterCertificates, InProcessLinks, launchInProcess, type ServicePlan, services } from '@orrery/orrery';
 import {
   type Disk,
   type Host,
@@ -28,7 +28,9 @@ import type { EtcdCluster } from './etcd-cluster.driver.ts';
 import { etcdUnit, keepEtcdData } from './etcd-disk.ts';
 import { mortalBus } from './mortal-bus.ts';
 import { RawApi } from './raw-api.ts';
+import { Supervisor } from './supervisor.ts';
 import type { TestBroker } from './test-broker.driver.ts';
+import { TestChaos } from './test-chaos.ts';
 import { isServed, type ReconcilerFactory, TestedControllers } from './tested-controllers.ts';
 
 export interface TestClusterParts {
@@ -85,6 +87,9 @@ export class TestCluster {
   readonly certificates: ClusterCertificates;
   /** What all services have logged, with `unit` among the fields. */
   readonly log = new MemoryLogger();
+  /** Faults and experiments. */
+  readonly chaos: TestChaos;
+  private readonly supervisor: Supervisor;
   private readonly subjects = new Subjects(testClusterName);
   private readonly bus: Bus;
   private readonly host: Host;
@@ -110,6 +115,11 @@ export class TestCluster {
     this.apiPorts = parts.apiPorts;
     this.apiPort = parts.apiPorts[0];
     this.certificates = parts.certificates;
+    const supervised = { crash: (unit: string) => this.crash(unit), launch: (unit: string) => this.launch(unit) };
+    this.supervisor = new Supervisor(supervised, this.host.timers, this.log);
+    const planned = () =>
+      parts.plans.map((plan) => ({ unit: plan.unit, service: plan.definition ?? services[plan.service] }));
+    this.chaos = new TestChaos(this, planned, parts.seed);
   }
 
   /** The cluster's clock; throws in a cluster that runs in real time. */
@@ -131,7 +141,13 @@ export class TestCluster {
   }
 
   /** Starts a service, or does nothing where it runs. Resolves too when it crashes meanwhile. */
-  async start(unit: string): Promise<void> {
+  start(unit: string): Promise<void> {
+    this.supervisor.release(unit);
+    return this.launch(unit, (work) => this.settle(work));
+  }
+
+  /** `wait` may move time for the start. */
+  private async launch(unit: string, wait = <R>(work: Promise<R>) => work): Promise<void> {
     const plan = this.plan(unit);
     if (this.running.has(unit)) return;
     const machine = this.hostOf(unit);
@@ -141,12 +157,13 @@ export class TestCluster {
     if (life.isOver) return connection.close();
     const host = mortalHost(machine, life);
     const bus = mortalBus(connection, life);
-    const context = { host, bus, subjects: this.subjects, instance: plan.instance };
+    const process = this.supervisor.controlOf(unit, life);
+    const context = { host, bus, subjects: this.subjects, instance: plan.instance, process };
     const stuck = new AbortController();
     try {
       const facts = { processId: 0, version: 'test' };
       const launch = launchInProcess(this.withWebhooks(plan), context, this.links, facts, stuck.signal);
-      const service = await this.settle(Promise.race([launch, endOf(life)]));
+      const service = await wait(Promise.race([launch, endOf(life)]));
       if (service && !life.isOver) this.running.set(unit, { service, bus });
     } catch (error) {
       this.lives.delete(unit);
@@ -167,6 +184,7 @@ export class TestCluster {
 
   /** Stops a service in good order; its disk stays. */
   async stop(unit: string): Promise<void> {
+    this.supervisor.release(unit);
     const running = this.running.get(unit);
     this.running.delete(unit);
     if (!running) return;
@@ -180,6 +198,7 @@ export class TestCluster {
    * what it had not synced to disk is gone. One that still starts ends in the same way.
    */
   async crash(unit: string): Promise<void> {
+    this.supervisor.release(unit);
     this.lives.get(unit)?.end();
     this.running.delete(unit);
     if (this.lives.delete(unit)) this.diskOf.get(unit)?.crash();
@@ -260,10 +279,13 @@ export class TestCluster {
 
   /** Ends everything. Nothing of the cluster is left, not even a timer. */
   async close(): Promise<void> {
+    await this.chaos.close();
     await this.settle(this.controllers.stop());
     await this.settle(this.informers.stop());
     for (const connection of this.connections.splice(0)) await connection.close();
     for (const { unit } of [...this.parts.plans].reverse()) await this.stop(unit);
+    // Killed by a fault, and still starting.
+    for (const life of this.lives.values()) life.end();
     await this.bus.close();
     await this.parts.broker.stop();
     this.etcdClosed ??= this.closeEtcd();

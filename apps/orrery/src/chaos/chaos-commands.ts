@@ -1,0 +1,59 @@
+import { type Command, command } from '../command-line/command.ts';
+import { experimentFlags, reachFlags, seedFlags } from './chaos-flags.ts';
+
+const faults = () => import('./fault-commands.ts');
+const experiments = () => import('./experiment-commands.driver.ts');
+
+export const chaosCommands: readonly Command[] = [
+  command({
+    name: 'chaos inject',
+    operands: ['FAULT', '[FIELD=VALUE...]'],
+    summary: 'bring about a fault, and wait until it is over; chaos library lists the faults',
+    examples: [
+      'orrery chaos inject cut service=scheduler duration=1m',
+      'orrery chaos inject api-error service=apiserver rate=30%',
+      'orrery chaos inject kill podLabels=app=web count=1 every=10s times=6',
+    ],
+    flags: seedFlags,
+    run: async (call) => (await faults()).inject(call),
+  }),
+  command({
+    name: 'chaos list',
+    summary: 'the faults that services have now',
+    flags: reachFlags,
+    run: async (call) => (await faults()).list(call),
+  }),
+  command({
+    name: 'chaos end',
+    summary: 'end them now',
+    flags: reachFlags,
+    run: async (call) => (await faults()).end(call),
+  }),
+  command({
+    name: 'chaos library',
+    operands: ['[EXPERIMENT]'],
+    summary: 'the kinds of faults and the ready experiments, or one of those as YAML',
+    run: async (call) => (await experiments()).library(call),
+  }),
+  command({
+    name: 'chaos run',
+    operands: ['EXPERIMENT'],
+    summary: 'run a ready experiment, or that of a file; exits with 1 unless it passes',
+    examples: ['orrery chaos run scheduler-gone --report report.html', 'orrery chaos run ./mine.yaml --seed 7'],
+    flags: experimentFlags,
+    run: async (call) => (await experiments()).run(call),
+  }),
+  command({
+    name: 'chaos controller',
+    summary: 'define the kind Experiment, and run its objects until Ctrl-C',
+    flags: reachFlags,
+    run: async (call) => (await experiments()).controller(call),
+  }),
+  command({
+    name: 'chaos report',
+    operands: ['EXPERIMENT', 'FILE'],
+    summary: "write the report of an Experiment's last run, as HTML",
+    flags: reachFlags,
+    run: async (call) => (await experiments()).report(call),
+  }),
+];

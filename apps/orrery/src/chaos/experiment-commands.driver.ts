@@ -1,0 +1,89 @@
+import { once } from 'node:events';
+import { accessSync, constants, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import {
+  ChaosError,
+  checkExperiment,
+  Experiment,
+  ExperimentController,
+  faultKinds,
+  type Happening,
+  type NamedExperiment,
+  readyExperiment,
+  readyExperiments,
+  reportPage,
+} from '@orrery/chaos';
+import { stringify } from 'yaml';
+import type { Call } from '../command-line/command.ts';
+import { plain } from '../terminal/plain.ts';
+import { table } from '../terminal/table.ts';
+import { asUsage, seedOf } from './as-usage.ts';
+import type { experimentFlags, reachFlags } from './chaos-flags.ts';
+import { withChaos } from './reach-cluster.driver.ts';
+import { readDocument } from './read-document.driver.ts';
+
+export function library({ operands: [name], terminal }: Call): void {
+  if (name !== undefined) {
+    const { group, version, kind } = Experiment;
+    const object = { apiVersion: `${group}/${version}`, kind, ...asUsage(() => readyExperiment(name)) };
+    terminal.result(object, stringify(object, { aliasDuplicateObjects: false, version: '1.1' }).trimEnd());
+    return;
+  }
+  const experiments = readyExperiments();
+  const faults = Object.entries(faultKinds).map(([kind, { about, takes }]) => [kind, about, takes.join(' ')]);
+  const questions = Object.entries(experiments).map(([name, { question }]) => [name, question]);
+  terminal.result(
+    { faults: faultKinds, experiments },
+    table(['FAULT', 'WHAT HAPPENS', 'FIELDS'], faults, terminal.paint, () => undefined),
+    '',
+    table(['EXPERIMENT', 'QUESTION'], questions, terminal.paint, () => undefined),
+  );
+}
+
+export async function run(call: Call<typeof experimentFlags>): Promise<void> {
+  const { operands, values, terminal } = call;
+  const { metadata, spec } = experimentOf(operands[0] ?? '');
+  const seed = seedOf(values.seed) ?? spec.seed;
+  // Before the run, which may take minutes.
+  if (values.report !== undefined) accessSync(dirname(values.report), constants.W_OK);
+  const result = await withChaos(call, (chaos, signal) => {
+    const began = chaos.cluster.host.clock.now();
+    const listener = ({ at, text }: Happening) =>
+      terminal.note(plain(`${((at - began) / 1_000).toFixed(1).padStart(6)}s  ${text}`));
+    terminal.note(plain(spec.question));
+    return chaos.run({ metadata, spec: { ...spec, seed } }, { signal, listener });
+  });
+  const isPassed = result.verdict === 'Passed';
+  terminal.result(result, `${terminal.paint(isPassed ? 'green' : 'red', result.verdict)}: ${plain(result.reason)}`);
+  if (values.report !== undefined) writeFileSync(values.report, reportPage(result));
+  if (!isPassed) process.exitCode = 1;
+}
+
+export function controller(call: Call<typeof reachFlags>): Promise<void> {
+  const { terminal } = call;
+  return withChaos(call, async ({ cluster }, signal) => {
+    const running = new ExperimentController(cluster, (name, { phase, reason }) =>
+      terminal.result({ name, phase, reason }, plain(`${name}: ${phase}${reason ? `: ${reason}` : ''}`)),
+    );
+    const stopped = once(signal, 'abort').then(() => running.stop());
+    await running.start();
+    terminal.note('waiting for Experiments; Ctrl-C ends this');
+    await stopped;
+  });
+}
+
+export async function report(call: Call<typeof reachFlags>): Promise<void> {
+  const [name = '', file = ''] = call.operands;
+  const found = await withChaos(call, ({ cluster }) => cluster.api.get(Experiment, { namespace: '', name }));
+  if (found === undefined) throw new ChaosError(`there is no Experiment "${name}"`);
+  const { result, phase = 'waiting for orrery chaos controller', reason } = found.status ?? {};
+  if (result === undefined) throw new ChaosError(`${name} has no report: it is ${phase}${reason ? `: ${reason}` : ''}`);
+  writeFileSync(file, reportPage(result));
+  call.terminal.result({ file, verdict: result.verdict }, plain(`${file}: ${result.verdict}`));
+}
+
+/** A word with a dot or a slash is a file. */
+function experimentOf(word: string): NamedExperiment {
+  if (!/[./]/.test(word)) return asUsage(() => readyExperiment(word));
+  return asUsage(() => checkExperiment(readDocument(word)), `${word}: `);
+}

@@ -1,0 +1,86 @@
+import { type BusService, NatsBus, Subjects, subjectToken } from '@orrery/bus';
+import { Chaos, type ChaosCluster, clusterOnBus, type ServiceInstance, serviceInstance } from '@orrery/chaos';
+import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
+import { createLogger, type Host, systemHost } from '@orrery/runtime';
+import type { ServiceFile } from '@orrery/service';
+import { askAdmin } from '../admin/admin-socket.driver.ts';
+import { type Cluster, chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
+import type { Call } from '../command-line/command.ts';
+import { UsageError } from '../command-line/usage-error.ts';
+import type { UnitStatus } from '../launcher/unit.ts';
+import { services } from '../services.ts';
+import type { reachFlags } from './chaos-flags.ts';
+import { readDocument } from './read-document.driver.ts';
+import type { RelayedReply } from './relay.ts';
+
+/** `--bus-file`: `cluster` and `bus` as in a service's file, and the names of the instances by service. */
+interface BusFile extends Pick<ServiceFile<unknown>, 'cluster' | 'bus'> {
+  readonly instances?: Readonly<Record<string, unknown>>;
+}
+
+interface Reached {
+  readonly cluster: ChaosCluster;
+  close(): Promise<void> | void;
+}
+
+/** Does `work` on the cluster that the command line means. The first SIGINT or SIGTERM aborts its signal; a second one ends the process. */
+export async function withChaos<T>(
+  { values }: Call<typeof reachFlags>,
+  work: (chaos: Chaos, signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const host = systemHost({ dataFolder: '.', logger: createLogger({ level: 'error' }) });
+  const file = values['bus-file'];
+  const { cluster, close } = await (file === undefined
+    ? throughLauncher(chosenCluster(values), host)
+    : overBus(file, host));
+  const interrupted = new AbortController();
+  const interrupt = (): void => {
+    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
+    interrupted.abort();
+  };
+  process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
+  try {
+    return await work(new Chaos(cluster), interrupted.signal);
+  } finally {
+    interrupt();
+    await close();
+  }
+}
+
+async function throughLauncher(place: Cluster, host: Host): Promise<Reached> {
+  const { adminSocket, kubeconfig } = place;
+  const units = await askAdmin<UnitStatus[]>(adminSocket, '/status');
+  const instances = units.flatMap(({ service: name, instance }) => {
+    const service = serviceNamed(name);
+    return service ? [serviceInstance(service, instance, lastOptions(place)?.processes === true)] : [];
+  });
+  const api = new HttpApiClient(readKubeconfigFile(kubeconfig), host.timers, { attemptsMax: 1 });
+  const ask: ChaosCluster['ask'] = async (topic, { service, instance }, data) => {
+    const subject = `${topic}.${subjectToken(service.name)}.${subjectToken(instance)}`;
+    const path = `/chaos/${encodeURIComponent(subject)}/${Buffer.from(data).toString('base64url')}`;
+    const { base64, refusal } = await askAdmin<RelayedReply>(adminSocket, path);
+    return { data: base64 === undefined ? undefined : Buffer.from(base64, 'base64url'), refusal };
+  };
+  return { cluster: { host, api, instances, ask }, close: () => api.close() };
+}
+
+async function overBus(path: string, host: Host): Promise<Reached> {
+  const { cluster, bus: access, instances: names } = (readDocument(path) ?? {}) as Partial<BusFile>;
+  if (typeof cluster !== 'string' || !Array.isArray(access?.servers) || !names) {
+    throw new UsageError(`${path} needs cluster, bus with servers, and instances`);
+  }
+  const instances = Object.entries(names).flatMap(([name, list]): ServiceInstance[] => {
+    const service = serviceNamed(name);
+    if (!service)
+      throw new UsageError(`${path}: there is no service "${name}"; there are ${Object.keys(services).join(', ')}`);
+    if (!Array.isArray(list)) throw new UsageError(`${path}: instances.${name} must be a list of names`);
+    return list.map((one) => serviceInstance(service, service.perNode ? `${name}-${one}` : `${one}`, true));
+  });
+  const { timers, clock, ids, random, logger } = host;
+  const bus = await NatsBus.connect({ ...access, timers, clock, ids, random, logger });
+  return { cluster: clusterOnBus({ host, bus, subjects: new Subjects(cluster) }, instances), close: () => bus.close() };
+}
+
+function serviceNamed(name: string): BusService | undefined {
+  return Object.values<BusService>(services).find((service) => service.name === name);
+}

@@ -1,0 +1,63 @@
+import { type Bus, type BusService, isUnanswered, RemoteError, Subjects } from '@orrery/bus';
+import { type ApiWatcher, BusApiClient, type DynamicClient } from '@orrery/client';
+import type { Host, Milliseconds } from '@orrery/runtime';
+
+/** One instance of a service. */
+export interface ServiceInstance {
+  /** Unique in the cluster, as `orrery status` shows it: `kubelet-node-1`. */
+  readonly unit: string;
+  readonly service: BusService;
+  /** Its token in subjects: `storage-1`, or the node's name. */
+  readonly instance: string;
+  /** No other service lives in its process. */
+  readonly ownProcess: boolean;
+}
+
+/** What came of a question to an instance: its answer, its refusal, or silence. */
+export type Reply = { readonly data?: Uint8Array; readonly refusal?: string };
+
+/** A cluster as chaos reaches it, with an administrator's rights. */
+export interface ChaosCluster {
+  readonly host: Pick<Host, 'clock' | 'timers' | 'ids' | 'random' | 'logger' | 'disk'>;
+  /** Tries each request once: a probe has to see what fails. */
+  readonly api: DynamicClient & ApiWatcher;
+  readonly instances: readonly ServiceInstance[];
+  ask(topic: 'chaos' | 'status', instance: ServiceInstance, data: Uint8Array): Promise<Reply>;
+}
+
+/** After it an instance or the API counts as silent. */
+export const answerTimeout: Milliseconds = 3_000;
+
+/** `unit` is named as the launcher does it: a service of nodes is followed by its node. */
+export function serviceInstance(service: BusService, unit: string, ownProcess: boolean): ServiceInstance {
+  return { unit, service, instance: service.perNode ? unit.slice(service.name.length + 1) : unit, ownProcess };
+}
+
+/** Over a connection of the broker's user `orrery`. */
+export function clusterOnBus(
+  { host, bus, subjects }: { readonly host: Host; readonly bus: Bus; readonly subjects: Subjects },
+  instances: readonly ServiceInstance[],
+): ChaosCluster {
+  const options = { timers: host.timers, attemptsMax: 1, timeoutMs: answerTimeout };
+  return {
+    host,
+    instances,
+    api: new BusApiClient(bus, subjects, 'system:admin', options),
+    ask: (topic, { service, instance }, data) => askOnBus(bus, subjects[topic](service.name, instance), data),
+  };
+}
+
+export async function askOnBus(bus: Bus, subject: string, data: Uint8Array): Promise<Reply> {
+  try {
+    return { data: await bus.request(subject, data, { timeoutMs: answerTimeout }) };
+  } catch (error) {
+    if (error instanceof RemoteError) return { refusal: error.remoteMessage };
+    if (isUnanswered(error)) return {};
+    throw error;
+  }
+}
+
+/** The subjects on which a service takes messages of other services, without the cluster's name. */
+export function servedSubjects(service: BusService): string[] {
+  return (service.rights?.(new Subjects('')).subscribe ?? []).flatMap((one) => (one[0] === '.' ? [one.slice(1)] : []));
+}

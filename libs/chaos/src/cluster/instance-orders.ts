@@ -1,0 +1,54 @@
+import { Lease } from '@orrery/api/objects';
+import { statusv1 } from '@orrery/proto';
+import { Request, Response } from '@orrery/proto/chaos';
+import { ChaosError } from '../description/chaos-error.ts';
+import type { ChaosCluster, ServiceInstance } from './chaos-cluster.ts';
+
+type Order = NonNullable<Request['order']>;
+
+/** `undefined` where the instance is silent. Throws `ChaosError` where it refuses. */
+export async function tryOrder(
+  cluster: ChaosCluster,
+  to: ServiceInstance,
+  order: Order,
+): Promise<Response | undefined> {
+  const { data, refusal } = await cluster.ask(
+    'chaos',
+    to,
+    Request.encode({ order, ownProcess: to.ownProcess }).finish(),
+  );
+  if (refusal !== undefined) throw new ChaosError(`${to.unit}: ${refusal}`);
+  return data && Response.decode(data);
+}
+
+/** Throws `ChaosError`. */
+export async function giveOrder(cluster: ChaosCluster, to: ServiceInstance, order: Order): Promise<Response> {
+  const response = await tryOrder(cluster, to, order);
+  if (response === undefined) throw new ChaosError(`${to.unit} does not answer`);
+  return response;
+}
+
+/** Ends the faults whose id begins with `idPrefix`, and answers their strikes. A silent instance ends them by itself. */
+export async function endFaults(
+  cluster: ChaosCluster,
+  idPrefix: string,
+  instances = cluster.instances,
+): Promise<number> {
+  const order = { $case: 'end', value: { idPrefix } } as const;
+  const responses = await Promise.all(instances.map((instance) => tryOrder(cluster, instance, order)));
+  return responses.flatMap((response) => response?.faults ?? []).reduce((sum, { strikes }) => sum + strikes, 0);
+}
+
+/** Why an instance is not healthy; `undefined` where it is. */
+export async function problemOfInstance(cluster: ChaosCluster, instance: ServiceInstance): Promise<string | undefined> {
+  const { data } = await cluster.ask('status', instance, new Uint8Array());
+  if (data === undefined) return 'does not answer';
+  const { healthy, checks } = statusv1.StatusResponse.decode(data);
+  return healthy ? undefined : (checks.find((check) => !check.healthy)?.message ?? 'starting');
+}
+
+/** The instance that holds the Lease of a service, under upstream's name for it; empty where none does. */
+export async function leaderOf({ api }: ChaosCluster, service: string): Promise<string> {
+  const lease = await api.get(Lease, { namespace: 'kube-system', name: `kube-${service}` });
+  return lease?.spec.holderIdentity ?? '';
+}

@@ -1,0 +1,180 @@
+import { formatDuration, type Milliseconds, sleepOrStop } from '@orrery/runtime';
+import type { ChaosCluster } from '../cluster/chaos-cluster.ts';
+import { endFaults } from '../cluster/instance-orders.ts';
+import { messageOf } from '../description/chaos-error.ts';
+import { millisecondsOf } from '../description/check-value.ts';
+import type { NamedExperiment } from '../description/experiment.ts';
+import { faultText } from '../description/fault-words.ts';
+import type { ExperimentResult, FaultRound, Happening, ProbeRecord, Verdict } from '../description/result.ts';
+import { playFault } from '../faults/injection.ts';
+import { RunningProbes } from '../probes/running-probes.ts';
+import { Happenings } from './happenings.ts';
+import { Stage } from './stage.ts';
+
+export interface RunOptions {
+  /** Ends the faults, and the run as `Aborted`. */
+  readonly signal?: AbortSignal;
+  /** Told of the steps as they are taken. */
+  readonly listener?: (happening: Happening) => void;
+  /** Names the run's namespace and faults: up to 36 characters of a DNS label. Default: a new one. */
+  readonly id?: string;
+}
+
+/** Of each round; a result goes into an object's status. */
+const targetsMax = 10;
+/** Services are asked about their health no more often, and recovery is not judged sooner. */
+const paceMin: Milliseconds = 1_000;
+
+/** Ends what a run has left, also one whose runner has died. `signal` ends the patience with an API that does not answer. */
+export async function clearRun(cluster: ChaosCluster, id: string, signal: AbortSignal): Promise<void> {
+  await endFaults(cluster, `${id}/`);
+  await new Stage(cluster, `chaos-${id}`).close(signal);
+}
+
+/** One run of a checked experiment: steady state, faults, recovery, verdict. */
+export class ExperimentRun {
+  private readonly id: string;
+  private readonly stage: Stage;
+  private readonly probes: RunningProbes;
+  private readonly happenings: Happenings;
+  private readonly rounds: FaultRound[] = [];
+  private readonly over = new AbortController();
+  private readonly signal: AbortSignal;
+  private readonly interval: Milliseconds;
+  private readonly recovery: Milliseconds;
+  private from: Milliseconds = 0;
+  private watching: Promise<unknown> = Promise.resolve();
+
+  constructor(
+    private readonly cluster: ChaosCluster,
+    private readonly experiment: NamedExperiment,
+    private readonly options: RunOptions = {},
+  ) {
+    this.id = options.id ?? cluster.host.ids.suffix(8);
+    this.interval = millisecondsOf(experiment.spec.interval, 1_000);
+    this.recovery = millisecondsOf(experiment.spec.recovery, 120_000);
+    this.stage = new Stage(cluster, `chaos-${this.id}`);
+    this.probes = new RunningProbes(cluster, this.interval);
+    this.happenings = new Happenings(cluster, options.listener);
+    this.signal = AbortSignal.any([this.over.signal, ...(options.signal ? [options.signal] : [])]);
+  }
+
+  /** What goes wrong is told by the verdict. */
+  async run(): Promise<ExperimentResult> {
+    const { clock } = this.cluster.host;
+    this.from = clock.now();
+    const outcome = await this.conduct().catch((error: unknown) => this.ended('Inconclusive', messageOf(error)));
+    const to = clock.now();
+    await this.clear();
+    const { metadata, spec } = this.experiment;
+    const { question, lesson = '', seed = 1 } = spec;
+    const rounds = this.rounds.toSorted((one, other) => one.from - other.from);
+    const { from, happenings } = this;
+    return {
+      name: metadata.name,
+      question,
+      lesson,
+      seed,
+      ...outcome,
+      from,
+      to,
+      rounds,
+      happenings: happenings.sorted(),
+    };
+  }
+
+  private async conduct() {
+    const { cluster, stage, probes, happenings, signal, recovery } = this;
+    const { setup = [], probes: wanted } = this.experiment.spec;
+    await stage.open(signal);
+    for (const object of setup) await stage.apply(object, signal);
+    probes.start(wanted, { id: `${this.id}/`, namespace: stage.namespace });
+    if (!(await probes.allHold(recovery, signal)))
+      return this.judged('Inconclusive', 'no steady state before the faults');
+
+    this.from = cluster.host.clock.now();
+    for (const track of probes.tracks) track.beginAt(this.from);
+    happenings.note('step', `steady state, in the namespace ${stage.namespace}`);
+    const pace = Math.max(this.interval, paceMin);
+    this.watching = Promise.allSettled(cluster.instances.map((one) => happenings.watchHealth(one, pace, signal)));
+    await this.disturb();
+
+    happenings.note('step', 'faults and changes are over');
+    // A kill is over before anybody has noticed it.
+    await sleepOrStop(cluster.host.timers, pace, signal);
+    if (await probes.allHold(recovery, signal)) happenings.note('step', 'steady state again');
+    const isCutShort = probes.tracks.some((track) => track.isViolated);
+    return this.judged('Failed', isCutShort ? undefined : `does not hold ${formatDuration(recovery)} after the faults`);
+  }
+
+  /** Plays faults and changes side by side. The first one that cannot be carried out ends the others. */
+  private async disturb(): Promise<void> {
+    const { cluster, stage, happenings } = this;
+    const { faults, changes = [], seed = 1 } = this.experiment.spec;
+    const failed = new AbortController();
+    const signal = AbortSignal.any([this.signal, failed.signal]);
+    const played = faults.map((fault, index) =>
+      playFault(
+        cluster,
+        { fault, id: `${this.id}/${index}/`, seed: `${seed}/${index}`, namespace: stage.namespace, signal },
+        {
+          begun: (targets) =>
+            happenings.note('step', `${faultText(fault)} begins: ${targets.join(', ') || 'chance spares all'}`),
+          ended: (round) => this.rounds.push({ ...round, targets: shortened(round.targets) }),
+        },
+      ),
+    );
+    const changed = changes.map(async ({ after, apply }) => {
+      await sleepOrStop(cluster.host.timers, millisecondsOf(after), signal);
+      if (signal.aborted) return;
+      await stage.apply(apply, signal);
+      happenings.note('change', `${apply.kind} ${apply.metadata.name} is applied`);
+    });
+    await Promise.all([...played, ...changed].map((work) => work.catch((error: unknown) => failed.abort(error))));
+    if (failed.signal.aborted) throw failed.signal.reason;
+  }
+
+  /** `verdict` is that of a run against which a probe objects. */
+  private judged(verdict: Verdict, missed: string | undefined) {
+    const probes = this.probes.tracks.map((track) => track.record(missed));
+    const objections = probes.flatMap(({ claim, objection }) => (objection ? [`"${claim}" ${objection}`] : []));
+    if (objections.length > 0) return this.ended(verdict, objections.join('; '), probes);
+    if (verdict === 'Inconclusive') return this.ended(verdict, missed ?? '', probes);
+    if (
+      this.rounds.every(({ strikes }) => strikes === 0) &&
+      this.experiment.spec.faults.some(({ kind }) => mustStrike(kind))
+    ) {
+      return this.ended('Inconclusive', 'the faults have struck nothing', probes);
+    }
+    return this.ended('Passed', 'all probes held', probes);
+  }
+
+  private ended(verdict: Verdict, reason: string, records?: ProbeRecord[]) {
+    const isAborted = this.options.signal?.aborted === true;
+    const probes = (!isAborted && records) || this.probes.tracks.map((track) => track.record(undefined));
+    return isAborted
+      ? { verdict: 'Aborted' as const, reason: 'it was ended early', probes }
+      : { verdict, reason, probes };
+  }
+
+  private async clear(): Promise<void> {
+    const { cluster, happenings, stage } = this;
+    this.over.abort();
+    await Promise.all([this.probes.stop(), this.watching]);
+    const missing = (what: string) => (error: unknown) => happenings.note('step', `${what}: ${messageOf(error)}`);
+    await happenings.addEvents(stage.namespace, this.from).catch(missing('events are not known'));
+    const signal = this.options.signal ?? new AbortController().signal;
+    await clearRun(cluster, this.id, signal).catch(missing(`the namespace ${stage.namespace} is left`));
+  }
+}
+
+/** A clock counts no strikes, and an eviction that a budget refuses is an answer. */
+function mustStrike(kind: string): boolean {
+  return kind !== 'clock' && kind !== 'evict';
+}
+
+function shortened(targets: readonly string[]): readonly string[] {
+  return targets.length > targetsMax
+    ? [...targets.slice(0, targetsMax), `${targets.length - targetsMax} more`]
+    : targets;
+}

@@ -1,0 +1,130 @@
+import { isNotFound, isTooManyRequests, keyOf, keyText, Pod } from '@orrery/api/objects';
+import { type Milliseconds, SeededRandom, sleepOrStop } from '@orrery/runtime';
+import type { ChaosCluster, ServiceInstance } from '../cluster/chaos-cluster.ts';
+import { endFaults, giveOrder, tryOrder } from '../cluster/instance-orders.ts';
+import { patiently } from '../cluster/patiently.ts';
+import { ChaosError } from '../description/chaos-error.ts';
+import { millisecondsOf } from '../description/check-value.ts';
+import { durationOf, type Fault, type FaultKind, faultKinds, isForPods } from '../description/fault.ts';
+import { faultText } from '../description/fault-words.ts';
+import { hookRules } from './hook-rules.ts';
+import { instancesOf, podsOf } from './targets.ts';
+
+/** One round of a fault that is to begin. */
+export interface Round {
+  readonly fault: Fault;
+  /** Unique, and no prefix of another one. */
+  readonly id: string;
+  readonly seed: string;
+  /** Of pods, unless the fault names one. */
+  readonly namespace: string;
+  /** Ends it early. */
+  readonly signal: AbortSignal;
+}
+
+/** A round that has begun. */
+export interface Strike {
+  readonly targets: readonly string[];
+  /** Resolves with the number of strikes when the round is over. */
+  readonly ended: Promise<number>;
+}
+
+/** Between two looks at whether a killed process or container is back. */
+const crashLoopInterval: Milliseconds = 200;
+
+/** Chooses the targets and begins. Throws `ChaosError`, and then has ended what it had begun. */
+export async function strike(cluster: ChaosCluster, round: Round): Promise<Strike> {
+  const { fault, namespace, seed, signal } = round;
+  if (isForPods(fault)) {
+    const pods = await patiently(cluster, signal, () => podsOf(cluster, fault, namespace, new SeededRandom(seed)));
+    const targets = pods.map((pod) => keyText(keyOf(pod)));
+    return {
+      targets,
+      ...(await killing(cluster, round, pods, (pod, isFirst) => strikePod(cluster, round, pod, isFirst))),
+    };
+  }
+  const instances = await patiently(cluster, signal, () => instancesOf(cluster, fault, new SeededRandom(seed)));
+  const targets = instances.map(({ unit }) => unit);
+  if (fault.kind !== 'kill' && fault.kind !== 'crash-loop')
+    return { targets, ...(await hooking(cluster, round, instances)) };
+  const kill = async (instance: ServiceInstance, isFirst: boolean): Promise<number> =>
+    (await (isFirst ? giveOrder : tryOrder)(cluster, instance, { $case: 'kill', value: {} })) ? 1 : 0;
+  return { targets, ...(await killing(cluster, round, instances, kill)) };
+}
+
+/** The instances keep the time themselves; they are told the end only to learn the strikes, or to end early. */
+async function hooking(cluster: ChaosCluster, { fault, id, seed, signal }: Round, targets: readonly ServiceInstance[]) {
+  const rules = hookRules(cluster, fault, targets);
+  const hooked = rules.map(({ on }) => on);
+  const { kind, rate = (faultKinds[kind] as FaultKind).rate ?? 1, resource = '' } = fault;
+  const value = {
+    ...{ id, kind, rate, resource, text: faultText(fault), durationMs: durationOf(fault) },
+    delayMs: millisecondsOf(fault.delay, 1_000),
+    offsetMs: millisecondsOf(fault.offset, 300_000),
+    megabytes: kind === 'memory' ? (fault.megabytes ?? 256) : 0,
+  };
+  const begun = await Promise.allSettled(
+    rules.map(({ on, ...rule }) =>
+      giveOrder(cluster, on, { $case: 'begin', value: { ...value, ...rule, seed: `${seed}/${on.unit}` } }),
+    ),
+  );
+  for (const result of begun) {
+    if (result.status === 'fulfilled') continue;
+    await endFaults(cluster, id, hooked);
+    throw result.reason;
+  }
+  return {
+    ended: sleepOrStop(cluster.host.timers, value.durationMs, signal).then(() => endFaults(cluster, id, hooked)),
+  };
+}
+
+/** Kills once, and again and again for a fault with a duration. Nothing has to be undone: supervisors and kubelets start what was killed. */
+async function killing<T>(
+  { host }: ChaosCluster,
+  { fault, signal }: Round,
+  victims: readonly T[],
+  kill: (victim: T, isFirst: boolean) => Promise<number>,
+) {
+  const until = host.clock.monotonic() + durationOf(fault);
+  const killAll = async (isFirst: boolean): Promise<number> =>
+    (await Promise.all(victims.map((victim) => kill(victim, isFirst)))).reduce((sum, one) => sum + one, 0);
+  const goOn = async (first: number): Promise<number> => {
+    let strikes = first;
+    while (host.clock.monotonic() < until && !signal.aborted) {
+      await sleepOrStop(host.timers, Math.min(crashLoopInterval, until - host.clock.monotonic()), signal);
+      if (host.clock.monotonic() < until && !signal.aborted) strikes += await killAll(false);
+    }
+    return strikes;
+  };
+  return { ended: goOn(await killAll(true)) };
+}
+
+async function strikePod(cluster: ChaosCluster, { fault, signal }: Round, pod: Pod, isFirst: boolean): Promise<number> {
+  const { kind, container } = fault;
+  if (kind === 'evict') return patiently(cluster, signal, () => evict(cluster, pod));
+  if (kind === 'kill' && container === undefined) {
+    await patiently(cluster, signal, () => cluster.api.delete(Pod, keyOf(pod), { gracePeriodSeconds: 0 }));
+    return 1;
+  }
+  const { nodeName } = pod.spec;
+  if (!nodeName) return 0;
+  const runtime = cluster.instances.find(
+    (one) => one.service.name === 'container-runtime' && one.instance === nodeName,
+  );
+  if (runtime === undefined) throw new ChaosError(`the container runtime of ${nodeName} is not on this cluster's bus`);
+  const value = { podUid: pod.metadata.uid, container: container === '*' ? '' : (container ?? '') };
+  const response = await (isFirst ? giveOrder : tryOrder)(cluster, runtime, { $case: 'killContainers', value });
+  return response?.containersKilled ?? 0;
+}
+
+/** A budget that refuses is no failure of the fault: it strikes nothing. */
+async function evict({ api }: ChaosCluster, pod: Pod): Promise<number> {
+  const key = keyOf(pod);
+  try {
+    await api.createSubresource(Pod, key, 'eviction', { apiVersion: 'policy/v1', kind: 'Eviction', metadata: key });
+    return 1;
+  } catch (error) {
+    if (isTooManyRequests(error) || isNotFound(error)) return 0;
+    throw error;
+  }
+}

@@ -1,0 +1,76 @@
+import { Node, Pod } from '@orrery/api/objects';
+import { isPodActive } from '@orrery/controller';
+import type { Random } from '@orrery/runtime';
+import type { ChaosCluster, ServiceInstance } from '../cluster/chaos-cluster.ts';
+import { leaderOf } from '../cluster/instance-orders.ts';
+import { ChaosError } from '../description/chaos-error.ts';
+import type { Fault } from '../description/fault.ts';
+
+/** The instances that a round of a fault strikes. A node counts as one, with all its services. Throws `ChaosError` where it aims at none. */
+export async function instancesOf(cluster: ChaosCluster, fault: Fault, random: Random): Promise<ServiceInstance[]> {
+  const { service, instance: unit, leader } = fault;
+  if (service !== undefined) instancesNamed(cluster, service, 'service');
+  if (unit !== undefined) instancesNamed(cluster, unit, 'instance');
+  const nodes = await nodesOf(cluster, fault);
+  const holder = leader && service !== undefined ? await leaderOf(cluster, service) : undefined;
+  if (holder === '') throw new ChaosError(`no instance holds the Lease kube-system/kube-${service}`);
+  const aimed = cluster.instances.filter(
+    (one) =>
+      (service === undefined || one.service.name === service) &&
+      (unit === undefined || one.unit === unit) &&
+      (holder === undefined || one.instance === holder) &&
+      (nodes === undefined || (one.service.perNode === true && nodes.includes(one.instance))),
+  );
+  if (aimed.length === 0) throw new ChaosError('no instance of a service fits the aim');
+  const struck = chosen([...new Set(aimed.map((one) => one.instance))], fault, random);
+  return aimed.filter((one) => struck.includes(one.instance));
+}
+
+/** The pods that a round of a fault strikes. Throws `ChaosError` where it aims at none. */
+export async function podsOf(cluster: ChaosCluster, fault: Fault, home: string, random: Random): Promise<Pod[]> {
+  const { namespace = home, pod, podLabels: labelSelector, container = '*' } = fault;
+  const nodes = await nodesOf(cluster, fault);
+  const { items } = await cluster.api.list(Pod, { namespace, labelSelector });
+  const aimed = items.filter(
+    (one) =>
+      isPodActive(one) &&
+      (pod === undefined || one.metadata.name === pod) &&
+      (nodes === undefined || nodes.includes(one.spec.nodeName ?? '')) &&
+      (container === '*' ||
+        [...one.spec.containers, ...(one.spec.initContainers ?? [])].some(({ name }) => name === container)),
+  );
+  if (aimed.length === 0) throw new ChaosError(`no pod in the namespace ${namespace} fits the aim`);
+  return chosen(aimed, fault, random);
+}
+
+/** Throws `ChaosError` with the names that there are. */
+export function instancesNamed(
+  { instances }: ChaosCluster,
+  name: string,
+  as: 'service' | 'instance' | 'peer',
+): ServiceInstance[] {
+  const namesOf = ({ service, unit }: ServiceInstance) =>
+    ({ service: [service.name], instance: [unit], peer: [service.name, unit] })[as];
+  const found = instances.filter((one) => namesOf(one).includes(name));
+  if (found.length > 0) return found;
+  throw new ChaosError(`there is no ${as} "${name}"; there are ${[...new Set(instances.flatMap(namesOf))].join(', ')}`);
+}
+
+/** `undefined`: the fault names no nodes. */
+async function nodesOf({ api }: ChaosCluster, { node, nodeLabels }: Fault): Promise<string[] | undefined> {
+  if (nodeLabels === undefined) return node === undefined ? undefined : [node];
+  const { items } = await api.list(Node, { labelSelector: nodeLabels });
+  return items.map(({ metadata }) => metadata.name).filter((name) => name === (node ?? name));
+}
+
+/** Keeps the order of `all`. */
+function chosen<T>(all: readonly T[], { count, share, chance }: Fault, random: Random): T[] {
+  if (chance !== undefined) return all.filter(() => random.next() < chance);
+  // Less a little, or 0.28 of 25 would be 8.
+  let wanted = count ?? Math.ceil((share ?? 1) * all.length - 1e-9);
+  return all.filter((_, index) => {
+    const isTaken = random.next() * (all.length - index) < wanted;
+    if (isTaken) wanted -= 1;
+    return isTaken;
+  });
+}

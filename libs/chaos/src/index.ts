@@ -1,0 +1,18 @@
+export * from './chaos.ts';
+export {
+  askOnBus,
+  type ChaosCluster,
+  clusterOnBus,
+  type Reply,
+  type ServiceInstance,
+  serviceInstance,
+} from './cluster/chaos-cluster.ts';
+export { ExperimentController } from './controller/experiment-controller.ts';
+export { ChaosError } from './description/chaos-error.ts';
+export { checkExperiment, Experiment, type ExperimentSpec, type NamedExperiment } from './description/experiment.ts';
+export { checkFault, type Fault, faultKinds } from './description/fault.ts';
+export { faultOfWords, faultText } from './description/fault-words.ts';
+export type { Probe } from './description/probe.ts';
+export type * from './description/result.ts';
+export { readyExperiment, readyExperiments } from './library/ready-experiments.ts';
+export { reportPage } from './report/report-page.ts';

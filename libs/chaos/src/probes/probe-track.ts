@@ -1,0 +1,72 @@
+import { formatDuration, type Milliseconds } from '@orrery/runtime';
+import type { ProbeAnswer, ProbeRecord } from '../description/result.ts';
+
+/** Changes of its answer that a probe keeps; after them only the newest is replaced. They go into an object's status. */
+const answersMax = 100;
+const messageLengthMax = 200;
+
+/** The answers of one probe over time, and what they mean for the verdict. */
+export class ProbeTrack {
+  private answers: ProbeRecord['answers'][number][] = [];
+  private lastAskedAt: Milliseconds = -Infinity;
+  private failure: { readonly since: Milliseconds; readonly message: string } | undefined;
+  private longest: { readonly length: Milliseconds; readonly message: string } | undefined;
+  private violation: string | undefined;
+
+  /** `tolerance`: the longest failure that does not count against the experiment. */
+  constructor(
+    readonly claim: string,
+    private readonly tolerance: Milliseconds,
+  ) {}
+
+  /** A question that was put at `askedAt` has got this answer at `at`. A gap in what is known ends no failure. */
+  note({ state, message: whole }: ProbeAnswer, askedAt: Milliseconds, at: Milliseconds): void {
+    const message = whole.slice(0, messageLengthMax);
+    const last = this.answers.at(-1);
+    if (last?.state !== state || last.message !== message) {
+      this.answers[Math.min(this.answers.length, answersMax - 1)] = {
+        state,
+        message,
+        at: state === 'ok' ? at : askedAt,
+      };
+    }
+    this.lastAskedAt = askedAt;
+    if (state === 'violated') this.violation ??= message;
+    if (state === 'failing') this.failure ??= { since: askedAt, message };
+    if (this.failure && at - this.failure.since >= (this.longest?.length ?? 0)) {
+      this.longest = { length: at - this.failure.since, message: this.failure.message };
+    }
+    if (state === 'ok') this.failure = undefined;
+  }
+
+  get isViolated(): boolean {
+    return this.violation !== undefined;
+  }
+
+  /** The last question was put at `time` or later, and all was well. */
+  holdsSince(time: Milliseconds): boolean {
+    return this.lastAskedAt >= time && this.answers.at(-1)?.state === 'ok';
+  }
+
+  /** The steady state is reached: failures on the way there do not count. */
+  beginAt(at: Milliseconds): void {
+    this.answers = this.answers.slice(-1).map((answer) => ({ ...answer, at }));
+    this.longest = undefined;
+  }
+
+  /** `missed` says what it means that the probe does not hold now; `undefined` where it means nothing. */
+  record(missed: string | undefined): ProbeRecord {
+    const objection = this.objection(missed);
+    const { claim, answers } = this;
+    return { claim, answers: [...answers], longestFailure: this.longest?.length ?? 0, ...(objection && { objection }) };
+  }
+
+  private objection(missed: string | undefined): string | undefined {
+    const { violation, longest, tolerance } = this;
+    if (violation !== undefined) return violation;
+    const { state, message = 'no answer' } = this.answers.at(-1) ?? {};
+    if (missed !== undefined && state !== 'ok') return `${missed}: ${message}`;
+    if (longest === undefined || (longest.length <= tolerance && tolerance > 0)) return undefined;
+    return `failed for ${formatDuration(longest.length)}, with ${formatDuration(tolerance)} tolerated: ${longest.message}`;
+  }
+}

@@ -1,0 +1,91 @@
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { readyExperiments } from '@orrery/chaos';
+import { startCluster, type TestCluster, type TestClusterOptions } from '@orrery/testing';
+import {
+  dropsLateChanges,
+  givesUpAfterSilence,
+  missesDeadlines,
+  neverRetries,
+  replaced,
+  sabotaged,
+  skipsSync,
+} from './sabotage.ts';
+
+jest.setTimeout(60_000);
+
+interface Case {
+  readonly cluster?: TestClusterOptions;
+  readonly defect: string;
+  readonly broken: TestClusterOptions;
+  readonly told: RegExp;
+}
+
+const controlPlane: TestClusterOptions = { nodes: 0, services: ['storage', 'apiserver'] };
+const cases: Record<string, Case> = {
+  'scheduler-gone': {
+    defect: 'a scheduler that gives up after a timeout',
+    broken: sabotaged('scheduler', givesUpAfterSilence),
+    told: /web is rolled out" does not hold 1m0s after the faults: 4 wanted, 4 there, 4 up to date, 2 available/,
+  },
+  'split-storage': {
+    cluster: { ...controlPlane, storageReplicas: 3 },
+    defect: 'members that wait too long for their leader',
+    broken: { settings: { storage: { electionTimeoutMs: 20_000 } } },
+    told: /takes writes.* failed for 1\d.*s, with 10s tolerated/,
+  },
+  'power-cut': {
+    cluster: controlPlane,
+    defect: 'storage that does not sync',
+    broken: { ...sabotaged('storage', skipsSync), services: ['apiserver'] },
+    told: /loses none/,
+  },
+  'lagging-kubelet': {
+    defect: 'a kubelet that drops late changes',
+    broken: sabotaged('kubelet', dropsLateChanges),
+    told: /web is rolled out" does not hold/,
+  },
+  'api-errors': {
+    defect: 'controllers that do not try again',
+    broken: sabotaged('controller-manager', neverRetries),
+    told: /web is rolled out" does not hold/,
+  },
+  'deposed-leader': {
+    cluster: replaced('scheduler', () => ({ replicas: () => 2 })),
+    defect: 'a leader that goes on without its Lease',
+    broken: replaced('scheduler', (service) => ({
+      replicas: () => 2,
+      module: (config, context) => service.module(config, missesDeadlines(context)),
+    })),
+    told: /scheduler-\d wrote while the Lease was held by scheduler-\d/,
+  },
+  'lost-node': {
+    cluster: { nodes: 3 },
+    defect: 'no controller that evicts',
+    broken: { controllers: ['*', '-taint-eviction-controller'] },
+    told: /web is rolled out" failed for 1m.*, with 30s tolerated/,
+  },
+};
+
+describe('the ready experiments', () => {
+  let cluster: TestCluster | undefined;
+  afterEach(() => cluster?.close());
+
+  it('all have a case here', () => {
+    expect(Object.keys(cases)).toEqual(Object.keys(readyExperiments()));
+  });
+
+  describe.each(Object.entries(cases))('%s', (name, { cluster: options, defect, broken, told }) => {
+    it('passes', async () => {
+      cluster = await startCluster(options);
+      const { verdict, reason, rounds } = await cluster.chaos.run(name);
+      expect([verdict, reason]).toEqual(['Passed', 'all probes held']);
+      expect(rounds.filter(({ strikes }) => strikes === 0)).toEqual([]);
+    });
+
+    it(`fails with ${defect}`, async () => {
+      cluster = await startCluster({ ...options, ...broken });
+      const { verdict, reason } = await cluster.chaos.run(name);
+      expect([verdict, reason]).toEqual(['Failed', expect.stringMatching(told)]);
+    });
+  });
+});
