@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { Namespace } from '@orrery/api/objects';
 import { clusterOnBus, Experiment, ExperimentController, serviceInstance } from '@orrery/chaos';
@@ -59,6 +62,25 @@ describe('kind: Experiment', () => {
     expect(await ended(5)).toMatchObject({ phase: 'Inconclusive', result: { rounds: [] } });
     expect(await leftNamespaces()).toEqual([]);
     await expect(change({ interval: 'soon' })).rejects.toThrow(/spec.interval/);
+  });
+
+  it('fails by a URL that once does not answer well, unless that is tolerated', async () => {
+    await start();
+    let requests = 0;
+    const server = createServer((_, response) => response.writeHead(++requests % 10 === 3 ? 503 : 200).end());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+    const run = (tolerate?: string) =>
+      cluster.chaos.run({
+        metadata: key,
+        spec: { ...spec, probes: [{ kind: 'url', url, tolerate }, { kind: 'writes' }] },
+      });
+    try {
+      expect(await run()).toMatchObject({ verdict: 'Failed', reason: expect.stringContaining('status 503') });
+      expect(await run('1s')).toMatchObject({ verdict: 'Passed' });
+    } finally {
+      server.close().closeAllConnections();
+    }
   });
 
   it('runs on its schedule, and its faults end when it is deleted', async () => {

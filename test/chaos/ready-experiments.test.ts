@@ -78,7 +78,7 @@ describe('the ready experiments', () => {
     it('passes', async () => {
       cluster = await startCluster(options);
       const { verdict, reason, rounds } = await cluster.chaos.run(name);
-      expect([verdict, reason]).toEqual(['Passed', 'all probes held']);
+      expect([verdict, reason]).toEqual(['Passed', 'all probes held, within what they tolerate']);
       expect(rounds.filter(({ strikes }) => strikes === 0)).toEqual([]);
     });
 

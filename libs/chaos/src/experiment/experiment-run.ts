@@ -98,6 +98,7 @@ export class ExperimentRun {
     const pace = Math.max(this.interval, paceMin);
     this.watching = Promise.allSettled(cluster.instances.map((one) => happenings.watchHealth(one, pace, signal)));
     await this.disturb();
+    signal.throwIfAborted();
 
     happenings.note('step', 'faults and changes are over');
     // A kill is over before anybody has noticed it.
@@ -146,7 +147,7 @@ export class ExperimentRun {
     ) {
       return this.ended('Inconclusive', 'the faults have struck nothing', probes);
     }
-    return this.ended('Passed', 'all probes held', probes);
+    return this.ended('Passed', 'all probes held, within what they tolerate', probes);
   }
 
   private ended(verdict: Verdict, reason: string, records?: ProbeRecord[]) {

@@ -43,7 +43,7 @@ export function readyExperiments(): Readonly<Record<string, ExperimentSpec>> {
       question:
         'Each storage member in turn is cut off from the others: do writes go on, and is none lost? Needs three members.',
       lesson:
-        'The two members that still see each other are a majority and elect a leader. Writes wait for that only when the one that is cut off has led; alone it acknowledges nothing.',
+        'The two members that still see each other are a majority, and elect a leader if they have to. The third acknowledges nothing, so a request that reaches it waits for seconds before it is sent to another.',
       faults: [1, 2, 3].map((member) => ({
         kind: 'cut',
         instance: `storage-${member}`,
@@ -103,10 +103,9 @@ export function readyExperiments(): Readonly<Record<string, ExperimentSpec>> {
       recovery: '30s',
     },
     'lost-node': {
-      question:
-        'A node is cut off for two minutes: do its pods move to the others within 30 s of being missed? Needs three nodes.',
+      question: 'A node is cut off for two minutes: do its pods move to the others? Needs three nodes.',
       lesson:
-        'Nothing happens for 50 s, the grace period for heartbeats. Then the node is tainted, its pods are evicted when their toleration ends, and their ReplicaSet replaces them.',
+        'Nothing happens during the grace period for heartbeats. Then the node is tainted, its pods are evicted when their toleration ends, and their ReplicaSet replaces them.',
       setup: [web(3)],
       faults: [{ kind: 'cut', nodeLabels: 'kubernetes.io/hostname', count: 1, duration: '2m' }],
       probes: [budget(2), { ...rollout, tolerate: '30s' }, { kind: 'nodes' }],

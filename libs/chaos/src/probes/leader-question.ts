@@ -2,6 +2,7 @@ import { Fault } from '@orrery/proto/chaos';
 import type { Milliseconds } from '@orrery/runtime';
 import type { ChaosCluster, ServiceInstance } from '../cluster/chaos-cluster.ts';
 import { leaderOf, tryOrder } from '../cluster/instance-orders.ts';
+import { ChaosError } from '../description/chaos-error.ts';
 import { failing, ok, type Question, violated } from './question.ts';
 
 /** An instance counts its writes for so long after each question. */
@@ -14,6 +15,7 @@ export function leaderQuestion(
   instances: readonly ServiceInstance[],
   id: string,
 ): Question {
+  if (instances.length < 2) throw new ChaosError(`a leader probe needs two instances of ${service}`);
   const value = Fault.fromPartial({
     id,
     kind: 'count-writes',

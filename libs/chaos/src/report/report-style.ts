@@ -19,6 +19,6 @@ i.violated { background: #7a0c0c; outline: 2px solid var(--bad); z-index: 1; } i
 .lane i.ok { box-shadow: inset 1px 0 #fff9; }
 table { border-collapse: collapse; width: 100%; font-size: .85rem; }
 th, td { text-align: left; vertical-align: top; padding: .2rem .8rem .2rem 0; border-top: 1px solid var(--line); }
-.story td:nth-child(-n+2) { white-space: nowrap; font-variant-numeric: tabular-nums; }
+.story :is(th, td):nth-child(-n+2) { white-space: nowrap; font-variant-numeric: tabular-nums; }
 tr.failing, tr.violated { color: var(--bad); } tr.fault, tr.step { font-weight: 600; } tr.event, tr.unknown { color: var(--dim); }
 `);

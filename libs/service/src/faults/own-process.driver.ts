@@ -12,7 +12,10 @@ export const ownProcess: ProcessControl = {
       process.exit(137);
     }, farewellMs),
   pause: (duration) => {
-    const blocking = setImmediate(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, duration));
-    return () => clearImmediate(blocking);
+    // A short pause only makes the reply late.
+    const lead = duration > 5 * farewellMs ? farewellMs : 0;
+    const block = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, duration - lead);
+    const blocking = setTimeout(block, lead);
+    return () => clearTimeout(blocking);
   },
 };
