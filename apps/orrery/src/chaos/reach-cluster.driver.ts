@@ -1,7 +1,7 @@
 import { type BusService, NatsBus, Subjects, subjectToken } from '@orrery/bus';
 import { Chaos, type ChaosCluster, clusterOnBus, type ServiceInstance, serviceInstance } from '@orrery/chaos';
 import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
-import { createLogger, type Host, systemHost } from '@orrery/runtime';
+import { type Host, type LogFields, type Logger, systemHost } from '@orrery/runtime';
 import type { ServiceFile } from '@orrery/service';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { type Cluster, chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
@@ -9,6 +9,8 @@ import type { Call } from '../command-line/command.ts';
 import { UsageError } from '../command-line/usage-error.ts';
 import type { UnitStatus } from '../launcher/unit.ts';
 import { services } from '../services.ts';
+import { plain } from '../terminal/plain.ts';
+import type { Terminal } from '../terminal/terminal.ts';
 import type { reachFlags } from './chaos-flags.ts';
 import { readDocument } from './read-document.driver.ts';
 import type { RelayedReply } from './relay.ts';
@@ -25,10 +27,10 @@ interface Reached {
 
 /** Does `work` on the cluster that the command line means. The first SIGINT or SIGTERM aborts its signal; a second one ends the process. */
 export async function withChaos<T>(
-  { values }: Call<typeof reachFlags>,
+  { values, terminal }: Call<typeof reachFlags>,
   work: (chaos: Chaos, signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  const host = systemHost({ dataFolder: '.', logger: createLogger({ level: 'error' }) });
+  const host = systemHost({ dataFolder: '.', logger: warningsOn(terminal) });
   const file = values['bus-file'];
   const { cluster, close } = await (file === undefined
     ? throughLauncher(chosenCluster(values), host)
@@ -83,4 +85,12 @@ async function overBus(path: string, host: Host): Promise<Reached> {
 
 function serviceNamed(name: string): BusService | undefined {
   return Object.values<BusService>(services).find((service) => service.name === name);
+}
+
+/** Standard output is for results. */
+function warningsOn(terminal: Terminal): Logger {
+  const warn = (message: string, { error }: LogFields = {}): void =>
+    terminal.warn(plain(error instanceof Error ? `${message}: ${error.message}` : message));
+  const logger: Logger = { debug: () => undefined, info: () => undefined, warn, error: warn, child: () => logger };
+  return logger;
 }

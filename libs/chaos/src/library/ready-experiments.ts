@@ -94,11 +94,11 @@ export function readyExperiments(): Readonly<Record<string, ExperimentSpec>> {
       lesson:
         'A leader that cannot renew stops after ten seconds, five before another may take the Lease. In that gap nobody acts, which is the price of never having two.',
       setup: [web(1)],
-      faults: [{ kind: 'api-error', service: 'scheduler', leader: true, resource: 'leases', duration: '40s' }],
+      faults: [{ kind: 'api-error', service: 'scheduler', leader: true, resource: 'leases', duration: '50s' }],
       changes: [{ after: '30s', apply: web(3) }],
       probes: [
         { kind: 'leader', service: 'scheduler' },
-        { ...rollout, tolerate: '5s' },
+        { ...rollout, tolerate: '15s' },
       ],
       recovery: '30s',
     },
