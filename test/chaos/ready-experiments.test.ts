@@ -74,6 +74,20 @@ describe('the ready experiments', () => {
     expect(Object.keys(cases)).toEqual(Object.keys(readyExperiments()));
   });
 
+  it('give the same result and history for the same seed, and others for another', async () => {
+    const run = async (seed: number) => {
+      await cluster?.close();
+      cluster = await startCluster(controlPlane);
+      const faults = [{ kind: 'lose', service: 'apiserver', duration: '20s' } as const];
+      const spec = { question: '?', seed, faults, probes: [{ kind: 'writes' } as const] };
+      const { probes, rounds } = await cluster.chaos.run({ metadata: { name: 'losses' }, spec });
+      return { probes, rounds, history: await cluster.history() };
+    };
+    const first = await run(1);
+    expect(await run(1)).toEqual(first);
+    expect(await run(2)).not.toEqual(first);
+  });
+
   describe.each(Object.entries(cases))('%s', (name, { cluster: options, defect, broken, told }) => {
     it('passes', async () => {
       cluster = await startCluster(options);
