@@ -14,6 +14,8 @@ export interface Subject {
   readonly organizations?: readonly string[];
   /** DNS names and IP addresses of a server; a certificate without any is a client's. */
   readonly names?: readonly string[];
+  /** A server that is also the client of others of its kind. */
+  readonly isPeer?: boolean;
 }
 
 /** What the holder of a certificate may do with it, and when. */
@@ -30,6 +32,7 @@ export type KeyUsage = keyof typeof X509.KeyUsageFlags;
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 /** Of authorities that others have made, as kubeadm does. */
 const rsaAlgorithm = { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256' };
+const clientAuthentication = '1.3.6.1.5.5.7.3.2';
 const day: Milliseconds = 86_400_000;
 
 /** What an authority signs with. */
@@ -121,7 +124,10 @@ export class CertificateAuthority {
         notBefore: issuer.notBefore.getTime(),
         notAfter: this.clock.now() + leafLifetime,
         keyUsages: ['digitalSignature', 'keyEncipherment'],
-        extendedKeyUsages: [names.length > 0 ? ExtendedKeyUsage.serverAuth : ExtendedKeyUsage.clientAuth],
+        extendedKeyUsages: [
+          ...(names.length > 0 ? [ExtendedKeyUsage.serverAuth] : []),
+          ...(names.length === 0 || subject.isPeer ? [ExtendedKeyUsage.clientAuth] : []),
+        ],
       },
     );
     return { certificate, key: await privateKeyPem(keys.privateKey) };
@@ -195,8 +201,10 @@ async function authorityKeyIdentifier(issuer: X509.X509Certificate): Promise<X50
 }
 
 /** Is a certificate that of the subject, and does it hold for all its names and addresses? */
-export function holdsFor({ certificate }: KeyPair, { commonName, organizations = [], names = [] }: Subject): boolean {
+export function holdsFor({ certificate }: KeyPair, subject: Subject): boolean {
+  const { commonName, organizations = [], names = [], isPeer } = subject;
   const current = new X509Certificate(certificate);
+  if (isPeer && !current.keyUsage?.includes(clientAuthentication)) return false;
   const { CN, O = [] } = current.toLegacyObject().subject;
   // A copy, because an array of another realm, where tests run, is never strictly equal.
   if (CN !== commonName || !isDeepStrictEqual([O].flat(), [...organizations])) return false;

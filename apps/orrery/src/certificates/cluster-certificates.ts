@@ -21,7 +21,7 @@ export interface CertificateNames {
   readonly hasMetricsServer?: boolean;
   /** Of storage, where it serves etcd's clients. */
   readonly etcd?: readonly string[];
-  /** Of the NATS server, where there is one. */
+  /** Of the NATS servers, where there are any: for clients and for each other. */
   readonly broker?: readonly string[];
 }
 
@@ -59,7 +59,7 @@ export async function ensureClusterCertificates(
     }),
   ]);
   const etcdSubjects = { authority: 'etcd', server: 'storage', client: 'etcd-client' };
-  const brokerSubjects = { authority: 'broker', server: 'nats', client: 'orrery' };
+  const brokerSubjects = { authority: 'broker', server: 'nats', client: 'orrery', isPeer: true };
   const [etcd, broker] = await Promise.all([
     serverCertificates(known.etcd, etcdSubjects, names.etcd, clock),
     serverCertificates(known.broker, brokerSubjects, names.broker, clock),
@@ -101,14 +101,14 @@ async function authorityOf(
 /** `known` as it is where the server has no `names` now: it does not run. */
 async function serverCertificates(
   known: ServerCertificates | undefined,
-  subjects: Readonly<Record<keyof ServerCertificates, string>>,
+  subjects: Readonly<Record<keyof ServerCertificates, string>> & { readonly isPeer?: boolean },
   names: readonly string[] | undefined,
   clock: Clock,
 ): Promise<ServerCertificates | undefined> {
   if (names === undefined) return known;
   const authority = await authorityOf(known?.authority, subjects.authority, clock);
   const [server, client] = await Promise.all([
-    authority.ensure(known?.server, { commonName: subjects.server, names }),
+    authority.ensure(known?.server, { commonName: subjects.server, names, isPeer: subjects.isPeer }),
     authority.ensure(known?.client, { commonName: subjects.client }),
   ]);
   return { authority: authority.keyPair, server, client };

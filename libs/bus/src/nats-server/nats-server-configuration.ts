@@ -3,6 +3,22 @@ import { HEADER_BYTES_MAX, PAYLOAD_BYTES_MAX } from '../payload-limit.ts';
 /** Hundreds of nodes in one process begin to speak at the same time, and share its thread for it. */
 const HANDSHAKE_TIMEOUT_S = 30;
 
+/** A server of several takes a route or a client for dead after so many pings without an answer. A machine that loses power closes no connection. */
+const PING_INTERVAL_S = 2;
+const PINGS_UNANSWERED_MAX = 3;
+
+/** One of the servers that are a broker together. */
+export interface BrokerMember {
+  /** Unique, and the same at each start: the others know its streams by it. `$NAME`: the value of that variable in the server's environment. */
+  readonly name: string;
+  /** Where it listens for the others, on the same `host` as for clients. */
+  readonly routePort: number;
+  /** `host:port` of the route port of each server; its own may be among them. With TLS the server's certificate holds for these hosts, and as a client's. */
+  readonly routes: readonly string[];
+  /** The same for all servers, and known to no client: a route may use every subject, and every client has a certificate of the same authority. */
+  readonly password: string;
+}
+
 /** A user of the broker, with the subjects it may use and no others. */
 export interface BusUser {
   readonly name: string;
@@ -23,13 +39,15 @@ export interface NatsServerConfigurationOptions {
   readonly tls?: { readonly caFile: string; readonly certFile: string };
   /** Bytes of data in one message. Default `PAYLOAD_BYTES_MAX`. */
   readonly maxPayloadBytes?: number;
+  /** Left out: the server is the whole broker. */
+  readonly member?: BrokerMember;
 }
 
 /** The configuration file of a nats-server, 2.9 or later. */
 export function natsServerConfiguration(options: NatsServerConfigurationOptions): string {
-  const { port, host = '127.0.0.1', storeFolder, users, tls, maxPayloadBytes = PAYLOAD_BYTES_MAX } = options;
+  const { port, host = '127.0.0.1', storeFolder, users, tls, member, maxPayloadBytes = PAYLOAD_BYTES_MAX } = options;
   return [
-    'server_name: orrery',
+    `server_name: ${nameOf(member)}`,
     `host: ${quoted(host)}`,
     `port: ${port === 0 ? -1 : port}`,
     `max_payload: ${maxPayloadBytes + HEADER_BYTES_MAX}`,
@@ -38,6 +56,7 @@ export function natsServerConfiguration(options: NatsServerConfigurationOptions)
     `  store_dir: ${quoted(storeFolder)}`,
     '}',
     ...(tls ? tlsBlock(tls) : []),
+    ...(member ? clusterBlock(member, host, tls) : []),
     'authorization {',
     '  users = [',
     ...users.map(userBlock),
@@ -45,6 +64,29 @@ export function natsServerConfiguration(options: NatsServerConfigurationOptions)
     '}',
     '',
   ].join('\n');
+}
+
+function nameOf(member: BrokerMember | undefined): string {
+  if (member === undefined) return 'orrery';
+  return /^\$\w+$/.test(member.name) ? member.name : quoted(member.name);
+}
+
+function clusterBlock(member: BrokerMember, host: string, tls: NatsServerConfigurationOptions['tls']): string[] {
+  const { routePort, routes, password } = member;
+  return [
+    `ping_interval: "${PING_INTERVAL_S}s"`,
+    `ping_max: ${PINGS_UNANSWERED_MAX}`,
+    'cluster {',
+    '  name: orrery',
+    `  host: ${quoted(host)}`,
+    `  port: ${routePort}`,
+    // Clients stay with the names that they were given, for which the certificate holds.
+    '  no_advertise: true',
+    `  authorization { user: route, password: ${quoted(password)}, timeout: ${HANDSHAKE_TIMEOUT_S} }`,
+    `  routes: ${list(routes.map((route) => `nats-route://route:${encodeURIComponent(password)}@${route}`))}`,
+    ...(tls ? tlsBlock(tls).map((line) => `  ${line}`) : []),
+    '}',
+  ];
 }
 
 /** Versions and cipher suites are nats-server's own: TLS 1.2 and 1.3, with those of the CIS benchmark's list. */

@@ -9,7 +9,7 @@ import {
 } from '@orrery/runtime';
 import type { NatsTls } from '../nats/nats-tls.driver.ts';
 import { type BrokerCertificates, clientTls, serverTls, writeCertificates } from './broker-certificates.ts';
-import { type BusUser, natsServerConfiguration } from './nats-server-configuration.ts';
+import { type BrokerMember, type BusUser, natsServerConfiguration } from './nats-server-configuration.ts';
 import { BrokerReloadError, BrokerStartError, NatsServerMissingError, PortTakenError } from './nats-server-errors.ts';
 
 const START_TIMEOUT_MS = 10_000;
@@ -32,6 +32,8 @@ export interface NatsServerOptions {
   /** It speaks TLS only, and lets nobody in who has no certificate of the same authority. Left out: it speaks without TLS. */
   readonly certificates?: BrokerCertificates | undefined;
   readonly maxPayloadBytes?: number;
+  /** Left out: the server is the whole broker. */
+  readonly member?: BrokerMember | undefined;
   readonly processes: Processes;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -134,11 +136,12 @@ export class NatsServer {
   }
 
   private async writeConfiguration(): Promise<void> {
-    const { disk, folder, host, users, maxPayloadBytes } = this.options;
+    const { disk, folder, host, users, maxPayloadBytes, member } = this.options;
     const storeFolder = `${folder}/jetstream`;
     if (this.certificates) await writeCertificates(disk, this.certificates);
     const tls = this.certificates && serverTls(folder);
-    const text = natsServerConfiguration({ port: this.portInUse, host, storeFolder, users, tls, maxPayloadBytes });
+    const port = this.portInUse;
+    const text = natsServerConfiguration({ port, host, storeFolder, users, tls, maxPayloadBytes, member });
     await disk.writeFile('nats-server.conf', Buffer.from(text));
   }
 
@@ -177,7 +180,9 @@ export class NatsServer {
     const [, problem] = /Failed to reload server configuration: (.*)$/.exec(line) ?? [];
     if (problem !== undefined) this.reloaded?.(problem);
     // Such as clients that it refuses, and why.
-    if (line.includes('[ERR]')) this.options.logger.warn('nats-server reports an error', { line });
+    // A server that is away is tried every second, which is told once.
+    const isRepeated = /connect to route \(attempt (?!1\))/.test(line);
+    if (line.includes('[ERR]') && !isRepeated) this.options.logger.warn('nats-server reports an error', { line });
   }
 
   private async end(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {

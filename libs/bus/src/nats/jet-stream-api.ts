@@ -6,11 +6,19 @@ import type { WireHeaders } from '../messaging/wire.ts';
 const RETRY_DELAY_MS = 25;
 /** How often a request is repeated that found nobody: JetStream takes a moment after a restart of the broker. */
 const RETRIES_MAX = 200;
+/**
+ * Servers that are choosing a leader drop requests, and asking again soon finds the new one sooner. A new stream, though, answers only when it has a leader,
+ * which takes up to nine seconds while a server is away.
+ */
+const CLUSTERED_TIMEOUTS = { usualMs: 1_500, creationMs: 12_000 };
 const NOTHING = new Uint8Array(0);
 
 /** Error codes of JetStream's API that mean something to us. */
 export const JET_STREAM_ERROR = {
+  noPeers: 10_005,
+  noLeader: 10_008,
   consumerStreamInvalid: 10_012,
+  insufficientResources: 10_023,
   messageNotFound: 10_037,
   insufficientStorage: 10_047,
   streamNotFound: 10_059,
@@ -18,6 +26,7 @@ export const JET_STREAM_ERROR = {
   subjectsOverlap: 10_065,
   wrongLastSequence: 10_071,
   storeFailed: 10_077,
+  streamOffline: 10_118,
 } as const;
 
 /** JetStream refused. */
@@ -62,10 +71,15 @@ export interface ConsumerInfo {
  * The client library's own consumers would need wider permissions than a node may have.
  */
 export class JetStreamApi {
+  private readonly timeouts: Partial<typeof CLUSTERED_TIMEOUTS>;
+
   constructor(
     private readonly requester: Pick<Requester, 'request'>,
     private readonly timers: Timers,
-  ) {}
+    isClustered = false,
+  ) {
+    this.timeouts = isClustered ? CLUSTERED_TIMEOUTS : {};
+  }
 
   streamInfo(stream: string): Promise<StreamInfo> {
     return this.call(`$JS.API.STREAM.INFO.${stream}`);
@@ -78,7 +92,7 @@ export class JetStreamApi {
   }
 
   async createStream(config: StreamConfig): Promise<void> {
-    await this.call(`$JS.API.STREAM.CREATE.${config.name}`, config);
+    await this.call(`$JS.API.STREAM.CREATE.${config.name}`, config, this.timeouts.creationMs);
   }
 
   async updateStream(config: StreamConfig): Promise<void> {
@@ -121,18 +135,18 @@ export class JetStreamApi {
 
   /** Publishes to a stream; the number of the message in it. Throws `NoResponderError` where no stream takes it. */
   async publish(subject: string, data: Uint8Array, headers: WireHeaders): Promise<number> {
-    const answer = await this.requester.request(subject, data, {}, headers);
+    const answer = await this.requester.request(subject, data, { timeoutMs: this.timeouts.usualMs }, headers);
     return answerOf<{ seq: number }>(subject, answer).seq;
   }
 
-  private call<Answer>(subject: string, body?: object): Promise<Answer> {
-    return this.ask(subject, body === undefined ? NOTHING : Buffer.from(JSON.stringify(body)));
+  private call<Answer>(subject: string, body?: object, timeoutMs = this.timeouts.usualMs): Promise<Answer> {
+    return this.ask(subject, body === undefined ? NOTHING : Buffer.from(JSON.stringify(body)), timeoutMs);
   }
 
-  private async ask<Answer>(subject: string, data: Uint8Array): Promise<Answer> {
+  private async ask<Answer>(subject: string, data: Uint8Array, timeoutMs: number | undefined): Promise<Answer> {
     for (let attempt = 1; ; attempt += 1) {
       try {
-        const answer = await this.requester.request(subject, data);
+        const answer = await this.requester.request(subject, data, { timeoutMs });
         return answerOf<Answer>(subject, answer);
       } catch (error) {
         if (!(error instanceof NoResponderError) || attempt > RETRIES_MAX) throw error;

@@ -36,6 +36,8 @@ export class LogStream {
     private readonly jetStream: JetStreamApi,
     private readonly ids: Ids,
     private readonly timers: Timers,
+    /** Servers that are to keep a copy. */
+    private readonly replicas = 1,
   ) {}
 
   /** Name of the stream; `undefined` where there is none. */
@@ -137,7 +139,7 @@ export class LogStream {
       retention: 'limits',
       discard: 'old',
       storage: 'file',
-      num_replicas: 1,
+      num_replicas: this.replicas,
       max_bytes: bytesMax,
     };
   }

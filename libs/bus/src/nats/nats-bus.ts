@@ -8,7 +8,7 @@ import type { NatsTls } from './nats-tls.driver.ts';
 import type { NatsWire } from './nats-wire.ts';
 
 export interface NatsBusOptions {
-  /** `host:port` of each server; with `tls://` before it, only by TLS. */
+  /** `host:port` of each server, the nearest first; with `tls://` before it, only by TLS. */
   readonly servers: readonly string[];
   readonly user: string;
   readonly password: string;
@@ -23,7 +23,7 @@ export interface NatsBusOptions {
   readonly connectTimeoutMs?: number;
 }
 
-/** A bus on a NATS server, 2.9 or later, with JetStream. */
+/** A bus on one NATS server or a cluster of them, 2.9 or later, with JetStream. */
 export class NatsBus extends WireBus {
   private readonly closed = new AbortController();
   private readonly jetStream: JetStreamApi;
@@ -34,7 +34,7 @@ export class NatsBus extends WireBus {
     private readonly ids: Ids,
   ) {
     super(parts);
-    this.jetStream = new JetStreamApi(this.requester, parts.timers);
+    this.jetStream = new JetStreamApi(this.requester, parts.timers, natsWire.isClustered);
   }
 
   /**

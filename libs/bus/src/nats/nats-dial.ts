@@ -8,6 +8,9 @@ const CONNECT_TIMEOUT_MS = 30_000;
 const DELAY_MIN_MS = 20;
 const DELAY_MAX_MS = 500;
 
+/** With several servers, one that is silent is left soon: after three pings, or one attempt to connect. */
+const AMONG_SEVERAL = { noRandomize: true, pingInterval: 1_000, maxPingOut: 3, timeout: 5_000 };
+
 export interface DialOptions {
   readonly servers: readonly string[];
   readonly user: string;
@@ -19,7 +22,7 @@ export interface DialOptions {
   readonly connectTimeoutMs?: number;
 }
 
-/** Connects as soon as a server answers. From then on the connection renews itself, for ever, with a small jittered delay. */
+/** Connects to the first server that answers. From then on the connection renews itself, with any of them, for ever, with a small jittered delay. */
 export async function dial(options: DialOptions): Promise<NatsConnection> {
   const { servers, user, password, timers, clock, random } = options;
   // The library itself does not look at schemes.
@@ -39,6 +42,7 @@ export async function dial(options: DialOptions): Promise<NatsConnection> {
         ignoreAuthErrorAbort: true,
         noAsyncTraces: true,
         pingInterval: 10_000,
+        ...(servers.length > 1 && AMONG_SEVERAL),
         ...tls,
         reconnect: false,
       });

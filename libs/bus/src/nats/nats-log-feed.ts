@@ -9,6 +9,8 @@ import type { NatsLogParts } from './nats-log.ts';
 import { POSITION_HEADER, STREAM_ADVISORY } from './nats-log-conventions.ts';
 
 const HEARTBEAT_MS = 5_000;
+/** Among several servers only silence tells that the one with our consumer has died. */
+const CLUSTERED_HEARTBEAT_MS = 1_000;
 /** So many silent heartbeat intervals, and the consumer is taken for lost. */
 const SILENCE_MAX = 3;
 /** Pauses before a new consumer is tried double from the first to the last. */
@@ -61,6 +63,7 @@ export class NatsLogFeed {
   private uncertainAfter: LogPosition | undefined;
   /** Every entry matches our filter. */
   private readonly takesAll: boolean;
+  private readonly heartbeat: Milliseconds;
 
   constructor(
     private readonly parts: NatsLogParts,
@@ -73,13 +76,14 @@ export class NatsLogFeed {
   ) {
     const { subjects } = parts.options;
     this.takesAll = filter === '>' || (subjects.length === 1 && subjects[0] === filter);
+    this.heartbeat = parts.wire.isClustered ? CLUSTERED_HEARTBEAT_MS : HEARTBEAT_MS;
   }
 
   start(): void {
     const { wire, timers } = this.parts;
     this.buffer.onEmpty = () => this.readerCaughtUp();
     this.forgetReconnects = wire.onReconnect(() => this.open());
-    this.heartbeats = timers.every(HEARTBEAT_MS, () => this.onHeartbeat());
+    this.heartbeats = timers.every(this.heartbeat, () => this.onHeartbeat());
     if (!wire.connection.isClosed()) {
       this.advisories = wire.connection.subscribe(STREAM_ADVISORY, {
         callback: (error, { subject }) => {
@@ -140,7 +144,7 @@ export class NatsLogFeed {
       ...this.startingAfter(position),
       deliver_subject: deliverSubject,
       flow_control: true,
-      idle_heartbeat: HEARTBEAT_MS * NANOSECONDS,
+      idle_heartbeat: this.heartbeat * NANOSECONDS,
     });
     // The broker starts at the oldest entry where the one we asked for is gone, and after the newest where ours is still to come.
     const startsAfter = info.delivered.stream_seq;
@@ -329,11 +333,15 @@ export class NatsLogFeed {
   }
 }
 
-/** The broker may be about to come back, or the log's writer to make the log. */
+/** The broker may be about to come back or to choose a leader, or the log's writer to make the log. */
 function isTransient(error: unknown): boolean {
   return (
     error instanceof RequestTimeoutError ||
     error instanceof NoResponderError ||
+    isJetStreamError(error, 'noLeader') ||
+    isJetStreamError(error, 'noPeers') ||
+    isJetStreamError(error, 'insufficientResources') ||
+    isJetStreamError(error, 'streamOffline') ||
     isJetStreamError(error, 'streamNotFound') ||
     isJetStreamError(error, 'consumerStreamInvalid')
   );

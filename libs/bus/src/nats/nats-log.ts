@@ -28,6 +28,9 @@ const NOBODY_MAX = 200;
 /** So often the broker may fail to store the same entry before its stream is given up. */
 const STORE_FAILURES_MAX = 3;
 
+/** Copies of a log on a broker of several servers: one of them may be lost. */
+const REPLICAS = 3;
+
 const NO_STREAM: StreamState = { messages: 0, first_seq: 0, last_seq: 0 };
 
 /** What became of an append. */
@@ -62,7 +65,8 @@ export class NatsLog implements Log {
   private unstored: { readonly position: LogPosition; count: number } | undefined;
 
   constructor(private readonly parts: NatsLogParts) {
-    this.stream = new LogStream(parts.name, parts.options, parts.jetStream, parts.ids, parts.timers);
+    const { name, options, jetStream, ids, timers, wire } = parts;
+    this.stream = new LogStream(name, options, jetStream, ids, timers, wire.isClustered ? REPLICAS : 1);
   }
 
   async append(entry: LogEntry, previous: LogPosition): Promise<void> {

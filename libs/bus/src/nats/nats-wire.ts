@@ -24,6 +24,8 @@ export class NatsWire implements Wire {
   private reconnects = 0;
   /** As the broker said last: without a connection it says nothing. */
   private messageBytesMax: number;
+  /** The broker is several servers. */
+  readonly isClustered: boolean;
 
   constructor(
     readonly connection: NatsConnection,
@@ -32,6 +34,7 @@ export class NatsWire implements Wire {
     private readonly logger: Logger,
   ) {
     this.messageBytesMax = connection.info?.max_payload ?? 0;
+    this.isClustered = Boolean(connection.info?.cluster);
     void this.watchStatus();
   }
 
