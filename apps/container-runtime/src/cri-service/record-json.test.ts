@@ -24,3 +24,13 @@ it('they are so, too, where another library of the process has its own JSON of l
   Object.defineProperty(BigInt.prototype, 'toJSON', toJSON);
   expect(decodeRecord(encodeRecord(record))).toEqual(record);
 });
+
+it('reads the 64-bit numbers that the first release wrote without their tag', () => {
+  const config = '{"runAsUser":{"value":7},"supplementalGroups":[8],"cpuShares":10,"attempt":1,"labels":{"value":"9"}}';
+  const text = `{"createdAt":1766000000123456789,"config":${config},"user":{"gid":0,"supplementalGroups":[8]}}`;
+  expect(decodeRecord(new TextEncoder().encode(text))).toEqual({
+    createdAt: record.createdAt,
+    config: { runAsUser: { value: 7n }, supplementalGroups: [8n], cpuShares: 10n, attempt: 1, labels: { value: '9' } },
+    user: { gid: 0, supplementalGroups: [8] },
+  });
+});
