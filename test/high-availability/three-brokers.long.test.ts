@@ -113,10 +113,11 @@ describe('a broker of three servers', () => {
     expect(await Promise.all(even)).toEqual(even.map(() => range(1, 700).map((half) => 2 * half)));
   }, 150_000);
 
-  it('begins the log anew behind a gap, also while a server is dead', async () => {
+  it('begins the log anew behind a gap, also while a server is away', async () => {
     const writer = await logAt(0);
     await writeUpTo(writer, 2050, 2000);
-    await servers[1]?.kill();
+    // Stopped, so that the others know at once what they would learn of a dead one after a minute.
+    await servers[1]?.stop();
     await writeUpTo(writer, 2100, 2000);
     expect(await readUpTo(await logAt(2), 1999, 2100)).toEqual(range(2000, 2100));
     await writeUpTo(writer, 3050, 3000);

@@ -11,6 +11,12 @@ const MAKING_MAX = 200;
 /** The broker sets aside what a stream may hold; where its disk has no room for that, the log gets half of it, and so on down to this. */
 const BYTES_MIN = 8 * 1024 * 1024;
 
+/** What a stream takes of the broker. */
+interface Room {
+  readonly bytesMax: number;
+  readonly replicas: number;
+}
+
 /** Another writer has begun the log anew at the same time, and was faster. */
 export class LogTakenError extends Error {
   override readonly name = 'LogTakenError';
@@ -58,7 +64,7 @@ export class LogStream {
     for (let attempt = 1; ; attempt += 1) {
       try {
         const found = (await this.single()) ?? (await this.makeFirst());
-        await this.withRoom((bytesMax) => this.jetStream.updateStream(this.configOf(found, bytesMax)));
+        await this.withRoom((room) => this.jetStream.updateStream(this.configOf(found, room)));
         return found;
       } catch (error) {
         if (!isTaken(error) || attempt > MAKING_MAX) throw error;
@@ -73,11 +79,12 @@ export class LogStream {
    */
   async replace(old: string | undefined, position: LogPosition): Promise<string> {
     const name = this.newName();
-    await this.jetStream.createStream(this.configOf(name, Math.min(BYTES_MIN, this.options.bytesMax), [name]));
+    const small = Math.min(BYTES_MIN, this.options.bytesMax);
+    await this.withRoom((room) => this.jetStream.createStream(this.configOf(name, room, [name])), small);
     try {
       await this.jetStream.purge(name, position);
       if (old !== undefined) await this.jetStream.deleteStream(old);
-      await this.withRoom((bytesMax) => this.jetStream.updateStream(this.configOf(name, bytesMax)));
+      await this.withRoom((room) => this.jetStream.updateStream(this.configOf(name, room)));
     } catch (error) {
       await this.jetStream.deleteStream(name);
       throw isTaken(error) ? new LogTakenError(this.log) : error;
@@ -90,7 +97,7 @@ export class LogStream {
   /** The name of the stream that counts then. */
   private async makeFirst(): Promise<string> {
     const name = this.newName();
-    await this.withRoom((bytesMax) => this.jetStream.createStream(this.configOf(name, bytesMax)));
+    await this.withRoom((room) => this.jetStream.createStream(this.configOf(name, room)));
     const placed = (await this.single()) ?? name;
     await this.removeLeftovers(placed);
     return placed;
@@ -120,26 +127,31 @@ export class LogStream {
     return `${this.log}-${this.ids.suffix(SUFFIX_LENGTH)}`;
   }
 
-  /** Calls `change` with as many bytes as the broker has room for. */
-  private async withRoom(change: (bytesMax: number) => Promise<void>): Promise<void> {
-    for (let bytesMax = this.options.bytesMax; ; bytesMax = Math.max(BYTES_MIN, Math.floor(bytesMax / 2))) {
+  /** Calls `change` with as many bytes as the broker has room for, and with a copy less while one of its servers is away. `make` asks for all again. */
+  private async withRoom(change: (room: Room) => Promise<void>, bytesWanted = this.options.bytesMax): Promise<void> {
+    let room: Room = { bytesMax: bytesWanted, replicas: this.replicas };
+    for (;;) {
       try {
-        await change(bytesMax);
-        return;
+        return await change(room);
       } catch (error) {
-        if (!isJetStreamError(error, 'insufficientStorage') || bytesMax <= BYTES_MIN) throw error;
+        // Several servers give one answer for a missing server and for missing room.
+        const isUnplaced = isJetStreamError(error, 'noPeers') || isJetStreamError(error, 'insufficientResources');
+        if (isUnplaced && room.replicas > 2) room = { ...room, replicas: room.replicas - 1 };
+        else if ((isUnplaced || isJetStreamError(error, 'insufficientStorage')) && room.bytesMax > BYTES_MIN) {
+          room = { bytesMax: Math.max(BYTES_MIN, Math.floor(room.bytesMax / 2)), replicas: this.replicas };
+        } else throw error;
       }
     }
   }
 
-  private configOf(name: string, bytesMax: number, subjects = this.options.subjects): StreamConfig {
+  private configOf(name: string, { bytesMax, replicas }: Room, subjects = this.options.subjects): StreamConfig {
     return {
       name,
       subjects: [...subjects],
       retention: 'limits',
       discard: 'old',
       storage: 'file',
-      num_replicas: this.replicas,
+      num_replicas: replicas,
       max_bytes: bytesMax,
     };
   }
