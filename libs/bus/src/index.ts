@@ -17,5 +17,6 @@ export * from './nats-server/service-users.ts';
 export { NearFirstBus } from './near-first/near-first-bus.ts';
 export { ProcessBroker } from './near-first/process-broker.ts';
 export * from './payload-limit.ts';
+export * from './protocol-version.ts';
 export { openRegistryLog } from './registry-log.ts';
 export * from './subjects.ts';

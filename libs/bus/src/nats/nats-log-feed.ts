@@ -3,10 +3,11 @@ import type { Milliseconds, Timer } from '@orrery/runtime';
 import type { LogPosition } from '../bus.ts';
 import { LogExpiredError, NoResponderError, RequestTimeoutError } from '../bus-errors.ts';
 import type { LogBuffer } from '../messaging/log-buffer.ts';
+import { isWithinSkew, VersionSkewError } from '../protocol-version.ts';
 import { isJetStreamError } from './jet-stream-api.ts';
 import type { LogStream } from './log-stream.ts';
 import type { NatsLogParts } from './nats-log.ts';
-import { POSITION_HEADER, STREAM_ADVISORY } from './nats-log-conventions.ts';
+import { POSITION_HEADER, STREAM_ADVISORY, VERSION_HEADER } from './nats-log-conventions.ts';
 
 const HEARTBEAT_MS = 5_000;
 /** Among several servers only silence tells that the one with our consumer has died. */
@@ -279,7 +280,7 @@ export class NatsLogFeed {
     if (this.isDrained && !this.isLive) this.becomeCertain();
   }
 
-  /** Whether the entry is the next for us, and where its writer meant it to be. */
+  /** Whether the entry is the next for us, where its writer meant it to be, and of a version that we read. */
   private isInPlace({ headers }: Msg, { position }: Place): boolean {
     if (position <= this.position) return false;
     if (Number(headers?.get(POSITION_HEADER)) !== position) {
@@ -287,6 +288,12 @@ export class NatsLogFeed {
       this.parts.logger.warn('a foreign entry in the log', { log: this.parts.name, position });
       this.drop();
       this.openLater();
+      return false;
+    }
+    const version = headers?.get(VERSION_HEADER) ?? '';
+    if (!isWithinSkew(version)) {
+      this.drop();
+      this.buffer.fail(new VersionSkewError(`entry ${position} of the log ${this.parts.name}`, version));
       return false;
     }
     if (!this.takesAll || position === this.position + 1) return true;

@@ -1,10 +1,15 @@
 import { type errors, headers, type Msg, type NatsConnection, type Subscription } from '@nats-io/nats-core';
 import type { Logger, Timers } from '@orrery/runtime';
 import { BusClosedError } from '../bus-errors.ts';
+import { ERROR_HEADER } from '../messaging/reply-headers.ts';
 import type { RefusalListener, Wire, WireHeaders, WireMessage, WireSubscription } from '../messaging/wire.ts';
 import { HEADER_BYTES_MAX } from '../payload-limit.ts';
+import { isWithinSkew, PROTOCOL_VERSION, VersionSkewError } from '../protocol-version.ts';
+import { VERSION_HEADER } from './nats-log-conventions.ts';
 
 const NO_HEADERS: WireHeaders = {};
+/** Made once: most messages have no other header. */
+const VERSION_ONLY = natsHeaders(NO_HEADERS);
 const NO_RESPONDERS = 503;
 
 interface OutgoingMessage {
@@ -22,6 +27,8 @@ export class NatsWire implements Wire {
   /** Sent in this turn of the event loop; who sends waits for answers, and so bounds it. */
   private outgoing: OutgoingMessage[] = [];
   private reconnects = 0;
+  /** Of the last message that was refused: a sender repeats itself. */
+  private refusedVersion: string | undefined;
   /** As the broker said last: without a connection it says nothing. */
   private messageBytesMax: number;
   /** The broker is several servers. */
@@ -58,7 +65,7 @@ export class NatsWire implements Wire {
     this.outgoing = [];
     if (!this.isConnected || connection.isClosed()) return;
     for (const { subject, data, reply, headers } of outgoing) {
-      connection.publish(subject, data, { reply, headers: headers && natsHeaders(headers) });
+      connection.publish(subject, data, { reply, headers: headers ? natsHeaders(headers) : VERSION_ONLY });
     }
   }
 
@@ -67,10 +74,25 @@ export class NatsWire implements Wire {
       queue,
       callback: (error, message) => {
         if (error) this.refuse(subject);
-        else receiver(wireMessage(message));
+        else this.deliver(wireMessage(message), receiver);
       },
     });
     return { stop: () => this.unsubscribe(subscription) };
+  }
+
+  /** A message of a version too far away is never read. Its sender, or the requester that waits for it, gets an error instead. */
+  private deliver(message: WireMessage, receiver: (message: WireMessage) => void): void {
+    const version = message.headers[VERSION_HEADER];
+    if (isWithinSkew(version)) {
+      receiver(message);
+      return;
+    }
+    const error = new VersionSkewError(`a message on ${message.subject}`, version ?? '');
+    if (version !== this.refusedVersion) this.logger.error('message refused', { error });
+    this.refusedVersion = version;
+    const [data, headers] = [Buffer.from(error.message), { [ERROR_HEADER]: error.name }];
+    if (message.subject.startsWith(`${this.inbox}.r.`)) receiver({ ...message, data, headers });
+    else if (message.reply !== undefined) this.send(message.reply, data, undefined, headers);
   }
 
   onRefusal(listener: RefusalListener): void {
@@ -146,6 +168,7 @@ function isPermissionViolation(error: Error): error is InstanceType<typeof error
 
 function natsHeaders(wireHeaders: WireHeaders): ReturnType<typeof headers> {
   const made = headers();
+  made.set(VERSION_HEADER, String(PROTOCOL_VERSION));
   for (const [name, value] of Object.entries(wireHeaders)) made.set(name, value);
   return made;
 }

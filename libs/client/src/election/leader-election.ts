@@ -1,6 +1,10 @@
 import { isAlreadyExists, isConflict, Lease, type ObjectKey } from '@orrery/api/objects';
+import { isWithinSkew, PROTOCOL_VERSION, VersionSkewError } from '@orrery/bus';
 import { AbortedError, formatMicroTime, type Host, type Logger, type Milliseconds } from '@orrery/runtime';
 import type { ApiClient } from '../api/api-client.ts';
+
+/** On the Leases of the control plane, those in `kube-system`: the protocol version of the last holder. */
+const versionAnnotation = 'orrery.dev/protocol-version';
 
 export interface LeaderElectionOptions {
   /** The Lease that candidates compete for: `kube-system/kube-controller-manager`. */
@@ -35,6 +39,7 @@ export class LeaderElection {
   private isLeading = false;
   private term: { readonly lost: AbortController; readonly over: Promise<void> } | undefined;
   private hasResigned = false;
+  private hasToldSkew = false;
 
   constructor(
     private readonly api: ApiClient,
@@ -138,6 +143,7 @@ export class LeaderElection {
     try {
       const lease = this.held ?? (await this.api.get(Lease, this.options.lease));
       if (lease === undefined) return this.keep(await this.api.create(Lease, this.firstLease()));
+      this.mustNotBeAhead(lease);
       if (!this.mayTake(lease)) return 'taken';
       return this.keep(await this.api.update(Lease, this.renewed(lease)));
     } catch (error) {
@@ -154,6 +160,24 @@ export class LeaderElection {
     return 'held';
   }
 
+  /** A holder that was far ahead may have left objects that this version would misread. What older ones have left is read as ever. */
+  private mustNotBeAhead({ metadata }: Lease): void {
+    const version = metadata.annotations?.[versionAnnotation] ?? '';
+    if (isWithinSkew(version) || Number(version) < PROTOCOL_VERSION) return;
+    const error = new VersionSkewError(`the Lease ${metadata.namespace}/${metadata.name}`, version);
+    if (!this.hasToldSkew) this.logger.error('lease refused', { error });
+    this.hasToldSkew = true;
+    throw error;
+  }
+
+  private withVersion<Metadata extends object>(
+    metadata: Metadata,
+    annotations?: Lease['metadata']['annotations'],
+  ): Metadata {
+    if (this.options.lease.namespace !== 'kube-system') return metadata;
+    return { ...metadata, annotations: { ...annotations, [versionAnnotation]: String(PROTOCOL_VERSION) } };
+  }
+
   private mayTake(lease: Lease): boolean {
     const holder = lease.spec.holderIdentity ?? '';
     if (holder === '' || holder === this.options.identity) return true;
@@ -167,7 +191,7 @@ export class LeaderElection {
   private firstLease() {
     const now = formatMicroTime(this.host.clock.now());
     return {
-      metadata: { ...this.options.lease },
+      metadata: this.withVersion({ ...this.options.lease }),
       spec: {
         holderIdentity: this.options.identity,
         leaseDurationSeconds: Math.round(this.leaseDuration / 1000),
@@ -183,6 +207,7 @@ export class LeaderElection {
     const same = lease.spec.holderIdentity === this.options.identity;
     return {
       ...lease,
+      metadata: this.withVersion(lease.metadata, lease.metadata.annotations),
       spec: {
         ...lease.spec,
         holderIdentity: this.options.identity,
