@@ -48,9 +48,9 @@ export class ProcessCluster {
     return this.cluster.data;
   }
 
-  /** `orrery stop UNIT`, `start`, `kill`. */
-  async orrery(verb: 'stop' | 'start' | 'kill', unit: string): Promise<void> {
-    succeeded(await this.cluster.orrery(verb, unit));
+  /** `orrery stop UNIT`, `start`, `kill`; `orrery upgrade`. */
+  async orrery(verb: 'stop' | 'start' | 'kill' | 'upgrade', ...unit: string[]): Promise<void> {
+    succeeded(await this.cluster.orrery(verb, ...unit));
   }
 
   async down(): Promise<void> {

@@ -14,6 +14,7 @@ import { instanceCommands } from './instance-commands.ts';
 import type { UnitStatus } from './launcher/unit.ts';
 
 const images = () => import('./commands/image-command.driver.ts');
+const wholeCluster = () => import('./commands/cluster-backup.driver.ts');
 const storage = () => import('./commands/storage-command.driver.ts');
 
 /** All commands, in the order of the help. Each loads its code when it runs, so that `orrery status` answers at once. */
@@ -37,6 +38,13 @@ export const commands: readonly Command[] = [
       if (values.remove && name === undefined) throw new UsageError('--remove needs the name of a cluster');
       await (await import('./commands/down-command.driver.ts')).down(root, values.remove, terminal);
     },
+  }),
+  command({
+    name: 'upgrade',
+    operands: ['[CLUSTER]'],
+    summary: 'have this version run a running cluster, service by service; containers run on',
+    run: async ({ values, operands, terminal }) =>
+      (await import('./commands/upgrade-command.driver.ts')).upgrade(chosenCluster(values, operands[0]), terminal),
   }),
   command({
     name: 'list',
@@ -130,6 +138,22 @@ export const commands: readonly Command[] = [
     summary: 'give the nodes an OCI or docker archive',
     run: async ({ values, operands: [archive = ''], terminal }) =>
       (await images()).imageLoad(chosenCluster(values).root, archive, terminal),
+  }),
+  command({
+    name: 'backup',
+    operands: ['FOLDER'],
+    summary: 'save the whole cluster: its state, keys and certificates',
+    run: async ({ values, operands: [folder = ''], terminal }) =>
+      (await wholeCluster()).backUp(chosenCluster(values), folder, terminal),
+  }),
+  command({
+    name: 'restore',
+    operands: ['FOLDER'],
+    summary: 'make a new data folder from such a backup',
+    examples: ['orrery restore saved --name again --topology ha'],
+    flags: { topology: { value: 'single|ha', about: 'of the restored cluster (default: as it was)' } },
+    run: async ({ values, operands: [folder = ''], terminal }) =>
+      (await wholeCluster()).restore(chosenCluster(values), folder, values.topology, terminal),
   }),
   command({
     name: 'storage backup',

@@ -12,6 +12,7 @@ import type {
 import { UsageError } from '../command-line/usage-error.ts';
 import { services } from '../services.ts';
 import { layoutIn } from './cluster-layout.ts';
+import { behindLoadBalancer, haReplicas, seenByReplica } from './ha-topology.ts';
 import { machineIp, machineIpv6, nodeHosts } from './node-hosts.ts';
 import type { AnyService, ServicePlan } from './service-plan.ts';
 
@@ -22,6 +23,8 @@ export interface ClusterShape extends Pick<PlannedCluster, 'proxyMode' | 'kubele
   readonly containers: 'runc' | 'simulated';
   readonly nodes: readonly string[];
   readonly storageReplicas: number;
+  /** Several API servers, controller managers and schedulers. Left out: one of each. */
+  readonly topology?: 'ha';
   /** See `PlannedCluster`. */
   readonly volumeProvisioner?: boolean;
   /** An etcd cluster that keeps the objects: no storage service is planned. */
@@ -136,7 +139,7 @@ export function planCluster(
       all.filter(({ perNode }) => perNode).flatMap((service) => planOnNode(service, planned, node)),
     ),
   ];
-  return leaveOut(plans, shape.without ?? [], all);
+  return leaveOut(shape.topology ? plans.map(behindLoadBalancer) : plans, shape.without ?? [], all);
 }
 
 /** Throws `UsageError`. */
@@ -179,9 +182,10 @@ function apiRightsOf(all: readonly AnyService[]): Record<string, ApiRights> {
 
 function planInCluster(service: AnyService, cluster: PlannedCluster, shape: ClusterShape): ServicePlan[] {
   const { name } = service;
-  return Array.from({ length: service.replicas?.(cluster) ?? 1 }, (_, index) => index).flatMap((index) => {
+  const replicas = (shape.topology && haReplicas[name]) ?? service.replicas?.(cluster) ?? 1;
+  return Array.from({ length: replicas }, (_, index) => index).flatMap((index) => {
     const instance = `${name}-${index + 1}`;
-    const settings = settingsOf(service, cluster, { instance, index, node: '' });
+    const settings = settingsOf(service, seenByReplica(cluster, index), { instance, index, node: '' });
     if (settings === undefined) return [];
     return [
       planOf(service, { unit: instance, instance, role: name, settings: { ...choicesFor(name, shape), ...settings } }),

@@ -5,6 +5,7 @@ import type { Flags } from './command.ts';
 export const clusterFlags = {
   bus: { value: 'nats|memory', about: 'memory: one process, no broker, simulated pods (default nats)' },
   processes: { about: 'every service its own process' },
+  topology: { value: 'single|ha', about: 'ha: the control plane as on three machines, of which one may die' },
   containers: { value: 'auto|runc|simulated', default: 'auto', about: 'auto: real ones as root on Linux' },
   nodes: { value: 'N', default: '1', about: 'how many nodes; over 5 are simulated without --containers runc' },
   port: { value: 'N', about: 'of the API; 0: a free one (default 6443; 0 with a name or --ephemeral)' },
@@ -45,14 +46,19 @@ export const clusterFlags = {
   'scheduler-plugin': { value: 'NAME=MODULE', multiple: true, about: 'adds a plugin of yours; may be repeated' },
 } satisfies Flags;
 
-export const runFlags = {
+const ownedFlags = {
   owner: { value: 'PID', about: 'the cluster stops when this process ends' },
   ...clusterFlags,
+} satisfies Flags;
+
+export const runFlags = {
+  ...ownedFlags,
+  'take-over': { about: 'in the place of the launcher that runs' },
 } satisfies Flags;
 
 export const upFlags = {
   'kubeconfig-merge': { about: 'make it the current context of ~/.kube/config, until orrery down' },
   ephemeral: { about: 'a throwaway cluster, by default with --bus memory; runs until Ctrl-C' },
   detach: { short: 'd', about: 'with --ephemeral: return when it is ready; it ends with the calling process' },
-  ...runFlags,
+  ...ownedFlags,
 } satisfies Flags;

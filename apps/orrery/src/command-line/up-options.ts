@@ -12,6 +12,8 @@ export interface UpOptions {
   readonly bus: 'nats' | 'memory';
   /** Every service a process of its own instead of all in one. */
   readonly processes: boolean;
+  /** Three NATS servers, storage members and API servers, two controller managers and schedulers. Default: one of each. */
+  readonly topology?: 'ha';
   /** `auto`: real containers where the machine can, simulated ones elsewhere. */
   readonly containers: 'auto' | 'runc' | 'simulated';
   readonly nodes: number;
@@ -55,6 +57,16 @@ export interface UpOptions {
 
 /** Throws `UsageError`. */
 export function upOptions(values: UpValues): UpOptions {
+  if (oneOf('topology', values.topology ?? 'single', ['single', 'ha']) === 'single') return singleOptions(values);
+  if (values.bus === 'memory') throw new UsageError('--topology ha needs --bus nats: its services are processes');
+  const { storage, 'storage-replicas': replicas = storage === undefined ? '3' : undefined } = values;
+  if (storage === undefined && replicas !== '3') {
+    throw new UsageError('--topology ha has three storage members; leave out --storage-replicas');
+  }
+  return { ...singleOptions({ ...values, processes: true, 'storage-replicas': replicas }), topology: 'ha' };
+}
+
+function singleOptions(values: UpValues): UpOptions {
   const bus = oneOf('bus', values.bus ?? 'nats', ['nats', 'memory']);
   const containers = oneOf('containers', values.containers, ['auto', 'runc', 'simulated']);
   if (bus === 'memory' && values.processes) {

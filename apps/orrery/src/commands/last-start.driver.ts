@@ -6,6 +6,8 @@ import { nodeNames } from '../cluster-plan/node-hosts.ts';
 export interface LastStart {
   readonly containers: 'runc' | 'simulated';
   readonly nodes: number;
+  readonly topology?: 'ha';
+  readonly storageReplicas?: number;
   readonly dualStack?: boolean;
   readonly nodeIps?: readonly string[];
   readonly cni?: 'none';

@@ -41,6 +41,7 @@ export async function launchCommand(
   await new Promise<void>((resolve, reject) => {
     child.on('message', (message: LauncherMessage) => {
       if (message === 'ready') return resolve();
+      if ('upgraded' in message) return terminal.note(`${message.upgraded} runs the new version`);
       for (const obstacle of message.obstacles.filter((one) => !said.has(one)))
         terminal.note(`waiting for ${obstacle}`);
       for (const obstacle of message.obstacles) said.add(obstacle);
@@ -70,7 +71,8 @@ function showProgress({ adminSocket }: ClusterLayout, terminal: Terminal): () =>
   };
 }
 
-function argumentsOf(options: RunOptions): string[] {
+/** The flags with which `orrery run` has these options. */
+export function argumentsOf(options: RunOptions): string[] {
   return [
     ...['--bus', options.bus],
     ...['--containers', options.containers],
@@ -85,6 +87,7 @@ function argumentsOf(options: RunOptions): string[] {
       : ['--controller-manager-port', String(options.controllerManagerPort)]),
     ...(options.schedulerPort === undefined ? [] : ['--scheduler-port', String(options.schedulerPort)]),
     ...(options.controllers === undefined ? [] : [`--controllers=${options.controllers.join()}`]),
+    ...(options.topology === undefined ? [] : ['--topology', options.topology]),
     ...(options.processes ? ['--processes'] : []),
     ...(options.nodeIps === undefined ? [] : [`--node-ip=${options.nodeIps.join()}`]),
     ...(options.cni === undefined ? [] : ['--cni', options.cni]),

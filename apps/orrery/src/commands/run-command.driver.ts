@@ -2,9 +2,11 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { PROTOCOL_VERSION } from '@orrery/bus';
 import { HostVolumes } from '@orrery/kubelet';
 import {
   createLogger,
+  type Disk,
   FileDisk,
   type HelperProcesses,
   type Host,
@@ -36,6 +38,7 @@ import { keepPrivate } from '../data-folder/private-files.driver.ts';
 import { eventFeed } from '../events/event-feed.ts';
 import { checkNodeAddresses } from '../join/node-addresses.driver.ts';
 import { ClusterLauncher } from '../launcher/cluster-launcher.ts';
+import type { Predecessor } from '../launcher/predecessor.ts';
 import { Readiness } from '../launcher/readiness.ts';
 import { prepareMachineNetwork } from '../machine-network/machine-network.driver.ts';
 import { ProcessRecords } from '../process-records/process-records.driver.ts';
@@ -51,7 +54,7 @@ import { schedulerChoices } from './scheduler-choices.driver.ts';
 export type RunOptions = UpOptions & { readonly containers: 'runc' | 'simulated' };
 
 /** What the process of a cluster tells the one that has started it. */
-export type LauncherMessage = 'ready' | { readonly obstacles: readonly string[] };
+export type LauncherMessage = 'ready' | { readonly obstacles: readonly string[] } | { readonly upgraded: string };
 
 /** How often a cluster that is not ready says why. */
 const progressInterval: Milliseconds = 10_000;
@@ -62,14 +65,15 @@ const bufferPoolBytes = 64 * 1024;
 /**
  * Runs a cluster inside this process (and its children) until it is asked to stop: over the admin socket, or by SIGTERM or SIGINT. `helper`
  * starts the programs that real containers need, so that the services here need not wait for that. `adapt` changes settings that no option reaches.
+ * `takesOver`: another launcher runs the cluster, and is replaced once the options have proved good.
  */
 export async function runCluster(
   root: string,
-  options: RunOptions,
+  { takesOver = false, ...options }: RunOptions & { readonly takesOver?: boolean },
   helper?: HelperProcesses,
   adapt = (plans: ServicePlan[]) => plans,
 ): Promise<void> {
-  const { parts, disk, startedAt, wasLeft, exit } = await becomeLauncher(root, helper);
+  const { parts, disk, startedAt, wasLeft, exit } = await becomeLauncher(root, helper, takesOver);
   const { layout, host, childProcesses: processes } = parts;
   const nodes = nodeNames(options.nodes);
   const network = networkOf({ ...options, nodes }, layout);
@@ -84,12 +88,18 @@ export async function runCluster(
   if (wasLeft) await removeOtherNodes(layout, options);
   await disk.writeFile('cluster.json', Buffer.from(`${JSON.stringify(options)}\n`));
   if (options.containers === 'runc') await prepareMachineNetwork(processes, root, network);
+  const ha =
+    options.topology &&
+    (await (await import('./ha-parts.ts')).haParts(options, network, made.authority.certificate, host));
+  const predecessor = takesOver ? await replaceLauncher(disk, parts.records, options) : undefined;
   const launcher = new ClusterLauncher({
     ...parts,
     plans,
     bus: options.bus,
     brokerCertificates: made.broker,
     processes: options.processes,
+    ha,
+    predecessor,
   });
   certificates.start((renewed) => launcher.renewCertificates(adapt(planWith(renewed)), renewed.broker));
   const readiness = new Readiness(launcher, host, { nodes: completeNodes({ ...options, nodes }), startedAt });
@@ -114,8 +124,23 @@ export async function runCluster(
   await exit();
 }
 
-/** Takes over a data folder for this process. `wasLeft`: its last launcher ended without `orrery down`. */
-export async function becomeLauncher(root: string, helper: HelperProcesses | undefined) {
+/** Ends the launcher that runs. Services in its process end with it; others are the predecessor. Containers run on in either case. */
+async function replaceLauncher(
+  disk: Disk,
+  records: ProcessRecords,
+  { processes }: RunOptions,
+): Promise<Predecessor | undefined> {
+  const { takeOver } = await import('../upgrade/take-over.ts');
+  if (processes) return takeOver(disk, records, (upgraded) => tellParent({ upgraded }));
+  await records.earlierUnits();
+  await records.end('launcher', 'SIGTERM');
+  await records.endLeftovers();
+  await records.note('launcher', process.pid);
+  return undefined;
+}
+
+/** Takes a data folder for this process. `wasLeft`: its last launcher ended without `orrery down`. `isShared`: that launcher still runs. */
+export async function becomeLauncher(root: string, helper: HelperProcesses | undefined, isShared = false) {
   Buffer.poolSize = bufferPoolBytes;
   const layout = clusterLayout(root);
   const disk = new FileDisk(root);
@@ -131,10 +156,10 @@ export async function becomeLauncher(root: string, helper: HelperProcesses | und
   const startedAt = host.clock.now();
   const records = new ProcessRecords(disk);
   // `orrery down` removes this file.
-  const wasLeft = (await disk.readFile('run/processes.json')) !== undefined;
-  await records.endLeftovers();
+  const wasLeft = !isShared && (await disk.readFile('run/processes.json')) !== undefined;
+  if (!isShared) await records.endLeftovers();
   await keepPrivate(root);
-  await records.note('launcher', process.pid);
+  if (!isShared) await records.note('launcher', process.pid);
   const serviceCommand = (service: string) => [process.execPath, mainOf(service)] as const;
   const exit = async (): Promise<void> => {
     await records.note('launcher', undefined);
@@ -245,7 +270,7 @@ function tellParent(message: LauncherMessage): void {
   if (process.connected) process.send?.(message);
 }
 
-/** `/status`, `/ready`, `/shutdown`, `/events/QUERY`, `/backup/FILE`, `/stop/UNIT`, `/start/UNIT`, `/kill/UNIT`, `/step-down/UNIT`, `/log-level/UNIT/LEVEL`. */
+/** `/status`, `/protocol-version`, `/ready`, `/shutdown`, `/events/QUERY`, `/backup/FILE`, `/stop/UNIT`, `/start/UNIT`, `/kill/UNIT`, `/step-down/UNIT`, `/log-level/UNIT/LEVEL`. */
 async function answer(
   path: string,
   launcher: ClusterLauncher,
@@ -257,6 +282,8 @@ async function answer(
   switch (verb) {
     case 'status':
       return launcher.status();
+    case 'protocol-version':
+      return PROTOCOL_VERSION;
     case 'ready':
       return ready;
     case 'shutdown':
@@ -267,11 +294,11 @@ async function answer(
     case 'backup':
       return writeNewFile(unit ?? '', launcher.backup());
     case 'stop':
-      return launcher.unit(unit ?? '').stop();
+      return launcher.unitOrMachine(unit ?? '').stop();
     case 'start':
-      return launcher.unit(unit ?? '').start();
+      return launcher.unitOrMachine(unit ?? '').start();
     case 'kill':
-      return launcher.unit(unit ?? '').kill();
+      return launcher.unitOrMachine(unit ?? '').kill();
     case 'step-down':
       return launcher.order(unit ?? '', { $case: 'leaveLeadership', value: {} });
     case 'log-level':

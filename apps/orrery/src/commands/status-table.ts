@@ -18,6 +18,6 @@ export function statusTable(units: readonly UnitStatus[], paint: Paint): string 
 }
 
 function healthText({ state, healthy, message }: UnitStatus): string {
-  if (state !== 'running') return '-';
+  if (state !== 'running') return message || '-';
   return healthy ? 'healthy' : `unhealthy: ${message}`;
 }

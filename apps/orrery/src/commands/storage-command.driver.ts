@@ -25,13 +25,20 @@ export async function storageSnapshotStatus(file: string, skipHashCheck: boolean
   terminal.result({ hash, revision, totalKey, totalSize }, snapshotTable(status));
 }
 
-/** Makes the data folders of a new cluster's storage members, all or none. Throws `FolderNotEmptyError`. */
 export async function storageRestore(
   root: string,
   file: string,
   choices: RestoreChoices,
   terminal: Terminal,
 ): Promise<void> {
+  const { places, keys, leases, revision, authentication } = await restoreMembers(root, file, choices);
+  for (const place of places) terminal.note(`restored ${place.member} into ${place.folder}`);
+  terminal.result({ members: places, keys, leases, revision }, `${keys} keys, ${leases} leases, revision ${revision}`);
+  if (authentication) terminal.note('its users and roles were left out: storage has none');
+}
+
+/** Makes the data folders of a new cluster's storage members, all or none. Throws `FolderNotEmptyError`. */
+export async function restoreMembers(root: string, file: string, choices: RestoreChoices) {
   const { members, member, ...options } = choices;
   const backup = await openForReading(resolve(file));
   try {
@@ -45,13 +52,7 @@ export async function storageRestore(
         throw error;
       },
     );
-    for (const place of places) terminal.note(`restored ${place.member} into ${place.folder}`);
-    const { keys, leases, revision } = restored;
-    terminal.result(
-      { members: places, keys, leases, revision },
-      `${keys} keys, ${leases} leases, revision ${revision}`,
-    );
-    if (restored.authentication) terminal.note('its users and roles were left out: storage has none');
+    return { ...restored, places };
   } finally {
     await backup.close();
   }
@@ -76,7 +77,7 @@ async function placesIn(root: string, members: readonly string[]): Promise<{ mem
   return members.map((member) => ({ member, folder: clusterLayout(root).service(member) }));
 }
 
-async function statusOf(path: string, skipHashCheck: boolean): Promise<BackupStatus> {
+export async function statusOf(path: string, skipHashCheck: boolean): Promise<BackupStatus> {
   const file = await openForReading(path);
   try {
     return await backupStatus(file, { skipHashCheck });

@@ -15,7 +15,9 @@ export function optionsOf(values: UpValues, isNamed: boolean): UpOptions {
   const { ephemeral, processes, containers } = values;
   return upOptions({
     ...values,
-    bus: values.bus ?? (ephemeral && !processes && containers !== 'runc' ? 'memory' : undefined),
+    bus:
+      values.bus ??
+      (ephemeral && !processes && values.topology !== 'ha' && containers !== 'runc' ? 'memory' : undefined),
     port: values.port ?? (ephemeral || isNamed ? '0' : undefined),
   });
 }

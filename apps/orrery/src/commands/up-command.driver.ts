@@ -72,12 +72,23 @@ export async function checkVacant(cluster: Cluster, ephemeral: boolean): Promise
   }
 }
 
-function checkAgainstLastStart(root: string, { dualStack }: UpOptions): void {
+function checkAgainstLastStart(root: string, { dualStack, topology, storageReplicas }: UpOptions): void {
   const last = lastStart(root);
   if (last?.joined)
     throw new UsageError(
       `${root} holds a node of ${last.joined.server}: start it with orrery join, or choose another folder`,
     );
+  // Members that are not the ones on disk would wait for each other for ever.
+  if (
+    last &&
+    last.topology !== topology &&
+    last.storageReplicas !== storageReplicas &&
+    existsSync(join(root, 'services'))
+  ) {
+    throw new UsageError(
+      `the cluster in ${root} was made ${topology ? 'without' : 'with'} --topology ha: start it so, or move it with orrery backup and orrery restore`,
+    );
+  }
   // The pod ranges of a Node cannot be changed. A start that failed before its services has made no Node.
   if (last && last.dualStack !== dualStack && existsSync(join(root, 'services'))) {
     throw new UsageError(
@@ -137,7 +148,8 @@ function placeOf({ name, root, kubeconfig, logs }: Cluster): Omit<GreetingFacts,
   return { name, dataFolder: root, kubeconfig, logs, currentFolder, program, example };
 }
 
-function modeOf({ bus, processes }: UpOptions): string {
+function modeOf({ bus, processes, topology }: UpOptions): string {
+  if (topology) return 'the control plane as on three machines';
   if (bus === 'memory') return 'in one process, without a broker';
   return processes ? 'each service its own process' : 'all services in one process';
 }

@@ -18,7 +18,12 @@ async function restrict(folder: string, except: ReadonlySet<string>): Promise<vo
   for (const entry of await readdir(folder, { withFileTypes: true })) {
     const path = join(folder, entry.name);
     if (except.has(entry.name)) continue;
-    if (entry.isDirectory()) await restrict(path, new Set());
-    else if (entry.isFile()) await chmod(path, 0o600);
+    if (entry.isDirectory()) await restrict(path, new Set()).catch(unlessGone);
+    else if (entry.isFile()) await chmod(path, 0o600).catch(unlessGone);
   }
+}
+
+/** In an upgrade the services run meanwhile, and remove files. */
+function unlessGone(error: NodeJS.ErrnoException): void {
+  if (error.code !== 'ENOENT') throw error;
 }

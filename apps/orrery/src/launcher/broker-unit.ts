@@ -1,17 +1,17 @@
-import type { BrokerCertificates, NatsServer } from '@orrery/bus';
+import type { NatsServer } from '@orrery/bus';
 import type { Logger, Milliseconds, Timers } from '@orrery/runtime';
 import type { Unit, UnitStatus } from './unit.ts';
 
 const restartDelay: Milliseconds = 100;
 
-/** The NATS server; started again when it ends unasked. */
+/** A NATS server; started again when it ends unasked. */
 export class BrokerUnit implements Unit {
   readonly service = 'nats';
-  readonly instance = 'nats';
   private wanted = false;
 
   constructor(
-    private readonly server: NatsServer,
+    readonly instance: string,
+    readonly server: NatsServer,
     private readonly timers: Timers,
     private readonly logger: Logger,
     private readonly onProcess: (processId: number | undefined) => Promise<void>,
@@ -38,11 +38,6 @@ export class BrokerUnit implements Unit {
   async ended(): Promise<void> {
     await this.onProcess(undefined);
     if (this.wanted) this.timers.after(restartDelay, () => this.restart());
-  }
-
-  /** Throws where the server does not take them. */
-  async renewCertificates(certificates: BrokerCertificates): Promise<void> {
-    await this.server.renewCertificates(certificates);
   }
 
   async status(): Promise<UnitStatus> {

@@ -5,7 +5,6 @@ import {
   busUserName,
   MemoryBroker,
   NatsBus,
-  NatsServer,
   NearFirstBus,
   ProcessBroker,
   RemoteError,
@@ -17,17 +16,20 @@ import { FileDisk, type Host, type Logger, type Processes, systemHost } from '@o
 import { ORRERY_VERSION, type ServiceFile, Startup } from '@orrery/service';
 import type { ClusterLayout } from '../cluster-plan/cluster-layout.ts';
 import type { ServicePlan } from '../cluster-plan/cluster-plan.ts';
+import { machineOf } from '../cluster-plan/ha-topology.ts';
 import { BusTap, busObserver } from '../events/bus-tap.ts';
 import type { ProcessRecords } from '../process-records/process-records.driver.ts';
 import { services } from '../services.ts';
-import { BrokerUnit } from './broker-unit.ts';
 import { busServices } from './bus-services.ts';
 import { InProcessUnit } from './in-process-unit.ts';
 import { lastErrorIn } from './last-error.ts';
-import { privately } from './private-processes.ts';
+import { MachineUnit } from './machine-unit.ts';
+import { NatsBroker } from './nats-broker.ts';
+import type { Predecessor } from './predecessor.ts';
 import { ProcessUnit } from './process-unit.ts';
 import { InProcessLinks, launchInProcess } from './service-catalog.ts';
 import { askStatus, awaitStatus } from './service-status.ts';
+import { SuccessorUnit } from './successor-unit.ts';
 import type { Unit, UnitStatus } from './unit.ts';
 
 /** First token of all subjects: several clusters could share one broker. */
@@ -50,6 +52,10 @@ export interface LauncherParts {
   readonly processId: number;
   /** Program and first arguments that run a service as its own process; the configuration file follows. */
   readonly serviceCommand: (service: ServicePlan['service']) => readonly [string, ...string[]];
+  /** With `--topology ha`: a port for the routes of each NATS server, and what stands before the API servers. */
+  readonly ha?: { readonly routePorts: readonly number[]; readonly loadBalancer: Unit } | undefined;
+  /** In an upgrade: its processes are replaced one by one, in the order of the plan. */
+  readonly predecessor?: Predecessor | undefined;
 }
 
 /** Runs the parts of one cluster: the broker first, then the services in the order of the plan, nodes' services side by side. */
@@ -63,7 +69,7 @@ export class ClusterLauncher {
   private connect: (role: ServicePlan['role']) => Promise<Bus> = async () => {
     throw new Error('the broker has not been started');
   };
-  private brokerUnit: BrokerUnit | undefined;
+  private broker: NatsBroker | undefined;
   private ownBus: Bus | undefined;
   /** What each unit has been given, by its name. */
   private readonly plans: Map<string, ServicePlan>;
@@ -87,19 +93,28 @@ export class ClusterLauncher {
 
   private async startAll(): Promise<void> {
     const { startup } = this;
+    const { ha, predecessor } = this.parts;
+    await startup.run({ stop: () => predecessor?.endAll() });
+    if (ha) this.units.push(ha.loadBalancer);
+    if (ha) await startup.run(ha.loadBalancer);
     await this.startBroker();
     this.ownBus = await startup.open(
       async () => this.tap.tapped(await this.connect('orrery'), 'orrery'),
       (bus) => bus.close(),
     );
     const links = new InProcessLinks();
-    for (const plan of this.parts.plans) this.units.push(await this.unitOf(plan, links));
-    for (const group of this.startGroups()) {
+    const services: Unit[] = [];
+    for (const plan of this.parts.plans) services.push(await this.unitOf(plan, links));
+    this.units.push(...services);
+    for (const group of predecessor ? services.map((unit) => [unit]) : startGroups(services)) {
       await startup.run({
         start: async () => void (await Promise.all(group.map((unit) => unit.start()))),
         stop: async () => void (await Promise.all(group.map((unit) => unit.stop()))),
       });
     }
+    if (predecessor === undefined) return;
+    await predecessor.endAll();
+    await this.broker?.forgetPredecessor();
   }
 
   /** Stops everything in the reverse order of its start. */
@@ -142,7 +157,7 @@ export class ClusterLauncher {
    */
   async renewCertificates(plans: readonly ServicePlan[], broker?: BrokerCertificates): Promise<void> {
     const failures: unknown[] = [];
-    if (broker) await this.brokerUnit?.renewCertificates(broker).catch((error: unknown) => failures.push(error));
+    if (broker) await this.broker?.renewCertificates(broker).catch((error: unknown) => failures.push(error));
     for (const plan of plans) {
       if (isDeepStrictEqual(plan.settings, this.plans.get(plan.unit)?.settings)) continue;
       await this.renewCertificatesOf(plan).catch((error: unknown) => failures.push(error));
@@ -187,12 +202,12 @@ export class ClusterLauncher {
     return unit;
   }
 
-  /** Storage, then the API server, then all others at once. */
-  private startGroups(): Unit[][] {
-    const services = this.units.filter((unit) => !(unit instanceof BrokerUnit));
-    const named = (name: string): Unit[] => services.filter((unit) => unit.service === name);
-    const others = services.filter((unit) => unit.service !== 'storage' && unit.service !== 'apiserver');
-    return [named('storage'), named('apiserver'), others].filter((group) => group.length > 0);
+  /** A unit, or with `--topology ha` a machine with all that it carries: `machine-2`. Throws as `unit` does. */
+  unitOrMachine(name: string): Pick<Unit, 'start' | 'stop' | 'kill'> {
+    const carried = this.units.filter(
+      (unit) => this.parts.ha && machineOf(unit) === Number(/^machine-(\d)$/.exec(name)?.[1]),
+    );
+    return carried.length > 0 && this.isStarted ? new MachineUnit(carried) : this.unit(name);
   }
 
   private async startBroker(): Promise<void> {
@@ -207,43 +222,34 @@ export class ClusterLauncher {
   }
 
   private async startNats(): Promise<void> {
-    const { layout, host, childProcesses, plans, records, brokerCertificates: certificates } = this.parts;
+    const {
+      layout,
+      host,
+      childProcesses,
+      plans,
+      records,
+      brokerCertificates: certificates,
+      ha,
+      predecessor,
+    } = this.parts;
     const { timers, clock, ids, random, logger } = host;
     const ofNodes = plans.filter((plan) => (plan.definition ?? services[plan.service]).perNode);
     const nodes = [...new Set(ofNodes.map((plan) => plan.instance))];
-    const users = serviceUsers({
-      cluster: clusterName,
-      nodes,
-      password: () => Buffer.from(ids.bytes(24)).toString('base64url'),
-      registryWriter: plans.some(({ service }) => service === 'storage') ? 'storage' : 'apiserver',
-      services: [...busServices(plans), busObserver],
-    });
-    const server = new NatsServer({
-      folder: layout.broker,
-      disk: new FileDisk(layout.broker),
-      port: 0,
-      users,
-      certificates,
-      processes: privately(childProcesses),
-      timers,
-      logger,
-      onEnded: () => void broker.ended(),
-    });
-    const broker = new BrokerUnit(server, timers, logger, (processId) => records.note('nats', processId));
-    this.brokerUnit = broker;
-    this.units.push(broker);
+    const users = (password: (user: string) => string) =>
+      serviceUsers({
+        cluster: clusterName,
+        nodes,
+        password,
+        registryWriter: plans.some(({ service }) => service === 'storage') ? 'storage' : 'apiserver',
+        services: [...busServices(plans), busObserver],
+      });
+    const servers = { folder: layout.broker, routePorts: ha?.routePorts, certificates, users, predecessor };
+    const broker = new NatsBroker({ ...servers, host, childProcesses, records });
+    this.broker = broker;
+    this.units.push(...broker.units);
     await this.startup.run(broker);
-    this.credentials = (role) => {
-      const name = busUserName(role);
-      return {
-        servers: [server.address],
-        user: name,
-        password: users.find((user) => user.name === name)?.password ?? '',
-        tls: server.clientTls,
-      };
-    };
     const connect = (role: ServicePlan['role']): Promise<Bus> =>
-      NatsBus.connect({ ...this.credentials(role), timers, clock, ids, random, logger });
+      NatsBus.connect({ ...broker.credentials(role), timers, clock, ids, random, logger });
     if (this.parts.processes) {
       this.connect = connect;
       return;
@@ -252,12 +258,15 @@ export class ClusterLauncher {
     this.connect = async (role) => new NearFirstBus(near, await connect(role), busUserName(role));
   }
 
-  private credentials: (role: ServicePlan['role']) => NonNullable<ServiceFile<unknown>['bus']> = () => {
-    throw new Error('the in-memory bus has no credentials');
-  };
-
   private async unitOf(plan: ServicePlan, links: InProcessLinks): Promise<Unit> {
-    return this.parts.processes ? this.processUnit(plan) : this.inProcessUnit(plan, links);
+    const { processes, predecessor, host } = this.parts;
+    if (!processes) return this.inProcessUnit(plan, links);
+    const unit = this.processUnit(plan);
+    const prepare = () => this.writeServiceFile(plan);
+    const health = () => askStatus(this.bus, this.subjects.status(plan.service, plan.instance));
+    if (predecessor) return new SuccessorUnit({ unit, predecessor, timers: host.timers, prepare, health });
+    await prepare();
+    return unit;
   }
 
   private inProcessUnit(plan: ServicePlan, links: InProcessLinks): Unit {
@@ -281,9 +290,8 @@ export class ClusterLauncher {
     });
   }
 
-  private async processUnit(plan: ServicePlan): Promise<Unit> {
+  private processUnit(plan: ServicePlan): Unit {
     const { host, layout, childProcesses, records, serviceCommand } = this.parts;
-    await this.writeServiceFile(plan);
     const subject = this.subjects.status(plan.service, plan.instance);
     return new ProcessUnit({
       service: plan.service,
@@ -309,12 +317,19 @@ export class ClusterLauncher {
     const file: ServiceFile<unknown> = {
       cluster: clusterName,
       instance: plan.instance,
-      bus: this.credentials(plan.role),
+      bus: this.broker?.credentials(plan.role, this.parts.ha && machineOf(plan)),
       folder: layout.service(plan.unit),
       settings: plan.settings,
     };
     await new FileDisk(layout.root).writeFile(`run/${plan.unit}.json`, Buffer.from(JSON.stringify(file)));
   }
+}
+
+/** Storage, then the API server, then all others at once. */
+function startGroups(services: readonly Unit[]): Unit[][] {
+  const named = (name: string): Unit[] => services.filter((unit) => unit.service === name);
+  const others = services.filter((unit) => unit.service !== 'storage' && unit.service !== 'apiserver');
+  return [named('storage'), named('apiserver'), others].filter((group) => group.length > 0);
 }
 
 /** There is no such part in the cluster. */

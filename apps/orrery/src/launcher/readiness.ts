@@ -32,7 +32,7 @@ export class Readiness {
     const units = await this.launcher.status();
     const unhealthy = units.filter(({ healthy }) => !healthy);
     // The others wait for these.
-    const running = unhealthy.filter(({ state }) => state === 'running');
+    const running = unhealthy.filter(({ state }) => state !== 'stopped');
     if (unhealthy.length > 0) return (running.length > 0 ? running : unhealthy).map(obstacleOf);
     return this.unreadyNodes.map((node) => `${node}: the node is not Ready`);
   }

@@ -30,7 +30,10 @@ export interface Unit {
 /** The unit has no process of its own that could be killed. */
 export class CannotKillError extends Error {
   override readonly name = 'CannotKillError';
-  constructor(readonly instance: string) {
-    super(`${instance} runs inside the launcher's process; start the cluster with --processes to kill single services`);
+  constructor(
+    readonly instance: string,
+    remedy = 'start the cluster with --processes to kill single services',
+  ) {
+    super(`${instance} runs inside the launcher's process; ${remedy}`);
   }
 }

@@ -114,6 +114,15 @@ function userBlock({ name, password, publish, subscribe }: BusUser): string {
   ].join('\n');
 }
 
+/** The users in a file that `natsServerConfiguration` of this or an earlier release has made. */
+export function usersInConfiguration(text: string): BusUser[] {
+  const block = /^ +user: (".*"), password: (".*")\n.*\n +publish \{ allow: (.*) \}\n +subscribe \{ allow: (.*) \}$/gm;
+  return [...text.matchAll(block)].map(([, ...fields]) => {
+    const [name, password, publish, subscribe] = fields.map((field) => JSON.parse(field));
+    return { name, password, publish, subscribe };
+  });
+}
+
 function list(subjects: readonly string[]): string {
   return `[${subjects.map(quoted).join(', ')}]`;
 }

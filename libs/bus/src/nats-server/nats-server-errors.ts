@@ -29,10 +29,10 @@ export class BrokerStartError extends Error {
   }
 }
 
-/** The broker goes on with the certificates that it has. */
+/** The broker goes on with the certificates and users that it has. */
 export class BrokerReloadError extends Error {
   override readonly name = 'BrokerReloadError';
   constructor(reason: string) {
-    super(`nats-server does not take its new certificates: ${reason}`);
+    super(`nats-server does not take its new certificates or users: ${reason}`);
   }
 }

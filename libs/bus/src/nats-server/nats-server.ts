@@ -47,14 +47,18 @@ export interface NatsServerOptions {
 export class NatsServer {
   private child: ChildProcess | undefined;
   private portInUse: number;
+  /** As the running server has read it: a reload takes no other. */
+  private portAtStart = 0;
   private readonly lastLines: string[] = [];
   private certificates: BrokerCertificates | undefined;
+  private users: readonly BusUser[];
   /** Called with the outcome of a reload, which is a problem or none. */
   private reloaded: ((problem?: string) => void) | undefined;
 
   constructor(private readonly options: NatsServerOptions) {
     this.portInUse = options.port;
     this.certificates = options.certificates;
+    this.users = options.users;
   }
 
   /** The port, known after the first start. */
@@ -79,7 +83,8 @@ export class NatsServer {
   /** Resolves when clients can connect. Throws `NatsServerMissingError`, `PortTakenError` or `BrokerStartError`. */
   async start(): Promise<void> {
     if (this.child) return;
-    await this.writeConfiguration();
+    this.portAtStart = this.portInUse;
+    await this.writeConfiguration(this.portAtStart);
     await new Promise<void>((resolve, reject) => {
       const timer = this.options.timers.after(START_TIMEOUT_MS, () => {
         this.child?.kill('SIGKILL');
@@ -121,6 +126,15 @@ export class NatsServer {
     }
   }
 
+  /** Has the server let in these users with these rights, and no others; their connections stay. Throws `BrokerReloadError`. */
+  async replaceUsers(users: readonly BusUser[]): Promise<void> {
+    this.users = users;
+    const { child } = this;
+    if (!child) return;
+    await this.writeConfiguration(this.portAtStart);
+    await this.reload(child);
+  }
+
   private async reload(child: ChildProcess): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     this.reloaded = (problem) => (problem === undefined ? resolve() : reject(new BrokerReloadError(problem)));
@@ -135,12 +149,12 @@ export class NatsServer {
     }
   }
 
-  private async writeConfiguration(): Promise<void> {
-    const { disk, folder, host, users, maxPayloadBytes, member } = this.options;
+  private async writeConfiguration(port: number): Promise<void> {
+    const { disk, folder, host, maxPayloadBytes, member } = this.options;
     const storeFolder = `${folder}/jetstream`;
     if (this.certificates) await writeCertificates(disk, this.certificates);
     const tls = this.certificates && serverTls(folder);
-    const port = this.portInUse;
+    const { users } = this;
     const text = natsServerConfiguration({ port, host, storeFolder, users, tls, maxPayloadBytes, member });
     await disk.writeFile('nats-server.conf', Buffer.from(text));
   }

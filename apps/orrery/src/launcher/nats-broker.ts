@@ -1,0 +1,114 @@
+import { join } from 'node:path';
+import {
+  type BrokerCertificates,
+  type BrokerMember,
+  type BusRole,
+  type BusUser,
+  busUserName,
+  mergedRights,
+  NatsServer,
+} from '@orrery/bus';
+import { FileDisk, type Host, type Processes } from '@orrery/runtime';
+import type { ServiceFile } from '@orrery/service';
+import type { ProcessRecords } from '../process-records/process-records.driver.ts';
+import { BrokerUnit } from './broker-unit.ts';
+import type { Predecessor } from './predecessor.ts';
+import { privately } from './private-processes.ts';
+
+export interface NatsBrokerParts {
+  readonly folder: string;
+  /** Makes the cluster's users, with these passwords. */
+  readonly users: (password: (user: string) => string) => BusUser[];
+  readonly certificates: BrokerCertificates | undefined;
+  /** One for each of several servers. Left out: there is one server. */
+  readonly routePorts: readonly number[] | undefined;
+  readonly predecessor: Predecessor | undefined;
+  readonly host: Host;
+  readonly childProcesses: Processes;
+  readonly records: ProcessRecords;
+}
+
+/** The NATS servers of a cluster, and how each service reaches them. */
+export class NatsBroker {
+  readonly units: readonly BrokerUnit[];
+  private readonly users: readonly BusUser[];
+
+  constructor(private readonly parts: NatsBrokerParts) {
+    const formerUsers = parts.predecessor?.users ?? [];
+    this.users = parts.users((user) => formerUsers.find(({ name }) => name === user)?.password ?? this.newPassword());
+    const users = withRightsOf(formerUsers, this.users);
+    this.units = this.members().map((member, index) => this.unitOf(member, index, users));
+  }
+
+  async start(): Promise<void> {
+    const { predecessor } = this.parts;
+    await Promise.all(this.units.map((unit) => unit.start()));
+    const server = this.units[0]?.server;
+    if (server?.clientTls) await predecessor?.bridgeTo({ port: server.port, tls: server.clientTls });
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(this.units.map((unit) => unit.stop()));
+  }
+
+  /** Takes away the rights that only the services of the earlier version needed. */
+  async forgetPredecessor(): Promise<void> {
+    for (const { server } of this.units) await server.replaceUsers(this.users);
+  }
+
+  /** Throws where a server does not take them. */
+  async renewCertificates(certificates: BrokerCertificates): Promise<void> {
+    for (const { server } of this.units) await server.renewCertificates(certificates);
+  }
+
+  /** A service on a machine, counted from 1, tries that machine's server first: the death of another machine then leaves its connection alone. */
+  credentials(role: BusRole, machine = 1): NonNullable<ServiceFile<unknown>['bus']> {
+    const user = busUserName(role);
+    const servers = [...this.units.slice(machine - 1), ...this.units.slice(0, machine - 1)].map((unit) => unit.server);
+    return {
+      servers: servers.map(({ address }) => address),
+      user,
+      password: this.users.find(({ name }) => name === user)?.password ?? '',
+      tls: servers[0]?.clientTls,
+    };
+  }
+
+  private members(): (BrokerMember | undefined)[] {
+    const { routePorts } = this.parts;
+    if (routePorts === undefined) return [undefined];
+    const shared = { routes: routePorts.map((port) => `127.0.0.1:${port}`), password: this.newPassword() };
+    return routePorts.map((routePort, index) => ({ name: `nats-${index + 1}`, routePort, ...shared }));
+  }
+
+  private unitOf(member: BrokerMember | undefined, index: number, users: readonly BusUser[]): BrokerUnit {
+    const { certificates, predecessor, host, childProcesses, records } = this.parts;
+    const { timers, logger } = host;
+    const name = member?.name ?? 'nats';
+    const folder = join(this.parts.folder, member?.name ?? '');
+    const server = new NatsServer({
+      folder,
+      disk: new FileDisk(folder),
+      port: predecessor?.brokerPorts[index] ?? 0,
+      users,
+      certificates,
+      member,
+      processes: privately(childProcesses),
+      timers,
+      logger,
+      onEnded: () => void unit.ended(),
+    });
+    const unit = new BrokerUnit(name, server, timers, logger, (processId) => records.note(name, processId));
+    return unit;
+  }
+
+  private newPassword(): string {
+    return Buffer.from(this.parts.host.ids.bytes(24)).toString('base64url');
+  }
+}
+
+/** Users that may do what either version of their service does. */
+function withRightsOf(former: readonly BusUser[], users: readonly BusUser[]): BusUser[] {
+  const merged = new Map(former.map((user) => [user.name, user]));
+  for (const user of users) merged.set(user.name, { ...user, ...mergedRights(user, merged.get(user.name) ?? user) });
+  return [...merged.values()];
+}

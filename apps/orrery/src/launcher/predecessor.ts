@@ -1,0 +1,19 @@
+import type { BusUser, NatsTls } from '@orrery/bus';
+
+/** The cluster of an earlier launcher, whose processes run on until an upgrade has replaced each of them. */
+export interface Predecessor {
+  /** Where its services reach the NATS servers by TLS; empty where none does. */
+  readonly brokerPorts: readonly number[];
+  /** The passwords and rights of its services on the bus. */
+  readonly users: readonly BusUser[];
+  /** The process of a unit; `undefined` where it has none any more. */
+  processOf(unit: string): number | undefined;
+  /** Ends the process of a unit in good order. */
+  end(unit: string): Promise<void>;
+  /** Lets services that know no TLS reach the broker, until `endAll`. */
+  bridgeTo(broker: { readonly port: number; readonly tls: NatsTls }): Promise<void>;
+  /** Ends all that is left. */
+  endAll(): Promise<void>;
+  /** Told of each unit that is healthy in the new version. */
+  onReplaced(unit: string): void;
+}
