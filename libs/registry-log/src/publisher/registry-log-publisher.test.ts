@@ -92,6 +92,17 @@ function expectUpToDate(followers: readonly ModelFollower[], lists?: readonly nu
 }
 
 describe('the registry log', () => {
+  it('is no trouble to a publisher that has lost the lead while it could not write', async () => {
+    world = new World();
+    let isLeading = true;
+    const publisher = world.publisher({ leads: () => isLeading, openLog: () => Promise.reject(new Error('away')) });
+    await world.writePods(1);
+    expect(publisher.failing?.message).toBe('away');
+    isLeading = false;
+    await world.time.advance('1s');
+    expect(publisher.failing).toBeUndefined();
+  });
+
   it('has one entry for each revision, also for one that changed no object', async () => {
     world = new World();
     world.publisher();

@@ -70,9 +70,9 @@ export class RegistryLogPublisher {
   get published(): number {
     return this.#published;
   }
-  /** Why nothing can be published at the moment. */
+  /** Why nothing can be published at the moment. A publisher that has lost the lead has nothing to publish, and so no trouble. */
   get failing(): Error | undefined {
-    return this.#failing;
+    return this.parts.leads() ? this.#failing : undefined;
   }
 
   /** From now on the log is looked at from time to time also when nothing is to be published. */
