@@ -1,7 +1,20 @@
 import { describe, expect, it } from '@jest/globals';
-import { natsServerConfiguration } from './nats-server-configuration.ts';
+import { natsServerConfiguration, usersInConfiguration } from './nats-server-configuration.ts';
 
 describe('natsServerConfiguration', () => {
+  it('gives its users back whatever their names hold, and not the user of routes', () => {
+    const users = ['plain', 'a", password: "b', 'two\nlines } \\', 'ü$HOME'].map((text) => ({
+      name: text,
+      password: text,
+      publish: [text, 'c.>'],
+      subscribe: [],
+    }));
+    const member = { name: 'nats-1', routePort: 6222, routes: ['nats-2:6222'], password: 'secret' };
+    expect(usersInConfiguration(natsServerConfiguration({ port: 0, storeFolder: '/data', users, member }))).toEqual(
+      users,
+    );
+  });
+
   it('names listener, limits, store and each user with its subjects', () => {
     const text = natsServerConfiguration({
       port: 4222,
