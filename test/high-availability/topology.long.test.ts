@@ -83,22 +83,11 @@ describe('orrery up --topology ha', () => {
     150_000,
   );
 
-  it('is upgraded under load, and loses no write', async () => {
-    const before = await processesOf(2);
-    const written = await cluster.whileWriting('upgraded', async (writers) => {
-      await cluster.moreWritten(writers, 20);
-      await cluster.orrery('upgrade');
-      await cluster.moreWritten(writers, 20);
-    });
-    expect((await processesOf(2)).filter((id) => id === 0 || before.includes(id))).toEqual([]);
-    await cluster.runsNewDeployment('after-upgrade');
-    expect(await lossesOf(cluster.api, written)).toEqual(noLosses);
-  }, 180_000);
-
   // How often a client tries depends on the release of NATS here: see docs/high-availability.md.
   it('goes on writing when a machine falls silent without closing a connection', async () => {
     const processes = await processesOf(1);
-    expect(processes).toHaveLength(5);
+    // A signal to process 0 would reach the test itself.
+    expect(processes.filter((id) => id > 0)).toHaveLength(5);
     const writes = await writing('silent', async (more) => {
       await more();
       try {
@@ -112,4 +101,16 @@ describe('orrery up --topology ha', () => {
     await cluster.allHealthy();
     expect(await lossesOf(cluster.api, [...writes.keys()])).toEqual(noLosses);
   }, 150_000);
+
+  it('is upgraded under load, and loses no write', async () => {
+    const before = await processesOf(2);
+    const written = await cluster.whileWriting('upgraded', async (writers) => {
+      await cluster.moreWritten(writers, 20);
+      await cluster.orrery('upgrade');
+      await cluster.moreWritten(writers, 20);
+    });
+    expect((await processesOf(2)).filter((id) => id === 0 || before.includes(id))).toEqual([]);
+    await cluster.runsNewDeployment('after-upgrade');
+    expect(await lossesOf(cluster.api, written)).toEqual(noLosses);
+  }, 180_000);
 });
