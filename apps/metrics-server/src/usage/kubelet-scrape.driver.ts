@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { get } from 'node:https';
+import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import type { Node } from '@orrery/api/objects';
 import type { Milliseconds } from '@orrery/runtime';
 import type { MetricsServerConfig } from '../metrics-server-config.ts';
@@ -9,13 +10,16 @@ const lengthMax = 4 * 1024 * 1024;
 
 /** The text of the node's `/metrics/resource`. */
 export async function scrapeKubelet(
-  { status }: Node,
+  { metadata, status }: Node,
   { keyPair, kubeletAuthority }: MetricsServerConfig,
 ): Promise<string> {
   const host = status.addresses?.find(({ type }) => type === 'InternalIP')?.address;
   const port = status.daemonEndpoints?.kubeletEndpoint?.Port;
   if (!host || !port) throw new Error('the node names no internal address and port of a kubelet');
-  const tls = { cert: keyPair.certificate, key: keyPair.key, ca: kubeletAuthority };
+  // As for the API server, the node's name is proof enough: a node that is a pod gets another address at each start.
+  const identify = (name: string, peer: PeerCertificate) =>
+    peer.subject?.CN === `system:node:${metadata.name}` ? undefined : checkServerIdentity(name, peer);
+  const tls = { cert: keyPair.certificate, key: keyPair.key, ca: kubeletAuthority, checkServerIdentity: identify };
   const options = { host, port, path: '/metrics/resource', agent: false, signal: AbortSignal.timeout(timeout), ...tls };
   const response = await new Promise<IncomingMessage>((resolve, reject) => get(options, resolve).on('error', reject));
   let text = '';
