@@ -22,6 +22,8 @@ export interface PodNetworkConfig {
   readonly ipv6?: { readonly clusterCidr: string; readonly serviceCidr: string };
   /** Other nodes may lie behind routers: their pods are reached through VXLAN, for which the pods' MTU leaves room. */
   readonly tunnels?: boolean;
+  /** With `tunnels`: also to nodes of the same subnet, because the network between them drops packets with pods' addresses. */
+  readonly alwaysTunnels?: boolean;
   /** The cluster's own name server, where it runs on another machine. Policies never close the way to it. */
   readonly nameServer?: { readonly address: string; readonly serviceIp: string };
   /** Path of a kubeconfig, with which the API is followed over HTTPS. Default: over the bus. */

@@ -123,7 +123,7 @@ export class PodNetworkAgent {
   }
 
   private async connect(podCidrs: readonly string[], addresses: readonly string[]): Promise<Connection> {
-    const { mode, bridge, cniConfig, addressesFolder, tunnels } = this.config;
+    const { mode, bridge, cniConfig, addressesFolder, tunnels, alwaysTunnels } = this.config;
     const [address = ''] = addresses;
     const uplink = await this.parts.machineNetwork.uplink?.(tunnels ? address : undefined);
     if (tunnels && !uplink) throw new NodeNetworkError("finding the node's link", `none has the address ${address}`);
@@ -133,7 +133,8 @@ export class PodNetworkAgent {
     if (mode === 'bridge')
       await cniConfig.writeFile(cniFile, Buffer.from(cniConfiguration({ bridge, podCidrs, mtu, addressesFolder })));
     this.parts.host.logger.info('pod network is ready', { podCidr: podCidrs.join(), bridge, mtu });
-    return { address, podCidrs, mtu, subnets: tunnels ? uplink?.subnets : undefined };
+    const subnets = alwaysTunnels ? [] : uplink?.subnets;
+    return { address, podCidrs, mtu, subnets: tunnels ? subnets : undefined };
   }
 
   private async connectRange(podCidr: string, addresses: readonly string[]): Promise<void> {
