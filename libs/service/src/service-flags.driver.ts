@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { hostname, tmpdir } from 'node:os';
 import { parseArgs } from 'node:util';
-import type { ServiceFile } from './service-process.ts';
+import type { ServiceFile } from './service-file.ts';
 
 /** What every service has that works on another cluster. */
 export interface OutsideSettings {
@@ -11,15 +11,16 @@ export interface OutsideSettings {
 
 /**
  * Reads this process's arguments as upstream's flags: `--kubeconfig`, `--leader-elect`, and `own`, each with a word for its value.
- * `undefined` where the argument is a configuration file. Wrong flags, and what `settingsOf` throws, end the process with status 2.
+ * `undefined` where the arguments are a configuration file or only `--set`. Wrong flags, and what `settingsOf` throws, end the process with status 2.
  */
 export function serviceFileOfFlags<Flag extends string, Settings>(
   own: Readonly<Record<Flag, string>>,
   settingsOf: (common: OutsideSettings, flags: Partial<Record<Flag, string>>) => Settings,
 ): ServiceFile<Settings> | undefined {
   const args = process.argv.slice(2).map((word) => (word === '--leader-elect' ? `${word}=true` : word));
+  if (!args.some((word) => word.startsWith('-') && !/^--set(=|$)/.test(word))) return undefined;
   if (!args[0]?.startsWith('-')) return undefined;
-  const flags = Object.entries({ kubeconfig: 'FILE', 'leader-elect': 'true|false', ...own });
+  const flags = Object.entries({ kubeconfig: 'FILE', 'leader-elect': 'true|false', ...own, set: 'FIELD=VALUE' });
   const usage = `flags:\n${flags.map(([name, value]) => `  --${name}=${value}\n`).join('')}`;
   if (args.includes('--help') || args.includes('-h')) {
     process.stdout.write(usage);
@@ -27,7 +28,9 @@ export function serviceFileOfFlags<Flag extends string, Settings>(
   }
   try {
     const options = Object.fromEntries(flags.map(([name]) => [name, { type: 'string' as const }]));
-    const { kubeconfig, 'leader-elect': elect = 'true', ...others } = parseArgs({ args, options }).values;
+    // `runService` reads `--set`.
+    const rest = args.filter((word, index) => !/^--set(=|$)/.test(word) && args[index - 1] !== '--set');
+    const { kubeconfig, 'leader-elect': elect = 'true', ...others } = parseArgs({ args: rest, options }).values;
     if (kubeconfig === undefined) throw new Error('--kubeconfig is missing');
     if (elect !== 'true' && elect !== 'false') throw new Error(`--leader-elect is true or false, not "${elect}"`);
     const settings = settingsOf({ kubeconfig, leaderElect: elect === 'true' }, others as Partial<Record<Flag, string>>);

@@ -1,26 +1,13 @@
 import { flushCompileCache } from 'node:module';
-import { MemoryBroker, NatsBus, type NatsBusOptions, Subjects } from '@orrery/bus';
-import { createLogger, FileDisk, type Host, systemHost } from '@orrery/runtime';
-import { withHostFacts } from './host-facts.driver.ts';
+import { MemoryBroker, NatsBus, Subjects } from '@orrery/bus';
+import { createLogger, type Host, systemHost } from '@orrery/runtime';
 import { type RunningService, startService } from './running-service.ts';
 import type { Service, Startable } from './service.ts';
+import { serviceFileOfProcess } from './service-file.driver.ts';
+import type { ServiceFile } from './service-file.ts';
 import { ORRERY_VERSION } from './version.ts';
 
-/** The configuration file of a service that runs as a process of its own. Values may be `$(HOSTNAME)` and `$(ADDRESS)`. */
-export interface ServiceFile<Settings> {
-  /** First token of all subjects. */
-  readonly cluster: string;
-  readonly instance: string;
-  /** Left out: a bus inside the process, for a service that works on another cluster's API and is asked by nobody. */
-  readonly bus?: Pick<NatsBusOptions, 'servers' | 'user' | 'password' | 'tls'>;
-  /** The service's own folder, absolute. */
-  readonly folder: string;
-  readonly logLevel?: 'debug' | 'info' | 'warn' | 'error';
-  /** Serves `/livez` and `/readyz` over HTTP on all addresses. Left out: no port. */
-  readonly probePort?: number;
-  /** The service's own part, as plain data. */
-  readonly settings: Settings;
-}
+export type { ServiceFile } from './service-file.ts';
 
 /** A service as it stands in a configuration file: `configure` turns plain data into the live objects that the service takes. */
 export interface ServiceProcess<Settings, Config> {
@@ -29,14 +16,14 @@ export interface ServiceProcess<Settings, Config> {
 }
 
 /**
- * Runs a service as this process, until SIGTERM or SIGINT. The one argument is the path of a `ServiceFile` as JSON, unless `given` is one. Exits with 0
+ * Runs a service as this process, until SIGTERM or SIGINT. Its `ServiceFile` is `given`, or read as docs/settings.md says. Exits with 0
  * after a clean stop, 1 when the service could not start or broke an invariant, 2 when the configuration cannot be read.
  */
 export async function runService<Settings, Config>(
   definition: Service<Config, Settings> | ServiceProcess<Settings, Config>,
   given?: ServiceFile<Settings>,
 ): Promise<void> {
-  const file = given ?? (await readServiceFile<Settings>(process.argv[2]));
+  const file = serviceFileOfProcess(given);
   const logger = createLogger({ level: file.logLevel ?? 'info' });
   const host = systemHost({ dataFolder: file.folder, logger });
   process.on('uncaughtException', (error) => {
@@ -47,6 +34,8 @@ export async function runService<Settings, Config>(
   let running: RunningService | undefined;
   if (file.probePort !== undefined)
     (await import('./health/probe-port.driver.ts')).serveProbes(file.probePort, () => running?.status());
+  if (file.metricsPort !== undefined)
+    (await import('./metrics/metrics-port.driver.ts')).serveMetrics(file.metricsPort, () => running?.metrics());
 
   const { timers, clock, ids, random } = host;
   const bus = file.bus
@@ -79,25 +68,4 @@ export async function configured<Settings, Config>(
   host: Host,
 ): Promise<Config> {
   return configure ? configure(settings, host) : (settings as unknown as Config);
-}
-
-async function readServiceFile<Settings>(path: string | undefined): Promise<ServiceFile<Settings>> {
-  if (path === undefined) return refuse('usage: main.js <configuration file>');
-  const content = await new FileDisk('').readFile(path);
-  if (!content) return refuse(`there is no configuration file ${path}`);
-  let file: ServiceFile<Settings>;
-  try {
-    file = JSON.parse(Buffer.from(content).toString('utf8'), withHostFacts) as ServiceFile<Settings>;
-  } catch (error) {
-    return refuse(`${path} is not JSON: ${String(error)}`);
-  }
-  for (const field of ['cluster', 'instance', 'folder', 'settings'] as const) {
-    if (file[field] === undefined) return refuse(`${path}: field ${field} is missing`);
-  }
-  return file;
-}
-
-function refuse(message: string): never {
-  process.stderr.write(`${message}\n`);
-  process.exit(2);
 }

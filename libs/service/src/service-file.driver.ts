@@ -1,0 +1,54 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { parseArgs } from 'node:util';
+import { withHostFacts } from './host-facts.driver.ts';
+import {
+  checkServiceFile,
+  isFields,
+  overrideOfFlag,
+  overridesOfEnvironment,
+  type ServiceFile,
+  ServiceFileError,
+  withOverrides,
+} from './service-file.ts';
+
+const usage = 'usage: main.js [FILE] [--set FIELD=VALUE]…';
+
+/**
+ * The configuration of this process: `given` or the file that is its argument, then the environment, then `--set`. A configuration that cannot be
+ * used ends the process with status 2.
+ */
+export function serviceFileOfProcess<Settings>(given?: ServiceFile<Settings>): ServiceFile<Settings> {
+  try {
+    // With `given`, the other arguments are those of its maker.
+    const options = { set: { type: 'string', multiple: true }, help: { type: 'boolean', short: 'h' } } as const;
+    const { values, positionals } = parseArgs({ options, allowPositionals: true, strict: !given });
+    if (!given && values.help) end(usage, 0);
+    const overrides = [...overridesOfEnvironment(process.env), ...(values.set ?? []).map(String).map(overrideOfFlag)];
+    if (given && overrides.length === 0) return given;
+    const [path, ...more] = given ? [] : positionals;
+    if (more.length > 0 || (path === undefined && overrides.length === 0)) end(usage, 2);
+    const file = withOverrides(given ?? (path === undefined ? {} : readFile(path)), overrides);
+    return checkServiceFile(JSON.parse(JSON.stringify(file), withHostFacts));
+  } catch (error) {
+    return end(error instanceof Error ? error.message : String(error), 2);
+  }
+}
+
+function readFile(path: string): object {
+  if (!existsSync(path)) throw new ServiceFileError(`there is no configuration file ${path}`);
+  try {
+    const bytes = readFileSync(path);
+    // Editors on Windows write UTF-16, or a byte-order mark, which the decoder drops.
+    const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8';
+    const file: unknown = JSON.parse(new TextDecoder(encoding, { fatal: true }).decode(bytes));
+    if (isFields(file)) return file;
+  } catch (error) {
+    throw new ServiceFileError(`${path} is not JSON: ${String(error)}`, { cause: error });
+  }
+  throw new ServiceFileError(`${path} holds no object`);
+}
+
+function end(message: string, status: number): never {
+  (status === 0 ? process.stdout : process.stderr).write(`${message}\n`);
+  process.exit(status);
+}
