@@ -34,6 +34,16 @@ spec:
         fsGroup: 65532
         seccompProfile:
           type: RuntimeDefault
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/name: apiserver
+                    app.kubernetes.io/part-of: orrery
       containers:
         - name: apiserver
           image: orrery.local/apiserver:0.1.0

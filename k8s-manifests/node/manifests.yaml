@@ -42,12 +42,12 @@ spec:
         - name: kubelet
           image: orrery.local/kubelet:0.1.0
           args:
-            - /etc/orrery/kubelet-$(POD_NAME).json
+            - /etc/orrery/kubelet-node-$(INDEX).json
           env:
-            - name: POD_NAME
+            - name: INDEX
               valueFrom:
                 fieldRef:
-                  fieldPath: metadata.name
+                  fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
           readinessProbe:
             httpGet:
               path: /readyz
@@ -81,12 +81,12 @@ spec:
         - name: container-runtime
           image: orrery.local/container-runtime:0.1.0
           args:
-            - /etc/orrery/container-runtime-$(POD_NAME).json
+            - /etc/orrery/container-runtime-node-$(INDEX).json
           env:
-            - name: POD_NAME
+            - name: INDEX
               valueFrom:
                 fieldRef:
-                  fieldPath: metadata.name
+                  fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
           readinessProbe:
             httpGet:
               path: /readyz
@@ -160,5 +160,3 @@ spec:
             matchLabels:
               app.kubernetes.io/name: apiserver
               app.kubernetes.io/part-of: orrery
-      ports:
-        - port: 10250

@@ -34,6 +34,16 @@ spec:
         fsGroup: 65532
         seccompProfile:
           type: RuntimeDefault
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/name: scheduler
+                    app.kubernetes.io/part-of: orrery
       containers:
         - name: scheduler
           image: orrery.local/scheduler:0.1.0

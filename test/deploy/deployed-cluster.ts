@@ -1,4 +1,6 @@
+import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { parse } from 'yaml';
 import { kubectlPath } from '../e2e/kubectl-versions.ts';
 import { repository, run, succeeded } from '../e2e/orrery-command.ts';
 import type { TestMachine } from '../network/test-machine.ts';
@@ -10,14 +12,36 @@ export class DeployedCluster {
   /** Where the machine reaches the API. */
   address = '';
 
-  constructor(private readonly machine: TestMachine) {
-    this.folder = join(dirname(machine.data), 'the deployment');
+  private rounds = 0;
+
+  constructor(
+    private readonly machine: TestMachine,
+    name = 'the deployment',
+  ) {
+    this.folder = join(dirname(machine.data), name);
     this.images = join(dirname(machine.data), 'images.tar');
   }
 
+  async buildImages(...flags: string[]): Promise<void> {
+    await this.machine.shell(
+      '"$@"',
+      process.execPath,
+      join(repository, 'tools/deploy/images.ts'),
+      this.images,
+      ...flags,
+    );
+  }
+
   async prepare(...flags: string[]): Promise<void> {
-    succeeded(await run(process.execPath, ['tools/deploy/images.ts', this.images], { timeoutMs: 600_000 }));
-    succeeded(await run(process.execPath, ['tools/deploy/deployment.ts', this.folder, ...flags]));
+    const nodes = `--node-folder=${this.folder} nodes`;
+    // As systemd has it on a machine: real nodes share their mounts.
+    await this.machine.shell('mount --make-rshared /');
+    succeeded(await run(process.execPath, ['tools/deploy/deployment.ts', this.folder, nodes, ...flags]));
+  }
+
+  /** The components that the cluster has, in the order in which they start. */
+  get parts(): string[] {
+    return Object.keys(parse(readFileSync(join(this.folder, 'values.yaml'), 'utf8')).components);
   }
 
   /** Repeats the command while it fails: nothing tells a client that services have come back. */
@@ -35,10 +59,74 @@ export class DeployedCluster {
     await this.kubectl('apply', '--validate=false', '-f', join(repository, 'k8s-manifests/examples/hello.yaml'));
   }
 
-  /** Scales the example, which takes every service, and answers how many of its pods are ready then. */
+  /** Scales the example, which takes every service of a cluster with simulated nodes, and answers how many of its pods are ready then. */
   async scaleExample(replicas: number): Promise<number> {
     await this.kubectl('scale', 'deployment/hello', `--replicas=${replicas}`);
     await this.kubectl('rollout', 'status', 'deployment/hello');
     return Number(await this.kubectl('get', 'deployment/hello', '-o=jsonpath={.status.readyReplicas}'));
   }
+
+  /**
+   * Gives every service new work: a pod with a volume, behind a load balancer and an Ingress, and a look at the nodes' use. Answers the pages that
+   * the pod gets by its Service's name, from the load balancer and from the Ingress.
+   */
+  async exerciseEveryService(): Promise<string[]> {
+    const name = `round-${++this.rounds}`;
+    const file = join(this.folder, `${name}.json`);
+    writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objectsOfRound(name) }));
+    await this.kubectl('apply', '--validate=false', '-f', file);
+    await this.kubectl('rollout', 'status', `deployment/${name}`);
+    const addressOf = async (object: string) => {
+      await this.kubectl('wait', '--for=jsonpath={.status.loadBalancer.ingress[0].ip}', object);
+      return this.kubectl('get', object, '-o=jsonpath={.status.loadBalancer.ingress[0].ip}');
+    };
+    const hosts = [name, await addressOf(`service/${name}`), await addressOf(`ingress/${name}`)];
+    const pages = await this.kubectl(
+      'exec',
+      `deployment/${name}`,
+      '--',
+      'curl',
+      '-fsm3',
+      '--fail-early',
+      `-HHost: ${name}`,
+      ...hosts,
+    );
+    await this.kubectl('top', 'node', 'node-1');
+    await this.kubectl('delete', '--wait=false', '--ignore-not-found', '-f', file);
+    return pages.split('\n').map((page) => page.replace(new RegExp(`${name}-\\S+`), 'the new pod'));
+  }
+}
+
+/** What `exerciseEveryService` answers where all work. */
+export const pagesOfNewPod = Array(3).fill('Hello from the new pod (hello:1)');
+
+function objectsOfRound(name: string): object[] {
+  const metadata = { name };
+  const labels = { app: name };
+  const claim = { spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } } };
+  const pod = {
+    containers: [{ name, image: 'orrery.local/hello:1', volumeMounts: [{ name: 'pages', mountPath: '/tmp/www' }] }],
+    volumes: [{ name: 'pages', ephemeral: { volumeClaimTemplate: claim } }],
+  };
+  const paths = [{ path: '/', pathType: 'Prefix', backend: { service: { name, port: { number: 80 } } } }];
+  return [
+    {
+      apiVersion: 'apps/v1',
+      kind: 'Deployment',
+      metadata,
+      spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: pod } },
+    },
+    {
+      apiVersion: 'v1',
+      kind: 'Service',
+      metadata,
+      spec: { type: 'LoadBalancer', selector: labels, ports: [{ port: 80, targetPort: 8080 }] },
+    },
+    {
+      apiVersion: 'networking.k8s.io/v1',
+      kind: 'Ingress',
+      metadata,
+      spec: { rules: [{ host: name, http: { paths } }] },
+    },
+  ];
 }

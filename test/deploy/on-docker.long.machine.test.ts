@@ -10,8 +10,9 @@ import {
   type StartedTestContainer,
 } from 'testcontainers';
 import { parse } from 'yaml';
+import { components, imageOf } from '../../tools/deploy/components.ts';
 import { eventually, TestMachine } from '../network/test-machine.ts';
-import { DeployedCluster } from './deployed-cluster.ts';
+import { DeployedCluster, pagesOfNewPod } from './deployed-cluster.ts';
 
 jest.setTimeout(600_000);
 
@@ -21,6 +22,31 @@ interface ComposeService {
   hostname: string;
   networks: { default: { aliases: string[] } };
   volumes: string[];
+  entrypoint?: string[];
+  user?: string;
+  privileged?: boolean;
+  read_only: boolean;
+  cap_add?: string[];
+  cap_drop?: string[];
+  restart: string;
+}
+
+/** A service of the Compose file in `folder`. testcontainers has no methods for mount propagation and restarts. */
+class ComposedContainer extends GenericContainer {
+  constructor(service: ComposeService, folder: string, network: StartedNetwork) {
+    super(service.image);
+    this.withCommand(service.command).withHostname(service.hostname).withTmpFs({ '/tmp': '' });
+    this.withNetwork(network).withNetworkAliases(...service.networks.default.aliases);
+    Object.assign(this.createOpts, { Entrypoint: service.entrypoint, User: service.user });
+    Object.assign(this.hostConfig, {
+      Binds: service.volumes.map((volume) => volume.replace(/^\./, folder)),
+      Privileged: service.privileged,
+      ReadonlyRootfs: service.read_only,
+      CapAdd: service.cap_add,
+      CapDrop: service.cap_drop,
+      RestartPolicy: { Name: service.restart },
+    });
+  }
 }
 
 const hasDocker = spawnSync('dockerd', ['--version']).status === 0;
@@ -47,31 +73,18 @@ const hasDocker = spawnSync('dockerd', ['--version']).status === 0;
     );
   }
 
-  function start({ image, command, hostname, networks, volumes }: ComposeService): Promise<StartedTestContainer> {
-    const mounts = volumes.map((volume) => {
-      const [source = '', target = ''] = volume.split(':');
-      return { source: source.startsWith('.') ? join(cluster.folder, source) : source, target };
-    });
-    return new GenericContainer(image)
-      .withCommand(command)
-      .withHostname(hostname)
-      .withNetwork(network)
-      .withNetworkAliases(...networks.default.aliases)
-      .withBindMounts(mounts)
-      .withDroppedCapabilities('ALL')
-      .start();
-  }
-
   beforeAll(async () => {
     machine = new TestMachine();
     cluster = new DeployedCluster(machine);
     await machine.start();
+    await cluster.prepare('--topology=ha', '--containers=runc');
     await startDaemon();
-    await cluster.prepare('--topology=ha');
+    await cluster.buildImages(`--dockerfiles=${dirname(machine.data)}/dockerfiles`);
     await docker('load', '--input', cluster.images);
     network = await new Network().start();
     const { services } = parse(readFileSync(join(cluster.folder, 'compose.yaml'), 'utf8'));
-    for (const [name, service] of Object.entries<ComposeService>(services)) containers.set(name, await start(service));
+    for (const [name, service] of Object.entries<ComposeService>(services))
+      containers.set(name, await new ComposedContainer(service, cluster.folder, network).start());
   });
 
   afterAll(async () => {
@@ -89,16 +102,32 @@ const hasDocker = spawnSync('dockerd', ['--version']).status === 0;
   });
 
   it('goes on without the first replica of each service of the control plane', async () => {
-    const first = ['storage-1', 'apiserver-1', 'controller-manager-1', 'scheduler-1'];
+    const first = ['nats-cluster-1', 'storage-1', 'apiserver-1', 'controller-manager-1', 'scheduler-1'];
     await docker('kill', ...first.map((name) => containers.get(name)?.getId() ?? ''));
     cluster.address = addressOf('apiserver-2');
     expect(await cluster.scaleExample(4)).toBe(4);
   });
 
-  const single = ['nats-1', 'storage-2', 'kubelet-node-1', 'container-runtime-node-1'];
-  it.each(single)('heals when %s, which it cannot do without, is killed and started again', async (name) => {
-    await containers.get(name)?.restart({ timeout: 0 });
-    const replicas = 5 + single.indexOf(name);
-    expect(await cluster.scaleExample(replicas)).toBe(replicas);
+  const others = components.filter(
+    ({ haReplicas, containers }) => haReplicas === undefined && containers !== 'simulated',
+  );
+  const needed = ['storage-2', ...others.map(({ name }) => `${name}-1`)];
+  it.each(needed)('heals when %s, which has no stand-in, is killed and started again', async (name) => {
+    await docker('restart', '--time=0', containers.get(name)?.getId() ?? name);
+    expect(await cluster.exerciseEveryService()).toEqual(pagesOfNewPod);
+  });
+
+  it('has Dockerfiles that give the same files and settings', async () => {
+    const folder = `${dirname(machine.data)}/dockerfiles`;
+    await docker('build', `--file=${folder}/node-host.Dockerfile`, '--tag=built', folder);
+    const settings =
+      '--format={{json .Config.Env}} {{json .Config.Entrypoint}} {{.Config.User}} {{json .Config.Labels}}';
+    const files =
+      "find /bin/ /lib /usr /opt /etc/passwd -type f | sort | xargs sha256sum; stat -c '%n %a' /tmp /var/lib/orrery /bin/*";
+    const contentOf = async (image: string) => [
+      await docker('inspect', settings, image),
+      await docker('run', '--rm', '--network=none', '--entrypoint=sh', image, '-ec', files),
+    ];
+    expect(await contentOf('built')).toEqual(await contentOf(imageOf('node-host')));
   });
 });

@@ -1,24 +1,28 @@
+import { isAbsolute } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { Choices } from './components.ts';
+import { type Choices, localRegistry, nodesFolder } from './components.ts';
 
 /** The flags of `npm run deployment` as they are typed; a folder keeps those of its last run. */
-export type Flags = Readonly<Record<keyof Choices, string>>;
+export type Flags = Readonly<Record<Exclude<keyof Choices, 'nodeFolder'> | 'node-folder', string>>;
 
 export const usage =
-  'usage: npm run deployment -- FOLDER [--topology dev|ha] [--nodes N] [--namespace NAME] [--server URL]';
+  'usage: npm run deployment -- FOLDER [--topology dev|ha] [--containers simulated|runc] [--nodes N]\n' +
+  '         [--namespace NAME] [--server URL] [--registry HOST[/PATH]] [--node-folder PATH]';
 export const defaultFlags: Flags = {
   topology: 'dev',
+  containers: 'simulated',
   nodes: '1',
   namespace: 'orrery',
   server: 'https://127.0.0.1:16443',
+  registry: localRegistry,
+  'node-folder': '',
 };
 
 /** The files of all nodes, and their rights on the bus, must each fit the annotation that `kubectl apply` keeps of a Secret. */
 const nodesMax = 20;
 
 export function parseCommand(args: string[]): { readonly folder: string; readonly flags: Partial<Flags> } {
-  const text = { type: 'string' } as const;
-  const options = { topology: text, nodes: text, namespace: text, server: text };
+  const options = Object.fromEntries(Object.keys(defaultFlags).map((name) => [name, { type: 'string' } as const]));
   const {
     positionals: [folder, ...more],
     values,
@@ -28,12 +32,31 @@ export function parseCommand(args: string[]): { readonly folder: string; readonl
 }
 
 /** Throws an error that names the wrong flag. */
-export function choicesOf({ topology, nodes, namespace, server }: Flags): Choices {
+export function choicesOf(flags: Flags): Choices {
+  const { topology, containers, nodes, namespace, server } = flags;
+  if (containers !== 'simulated' && containers !== 'runc')
+    throw new Error(`--containers is simulated or runc, not "${containers}"`);
   if (topology !== 'dev' && topology !== 'ha') throw new Error(`--topology is dev or ha, not "${topology}"`);
   if (!/^\d+$/.test(nodes) || Number(nodes) > nodesMax) throw new Error(`--nodes is 0 to ${nodesMax}, not "${nodes}"`);
   if (!/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(namespace))
     throw new Error(`--namespace takes up to 63 lower-case letters, digits and inner hyphens, not "${namespace}"`);
   const url = URL.parse(server);
   if (url?.protocol !== 'https:') throw new Error(`--server is a URL like ${defaultFlags.server}, not "${server}"`);
-  return { topology, nodes: Number(nodes), namespace, server: url };
+  if (containers === 'runc' && Number(nodes) === 0)
+    throw new Error('--nodes is at least 1 with --containers runc, not "0"');
+  const nodeFolder = flags['node-folder'] || `${nodesFolder}/${namespace}`;
+  // Compose would read more into the others.
+  if (!isAbsolute(nodeFolder) || /[:$]/.test(nodeFolder) || nodeFolder.split('/').includes('..'))
+    throw new Error(`--node-folder is an absolute path without "..", ":" and "$", not "${nodeFolder}"`);
+  const registry = registryOf('--registry', flags.registry);
+  return { topology, containers, nodes: Number(nodes), namespace, server: url, registry, nodeFolder };
+}
+
+/** What stands in front of an image's name. Throws an error that names `flag`. */
+export function registryOf(flag: string, text: string): string {
+  const [host = '', ...path] = text.replace(/\/$/, '').split('/');
+  // A first word without a dot or a port would be an account at Docker Hub.
+  const isHost = /^([a-z0-9.-]+|\[[0-9a-f:]+\])(:\d+)?$/i.test(host) && /[.:]|^localhost$/.test(host);
+  if (isHost && path.every((word) => /^[a-z0-9]+([._-]+[a-z0-9]+)*$/.test(word))) return [host, ...path].join('/');
+  throw new Error(`${flag} is a host and a lower-case path, like registry.example:5000/team, not "${text}"`);
 }

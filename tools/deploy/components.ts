@@ -1,66 +1,168 @@
+import { type AnyService, services } from '@orrery/orrery';
 import { ORRERY_VERSION } from '@orrery/service';
 
-/** A part of a deployed cluster: one workload on Kubernetes. Images, manifests and the Compose file are made from this table. */
+/** A part of a deployed cluster: one workload on Kubernetes. Images, manifests, chart and Compose file are made from this table. */
 export interface Component {
   readonly name: string;
   /** The programs of one replica, each in a container from its own image. */
   readonly programs: readonly string[];
+  /** Runs only in clusters with such containers. Left out: wherever its service has settings. */
+  readonly containers?: Choices['containers'];
+  /** Runs only in this topology. Left out: in each. */
+  readonly topology?: Choices['topology'];
+  /** A replica for each node, with a file of its own. */
+  readonly perNode?: boolean;
   /** Replicas are named `NAME-1`, `NAME-2`, … for good. */
   readonly isNumbered?: boolean;
   /** The data folder outlasts a replica. */
   readonly isDurable?: boolean;
-  /** The port that others call, and who may: a component, or the whole cluster's, or anybody. */
-  readonly serves?: { readonly port: number; readonly to: 'apiserver' | 'components' | 'anybody' };
-  /** Replicas in the topology `ha`. Left out: one. */
+  /** Who may call it: the cluster's components, only its API servers, or anybody. With a `port`, by the name of a Service; without, at any port. */
+  readonly serves?: { readonly port?: number; readonly to: 'apiserver' | 'components' | 'anybody' };
+  /** Replicas in the topology `ha`; the components that have it are the control plane. Left out: one. */
   readonly haReplicas?: number;
+  /** It works in the network and the folder of a real node: of its own, or of the first. */
+  readonly onNode?: NodeAccess;
 }
 
-export const ports = { bus: 4222, api: 6443, kubelet: 10_250 };
+export interface NodeAccess {
+  /** Capabilities of root beside `SYS_ADMIN`, with which it enters the node; `none`: it gives up root once it is there. */
+  readonly rights: 'privileged' | 'none' | readonly string[];
+  /** The node's other services must see what it mounts. */
+  readonly sharesMounts?: boolean;
+}
+
+export const ports = { bus: 4222, busRoutes: 6222, api: 6443, kubelet: 10_250 };
 export const configFolder = '/etc/orrery';
 export const dataFolder = '/var/lib/orrery';
+/** Where the services of real nodes meet: a folder of the outer machine, at this path in their containers. */
+export const nodesFolder = '/var/lib/orrery-nodes';
 export const userId = 65_532;
+export const localRegistry = 'orrery.local';
+/** Holds the network of a real node, so that each of its services can come and go alone. */
+export const nodeHost = 'node-host';
+/** Its servers have names of their own: `nats-cluster-1.nats-cluster`. */
+export const brokerCluster = 'nats-cluster';
+
+/** What is special about a service. One without a line is a pod without rights that nobody calls; on a node, root without capabilities. */
+const particulars: Readonly<Record<string, Partial<Component>>> = {
+  storage: { isNumbered: true, isDurable: true, haReplicas: 3 },
+  apiserver: { serves: { port: ports.api, to: 'anybody' }, haReplicas: 3 },
+  'controller-manager': { haReplicas: 2 },
+  scheduler: { haReplicas: 2 },
+  dns: { serves: { to: 'components' } },
+  'metrics-server': { serves: { to: 'apiserver' } },
+  // It connects to the addresses of pods, to which only nodes have routes.
+  'ingress-controller': { onNode: { rights: 'none' } },
+  'container-runtime': { onNode: { rights: 'privileged' } },
+  // It sets kernel parameters, which other containers may only read.
+  'pod-network': { onNode: { rights: 'privileged' } },
+  kubelet: { onNode: { rights: 'privileged', sharesMounts: true } },
+  'kube-proxy': { onNode: { rights: ['NET_ADMIN', 'NET_RAW'] } },
+  'volume-provisioner': { onNode: { rights: 'privileged', sharesMounts: true } },
+};
+
+const broker = { programs: ['nats'], serves: { port: ports.bus, to: 'components' } } as const;
+const eachNode = { perNode: true, isNumbered: true };
 
 export const components: readonly Component[] = [
-  { name: 'nats', programs: ['nats'], serves: { port: ports.bus, to: 'components' } },
-  { name: 'storage', programs: ['storage'], isNumbered: true, isDurable: true, haReplicas: 3 },
-  { name: 'apiserver', programs: ['apiserver'], serves: { port: ports.api, to: 'anybody' }, haReplicas: 3 },
-  { name: 'controller-manager', programs: ['controller-manager'], haReplicas: 2 },
-  { name: 'scheduler', programs: ['scheduler'], haReplicas: 2 },
+  { name: 'nats', ...broker, topology: 'dev', haReplicas: 1 },
+  { name: brokerCluster, ...broker, topology: 'ha', haReplicas: 3, isNumbered: true, isDurable: true },
+  ...Object.values<AnyService>(services).map(
+    ({ name, perNode }): Component => ({
+      name,
+      programs: [name],
+      ...(perNode && { ...eachNode, containers: 'runc', onNode: { rights: [] } }),
+      ...particulars[name],
+    }),
+  ),
+  {
+    name: nodeHost,
+    programs: [nodeHost],
+    ...eachNode,
+    containers: 'runc',
+    serves: { to: 'components' },
+    onNode: { rights: 'privileged', sharesMounts: true },
+  },
   {
     name: 'node',
     programs: ['kubelet', 'container-runtime'],
-    isNumbered: true,
-    serves: { port: ports.kubelet, to: 'apiserver' },
+    ...eachNode,
+    containers: 'simulated',
+    serves: { to: 'apiserver' },
   },
 ];
+
+export function controlPlaneOf(topology: Choices['topology']): Component[] {
+  return components.filter((one) => one.haReplicas !== undefined && (one.topology ?? topology) === topology);
+}
 
 /** What a person chooses about a deployment. */
 export interface Choices {
   readonly topology: 'dev' | 'ha';
+  readonly containers: 'runc' | 'simulated';
   readonly nodes: number;
   readonly namespace: string;
   /** Where clients reach the API. */
   readonly server: URL;
+  /** Host and path in front of the images' names. */
+  readonly registry: string;
+  /** The folder of the outer machine that real nodes see as `nodesFolder`. */
+  readonly nodeFolder: string;
 }
 
 /** Names of a component's replicas, where they are numbered or run by Compose. */
-export function replicasOf(name: string, { topology, nodes }: Choices): string[] {
-  const { haReplicas = 1 } = components.find((component) => component.name === name) ?? {};
+export function replicasOf(name: string, { topology, nodes }: Pick<Choices, 'topology' | 'nodes'>): string[] {
+  const { haReplicas = 1, perNode } = components.find((component) => component.name === name) ?? {};
   const usual = topology === 'ha' ? haReplicas : 1;
-  return Array.from({ length: name === 'node' ? nodes : usual }, (_, index) => `${name}-${index + 1}`);
+  return Array.from({ length: perNode ? nodes : usual }, (_, index) => `${name}-${index + 1}`);
 }
 
-export function imageOf(program: string): string {
-  return `orrery.local/${program}:${ORRERY_VERSION}`;
+/** The names by which services reach the servers of the broker. */
+export function brokerHostsOf(choices: Choices): string[] {
+  if (choices.topology === 'dev') return ['nats'];
+  return replicasOf(brokerCluster, choices).map((replica) => `${replica}.${brokerCluster}`);
 }
 
-/** The programs of a replica share a network on Kubernetes. */
-export function probePortOf({ programs }: Component, program: string): number {
-  return 8080 + programs.indexOf(program);
+export function imageOf(program: string, registry = localRegistry): string {
+  return `${registry}/${program}:${ORRERY_VERSION}`;
+}
+
+/** Programs that share a network, in one pod or on one node, have ports of their own. */
+export function portsOf(component: Component, program: string): { probePort: number; metricsPort: number } {
+  const { onNode, programs } = component;
+  // On a node, away from the ports that pods with `hostNetwork` like to take.
+  const probePort = onNode
+    ? 18_080 + components.filter((other) => other.onNode).indexOf(component)
+    : 8080 + programs.indexOf(program);
+  return { probePort, metricsPort: probePort + 1000 };
+}
+
+/** Whether it runs services of Orrery, which have settings, probes and metrics. */
+export function runsServices({ programs }: Component): boolean {
+  return programs.every((program) => program in services);
 }
 
 /** A program's file in `configFolder`. Nodes have credentials of their own; other replicas share a file. */
-export function configFileOf({ name }: Component, program: string, replica: string): string {
-  if (name === 'nats') return 'nats.conf';
-  return name === 'node' ? `${program}-${replica}.json` : `${program}.json`;
+export function configFileOf({ perNode }: Component, program: string, node: string): string {
+  if (program === 'nats') return 'nats.conf';
+  return perNode ? `${program}-${node}.json` : `${program}.json`;
+}
+
+export function programFileOf(program: string): string {
+  return `/opt/orrery/apps/orrery/dist/programs/${program}.js`;
+}
+
+/** How a program of a replica on `node` is started: `command` in place of the image's entry point, and `args`. */
+export function commandOf(component: Component, program: string, node: string): { command?: string[]; args: string[] } {
+  if (program === nodeHost) return { args: [node] };
+  const args = [`${configFolder}/${configFileOf(component, program, node)}`];
+  if (!component.onNode) return { args };
+  const user = component.onNode.rights === 'none' ? userId : 0;
+  const relayed = Object.values(portsOf(component, program)).join(' ');
+  return { command: ['on-node', node, String(user), relayed, 'node', programFileOf(program)], args };
+}
+
+/** What root needs in a container that is not privileged. */
+export function capabilitiesOf({ rights }: NodeAccess): string[] {
+  return ['SYS_ADMIN', ...(typeof rights === 'string' ? ['SETUID', 'SETGID', 'KILL'] : rights)];
 }

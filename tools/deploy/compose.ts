@@ -1,45 +1,60 @@
 import {
+  brokerCluster,
   type Choices,
   type Component,
-  components,
-  configFileOf,
+  capabilitiesOf,
+  commandOf,
   configFolder,
   dataFolder,
   imageOf,
+  type NodeAccess,
+  nodeHost,
+  nodesFolder,
   ports,
   replicasOf,
 } from './components.ts';
+import type { Part } from './configuration.ts';
 
 /** A Compose file with a container for each program of each replica. The first API server is published on loopback. */
-export function composeFile(choices: Choices): object {
+export function composeFile(parts: readonly Part[], choices: Choices): object {
   const services: Record<string, object> = {};
   const volumes: Record<string, object> = {};
-  for (const component of components) {
+  for (const { component } of parts) {
     for (const replica of replicasOf(component.name, choices)) {
       volumes[replica] = {};
-      for (const program of component.programs)
-        services[program === component.name ? replica : `${program}-${replica}`] = containerOf(
-          component,
-          program,
-          replica,
-          choices,
-        );
+      for (const program of component.programs) {
+        const name = component.programs.length === 1 ? replica : `${program}-${replica}`;
+        services[name] = containerOf(component, program, replica, choices);
+      }
     }
   }
   return { services, volumes };
 }
 
-function containerOf(component: Component, program: string, replica: string, { server }: Choices): object {
+function containerOf(component: Component, program: string, replica: string, choices: Choices): object {
+  const { name, onNode } = component;
+  const { command, args } = commandOf(component, program, replica.replace(name, 'node'));
   return {
-    image: imageOf(program),
-    command: [`${configFolder}/${configFileOf(component, program, replica)}`],
+    image: imageOf(program, choices.registry),
+    entrypoint: command,
+    command: args,
     hostname: replica,
-    networks: { default: { aliases: [program] } },
-    volumes: [`./${component.name}/config:${configFolder}:ro`, `${replica}:${dataFolder}`],
+    networks: { default: { aliases: [name === brokerCluster ? `${replica}.${name}` : program] } },
+    volumes: [
+      ...(name === nodeHost ? [] : [`./${name}/config:${configFolder}:ro`]),
+      `${replica}:${dataFolder}`,
+      ...(onNode ? [`${choices.nodeFolder}:${nodesFolder}:${onNode.sharesMounts ? 'rshared' : 'rslave'}`] : []),
+    ],
     tmpfs: ['/tmp'],
     read_only: true,
-    cap_drop: ['ALL'],
+    ...rightsOf(onNode),
     restart: 'unless-stopped',
-    ...(replica === 'apiserver-1' && { ports: [`127.0.0.1:${server.port || 443}:${ports.api}`] }),
+    ...(replica === 'apiserver-1' && { ports: [`127.0.0.1:${choices.server.port || 443}:${ports.api}`] }),
   };
+}
+
+function rightsOf(access: NodeAccess | undefined): object {
+  if (access === undefined) return { cap_drop: ['ALL'] };
+  if (access.rights === 'privileged') return { user: '0', privileged: true };
+  return { user: '0', cap_drop: ['ALL'], cap_add: capabilitiesOf(access) };
 }

@@ -1,16 +1,29 @@
 import { createHmac } from 'node:crypto';
 import { type BrokerCertificates, busUserName, natsServerConfiguration, serviceUsers } from '@orrery/bus';
-import { busServices, type ClusterCertificates, clusterLayout, planCluster, type ServicePlan } from '@orrery/orrery';
-import type { ServiceFile } from '@orrery/service';
 import {
+  type AnyService,
+  busServices,
+  type ClusterCertificates,
+  clusterLayout,
+  planCluster,
+  type ServicePlan,
+  services,
+} from '@orrery/orrery';
+import type { ClusterNetwork, ServiceFile } from '@orrery/service';
+import {
+  brokerHostsOf,
   type Choices,
   type Component,
+  components,
   configFileOf,
   configFolder,
   dataFolder,
+  nodeHost,
+  nodesFolder,
   ports,
-  probePortOf,
+  portsOf,
   replicasOf,
+  runsServices,
 } from './components.ts';
 
 /** All that is secret in a deployment. */
@@ -21,20 +34,76 @@ export interface Secrets {
   readonly passwordKey: string;
 }
 
+/** A component that the cluster needs, with the files that it finds in `configFolder`, by name. They hold no other component's password or key. */
+export interface Part {
+  readonly component: Component;
+  readonly files: Readonly<Record<string, string>>;
+}
+
 const cluster = 'orrery';
 const tls = { caFile: `${configFolder}/bus-ca.pem`, certFile: `${configFolder}/bus.pem` };
 
-/** The files that a component finds in `configFolder`, by name. They hold no other component's password or key. */
-export function configurationOf(component: Component, choices: Choices, secrets: Secrets): Record<string, string> {
-  const isBroker = component.name === 'nats';
-  const { certificate, key } = isBroker ? secrets.broker.server : secrets.broker.client;
-  return {
-    'bus-ca.pem': secrets.broker.authority.certificate,
-    'bus.pem': `${certificate}\n${key}`,
-    ...(isBroker
-      ? { [configFileOf(component, 'nats', '')]: brokerFile(choices, secrets) }
-      : serviceFiles(component, choices, secrets)),
+/** The API's cluster IP in `realNetwork`. */
+export const apiServiceIp = '10.112.0.1';
+
+/** Other ranges than those of Orrery, kind and kubeadm: the nodes must still reach the outer cluster. Each service is at its container's address. */
+const realNetwork: ClusterNetwork = {
+  clusterCidr: '10.246.0.0/16',
+  serviceCidr: '10.112.0.0/16',
+  loadBalancerCidr: '10.247.1.0/24',
+  dnsServiceIp: '10.112.0.10',
+  clusterDns: ['10.112.0.10'],
+  gatewayIp: '$(ADDRESS)',
+  spansMachines: true,
+};
+
+/** The parts of a cluster, in the order of `components`. */
+export function partsOf(choices: Choices, secrets: Secrets): Part[] {
+  const plans = plansOf(choices, secrets);
+  return components.flatMap((component) => {
+    if ((component.containers ?? choices.containers) !== choices.containers) return [];
+    if ((component.topology ?? choices.topology) !== choices.topology) return [];
+    if (component.name === nodeHost) return [{ component, files: {} }];
+    if (!runsServices(component)) {
+      const files = { ...busFiles(secrets.broker.server, secrets), 'nats.conf': brokerFile(choices, secrets) };
+      return [{ component, files }];
+    }
+    const own = plans.filter(({ service }) => component.programs.includes(service));
+    if (own.length === 0 && !component.perNode) return [];
+    const files = own.map((plan) => [
+      configFileOf(component, plan.service, plan.instance),
+      `${JSON.stringify(serviceFile(component, plan, choices, secrets), undefined, 2)}\n`,
+    ]);
+    return [{ component, files: { ...busFiles(secrets.broker.client, secrets), ...Object.fromEntries(files) } }];
+  });
+}
+
+function plansOf(choices: Choices, { certificates }: Secrets): ServicePlan[] {
+  const { containers } = choices;
+  const isReal = containers === 'runc';
+  const shape = {
+    containers,
+    nodes: replicasOf('node', choices),
+    storageReplicas: replicasOf('storage', choices).length,
+    apiPort: ports.api,
   };
+  const layout = clusterLayout(isReal ? nodesFolder : dataFolder);
+  const plans = planCluster(shape, layout, certificates);
+  if (!isReal) return plans;
+  // The plan knows only the networks of one machine, so each service is asked again.
+  const apiRights = plans.find((plan) => plan.service === 'apiserver')?.settings.componentRights ?? {};
+  const planned = { ...shape, network: realNetwork, layout, certificates, apiRights };
+  return plans.map((plan) => {
+    const { instance } = plan;
+    const service: AnyService = services[plan.service];
+    const index = plans.filter((other) => other.service === plan.service).indexOf(plan);
+    const settings = service.settings?.(planned, { instance, index, node: service.perNode ? instance : '' });
+    return { ...plan, settings: settings ?? plan.settings } as ServicePlan;
+  });
+}
+
+function busFiles({ certificate, key }: BrokerCertificates['client'], { broker }: Secrets): Record<string, string> {
+  return { 'bus-ca.pem': broker.authority.certificate, 'bus.pem': `${certificate}\n${key}` };
 }
 
 function brokerFile(choices: Choices, secrets: Secrets): string {
@@ -45,45 +114,46 @@ function brokerFile(choices: Choices, secrets: Secrets): string {
     password: (user) => passwordOf(user, secrets),
     services: busServices([]),
   });
-  return natsServerConfiguration({ host: '0.0.0.0', port: ports.bus, storeFolder: dataFolder, users, tls });
+  const routes = brokerHostsOf(choices).map((host) => `${host}:${ports.busRoutes}`);
+  const member = { name: '$HOSTNAME', routePort: ports.busRoutes, routes, password: passwordOf('routes', secrets) };
+  const server = { host: '0.0.0.0', port: ports.bus, storeFolder: dataFolder, users, tls };
+  return natsServerConfiguration({ ...server, ...(routes.length > 1 && { member }) });
 }
 
-function serviceFiles(component: Component, choices: Choices, secrets: Secrets): Record<string, string> {
-  const nodes = replicasOf('node', choices);
-  const storageReplicas = replicasOf('storage', choices).length;
-  const shape = { containers: 'simulated' as const, nodes, storageReplicas, apiPort: ports.api };
-  const files: Record<string, string> = {};
-  for (const plan of planCluster(shape, clusterLayout(dataFolder), secrets.certificates)) {
-    if (!component.programs.includes(plan.service)) continue;
-    const user = busUserName(plan.role);
-    const file: ServiceFile<object> = {
-      cluster,
-      instance: '$(HOSTNAME)',
-      bus: {
-        servers: [`nats:${ports.bus}`],
-        user,
-        password: passwordOf(user, secrets),
-        tls: { ...tls, keyFile: tls.certFile },
-      },
-      folder: `${dataFolder}/${plan.service}`,
-      probePort: probePortOf(component, plan.service),
-      settings: { ...plan.settings, ...inContainer(plan) },
-    };
-    files[configFileOf(component, plan.service, plan.instance)] = `${JSON.stringify(file, undefined, 2)}\n`;
-  }
-  return files;
+function serviceFile(component: Component, plan: ServicePlan, choices: Choices, secrets: Secrets): ServiceFile<object> {
+  const user = busUserName(plan.role);
+  const livesOnNode = component.perNode && component.onNode;
+  return {
+    cluster,
+    instance: '$(HOSTNAME)',
+    bus: {
+      servers: brokerHostsOf(choices).map((host) => `${host}:${ports.bus}`),
+      user,
+      password: passwordOf(user, secrets),
+      tls: { ...tls, keyFile: tls.certFile },
+    },
+    folder: livesOnNode ? clusterLayout(nodesFolder).service(plan.unit) : `${dataFolder}/${plan.service}`,
+    ...portsOf(component, plan.service),
+    settings: { ...plan.settings, ...inContainer(plan, choices) },
+  };
 }
 
 /** The settings that differ from those on one machine, where all services meet on loopback. */
-function inContainer({ service, settings }: ServicePlan): object {
+function inContainer({ service, settings, instance }: ServicePlan, { containers, namespace }: Choices): object {
+  // A container may see the outer machine's tree of cgroups, where `/orrery` may be the outer cluster's.
+  const cgroup = `/orrery-in-${namespace}/${instance}`;
   switch (service) {
     case 'storage':
       return { member: '$(HOSTNAME)', dataFolder: `${dataFolder}/${service}` };
     case 'apiserver':
       return { https: { ...settings.https, bindAddress: '0.0.0.0' } };
     case 'kubelet':
+      if (containers === 'runc') return { cgroupRoot: cgroup };
       return { nodeIp: '$(ADDRESS)', https: { ...settings.https, bindAddress: '0.0.0.0', port: ports.kubelet } };
+    case 'pod-network':
+      return { alwaysTunnels: true };
     case 'container-runtime':
+      if (containers === 'runc') return { driver: { ...settings.driver, cgroupParent: cgroup } };
       return { streaming: { ...settings.streaming, bindAddress: '$(ADDRESS)' } };
     default:
       return {};

@@ -1,5 +1,5 @@
 /**
- * Writes a folder from which a cluster is deployed: its secrets, a Kustomize overlay for each component, a Compose file and a kubeconfig.
+ * Writes a folder from which a cluster is deployed: its secrets, a Kustomize overlay for each component, a Helm chart, a Compose file and a kubeconfig.
  * A second run keeps the secrets. Needs what `npm run build` makes.
  */
 import { randomBytes } from 'node:crypto';
@@ -7,12 +7,14 @@ import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileS
 import { join } from 'node:path';
 import { apiServerNames, ensureClusterCertificates, kubeconfig } from '@orrery/orrery';
 import { FileDisk, invariant } from '@orrery/runtime';
+import { chartFiles, chartValues } from './chart.ts';
 import { choicesOf, defaultFlags, type Flags, parseCommand, usage } from './choices.ts';
-import { type Choices, type Component, components, replicasOf } from './components.ts';
+import { brokerHostsOf, type Choices, replicasOf } from './components.ts';
 import { composeFile } from './compose.ts';
-import { configurationOf, type Secrets } from './configuration.ts';
-import { baseFiles, kustomization, yamlOf } from './manifests.ts';
+import { apiServiceIp, partsOf, type Secrets } from './configuration.ts';
+import { baseFiles, overlayFiles } from './kustomizations.ts';
 import { writeFiles } from './write-files.ts';
+import { yamlOf } from './yaml-of.ts';
 
 /** What a folder keeps for the next run, beside its certificates. */
 interface State {
@@ -41,6 +43,11 @@ function claimFolder(folder: string, given: Partial<Flags>): { choices: Choices;
     throw new Error(
       `${folder} has the topology ${last.flags.topology}, and storage keeps its members: take a new folder`,
     );
+  const lastContainers = last && (last.flags.containers ?? defaultFlags.containers);
+  if (lastContainers && lastContainers !== flags.containers)
+    throw new Error(
+      `${folder} has --containers ${lastContainers}, and a cluster keeps its addresses: take a new folder`,
+    );
   const passwordKey = last?.passwordKey ?? randomBytes(32).toString('hex');
   mkdirSync(folder, { recursive: true });
   chmodSync(folder, 0o700);
@@ -50,10 +57,13 @@ function claimFolder(folder: string, given: Partial<Flags>): { choices: Choices;
 
 async function certificatesIn(folder: string, choices: Choices): Promise<Omit<Secrets, 'passwordKey'>> {
   const host = choices.server.hostname.replace(/^\[|\]$/g, '');
+  const isReal = choices.containers === 'runc';
+  const names = ['apiserver', `apiserver.${choices.namespace}.svc`, host, ...(isReal ? [apiServiceIp] : [])];
   const certificates = await ensureClusterCertificates(new FileDisk(folder), {
-    apiserver: [...new Set([...apiServerNames(), 'apiserver', `apiserver.${choices.namespace}.svc`, host])],
+    apiserver: [...new Set([...apiServerNames(), ...names])],
+    hasMetricsServer: isReal,
     nodes: Object.fromEntries(replicasOf('node', choices).map((node) => [node, []])),
-    broker: ['nats'],
+    broker: brokerHostsOf(choices),
   });
   invariant(certificates.broker, 'a broker with a name has certificates');
   return { certificates, broker: certificates.broker };
@@ -61,13 +71,15 @@ async function certificatesIn(folder: string, choices: Choices): Promise<Omit<Se
 
 function writeDeployment(folder: string, choices: Choices, secrets: Secrets): void {
   const { authority, admin } = secrets.certificates;
+  const parts = partsOf(choices, secrets);
   // A copy, so that the folder works without the checkout.
   writeFiles(join(folder, 'bases'), baseFiles());
-  for (const component of components) writeFiles(join(folder, component.name), overlayOf(component, choices, secrets));
+  writeFiles(join(folder, 'chart'), chartFiles());
   writeFiles(folder, {
     '.gitignore': '*\n',
-    'kustomization.yaml': kustomization({ resources: components.map(({ name }) => name) }),
-    'compose.yaml': yamlOf(composeFile(choices)),
+    ...overlayFiles(parts, choices),
+    'values.yaml': yamlOf(chartValues(parts, choices)),
+    'compose.yaml': yamlOf(composeFile(parts, choices)),
   });
   const access = {
     cluster: 'orrery-deployed',
@@ -77,21 +89,4 @@ function writeDeployment(folder: string, choices: Choices, secrets: Secrets): vo
   writeFileSync(join(folder, 'kubeconfig'), kubeconfig({ ...access, user: 'kubernetes-admin', ...admin }), {
     mode: 0o600,
   });
-}
-
-function overlayOf(component: Component, choices: Choices, secrets: Secrets): Record<string, string> {
-  const { name } = component;
-  const files = Object.entries(configurationOf(component, choices, secrets)).map(([file, text]) => [
-    `config/${file}`,
-    text,
-  ]);
-  return {
-    ...Object.fromEntries(files),
-    'kustomization.yaml': kustomization({
-      namespace: choices.namespace,
-      resources: [`../bases/${name}`],
-      replicas: [{ name, count: replicasOf(name, choices).length }],
-      secretGenerator: [{ name, files: files.map(([path]) => path) }],
-    }),
-  };
 }

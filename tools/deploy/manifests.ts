@@ -1,39 +1,37 @@
-import { stringify } from 'yaml';
 import {
+  brokerCluster,
   type Component,
-  components,
-  configFileOf,
+  capabilitiesOf,
+  commandOf,
   configFolder,
   dataFolder,
   imageOf,
+  localRegistry,
+  type NodeAccess,
+  nodeHost,
+  nodesFolder,
   ports,
-  probePortOf,
+  portsOf,
+  programFileOf,
   userId,
 } from './components.ts';
 
+/** What differs between deployments. A base has the defaults, the chart has expressions. */
+export interface Variables {
+  readonly replicas: number | string;
+  readonly registry: string;
+  readonly nodeFolder: string;
+  /** Of the pods. */
+  readonly annotations?: object;
+}
+
+export const baseVariables: Variables = { replicas: 1, registry: localRegistry, nodeFolder: `${nodesFolder}/orrery` };
+
 const partOf = { 'app.kubernetes.io/part-of': 'orrery' };
+const podIndex = 'apps.kubernetes.io/pod-index';
 
-/** The Kustomize base of each component, by path below `k8s-manifests`. A base lacks only the Secret of its name. */
-export function baseFiles(): Record<string, string> {
-  const notice = '# Written by `npm run manifests` from tools/deploy.\n';
-  return Object.fromEntries(
-    components.flatMap((component) => [
-      [`${component.name}/kustomization.yaml`, notice + kustomization({ resources: ['manifests.yaml'] })],
-      [`${component.name}/manifests.yaml`, notice + objectsOf(component).map(yamlOf).join('---\n')],
-    ]),
-  );
-}
-
-export function kustomization(fields: object): string {
-  return yamlOf({ apiVersion: 'kustomize.config.k8s.io/v1beta1', kind: 'Kustomization', ...fields });
-}
-
-/** As YAML 1.1, in which Kubernetes reads it: a namespace may be called `no`. */
-export function yamlOf(value: object): string {
-  return stringify(value, { version: '1.1', aliasDuplicateObjects: false });
-}
-
-function objectsOf(component: Component): object[] {
+/** All objects of a component but the Secret of its name. */
+export function objectsOf(component: Component, variables: Variables): object[] {
   const { name, serves } = component;
   const selector = selectorOf(name);
   const object = (apiVersion: string, kind: string, fields: object) => ({
@@ -42,84 +40,158 @@ function objectsOf(component: Component): object[] {
     metadata: { name, labels: selector.matchLabels },
     ...fields,
   });
+  // The servers of a broker find each other by name before they are ready.
+  const headless = name === brokerCluster && { clusterIP: 'None', publishNotReadyAddresses: true };
+  const service = serves?.port && { ...headless, selector: selector.matchLabels, ports: [{ port: serves.port }] };
+  return [
+    object('v1', 'ServiceAccount', { automountServiceAccountToken: false }),
+    object('apps/v1', workloadKindOf(component), { spec: workloadOf(component, variables) }),
+    ...(service ? [object('v1', 'Service', { spec: service })] : []),
+    object('policy/v1', 'PodDisruptionBudget', { spec: { selector, maxUnavailable: 1 } }),
+    object('networking.k8s.io/v1', 'NetworkPolicy', {
+      spec: { podSelector: selector, policyTypes: ['Ingress'], ingress: ingressOf(component) },
+    }),
+  ];
+}
+
+export function workloadKindOf({ isNumbered }: Component): string {
+  return isNumbered ? 'StatefulSet' : 'Deployment';
+}
+
+export function selectorOf(name: string): { readonly matchLabels: Record<string, string> } {
+  return { matchLabels: { 'app.kubernetes.io/name': name, ...partOf } };
+}
+
+/** The whole cluster as one process in one pod, which makes its own keys. Its API listens on the pod's loopback, where `kubectl port-forward` leads. */
+export function singleObjects(): object[] {
+  const single: Component = { name: 'orrery', programs: ['orrery'], isNumbered: true, isDurable: true };
+  const { name } = single;
+  const orrery = ['node', programFileOf(name), `--data=${dataFolder}/cluster`];
+  const container = {
+    ...containerOf(single, name, baseVariables),
+    args: [...orrery.slice(2), 'run', '--bus=memory', `--port=${ports.api}`],
+    readinessProbe: {
+      exec: { command: ['busybox', 'nc', '127.0.0.1', String(ports.api), '-e', 'true'] },
+      periodSeconds: 2,
+    },
+    livenessProbe: undefined,
+    env: [{ name: 'HOME', value: dataFolder }],
+    volumeMounts: [
+      { name: 'data', mountPath: dataFolder },
+      { name: 'tmp', mountPath: '/tmp' },
+    ],
+  };
+  const spec = { ...podOf(single, baseVariables), containers: [container], volumes: [{ name: 'tmp', emptyDir: {} }] };
+  const template = { metadata: { labels: selectorOf(name).matchLabels }, spec };
+  return objectsOf(single, baseVariables).map((object) =>
+    'kind' in object && object.kind === 'StatefulSet'
+      ? { ...object, spec: { ...workloadOf(single, baseVariables), template } }
+      : object,
+  );
+}
+
+function ingressOf({ name, serves }: Component): object[] | undefined {
+  if (serves === undefined) return undefined;
   const callers = {
     apiserver: [{ podSelector: selectorOf('apiserver') }],
     components: [{ podSelector: { matchLabels: partOf } }],
     anybody: undefined,
   };
-  const ingress = serves && [{ from: callers[serves.to], ports: [{ port: serves.port }] }];
-  // The API server finds a node by the address in its status.
-  const isCalledByName = serves !== undefined && serves.to !== 'apiserver';
+  const from = callers[serves.to];
   return [
-    object('v1', 'ServiceAccount', { automountServiceAccountToken: false }),
-    object('apps/v1', component.isNumbered ? 'StatefulSet' : 'Deployment', { spec: workloadOf(component) }),
-    ...(isCalledByName
-      ? [object('v1', 'Service', { spec: { selector: selector.matchLabels, ports: [{ port: serves.port }] } })]
+    { from, ports: serves.port && [{ port: serves.port }] },
+    ...(name === brokerCluster
+      ? [{ from: [{ podSelector: selectorOf(name) }], ports: [{ port: ports.busRoutes }] }]
       : []),
-    object('policy/v1', 'PodDisruptionBudget', { spec: { selector, maxUnavailable: 1 } }),
-    object('networking.k8s.io/v1', 'NetworkPolicy', {
-      spec: { podSelector: selector, policyTypes: ['Ingress'], ingress },
-    }),
   ];
 }
 
-function workloadOf(component: Component): object {
-  const { name, isNumbered, isDurable } = component;
+function workloadOf(component: Component, variables: Variables): object {
+  const { name, isNumbered, isDurable, haReplicas = 1 } = component;
   const selector = selectorOf(name);
   const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '4Gi' } } };
+  const metadata = { labels: selector.matchLabels, annotations: variables.annotations };
   return {
-    replicas: 1,
+    replicas: variables.replicas,
     selector,
     // Members of storage become ready only together.
     ...(isNumbered && { serviceName: name, ordinals: { start: 1 }, podManagementPolicy: 'Parallel' }),
-    // Two brokers behind one Service would be two buses.
-    ...(name === 'nats' && { strategy: { type: 'Recreate' } }),
-    template: { metadata: { labels: selector.matchLabels }, spec: podOf(component) },
+    // Two brokers behind one Service would be two buses, and two name servers would fight over one EndpointSlice.
+    ...(!isNumbered && haReplicas === 1 && { strategy: { type: 'Recreate' } }),
+    template: { metadata, spec: podOf(component, variables) },
     ...(isDurable && { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }] }),
   };
 }
 
-function podOf(component: Component): object {
-  const { name, programs, isDurable } = component;
+function podOf(component: Component, variables: Variables): object {
+  const { name, programs, isDurable, onNode } = component;
+  const user = onNode ? { runAsUser: 0 } : { runAsNonRoot: true, fsGroup: userId };
   return {
     serviceAccountName: name,
     enableServiceLinks: false,
-    securityContext: { runAsNonRoot: true, fsGroup: userId, seccompProfile: { type: 'RuntimeDefault' } },
-    containers: programs.map((program) => containerOf(component, program)),
+    securityContext: { ...user, seccompProfile: { type: 'RuntimeDefault' } },
+    affinity: affinityOf(component),
+    containers: programs.map((program) => containerOf(component, program, variables)),
     volumes: [
-      { name: 'config', secret: { secretName: name } },
+      ...(onNode ? [{ name: 'nodes', hostPath: { path: variables.nodeFolder, type: 'DirectoryOrCreate' } }] : []),
+      ...(name === nodeHost ? [] : [{ name: 'config', secret: { secretName: name } }]),
       { name: 'tmp', emptyDir: {} },
       ...(isDurable ? [] : [{ name: 'data', emptyDir: {} }]),
     ],
   };
 }
 
-function containerOf(component: Component, program: string): object {
-  const probe = (path: string) => ({
-    ...(program === 'nats'
-      ? { tcpSocket: { port: ports.bus } }
-      : { httpGet: { path, port: probePortOf(component, program) } }),
-    timeoutSeconds: 5,
-  });
+/** A node's services run on the machine of its host; replicas of the control plane avoid each other's. */
+function affinityOf({ name, onNode, perNode, haReplicas = 1 }: Component): object | undefined {
+  const topologyKey = 'kubernetes.io/hostname';
+  if (haReplicas > 1) {
+    const apart = { weight: 100, podAffinityTerm: { topologyKey, labelSelector: selectorOf(name) } };
+    return { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [apart] } };
+  }
+  if (!onNode || name === nodeHost) return undefined;
+  const { matchLabels } = selectorOf(nodeHost);
+  const host = perNode
+    ? { labelSelector: { matchLabels }, matchLabelKeys: [podIndex] }
+    : { labelSelector: { matchLabels: { ...matchLabels, [podIndex]: '1' } } };
+  return { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey, ...host }] } };
+}
+
+function containerOf(component: Component, program: string, { registry }: Variables): object {
+  const { perNode, onNode } = component;
+  const node = perNode ? 'node-$(INDEX)' : 'node-1';
+  const mountPropagation = onNode?.sharesMounts ? 'Bidirectional' : 'HostToContainer';
   return {
     name: program,
-    image: imageOf(program),
-    args: [`${configFolder}/${configFileOf(component, program, '$(POD_NAME)')}`],
-    ...(component.name === 'node' && {
-      env: [{ name: 'POD_NAME', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } }],
+    image: imageOf(program, registry),
+    ...commandOf(component, program, node),
+    ...(perNode && {
+      env: [{ name: 'INDEX', valueFrom: { fieldRef: { fieldPath: `metadata.labels['${podIndex}']` } } }],
     }),
-    readinessProbe: { ...probe('/readyz'), periodSeconds: 2 },
-    livenessProbe: { ...probe('/livez'), failureThreshold: 6 },
-    resources: { requests: { cpu: '50m', memory: '128Mi' } },
-    securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
+    ...probesOf(component, program),
+    resources: { requests: program === nodeHost ? { cpu: '10m', memory: '16Mi' } : { cpu: '50m', memory: '128Mi' } },
+    securityContext: { readOnlyRootFilesystem: true, ...rightsOf(onNode) },
     volumeMounts: [
-      { name: 'config', mountPath: configFolder, readOnly: true },
+      ...(program === nodeHost ? [] : [{ name: 'config', mountPath: configFolder, readOnly: true }]),
       { name: 'data', mountPath: dataFolder },
       { name: 'tmp', mountPath: '/tmp' },
+      ...(onNode ? [{ name: 'nodes', mountPath: nodesFolder, mountPropagation }] : []),
     ],
   };
 }
 
-function selectorOf(name: string): { readonly matchLabels: Record<string, string> } {
-  return { matchLabels: { 'app.kubernetes.io/name': name, ...partOf } };
+function rightsOf(access: NodeAccess | undefined): object {
+  if (access?.rights === 'privileged') return { privileged: true };
+  if (access) return { capabilities: { drop: ['ALL'], add: capabilitiesOf(access) } };
+  return { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } };
+}
+
+function probesOf(component: Component, program: string): object {
+  if (program === nodeHost) return {};
+  const { probePort: port } = portsOf(component, program);
+  const probe = (path: string) =>
+    program === 'nats' ? { tcpSocket: { port: ports.bus } } : { httpGet: { path, port } };
+  return {
+    readinessProbe: { ...probe('/readyz'), timeoutSeconds: 5, periodSeconds: component.onNode ? 5 : 2 },
+    livenessProbe: { ...probe('/livez'), timeoutSeconds: 5, failureThreshold: 6 },
+  };
 }

@@ -1,6 +1,9 @@
-/** Writes the bases in `k8s-manifests`. Needs what `npm run build` makes. */
+/** Writes the bases and overlays in `k8s-manifests`, and the tables of docs/settings.md. Needs what `npm run build` makes. */
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { baseFiles } from './manifests.ts';
+import { baseFiles } from './kustomizations.ts';
+import { settingsPage, settingsPagePath } from './settings-page.ts';
 import { writeFiles } from './write-files.ts';
 
 writeFiles(join(import.meta.dirname, '../../k8s-manifests'), baseFiles());
+writeFileSync(settingsPagePath, settingsPage());

@@ -1,0 +1,137 @@
+# Written by `npm run manifests` from tools/deploy.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: container-runtime
+  labels:
+    app.kubernetes.io/name: container-runtime
+    app.kubernetes.io/part-of: orrery
+automountServiceAccountToken: false
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: container-runtime
+  labels:
+    app.kubernetes.io/name: container-runtime
+    app.kubernetes.io/part-of: orrery
+spec:
+  replicas: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: container-runtime
+      app.kubernetes.io/part-of: orrery
+  serviceName: container-runtime
+  ordinals:
+    start: 1
+  podManagementPolicy: Parallel
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: container-runtime
+        app.kubernetes.io/part-of: orrery
+    spec:
+      serviceAccountName: container-runtime
+      enableServiceLinks: false
+      securityContext:
+        runAsUser: 0
+        seccompProfile:
+          type: RuntimeDefault
+      affinity:
+        podAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/name: node-host
+                  app.kubernetes.io/part-of: orrery
+              matchLabelKeys:
+                - apps.kubernetes.io/pod-index
+      containers:
+        - name: container-runtime
+          image: orrery.local/container-runtime:0.1.0
+          command:
+            - on-node
+            - node-$(INDEX)
+            - "0"
+            - 18081 19081
+            - node
+            - /opt/orrery/apps/orrery/dist/programs/container-runtime.js
+          args:
+            - /etc/orrery/container-runtime-node-$(INDEX).json
+          env:
+            - name: INDEX
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: 18081
+            timeoutSeconds: 5
+            periodSeconds: 5
+          livenessProbe:
+            httpGet:
+              path: /livez
+              port: 18081
+            timeoutSeconds: 5
+            failureThreshold: 6
+          resources:
+            requests:
+              cpu: 50m
+              memory: 128Mi
+          securityContext:
+            readOnlyRootFilesystem: true
+            privileged: true
+          volumeMounts:
+            - name: config
+              mountPath: /etc/orrery
+              readOnly: true
+            - name: data
+              mountPath: /var/lib/orrery
+            - name: tmp
+              mountPath: /tmp
+            - name: nodes
+              mountPath: /var/lib/orrery-nodes
+              mountPropagation: HostToContainer
+      volumes:
+        - name: nodes
+          hostPath:
+            path: /var/lib/orrery-nodes/orrery
+            type: DirectoryOrCreate
+        - name: config
+          secret:
+            secretName: container-runtime
+        - name: tmp
+          emptyDir: {}
+        - name: data
+          emptyDir: {}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: container-runtime
+  labels:
+    app.kubernetes.io/name: container-runtime
+    app.kubernetes.io/part-of: orrery
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: container-runtime
+      app.kubernetes.io/part-of: orrery
+  maxUnavailable: 1
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: container-runtime
+  labels:
+    app.kubernetes.io/name: container-runtime
+    app.kubernetes.io/part-of: orrery
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: container-runtime
+      app.kubernetes.io/part-of: orrery
+  policyTypes:
+    - Ingress

@@ -1,0 +1,143 @@
+# Written by `npm run manifests` from tools/deploy.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: kube-proxy
+  labels:
+    app.kubernetes.io/name: kube-proxy
+    app.kubernetes.io/part-of: orrery
+automountServiceAccountToken: false
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: kube-proxy
+  labels:
+    app.kubernetes.io/name: kube-proxy
+    app.kubernetes.io/part-of: orrery
+spec:
+  replicas: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: kube-proxy
+      app.kubernetes.io/part-of: orrery
+  serviceName: kube-proxy
+  ordinals:
+    start: 1
+  podManagementPolicy: Parallel
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: kube-proxy
+        app.kubernetes.io/part-of: orrery
+    spec:
+      serviceAccountName: kube-proxy
+      enableServiceLinks: false
+      securityContext:
+        runAsUser: 0
+        seccompProfile:
+          type: RuntimeDefault
+      affinity:
+        podAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/name: node-host
+                  app.kubernetes.io/part-of: orrery
+              matchLabelKeys:
+                - apps.kubernetes.io/pod-index
+      containers:
+        - name: kube-proxy
+          image: orrery.local/kube-proxy:0.1.0
+          command:
+            - on-node
+            - node-$(INDEX)
+            - "0"
+            - 18084 19084
+            - node
+            - /opt/orrery/apps/orrery/dist/programs/kube-proxy.js
+          args:
+            - /etc/orrery/kube-proxy-node-$(INDEX).json
+          env:
+            - name: INDEX
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: 18084
+            timeoutSeconds: 5
+            periodSeconds: 5
+          livenessProbe:
+            httpGet:
+              path: /livez
+              port: 18084
+            timeoutSeconds: 5
+            failureThreshold: 6
+          resources:
+            requests:
+              cpu: 50m
+              memory: 128Mi
+          securityContext:
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop:
+                - ALL
+              add:
+                - SYS_ADMIN
+                - NET_ADMIN
+                - NET_RAW
+          volumeMounts:
+            - name: config
+              mountPath: /etc/orrery
+              readOnly: true
+            - name: data
+              mountPath: /var/lib/orrery
+            - name: tmp
+              mountPath: /tmp
+            - name: nodes
+              mountPath: /var/lib/orrery-nodes
+              mountPropagation: HostToContainer
+      volumes:
+        - name: nodes
+          hostPath:
+            path: /var/lib/orrery-nodes/orrery
+            type: DirectoryOrCreate
+        - name: config
+          secret:
+            secretName: kube-proxy
+        - name: tmp
+          emptyDir: {}
+        - name: data
+          emptyDir: {}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: kube-proxy
+  labels:
+    app.kubernetes.io/name: kube-proxy
+    app.kubernetes.io/part-of: orrery
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: kube-proxy
+      app.kubernetes.io/part-of: orrery
+  maxUnavailable: 1
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: kube-proxy
+  labels:
+    app.kubernetes.io/name: kube-proxy
+    app.kubernetes.io/part-of: orrery
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: kube-proxy
+      app.kubernetes.io/part-of: orrery
+  policyTypes:
+    - Ingress

@@ -1,0 +1,63 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { parse, parseAllDocuments } from 'yaml';
+import { kubectlPath } from '../e2e/kubectl-versions.ts';
+
+jest.setTimeout(120_000);
+
+const hasHelm = spawnSync('helm', ['version']).status === 0;
+
+/** Objects by kind and name, without what only one of the tools adds: the hash of a Secret, as a name's end or as an annotation. */
+function rendered(command: string, ...args: string[]): Record<string, unknown> {
+  const text = execFileSync(command, args, { encoding: 'utf8', maxBuffer: 1 << 24 })
+    .replace(/(ame: [a-z-]+)-[bcdfghkmt24-9]{10}$/gm, '$1')
+    .replace(/ +annotations:\n +checksum\/config: .*\n/g, '');
+  const objects = parseAllDocuments(text).flatMap((document) => document.toJS() ?? []);
+  for (const { metadata, data = {} } of objects) {
+    delete metadata.namespace;
+    for (const name of Object.keys(data)) data[name] = Buffer.from(data[name], 'base64').toString();
+  }
+  return Object.fromEntries(objects.map((object) => [`${object.kind}/${object.metadata.name}`, object]));
+}
+
+describe.each([
+  ['dev', 'simulated', 1],
+  ['ha', 'runc', 3],
+])('a deployment with --topology %s --containers %s', (topology, containers, members) => {
+  const folder = mkdtempSync(join(tmpdir(), 'orrery-deployment-'));
+  const kustomized = (path: string) => rendered(kubectlPath(), 'kustomize', join(folder, path));
+  let whole: Record<string, unknown>;
+
+  beforeAll(() => {
+    const flags = [`--topology=${topology}`, `--containers=${containers}`, '--nodes=2', '--namespace=no'];
+    const places = ['--registry=registry.example:5000/team', '--node-folder=/srv/the #1 {{ nodes }}'];
+    execFileSync(process.execPath, ['tools/deploy/deployment.ts', folder, ...flags, ...places]);
+    whole = kustomized('.');
+  });
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+  it('is the sum of its parts', () => {
+    const parts = Object.keys(parse(readFileSync(join(folder, 'values.yaml'), 'utf8')).components);
+    expect(Object.assign({}, ...parts.map(kustomized))).toEqual(whole);
+    const containers = [{ image: expect.stringMatching(/^registry\.example:5000\/team\/storage:/) }];
+    expect(whole['StatefulSet/storage']).toMatchObject({
+      spec: { replicas: members, template: { spec: { containers } } },
+    });
+    expect(Object.keys(whole).filter((key) => key.startsWith('ServiceMonitor/'))).toEqual([]);
+  });
+
+  (hasHelm ? it : it.skip)('has a chart with the same objects (needs helm)', () => {
+    const args = [
+      'template',
+      'inner',
+      join(folder, 'chart'),
+      `--values=${folder}/values.yaml`,
+      '--kube-version=1.31.0',
+    ];
+    expect(rendered('helm', ...args)).toEqual(whole);
+    expect(rendered('helm', ...args, '--set=serviceMonitors=true')).toEqual({ ...whole, ...kustomized('monitors') });
+  });
+});

@@ -1,0 +1,100 @@
+import {
+  type Choices,
+  type Component,
+  components,
+  controlPlaneOf,
+  localRegistry,
+  replicasOf,
+  runsServices,
+} from './components.ts';
+import type { Part } from './configuration.ts';
+import { baseVariables, objectsOf, singleObjects, workloadKindOf } from './manifests.ts';
+import { monitorsOf } from './monitors.ts';
+import { yamlOf } from './yaml-of.ts';
+
+type Files = Record<string, string>;
+
+const notice = '# Written by `npm run manifests` from tools/deploy.\n';
+
+/** By path below `k8s-manifests`: the base of each component, and the overlays. They lack only the Secrets. */
+export function baseFiles(): Files {
+  const files = {
+    ...Object.assign({}, ...components.map((one) => folderOf(one.name, objectsOf(one, baseVariables)))),
+    'overlays/dev/kustomization.yaml': topologyOverlay('dev'),
+    'overlays/ha/kustomization.yaml': topologyOverlay('ha'),
+    ...folderOf('overlays/single', singleObjects()),
+  };
+  return Object.fromEntries(Object.entries(files).map(([path, text]) => [path, notice + text]));
+}
+
+/** By path below a deployment's folder, where `bases` holds `baseFiles`: an overlay for each part, one for all, and one for the monitors. */
+export function overlayFiles(parts: readonly Part[], choices: Choices): Files {
+  const { namespace, topology } = choices;
+  const controlPlane = parts.filter(({ component }) => controlPlaneOf(topology).includes(component));
+  const others = parts.filter((part) => !controlPlane.includes(part)).map(({ component }) => component.name);
+  const monitors = parts
+    .map(({ component }) => component)
+    .filter(runsServices)
+    .flatMap(monitorsOf);
+  return {
+    ...Object.assign({}, ...parts.map((part) => overlayOf(part, choices))),
+    'kustomization.yaml': kustomization({
+      resources: [`bases/overlays/${topology}`, ...others],
+      ...adaptation(controlPlane, choices, ({ name }) => `${name}/config`),
+    }),
+    ...folderOf('monitors', monitors, { namespace }),
+  };
+}
+
+function topologyOverlay(topology: Choices['topology']): string {
+  const names = controlPlaneOf(topology).map(({ name }) => name);
+  return kustomization({
+    resources: names.map((name) => `../../${name}`),
+    replicas: names.map((name) => ({ name, count: replicasOf(name, { topology, nodes: 0 }).length })),
+  });
+}
+
+function overlayOf(part: Part, choices: Choices): Files {
+  const { name, onNode } = part.component;
+  const nodes = { name: 'nodes', hostPath: { path: choices.nodeFolder } };
+  const kind = workloadKindOf(part.component);
+  const patch = { apiVersion: 'apps/v1', kind, metadata: { name }, spec: { template: { spec: { volumes: [nodes] } } } };
+  return {
+    ...Object.fromEntries(Object.entries(part.files).map(([file, text]) => [`${name}/config/${file}`, text])),
+    [`${name}/kustomization.yaml`]: kustomization({
+      resources: [`../bases/${name}`],
+      replicas: [{ name, count: replicasOf(name, choices).length }],
+      ...(onNode && { patches: [{ patch: yamlOf(patch) }] }),
+      ...adaptation([part], choices, () => 'config'),
+    }),
+  };
+}
+
+/** The namespace, the images and the Secrets of some parts. */
+function adaptation(
+  parts: readonly Part[],
+  { namespace, registry }: Choices,
+  configOf: (component: Component) => string,
+): object {
+  const images = parts
+    .flatMap(({ component }) => component.programs)
+    .map((program) => ({ name: `${localRegistry}/${program}`, newName: `${registry}/${program}` }));
+  const secretGenerator = parts
+    .map(({ component, files }) => ({
+      name: component.name,
+      files: Object.keys(files).map((file) => `${configOf(component)}/${file}`),
+    }))
+    .filter(({ files }) => files.length > 0);
+  return { namespace, ...(registry !== localRegistry && { images }), secretGenerator };
+}
+
+function folderOf(path: string, objects: readonly object[], fields = {}): Files {
+  return {
+    [`${path}/kustomization.yaml`]: kustomization({ ...fields, resources: ['manifests.yaml'] }),
+    [`${path}/manifests.yaml`]: yamlOf(...objects),
+  };
+}
+
+function kustomization(fields: object): string {
+  return yamlOf({ apiVersion: 'kustomize.config.k8s.io/v1beta1', kind: 'Kustomization', ...fields });
+}

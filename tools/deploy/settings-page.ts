@@ -1,0 +1,52 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { services } from '@orrery/orrery';
+import { SettingsTypes } from './settings-types.ts';
+
+const root = join(import.meta.dirname, '../..');
+const marker = '<!-- `npm run manifests` writes the rest from the types of the settings. -->\n';
+/** Deeper fields are those of upstream's configuration files, which other pages describe. */
+const depthMax = 2;
+/** Objects that only code can give. */
+const liveTypes = ['Cloud', 'LocalWebhooks', 'PacketFilter'];
+
+export const settingsPagePath = join(root, 'docs/settings.md');
+
+/** docs/settings.md: its written beginning, and a table of the fields of each service. */
+export function settingsPage(): string {
+  const [beginning] = readFileSync(settingsPagePath, 'utf8').split(marker);
+  const shared = ['service', 'certificates'].map((name) => join(root, 'libs', name, 'src'));
+  const tables = Object.keys(services).map((name) => {
+    const types = new SettingsTypes(join(root, 'apps', name, 'src'), ...shared);
+    return section(name, rowsOf(types, types.ofService, ['settings']));
+  });
+  const common = section('All services', rowsOf(new SettingsTypes(...shared), 'ServiceFile', []));
+  return [beginning + marker, common, ...tables].join('\n');
+}
+
+function section(title: string, rows: readonly string[]): string {
+  if (rows.length === 0) return `## ${title}\n\nIt has no settings.\n`;
+  return `## ${title}\n\n| field | type | |\n|---|---|---|\n${rows.join('')}`;
+}
+
+function rowsOf(types: SettingsTypes, type: string, above: readonly string[]): string[] {
+  return types.fieldsOf(type).flatMap(({ name, isOptional, type, about }) => {
+    if (liveTypes.includes(type)) return [];
+    const path = [...above, name];
+    const kind =
+      types.fieldsOf(type).length > 0
+        ? 'object'
+        : wordsFor(type.replace(/^\w+/, (word) => types.aliased(word) ?? word));
+    const cells = [`\`${path.join('.')}\``, isOptional ? kind : `${kind}, needed`, about];
+    const row = `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |\n`;
+    return [row, ...(path.length <= depthMax ? rowsOf(types, type, path) : [])];
+  });
+}
+
+function wordsFor(type: string): string {
+  const plain = type.replace(/ \| undefined$/, '');
+  if (plain.endsWith('[]')) return 'list';
+  if (plain.startsWith("'")) return plain.replaceAll("'", '`').replaceAll(' | ', ' or ');
+  if (/^(Readonly<Record|Pick<|Partial<|Settings$)/.test(plain)) return 'object';
+  return { string: 'text', number: 'number', Milliseconds: 'number', boolean: 'boolean' }[plain] ?? `\`${plain}\``;
+}
