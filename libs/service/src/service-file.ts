@@ -93,13 +93,13 @@ export function withOverrides(base: object, overrides: readonly Override[]): obj
 
 /** Checks all but the service's own settings. Throws `ServiceFileError`. */
 export function checkServiceFile<Settings>(file: object): ServiceFile<Settings> {
-  const fields = file as Fields;
+  const fields = Object.fromEntries(Object.entries(file).filter(([, value]) => value !== null));
   for (const field of ['cluster', 'instance', 'folder', 'settings'])
     if (fields[field] === undefined) throw new ServiceFileError(`field ${field} is missing`);
   for (const [field, [takes, wanted]] of Object.entries(rules))
     if (fields[field] !== undefined && !takes(fields[field]))
       throw new ServiceFileError(`field ${field} must be ${wanted}`);
-  return file as ServiceFile<Settings>;
+  return fields as unknown as ServiceFile<Settings>;
 }
 
 export function isFields(value: unknown): value is Fields {
@@ -141,5 +141,5 @@ function isText(value: unknown): boolean {
 }
 
 function isPort(value: unknown): boolean {
-  return typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= 65_535;
+  return /^\d+$/.test(String(value)) && typeof value !== 'object' && Number(value) <= 65_535;
 }
