@@ -23,13 +23,7 @@ export class DeployedCluster {
   }
 
   async buildImages(...flags: string[]): Promise<void> {
-    await this.machine.shell(
-      '"$@"',
-      process.execPath,
-      join(repository, 'tools/deploy/images.ts'),
-      this.images,
-      ...flags,
-    );
+    succeeded(await run(process.execPath, ['tools/deploy/images.ts', this.images, ...flags], { timeoutMs: 600_000 }));
   }
 
   async prepare(...flags: string[]): Promise<void> {

@@ -69,7 +69,7 @@ export function singleObjects(): object[] {
   const orrery = ['node', programFileOf(name), `--data=${dataFolder}/cluster`];
   const container = {
     ...containerOf(single, name, baseVariables),
-    args: [...orrery.slice(2), 'run', '--bus=memory', `--port=${ports.api}`],
+    args: [...orrery.slice(2), 'run', '--bus=memory', '--containers=simulated', `--port=${ports.api}`],
     readinessProbe: {
       exec: { command: ['busybox', 'nc', '127.0.0.1', String(ports.api), '-e', 'true'] },
       periodSeconds: 2,

@@ -45,6 +45,7 @@ spec:
             - --data=/var/lib/orrery/cluster
             - run
             - --bus=memory
+            - --containers=simulated
             - --port=6443
           readinessProbe:
             exec:
