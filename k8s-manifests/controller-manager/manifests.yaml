@@ -49,6 +49,13 @@ spec:
           image: orrery.local/controller-manager:0.1.0
           args:
             - /etc/orrery/controller-manager.json
+          startupProbe:
+            httpGet:
+              path: /livez
+              port: 8080
+            timeoutSeconds: 5
+            periodSeconds: 2
+            failureThreshold: 150
           readinessProbe:
             httpGet:
               path: /readyz

@@ -41,6 +41,13 @@ spec:
           image: orrery.local/dns:0.1.0
           args:
             - /etc/orrery/dns.json
+          startupProbe:
+            httpGet:
+              path: /livez
+              port: 8080
+            timeoutSeconds: 5
+            periodSeconds: 2
+            failureThreshold: 150
           readinessProbe:
             httpGet:
               path: /readyz

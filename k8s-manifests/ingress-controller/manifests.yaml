@@ -56,6 +56,13 @@ spec:
             - /opt/orrery/apps/orrery/dist/programs/ingress-controller.js
           args:
             - /etc/orrery/ingress-controller.json
+          startupProbe:
+            httpGet:
+              path: /livez
+              port: 18080
+            timeoutSeconds: 5
+            periodSeconds: 2
+            failureThreshold: 150
           readinessProbe:
             httpGet:
               path: /readyz

@@ -41,6 +41,13 @@ spec:
           image: orrery.local/metrics-server:0.1.0
           args:
             - /etc/orrery/metrics-server.json
+          startupProbe:
+            httpGet:
+              path: /livez
+              port: 8080
+            timeoutSeconds: 5
+            periodSeconds: 2
+            failureThreshold: 150
           readinessProbe:
             httpGet:
               path: /readyz

@@ -41,6 +41,12 @@ spec:
           image: orrery.local/nats:0.1.0
           args:
             - /etc/orrery/nats.conf
+          startupProbe:
+            tcpSocket:
+              port: 4222
+            timeoutSeconds: 5
+            periodSeconds: 2
+            failureThreshold: 150
           readinessProbe:
             tcpSocket:
               port: 4222

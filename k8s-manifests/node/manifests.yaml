@@ -48,6 +48,13 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
+          startupProbe:
+            httpGet:
+              path: /livez
+              port: 8080
+            timeoutSeconds: 5
+            periodSeconds: 2
+            failureThreshold: 150
           readinessProbe:
             httpGet:
               path: /readyz
@@ -87,6 +94,13 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
+          startupProbe:
+            httpGet:
+              path: /livez
+              port: 8081
+            timeoutSeconds: 5
+            periodSeconds: 2
+            failureThreshold: 150
           readinessProbe:
             httpGet:
               path: /readyz

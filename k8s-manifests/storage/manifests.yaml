@@ -53,6 +53,13 @@ spec:
           image: orrery.local/storage:0.1.0
           args:
             - /etc/orrery/storage.json
+          startupProbe:
+            httpGet:
+              path: /livez
+              port: 8080
+            timeoutSeconds: 5
+            periodSeconds: 2
+            failureThreshold: 150
           readinessProbe:
             httpGet:
               path: /readyz

@@ -74,6 +74,7 @@ export function singleObjects(): object[] {
       exec: { command: ['busybox', 'nc', '127.0.0.1', String(ports.api), '-e', 'true'] },
       periodSeconds: 2,
     },
+    startupProbe: undefined,
     livenessProbe: undefined,
     env: [{ name: 'HOME', value: dataFolder }],
     volumeMounts: [
@@ -191,6 +192,8 @@ function probesOf(component: Component, program: string): object {
   const probe = (path: string) =>
     program === 'nats' ? { tcpSocket: { port: ports.bus } } : { httpGet: { path, port } };
   return {
+    // On a busy machine a start takes longer than a liveness probe waits.
+    startupProbe: { ...probe('/livez'), timeoutSeconds: 5, periodSeconds: 2, failureThreshold: 150 },
     readinessProbe: { ...probe('/readyz'), timeoutSeconds: 5, periodSeconds: component.onNode ? 5 : 2 },
     livenessProbe: { ...probe('/livez'), timeoutSeconds: 5, failureThreshold: 6 },
   };
