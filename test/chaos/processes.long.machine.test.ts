@@ -8,7 +8,7 @@ import { eventually } from '../faults/process-cluster.ts';
 
 jest.setTimeout(120_000);
 
-describe('orrery chaos over the bus, against processes', () => {
+describe('orrery chaos against processes', () => {
   const cluster = new CommandLineCluster();
   const inData = (name: string) => join(cluster.data, name);
   const chaos = (...words: string[]) => cluster.orrery('chaos', ...words, '--bus-file', inData('orrery-bus.json'));
@@ -77,8 +77,8 @@ describe('orrery chaos over the bus, against processes', () => {
     expect(readFileSync(inData('report.html'), 'utf8')).toContain('apiserver-1: does not answer');
   });
 
-  it.each(['power-cut', 'api-errors'])('passes %s', async (name) => {
-    const { verdict, rounds } = JSON.parse(succeeded(await chaos('run', name, '--json')));
+  it.each(['power-cut', 'api-errors'])('passes %s, through the launcher', async (name) => {
+    const { verdict, rounds } = JSON.parse(succeeded(await cluster.orrery('chaos', 'run', name, '--json')));
     expect([verdict, rounds[0].strikes > 0]).toEqual(['Passed', true]);
   });
 });

@@ -270,7 +270,7 @@ function tellParent(message: LauncherMessage): void {
   if (process.connected) process.send?.(message);
 }
 
-/** `/status`, `/protocol-version`, `/ready`, `/shutdown`, `/events/QUERY`, `/backup/FILE`, `/stop/UNIT`, `/start/UNIT`, `/kill/UNIT`, `/step-down/UNIT`, `/log-level/UNIT/LEVEL`. */
+/** `/status`, `/protocol-version`, `/ready`, `/shutdown`, `/events/QUERY`, `/backup/FILE`, `/stop/UNIT`, `/start/UNIT`, `/kill/UNIT`, `/step-down/UNIT`, `/log-level/UNIT/LEVEL`, `/chaos/SUBJECT/BASE64`. */
 async function answer(
   path: string,
   launcher: ClusterLauncher,
@@ -299,6 +299,8 @@ async function answer(
       return launcher.unitOrMachine(unit ?? '').start();
     case 'kill':
       return launcher.unitOrMachine(unit ?? '').kill();
+    case 'chaos':
+      return (await import('../chaos/relay.ts')).relay(launcher, unit ?? '', level);
     case 'step-down':
       return launcher.order(unit ?? '', { $case: 'leaveLeadership', value: {} });
     case 'log-level':

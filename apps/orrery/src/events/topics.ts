@@ -6,6 +6,7 @@ export const topics: ReadonlyMap<string, { readonly message: string; readonly re
   ['raft', { message: 'orrery.raft.v1.Message' }],
   ['status', { message: 'orrery.status.v1.StatusRequest', reply: 'orrery.status.v1.StatusResponse' }],
   ['control', { message: 'orrery.control.v1.Request', reply: 'orrery.control.v1.Response' }],
+  ['chaos', { message: 'orrery.chaos.v1.Request', reply: 'orrery.chaos.v1.Response' }],
 ]);
 
 export function topicOf(subject: string): string {
