@@ -13,7 +13,6 @@ const documentBytesMax = 4 * 1024 * 1024;
 
 /** An archive's images: full reference → the digest of its manifest, and where the blobs are. */
 interface ArchiveContents {
-  readonly stamp: string;
   readonly references: ReadonlyMap<string, string>;
   /** Made up for a docker archive, which has no manifests. */
   readonly documents: ReadonlyMap<string, Uint8Array>;
@@ -23,7 +22,8 @@ interface ArchiveContents {
 
 /** The image archives in a folder: OCI layouts and `docker save`, plain or compressed. The newest file with a reference wins. */
 export class ArchiveSource implements ImageSource {
-  private readonly known = new Map<string, ArchiveContents>();
+  /** By path. Pods that ask at once share one reading of an archive. */
+  private readonly known = new Map<string, { readonly stamp: string; readonly contents: Promise<ArchiveContents> }>();
 
   constructor(private readonly folder: string) {}
 
@@ -78,9 +78,12 @@ export class ArchiveSource implements ImageSource {
     const { mtimeMs, size } = await stat(path);
     const stamp = `${mtimeMs}/${size}`;
     const known = this.known.get(path);
-    if (known?.stamp === stamp) return known;
-    const contents = { stamp, ...(await readArchive(path)) };
-    this.known.set(path, contents);
+    if (known?.stamp === stamp) return known.contents;
+    const contents = readArchive(path).catch((error: unknown) => {
+      this.known.delete(path);
+      throw error;
+    });
+    this.known.set(path, { stamp, contents });
     return contents;
   }
 }
@@ -90,7 +93,7 @@ export async function archiveReferences(path: string): Promise<string[]> {
   return [...(await readArchive(path)).references.keys()];
 }
 
-async function readArchive(path: string): Promise<Omit<ArchiveContents, 'stamp'>> {
+async function readArchive(path: string): Promise<ArchiveContents> {
   const members = new Map<string, string>();
   const digests = new Map<string, { digest: string; size: number }>();
   const documents = new Map<string, Buffer>();

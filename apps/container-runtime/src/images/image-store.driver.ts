@@ -33,6 +33,8 @@ export class ImageStore implements Images {
   private readonly pulls = new Map<string, Promise<ImageRecord>>();
   /** Removed images whose layers containers still stand on. */
   private readonly retired = new Map<string, StoredImage>();
+  /** Digests of loaded images that were removed: only a pull unpacks their archives again. */
+  private readonly removed = new Set<string>();
   /** Container → ids of the images that it uses. */
   private readonly holders = new Map<string, readonly string[]>();
   /** The last write of the list, with the removal of what it no longer names. */
@@ -66,18 +68,24 @@ export class ImageStore implements Images {
     return [...this.images.values()];
   }
 
-  /** Where an archive with another image of that name has been loaded since, it takes the place of the one that was pulled. */
+  /**
+   * A loaded archive counts as being on the node, also for `imagePullPolicy: Never`: it is unpacked when its name is first asked for, and
+   * takes the place of an image that had that name.
+   */
   async find(reference: string): Promise<StoredImage | undefined> {
+    const found = this.stored(reference);
+    if (reference === '' || /^(sha256:|[a-f0-9]{12,}$)|@/.test(reference)) return found;
+    const loaded = await this.archives.digestOf(parseImageReference(reference));
+    if (loaded === undefined || (found ? loaded === sourceOf(found) : this.removed.has(loaded))) return found;
+    await this.pull({ reference, credentials: undefined, podAnnotations: {} });
+    return this.stored(reference);
+  }
+
+  private stored(reference: string): StoredImage | undefined {
     const byId = this.images.get(reference) ?? this.withIdStart(reference);
     if (byId || reference === '' || /^sha256:/.test(reference)) return byId;
     const parsed = parseImageReference(reference);
-    const full = formatImageReference(parsed.digest === undefined ? parsed : { ...parsed, tag: undefined });
-    const found = this.named(full);
-    if (!found || parsed.digest !== undefined) return found;
-    const loaded = await this.archives.digestOf(parsed);
-    if (loaded === undefined || loaded === (found.sourceDigest ?? found.manifestDigest)) return found;
-    await this.pull({ reference, credentials: undefined, podAnnotations: {} });
-    return this.named(full);
+    return this.named(formatImageReference(parsed.digest === undefined ? parsed : { ...parsed, tag: undefined }));
   }
 
   /** `crictl` shows ids cut short. */
@@ -106,8 +114,9 @@ export class ImageStore implements Images {
   }
 
   async remove(reference: string): Promise<void> {
-    const image = await this.find(reference);
+    const image = this.stored(reference);
     if (!image) return;
+    if (image.repoDigests.length === 0) this.removed.add(sourceOf(image));
     this.images.delete(image.id);
     this.retired.set(image.id, { ...image, isRetired: true });
     await this.settle();
@@ -242,6 +251,10 @@ export class ImageStore implements Images {
     this.settling = Promise.allSettled([settled]);
     return settled;
   }
+}
+
+function sourceOf({ sourceDigest, manifestDigest }: StoredImage): string {
+  return sourceDigest ?? manifestDigest;
 }
 
 function unique(texts: readonly string[]): string[] {

@@ -228,10 +228,13 @@ function exists(program: string): boolean {
       );
     const image = imageSpec('app:dev');
     const statusOf = async () => (await runtime.imageStatus({ image, verbose: false })).image?.id;
+    expect(await statusOf()).toBeUndefined();
     await load('first');
+    const first = await statusOf();
+    expect(first).toMatch(/^sha256:/);
+    await runtime.removeImage({ image });
     expect(await statusOf()).toBeUndefined();
     await runtime.pullImage({ image, auth: undefined, sandboxConfig: undefined });
-    const first = await statusOf();
     expect(await statusOf()).toBe(first);
     await load('second');
     expect(await statusOf()).not.toBe(first);
