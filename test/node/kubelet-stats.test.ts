@@ -122,6 +122,17 @@ describe('a node tells what its pods use', () => {
     expect(kubeletconfig).toMatchObject({ maxPods: 110, clusterDomain: 'cluster.local' });
   });
 
+  it('and how many pods and containers have started and ended', async () => {
+    const lines = (await get(`${proxy}/metrics`)).split('\n');
+    expect(lines.filter((line) => /^kubelet_(started|terminated)_/.test(line)).sort()).toEqual([
+      'kubelet_started_containers_total{container_type="container"} 3',
+      'kubelet_started_pods_errors_total 0',
+      'kubelet_started_pods_total 3',
+      'kubelet_terminated_containers_total{container_type="container",exit_code="0",reason="Completed"} 1',
+      'kubelet_terminated_containers_total{container_type="container",exit_code="137",reason="OOMKilled"} 1',
+    ]);
+  });
+
   it('to kubectl top, by way of a server for the metrics API', async () => {
     const server = await MetricsServer.start(cluster.certificates.frontProxyAuthority.certificate);
     const folder = await mkdtemp(join(tmpdir(), 'orrery-top-'));

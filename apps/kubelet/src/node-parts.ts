@@ -22,6 +22,7 @@ import type { SandboxSettings } from './pod-workers/sandbox-config.ts';
 import { StatusWriter } from './pod-workers/status-writer.ts';
 import type { ProbeNetwork } from './probes/probe-network.ts';
 import { bytesOf } from './resources/resource-amount.ts';
+import { PodCounters } from './stats/pod-counters.ts';
 import { ProbeMetrics } from './stats/probe-metrics.ts';
 import { startUpkeep } from './upkeep/node-upkeep.ts';
 import { CachedObjects } from './volumes/cached-objects.ts';
@@ -88,6 +89,7 @@ export async function startNodeParts(base: NodeBase): Promise<NodeParts> {
     statuses,
     probeNetwork: config.probeNetwork ?? (await hostProbeNetwork(config.networkNamespace)),
     probeMetrics: new ProbeMetrics(),
+    counters: new PodCounters(),
     podLogs: config.podLogs,
     sandbox: sandboxSettings(base, driver),
     nodeIp: config.nodeIp,

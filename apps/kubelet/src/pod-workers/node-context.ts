@@ -13,6 +13,7 @@ import type { NodeHardware } from '../hardware/node-hardware.ts';
 import type { ImagePuller } from '../images/image-puller.ts';
 import type { NodeState } from '../node/node-state.ts';
 import type { ProbeNetwork } from '../probes/probe-network.ts';
+import type { PodCounters } from '../stats/pod-counters.ts';
 import type { ProbeMetrics } from '../stats/probe-metrics.ts';
 import type { PodFolders } from '../volumes/pod-folders.ts';
 import type { PodVolumes } from '../volumes/pod-volumes.ts';
@@ -37,6 +38,7 @@ export interface NodeContext {
   readonly statuses: StatusWriter;
   readonly probeNetwork: ProbeNetwork;
   readonly probeMetrics: ProbeMetrics;
+  readonly counters: PodCounters;
   readonly podLogs: Disk;
   readonly sandbox: SandboxSettings;
   readonly policy: NodePolicy;

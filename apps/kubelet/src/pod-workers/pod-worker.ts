@@ -323,6 +323,8 @@ export class PodWorker {
       volumes: this.volumes,
       isResizing: this.resizer.progress !== undefined,
     });
+    const failure = outcome.kind === 'failed' ? outcome.waiting.reason : undefined;
+    if (outcome.kind !== 'pulling') this.context.counters.containerStarted(this.pod, container.name, failure);
     switch (outcome.kind) {
       case 'failed':
         // A run that the runtime could not start counts as a crash.
@@ -419,6 +421,7 @@ export class PodWorker {
     // Others take the end of a pod as the sign that its devices are free: it is told when the pod has been wound up.
     if (this.isOver && !ended && this.context.claimedDevices.holders().includes(this.pod.metadata.uid)) return;
     if (this.isOver) this.links.allocations.release(this.pod.metadata.uid);
+    this.context.counters.statusChanged(statuses.current(this.pod.metadata.uid) ?? this.pod.status, status);
     statuses.set(this.pod, status);
   }
 

@@ -11,6 +11,7 @@ export async function startSandbox(context: NodeContext, pod: Pod, attempt: numb
   if (attempt > 0)
     events.event(pod, 'Normal', 'SandboxChanged', 'Pod sandbox changed, it will be killed and re-created.');
   const problem = await tryToStart(context, pod, attempt);
+  context.counters.sandboxStarted(pod, problem !== undefined);
   if (problem) events.event(pod, 'Warning', 'FailedCreatePodSandBox', `Failed to create pod sandbox: ${problem}`);
   return problem === undefined;
 }

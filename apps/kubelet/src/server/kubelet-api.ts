@@ -167,12 +167,13 @@ export class KubeletApi {
 
   /** The node's metrics in the Prometheus text format. */
   async metrics(): Promise<string> {
-    return kubeletMetrics({
+    const gauges = kubeletMetrics({
       ...(await this.inRuntime()),
       nodeName: this.context.sandbox.nodeHostname,
       pods: this.workers.list(),
       volumes: this.workers.list().flatMap(({ metadata }) => this.context.volumes.stats(metadata.uid)),
     });
+    return gauges + this.context.counters.text();
   }
 
   private async inRuntime(): Promise<{ sandboxes: cri.PodSandbox[]; containers: cri.Container[] }> {

@@ -44,5 +44,13 @@ export function kubeletMetrics({ nodeName, pods, sandboxes, containers, volumes 
     for (const { pvcRef, [field]: value } of volumes)
       if (pvcRef && value !== undefined) series.of(pvcRef.namespace, pvcRef.name).set(value);
   }
+  const health = gauge(
+    'volume_stats_health_status_abnormal',
+    '1 where its driver finds a claimed volume abnormal',
+    'namespace',
+    'persistentvolumeclaim',
+  );
+  for (const { pvcRef, volumeHealthStats } of volumes)
+    if (pvcRef && volumeHealthStats) health.of(pvcRef.namespace, pvcRef.name).set(Number(volumeHealthStats.abnormal));
   return registry.text();
 }
