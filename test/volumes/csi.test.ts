@@ -29,7 +29,7 @@ describe('a CSI driver', () => {
   const inline = { csi: { driver: driver.name, nodePublishSecretRef: { name: 'login' } } };
   const startDriver = () => driver.start(cluster().pluginSockets('node-1'));
 
-  it('is waited for, announced, and given secrets, tokens and facts of the pod', async () => {
+  it('is waited for, announced, given secrets, tokens and facts of the pod, and asked for its health', async () => {
     await create(Secret, { metadata: named('login'), stringData: { user: 'ada' } });
     await create(Pod, podWith('inline', inline, onFirst));
     await told('inline', 'volume mode "Ephemeral" not supported by driver disks.example.com (no CSIDriver object)');
@@ -57,6 +57,9 @@ describe('a CSI driver', () => {
         },
       },
     ]);
+    driver.fault = 'the disk is failing';
+    await told('inline', 'Volume data: the disk is failing');
+    driver.fault = '';
     await remove(Pod, named('inline'));
     expect(driver.published.size).toBe(0);
   });

@@ -3,6 +3,7 @@ import { NodeDefinition, type NodePublishVolumeRequest } from '@orrery/proto/csi
 import { RegistrationDefinition } from '@orrery/proto/plugin-registration';
 
 const folder = '/orrery/nodes/node-1/pods';
+const abilities = ['STAGE_UNSTAGE_VOLUME', 'GET_VOLUME_STATS', 'VOLUME_CONDITION'] as const;
 
 /** Somebody's CSI driver on `node-1`, which remembers what it has mounted. */
 export class ForeignDriver {
@@ -11,6 +12,8 @@ export class ForeignDriver {
   readonly published = new Map<string, NodePublishVolumeRequest>();
   /** Runs when a volume has been published, before the answer. */
   beforeAnswer = async () => {};
+  /** What is wrong with its volumes. */
+  fault = '';
   private servers: { stop(): Promise<void> }[] = [];
 
   constructor(readonly name: string) {}
@@ -24,7 +27,11 @@ export class ForeignDriver {
         maxVolumesPerNode: 7n,
         accessibleTopology: { segments: { 'example.com/rack': 'a' } },
       }),
-      nodeGetCapabilities: async () => ({ capabilities: [{ rpc: { type: 'STAGE_UNSTAGE_VOLUME' as const } }] }),
+      nodeGetCapabilities: async () => ({ capabilities: abilities.map((type) => ({ rpc: { type } })) }),
+      nodeGetVolumeStats: async () => ({
+        usage: [],
+        volumeCondition: { abnormal: this.fault !== '', message: this.fault },
+      }),
       nodeStageVolume: ({ volumeId }) => done(this.staged.add(volumeId)),
       nodeUnstageVolume: ({ volumeId }) => done(this.staged.delete(volumeId)),
       nodePublishVolume: (request) => done(this.published.set(request.targetPath, request)).finally(this.beforeAnswer),

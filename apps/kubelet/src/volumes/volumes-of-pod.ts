@@ -10,6 +10,7 @@ import {
   type PodContext,
   type ReadyVolume,
   type ReadyVolumes,
+  sourcesOf,
   type VolumeOrder,
   type VolumePlugin,
   type VolumeTools,
@@ -22,7 +23,8 @@ export interface VolumeStats extends VolumeUsage {
   readonly pvcRef?: { readonly name: string; readonly namespace: string };
 }
 
-const statsAgeMax: Milliseconds = 60_000;
+/** Less than the time between two refreshes, so that each of them measures. */
+const statsAgeMax: Milliseconds = 50_000;
 
 /** The volumes of one pod, one round of work at a time. Failures become events. */
 export class VolumesOfPod {
@@ -57,6 +59,8 @@ export class VolumesOfPod {
   }
 
   async refresh(context: PodContext): Promise<void> {
+    // A driver tells of an abnormal volume only when it is asked for figures.
+    if ([...this.made.values()].some(({ order }) => sourcesOf(order).csi)) this.measureIfDue();
     if (this.round !== undefined) return;
     const volumes = [...this.made.values()].filter(({ plugin }) => plugin.refresh).map(({ order }) => order.volume);
     await this.work(context, volumes, (order) => this.made.get(order.volume.name)?.plugin.refresh?.(order));
@@ -70,7 +74,7 @@ export class VolumesOfPod {
 
   /** The last figures; old ones are measured again for the next caller. */
   stats(): VolumeStats[] {
-    if (this.made.size > 0 && this.tools.host.clock.now() >= this.measureAt) void this.measure();
+    this.measureIfDue();
     return [...this.measured.values()];
   }
 
@@ -137,6 +141,10 @@ export class VolumesOfPod {
       reason,
       `${step} failed for volume "${nameOf(order)}" : ${describeGrpcError(error)}`,
     );
+  }
+
+  private measureIfDue(): void {
+    if (this.made.size > 0 && this.tools.host.clock.now() >= this.measureAt) void this.measure();
   }
 
   private async measure(): Promise<void> {
