@@ -147,6 +147,16 @@ describe('containers', () => {
     });
   });
 
+  it('are told of one by one where they are slow to start', async () => {
+    const containers = ['a', 'b'].map((name) => ({ name, image }));
+    await pods.create('slow', {}, { containers }, script({ 'a.start-after': '2s', 'b.start-after': '20s' }));
+    expect((await pods.statusAfter('5s', 'slow')).containerStatuses).toMatchObject([
+      { ready: true },
+      { state: { waiting: { reason: 'ContainerCreating' } } },
+    ]);
+    expect((await pods.statusAfter('20s', 'slow')).phase).toBe('Running');
+  });
+
   it('wait for the postStart hook of the one before', async () => {
     const containers = [
       { name: 'a', image, lifecycle: { postStart: { sleep: { seconds: 5 } } } },

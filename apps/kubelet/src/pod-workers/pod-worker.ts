@@ -1,5 +1,5 @@
 import type { Pod, PodStatus } from '@orrery/api/objects';
-import { parseTime } from '@orrery/runtime';
+import { type Milliseconds, parseTime } from '@orrery/runtime';
 import type { NodeAdmission } from '../admission/node-admission.ts';
 import {
   type KillAction,
@@ -47,6 +47,8 @@ export interface WorkerLinks {
 
 /** Plans that may follow each other within one sync before the worker takes a breath. */
 const stepsMax = 100;
+/** A quick start is one write of the status. Of a slow one, what has been reached is told after this time. */
+const silenceMax: Milliseconds = 1_000;
 
 /**
  * Brings one pod to what its object says, one sync at a time; while a sync runs, later wishes collapse into one more. Every sync starts from
@@ -75,6 +77,8 @@ export class PodWorker {
   private isGone = false;
   private stopped = false;
   private wanted = false;
+  /** When the sync began, or last reported; on the monotonic clock. */
+  private silentSince: Milliseconds = 0;
   private running: Promise<void> | undefined;
   private readonly alarm: Alarm;
   private readonly retries = new RetryDelays<'sync' | 'volumes' | 'sandbox' | 'resize'>();
@@ -203,6 +207,7 @@ export class PodWorker {
   }
 
   private async syncRunning(): Promise<void> {
+    this.silentSince = this.context.host.clock.monotonic();
     this.resizer.aimAt(this.pod);
     let runtime = await this.readMarked();
     this.volumes = await this.context.volumes.setUp(this.volumeFields(), () => this.wake());
@@ -250,6 +255,7 @@ export class PodWorker {
   private async carryOut({ actions }: PodPlan, runtime: RuntimePod): Promise<boolean> {
     let progress = false;
     for (const action of actions) {
+      if (action.kind === 'startContainer') await this.reportIfSlow();
       const outcome = await this.perform(action, runtime);
       if (outcome === 'progress') progress = true;
       const waitsForHook =
@@ -257,6 +263,16 @@ export class PodWorker {
       if (outcome === 'stop' || waitsForHook) return progress;
     }
     return progress;
+  }
+
+  private async reportIfSlow(): Promise<void> {
+    const now = this.context.host.clock.monotonic();
+    if (now - this.silentSince < silenceMax) return;
+    this.silentSince = now;
+    const runtime = await this.readMarked();
+    this.keepProbes(runtime);
+    await this.messages.collect(this.pod, runtime);
+    this.report(runtime, false);
   }
 
   private async perform(action: PodAction, runtime: RuntimePod): Promise<'progress' | 'nothing' | 'stop'> {
