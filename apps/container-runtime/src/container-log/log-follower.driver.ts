@@ -1,4 +1,4 @@
-import { type FileHandle, mkdir, open, readFile, rename, writeFile } from 'node:fs/promises';
+import { type FileHandle, mkdir, open, readFile, rename, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Clock, Logger, Processes } from '@orrery/runtime';
 import { formatLogLines, logLineBytesMax } from './log-line.ts';
@@ -95,11 +95,15 @@ export class LogFollower {
   }
 
   private async readRaw(stream: StreamName): Promise<Uint8Array> {
-    const file = await open(join(this.folder, stream)).catch(() => undefined);
+    const path = join(this.folder, stream);
+    // Most looks find nothing or a line: a buffer of the full size for each would keep the garbage collector busy.
+    const { size } = await stat(path).catch(() => ({ size: 0 }));
+    const length = Math.min(size - this.offsets[stream], readBytesMax);
+    const file = length > 0 && (await open(path).catch(() => undefined));
     if (!file) return new Uint8Array();
     try {
-      const buffer = Buffer.allocUnsafe(readBytesMax);
-      const { bytesRead } = await file.read(buffer, 0, readBytesMax, this.offsets[stream]);
+      const buffer = Buffer.allocUnsafe(length);
+      const { bytesRead } = await file.read(buffer, 0, length, this.offsets[stream]);
       return buffer.subarray(0, bytesRead);
     } finally {
       await file.close();
