@@ -3,7 +3,7 @@ import type * as cri from '@orrery/proto/cri';
 import type { NodeRequests } from '../admission/node-requests.ts';
 import type { NodePolicy } from '../configuration/node-policy.ts';
 import { qosClass } from '../pod-lifecycle/qos-class.ts';
-import { cgroupParent, classCgroup, podResources, sharesOf } from '../resources/linux-resources.ts';
+import { allHugePageLimits, cgroupParent, classCgroup, podResources, sharesOf } from '../resources/linux-resources.ts';
 import { bytesOf, milliOf } from '../resources/resource-amount.ts';
 import { type CgroupLimits, type CgroupTree, slicePath } from './cgroup-files.ts';
 
@@ -70,7 +70,8 @@ export class PodCgroups {
   /** The pod's own first: from then on those above it are not empty. */
   private async write(pod: Pod, limits: cri.LinuxContainerResources): Promise<void> {
     const { root, policy, capacity, allocatable } = this.options;
-    await this.set(cgroupParent(pod, root), { ...limits, pidsMax: policy.podPidsLimit });
+    const hugepageLimits = allHugePageLimits(limits.hugepageLimits, capacity);
+    await this.set(cgroupParent(pod, root), { ...limits, hugepageLimits, pidsMax: policy.podPidsLimit });
     this.written.set(pod.metadata.uid, limits);
     const reserved = policy.reserved.get('memory')?.toNumber();
     const allPods = {

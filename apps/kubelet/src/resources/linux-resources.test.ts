@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { qosClass } from '../pod-lifecycle/qos-class.ts';
 import { testContainer, testPod } from '../pod-lifecycle/test-pod.fixture.ts';
-import { cgroupParent, containerResources, oomScoreAdjust } from './linux-resources.ts';
+import { allHugePageLimits, cgroupParent, containerResources, oomScoreAdjust } from './linux-resources.ts';
 
 const node = 8 * 1024 ** 3;
 const guaranteed = testContainer('web', { resources: { limits: { cpu: '500m', memory: '256Mi' } } });
@@ -34,4 +34,12 @@ describe('resources of containers', () => {
       memoryLimitInBytes: 0n,
     });
   });
+});
+
+it('allows a pod none of the huge pages that it has not asked for', () => {
+  const capacity = { memory: '8Gi', 'hugepages-2Mi': '32Mi', 'hugepages-32Mi': '64Mi', 'hugepages-1Gi': '0' };
+  expect(allHugePageLimits([{ pageSize: '2MB', limit: 4_194_304n }], capacity)).toEqual([
+    { pageSize: '2MB', limit: 4_194_304n },
+    { pageSize: '32MB', limit: 0n },
+  ]);
 });

@@ -1,4 +1,11 @@
-import { type Amounts, type Container, type Pod, parseAmounts, podSpecRequests } from '@orrery/api/objects';
+import {
+  type Amounts,
+  type Container,
+  type Pod,
+  parseAmounts,
+  podSpecRequests,
+  withoutZeros,
+} from '@orrery/api/objects';
 import type * as cri from '@orrery/proto/cri';
 import { limitOf, podLimits, podRequests } from '../pod-lifecycle/pod-amounts.ts';
 import { initContainersOf, isSidecar, plannedContainersOf } from '../pod-lifecycle/pod-shape.ts';
@@ -47,11 +54,25 @@ function linuxResources(requests: Amounts, limits: Amounts): cri.LinuxContainerR
     cpuShares: sharesOf(requests.get('cpu')?.milliValue() ?? 0),
     ...(cpuLimit ? { cpuPeriod: cpuPeriodMicroseconds, cpuQuota: quotaOf(cpuLimit) } : {}),
     memoryLimitInBytes: BigInt(limits.get('memory')?.toNumber() ?? 0),
-    hugepageLimits: [...limits].flatMap(([name, amount]) => {
-      const size = /^hugepages-(\d+[KMG])i$/.exec(name)?.[1];
-      return size ? { pageSize: `${size}B`, limit: BigInt(amount.toNumber()) } : [];
-    }),
+    hugepageLimits: hugePageLimits(limits),
   };
+}
+
+function hugePageLimits(limits: Amounts): cri.HugepageLimit[] {
+  return [...limits].flatMap(([name, amount]) => {
+    const size = /^hugepages-(\d+[KMG])i$/.exec(name)?.[1];
+    return size ? { pageSize: `${size}B`, limit: BigInt(amount.toNumber()) } : [];
+  });
+}
+
+/** A limit for each size of huge pages that the node has: 0 where `given` names none. */
+export function allHugePageLimits(
+  given: readonly cri.HugepageLimit[],
+  capacity: Readonly<Record<string, string>>,
+): cri.HugepageLimit[] {
+  return hugePageLimits(withoutZeros(parseAmounts(capacity))).map(
+    ({ pageSize }) => given.find((one) => one.pageSize === pageSize) ?? { pageSize, limit: 0n },
+  );
 }
 
 /** The kernel's preference for ending this container when memory runs out: Guaranteed last, BestEffort first. */
