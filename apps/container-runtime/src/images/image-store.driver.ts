@@ -1,7 +1,7 @@
 import { mkdir, readFile, rename, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CriError, formatImageReference, type ImageReference, parseImageReference } from '@orrery/cri';
-import type { Host, Processes } from '@orrery/runtime';
+import type { Host, Milliseconds, Processes } from '@orrery/runtime';
 import type { ImageRecord, Images, ImageUsage, PullRequest } from '../cri-service/images.ts';
 import type { ArchiveSource } from './archive-source.driver.ts';
 import { BlobStore } from './blob-store.driver.ts';
@@ -16,6 +16,8 @@ interface StoredImage extends ImageRecord {
   readonly layers: readonly string[];
   readonly isRetired?: boolean;
 }
+
+const unpackWaitMax: Milliseconds = 1_000;
 
 /** An image, ready to be the root of a container. */
 export interface UnpackedImage {
@@ -46,7 +48,7 @@ export class ImageStore implements Images {
     readonly folder: string,
     private readonly archives: ArchiveSource,
     registry: ImageSource,
-    host: Host,
+    private readonly host: Host,
     processes: Processes,
   ) {
     this.sources = [archives, registry];
@@ -75,10 +77,22 @@ export class ImageStore implements Images {
   async find(reference: string): Promise<StoredImage | undefined> {
     const found = this.stored(reference);
     if (reference === '' || /^(sha256:|[a-f0-9]{12,}$)|@/.test(reference)) return found;
-    const loaded = await this.archives.digestOf(parseImageReference(reference));
-    if (loaded === undefined || (found ? loaded === sourceOf(found) : this.removed.has(loaded))) return found;
-    await this.pull({ reference, credentials: undefined, podAnnotations: {} });
+    const unpacked = this.unpackLoaded(reference, found);
+    if (found) await unpacked;
+    else {
+      // A large image is missing until it is unpacked: a pull joins the work, shows in events, and tells of a failure.
+      const patience = Promise.withResolvers<void>();
+      const timer = this.host.timers.after(unpackWaitMax, patience.resolve);
+      await Promise.race([Promise.allSettled([unpacked]), patience.promise]);
+      timer.cancel();
+    }
     return this.stored(reference);
+  }
+
+  private async unpackLoaded(reference: string, present: StoredImage | undefined): Promise<void> {
+    const loaded = await this.archives.digestOf(parseImageReference(reference));
+    if (loaded === undefined || (present ? loaded === sourceOf(present) : this.removed.has(loaded))) return;
+    await this.pull({ reference, credentials: undefined, podAnnotations: {} });
   }
 
   private stored(reference: string): StoredImage | undefined {
