@@ -161,6 +161,10 @@ describe('the status of a pod', () => {
     expect(texts).toEqual([
       'status.containerStatuses[0].state: Forbidden: may not be transitioned to non-terminated state',
     ]);
+    const restartPolicyRules = [{ action: 'RestartAllContainers', exitCodes: { operator: 'In', values: [42] } }];
+    const trigger = { name: 'trigger', image: 'x', restartPolicy: 'Never', restartPolicyRules };
+    const withRule = { ...old, spec: { ...old.spec, containers: [...old.spec.containers, trigger] } };
+    expect(reported(withRule, { ...pod.status, containerStatuses: [statusOf({ running: {} })] }).texts).toEqual([]);
   });
 });
 
