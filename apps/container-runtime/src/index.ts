@@ -1,10 +1,18 @@
+import type { Service, ServiceProcess } from '@orrery/service';
+import type { ContainerRuntimeConfig } from './container-runtime.config.ts';
+import { containerRuntimeModule } from './container-runtime.module.ts';
+import {
+  type ContainerRuntimeSettings,
+  configureContainerRuntime,
+  containerRuntimeSettings,
+} from './container-runtime-settings.ts';
+
 export type {
   ContainerRuntimeConfig,
   RegistriesConfig,
   RuncDriverConfig,
   SimulatedDriverConfig,
 } from './container-runtime.config.ts';
-export { containerRuntimeProcess, containerRuntimeService } from './container-runtime.ts';
 export {
   type ContainerRuntimeSettings,
   containerRuntimeSettings,
@@ -13,3 +21,18 @@ export {
 export * from './image-build/build-image.ts';
 export { busyboxFiles, importArchive, NoImageArchiveError, storeArchive } from './image-build/image-archives.driver.ts';
 export { SimulatedNetwork, type SimulatedProbeNetwork, simulatedProbeNetwork } from './simulated/simulated-network.ts';
+
+/** Runs containers, real or simulated, for the kubelet of its node. */
+export const containerRuntimeService: Service<ContainerRuntimeConfig, ContainerRuntimeSettings> = {
+  name: 'container-runtime',
+  perNode: true,
+  settings: (cluster, { node }) => containerRuntimeSettings(cluster, node),
+  configure: configureContainerRuntime,
+  module: containerRuntimeModule,
+};
+
+/** The runtime as it stands in a configuration file. */
+export const containerRuntimeProcess: ServiceProcess<ContainerRuntimeSettings, ContainerRuntimeConfig> = {
+  service: containerRuntimeService,
+  configure: configureContainerRuntime,
+};

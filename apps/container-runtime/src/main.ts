@@ -1,4 +1,4 @@
 import { runService } from '@orrery/service';
-import { containerRuntimeService } from './container-runtime.ts';
+import { containerRuntimeService } from './index.ts';
 
 await runService(containerRuntimeService);

@@ -1,5 +1,9 @@
+import type { Service, ServiceProcess } from '@orrery/service';
+import { kubeletModule } from './kubelet.module.ts';
+import type { KubeletConfig } from './kubelet-config.ts';
+import { configureKubelet, type KubeletSettings, kubeletSettings } from './kubelet-settings.ts';
+
 export { readNodePolicy } from './configuration/node-policy.ts';
-export { kubeletProcess, kubeletService } from './kubelet.service.ts';
 export type { KubeletConfig, KubeletHttpsConfig } from './kubelet-config.ts';
 export type { KubeletSettings } from './kubelet-settings.ts';
 export { type Machine, simulatedMachine } from './node/machine.ts';
@@ -8,3 +12,24 @@ export { readUpkeepPolicy } from './upkeep/upkeep-policy.ts';
 export { HostVolumes } from './volumes/host-volumes.driver.ts';
 export { MemoryVolumes } from './volumes/memory-volumes.ts';
 export type { VolumeDriver } from './volumes/volume-driver.ts';
+
+/** The node agent. */
+export const kubeletService: Service<KubeletConfig, KubeletSettings> = {
+  name: 'kubelet',
+  perNode: true,
+  user: 'system:node:{node}',
+  follows: [
+    { group: '', resource: 'pods', ofNode: true },
+    { group: '', resource: 'nodes' },
+    { group: '', resource: 'services' },
+  ],
+  settings: (cluster, { node }) => kubeletSettings(cluster, node),
+  configure: configureKubelet,
+  module: kubeletModule,
+};
+
+/** The kubelet as it stands in a configuration file. */
+export const kubeletProcess: ServiceProcess<KubeletSettings, KubeletConfig> = {
+  service: kubeletService,
+  configure: configureKubelet,
+};

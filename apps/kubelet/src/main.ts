@@ -1,4 +1,4 @@
 import { runService } from '@orrery/service';
-import { kubeletService } from './kubelet.service.ts';
+import { kubeletService } from './index.ts';
 
 await runService(kubeletService);
