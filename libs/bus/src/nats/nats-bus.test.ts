@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { MemoryLogger } from '@orrery/runtime';
 import { describeBus } from '../bus.contract.ts';
 import { BrokerUnreachableError, BusClosedError, RequestTimeoutError } from '../bus-errors.ts';
 import { PAYLOAD_BYTES_MAX } from '../payload-limit.ts';
@@ -96,6 +97,31 @@ describe('connecting to NATS', () => {
 
   it('is refused at once with a wrong password', async () => {
     await expect(server.connect('stranger')).rejects.toMatchObject({ name: 'AuthorizationError' });
+  });
+});
+
+describe('a connection whose broker is silent', () => {
+  it('closes without waiting for the broker to count as lost', async () => {
+    const logger = new MemoryLogger();
+    const { timers, clock, ids, random } = server.host;
+    const access = {
+      servers: [server.server.address],
+      user: 'tester',
+      password: 'secret',
+      tls: server.server.clientTls,
+    };
+    const bus = await NatsBus.connect({ ...access, timers, clock, ids, random, logger });
+    const broker = server.server.processId ?? Number.NaN;
+    process.kill(broker, 'SIGSTOP');
+    try {
+      // The signal takes a moment; until then the broker says that nobody answers.
+      const ask = () => bus.request('nobody', new Uint8Array(), { timeoutMs: 100 }).catch((error: unknown) => error);
+      while (!((await ask()) instanceof RequestTimeoutError));
+      await bus.close();
+    } finally {
+      process.kill(broker, 'SIGCONT');
+    }
+    expect(logger.lines.map(({ message }) => message)).not.toContain('broker lost');
   });
 });
 

@@ -1,5 +1,5 @@
 import { type errors, headers, type Msg, type NatsConnection, type Subscription } from '@nats-io/nats-core';
-import type { Logger, Timers } from '@orrery/runtime';
+import type { Logger, Milliseconds, Timers } from '@orrery/runtime';
 import { BusClosedError } from '../bus-errors.ts';
 import { ERROR_HEADER } from '../messaging/reply-headers.ts';
 import type { RefusalListener, Wire, WireHeaders, WireMessage, WireSubscription } from '../messaging/wire.ts';
@@ -11,6 +11,8 @@ const NO_HEADERS: WireHeaders = {};
 /** Made once: most messages have no other header. */
 const VERSION_ONLY = natsHeaders(NO_HEADERS);
 const NO_RESPONDERS = 503;
+/** How long closing waits for the broker to take the last messages. Where the network is gone, no answer and no error comes. */
+const LAST_FLUSH_MAX: Milliseconds = 2_000;
 
 interface OutgoingMessage {
   readonly subject: string;
@@ -37,7 +39,7 @@ export class NatsWire implements Wire {
   constructor(
     readonly connection: NatsConnection,
     readonly inbox: string,
-    private readonly timers: Pick<Timers, 'soon'>,
+    private readonly timers: Pick<Timers, 'soon' | 'after'>,
     private readonly logger: Logger,
   ) {
     this.messageBytesMax = connection.info?.max_payload ?? 0;
@@ -121,8 +123,18 @@ export class NatsWire implements Wire {
   }
 
   async close(): Promise<void> {
-    if (this.isConnected && !this.connection.isClosed()) await this.flush();
+    if (this.isConnected && !this.connection.isClosed()) await this.flushAtLast();
     await this.connection.close();
+  }
+
+  private async flushAtLast(): Promise<void> {
+    const late = Promise.withResolvers<void>();
+    const timer = this.timers.after(LAST_FLUSH_MAX, () => late.resolve());
+    try {
+      await Promise.race([this.flush(), late.promise]);
+    } finally {
+      timer.cancel();
+    }
   }
 
   private async watchStatus(): Promise<void> {
