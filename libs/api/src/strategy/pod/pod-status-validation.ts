@@ -43,7 +43,7 @@ export function validatePodStatus(pod: Pod, old: Pod): FieldError[] {
 /** A container that has ended for good does not run again. */
 function validateTransitions({ status }: Pod, { status: old, spec }: Pod): FieldError[] {
   const lists = ['containerStatuses', 'initContainerStatuses', 'ephemeralContainerStatuses'] as const;
-  const mayRestartAll = [...(spec.initContainers ?? []), ...spec.containers].some(({ restartPolicyRules }) =>
+  const mayRestartAll = [...(spec.initContainers ?? []), ...(spec.containers ?? [])].some(({ restartPolicyRules }) =>
     restartPolicyRules?.some(({ action }) => action === 'RestartAllContainers'),
   );
   return lists.flatMap((list) => {
