@@ -6,7 +6,7 @@ import { missingRunners, npmExamples, UserProject } from './user-project.ts';
 
 jest.setTimeout(180_000);
 
-/** The packed file in an empty folder. Git, npx and other versions of Node are in the long test beside this one. */
+/** The packed file in an empty folder. Git, npx and other versions of Node are in the test beside this one. */
 describe('the package that people install', () => {
   const folder = mkdtempSync(join(tmpdir(), 'orrery-test-package-'));
   const project = new UserProject(folder);
