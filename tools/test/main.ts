@@ -19,8 +19,6 @@ import { summary } from './summary.ts';
 const storageTests = 'test/api/(lists|objects|watches)\\.test';
 
 const parallel = ['--selectProjects=parallel', '--maxWorkers=2'];
-/** One worker more than cores: many of these tests wait for a broker, a kubectl or the real clock. */
-const crowded = ['--selectProjects=parallel', '--maxWorkers=3'];
 const machine = ['--selectProjects=machine', '--runInBand'];
 const simulation = ['--selectProjects=simulation', '--runInBand', '--verbose'];
 const plantedBugs = 'mutations.simulation';
@@ -52,7 +50,7 @@ async function runEverything(): Promise<StepOutcome[]> {
   // Without the product there is nothing to test, and one cause would be reported a thousand times.
   if (build.failed > 0) return [build];
   const rows = await Promise.all([
-    inTurn(() => runJest('parallel', [...crowded, '--testPathIgnorePatterns=\\.(long|machine|simulation)\\.'])),
+    inTurn(() => runJest('parallel', [...parallel, '--testPathIgnorePatterns=\\.(long|machine|simulation)\\.'])),
     inTurn(
       () => runScript('lint'),
       () => runScript('typecheck'),
