@@ -13,6 +13,8 @@ setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
 
 const megabyte = 1024 * 1024;
+/** Ten full collections of a heap that the worker's earlier test files have filled, and 200 MB of new pages. */
+const collectionsTimeout = 180_000;
 const timers = new SystemTimers();
 const subjects = new Subjects('test');
 
@@ -43,21 +45,25 @@ describe('the API over the bus', () => {
   });
   afterEach(() => face.stop());
 
-  it('lists 200 MB of objects, and needs little memory beside the objects themselves', async () => {
-    const item = Buffer.from(JSON.stringify({ metadata: { name: 'a' }, data: { text: 'x'.repeat(megabyte) } }));
-    const held: number[] = [];
-    body = (async function* () {
-      yield Buffer.from('{"metadata":{"resourceVersion":"7"},"items":[');
-      for (let index = 0; index < 200; index += 1) {
-        if (index % 20 === 0) held.push(bufferBytes());
-        yield index === 0 ? item : Buffer.concat([Buffer.from(','), item]);
-      }
-      yield Buffer.from(']}');
-    })();
-    const { items, metadata } = await api.list(ConfigMap);
-    expect([items.length, metadata.resourceVersion]).toEqual([200, '7']);
-    expect(Math.max(...held) - (held[0] ?? 0)).toBeLessThan(16 * megabyte);
-  });
+  it(
+    'lists 200 MB of objects, and needs little memory beside the objects themselves',
+    async () => {
+      const item = Buffer.from(JSON.stringify({ metadata: { name: 'a' }, data: { text: 'x'.repeat(megabyte) } }));
+      const held: number[] = [];
+      body = (async function* () {
+        yield Buffer.from('{"metadata":{"resourceVersion":"7"},"items":[');
+        for (let index = 0; index < 200; index += 1) {
+          if (index % 20 === 0) held.push(bufferBytes());
+          yield index === 0 ? item : Buffer.concat([Buffer.from(','), item]);
+        }
+        yield Buffer.from(']}');
+      })();
+      const { items, metadata } = await api.list(ConfigMap);
+      expect([items.length, metadata.resourceVersion]).toEqual([200, '7']);
+      expect(Math.max(...held) - (held[0] ?? 0)).toBeLessThan(16 * megabyte);
+    },
+    collectionsTimeout,
+  );
 
   it.each([
     ['one piece', (text: Buffer) => text],
