@@ -12,6 +12,7 @@ import {
   StorageClass,
   VolumeAttachment,
 } from '@orrery/api/objects';
+import { GrpcCode, GrpcError } from '@orrery/grpc/plugins';
 import { ForeignDriver } from './foreign-driver.ts';
 import { volumeCluster } from './volume-cluster.ts';
 import { claim, claimed, clusterWide, localClass, named, ofSize, podWith } from './volume-objects.ts';
@@ -118,6 +119,22 @@ describe('a CSI driver', () => {
     await create(CSIDriver, { metadata: { name: driver.name }, spec: { attachRequired: false } });
     await cluster().waitForAll(VolumeAttachment, (all) => all.length === 0);
     await remove(Pod, named('early'));
+  });
+
+  it('that refuses to stage while the pod is deleted is not asked to unstage', async () => {
+    await cluster().time.runUntil(() => driver.staged.size === 0);
+    const unstagings = driver.unstagings;
+    let isAsked = false;
+    driver.beforeStaging = async () => {
+      isAsked = true;
+      await cluster().time.sleep(1_000);
+      throw new GrpcError(GrpcCode.invalidArgument, 'no such disk');
+    };
+    await create(Pod, podWith('refused', claimed('disk'), onFirst));
+    await cluster().time.runUntil(() => isAsked);
+    await remove(Pod, named('refused'));
+    await cluster().time.advance('10s');
+    expect(driver.unstagings).toBe(unstagings);
   });
 });
 

@@ -12,6 +12,9 @@ export class ForeignDriver {
   readonly published = new Map<string, NodePublishVolumeRequest>();
   /** Runs when a volume has been published, before the answer. */
   beforeAnswer = async () => {};
+  /** Runs before a volume is staged. */
+  beforeStaging = async () => {};
+  unstagings = 0;
   /** What is wrong with its volumes. */
   fault = '';
   private servers: { stop(): Promise<void> }[] = [];
@@ -32,8 +35,11 @@ export class ForeignDriver {
         usage: [],
         volumeCondition: { abnormal: this.fault !== '', message: this.fault },
       }),
-      nodeStageVolume: ({ volumeId }) => done(this.staged.add(volumeId)),
-      nodeUnstageVolume: ({ volumeId }) => done(this.staged.delete(volumeId)),
+      nodeStageVolume: ({ volumeId }) => this.beforeStaging().then(() => done(this.staged.add(volumeId))),
+      nodeUnstageVolume: ({ volumeId }) => {
+        this.unstagings += 1;
+        return done(this.staged.delete(volumeId));
+      },
       nodePublishVolume: (request) => done(this.published.set(request.targetPath, request)).finally(this.beforeAnswer),
       nodeUnpublishVolume: ({ targetPath }) => done(this.published.delete(targetPath)),
     });

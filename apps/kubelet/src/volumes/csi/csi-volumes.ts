@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import { type CsiVolumeId, nameOnNode, semanticEqual } from '@orrery/api/objects';
-import { Turns } from '@orrery/runtime';
+import { type Milliseconds, Turns } from '@orrery/runtime';
+import { withGrace } from '../../timing/with-grace.ts';
 import { keepTrying } from '../keep-trying.ts';
 import type { VolumeUsage } from '../mounter.ts';
 import { inStep, VolumeError } from '../volume-error.ts';
@@ -30,6 +31,9 @@ import { awaitsNode, expandVolume } from './expand-volume.ts';
 import { type Debt, VolumeLedger } from './volume-ledger.ts';
 
 type PublishContext = Record<string, string>;
+
+/** How long the end of a pod waits for a call under way: one that is cut off may have had its effect, and has to be undone. */
+const answerGrace: Milliseconds = 3_000;
 
 /** Takes CSI volumes through attached, staged (once a node) and published (once a pod), and back. A volume has one call under way at a time. */
 export class CsiVolumes {
@@ -77,14 +81,15 @@ export class CsiVolumes {
     await this.turns.take(nameOnNode(source), async () => {
       this.checkSoleUse(order);
       const context = await this.attachments.publishContext(order);
-      const driver = await inStep(
-        order.claimed ? staging : publishing,
-        this.drivers.reach(source.driver, order.signal),
-      );
-      await inStep(staging, this.stage(order, driver, context));
-      await inStep(publishing, this.publish(order, driver, context));
-      if (takesFsGroup(order, driver)) await applyFsGroup(this.tools.driver, order, path);
-      await inStep('MountVolume.NodeExpandVolume', expandVolume(this.tools, order, driver));
+      await withGrace(this.tools.host.timers, answerGrace, order.signal, async (later) => {
+        const signal = AbortSignal.any([later, this.tools.signal]);
+        const driver = await inStep(order.claimed ? staging : publishing, this.drivers.reach(source.driver, signal));
+        await inStep(staging, this.stage(order, driver, context));
+        order.signal.throwIfAborted();
+        await inStep(publishing, this.publish(order, driver, context));
+        if (takesFsGroup(order, driver)) await applyFsGroup(this.tools.driver, order, path);
+        await inStep('MountVolume.NodeExpandVolume', expandVolume(this.tools, order, driver));
+      });
     });
     return { kind: isBlock(order) ? 'device' : 'folder', path, readOnly };
   }
