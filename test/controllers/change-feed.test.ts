@@ -77,8 +77,9 @@ describe.each(sides)('a change feed by %s', (side) => {
   const feedOf = <T extends ConfigMap | Pod>(
     type: Parameters<typeof https.list<T>>[0],
     fieldSelector = '',
+    objectName?: string,
   ): ChangeFeed<T> => {
-    const selection = { namespace, fieldSelector };
+    const selection = { namespace, fieldSelector, ...(objectName && { objectName }) };
     return isWatch
       ? new WatchFeed(type, selection, https, connection.host.random)
       : new RegistryFeed(type, selection, connection);
@@ -138,6 +139,14 @@ describe.each(sides)('a change feed by %s', (side) => {
     const binding = { metadata: { name: 'p' }, target: { kind: 'Node', name: 'node-1' } };
     await cluster.raw.post(`/api/v1/namespaces/${namespace}/pods/p/binding`, binding);
     expect((await changes(feed, metadata.resourceVersion, 2)).told).toEqual(['p ', 'p gone']);
+  });
+
+  it('tells nothing of other objects where it follows one name', async () => {
+    const feed = feedOf(ConfigMap, 'metadata.name=a.b', 'a.b');
+    const { metadata } = await feed.list(new AbortController().signal);
+    for (const name of ['a', 'a.b', 'b']) await write(name, '1');
+    for (const name of ['b', 'a.b']) await remove(name);
+    expect((await changes(feed, metadata.resourceVersion, 2)).told).toEqual(['a.b 1', 'a.b gone']);
   });
 
   it('says that it has to be listed again where the changes behind a version cannot be told', async () => {

@@ -95,7 +95,10 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
     const fieldSelector = `spec.nodeName=${config.nodeName}`;
     const pods = informers.for(Pod, { fieldSelector, route: config.nodeName });
     const services = informers.for(Service);
-    const node = informers.for(Node, { fieldSelector: `metadata.name=${config.nodeName}` });
+    const node = informers.for(Node, {
+      fieldSelector: `metadata.name=${config.nodeName}`,
+      objectName: config.nodeName,
+    });
     const cri = await startup.open(
       async () => withNodeSecurity(await config.cri.connect(), config),
       (connection) => connection.close(),

@@ -14,6 +14,8 @@ export interface ChangeSelection {
   readonly namespace?: string;
   /** Only events with this route (pods: the node's name); goes with a `fieldSelector` that selects the same objects. */
   readonly route?: string;
+  /** Only events of objects with this name, so that the others are not even sent; goes with such a `fieldSelector` too. */
+  readonly objectName?: string;
 }
 
 /**

@@ -57,7 +57,8 @@ export class RegistryFeed<T extends ApiObject> implements ChangeFeed<T> {
   private async *readable(resourceVersion: string, signal: AbortSignal): AsyncIterable<ObjectChange<T>> {
     const { bus, subjects } = this.context;
     const log = await openRegistryLog(bus, subjects);
-    const filter = subjects.registryOf(this.type.group, this.type.resource, this.selection.route);
+    const { route, objectName } = this.selection;
+    const filter = subjects.registryOf(this.type.group, this.type.resource, route, objectName);
     try {
       for await (const { data, position } of log.follow({ after: Number(resourceVersion), filter, signal })) {
         const read = readRegistryEvent(data, position);

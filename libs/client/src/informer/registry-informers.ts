@@ -33,8 +33,8 @@ class FeedInformers implements Informers {
   ) {}
 
   for<T extends ApiObject>(type: ResourceType<T>, options: InformerOptions<T> = {}): Informer<T> {
-    const { fieldSelector = '', namespace = '', route = '*' } = options;
-    const id = [type.group, type.version, type.resource, namespace, fieldSelector, route].join('|');
+    const { fieldSelector = '', namespace = '', route = '*', objectName = '*' } = options;
+    const id = [type.group, type.version, type.resource, namespace, fieldSelector, route, objectName].join('|');
     const existing = this.informers.get(id) as FeedInformer<T> | undefined;
     if (existing !== undefined) {
       existing.addIndexes(options);
