@@ -1,8 +1,10 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import { Deployment, Pod } from '@orrery/api/objects';
 import { HttpApiClient } from '@orrery/client';
 import { SystemTimers } from '@orrery/runtime';
+import { runProgram } from './cluster/child-process.ts';
 import { exampleDeployment, examplePod } from './cluster/example-objects.ts';
 import { modes } from './cluster/modes.ts';
 import { OrreryCluster } from './cluster/orrery-cluster.ts';
@@ -10,6 +12,7 @@ import { RunningPods } from './cluster/pod-watch.ts';
 import { processorSeconds, processTree, proportionalMegabytes } from './cluster/process-tree.ts';
 import type { Benchmark, Figure } from './report/figure.ts';
 import { percentile } from './report/statistics.ts';
+import type { NodesCost } from './test-cluster/many-nodes.ts';
 import { missingNodePrograms, startUpstreamNode } from './upstream/upstream-node.ts';
 
 const samples = 11;
@@ -75,19 +78,17 @@ export const nodeFull = withRealPods({
 
 export const nodeSimulated: Benchmark = {
   name: 'node-simulated',
-  about: `${manyNodes} simulated nodes in one process: memory a node`,
-  async run({ folder }) {
-    const measure = async (nodes: number) => {
-      await using cluster = await OrreryCluster.up(join(folder, 'many'), ['--bus', 'memory', '--nodes', String(nodes)]);
-      await sleep(settleMs);
-      return { megabytes: treeMegabytes(cluster.launcherProcessId), seconds: cluster.upMs / 1000 };
-    };
+  about: `${manyNodes} simulated nodes in one test cluster: memory a node`,
+  async run() {
+    const script = fileURLToPath(new URL('./test-cluster/many-nodes.ts', import.meta.url));
+    const measure = async (nodes: number) =>
+      JSON.parse(await runProgram(process.execPath, ['--expose-gc', script, String(nodes)])) as NodesCost;
     const [one, many] = [await measure(1), await measure(manyNodes)];
     return [
-      { name: `${manyNodes} simulated nodes: start`, value: many.seconds, unit: 's' },
+      { name: `${manyNodes} simulated nodes: start, until a pod runs on the last`, value: many.seconds, unit: 's' },
       {
         name: `${manyNodes} simulated nodes: memory a node`,
-        value: ((many.megabytes - one.megabytes) * 1000) / (manyNodes - 1),
+        value: (many.residentBytes - one.residentBytes) / 1000 / (manyNodes - 1),
         unit: 'kB',
       },
     ];

@@ -59,6 +59,9 @@ export type ApiChoices = Pick<
 >;
 
 export const clusterCidr = '10.244.0.0/16';
+/** For more simulated nodes than `clusterCidr` has ranges. */
+const wideClusterCidr = '10.128.0.0/9';
+const nodeRanges = 256;
 export const serviceCidr = '10.96.0.0/12';
 export const loadBalancerCidr = '10.243.1.0/24';
 /** The API inside the cluster. */
@@ -86,7 +89,8 @@ export function networkOf(
   layout: ClusterLayout,
 ): ClusterNetwork {
   const network = { ...clusterNetwork, ...(dualStack && { ipv6: ipv6Network }), ...(cni && { cni }) };
-  if (containers === 'simulated') return network;
+  if (containers === 'simulated')
+    return nodes.length > nodeRanges ? { ...network, clusterCidr: wideClusterCidr } : network;
   if (nodeIps) return seenFrom({ ...network, loadBalancerCidr, spansMachines: true }, nodeIps);
   if (nodes.length < 2) return { ...network, loadBalancerCidr };
   return {
