@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
-import { type Container, Pod, type PodSpec, RuntimeClass } from '@orrery/api/objects';
+import { type Container, Node, Pod, type PodSpec, RuntimeClass } from '@orrery/api/objects';
 import type { TestCluster } from '@orrery/testing';
 import { conditionOf, NodePods, script, startNode } from './node-pods.fixture.ts';
 
@@ -46,6 +46,35 @@ describe('a resize', () => {
   it('finds no limit on a pod that only requests as a whole', async () => {
     const { spec } = await pods.create('whole', { resources: { limits: { cpu: '1' } } }, cpu('2'));
     expect(spec.resources).toEqual(cpu('2').resources);
+  });
+
+  it('is refused with its cause where the node could never give it', async () => {
+    await pods.create('greedy', cpu('1'));
+    await expect(resize('greedy', cpu('9'))).rejects.toMatchObject({
+      status: {
+        code: 403,
+        message: `pods "greedy" is forbidden: node didn't have enough allocatable resources: cpu, requested: 9000, allocatable: 8000`,
+        details: { name: 'greedy', causes: [{ reason: 'NodeCapacity' }] },
+      },
+    });
+  });
+
+  it('is refused on a node of another system, but not on one that names none', async () => {
+    const label = (system: string | null) => {
+      const body = { metadata: { labels: { 'kubernetes.io/os': system } } };
+      return cluster.settle(cluster.api.patch(Node, { namespace: '', name: 'node-1' }, { type: 'merge', body }));
+    };
+    await pods.create('foreign', cpu('1'));
+    await cluster.stop('kubelet-node-1');
+    await label('windows');
+    await expect(resize('foreign', cpu('9'))).rejects.toMatchObject({
+      status: { details: { causes: [{ reason: 'UnsupportedPlatform' }] } },
+    });
+    await label(null);
+    await resize('foreign', cpu('2'));
+    await label('linux');
+    await cluster.start('kubelet-node-1');
+    expect((await pods.statusAfter('5s', 'foreign')).allocatedResources).toEqual({ cpu: '2' });
   });
 
   it('waits for room, also across a restart of the kubelet', async () => {

@@ -1,4 +1,4 @@
-import { Node, Pod, parseAmounts, podRequestsInUse } from '@orrery/api';
+import { ApiError, addAmounts, Node, Pod, parseAmounts, podSpecRequests } from '@orrery/api';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
@@ -22,13 +22,18 @@ export class PodResizeValidator implements AdmissionPlugin {
     if (nodeName === '' || pod.metadata.generation === old?.metadata.generation) return;
     const node = await this.reader.find(Node, '', nodeName);
     if (node === undefined) throw admissionForbidden(attributes, `node ${JSON.stringify(nodeName)} not found`);
-    const problem = tooLarge(pod, node) ?? wrongSystem(node);
-    if (problem !== undefined) throw admissionForbidden(attributes, problem);
+    const problems = { UnsupportedPlatform: wrongSystem(node), NodeCapacity: tooLarge(pod, node) };
+    for (const [reason, problem] of Object.entries(problems)) {
+      if (problem === undefined) continue;
+      // Autoscalers read the cause to know that asking again is of no use.
+      const { status } = admissionForbidden(attributes, problem);
+      throw new ApiError({ ...status, details: { ...status.details, causes: [{ reason }] } });
+    }
   }
 }
 
 function tooLarge(pod: Pod, { status }: Node): string | undefined {
-  const requests = podRequestsInUse(pod);
+  const requests = addAmounts(podSpecRequests(pod), parseAmounts(pod.spec.overhead));
   const allocatable = parseAmounts(status?.allocatable);
   const cpu = [requests.get('cpu')?.milliValue() ?? 0, allocatable.get('cpu')?.milliValue() ?? 0] as const;
   const memory = [requests.get('memory')?.toNumber() ?? 0, allocatable.get('memory')?.toNumber() ?? 0] as const;
@@ -39,11 +44,11 @@ function tooLarge(pod: Pod, { status }: Node): string | undefined {
   const texts = over
     .filter(([, [requested, has]]) => requested > has)
     .map(([name, [requested, has]]) => `${name}, requested: ${requested}, allocatable: ${has}`);
-  return texts.length === 0 ? undefined : `Node didn't have enough allocatable resources: ${texts.join('; ')}`;
+  return texts.length === 0 ? undefined : `node didn't have enough allocatable resources: ${texts.join('; ')}`;
 }
 
 function wrongSystem({ metadata }: Node): string | undefined {
-  const system = metadata.labels?.[osLabel] ?? '';
+  const system = metadata.labels?.[osLabel] ?? 'linux';
   if (system === 'linux') return undefined;
   return `pod resize is only supported on linux nodes, node ${JSON.stringify(metadata.name)} is ${JSON.stringify(system)}`;
 }
