@@ -1,6 +1,7 @@
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
-import type { Milliseconds } from '@orrery/runtime';
+import type { Socket } from 'node:net';
+import { connectIn, type Milliseconds } from '@orrery/runtime';
 
 const redirectsMax = 10;
 /** Manifests and tokens. */
@@ -14,9 +15,11 @@ export interface RegistryRequest {
 
 /** HTTP as registries need it: through the proxy that the environment names, with redirects, and with an end to silence. */
 export class RegistryHttp {
+  /** `nodeNetwork`: file of the node's network namespace, where that is not the machine's. */
   constructor(
     private readonly silenceMax: Milliseconds,
     private readonly environment: NodeJS.ProcessEnv,
+    private readonly nodeNetwork?: string,
   ) {}
 
   /** Credentials follow a redirect only within their origin. */
@@ -35,15 +38,21 @@ export class RegistryHttp {
     throw new Error(`stopped after ${redirectsMax} redirects`);
   }
 
-  private sendOnce(url: URL, headers: RegistryRequest['headers'], form?: URLSearchParams): Promise<IncomingMessage> {
+  private async sendOnce(
+    url: URL,
+    headers: RegistryRequest['headers'],
+    form?: URLSearchParams,
+  ): Promise<IncomingMessage> {
     const protocol = url.protocol === 'http:' ? http : https;
     const options = { timeout: this.silenceMax, proxyEnv: isLoopback(url.hostname) ? {} : this.environment };
+    const onNode = await this.connectOnNode(url);
     return new Promise((resolve, reject) => {
       let answer: IncomingMessage | undefined;
       const request = protocol.request(url, {
         method: form ? 'POST' : 'GET',
         headers,
-        agent: new protocol.Agent(options),
+        timeout: this.silenceMax,
+        ...(onNode ? { createConnection: () => onNode } : { agent: new protocol.Agent(options) }),
       });
       request.on('response', (response) => {
         answer = response;
@@ -52,6 +61,13 @@ export class RegistryHttp {
       request.on('timeout', () => (answer ?? request).destroy(new Error(`no progress in ${this.silenceMax / 1000}s`)));
       request.on('error', reject).end(form?.toString());
     });
+  }
+
+  /** `localhost` is first the node, where a pod with `hostNetwork` may be the registry, and then the machine. */
+  private async connectOnNode({ protocol, hostname, port }: URL): Promise<Socket | undefined> {
+    if (!this.nodeNetwork || protocol !== 'http:' || !isLoopback(hostname)) return undefined;
+    const host = hostname.replace(/^\[|\]$/g, '');
+    return connectIn(this.nodeNetwork, host, Number(port || 80), this.silenceMax).catch(() => undefined);
   }
 }
 

@@ -21,8 +21,9 @@ export class RegistrySource implements ImageSource {
   constructor(
     private readonly config: RegistriesConfig,
     environment = process.env,
+    nodeNetwork?: string,
   ) {
-    this.http = new RegistryHttp(config.silenceMaxMs ?? 60_000, environment);
+    this.http = new RegistryHttp(config.silenceMaxMs ?? 60_000, environment, nodeNetwork);
   }
 
   async find(reference: ImageReference, credentials: RegistryCredentials | undefined): Promise<FoundImage | undefined> {

@@ -82,7 +82,7 @@ class RuncDriver implements RuntimeDriver {
   ) {
     const { folder } = config;
     const archives = new ArchiveSource(config.archivesFolder);
-    const registry = new RegistrySource(config.registries ?? {});
+    const registry = new RegistrySource(config.registries ?? {}, process.env, config.nodeNamespaces?.network);
     this.images = new ImageStore(join(folder, 'images'), archives, registry, host, processes);
     this.runc = { path: config.runcPath, stateFolder: join(folder, 'runc') };
     this.cni = new Cni(
