@@ -63,6 +63,8 @@ export class MemberState {
     this.#term = hardState?.term ?? 0;
     this.#vote = hardState?.vote ?? '';
     this.#durableTerm = this.#term;
+    // A snapshot may reach the disk before the term of the leader that sent it. Nothing was promised in that term: promises wait for it.
+    if (snapshot !== undefined && snapshot.term > this.#term) this.setTerm(snapshot.term);
     invariant(this.#term >= this.log.lastTerm, `${id} is in term ${this.#term}, its log in ${this.log.lastTerm}`);
     this.log.commitTo(Math.min(hardState?.commit ?? 0, this.log.lastIndex));
   }

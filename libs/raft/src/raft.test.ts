@@ -111,6 +111,20 @@ describe('a member that does not lead', () => {
   });
 });
 
+describe('a member that lost power between a snapshot and the term of its sender', () => {
+  it('starts in the term of the snapshot, without a vote, and writes that down', () => {
+    const raft = new Raft({
+      id: 'a',
+      electionTicks: 10,
+      heartbeatTicks: 1,
+      random: new SeededRandom(1),
+      hardState: { term: 4, vote: 'b', commit: 7 },
+      snapshot: raftv1.SnapshotMeta.create({ index: 20, term: 5, configuration: votersOnly(['a', 'b', 'c']) }),
+    });
+    expect(raft.ready()?.write?.hardState).toEqual({ term: 5, vote: '', commit: 20 });
+  });
+});
+
 describe('a message for somebody else', () => {
   it('changes nothing', () => {
     const raft = new Raft({
