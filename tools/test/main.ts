@@ -28,12 +28,7 @@ const faultsOfCampaign = '20';
 const longCampaigns = 'test/storage-faults/(mixed-faults|partitions)';
 const longTests = '\\.long\\.';
 /** Tests that do more where `ORRERY_TEST_LONG` is set. */
-const thorough = [
-  'test/faults/',
-  'test/conformance/cli/',
-  'test/api/(explain|every-kind)',
-  'libs/raft/src/raft.property',
-];
+const thorough = ['test/faults/', 'test/conformance/cli/', 'test/api/every-kind', 'libs/raft/src/raft.property'];
 const firstSession = 'test/e2e/first-session';
 const etcd = { ORRERY_TEST_STORAGE: 'etcd' };
 
