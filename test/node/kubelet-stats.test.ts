@@ -96,6 +96,7 @@ describe('a node tells what its pods use', () => {
   it('to agents that read the summary', async () => {
     const { node, pods } = JSON.parse(await get(`${proxy}/stats/summary`));
     expect(node).toMatchObject({ nodeName: 'node-1', memory: { workingSetBytes: expect.any(Number) } });
+    expect(node.systemContainers).toMatchObject([{ name: 'pods', memory: { workingSetBytes: 20 * mebibyte } }]);
     const busy = pods.find(({ podRef }: { podRef: { name: string } }) => podRef.name === 'busy');
     expect(busy).toMatchObject({
       podRef: { name: 'busy', namespace: 'default', uid: expect.any(String) },

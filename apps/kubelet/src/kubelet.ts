@@ -103,7 +103,7 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
       async () => withNodeSecurity(await config.cri.connect(), config),
       (connection) => connection.close(),
     );
-    const machine = config.machine ?? (await hostMachine(config.folder));
+    const machine = config.machine ?? (await hostMachine(config));
     const [runtimeVersion, facts] = await Promise.all([
       this.runtimeVersion(cri),
       machine.facts(),
@@ -170,9 +170,9 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
   }
 }
 
-async function hostMachine(folder: string): Promise<Machine> {
+async function hostMachine({ folder, criSocket }: KubeletConfig): Promise<Machine> {
   const { HostMachine } = await import('./node/host-machine.driver.ts');
-  return new HostMachine(folder);
+  return new HostMachine(folder, criSocket);
 }
 
 /** Loaded only where something listens. */

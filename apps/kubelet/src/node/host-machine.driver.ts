@@ -1,4 +1,4 @@
-import { readdir, readFile, statfs } from 'node:fs/promises';
+import { readdir, statfs } from 'node:fs/promises';
 import { arch, availableParallelism, platform, release, totalmem, uptime } from 'node:os';
 import { Quantity } from '@orrery/api/objects';
 import { interfaceCounters } from '@orrery/runtime';
@@ -6,10 +6,9 @@ import { HostCgroups } from '../cgroups/host-cgroups.driver.ts';
 import { folderUse, hostSupplies } from '../eviction/host-supplies.driver.ts';
 import type { Supplies } from '../eviction/pod-consumption.ts';
 import { hostTopology } from '../hardware/host-topology.driver.ts';
+import { HostDaemons } from './host-daemons.driver.ts';
+import { nanosecondsPerTick, textOf } from './host-files.driver.ts';
 import type { Machine, MachineFacts, MachineUsage } from './machine.ts';
-
-/** Linux counts processor time in hundredths of a second, whatever its clock does. */
-const nanosecondsPerTick = 10_000_000;
 
 const goArchitectures: Readonly<Record<string, string>> = { x64: 'amd64', ia32: '386' };
 
@@ -17,9 +16,15 @@ const goArchitectures: Readonly<Record<string, string>> = { x64: 'amd64', ia32: 
 export class HostMachine implements Machine {
   readonly folderUse = folderUse;
   readonly topology = hostTopology;
+  readonly daemons: HostDaemons;
 
   /** `folder`: on the disk whose size is the node's ephemeral storage. */
-  constructor(private readonly folder: string) {}
+  constructor(
+    private readonly folder: string,
+    criSocket?: string,
+  ) {
+    this.daemons = new HostDaemons(criSocket);
+  }
 
   async facts(): Promise<MachineFacts> {
     const machineId = (await textOf('/etc/machine-id')).trim();
@@ -96,9 +101,4 @@ async function hugePages(): Promise<Record<string, string>> {
 async function resolvConfForPods(): Promise<string> {
   const own = await textOf('/etc/resolv.conf');
   return (/^nameserver\s+127\.0\.0\.53\b/m.test(own) && (await textOf('/run/systemd/resolve/resolv.conf'))) || own;
-}
-
-/** Empty where the machine has no such file, or not for us. */
-async function textOf(path: string): Promise<string> {
-  return readFile(path, 'utf8').catch(() => '');
 }

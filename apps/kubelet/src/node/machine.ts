@@ -8,6 +8,7 @@ export interface Machine {
   facts(): Promise<MachineFacts>;
   /** Absent where the machine does not exist: then its pods are all that uses anything. */
   usage?(): Promise<MachineUsage>;
+  readonly daemons?: { usage(): Promise<readonly DaemonUsage[]> };
   cgroups?(): Promise<CgroupTree>;
   /** `imageFolder`: on the disk that holds images, where that may be another than the node's. */
   supplies?(imageFolder: string | undefined): Promise<Supplies>;
@@ -34,6 +35,11 @@ export interface MachineUsage {
   readonly pageFaults: number;
   readonly majorPageFaults: number;
   readonly interfaces: readonly InterfaceCounters[];
+}
+
+/** What the kubelet or its runtime uses, since its own start. */
+export interface DaemonUsage extends Omit<MachineUsage, 'memoryAvailableBytes' | 'interfaces'> {
+  readonly name: 'kubelet' | 'runtime';
 }
 
 export interface MachineFacts {

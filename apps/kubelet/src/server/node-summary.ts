@@ -9,7 +9,8 @@ export async function nodeSummary(context: NodeContext, stats: NodeStats): Promi
   const { machine } = stats.source;
   const usage = await stats.usage();
   const meter = new ConsumptionMeter(context, machine, async () => usage);
-  const [supplies, pods, { imageFilesystems }] = await Promise.all([
+  const [system, supplies, pods, { imageFilesystems }] = await Promise.all([
+    stats.systemContainers(usage),
     meter.supplies(),
     meter.consumption(
       usage.pods.map(({ pod }) => pod),
@@ -31,7 +32,7 @@ export async function nodeSummary(context: NodeContext, stats: NodeStats): Promi
     };
   };
   const pids = supplies['pid.available'];
-  return statsSummary(usage, {
+  return statsSummary(usage, system, {
     node: {
       fs: disk('nodefs'),
       runtime: { imageFs: disk('imagefs', Number(imageFilesystems[0]?.usedBytes?.value ?? 0n)) },

@@ -1,7 +1,7 @@
 import type { Logger } from '@orrery/runtime';
 import type { MachineFacts } from '../node/machine.ts';
 import { cadvisorMetrics } from './cadvisor-metrics.ts';
-import type { NodeUsage } from './node-usage.ts';
+import type { NodeUsage, SystemContainerUsage } from './node-usage.ts';
 import type { ProbeMetrics } from './probe-metrics.ts';
 import { resourceMetrics } from './resource-metrics.ts';
 import { UsageReader, type UsageSource } from './usage-reader.ts';
@@ -19,6 +19,10 @@ export class NodeStats {
 
   usage(): Promise<NodeUsage> {
     return this.reader.read();
+  }
+
+  systemContainers(usage: NodeUsage): Promise<SystemContainerUsage[]> {
+    return this.reader.systemContainers(usage);
   }
 
   /** Says so itself where the runtime does not answer. */

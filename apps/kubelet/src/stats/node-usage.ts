@@ -37,6 +37,12 @@ export interface PodUsage extends ResourceUsage {
   readonly processes: number;
 }
 
+/** Upstream's word for a part of the node that is no pod: `kubelet`, `runtime`, and `pods` for all of those together. */
+export interface SystemContainerUsage extends ResourceUsage {
+  readonly name: string;
+  readonly startedAt: Milliseconds;
+}
+
 /** What a node and its pods use. */
 export interface NodeUsage extends ResourceUsage {
   readonly name: string;

@@ -1,5 +1,5 @@
 import { formatTime, type InterfaceCounters, type Milliseconds } from '@orrery/runtime';
-import type { ContainerUsage, NodeUsage, PodUsage, ResourceUsage } from './node-usage.ts';
+import type { ContainerUsage, NodeUsage, PodUsage, ResourceUsage, SystemContainerUsage } from './node-usage.ts';
 
 /** Further fields for the node, and for pods by uid. */
 export interface SummaryAdditions {
@@ -8,10 +8,19 @@ export interface SummaryAdditions {
 }
 
 /** What `/stats/summary` answers: upstream's `Summary` of `stats/v1alpha1`. */
-export function statsSummary(node: NodeUsage, additions: SummaryAdditions): object {
+export function statsSummary(
+  node: NodeUsage,
+  system: readonly SystemContainerUsage[],
+  additions: SummaryAdditions,
+): object {
   return {
     node: {
       nodeName: node.name,
+      systemContainers: system.map((usage) => ({
+        name: usage.name,
+        startTime: formatTime(usage.startedAt),
+        ...resources(usage),
+      })),
       startTime: formatTime(node.startedAt),
       ...resources(node),
       ...network(node.interfaces, node.at),

@@ -7,7 +7,7 @@ import { containerNameLabel, podUidLabel } from '../cri/pod-labels.ts';
 import type { Machine, MachineUsage } from '../node/machine.ts';
 import { cgroupParent } from '../resources/linux-resources.ts';
 import { CpuRates } from './cpu-rates.ts';
-import type { ContainerUsage, NodeUsage, PodUsage, ResourceUsage } from './node-usage.ts';
+import type { ContainerUsage, NodeUsage, PodUsage, ResourceUsage, SystemContainerUsage } from './node-usage.ts';
 
 export interface UsageSource {
   readonly nodeName: string;
@@ -28,6 +28,7 @@ const ownMemoryBytes = 512 * 1024 * 1024;
 export class UsageReader {
   private readonly rates = new CpuRates();
   private readonly nodeRate = new CpuRates();
+  private readonly daemonRates = new CpuRates();
   private readonly startedAt: Milliseconds;
 
   constructor(private readonly source: UsageSource) {
@@ -45,6 +46,20 @@ export class UsageReader {
     this.rates.keep(new Set(pods.flatMap(({ containers }) => containers.map(({ id }) => id))));
     const interfaces = machine?.interfaces ?? [];
     return { ...this.nodeUsage(machine, pods), name: source.nodeName, startedAt: this.startedAt, pods, interfaces };
+  }
+
+  async systemContainers({ pods, at }: NodeUsage): Promise<SystemContainerUsage[]> {
+    const daemons = ((await this.source.machine.daemons?.usage()) ?? []).map(({ upFor, ...counters }) => ({
+      ...counters,
+      at,
+      startedAt: at - upFor,
+      cpuNanoCores: this.daemonRates.observe(counters.name, counters.cpuNanoseconds, at, at - upFor),
+      memoryAvailableBytes: undefined,
+    }));
+    return [
+      ...daemons,
+      { ...sumOf(pods, at), cpuNanoseconds: this.rates.total, name: 'pods', startedAt: this.startedAt },
+    ];
   }
 
   /** Runtimes that cannot speak of whole pods are asked for their containers. */
