@@ -222,8 +222,12 @@ export const rules: readonly Rule[] = [
   {
     ids: ['1.3.1'],
     name: 'limit on ended pods',
-    holds: 'partly',
-    how: 'The oldest go beyond 12,500, upstream’s default. No option changes that.',
+    holds: 'yes',
+    how: 'Beyond `--terminated-pod-gc-threshold`, by default 12,500, evicted pods go, then the oldest.',
+    test: [
+      'test/controllers/ended-pods.test.ts',
+      'keeps as many ended pods as asked: the newest, of one second the last by name',
+    ],
   },
   {
     ids: ['1.3.2', '1.4.1'],

@@ -17,6 +17,8 @@ export interface ControllerManagerConfig {
   readonly serviceAccountKey?: string;
   /** Tokens that old releases have made for every account go when nobody has used them for so long. Default: a year. */
   readonly legacyTokenCleanUpPeriodMs?: Milliseconds;
+  /** So many ended pods are kept for people to look at; beyond it evicted ones go, then the oldest. 0: all are kept. Default 12,500. */
+  readonly terminatedPodGcThreshold?: number;
   /** With several instances only the holder of the Lease works. */
   readonly leaderElect: boolean;
   /** Path of a kubeconfig: the controllers keep that cluster, which may be any Kubernetes, over HTTPS. Default: the cluster that this service is part of. */

@@ -7,6 +7,7 @@ import type { ControllerManagerConfig } from './controller-manager-config.ts';
 export const flags = {
   controllers: 'LIST',
   'cluster-cidr': 'CIDR',
+  'terminated-pod-gc-threshold': 'N',
   'root-ca-file': 'FILE',
   'service-account-private-key-file': 'FILE',
   'cluster-signing-cert-file': 'FILE',
@@ -21,12 +22,15 @@ export function configOfFlags(common: OutsideSettings, given: Partial<typeof fla
     throw new Error('the kubeconfig has no certificate authority; add --root-ca-file');
   const [certificate, key] = [read(given['cluster-signing-cert-file']), read(given['cluster-signing-key-file'])];
   if (!certificate !== !key) throw new Error('--cluster-signing-cert-file and --cluster-signing-key-file go together');
-  const { controllers = '*', 'cluster-cidr': clusterCidr = '' } = given;
+  const { controllers = '*', 'cluster-cidr': clusterCidr = '', 'terminated-pod-gc-threshold': threshold } = given;
+  if (threshold !== undefined && !/^-?\d+$/.test(threshold))
+    throw new Error(`--terminated-pod-gc-threshold is a whole number, not "${threshold}"`);
   return {
     ...common,
     // Without a range, nodes get their pod addresses from somebody else.
     controllers: [...controllers.split(','), ...(clusterCidr ? [] : ['-node-ipam-controller'])],
     clusterCidr,
+    ...(threshold !== undefined && { terminatedPodGcThreshold: Number(threshold) }),
     certificateAuthority,
     serviceAccountKey: read(given['service-account-private-key-file']),
     ...(certificate && key && { clusterSigning: { certificate, key } }),

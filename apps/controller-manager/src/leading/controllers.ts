@@ -141,7 +141,8 @@ export const controllers: Readonly<Record<string, (from: ControllerDependencies)
     ),
   'garbage-collector-controller': (from) =>
     new GarbageCollectorReconciler(from.graph, events(from, 'garbage-collector-controller')),
-  'pod-garbage-collector-controller': ({ informers, host }) => new PodGarbageCollectorReconciler(informers, host.clock),
+  'pod-garbage-collector-controller': ({ informers, host, config }) =>
+    new PodGarbageCollectorReconciler(informers, host.clock, config.terminatedPodGcThreshold),
   'kube-apiserver-serving-clustertrustbundle-publisher-controller': ({ informers, config }) =>
     new TrustBundleReconciler(informers, config.certificateAuthority),
   'podgroup-protection-controller': ({ informers }) => new PodGroupProtectionReconciler(informers),

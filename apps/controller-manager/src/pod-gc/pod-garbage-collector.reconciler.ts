@@ -14,8 +14,6 @@ import {
 } from '@orrery/controller';
 import type { Clock, Milliseconds } from '@orrery/runtime';
 
-/** Pods that have ended and are kept for people to look at; beyond it the oldest goes. */
-const terminatedMax = 12_500;
 /** A node has to be missing for this long before its pods go: it may only just have registered. */
 const quarantine: Milliseconds = 40_000;
 const terminatedIndex = 'ended';
@@ -30,6 +28,7 @@ export class PodGarbageCollectorReconciler {
   constructor(
     informers: Informers,
     private readonly clock: Clock,
+    private readonly terminatedMax = 12_500,
   ) {
     this.pods = informers.for(Pod, { indexes: { [terminatedIndex]: endedPod } }).lister;
     this.nodes = informers.for(Node).lister;
@@ -72,9 +71,8 @@ export class PodGarbageCollectorReconciler {
 
   private async deleteOldest(api: ReconcileContext['api']): Promise<void> {
     const ended = this.pods.byIndex(terminatedIndex, '');
-    if (ended.length <= terminatedMax) return;
-    const oldest = ended.sort((a, b) => (a.metadata.creationTimestamp < b.metadata.creationTimestamp ? -1 : 1));
-    for (const pod of oldest.slice(0, ended.length - terminatedMax)) await deleteNow(pod, api);
+    if (this.terminatedMax <= 0 || ended.length <= this.terminatedMax) return;
+    for (const pod of ended.sort(firstToGo).slice(0, -this.terminatedMax)) await deleteNow(pod, api);
   }
 
   private async markDisrupted(pod: Pod, api: ReconcileContext['api']): Promise<void> {
@@ -87,6 +85,14 @@ export class PodGarbageCollectorReconciler {
     };
     await markFailed(pod, api, { conditions: withCondition(pod.status.conditions, condition, this.clock.now()) });
   }
+}
+
+/** Evicted pods, then the oldest. The order is total, so that runs at the same time choose the same pods and no more go than have to. */
+function firstToGo(a: Pod, b: Pod): number {
+  const isEvicted = ({ status }: Pod) => Number(status.phase === 'Failed' && status.reason === 'Evicted');
+  const by = (field: 'creationTimestamp' | 'name' | 'uid') =>
+    Number(a.metadata[field] > b.metadata[field]) - Number(a.metadata[field] < b.metadata[field]);
+  return isEvicted(b) - isEvicted(a) || by('creationTimestamp') || by('name') || by('uid');
 }
 
 async function markFailed(pod: Pod, api: ReconcileContext['api'], more: object): Promise<void> {

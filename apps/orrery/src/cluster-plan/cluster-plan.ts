@@ -46,6 +46,7 @@ export interface ClusterShape extends Pick<PlannedCluster, 'proxyMode' | 'kubele
   readonly api?: ApiChoices;
   /** As upstream's `--controllers`. */
   readonly controllers?: readonly string[];
+  readonly terminatedPodGcThreshold?: number;
   readonly scheduler?: SchedulerChoices;
 }
 
@@ -61,6 +62,7 @@ export type ApiChoices = Pick<
 export const clusterCidr = '10.244.0.0/16';
 /** For more simulated nodes than `clusterCidr` has ranges. */
 const wideClusterCidr = '10.128.0.0/9';
+/** How many /24, one for each node, `clusterCidr` has. */
 const nodeRanges = 256;
 export const serviceCidr = '10.96.0.0/12';
 export const loadBalancerCidr = '10.243.1.0/24';
@@ -218,8 +220,13 @@ function planOf(
 }
 
 /** What a person has chosen about a service. */
-function choicesFor(service: string, { api, etcd, scheduler, controllers }: ClusterShape): object {
-  if (service === 'controller-manager') return { ...(controllers && { controllers }) };
+function choicesFor(service: string, shape: ClusterShape): object {
+  const { api, etcd, scheduler, controllers, terminatedPodGcThreshold } = shape;
+  if (service === 'controller-manager')
+    return {
+      ...(controllers && { controllers }),
+      ...(terminatedPodGcThreshold !== undefined && { terminatedPodGcThreshold }),
+    };
   if (service === 'scheduler') return { ...scheduler };
   return service === 'apiserver' ? { ...api, ...(etcd && { etcd }) } : {};
 }

@@ -37,6 +37,11 @@ describe('the command line', () => {
     });
   });
 
+  it('takes how many ended pods are kept', () => {
+    const args = ['up', '--terminated-pod-gc-threshold', '0'];
+    expect(understood(args)).toMatchObject({ options: { terminatedPodGcThreshold: 0 } });
+  });
+
   it('takes DNS servers for the pods', () => {
     const clusterDns = ['10.96.0.10', 'fd00::a'];
     expect(understood(['up', '--cluster-dns', clusterDns.join()])).toMatchObject({ options: { clusterDns } });

@@ -10,6 +10,7 @@ export const clusterFlags = {
   nodes: { value: 'N', default: '1', about: 'how many nodes; over 5 are simulated without --containers runc' },
   port: { value: 'N', about: 'of the API; 0: a free one (default 6443; 0 with a name or --ephemeral)' },
   controllers: { value: 'LIST', about: "as upstream's: * for the usual ones, NAME adds one, -NAME leaves one out" },
+  'terminated-pod-gc-threshold': { value: 'N', about: 'so many ended pods are kept; 0: all (default 12500)' },
   'storage-replicas': { value: '1|3|5', about: 'members of storage (default 1)' },
   storage: {
     value: 'URL',

@@ -26,6 +26,8 @@ export interface UpOptions {
   readonly port: number;
   /** As upstream's `--controllers`: `*`, `NAME`, `-NAME`. Default: those that are on by default. */
   readonly controllers?: readonly string[];
+  /** How many ended pods are kept; 0: all. */
+  readonly terminatedPodGcThreshold?: number;
   /** Where metrics and health are served; 0: nowhere. Default: upstream's ports, where containers are real or services have processes of their own. */
   readonly controllerManagerPort?: number;
   readonly schedulerPort?: number;
@@ -97,7 +99,7 @@ function singleOptions(values: UpValues): UpOptions {
     processes: values.processes,
     nodes: wholeNumber('nodes', values.nodes, 1, 250),
     port: wholeNumber('port', values.port ?? '6443', 0, 65_535),
-    ...(values.controllers !== undefined && { controllers: listed(values.controllers) }),
+    ...controllerOptions(values),
     ...monitoringOptions(values),
     ...clusterDnsOption(values['cluster-dns']),
     ...networkOptions(values),
@@ -105,6 +107,16 @@ function singleOptions(values: UpValues): UpOptions {
     ...nodeOptions(values),
     ...apiOptions(values),
     ...schedulerOptions(values),
+  };
+}
+
+function controllerOptions(values: UpValues): Pick<UpOptions, 'controllers' | 'terminatedPodGcThreshold'> {
+  const { controllers, 'terminated-pod-gc-threshold': threshold } = values;
+  return {
+    ...(controllers !== undefined && { controllers: listed(controllers) }),
+    ...(threshold !== undefined && {
+      terminatedPodGcThreshold: wholeNumber('terminated-pod-gc-threshold', threshold, 0, 2 ** 31 - 1),
+    }),
   };
 }
 

@@ -87,6 +87,9 @@ export function argumentsOf(options: RunOptions): string[] {
       : ['--controller-manager-port', String(options.controllerManagerPort)]),
     ...(options.schedulerPort === undefined ? [] : ['--scheduler-port', String(options.schedulerPort)]),
     ...(options.controllers === undefined ? [] : [`--controllers=${options.controllers.join()}`]),
+    ...(options.terminatedPodGcThreshold === undefined
+      ? []
+      : [`--terminated-pod-gc-threshold=${options.terminatedPodGcThreshold}`]),
     ...(options.topology === undefined ? [] : ['--topology', options.topology]),
     ...(options.processes ? ['--processes'] : []),
     ...(options.nodeIps === undefined ? [] : [`--node-ip=${options.nodeIps.join()}`]),
