@@ -228,6 +228,8 @@ describe('the metrics API', () => {
       /^busy-\S+ +[1-9]\d*m +\d+Mi$/,
     );
     expect(await machine.kubectl('top', 'node', 'node-1')).toMatch(/node-1 +[1-9]\d*m/);
+    const summary = JSON.parse(await machine.kubectl('get', '--raw', '/api/v1/nodes/node-1/proxy/stats/summary'));
+    expect(summary.node.systemContainers).toMatchObject([{ name: 'kubelet' }, { name: 'runtime' }, { name: 'pods' }]);
     expect(await machine.kubectl('get', 'podmetrics', '-l', 'name=busy')).toMatch(/CPU +MEMORY +WINDOW\nbusy-/);
     await expect(machine.kubectl('get', 'podmetrics', 'none')).rejects.toThrow('"default/none" not found');
     const metrics = [

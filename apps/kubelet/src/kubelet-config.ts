@@ -24,8 +24,6 @@ export interface KubeletConfig {
   /** Labels of the node besides the standard ones; kept up to date on an existing node. */
   readonly labels?: Readonly<Record<string, string>>;
   readonly cri: CriEndpoint;
-  /** The process that listens there counts as the runtime in the node's statistics. */
-  readonly criSocket?: string;
   /** Absolute folder for the pods' volumes. */
   readonly folder: string;
   /** Rooted at `podLogsFolder`. */

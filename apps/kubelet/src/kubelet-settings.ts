@@ -74,7 +74,6 @@ export function configureKubelet(
 ): KubeletConfig {
   return {
     ...rest,
-    criSocket,
     cri: new UnixSocketCriEndpoint(criSocket),
     podLogs: new FileDisk(rest.podLogsFolder),
     volumes: new HostVolumes({ folder: rest.folder, simulated, ...(processes && { processes }) }),

@@ -8,6 +8,7 @@ export class HostDaemons {
   /** The link in `/proc/PID/fd` at which the runtime listened last: looking through all processes takes long. */
   private listener: string | undefined;
 
+  /** Without `criSocket` the runtime is in this process. */
   constructor(private readonly criSocket: string | undefined) {}
 
   async usage(): Promise<DaemonUsage[]> {
@@ -20,6 +21,7 @@ export class HostDaemons {
 
   /** Undefined where the kubelet cannot see it, as from another network or PID namespace. */
   private async runtimeProcess(): Promise<string | undefined> {
+    if (this.criSocket === undefined) return 'self';
     const socket = listeningSocket(await textOf('/proc/net/unix'), this.criSocket);
     if (socket === undefined) return undefined;
     if (this.listener === undefined || (await targetOf(this.listener)) !== socket) this.listener = await linkTo(socket);
@@ -28,7 +30,7 @@ export class HostDaemons {
 }
 
 /** As the links of file descriptors name it. Sockets of accepted connections have the path too, but not the flag of a listener. */
-function listeningSocket(table: string, path: string | undefined): string | undefined {
+function listeningSocket(table: string, path: string): string | undefined {
   const listeners = [...table.matchAll(/^\S+ \S+ \S+ 00010000 \S+ \S+ +(\d+) (.*)$/gm)];
   const inode = listeners.find(([, , bound]) => bound === path)?.[1];
   return inode && `socket:[${inode}]`;

@@ -48,11 +48,12 @@ it('finds the runtime by its socket, and its successor', async () => {
   expect((await runtime())?.memoryRssBytes).toBeLessThan(100 * mebibyte);
 });
 
-it('takes this process for the kubelet', async () => {
+it('takes this process for the kubelet, and without a socket for the runtime too', async () => {
   const spent = () => (process.cpuUsage().user + process.cpuUsage().system) * 1000;
   const before = spent();
-  const [kubelet, ...others] = await new HostDaemons(undefined).usage();
-  expect([kubelet?.name, others]).toEqual(['kubelet', []]);
+  const [kubelet, runtime] = await new HostDaemons(undefined).usage();
+  expect([kubelet?.name, runtime?.name]).toEqual(['kubelet', 'runtime']);
+  expect(runtime?.upFor).toBeCloseTo(kubelet?.upFor ?? 0, -4);
   // The kernel rounds each of the two times down to a tick.
   expect(kubelet?.cpuNanoseconds).toBeGreaterThan(before - 30_000_000);
   expect(kubelet?.cpuNanoseconds).toBeLessThan(spent() + 10_000_000);
