@@ -4,7 +4,7 @@
  *
  *   node tools/setup/main.mjs [--tests]
  */
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import {
@@ -22,6 +22,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { debianPackages } from './debian-packages.mjs';
+import { withTarballs } from './with-tarballs.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const forTests = process.argv.includes('--tests');
@@ -41,13 +42,39 @@ say(`done in ${((performance.now() - begin) / 1000).toFixed(1)} s`);
  */
 async function installNpmPackages() {
   const stamp = join(root, 'node_modules', '.orrery-lockfile');
-  const lockfile = createHash('sha256')
-    .update(readFileSync(join(root, 'package-lock.json')))
-    .digest('hex');
+  const text = readFileSync(join(root, 'package-lock.json'), 'utf8');
+  const lockfile = createHash('sha256').update(text).digest('hex');
   if (existsSync(stamp) && readFileSync(stamp, 'utf8') === lockfile) return;
   say('installing npm packages');
-  await run('npm', ['install', '--no-save', '--no-audit', '--no-fund', '--loglevel=error'], root);
+  await installFromTarballs(JSON.parse(text)).catch(() => {
+    say('trying again: this registry may keep its packages elsewhere');
+    return npmInstall();
+  });
   writeFileSync(stamp, lockfile);
+}
+
+async function installFromTarballs(lockfile) {
+  const registry = execFileSync('npm', ['config', 'get', 'registry'], { cwd: root, encoding: 'utf8' }).trim();
+  // npm prefers this file to the lockfile, so it must not outlive the installation.
+  const shrinkwrap = join(root, 'npm-shrinkwrap.json');
+  const remove = () => rmSync(shrinkwrap, { force: true });
+  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+  const end = (signal) => {
+    remove();
+    process.kill(process.pid, signal);
+  };
+  for (const signal of signals) process.once(signal, end);
+  try {
+    writeFileSync(shrinkwrap, JSON.stringify(withTarballs(lockfile, registry)));
+    await npmInstall();
+  } finally {
+    remove();
+    for (const signal of signals) process.off(signal, end);
+  }
+}
+
+function npmInstall() {
+  return run('npm', ['install', '--no-save', '--no-audit', '--no-fund', '--loglevel=error'], root);
 }
 
 async function installDebianPackages() {
