@@ -28,7 +28,8 @@ const machineTests = '\\.machine\\.test\\.ts$';
 const simulationTests = '\\.simulation\\.test\\.ts$';
 
 export default async () => {
-  await bundleProduct();
+  // `npm test` runs Jest several times, and bundles once.
+  if (process.env.ORRERY_TEST_BUNDLED === undefined) await bundleProduct();
   return {
     // Machines may be slow; what hangs ends all the same.
     testTimeout: 30_000,

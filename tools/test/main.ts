@@ -32,18 +32,43 @@ const thorough = ['test/faults/', 'test/conformance/cli/', 'test/api/every-kind'
 const firstSession = 'test/e2e/first-session';
 const etcd = { ORRERY_TEST_STORAGE: 'etcd' };
 
+/**
+ * Node for Jest. Whole clusters live in its processes, and what a test file has loaded stays alive: by default a fifth of the time goes into
+ * collections that find little. With this much room a worker is replaced before most of them, and helper threads would only wait for a core.
+ */
+const node = [
+  process.execPath,
+  '--experimental-vm-modules',
+  '--disable-warning=ExperimentalWarning',
+  '--min-semi-space-size=64',
+  '--max-semi-space-size=64',
+  '--initial-old-space-size=1024',
+  '--external-memory-accounted-in-global-limit',
+  '--single-threaded-gc',
+  '--no-flush-bytecode',
+];
+// The same for the programs in Go that end soon: the compiler, esbuild, kubectl.
+process.env.GOGC ??= '400';
+
 const folder = mkdtempSync(join(tmpdir(), 'orrery-test-'));
 process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
 
 const words = process.argv.slice(2);
-const steps = await (words.length === 0 ? runEverything() : words[0] === '--long' ? runLong() : runChosen(words));
+const steps = await withProduct(() =>
+  words.length === 0 ? runEverything() : words[0] === '--long' ? runLong() : runChosen(words),
+);
 process.stdout.write(`${summary(steps)}\n`);
 process.exitCode = steps.some(({ failed }) => failed > 0) ? 1 : 0;
 
-async function runEverything(): Promise<StepOutcome[]> {
+/** Without the product there is nothing to test, and one cause would be reported a thousand times. */
+async function withProduct(run: () => Promise<StepOutcome[]>): Promise<StepOutcome[]> {
   const build = await runScript('build');
-  // Without the product there is nothing to test, and one cause would be reported a thousand times.
   if (build.failed > 0) return [build];
+  const bundle = await runStep('bundle', [...node, 'tools/test/bundle.ts']);
+  return [build, bundle, ...(bundle.failed > 0 ? [] : await run())];
+}
+
+async function runEverything(): Promise<StepOutcome[]> {
   const rows = await Promise.all([
     inTurn(() => runJest('parallel', [...parallel, '--testPathIgnorePatterns=\\.(long|machine|simulation)\\.'])),
     inTurn(
@@ -54,7 +79,7 @@ async function runEverything(): Promise<StepOutcome[]> {
       () => runJest('on etcd', [...parallel, storageTests], etcd),
     ),
   ]);
-  return [build, ...rows.flat()];
+  return rows.flat();
 }
 
 async function runLong(): Promise<StepOutcome[]> {
@@ -73,9 +98,7 @@ async function runLong(): Promise<StepOutcome[]> {
   return rows.flat();
 }
 
-async function runChosen(jestArguments: readonly string[]): Promise<StepOutcome[]> {
-  const build = await runScript('build');
-  if (build.failed > 0) return [build];
+function runChosen(jestArguments: readonly string[]): Promise<StepOutcome[]> {
   return inTurn(
     () => runJest('parallel', [...parallel, ...jestArguments]),
     () => runJest('machine', [...machine, ...jestArguments]),
@@ -95,18 +118,11 @@ function runScript(name: string): Promise<StepOutcome> {
 
 function runJest(name: string, args: readonly string[], environment: NodeJS.ProcessEnv = {}): Promise<StepOutcome> {
   const report = join(folder, `${name}.json`);
-  // Whole clusters live in the test processes: with more room for young objects, fewer are copied.
-  const node = [
-    process.execPath,
-    '--experimental-vm-modules',
-    '--disable-warning=ExperimentalWarning',
-    '--max-semi-space-size=64',
-  ];
   const common = ['--passWithNoTests', '--json', `--outputFile=${report}`];
   return runStep(
     name,
     [...node, 'node_modules/jest/bin/jest.js', ...common, ...args],
-    { stdio: ['ignore', 'ignore', 'inherit'], env: { ...process.env, ...environment } },
+    { stdio: ['ignore', 'ignore', 'inherit'], env: { ...process.env, ORRERY_TEST_BUNDLED: '1', ...environment } },
     (isGood) => readJestReport(report, isGood),
   );
 }
