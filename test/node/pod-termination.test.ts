@@ -48,6 +48,15 @@ describe('a pod that is deleted', () => {
     expect(await pods.get('stubborn')).toBeUndefined();
   });
 
+  it('gets the signal that its container names', async () => {
+    const spec = { terminationGracePeriodSeconds: 600, os: { name: 'linux' } };
+    await pods.create('stubborn', { lifecycle: { stopSignal: 'SIGKILL' } }, spec, stubborn);
+    await cluster.time.advance(50);
+    await remove('stubborn');
+    await cluster.time.advance('1s');
+    expect(await pods.get('stubborn')).toBeUndefined();
+  });
+
   it('runs its preStop hook first', async () => {
     await pods.create('polite', { lifecycle: { preStop: { sleep: { seconds: 5 } } } });
     await cluster.time.advance(50);

@@ -1,5 +1,5 @@
 import type { Container, Pod } from '@orrery/api/objects';
-import { runsToCompletionAnnotation } from '@orrery/cri';
+import { criSignal, runsToCompletionAnnotation } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import { containerAnnotations, containerLabels } from '../cri/pod-labels.ts';
 import { expandCommand } from '../environment/container-environment.ts';
@@ -62,7 +62,7 @@ export function containerConfig(input: ContainerConfigInput): cri.ContainerConfi
     },
     windows: undefined,
     CDIDevices: [],
-    stopSignal: 0,
+    stopSignal: criSignal(container.lifecycle?.stopSignal ?? ''),
   };
 }
 
