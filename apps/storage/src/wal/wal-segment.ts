@@ -36,11 +36,16 @@ export async function listSegments(disk: Disk): Promise<number[]> {
 }
 
 /** Makes an empty segment, which is there as a whole or not at all. Throws `DiskFullError`. */
-export async function createSegment(disk: Disk, identity: DataIdentity, sequence: number): Promise<DiskFile> {
+export function createSegment(disk: Disk, identity: DataIdentity, sequence: number): Promise<DiskFile> {
+  return writeSegment(disk, sequence, encodeHeader(identity, sequence));
+}
+
+/** Makes or replaces a segment, as a whole or not at all. Throws `DiskFullError`. */
+export async function writeSegment(disk: Disk, sequence: number, bytes: Uint8Array): Promise<DiskFile> {
   await disk.remove(UNFINISHED);
   const file = await disk.open(UNFINISHED);
   try {
-    await file.writeDurably(0, encodeHeader(identity, sequence));
+    await file.writeDurably(0, bytes);
     await disk.rename(UNFINISHED, segmentPath(sequence));
     return file;
   } catch (error) {

@@ -113,8 +113,11 @@ describe('the write-ahead log', () => {
 
   it('takes no more writes once one has failed in a way that leaves open what is on disk', async () => {
     const disk = await logOf(1);
-    const { wal } = await open(failingWrites(disk));
+    let isFailing = false;
+    const { wal } = await open(failingWrites(disk, () => isFailing));
+    isFailing = true;
     await expect(wal.append({ entries: [entry(2)] })).rejects.toThrow('EIO');
+    isFailing = false;
     await expect(wal.append({ entries: [entry(2)] })).rejects.toThrow('EIO');
     await wal.close();
   });
@@ -254,7 +257,7 @@ async function truncate(disk: MemoryDisk, path: string, size: number): Promise<v
 }
 
 /** A device whose writes fail with an input/output error. */
-function failingWrites(disk: MemoryDisk): Disk {
+function failingWrites(disk: MemoryDisk, isFailing: () => boolean): Disk {
   return {
     open: async (path) => {
       const file = await disk.open(path);
@@ -263,7 +266,10 @@ function failingWrites(disk: MemoryDisk): Disk {
           return file.size;
         },
         append: (data) => file.append(data),
-        writeDurably: () => Promise.reject(Object.assign(new Error('EIO'), { code: 'EIO' })),
+        writeDurably: (offset, data) =>
+          isFailing()
+            ? Promise.reject(Object.assign(new Error('EIO'), { code: 'EIO' }))
+            : file.writeDurably(offset, data),
         allocate: (size) => file.allocate(size),
         read: (offset, length) => file.read(offset, length),
         truncate: (size) => file.truncate(size),

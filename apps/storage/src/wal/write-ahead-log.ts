@@ -6,7 +6,7 @@ import { WalCorruptedError, WalGapError } from './wal-errors.ts';
 import { type LogEnd, readSegments, type SegmentStart } from './wal-reader.ts';
 import { encodeBody, type WalBody, type WalRecord } from './wal-record.ts';
 import { type WalPoint, WalReplay } from './wal-replay.ts';
-import { createSegment, saltOf, segmentPath } from './wal-segment.ts';
+import { createSegment, saltOf, segmentPath, writeSegment } from './wal-segment.ts';
 
 /** What the log on disk says after a restart. */
 export interface Recovered {
@@ -291,5 +291,21 @@ async function openEnd(
     await file.truncate(end.offset);
   }
   await file.sync();
-  return file;
+  return copyOf(file, disk, last.sequence, end);
+}
+
+/**
+ * After a failed sync the kernel keeps showing what the device never got, and no later sync writes it: the last batch may be such. Written
+ * again in its place, it could be torn although it was acknowledged; so the whole segment is replaced. A full device keeps the old one.
+ */
+async function copyOf(file: DiskFile, disk: Disk, sequence: number, end: LogEnd): Promise<DiskFile> {
+  try {
+    const copy = await writeSegment(disk, sequence, await file.read(0, end.offset));
+    await file.close();
+    return copy;
+  } catch (error) {
+    if (error instanceof DiskFullError) return file;
+    await file.close();
+    throw error;
+  }
 }
