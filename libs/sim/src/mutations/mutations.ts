@@ -44,7 +44,7 @@ export const MUTATIONS: readonly Mutation[] = [
     file: 'libs/raft/src/election/voting.ts',
     find: '  me.promise({',
     replace: '  me.send({',
-    seed: 46,
+    seed: 261,
   },
   {
     name: 'vote-for-shorter-log',
@@ -162,7 +162,7 @@ export const MUTATIONS: readonly Mutation[] = [
     find: 'majorityValue(configuration.voters, (voter)',
     replace:
       'majorityValue([...configuration.voters, ...configuration.learners].sort((a, b) => (b === id ? log.stable : this.replicator.match(b)) - (a === id ? log.stable : this.replicator.match(a))).slice(0, configuration.voters.length), (voter)',
-    seed: 14,
+    seed: 10,
   },
   {
     name: 'two-voters-leave-at-once',
