@@ -16,3 +16,13 @@ undoes rules that were written by hand:
   - create ClusterRole/a: {metadata: *part, rules: [*suns]}
   - patch ClusterRole/all: {rules: [*moons]}
   - expect ClusterRole/all: {rules: [*suns]}
+collects through roles that collect, and gives up a rule also where they select each other:
+  - create ClusterRole/all: {metadata: {labels: {whole: $ns}}, aggregationRule: {clusterRoleSelectors: [{matchLabels: {part: $ns}}]}}
+  - create ClusterRole/a: {metadata: *part, aggregationRule: {clusterRoleSelectors: [{matchLabels: {whole: $ns}}]}}
+  - create ClusterRole/b: {metadata: {labels: {whole: $ns}}, rules: [*suns]}
+  - create ClusterRole/c: {metadata: *part, rules: [*moons]}
+  - expect ClusterRole/all: {rules: [*suns, *moons]}
+  - expect ClusterRole/a: {rules: [*moons, *suns]}
+  - delete ClusterRole/b:
+  - expect ClusterRole/all: {rules: [*moons]}
+  - expect ClusterRole/a: {rules: [*moons]}
