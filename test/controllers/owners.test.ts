@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { ConfigMap, Event, Namespace, Node, Secret } from '@orrery/api';
+import { ConfigMap, Event, Namespace, Node, PodTemplate, Secret } from '@orrery/api';
 import { startCluster, type TestCluster } from '@orrery/testing';
 
 jest.setTimeout(60_000);
@@ -48,4 +48,33 @@ describe('an owner reference', () => {
       `ownerRef [v1/ConfigMap, namespace: , name: parent, uid: ${uid}] does not exist in namespace ""`,
     );
   });
+});
+
+it('a new leader of a young cluster knows from the log what has happened meanwhile, and lists none of it', async () => {
+  const cluster = await startCluster({ services: ['storage', 'apiserver', 'controller-manager'], storage: 'orrery' });
+  try {
+    await cluster.stop('controller-manager-1');
+    const template = { spec: { containers: [{ name: 'web', image: 'hello:1' }] } };
+    const create = async (name: string, owner?: { name: string; uid: string }) => {
+      const ownerReferences = owner && [{ apiVersion: 'v1', kind: 'PodTemplate', name: owner.name, uid: owner.uid }];
+      const draft = { metadata: { namespace: 'default', name, ownerReferences }, template };
+      return (await cluster.settle(cluster.api.create(PodTemplate, draft))).metadata;
+    };
+    const remove = (name: string) => cluster.settle(cluster.api.delete(PodTemplate, { namespace: 'default', name }));
+    await create('of-gone', await create('gone'));
+    await create('of-first', await create('twice'));
+    await remove('gone');
+    await remove('twice');
+    await create('of-second', await create('twice'));
+
+    await cluster.start('controller-manager-1');
+    await cluster.time.advance('5s');
+    const { text } = await cluster.raw.get('/metrics');
+    const asked = text.matchAll(/^apiserver_request_total\{verb="(\w+)".*resource="podtemplates"/gm);
+    expect(new Set(Array.from(asked, ([, verb]) => verb))).toEqual(new Set(['POST', 'GET', 'DELETE']));
+    const { items } = await cluster.settle(cluster.api.list(PodTemplate));
+    expect(items.map(({ metadata }) => metadata.name)).toEqual(['of-second', 'twice']);
+  } finally {
+    await cluster.close();
+  }
 });

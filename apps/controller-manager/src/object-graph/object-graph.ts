@@ -15,10 +15,10 @@ import {
   storedResources,
   watchableResources,
 } from './graph-resources.ts';
+import { loggedObjects } from './logged-objects.ts';
 import { ResourceInformers, type ResourceListener } from './resource-informers.ts';
 import { ResourceLister } from './resource-lister.ts';
 import type { ResourceReader } from './resource-reader.ts';
-import { unwrittenResources } from './unwritten-resources.ts';
 
 /** Called after the graph holds the change; `current` is undefined for an object that is gone. */
 export type GraphListener = (change: { previous: GraphNode | undefined; current: GraphNode | undefined }) => void;
@@ -162,7 +162,7 @@ export class ObjectGraph {
     const revision = Number(definitions.metadata.resourceVersion);
     const isFirst = this.index.all().length === 0;
     const log = await openRegistryLog(bus, subjects);
-    const empty = isFirst ? await unwrittenResources(log, revision, this.stopping.signal).catch(() => []) : [];
+    const logged = isFirst ? await loggedObjects(log, revision, this.stopping.signal).catch(() => []) : [];
     if (this.stopping.signal.aborted) return;
     const served = [
       ...storedResources(),
@@ -171,9 +171,9 @@ export class ObjectGraph {
     const remote = [...this.resources.values()].filter(({ kept }) => kept === 'remote');
     this.resources.clear();
     for (const resource of [...served, ...remote]) this.resources.set(resourceKey(resource), resource);
-    const skipped = new Set(empty.map(resourceKey));
+    const skipped = new Set(logged.map(({ resource }) => resourceKey(resource)));
     this.reader.survey([...this.resources.values()].filter((resource) => !skipped.has(resourceKey(resource))));
-    for (const resource of empty) this.lister?.noteEmpty(resource);
+    for (const { resource, items } of logged) this.lister?.take(resource, { ...definitions, items });
     this.revision = revision;
   }
 

@@ -57,9 +57,10 @@ export class ResourceLister extends ResourceReader {
     this.listings.delete(resourceKey(resource));
   }
 
-  /** The resource is known without a list. */
-  noteEmpty(resource: GraphResource): void {
+  /** A list that nobody had to ask for. */
+  take(resource: GraphResource, list: ObjectList<ApiObject>): void {
     this.listingOf(resource);
+    this.receive(resource, list, this.deleted);
     this.becomesKnown(resource);
   }
 
