@@ -29,6 +29,12 @@ export class WorkLoop {
     this.wake();
   }
 
+  /** For work that has just been done: the first run is after an interval. */
+  startLater(): void {
+    this.started = true;
+    this.timer = this.timers.after(this.pause(), () => this.wake());
+  }
+
   async stop(): Promise<void> {
     this.started = false;
     this.timer?.cancel();

@@ -63,7 +63,7 @@ export class ClusterBootstrap {
   /** Resolves when everything is there. From then on it is kept. */
   async start(): Promise<void> {
     await this.ensureAll('announce');
-    this.keeping.start();
+    this.keeping.startLater();
   }
 
   stop(): Promise<void> {

@@ -53,7 +53,7 @@ export class BusApiTransport implements ApiTransport {
 
   async send(request: ApiTransportRequest): Promise<ApiTransportResponse> {
     const parts: apiv1.ResponseChunk[] = [];
-    for await (const part of this.chunks(request, { readsWhole: true })) parts.push(part);
+    for await (const part of this.chunks(request)) parts.push(part);
     const [first] = parts;
     if (first === undefined) throw new ApiUnreachableError(request.path, 'unknown');
     const body = parts.length === 1 ? first.body : Buffer.concat(parts.map((part) => part.body));
@@ -67,10 +67,7 @@ export class BusApiTransport implements ApiTransport {
     return { status: first.value.status, body: bodyOf(first.value, chunks) };
   }
 
-  private async *chunks(
-    request: ApiTransportRequest,
-    options: ApiStreamOptions & { readonly readsWhole?: boolean } = {},
-  ): Chunks {
+  private async *chunks(request: ApiTransportRequest, options: ApiStreamOptions = {}): Chunks {
     const { method, path, contentType, accept = 'application/json', body } = request;
     const isWatch = options.silenceMaxMs !== undefined;
     const limit = isForLease(request) && !isWatch ? this.startLimit() : undefined;
@@ -79,9 +76,9 @@ export class BusApiTransport implements ApiTransport {
     if (isGated) await this.gate.enter();
     try {
       const data = encodeMessage(apiv1.Request, apiv1.Request.fromPartial({ method, path, contentType, accept, body }));
-      const { signal, readsWhole } = options;
+      const signal = limit?.signal ?? options.signal;
       // Also a server that has nothing to tell shows that it lives.
-      const requestOptions = { timeoutMs: this.timeoutMs, signal: limit?.signal ?? signal, readsWhole };
+      const requestOptions = { timeoutMs: this.timeoutMs, signal, readsWhole: !isWatch };
       for await (const chunk of this.bus.requestMany(this.subject, data, requestOptions)) {
         yield apiv1.ResponseChunk.decode(chunk);
       }

@@ -10,10 +10,10 @@ export class SeededIds implements Ids {
   }
 
   uuid(): string {
-    const bytes = this.bytes(16);
+    const bytes = this.filled(Buffer.allocUnsafe(16));
     bytes[6] = ((bytes[6] ?? 0) & 0x0f) | 0x40;
     bytes[8] = ((bytes[8] ?? 0) & 0x3f) | 0x80;
-    const hex = Buffer.from(bytes).toString('hex');
+    const hex = bytes.toString('hex');
     return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20)}`;
   }
 
@@ -22,6 +22,11 @@ export class SeededIds implements Ids {
   }
 
   bytes(length: number): Uint8Array {
-    return Uint8Array.from({ length }, () => this.random.integer(256));
+    return this.filled(new Uint8Array(length));
+  }
+
+  private filled<Bytes extends Uint8Array>(bytes: Bytes): Bytes {
+    for (let index = 0; index < bytes.length; index += 1) bytes[index] = this.random.integer(256);
+    return bytes;
   }
 }
