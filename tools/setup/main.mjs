@@ -4,25 +4,13 @@
  *
  *   node tools/setup/main.mjs [--tests]
  */
-import { execFileSync, spawn } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { once } from 'node:events';
-import {
-  accessSync,
-  constants,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { accessSync, constants, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { debianPackages } from './debian-packages.mjs';
-import { withTarballs } from './with-tarballs.mjs';
+import { installNpmPackages } from './npm-packages.mjs';
+import { run, say } from './run.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const forTests = process.argv.includes('--tests');
@@ -30,52 +18,11 @@ const forTests = process.argv.includes('--tests');
 const begin = performance.now();
 // Side by side: one waits for the network and the disk while the other computes.
 const installed = await Promise.allSettled([
-  installNpmPackages(),
+  installNpmPackages(root),
   installDebianPackages().then(() => forTests && unpackOldKubectl()),
 ]);
 for (const { reason } of installed) if (reason !== undefined) throw reason;
 say(`done in ${((performance.now() - begin) / 1000).toFixed(1)} s`);
-
-/**
- * Installs what the lockfile says, unless this very lockfile has been installed already. Not `npm ci`: it refuses a lockfile that was
- * written where packages for other platforms could not be seen, as a registry mirror may hide them.
- */
-async function installNpmPackages() {
-  const stamp = join(root, 'node_modules', '.orrery-lockfile');
-  const text = readFileSync(join(root, 'package-lock.json'), 'utf8');
-  const lockfile = createHash('sha256').update(text).digest('hex');
-  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === lockfile) return;
-  say('installing npm packages');
-  await installFromTarballs(JSON.parse(text)).catch(() => {
-    say('trying again: this registry may keep its packages elsewhere');
-    return npmInstall();
-  });
-  writeFileSync(stamp, lockfile);
-}
-
-async function installFromTarballs(lockfile) {
-  const registry = execFileSync('npm', ['config', 'get', 'registry'], { cwd: root, encoding: 'utf8' }).trim();
-  // npm prefers this file to the lockfile, so it must not outlive the installation.
-  const shrinkwrap = join(root, 'npm-shrinkwrap.json');
-  const remove = () => rmSync(shrinkwrap, { force: true });
-  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
-  const end = (signal) => {
-    remove();
-    process.kill(process.pid, signal);
-  };
-  for (const signal of signals) process.once(signal, end);
-  try {
-    writeFileSync(shrinkwrap, JSON.stringify(withTarballs(lockfile, registry)));
-    await npmInstall();
-  } finally {
-    remove();
-    for (const signal of signals) process.off(signal, end);
-  }
-}
-
-function npmInstall() {
-  return run('npm', ['install', '--no-save', '--no-audit', '--no-fund', '--loglevel=error'], root);
-}
 
 async function installDebianPackages() {
   const wanted = debianPackages.filter(
@@ -136,15 +83,4 @@ function onPath(program) {
       return false;
     }
   });
-}
-
-async function run(command, args, cwd) {
-  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
-  const child = spawn(command, args, { cwd, env, stdio: ['ignore', process.stderr, process.stderr] });
-  const [code] = await once(child, 'close');
-  if (code !== 0) throw new Error(`${command} ${args.join(' ')} failed`);
-}
-
-function say(message) {
-  process.stderr.write(`setup: ${message}\n`);
 }
