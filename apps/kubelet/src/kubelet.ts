@@ -1,7 +1,7 @@
 import { Node, Pod, Service } from '@orrery/api/objects';
 import type { Bus, Subjects } from '@orrery/bus';
 import { clusterSource, createInformers, type Informers } from '@orrery/client';
-import { type Cri, UnixSocketCriEndpoint } from '@orrery/cri';
+import type { Cri } from '@orrery/cri';
 import type { Host } from '@orrery/runtime';
 import { type CertificateHolder, type HealthCheck, Startup } from '@orrery/service';
 import { readNodePolicy } from './configuration/node-policy.ts';
@@ -172,7 +172,7 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
 
 async function hostMachine({ folder, cri }: KubeletConfig): Promise<Machine> {
   const { HostMachine } = await import('./node/host-machine.driver.ts');
-  return new HostMachine(folder, cri instanceof UnixSocketCriEndpoint ? cri.path : undefined);
+  return new HostMachine(folder, cri.path);
 }
 
 /** Loaded only where something listens. */

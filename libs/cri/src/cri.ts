@@ -76,6 +76,8 @@ export class CriError extends Error {
 
 /** Where a runtime and a kubelet meet. */
 export interface CriEndpoint {
+  /** Of the socket; absent where both are in one process. */
+  readonly path?: string;
   /** Offers an implementation there. */
   serve(implementation: Cri): Promise<{ stop(): Promise<void> }>;
   /** Calls on the result fail with `unavailable` while nobody serves; they work again when somebody does. */

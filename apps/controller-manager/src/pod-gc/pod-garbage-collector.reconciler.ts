@@ -28,6 +28,7 @@ export class PodGarbageCollectorReconciler {
   constructor(
     informers: Informers,
     private readonly clock: Clock,
+    /** So many ended pods are kept, upstream's default; 0 or less: all. */
     private readonly terminatedMax = 12_500,
   ) {
     this.pods = informers.for(Pod, { indexes: { [terminatedIndex]: endedPod } }).lister;

@@ -8,6 +8,7 @@ export interface Machine {
   facts(): Promise<MachineFacts>;
   /** Absent where the machine does not exist: then its pods are all that uses anything. */
   usage?(): Promise<MachineUsage>;
+  /** The processes of kubelet and runtime; absent on a simulated machine. */
   readonly daemons?: { usage(): Promise<readonly DaemonUsage[]> };
   cgroups?(): Promise<CgroupTree>;
   /** `imageFolder`: on the disk that holds images, where that may be another than the node's. */
