@@ -24,7 +24,7 @@ export const testCluster: Benchmark = {
     await project.install(await project.pack(), ...missingRunners());
     return [
       ...(await measure('plain Node, from the package', inPlainNode(project.folder), bench)),
-      ...(await measure("plain Node, from the checkout's unbundled modules", inPlainNode(), bench)),
+      ...(await measure('plain Node, from the checkout', inPlainNode(), bench)),
       ...(await measure('a Jest test', inJest, bench)),
       ...(await installedFigures(project, bench)),
       ...(await envtestFigures(bench)),

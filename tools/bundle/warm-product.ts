@@ -1,9 +1,8 @@
 /** Lets a cluster of the bundled product run a Deployment, and prints V8's code cache as it is then. */
-import { loadProduct } from './load-product.ts';
+import { productCode, productPackage } from './load-product.ts';
 
-const { packages, script } = loadProduct();
-const { startCluster } = packages['@orrery/testing'] as typeof import('@orrery/testing');
-const { Deployment } = packages['@orrery/api'] as typeof import('@orrery/api');
+const { startCluster } = productPackage('@orrery/testing') as typeof import('@orrery/testing');
+const { Deployment } = productPackage('@orrery/api') as typeof import('@orrery/api');
 
 const cluster = await startCluster({ storage: 'orrery' });
 const key = { namespace: 'default', name: 'warm' };
@@ -12,4 +11,4 @@ const template = { metadata: { labels }, spec: { containers: [{ name: 'web', ima
 await cluster.api.create(Deployment, { metadata: key, spec: { selector: { matchLabels: labels }, template } });
 await cluster.waitFor(Deployment, key, (deployment) => deployment?.status.readyReplicas === 1);
 await cluster.close();
-process.stdout.write(script.createCachedData());
+process.stdout.write(productCode() ?? '');

@@ -1,14 +1,14 @@
 import { enableCompileCache } from 'node:module';
 import { runInContext } from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
-import { loadProduct } from '../bundle/load-product.ts';
+import { productPackage } from '../bundle/load-product.ts';
 import { withSources } from '../bundle/product-sources.ts';
 import { acceptForeignErrors } from '../pack/foreign-errors.cjs';
 
 const busyGlobals = `Array, ArrayBuffer, BigInt, Boolean, Buffer, DataView, Error, Float64Array, Int32Array, JSON, Map, Math, Number, Object,
   Promise, Reflect, RegExp, Set, String, Symbol, Uint8Array, Uint32Array, WeakMap, WeakSet`;
 
-let packages;
+let isPrepared = false;
 
 /**
  * Jest loads every module anew for each test file, which takes seconds for the whole product. Here all test files of a worker process share
@@ -18,7 +18,10 @@ export default class ProductEnvironment extends TestEnvironment {
   async setup() {
     await super.setup();
     // A function: Jest takes apart what it finds on the global object after the tests.
-    this.global.productPackage = (specifier) => productPackages()[specifier];
+    this.global.productPackage = (specifier) => {
+      prepareProcess();
+      return productPackage(specifier);
+    };
     acceptForeignErrors(this.global);
     // In a test file's context each use of a global is a call into Node. Constants of the same names are found first, and cost nothing.
     runInContext(`const { ${busyGlobals} } = globalThis;`, this.getVmContext());
@@ -31,13 +34,12 @@ export default class ProductEnvironment extends TestEnvironment {
   }
 }
 
-function productPackages() {
-  if (packages !== undefined) return packages;
+function prepareProcess() {
+  if (isPrepared) return;
+  isPrepared = true;
   enableCompileCache();
   acceptForeignErrors(globalThis);
   acceptForeignObjects();
-  packages = loadProduct().packages;
-  return packages;
 }
 
 /** Packages outside that ask for `instanceof Object`, as gRPC's client does of its options, take the objects of test files for what they are. */

@@ -1,14 +1,11 @@
 /** Starts a test cluster with as many nodes as the argument says, runs a pod on the last, and prints what that took. Needs `--expose-gc`. */
-import { loadProduct } from '../../bundle/load-product.ts';
+import { Pod } from '@orrery/api/objects';
+import { startCluster } from '@orrery/testing';
 
 export interface NodesCost {
   readonly seconds: number;
   readonly residentBytes: number;
 }
-
-const { packages } = loadProduct();
-const { startCluster } = packages['@orrery/testing'] as typeof import('@orrery/testing');
-const { Pod } = packages['@orrery/api'] as typeof import('@orrery/api');
 
 const nodes = Number(process.argv[2]);
 const begun = performance.now();
