@@ -21,6 +21,7 @@ collects through roles that collect, and gives up a rule also where they select 
   - create ClusterRole/a: {metadata: *part, aggregationRule: {clusterRoleSelectors: [{matchLabels: {whole: $ns}}]}}
   - create ClusterRole/b: {metadata: {labels: {whole: $ns}}, rules: [*suns]}
   - create ClusterRole/c: {metadata: *part, rules: [*moons]}
+  - create ClusterRole/empty: {metadata: *part}
   - expect ClusterRole/all: {rules: [*suns, *moons]}
   - expect ClusterRole/a: {rules: [*moons, *suns]}
   - delete ClusterRole/b:

@@ -11,11 +11,11 @@ export function collectedRules(role: ClusterRole, roles: readonly ClusterRole[])
   const byName = roles.toSorted((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
   const collected: PolicyRules = [];
   const visited = new Set<string>();
-  const visit = ({ metadata, aggregationRule, rules = [] }: ClusterRole): void => {
+  const visit = ({ metadata, aggregationRule, rules }: ClusterRole): void => {
     if (visited.has(metadata.name)) return;
     visited.add(metadata.name);
     if (aggregationRule === undefined) {
-      for (const rule of rules) if (!collected.some((known) => semanticEqual(known, rule))) collected.push(rule);
+      for (const rule of rules ?? []) if (!collected.some((known) => semanticEqual(known, rule))) collected.push(rule);
       return;
     }
     for (const selector of aggregationRule.clusterRoleSelectors ?? []) {

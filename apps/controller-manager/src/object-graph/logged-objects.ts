@@ -35,7 +35,8 @@ async function wholeHistory(log: Log, revision: number, signal: AbortSignal): Pr
     const read = readRegistryEvent(data, position);
     // Revision 1 is the empty store.
     const isOfObject = position === 1 || read.event.type !== registryv1.Event_Type.TYPE_UNSPECIFIED;
-    if (position !== events.push(read) || !isOfObject) break;
+    if (position !== events.length + 1 || !isOfObject) break;
+    events.push(read);
     if (position === revision) return events;
   }
   return undefined;
