@@ -27,10 +27,11 @@ describe('a program that imports the packages of a built checkout', () => {
       import { packageEntries } from ${JSON.stringify(join(root, 'tools/bundle/package-entries.ts'))};
       const names = {};
       for (const { specifier } of packageEntries()) names[specifier] = Object.keys(await import(specifier));
-      console.log(JSON.stringify({ names, isBundled: import.meta.resolve('@orrery/api').includes('from-bundle') }));`;
+      const bundled = Object.keys(names).filter((specifier) => import.meta.resolve(specifier).includes('from-bundle'));
+      console.log(JSON.stringify({ names, bundled }));`;
     const compiled = await printed(program, '--no-experimental-require-module');
-    expect(compiled).toMatchObject({ isBundled: false, names: { '@orrery/api': expect.arrayContaining(['Pod']) } });
-    expect(await printed(program)).toEqual({ ...compiled, isBundled: true });
+    expect(compiled).toMatchObject({ bundled: [], names: { '@orrery/api': expect.arrayContaining(['Pod']) } });
+    expect(await printed(program)).toEqual({ ...compiled, bundled: Object.keys(compiled.names) });
   });
 
   it('has the same Nest as they have, also where it loads both at once', async () => {

@@ -27,6 +27,7 @@ await build({
   logLevel: 'error',
 });
 for (const { specifier, source, door } of packageEntries()) {
+  if (door === undefined) continue;
   const lines = [
     ...nestOf(source).map((name) => `import ${JSON.stringify(name)};`),
     `import { productPackage } from ${JSON.stringify(relative(dirname(door), loader))};`,

@@ -9,8 +9,8 @@ export interface PackageEntry {
   /** As importers write it: `@orrery/proto/cri`. */
   readonly specifier: string;
   readonly source: string;
-  /** The module that Node loads, which hands out what the bundle has. */
-  readonly door: string;
+  /** The module that Node loads, which hands out what the bundle has. Where a package names none, Node loads its compiled modules. */
+  readonly door: string | undefined;
 }
 
 interface Manifest {
@@ -24,11 +24,10 @@ export function packageEntries(): PackageEntry[] {
   );
   return folders.flatMap((folder) => {
     const { name, exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest;
-    return Object.entries(exports).map(([path, { source, 'module-sync': door }]) => {
-      // Node would load the compiled modules, whose classes are others than those in the bundle.
-      if (door === undefined)
-        throw new Error(`${name} exports "${path}" without "module-sync"; see libs/api/package.json`);
-      return { specifier: name + path.slice(1), source: join(folder, source), door: join(folder, door) };
-    });
+    return Object.entries(exports).map(([path, { source, 'module-sync': door }]) => ({
+      specifier: name + path.slice(1),
+      source: join(folder, source),
+      door: door && join(folder, door),
+    }));
   });
 }
