@@ -26,15 +26,15 @@ await build({
   plugins: [placesOfModules(productFolder)],
   logLevel: 'error',
 });
-for (const { specifier, source, door } of packageEntries()) {
-  if (door === undefined) continue;
+for (const { specifier, source, facade } of packageEntries()) {
+  if (facade === undefined) continue;
   const lines = [
     ...nestOf(source).map((name) => `import ${JSON.stringify(name)};`),
-    `import { productPackage } from ${JSON.stringify(relative(dirname(door), loader))};`,
+    `import { productPackage } from ${JSON.stringify(relative(dirname(facade), loader))};`,
     `export const { ${Object.keys(productPackage(specifier)).join(', ')} } = productPackage(${JSON.stringify(specifier)});`,
   ];
-  mkdirSync(dirname(door), { recursive: true });
-  writeFileSync(door, `${lines.join('\n')}\n`);
+  mkdirSync(dirname(facade), { recursive: true });
+  writeFileSync(facade, `${lines.join('\n')}\n`);
 }
 
 /** The modules of Nest that `source` loads. The bundle asks for them with `require`, which fails while a program's own `import` of them is under way. */

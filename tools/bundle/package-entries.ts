@@ -10,7 +10,7 @@ export interface PackageEntry {
   readonly specifier: string;
   readonly source: string;
   /** The module that Node loads, which hands out what the bundle has. Where a package names none, Node loads its compiled modules. */
-  readonly door: string | undefined;
+  readonly facade: string | undefined;
 }
 
 interface Manifest {
@@ -24,10 +24,10 @@ export function packageEntries(): PackageEntry[] {
   );
   return folders.flatMap((folder) => {
     const { name, exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest;
-    return Object.entries(exports).map(([path, { source, 'module-sync': door }]) => ({
+    return Object.entries(exports).map(([path, { source, 'module-sync': facade }]) => ({
       specifier: name + path.slice(1),
       source: join(folder, source),
-      door: door && join(folder, door),
+      facade: facade && join(folder, facade),
     }));
   });
 }

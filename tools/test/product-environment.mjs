@@ -8,7 +8,7 @@ import { acceptForeignErrors } from '../pack/foreign-errors.cjs';
 const busyGlobals = `Array, ArrayBuffer, BigInt, Boolean, Buffer, DataView, Error, Float64Array, Int32Array, JSON, Map, Math, Number, Object,
   Promise, Reflect, RegExp, Set, String, Symbol, Uint8Array, Uint32Array, WeakMap, WeakSet`;
 
-let isPrepared = false;
+let isProcessPrepared = false;
 
 /**
  * Jest loads every module anew for each test file, which takes seconds for the whole product. Here all test files of a worker process share
@@ -34,9 +34,10 @@ export default class ProductEnvironment extends TestEnvironment {
   }
 }
 
+/** Not before a test file imports a package: what it changes holds for the whole worker. */
 function prepareProcess() {
-  if (isPrepared) return;
-  isPrepared = true;
+  if (isProcessPrepared) return;
+  isProcessPrepared = true;
   enableCompileCache();
   acceptForeignErrors(globalThis);
   acceptForeignObjects();

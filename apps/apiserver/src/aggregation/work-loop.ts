@@ -32,7 +32,7 @@ export class WorkLoop {
   /** For work that has just been done: the first run is after an interval. */
   startLater(): void {
     this.started = true;
-    this.timer = this.timers.after(this.pause(), () => this.wake());
+    this.wakeAfterPause();
   }
 
   async stop(): Promise<void> {
@@ -57,7 +57,7 @@ export class WorkLoop {
     }
     // In the same turn in which nothing was left to do, so that no wake-up is lost.
     this.running = undefined;
-    if (this.started) this.timer = this.timers.after(this.pause(), () => this.wake());
+    if (this.started) this.wakeAfterPause();
   }
 
   private async safely(): Promise<boolean> {
@@ -67,6 +67,10 @@ export class WorkLoop {
       if (this.started) this.logger.warn('work failed and will be repeated', { work: this.options.name, error });
       return false;
     }
+  }
+
+  private wakeAfterPause(): void {
+    this.timer = this.timers.after(this.pause(), () => this.wake());
   }
 
   private pause(): Milliseconds {
