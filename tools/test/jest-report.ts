@@ -1,13 +1,19 @@
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
+import { skipReason } from './needs.ts';
 
 /** What one run of Jest says about its tests. */
 export interface TestReport {
   readonly passed: number;
   readonly failed: number;
-  /** `path: name of the test`, one each. */
-  readonly skipped: readonly string[];
+  readonly skipped: readonly SkippedTest[];
   readonly files: readonly TestFile[];
+}
+
+export interface SkippedTest {
+  readonly path: string;
+  /** What the host lacks. */
+  readonly reason: string;
 }
 
 export interface TestFile {
@@ -41,7 +47,9 @@ export function readJestReport(path: string, isGood: boolean): TestReport {
   return {
     passed: json.numPassedTests,
     failed: isGood ? failed : Math.max(failed, 1),
-    skipped: files.flatMap(({ path, skipped }) => skipped.map(({ fullName }) => `${path}: ${fullName}`)),
+    skipped: files.flatMap(({ path, skipped }) =>
+      skipped.map(({ fullName }) => ({ path, reason: skipReason(fullName) ?? 'no reason given' })),
+    ),
     files,
   };
 }

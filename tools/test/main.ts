@@ -7,13 +7,15 @@
  *   node tools/test/main.ts --long                what takes longer: files named `*.long.*`, every API test on etcd, storage's longer campaigns, more seeds and the oldest kubectl,
  *                                                 two hundred seeds of the simulator, its planted bugs
  *   node tools/test/main.ts JEST-ARGUMENT …       the tests that they choose, without checks and etcd
+ *
+ * Tests that need more than this host has are skipped (`needs.ts`); with `ORRERY_TEST_SKIPS=fail`, as in CI, they count as failed.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readJestReport } from './jest-report.ts';
 import { runStep, type StepOutcome } from './step.ts';
-import { summary } from './summary.ts';
+import { summary, withSkipsAsFailures } from './summary.ts';
 
 /** The API tests that depend most on how objects are stored; the long run gives all of them to an etcd. */
 const storageTests = 'test/api/(lists|objects|watches)\\.test';
@@ -54,9 +56,10 @@ const folder = mkdtempSync(join(tmpdir(), 'orrery-test-'));
 process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
 
 const words = process.argv.slice(2);
-const steps = await withProduct(() =>
+const outcomes = await withProduct(() =>
   words.length === 0 ? runEverything() : words[0] === '--long' ? runLong() : runChosen(words),
 );
+const steps = process.env.ORRERY_TEST_SKIPS === 'fail' ? outcomes.map(withSkipsAsFailures) : outcomes;
 process.stdout.write(`${summary(steps)}\n`);
 process.exitCode = steps.some(({ failed }) => failed > 0) ? 1 : 0;
 

@@ -4,6 +4,8 @@ import { TestEnvironment } from 'jest-environment-node';
 import { productPackage } from '../bundle/load-product.ts';
 import { withSources } from '../bundle/product-sources.ts';
 import { acceptForeignErrors } from '../pack/foreign-errors.cjs';
+import { hostLack } from './host.ts';
+import { needsOfFile, skipUnmet } from './needs.ts';
 
 const busyGlobals = `Array, ArrayBuffer, BigInt, Boolean, Buffer, DataView, Error, Float64Array, Int32Array, JSON, Map, Math, Number, Object,
   Promise, Reflect, RegExp, Set, String, Symbol, Uint8Array, Uint32Array, WeakMap, WeakSet`;
@@ -15,6 +17,11 @@ let isProcessPrepared = false;
  * one copy of the other packages, outside of Jest's module registry; the sources of the tested package itself stay inside.
  */
 export default class ProductEnvironment extends TestEnvironment {
+  constructor(config, context) {
+    super(config, context);
+    this.needs = needsOfFile(context.testPath, context.docblockPragmas.needs, process.env.ORRERY_TEST_STORAGE);
+  }
+
   async setup() {
     await super.setup();
     // A function: Jest takes apart what it finds on the global object after the tests.
@@ -27,7 +34,8 @@ export default class ProductEnvironment extends TestEnvironment {
     runInContext(`const { ${busyGlobals} } = globalThis;`, this.getVmContext());
   }
 
-  handleTestEvent({ name, test }) {
+  handleTestEvent({ name, test }, state) {
+    if (name === 'run_start') skipUnmet(state.rootDescribeBlock, this.needs, hostLack);
     if (name !== 'test_done') return;
     for (const error of test.errors.flat())
       if (typeof error?.stack === 'string') error.stack = withSources(error.stack);

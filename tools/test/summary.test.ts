@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { StepOutcome } from './step.ts';
-import { summary } from './summary.ts';
+import { summary, withSkipsAsFailures } from './summary.ts';
 
 const nothing = { passed: 0, failed: 0, skipped: [], files: [] };
 
@@ -14,12 +14,33 @@ describe('the summary of a test run', () => {
     expect(summary(steps).split('\n').at(-1)).toBe('42 passed, 3 failed');
   });
 
-  it('counts the skipped tests and names some', () => {
-    const skipped = Array.from({ length: 21 }, (_, index) => `test/api/explain.test.ts: explains ${index}`);
-    const lines = summary([{ ...nothing, name: 'parallel', seconds: 1, passed: 1, skipped }]).split('\n');
-    expect(lines).toContain('Skipped (21):');
-    expect(lines.filter((line) => line.includes('explains'))).toHaveLength(20);
-    expect(lines.at(-1)).toBe('1 passed, 0 failed');
+  const skipped = [
+    { path: 'b.test.ts', reason: 'not root' },
+    { path: 'c.test.ts', reason: 'etcd is not on PATH' },
+    { path: 'a.test.ts', reason: 'not root' },
+    { path: 'b.test.ts', reason: 'not root' },
+  ];
+  const withSkips = { ...nothing, name: 'parallel', seconds: 1, passed: 1, skipped };
+
+  it('names every file with skipped tests under its reason', () => {
+    expect(summary([withSkips]).split('\n').slice(-8)).toEqual([
+      'Skipped (4):',
+      '  not root:',
+      '    a.test.ts (1)',
+      '    b.test.ts (2)',
+      '  etcd is not on PATH:',
+      '    c.test.ts (1)',
+      '',
+      '1 passed, 0 failed',
+    ]);
+  });
+
+  it('counts skipped tests as failed where none may be skipped', () => {
+    expect(
+      summary([withSkipsAsFailures(withSkips)])
+        .split('\n')
+        .at(-1),
+    ).toBe('1 passed, 4 failed');
   });
 
   it('lists the ten slowest files of all steps, the slowest first', () => {

@@ -1,7 +1,7 @@
+import type { SkippedTest } from './jest-report.ts';
 import type { StepOutcome } from './step.ts';
 
 const slowestMax = 10;
-const skippedMax = 20;
 
 /** How long everything took, what was skipped, and last the line that counts: `N passed, N failed`. */
 export function summary(steps: readonly StepOutcome[]): string {
@@ -20,12 +20,22 @@ export function summary(steps: readonly StepOutcome[]): string {
       'Slowest test files',
       slowest.map(({ path, seconds }) => timed(seconds, path)),
     ),
-    ...section(`Skipped (${skipped.length})`, [
-      ...skipped.slice(0, skippedMax),
-      ...(skipped.length > skippedMax ? ['…'] : []),
-    ]),
+    ...section(`Skipped (${skipped.length})`, byReason(skipped)),
     `${sum('passed')} passed, ${sum('failed')} failed`,
   ].join('\n');
+}
+
+/** For a host that must run every test: each skipped one counts as failed. */
+export function withSkipsAsFailures(step: StepOutcome): StepOutcome {
+  return { ...step, failed: step.failed + step.skipped.length };
+}
+
+/** Each reason, and below it each file with the number of its skipped tests. */
+function byReason(skipped: readonly SkippedTest[]): string[] {
+  return [...Map.groupBy(skipped, ({ reason }) => reason)].flatMap(([reason, tests]) => [
+    `${reason}:`,
+    ...[...Map.groupBy(tests, ({ path }) => path)].map(([path, { length }]) => `  ${path} (${length})`).sort(),
+  ]);
 }
 
 function section(title: string, lines: readonly string[]): string[] {

@@ -1,0 +1,29 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { onPath } from '../setup/on-path.mjs';
+
+const capabilityBits = { NET_ADMIN: 12n, SYS_ADMIN: 21n };
+
+const probed = new Map<string, string | undefined>();
+
+/** Why this host cannot meet a need of a test (see `needs.ts`); `undefined` if it can. Each need is probed once. */
+export function hostLack(need: string): string | undefined {
+  if (!probed.has(need)) probed.set(need, probe(need));
+  return probed.get(need);
+}
+
+function probe(need: string): string | undefined {
+  if (need === 'linux') return existsSync('/proc/self/status') ? undefined : 'not Linux with /proc';
+  if (need === 'root')
+    return hostLack('linux') ?? rootLack(process.getuid?.(), readFileSync('/proc/self/status', 'utf8'));
+  if (!onPath(need)) return `${need} is not on PATH`;
+  // `EtcdCluster` starts etcd through setpriv, so that it terminates with the test.
+  return need === 'etcd' ? hostLack('setpriv') : undefined;
+}
+
+/** Root in an ordinary container has user 0, but may neither mount nor change the network. */
+export function rootLack(user: number | undefined, processStatus: string): string | undefined {
+  if (user !== 0) return 'not root';
+  const effective = BigInt(`0x${/^CapEff:\s*([0-9a-f]+)$/m.exec(processStatus)?.[1] ?? '0'}`);
+  const missing = Object.entries(capabilityBits).filter(([, bit]) => ((effective >> bit) & 1n) === 0n);
+  return missing.length === 0 ? undefined : `root without ${missing.map(([name]) => `CAP_${name}`).join(' and ')}`;
+}

@@ -1,0 +1,52 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it } from '@jest/globals';
+import { rootLack } from './host.ts';
+import { readJestReport } from './jest-report.ts';
+import { needsOfFile } from './needs.ts';
+
+describe('what tests need of the host', () => {
+  it('skips files, blocks and tests with their hooks, and reports each reason', () => {
+    const folder = mkdtempSync(join(tmpdir(), 'orrery-needs-'));
+    const report = join(folder, 'report.json');
+    const config = {
+      roots: ['tools/test/testdata'],
+      testRegex: '\\.fixture\\.ts$',
+      testEnvironment: './tools/test/product-environment.mjs',
+      extensionsToTreatAsEsm: ['.ts'],
+      transform: { '\\.ts$': '@swc/jest' },
+    };
+    const jest = ['node_modules/jest/bin/jest.js', '--runInBand', '--json', `--outputFile=${report}`];
+    const { status } = spawnSync(process.execPath, [
+      '--experimental-vm-modules',
+      ...jest,
+      '--config',
+      JSON.stringify(config),
+    ]);
+    const { passed, failed, skipped } = readJestReport(report, status === 0);
+    rmSync(folder, { recursive: true });
+    expect({ passed, failed }).toEqual({ passed: 1, failed: 0 });
+    expect(skipped.map(({ path, reason }) => `${path}: ${reason}`).sort()).toEqual([
+      'tools/test/testdata/blocks.fixture.ts: no-such-client is not on PATH',
+      'tools/test/testdata/blocks.fixture.ts: no-such-server is not on PATH',
+      'tools/test/testdata/whole-file.fixture.ts: no-such-binary is not on PATH',
+    ]);
+  }, 120_000);
+
+  it('requires root for machine tests, and etcd for runs on etcd', () => {
+    expect(needsOfFile('a.machine.test.ts', 'nft')).toEqual(expect.arrayContaining(['root', 'nft']));
+    expect(needsOfFile('a.test.ts', undefined, 'etcd')).toEqual(['etcd', 'etcdctl']);
+    expect(needsOfFile('state-machine.test.ts')).toEqual([]);
+  });
+
+  it.each([
+    [1000, '0000000000000000', 'not root'],
+    [0, '00000000a80425fb', 'root without CAP_NET_ADMIN and CAP_SYS_ADMIN'],
+    [0, '00000000a80435fb', 'root without CAP_SYS_ADMIN'],
+    [0, '000001ffffffffff', undefined],
+  ])('user %i with the capabilities %s lacks: %s', (user, capabilities, lack) => {
+    expect(rootLack(user, `Name:\tnode\nCapEff:\t${capabilities}\nCapBnd:\t000001ffffffffff\n`)).toBe(lack);
+  });
+});

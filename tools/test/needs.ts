@@ -1,0 +1,53 @@
+/**
+ * What a test needs of the host beyond Node and a POSIX shell. A need is `root`, `linux` or the name of a binary on `PATH`.
+ *
+ *   a whole file      `@needs etcd, etcdctl` in the comment at its very top
+ *   a block, a test   `[needs nats-server]` in its title
+ *
+ * A test with an unmet need is skipped, and the summary of `npm test` says why.
+ */
+
+/** What every `*.machine.test.ts` needs without saying so. */
+const machineNeeds = ['root', 'nats-server', 'runc', 'ip', 'iptables', 'busybox'];
+
+/** `pragma` is the text after `@needs`; `storage` is the value of `ORRERY_TEST_STORAGE`. */
+export function needsOfFile(path: string, pragma: string | readonly string[] = [], storage?: string): string[] {
+  return [
+    ...(path.endsWith('.machine.test.ts') ? machineNeeds : []),
+    ...(storage === 'etcd' ? ['etcd', 'etcdctl'] : []),
+    ...[pragma].flat().flatMap(names),
+  ];
+}
+
+export function needsOfTitle(title: string): string[] {
+  return [...title.matchAll(/\[needs ([^\]]+)\]/g)].flatMap(([, list = '']) => names(list));
+}
+
+function names(list: string): string[] {
+  return list.split(/[\s,]+/).filter((name) => name !== '');
+}
+
+/** The parts of jest-circus' tree of blocks and tests that we use. */
+export interface TestNode {
+  name: string;
+  mode?: unknown;
+  readonly children?: readonly TestNode[];
+}
+
+/** Skips each test below `node` with an unmet need. Jest reports no reason for a skip, so it goes into the title. */
+export function skipUnmet(node: TestNode, inherited: readonly string[], lack: (need: string) => string | undefined) {
+  const needs = [...inherited, ...needsOfTitle(node.name)];
+  if (node.children !== undefined) {
+    for (const child of node.children) skipUnmet(child, needs, lack);
+    return;
+  }
+  const reason = needs.map(lack).find((found) => found !== undefined);
+  if (reason === undefined) return;
+  node.mode = 'skip';
+  node.name += ` [skipped: ${reason}]`;
+}
+
+/** The reason that {@link skipUnmet} put into a title. */
+export function skipReason(title: string): string | undefined {
+  return / \[skipped: (.+)\]$/.exec(title)?.[1];
+}
