@@ -6,4 +6,10 @@ export {
   parseConfiguration,
   WrongKindFault,
 } from './yaml/decode-configuration.ts';
-export { type RepeatedKey, readYaml, type YamlDocument } from './yaml/read-yaml.ts';
+export {
+  type LocatedYamlDocument,
+  type RepeatedKey,
+  readYaml,
+  readYamlDocuments,
+  type YamlDocument,
+} from './yaml/read-yaml.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { readYaml } from './read-yaml.ts';
+import { readYaml, readYamlDocuments } from './read-yaml.ts';
 
 describe('a plain scalar of YAML', () => {
   it.each([
@@ -107,5 +107,19 @@ describe('a YAML file', () => {
 
   it('tells which keys it repeats', () => {
     expect(readYaml('a: 1\nb: 2\na: 3')).toEqual({ value: { a: 3, b: 2 }, repeatedKeys: [{ key: 'a', line: 3 }] });
+  });
+});
+
+describe('a text with several documents', () => {
+  it('gives each one that is not empty, with its line', () => {
+    const documents = readYamlDocuments('---\n# Source: a\na: yes\n---\n# nothing\n--- # c\r\nb: 010\r\n---\n');
+    expect(documents.map(({ value, line }) => [line, value])).toEqual([
+      [3, { a: true }],
+      [7, { b: 8 }],
+    ]);
+  });
+
+  it('names the line of an error in a later document', () => {
+    expect(() => readYamlDocuments('a: 1\n---\nb: 1\n c: 2\n')).toThrow('yaml: line 3');
   });
 });

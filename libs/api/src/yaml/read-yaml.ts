@@ -3,11 +3,16 @@ import { nestingMax } from '../schema/parse-json-strict.ts';
 import { asGoReads } from './yaml-schema.ts';
 import { yamlText } from './yaml-text.ts';
 
-/** The first document of a YAML text, as JSON values. Integers that a number would round are bigint. */
+/** A document of a YAML text, as JSON values. Integers that a number would round are bigint. */
 export interface YamlDocument {
   readonly value: unknown;
   /** Keys that a map names twice; the last one counts. */
   readonly repeatedKeys: readonly RepeatedKey[];
+}
+
+export interface LocatedYamlDocument extends YamlDocument {
+  /** Where its value begins in the text, from 1. */
+  readonly line: number;
 }
 
 export interface RepeatedKey {
@@ -20,22 +25,31 @@ export interface RepeatedKey {
  * first document is ignored. JSON is YAML too. Throws `SyntaxError` with the line and the cause.
  */
 export function readYaml(source: Uint8Array | string): YamlDocument {
+  const [first] = documentsOf(source);
+  return { value: first?.value ?? null, repeatedKeys: first?.repeatedKeys ?? [] };
+}
+
+/** Reads every document as `readYaml` reads the first. Empty ones, such as a comment between two `---`, are left out, as kubectl does. */
+export function readYamlDocuments(source: Uint8Array | string): LocatedYamlDocument[] {
+  return [...documentsOf(source)].filter(({ value }) => value !== null);
+}
+
+function* documentsOf(source: Uint8Array | string): Generator<LocatedYamlDocument> {
   const text = yamlText(source);
   const lines = new LineCounter();
   const lineAt = (at: number): number => lines.linePos(at).line;
   // The library's own search for repeated keys compares each key of a map with all others.
-  const [document] = new Composer({ ...asGoReads, uniqueKeys: false }).compose(
-    tokensOf(text, lines),
-    true,
-    text.length,
-  );
-  if (document === undefined) return { value: null, repeatedKeys: [] };
-  const [fault] = document.errors;
-  if (fault !== undefined) throw new SyntaxError(`yaml: line ${lineAt(fault.pos[0])}: ${fault.message.split('\n')[0]}`);
-  return {
-    value: jsonOf(document),
-    repeatedKeys: repetitionsIn(document).map((at) => ({ key: keyAt(text, at), line: lineAt(at) })),
-  };
+  const composer = new Composer({ ...asGoReads, uniqueKeys: false });
+  for (const document of composer.compose(tokensOf(text, lines), true, text.length)) {
+    const [fault] = document.errors;
+    if (fault !== undefined)
+      throw new SyntaxError(`yaml: line ${lineAt(fault.pos[0])}: ${fault.message.split('\n')[0]}`);
+    yield {
+      value: jsonOf(document),
+      repeatedKeys: repetitionsIn(document).map((at) => ({ key: keyAt(text, at), line: lineAt(at) })),
+      line: lineAt(document.contents?.range[0] ?? 0),
+    };
+  }
 }
 
 /** Ends at the first stray token, and where nesting gets too deep: the library would go on for seconds. */
