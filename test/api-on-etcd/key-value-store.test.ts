@@ -14,7 +14,7 @@ const text = (value: Uint8Array | undefined): string | undefined => value && new
 /** The contract of `KeyValueStore`, for both of its kinds. */
 describe.each([
   ['our storage service', busStore],
-  ['etcd', etcdStore],
+  ['etcd [needs etcd]', etcdStore],
 ])('KeyValueStore on %s', (_name, open) => {
   let opened: OpenStore;
   let store: KeyValueStore;

@@ -1,3 +1,4 @@
+/** @needs etcd, etcdctl */
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { EtcdCluster, FaultyLink } from '@orrery/testing';
 import type { EtcdStorage } from '../../apps/apiserver/src/storage/etcd/etcd-storage.ts';

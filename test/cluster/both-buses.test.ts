@@ -4,7 +4,10 @@ import { startCluster, type TestCluster } from '@orrery/testing';
 import { deployment } from './deployment.fixture.ts';
 
 /** What a cluster does must not depend on the bus below it. The tests of a bus share one cluster, and work on names of their own. */
-describe.each(['memory', 'nats'] as const)('a cluster on the %s bus, in real time', (bus) => {
+describe.each([
+  ['the memory bus', 'memory'],
+  ['NATS [needs nats-server]', 'nats'],
+] as const)('a cluster in real time on %s', (_name, bus) => {
   let cluster: TestCluster;
 
   beforeAll(async () => {

@@ -6,7 +6,7 @@ jest.setTimeout(60_000);
 const user = new User();
 afterAll(() => user.leave());
 
-it('an ephemeral cluster outlives the subshell that starts it, and goes when the script is killed', async () => {
+it('an ephemeral cluster outlives the subshell that starts it, and goes when the script is killed [needs ps]', async () => {
   const script = user.start('sh', '-c', 'echo "$("$ORRERY" up --detach --ephemeral --port 0 --json | cat)"; read line');
   const { owner, kubeconfig, data } = JSON.parse(await script.prints(/.*\n/));
   const getNodes = () => user.run('kubectl', '--kubeconfig', kubeconfig, 'get', 'nodes');

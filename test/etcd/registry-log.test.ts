@@ -1,3 +1,4 @@
+/** @needs etcd, etcdctl */
 import { credentials } from '@grpc/grpc-js';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { type Log, type LogEntry, MemoryBroker, Subjects } from '@orrery/bus';

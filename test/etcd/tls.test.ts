@@ -10,7 +10,7 @@ import { CertificateAuthority } from '@orrery/certificates';
 import { etcdctl } from './etcdctl.ts';
 import { StorageServers } from './storage-servers.ts';
 
-describe('etcd’s face by TLS', () => {
+describe('etcd’s face by TLS [needs etcdctl]', () => {
   let servers: StorageServers;
   let folder: string;
   const file = (name: string): string => join(folder, name);
@@ -97,7 +97,7 @@ describe('etcd’s pages over HTTP, on the port of gRPC', () => {
     expect(await get('/nothing')).toEqual({ status: 404, body: '404 page not found\n' });
   });
 
-  it('counts under etcd’s names', async () => {
+  it('counts under etcd’s names [needs etcdctl]', async () => {
     const { endpoints } = servers;
     await etcdctl(endpoints, ['put', 'a', 'b']);
     await etcdctl(endpoints, ['get', 'a']);

@@ -1,3 +1,4 @@
+/** @needs linux */
 import { once } from 'node:events';
 import { request } from 'node:http';
 import { type ConnectionOptions, connect, getCiphers, type TLSSocket } from 'node:tls';

@@ -1,3 +1,4 @@
+/** @needs nats-server */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ConfigMap } from '@orrery/api/objects';
 import type { Service, ServiceContext } from '@orrery/service';

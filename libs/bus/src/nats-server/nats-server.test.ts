@@ -22,7 +22,7 @@ describe('NatsServer', () => {
     await server.stop();
   });
 
-  it('says when the port is taken', async () => {
+  it('says when the port is taken [needs nats-server]', async () => {
     const { server, host, folder, destroy } = await natsTestServer([]);
     const disk = subDisk(host.disk, 'second');
     const second = new NatsServer({
@@ -39,7 +39,7 @@ describe('NatsServer', () => {
     await destroy();
   });
 
-  it('starts again on its own port after it was killed', async () => {
+  it('starts again on its own port after it was killed [needs nats-server]', async () => {
     const { server, destroy } = await natsTestServer([]);
     const { port } = server;
     await server.kill();

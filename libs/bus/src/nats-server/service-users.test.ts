@@ -8,7 +8,7 @@ const subjects = new Subjects('test');
 const nothing = new Uint8Array();
 
 /** On a real broker, because what counts is what it enforces. */
-describe('the users of a cluster', () => {
+describe('the users of a cluster [needs nats-server]', () => {
   let server: NatsTestServer;
   const buses: Record<string, Bus> = {};
 

@@ -1,3 +1,4 @@
+/** @needs nats-server */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { MemoryLogger } from '@orrery/runtime';
 import { describeBus } from '../bus.contract.ts';

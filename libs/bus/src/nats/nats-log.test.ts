@@ -1,3 +1,4 @@
+/** @needs nats-server */
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { systemProcesses } from '@orrery/runtime';
 import type { Log, LogEntry } from '../bus.ts';
