@@ -66,6 +66,8 @@ export interface DynamicClient extends ApiClient {
 
 export interface WriteOptions {
   readonly fieldManager?: string;
+  /** What becomes of unknown fields. `Strict` refuses the request; `Warn`, the default, drops them with a process warning; `Ignore` drops them. */
+  readonly fieldValidation?: 'Strict' | 'Warn' | 'Ignore';
 }
 
 export interface PatchOptions extends WriteOptions {

@@ -15,12 +15,15 @@ export interface ApiTransportRequest {
 /** The whole answer. Failures of the API are answers too: `status` 404 with a `Status` as body. */
 export interface ApiTransportResponse {
   readonly status: number;
+  /** The texts of its `Warning` headers. */
+  readonly warnings?: readonly string[];
   readonly body: Uint8Array;
 }
 
 /** An answer whose body is read while it comes. Leaving the loop early ends it. */
 export interface ApiTransportStream {
   readonly status: number;
+  readonly warnings?: readonly string[];
   readonly body: AsyncIterable<Uint8Array>;
 }
 
@@ -47,11 +50,11 @@ export function isForLease({ path }: ApiTransportRequest): boolean {
 }
 
 /** The whole answer of an opened request. */
-export async function wholeAnswer({ status, body }: ApiTransportStream): Promise<ApiTransportResponse> {
+export async function wholeAnswer({ body, ...head }: ApiTransportStream): Promise<ApiTransportResponse> {
   const parts: Uint8Array[] = [];
   for await (const part of body) parts.push(part);
   const [first = new Uint8Array()] = parts;
-  return { status, body: parts.length > 1 ? Buffer.concat(parts) : first };
+  return { ...head, body: parts.length > 1 ? Buffer.concat(parts) : first };
 }
 
 /** No API server answered, or not to the end: `cause` says why. `carriedOut` tells whether the request may have taken effect nevertheless. */

@@ -57,7 +57,7 @@ export class BusApiTransport implements ApiTransport {
     const [first] = parts;
     if (first === undefined) throw new ApiUnreachableError(request.path, 'unknown');
     const body = parts.length === 1 ? first.body : Buffer.concat(parts.map((part) => part.body));
-    return { status: first.status, body };
+    return { status: first.status, warnings: first.warnings, body };
   }
 
   async open(request: ApiTransportRequest, options?: ApiStreamOptions): Promise<ApiTransportStream> {

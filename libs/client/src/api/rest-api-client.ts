@@ -6,6 +6,7 @@ import {
   codeOf,
   type Draft,
   isNotFound,
+  isRecord,
   isServiceUnavailable,
   isTooManyRequests,
   type ObjectKey,
@@ -19,7 +20,8 @@ import type { DeleteOptions, DynamicClient, ListOptions, Patch, PatchOptions, Wr
 import { type ApiTransport, type ApiTransportRequest, ApiUnreachableError, wholeAnswer } from './api-transport.ts';
 import type { ApiWatcher, WatchEvent, WatchOptions } from './api-watcher.ts';
 import { type Discovery, discoveryAccept, readDiscovery } from './discovery.ts';
-import { kindFactsOf } from './kind-facts.ts';
+import { emitFieldWarnings } from './field-warnings.ts';
+import { kindFactsOf, resourceName } from './kind-facts.ts';
 import { ObjectListReader } from './object-list-reader.ts';
 import { type ApiObserver, observedTransport } from './observed-transport.ts';
 import { collectionPath, objectPath, queryText } from './resource-path.ts';
@@ -44,6 +46,8 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
   private readonly fieldManager: string | undefined;
   private readonly resources: ResourceTable;
   private readonly transport: ApiTransport;
+  /** By resource name, as of the last discovery that a write has needed. */
+  private discoveredKinds: ReadonlyMap<string, string> = new Map();
 
   constructor(
     transport: ApiTransport,
@@ -90,13 +94,14 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     return eventsOf(answer.body);
   }
 
-  create<T extends ApiObject, D = never>(
+  async create<T extends ApiObject, D = never>(
     type: ResourceType<T> & { readonly draftType?: D },
     draft: Draft<T> | NoInfer<D>,
     options?: WriteOptions,
   ): Promise<T> {
+    checkCreation(type, draft);
     const object = draft as Draft<T>;
-    const kind = object.kind ?? this.kindOf(type);
+    const kind = object.kind ?? this.kindOf(type) ?? (await this.discoverKind(type));
     const body = { ...object, apiVersion: object.apiVersion ?? apiVersionOf(type), ...(kind && { kind }) };
     const path = collectionPath(type, object.metadata.namespace ?? '') + this.writeQuery(options);
     return this.call<T>('POST', path, { body });
@@ -110,9 +115,16 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     return this.call<T>('PUT', objectPath(type, keyIn(object), 'status') + this.writeQuery(options), { body: object });
   }
 
-  patch<T extends ApiObject>(type: ResourceType<T>, key: ObjectKey, patch: Patch, options?: PatchOptions): Promise<T> {
+  async patch<T extends ApiObject>(
+    type: ResourceType<T>,
+    key: ObjectKey,
+    patch: Patch,
+    options?: PatchOptions,
+  ): Promise<T> {
     const force = patch.type === 'apply' && patch.force === true;
     const path = objectPath(type, key, options?.subresource) + this.writeQuery(options, force);
+    if (patch.type === 'apply' && !('kind' in patch.body) && this.kindOf(type) === undefined)
+      await this.discoverKind(type);
     const body = this.patchBody(type, key, patch);
     return this.call<T>('PATCH', path, { body, contentType: patchContentTypes[patch.type] });
   }
@@ -173,7 +185,11 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
       body === undefined
         ? { ...getRequest(path), method, accept }
         : { method, path, contentType, accept, body: encoder.encode(JSON.stringify(body)) };
-    return this.repeated(method, async () => readAnswer<R>(await this.transport.send(request)));
+    return this.repeated(method, async () => {
+      const response = await this.transport.send(request);
+      if (response.warnings?.length) emitFieldWarnings(`${method} ${path.split('?')[0]}`, response.warnings);
+      return readAnswer<R>(response);
+    });
   }
 
   private async readList<T extends ApiObject>(request: ApiTransportRequest): Promise<ObjectList<T>> {
@@ -209,11 +225,19 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
   }
 
   private writeQuery(options: WriteOptions | undefined, force = false): string {
-    return queryText({ fieldManager: options?.fieldManager ?? this.fieldManager, force: force ? 'true' : undefined });
+    const { fieldManager = this.fieldManager, fieldValidation } = options ?? {};
+    return queryText({ fieldManager, fieldValidation, force: force ? 'true' : undefined });
   }
 
   private kindOf<T extends ApiObject>(type: ResourceType<T>): string | undefined {
-    return kindFactsOf(type, this.resources)?.kind;
+    return kindFactsOf(type, this.resources)?.kind ?? this.discoveredKinds.get(resourceName(type));
+  }
+
+  /** For a type from `resourceType`, which names only the path. `undefined` where it is not served: the request then gets its 404. */
+  private async discoverKind<T extends ApiObject>(type: ResourceType<T>): Promise<string | undefined> {
+    const { resources } = await this.discover();
+    this.discoveredKinds = new Map(resources.map((served) => [resourceName(served), served.kind]));
+    return this.kindOf(type);
   }
 }
 
@@ -235,6 +259,16 @@ const patchContentTypes = {
   strategic: 'application/strategic-merge-patch+json',
   apply: 'application/apply-patch+yaml',
 } as const;
+
+/** Plain JavaScript may pass the object alone, as other clients take it. */
+function checkCreation(type: unknown, draft: unknown): void {
+  if (!isRecord(type) || typeof type.resource !== 'string' || !isRecord(draft)) {
+    throw new TypeError(
+      'create takes a resource type and an object: api.create(ConfigMap, { metadata, … }). In a test, cluster.apply(object) takes the object alone',
+    );
+  }
+  if (!isRecord(draft.metadata)) throw new TypeError(`an object of ${type.resource} needs "metadata" with a name`);
+}
 
 /** The collection, and which of its objects are meant. */
 function chosenPath<T extends ApiObject>(type: ResourceType<T>, options: ListOptions): string {
