@@ -19,6 +19,7 @@ export { AuthorizationConfigurationError } from './authorization/configuration/a
 export { readAuthorizationConfiguration } from './authorization/configuration/read-authorization-configuration.ts';
 export type { ApiServerConfig } from './config/api-server-config.ts';
 export { machineFiles } from './config/read-file.driver.ts';
+export { chooseContainer, waitingText } from './node-proxy/container-choice.ts';
 export type { EtcdConfig } from './storage/etcd/etcd-config.ts';
 export { type EtcdUrl, EtcdUrlError, parseEtcdUrl } from './storage/etcd/etcd-url.ts';
 export type { LocalWebhooks } from './webhooks/local-webhooks.ts';

@@ -8,4 +8,6 @@ export { machineProgramFiles } from './example-images/machine-program.driver.ts'
 export { kubeconfig } from './kubeconfig/kubeconfig.ts';
 export { busServices } from './launcher/bus-services.ts';
 export { InProcessLinks, launchInProcess } from './launcher/service-catalog.ts';
+export { readManifestPath } from './manifests/manifest-files.driver.ts';
+export { type ManifestDocument, ManifestError, manifestsIn, parseManifests } from './manifests/parse-manifests.ts';
 export { services } from './services.ts';

@@ -1,3 +1,5 @@
+export { ManifestError } from '@orrery/orrery';
+export type { ApplyOptions, Manifests } from './apply-manifests.ts';
 export * from './etcd-cluster.driver.ts';
 export { FaultyProcess, type FaultyProcessOptions } from './faults/faulty-process.ts';
 export * from './faulty-link.driver.ts';

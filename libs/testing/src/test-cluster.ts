@@ -24,6 +24,8 @@ import {
   virtualHost,
 } from '@orrery/runtime';
 import type { RunningService } from '@orrery/service';
+import { type ApplyOptions, applyManifests, type Manifests } from './apply-manifests.ts';
+import { durationOf } from './check-options.ts';
 import type { EtcdCluster } from './etcd-cluster.driver.ts';
 import { etcdUnit, keepEtcdData } from './etcd-disk.ts';
 import { mortalBus } from './mortal-bus.ts';
@@ -32,6 +34,7 @@ import { Supervisor } from './supervisor.ts';
 import type { TestBroker } from './test-broker.driver.ts';
 import { TestChaos } from './test-chaos.ts';
 import { isServed, type ReconcilerFactory, TestedControllers } from './tested-controllers.ts';
+import { VirtualWaits } from './waits/virtual-waits.ts';
 
 export interface TestClusterParts {
   readonly plans: readonly ServicePlan[];
@@ -91,6 +94,8 @@ export class TestCluster {
   readonly chaos: TestChaos;
   private readonly supervisor: Supervisor;
   private readonly subjects = new Subjects(testClusterName);
+  private readonly admin: BusApiClient;
+  private readonly virtualWaits: VirtualWaits | undefined;
   private readonly bus: Bus;
   private readonly host: Host;
   private readonly links = new InProcessLinks();
@@ -108,7 +113,9 @@ export class TestCluster {
     this.diskOf = new Map(parts.disks);
     this.host = this.hostOf('test');
     this.bus = parts.bus;
-    this.api = this.adminOn(this.bus, this.host);
+    this.admin = this.adminOn(this.bus, this.host);
+    this.api = this.admin;
+    this.virtualWaits = parts.time && new VirtualWaits(parts.time);
     this.raw = new RawApi(this.bus, this.subjects, (work) => this.settle(work));
     this.informers = createInformers({ api: this.api, bus: this.bus, subjects: this.subjects, host: this.host });
     this.kubeconfig = parts.kubeconfig;
@@ -261,6 +268,14 @@ export class TestCluster {
     await this.waitFor(CustomResourceDefinition, { namespace: '', name }, isServed);
   }
 
+  /**
+   * Applies manifests with server-side apply, and returns the stored objects in the order of the input. Namespaces, CRDs and service accounts go first;
+   * resolves when the CRDs are served. Rejects with `ManifestError`, which names file and document.
+   */
+  async apply(manifests: Manifests, options: ApplyOptions = {}): Promise<ApiObject[]> {
+    return this.settle(applyManifests({ api: this.admin, timers: this.host.timers }, manifests, options));
+  }
+
   /** Runs controllers written with the SDK, with all rights, until the cluster is closed. Resolves when they work. */
   async run(...reconcilers: readonly ReconcilerFactory[]): Promise<void> {
     await this.settle(this.controllers.run(await this.connect('controllers'), reconcilers));
@@ -376,7 +391,7 @@ export class TestCluster {
 
   private async runUntil(condition: () => boolean): Promise<void> {
     try {
-      await this.time.runUntil(condition, { limit: this.parts.patience });
+      await this.virtualWaits?.until(condition, durationOf('patience', this.parts.patience));
     } catch (error) {
       throw this.controllers.explained(error);
     }
@@ -393,7 +408,7 @@ export class TestCluster {
     return plan;
   }
 
-  private adminOn(bus: Bus, { timers }: Host): ApiWatcher {
+  private adminOn(bus: Bus, { timers }: Host): BusApiClient {
     return new BusApiClient(bus, this.subjects, 'system:admin', { timers });
   }
 

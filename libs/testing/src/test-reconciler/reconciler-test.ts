@@ -12,14 +12,14 @@ export type Fault =
   | 'haste'
   | 'restart';
 
-/** Something that a user does, and what has to come of it. Both get the API with all rights. */
+/** Something that a user does, and what has to come of it. Both get the API with all rights, and the trial's cluster for `apply`, `logs` and the like. */
 export interface Step {
   /** For the story: `scale up`. */
   readonly name: string;
   /** Where it throws because the controller is behind, it is tried once more after that has caught up. */
-  act(api: ApiClient): unknown;
+  act(api: ApiClient, cluster: TestCluster): unknown;
   /** Throws, or returns false, unless all is as it should be. Asked when the controller has come to rest, and again until `patience` ends. */
-  check?(api: ApiClient): unknown;
+  check?(api: ApiClient, cluster: TestCluster): unknown;
 }
 
 export interface ReconcilerTest {
@@ -39,7 +39,10 @@ export interface ReconcilerTest {
   /** Virtual time that a `check` may take to hold. Default `1m`. */
   readonly patience?: string;
   /** Default: a whole cluster with one node. */
-  readonly cluster?: Pick<TestClusterOptions, 'nodes' | 'services' | 'controllers' | 'settings' | 'moreServices'>;
+  readonly cluster?: Pick<
+    TestClusterOptions,
+    'nodes' | 'services' | 'controllers' | 'settings' | 'moreServices' | 'volumeProvisioner'
+  >;
 }
 
 /** What a test that has passed has been through. */

@@ -85,7 +85,7 @@ class Trial {
 
   private async act(step: Step): Promise<void> {
     this.record.note('test', step.name);
-    const attempt = () => this.cluster.settle(this.failureOf(async (api) => void (await step.act(api))));
+    const attempt = () => this.cluster.settle(this.failureOf(async (api) => void (await step.act(api, this.cluster))));
     let failure = await attempt();
     if (failure !== undefined && this.isBehind) {
       this.operator.endBlindness();
@@ -101,7 +101,7 @@ class Trial {
     let left = parseDuration(this.test.patience ?? '1m') ?? 0;
     for (let pause = quietTime; this.goesOn; pause *= 2) {
       await this.rest();
-      const failure = await this.cluster.settle(this.failureOf((api) => step.check?.(api)));
+      const failure = await this.cluster.settle(this.failureOf((api) => step.check?.(api, this.cluster)));
       if (failure === undefined) return;
       if (left <= 0) return this.record.find(`the check of "${step.name}" does not hold`, failure.message, failure);
       await time.advance(Math.min(pause, left));
