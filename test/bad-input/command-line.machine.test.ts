@@ -1,13 +1,4 @@
-import {
-  chmodSync,
-  chownSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { chmodSync, chownSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,6 +9,7 @@ import { type Outcome, repository, run, succeeded } from '../e2e/orrery-command.
 jest.setTimeout(60_000);
 
 const command = join(repository, 'apps/orrery/bin/orrery.js');
+const doctor = 'orrery doctor shows what this machine can run and what is missing\n';
 const nobody = 65_534;
 
 /** What `orrery up` says where it cannot do what it was asked: one line a person can act on, and nothing left running. */
@@ -37,8 +29,8 @@ describe('orrery up', () => {
     succeeded(outcome);
   });
 
-  const orrery = (args: readonly string[], env: NodeJS.ProcessEnv = process.env): Promise<Outcome> =>
-    run(process.execPath, [command, ...args, '--data', data], { env });
+  const orrery = (args: readonly string[]): Promise<Outcome> =>
+    run(process.execPath, [command, ...args, '--data', data]);
 
   const processes = async (): Promise<string[]> =>
     succeeded(await run('ps', ['-eo', 'args']))
@@ -70,9 +62,10 @@ describe('orrery up', () => {
       ]);
       expect(stderr).toBe(
         `orrery: ${who}port ${port} on 127.0.0.1 is taken: stop the program that listens there ` +
-          `(ss -ltnp 'sport = :${port}' shows it) or configure another port\n`,
+          `(ss -ltnp 'sport = :${port}' shows it) or configure another port\n${doctor}`,
       );
       expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: '' });
+      expect(existsSync(join(data, 'kubeconfig'))).toBe(false);
       expect(await processes()).toEqual([]);
     });
   });
@@ -85,7 +78,7 @@ describe('orrery up', () => {
       expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: '' });
       expect(stderr).toBe(
         `orrery: the data folder ${data} has format 7; this version of orrery reads format 1. Start the version that wrote it, ` +
-          'name another folder with --data, or remove the folder to begin anew\n',
+          `name another folder with --data, or remove the folder to begin anew\n${doctor}`,
       );
       expect(readFileSync(join(data, 'orrery.json'), 'utf8')).toBe('{"format":7}\n');
       expect(await processes()).toEqual([]);
@@ -102,7 +95,7 @@ describe('orrery up', () => {
       expect(exitCode).toBe(1);
       expect(stderr).toBe(
         `orrery: ${who}the data folder ${storage} has format version 9, this release supports version 2: ` +
-          'start the release that wrote it, or move the folder away to begin with an empty cluster\n',
+          `start the release that wrote it, or move the folder away to begin with an empty cluster\n${doctor}`,
       );
       expect(await processes()).toEqual([]);
     });
@@ -123,14 +116,14 @@ describe('orrery up', () => {
     it('refuses real containers that were asked for', async () => {
       const { exitCode, stdout, stderr } = await asNobody('up', '--containers', 'runc', '--port', apiPort);
       expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
-      expect(stderr).toBe('orrery: real containers need root: run as root, or use --containers simulated\n');
+      expect(stderr).toBe(`orrery: real containers need root: run with sudo, or use --containers simulated\n${doctor}`);
       expect(await processes()).toEqual([]);
     });
 
     it('falls back to simulated pods where the choice is its own, and says so', async () => {
       const stdout = succeeded(await asNobody('up', '--port', apiPort));
       expect(stdout).toMatch(
-        /^pods will be simulated:\n {2}real containers need root: run as root, or use --containers simulated\n/,
+        /^pods will be simulated:\n {2}real containers need root: run with sudo, or use --containers simulated\n/,
       );
       expect(stdout).toMatch(/ready in \d+ ms/);
       const owners = succeeded(await run('ps', ['-eo', 'uid,args']))
@@ -140,35 +133,6 @@ describe('orrery up', () => {
       expect(new Set(owners)).toEqual(new Set([nobody]));
       expect(succeeded(await asNobody('down'))).toContain('stopped');
       expect(await processes()).toEqual([]);
-    });
-  });
-
-  describe('without runc', () => {
-    /** A PATH with everything but runc. */
-    const withoutRunc = async (): Promise<NodeJS.ProcessEnv> => {
-      const bin = join(folder, 'bin');
-      mkdirSync(bin);
-      for (const program of ['iptables', 'ip', 'nats-server']) {
-        const path = succeeded(await run('sh', ['-c', `command -v ${program}`])).trim();
-        symlinkSync(path, join(bin, program));
-      }
-      return { ...process.env, PATH: bin };
-    };
-    const obstacle = 'runc was not found; on Debian and Ubuntu: apt-get install runc';
-
-    it('refuses real containers that were asked for, and names the package', async () => {
-      const { exitCode, stdout, stderr } = await orrery(
-        ['up', '--containers', 'runc', '--port', apiPort],
-        await withoutRunc(),
-      );
-      expect({ exitCode, stdout, stderr }).toEqual({ exitCode: 2, stdout: '', stderr: `orrery: ${obstacle}\n` });
-      expect(await processes()).toEqual([]);
-    });
-
-    it('falls back to simulated pods where the choice is its own, and says so', async () => {
-      const stdout = succeeded(await orrery(['up', '--port', apiPort], await withoutRunc()));
-      expect(stdout.startsWith(`pods will be simulated:\n  ${obstacle}\n`)).toBe(true);
-      expect(stdout).toMatch(/ready in \d+ ms/);
     });
   });
 });

@@ -1,5 +1,5 @@
 import { UnixSocketCriEndpoint } from '@orrery/cri';
-import { FileDisk } from '@orrery/runtime';
+import { cniPluginFolders, FileDisk } from '@orrery/runtime';
 import type { PlannedCluster } from '@orrery/service';
 import type { ContainerRuntimeConfig, RuncDriverConfig } from './container-runtime.config.ts';
 
@@ -38,7 +38,7 @@ export function containerRuntimeSettings(
             kind: 'runc',
             folder: paths.runtime,
             runcPath: 'runc',
-            cni: { binFolders: ['/usr/lib/cni', '/opt/cni/bin'], configFolder: paths.cniConfig },
+            cni: { binFolders: cniPluginFolders, configFolder: paths.cniConfig },
             cgroupParent: own ? `/orrery/${node}` : '/orrery',
             ...(own && { nodeNamespaces: own.namespaces }),
             archivesFolder: layout.archives,

@@ -61,6 +61,11 @@ export const commands: readonly Command[] = [
     },
   }),
   command({
+    name: 'doctor',
+    summary: 'what this machine can run, what is missing, and how to fix it',
+    run: async (call) => (await import('./commands/doctor-command.driver.ts')).doctor(call),
+  }),
+  command({
     name: 'logs',
     operands: ['[SERVICE]'],
     summary: 'the log of a service, of one instance, or of all',

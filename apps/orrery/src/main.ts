@@ -1,5 +1,6 @@
 import { parseCommandLine, UsageError } from './command-line/command-line.ts';
 import { commands } from './command-table.ts';
+import { addSystemFoldersToPath } from './host/host-facts.driver.ts';
 import { plainLines } from './terminal/plain.ts';
 import { systemTerminal } from './terminal/system-terminal.driver.ts';
 
@@ -10,6 +11,7 @@ function explain(error: unknown): string {
   return isBug ? (error.stack ?? error.message) : error.message;
 }
 
+addSystemFoldersToPath();
 try {
   const { command, values, operands, ignored } = parseCommandLine(process.argv.slice(2), commands);
   const terminal = systemTerminal(values.json);

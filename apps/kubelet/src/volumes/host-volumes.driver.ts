@@ -4,7 +4,7 @@ import { unixPluginSockets } from '@orrery/grpc/plugins';
 import { type Processes, systemProcesses } from '@orrery/runtime';
 import { writeAtomically } from './atomic-payload.driver.ts';
 import { HostMounter } from './host-mounter.driver.ts';
-import { handleOnly, isMissing, isRoot, pathOf, unlessMissing } from './machine-files.driver.ts';
+import { handleOnly, isMissing, isRoot, mayMount, pathOf, unlessMissing } from './machine-files.driver.ts';
 import type { Mounter } from './mounter.ts';
 import type { FolderOptions, PathKind, PayloadFile, VolumeDriver } from './volume-driver.ts';
 
@@ -22,20 +22,21 @@ export class HostVolumes implements VolumeDriver {
   readonly sockets = unixPluginSockets;
   readonly mounter: Mounter | undefined;
   private readonly mounts: HostMounter;
+  private readonly mayMount = mayMount();
   private sharedMemory: Promise<void> | undefined;
 
   constructor(private readonly options: HostVolumesOptions = {}) {
     this.mounts = new HostMounter(options.processes ?? systemProcesses);
-    this.mounter = isRoot() && !options.simulated ? this.mounts : undefined;
+    this.mounter = this.mayMount && !options.simulated ? this.mounts : undefined;
   }
 
   async makeFolder(path: string, options: FolderOptions = {}): Promise<void> {
     const { mode = 0o755, memory, group } = options;
     const isNew = (await this.kindOf(path)) === 'missing';
-    const shared = memory?.shared && isNew && isRoot() ? this.inSharedMemory(path) : undefined;
+    const shared = memory?.shared && isNew && this.mayMount ? this.inSharedMemory(path) : undefined;
     if (shared !== undefined) await this.linkToMemory(path, shared);
     else await mkdir(path, { recursive: true });
-    if (memory && isRoot() && shared === undefined && !(await isApart(path)))
+    if (memory && this.mayMount && shared === undefined && !(await isApart(path)))
       await this.mountMemory(path, mode, memory.sizeBytes);
     // An empty folder may be from a kubelet that was killed here.
     if (!isNew && (options.mode === undefined || (await this.list(path)).length > 0)) return;
@@ -85,7 +86,11 @@ export class HostVolumes implements VolumeDriver {
 
   async readInside(folder: string, path: string, bytesMax: number): Promise<Uint8Array | undefined> {
     const resolved = await this.resolveInside(folder, path);
-    const handle = resolved === undefined ? undefined : await unlessMissing(open(resolved, handleOnly));
+    if (resolved === undefined) return undefined;
+    // Other systems have neither `O_PATH` nor /proc, and no real container that could change the path.
+    if (process.platform !== 'linux')
+      return (await this.kindOf(resolved)) === 'file' ? this.readFile(resolved, bytesMax) : undefined;
+    const handle = await unlessMissing(open(resolved, handleOnly));
     if (handle === undefined) return undefined;
     try {
       // What the handle holds is judged, since a container may have changed the path meanwhile.

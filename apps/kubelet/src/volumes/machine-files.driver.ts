@@ -1,4 +1,5 @@
 import { constants, type FileHandle } from 'node:fs/promises';
+import { hasCapability } from '@orrery/runtime';
 
 /** `O_PATH`: a handle of anything, also of a socket or a link, without opening it. */
 export const handleOnly = 0o10000000 | constants.O_NOFOLLOW;
@@ -10,6 +11,11 @@ export function pathOf(handle: FileHandle): string {
 
 export function isRoot(): boolean {
   return process.getuid?.() === 0;
+}
+
+/** Root in an ordinary container may not. */
+export function mayMount(): boolean {
+  return isRoot() && hasCapability('SYS_ADMIN');
 }
 
 export function isMissing(error: unknown): boolean {

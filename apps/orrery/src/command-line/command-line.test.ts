@@ -22,7 +22,7 @@ describe('the command line', () => {
     expect(understood(['up'])).toEqual({
       name: 'up',
       operands: [],
-      options: { bus: 'nats', processes: false, containers: 'auto', nodes: 1, storageReplicas: 1, port: 6443 },
+      options: { bus: 'auto', processes: false, containers: 'auto', nodes: 1, storageReplicas: 1, port: 6443 },
     });
   });
 
@@ -90,7 +90,7 @@ describe('the command line', () => {
   it.each([
     [['upp'], 'unknown command "upp"; orrery help lists the commands'],
     [['up', 'dev', 'now'], 'orrery up takes no "now"'],
-    [['up', '--bus', 'kafka'], '--bus must be nats or memory, not "kafka"'],
+    [['up', '--bus', 'kafka'], '--bus must be auto or nats or memory, not "kafka"'],
     [['up', '--nodes', 'many'], '--nodes must be a whole number from 1 to 250, not "many"'],
     [['up', '--cluster-dns', '10.96.0.10,dns'], '--cluster-dns must be a list of IP addresses, not "dns"'],
     [['up', '--port', '70000'], '--port must be a whole number from 0 to 65535, not "70000"'],
@@ -157,7 +157,7 @@ describe('completion', () => {
     ['help image ', ['build', 'load']],
     ['up --ep', ['--ephemeral']],
     ['down --ep', []],
-    ['up --bus ', ['nats', 'memory']],
+    ['up --bus ', ['auto', 'nats', 'memory']],
     ['up --bus = m', ['memory']],
     ['down ', ['CLUSTER']],
     ['--name dev kill ', ['INSTANCE']],

@@ -3,7 +3,11 @@ import type { Flags } from './command.ts';
 
 /** Flags that shape a cluster: `up` hands them to `run`. */
 export const clusterFlags = {
-  bus: { value: 'nats|memory', about: 'memory: one process, no broker, simulated pods (default nats)' },
+  bus: {
+    value: 'auto|nats|memory',
+    default: 'auto',
+    about: 'auto: NATS where nats-server is installed\nmemory: one process, no broker, simulated pods',
+  },
   processes: { about: 'every service its own process' },
   topology: { value: 'single|ha', about: 'ha: the control plane as on three machines, of which one may die' },
   containers: { value: 'auto|runc|simulated', default: 'auto', about: 'auto: real ones as root on Linux' },

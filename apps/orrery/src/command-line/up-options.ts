@@ -9,7 +9,8 @@ type UpValues = Values<typeof clusterFlags>;
 
 /** How `orrery up` is to run a cluster. */
 export interface UpOptions {
-  readonly bus: 'nats' | 'memory';
+  /** `auto`: NATS where nats-server is installed, the in-memory bus elsewhere. */
+  readonly bus: 'auto' | 'nats' | 'memory';
   /** Every service a process of its own instead of all in one. */
   readonly processes: boolean;
   /** Three NATS servers, storage members and API servers, two controller managers and schedulers. Default: one of each. */
@@ -69,7 +70,7 @@ export function upOptions(values: UpValues): UpOptions {
 }
 
 function singleOptions(values: UpValues): UpOptions {
-  const bus = oneOf('bus', values.bus ?? 'nats', ['nats', 'memory']);
+  const bus = oneOf('bus', values.bus, ['auto', 'nats', 'memory']);
   const containers = oneOf('containers', values.containers, ['auto', 'runc', 'simulated']);
   if (bus === 'memory' && values.processes) {
     throw new UsageError(

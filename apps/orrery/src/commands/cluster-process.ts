@@ -17,7 +17,8 @@ export async function run({ values }: Call<typeof runFlags>): Promise<void> {
   // Before all else is loaded: this process is forked once, while it is small.
   const helper = containers === 'runc' && !options.processes ? new HelperProcesses() : undefined;
   const { runCluster } = await import('./run-command.driver.ts');
-  await runCluster(root, { ...options, containers, takesOver: values['take-over'] }, helper);
+  const bus = options.bus === 'memory' ? 'memory' : 'nats';
+  await runCluster(root, { ...options, bus, containers, takesOver: values['take-over'] }, helper);
 }
 
 /** Makes this process that of a joined machine. */

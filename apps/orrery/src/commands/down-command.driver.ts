@@ -5,37 +5,60 @@ import { FileDisk } from '@orrery/runtime';
 import { askAdmin, NotRunningError } from '../admin/admin-socket.driver.ts';
 import { type ClusterLayout, clusterLayout } from '../cluster-plan/cluster-layout.ts';
 import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts';
+import { hostChecks } from '../host/host-checks.ts';
+import { hostFacts } from '../host/host-facts.driver.ts';
 import { ProcessRecords } from '../process-records/process-records.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { lastStart, nodesOf } from './last-start.driver.ts';
+import { type LastStart, lastStart, nodesOf } from './last-start.driver.ts';
+
+/** Names of host checks. */
+const neededToClean = ['linux', 'root', 'capabilities', 'runc', 'iptables', 'ip', 'mount'];
 
 /** Stops a cluster and undoes what `up` did; the data stays unless it is ephemeral or `remove` is set. May be repeated. */
 export async function down(root: string, remove: boolean, terminal: Terminal): Promise<void> {
   const { ephemeral = false, merged } = readStartNote(root);
-  const stopped = await stopCluster(root);
+  const { stopped, leftovers } = await stopCluster(root);
+  if (leftovers) terminal.warn(leftovers);
   if (merged) {
     await (await import('../kubeconfig/user-kubeconfig.driver.ts')).unmerge(merged);
     writeStartNote(root, { ephemeral });
   }
-  const removed = (ephemeral || remove) && existsSync(root);
+  // Removing a folder with mounts in it would empty what is mounted there.
+  const removed = (ephemeral || remove) && !leftovers && existsSync(root);
   if (removed) rmSync(root, { recursive: true, force: true, maxRetries: 3 });
   const kept = stopped ? `stopped; the data stays in ${root}` : `nothing runs from ${root}`;
-  terminal.result({ data: root, stopped, removed }, removed ? `stopped; ${root} is removed` : kept);
+  terminal.result({ data: root, stopped, removed, leftovers }, removed ? `stopped; ${root} is removed` : kept);
 }
 
-/** Takes away everything on the machine but the data folder; also what a killed cluster has left. False where none ever ran. */
-export async function stopCluster(root: string): Promise<boolean> {
+/** Takes away everything on the machine but the data folder; also what a killed cluster has left. `stopped` is false where none ever ran. */
+export async function stopCluster(root: string): Promise<{ stopped: boolean; leftovers?: string }> {
   const layout = clusterLayout(root);
   const options = lastStart(root);
-  if (!options) return false;
+  if (!options) return { stopped: false };
   const records = new ProcessRecords(new FileDisk(root));
   if (await askToStop(layout)) await records.awaitEnd('launcher', 30_000);
   await records.endLeftovers();
-  // Loaded where it is needed: it brings whole services along.
-  if (options.containers === 'runc') await (await import('./clean-machine.driver.ts')).cleanMachine(layout);
-  for (const node of nodesOf(options)) await new HostVolumes().unmount(layout.node(node).pods);
-  rmSync(join(root, 'run'), { recursive: true, force: true });
-  return true;
+  const leftovers = await removeNodes(layout, options);
+  if (!leftovers) rmSync(join(root, 'run'), { recursive: true, force: true });
+  return { stopped: true, leftovers };
+}
+
+/** Removes the containers, mounts and network of stopped nodes. Where this process cannot, the result says what may be left and how to remove it. */
+export async function removeNodes(layout: ClusterLayout, last: LastStart): Promise<string | undefined> {
+  const { root } = layout;
+  if (last.containers === 'runc') {
+    const obstacle = hostChecks(hostFacts(root)).find(({ name, ok }) => !ok && neededToClean.includes(name));
+    if (obstacle) {
+      // A start that failed before its nodes made no containers, and a complete `down` removes `run`.
+      const mayBeLeft = ['nodes', 'run'].every((name) => existsSync(join(root, name)));
+      const fix = obstacle.name === 'root' ? 'run it with sudo' : obstacle.fix;
+      return mayBeLeft ? `containers and network rules may be left, because ${obstacle.detail}: ${fix}` : undefined;
+    }
+    // Loaded where it is needed: it brings whole services along.
+    await (await import('./clean-machine.driver.ts')).cleanMachine(layout);
+  }
+  for (const node of nodesOf(last)) await new HostVolumes().unmount(layout.node(node).pods);
+  return undefined;
 }
 
 async function askToStop(layout: ClusterLayout): Promise<boolean> {

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { buildImage, busyboxFiles, storeArchive } from '@orrery/container-runtime';
-import { FileDisk } from '@orrery/runtime';
+import { FileDisk, findProgram } from '@orrery/runtime';
 import type { ClusterLayout } from '../cluster-plan/cluster-layout.ts';
 import { helloImages } from '../example-images/hello-images.ts';
 import { machineProgramFiles } from '../example-images/machine-program.driver.ts';
@@ -10,7 +10,10 @@ const stampFile = 'hello.stamp';
 
 /** The images of the example, from the machine's own busybox and curl, so that the first session needs no registry. */
 export async function ensureExampleImages(layout: ClusterLayout): Promise<void> {
-  const [busybox, curl] = await Promise.all([busyboxFiles(), machineProgramFiles('/usr/bin/curl')]);
+  const [busybox, curl] = await Promise.all([
+    busyboxFiles(findProgram('busybox')),
+    machineProgramFiles('/usr/bin/curl'),
+  ]);
   const programs = { ...busybox, ...curl };
   const sums = Object.values(programs).flatMap((file) => ('content' in file ? crc32(file.content) : []));
   const stamp = Buffer.from(JSON.stringify([sums, helloImages({})]));

@@ -35,7 +35,7 @@ then, for example
 
 ${[...kubectlCommands(facts), commandOn(facts, 'status'), commandOn(facts, 'down')].map((line) => `  ${line}`).join('\n')}
 
-A dashboard is to come. Logs are in ${shown(logs, currentFolder)}.`;
+Logs are in ${shown(logs, currentFolder)}.`;
 }
 
 function kubectlCommands({ example, currentFolder, simulated }: GreetingFacts): string[] {

@@ -1,7 +1,7 @@
-import { accessSync, constants } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { basename, delimiter, join, resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { buildImage, busyboxFiles, type ImageRecipe, importArchive, storeArchive } from '@orrery/container-runtime';
+import { findProgram } from '@orrery/runtime';
 import { clusterLayout } from '../cluster-plan/cluster-layout.ts';
 import { UsageError } from '../command-line/command-line.ts';
 import { plain } from '../terminal/plain.ts';
@@ -31,17 +31,7 @@ export async function imageLoad(root: string, archive: string, terminal: Termina
 }
 
 function find(binary: string): string {
-  const candidates = binary.includes('/')
-    ? [resolve(binary)]
-    : (process.env.PATH ?? '').split(delimiter).map((folder) => join(folder, binary));
-  const found = candidates.find((candidate) => {
-    try {
-      accessSync(candidate, constants.X_OK);
-      return true;
-    } catch {
-      return false;
-    }
-  });
+  const found = findProgram(binary.includes('/') ? resolve(binary) : binary);
   if (found === undefined) throw new UsageError(`--binary ${binary}: there is no such executable file`);
   return found;
 }

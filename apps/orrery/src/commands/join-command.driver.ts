@@ -7,6 +7,8 @@ import type { Call, Values } from '../command-line/command.ts';
 import { checkNodeName, invitationOf, type joinFlags, serverUrl } from '../command-line/join-flags.ts';
 import { UsageError } from '../command-line/usage-error.ts';
 import { keepPrivate } from '../data-folder/private-files.driver.ts';
+import { hostChecks, obstaclesTo, problemAndFix } from '../host/host-checks.ts';
+import { hostFacts } from '../host/host-facts.driver.ts';
 import { discoverAuthority, withApi } from '../join/cluster-discovery.ts';
 import { JoinError } from '../join/join-error.ts';
 import {
@@ -19,7 +21,6 @@ import {
 import { ensureExampleImages } from './example-images.ts';
 import { lastStart } from './last-start.driver.ts';
 import { launchCommand } from './launch.driver.ts';
-import { obstaclesToRealContainers } from './machine-abilities.driver.ts';
 import { checkVacant } from './up-command.driver.ts';
 
 /** Makes this machine a node of a cluster elsewhere, in the background, and waits until it is Ready. */
@@ -37,7 +38,7 @@ export async function join({ values, operands: [address = ''], terminal }: Call<
       `${root} holds ${known ? `the node ${known.node}` : 'a cluster'}; choose another folder with --data`,
     );
   }
-  const obstacles = obstaclesToRealContainers();
+  const obstacles = obstaclesTo('containers', hostChecks(hostFacts(root))).map(problemAndFix);
   if (obstacles.length > 0) throw new UsageError(obstacles.join('\n'));
 
   const credentials =

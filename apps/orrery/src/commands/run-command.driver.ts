@@ -3,7 +3,6 @@ import { flushCompileCache } from 'node:module';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { PROTOCOL_VERSION } from '@orrery/bus';
-import { HostVolumes } from '@orrery/kubelet';
 import {
   createLogger,
   type Disk,
@@ -47,11 +46,12 @@ import { apiChoices } from './api-choices.driver.ts';
 import { etcdChoice } from './etcd-choice.driver.ts';
 import { kubeletChoice } from './kubelet-choice.ts';
 import { lastStart } from './last-start.driver.ts';
+import type { Mode } from './mode-choice.ts';
 import { checkProxyMode } from './proxy-choice.ts';
 import { schedulerChoices } from './scheduler-choices.driver.ts';
 
-/** Which containers a cluster runs, after `auto` has been resolved. */
-export type RunOptions = UpOptions & { readonly containers: 'runc' | 'simulated' };
+/** How a cluster runs, after `auto` has been resolved. */
+export type RunOptions = UpOptions & Pick<Mode, 'bus' | 'containers'>;
 
 /** What the process of a cluster tells the one that has started it. */
 export type LauncherMessage = 'ready' | { readonly obstacles: readonly string[] } | { readonly upgraded: string };
@@ -85,7 +85,7 @@ export async function runCluster(
   const made = await certificates.ensure();
   // Before the machine is changed: planning refuses wrong choices.
   const plans = adapt(planWith(made));
-  if (wasLeft) await removeOtherNodes(layout, options);
+  if (wasLeft) await removeOtherNodes(layout, options, host.logger);
   await disk.writeFile('cluster.json', Buffer.from(`${JSON.stringify(options)}\n`));
   if (options.containers === 'runc') await prepareMachineNetwork(processes, root, network);
   const ha =
@@ -171,11 +171,15 @@ export async function becomeLauncher(root: string, helper: HelperProcesses | und
 }
 
 /** Takes real nodes away that ended without `orrery down`, where the cluster is to have others now: no later `down` would know of them. */
-async function removeOtherNodes(layout: ClusterLayout, { containers, nodes, cni }: RunOptions): Promise<void> {
+async function removeOtherNodes(
+  layout: ClusterLayout,
+  { containers, nodes, cni }: RunOptions,
+  logger: Logger,
+): Promise<void> {
   const last = lastStart(layout.root);
   if (last?.containers !== 'runc' || (containers === 'runc' && nodes === last.nodes && cni === last.cni)) return;
-  await (await import('./clean-machine.driver.ts')).cleanMachine(layout);
-  for (const node of nodeNames(last.nodes)) await new HostVolumes().unmount(layout.node(node).pods);
+  const leftovers = await (await import('./down-command.driver.ts')).removeNodes(layout, last);
+  if (leftovers) logger.warn('the nodes of the last start were not removed', { leftovers });
 }
 
 /** What the cluster consists of, once it has certificates. */

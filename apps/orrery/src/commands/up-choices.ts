@@ -7,19 +7,15 @@ import { UsageError } from '../command-line/usage-error.ts';
 import { callerOf } from '../ephemeral/caller.ts';
 import { ownerId } from '../ephemeral/owner.driver.ts';
 import { processFacts } from '../ephemeral/process-facts.driver.ts';
+import { optionThatNeedsNats } from './mode-choice.ts';
 
 type UpValues = Values<typeof upFlags>;
 
 /** Named and ephemeral clusters run beside others, so their defaults share no port; ephemeral ones need nothing but Node. */
 export function optionsOf(values: UpValues, isNamed: boolean): UpOptions {
-  const { ephemeral, processes, containers } = values;
-  return upOptions({
-    ...values,
-    bus:
-      values.bus ??
-      (ephemeral && !processes && values.topology !== 'ha' && containers !== 'runc' ? 'memory' : undefined),
-    port: values.port ?? (ephemeral || isNamed ? '0' : undefined),
-  });
+  const { ephemeral } = values;
+  const options = upOptions({ ...values, port: values.port ?? (ephemeral || isNamed ? '0' : undefined) });
+  return ephemeral && options.bus === 'auto' && !optionThatNeedsNats(options) ? { ...options, bus: 'memory' } : options;
 }
 
 /** Resolves `--port 0`, which also gives up the fixed ports for metrics. */

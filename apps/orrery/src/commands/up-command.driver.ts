@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isRunning } from '../admin/admin-socket.driver.ts';
 import { machineCniFolder } from '../cluster-plan/cluster-layout.ts';
@@ -10,12 +11,14 @@ import type { Call } from '../command-line/command.ts';
 import { type UpOptions, UsageError } from '../command-line/command-line.ts';
 import type { upFlags } from '../command-line/up-flags.ts';
 import { onProcessEnd } from '../ephemeral/process-facts.driver.ts';
+import { hostChecks, problemAndFix } from '../host/host-checks.ts';
+import { hostFacts } from '../host/host-facts.driver.ts';
 import { plainLines } from '../terminal/plain.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { chooseContainers } from './container-choice.ts';
 import { commandOn, type GreetingFacts, greeting, installedPrograms } from './greeting.ts';
 import { lastStart } from './last-start.driver.ts';
 import { launch, StartError } from './launch.driver.ts';
+import { chooseMode, type Mode } from './mode-choice.ts';
 import type { RunOptions } from './run-command.driver.ts';
 import { optionsOf, ownerOf, withPort } from './up-choices.ts';
 
@@ -35,11 +38,11 @@ export async function up({ values, operands, terminal }: Call<typeof upFlags>): 
   // What is wrong with these is better said before anything starts.
   if (asked.storage !== undefined) (await import('./etcd-choice.driver.ts')).etcdChoice(asked);
   if (merges) (await userKubeconfig()).checkUserKubeconfig();
-  const containers = chooseContainers(asked, terminal.note, isTemporary ? undefined : chosen.root);
+  const { bus, containers } = modeOnHost(asked, isTemporary ? undefined : chosen.root, terminal);
 
   const begun = performance.now();
   const cluster = isTemporary ? newTemporaryCluster() : chosen;
-  const options = { ...(await withPort(asked, cluster)), containers };
+  const options = { ...(await withPort(asked, cluster)), bus, containers };
   const pid = await start(cluster, options, { ephemeral, owner }, terminal);
   const tookMs = Math.round(performance.now() - begun);
   const context = merges ? await mergeKubeconfig(cluster, terminal) : undefined;
@@ -97,6 +100,25 @@ function checkAgainstLastStart(root: string, { dualStack, topology, storageRepli
   }
 }
 
+/** Resolves `auto` and reports the choice. `root` is absent for a new temporary folder. */
+function modeOnHost(asked: UpOptions, root: string | undefined, terminal: Terminal): Mode {
+  const checks = hostChecks(hostFacts(root ?? tmpdir()));
+  try {
+    const mode = chooseMode(asked, checks, root === undefined ? undefined : lastStart(root));
+    if (mode.note) terminal.note(mode.note);
+    const busybox = checks.find(({ name, ok }) => name === 'static-busybox' && !ok);
+    if (busybox && mode.containers === 'runc') terminal.warn(problemAndFix(busybox));
+    return mode;
+  } catch (error) {
+    throw pointingToDoctor(error);
+  }
+}
+
+function pointingToDoctor(error: unknown): unknown {
+  if (error instanceof Error) error.message += '\norrery doctor shows what this machine can run and what is missing';
+  return error;
+}
+
 async function start(
   cluster: Cluster,
   options: RunOptions,
@@ -104,9 +126,9 @@ async function start(
   terminal: Terminal,
 ): Promise<number | undefined> {
   const { root } = cluster;
-  for (const folder of [cluster.logs, dirname(cluster.adminSocket)])
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
+  for (const folder of [cluster.logs, join(root, 'run')]) mkdirSync(folder, { recursive: true, mode: 0o700 });
   writeStartNote(root, { ...readStartNote(root), ephemeral });
+  const hadKubeconfig = existsSync(cluster.kubeconfig);
   try {
     if (options.containers === 'runc') await (await import('./example-images.ts')).ensureExampleImages(cluster);
     return await launch(cluster, options, owner, terminal);
@@ -115,7 +137,8 @@ async function start(
       await (await stopping()).stopCluster(root);
       rmSync(root, { recursive: true, force: true });
     }
-    throw error;
+    if (!hadKubeconfig) rmSync(cluster.kubeconfig, { force: true });
+    throw pointingToDoctor(error);
   }
 }
 
@@ -151,5 +174,5 @@ function placeOf({ name, root, kubeconfig, logs }: Cluster): Omit<GreetingFacts,
 function modeOf({ bus, processes, topology }: UpOptions): string {
   if (topology) return 'the control plane as on three machines';
   if (bus === 'memory') return 'in one process, without a broker';
-  return processes ? 'each service its own process' : 'all services in one process';
+  return processes ? 'each service its own process, on NATS' : 'all services in one process, on NATS';
 }

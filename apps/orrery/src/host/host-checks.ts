@@ -1,0 +1,112 @@
+import type { HostFacts } from './host-facts.ts';
+import { howToInstall, type Program } from './packages.ts';
+
+/** One requirement and whether the host meets it. `orrery doctor` prints these, and `orrery up` chooses by them. */
+export interface HostCheck {
+  readonly name: string;
+  /** `nats` and `containers` cannot run without it. Without an `optional` one, only what `detail` names is lost. */
+  readonly neededFor: 'nats' | 'containers' | 'optional';
+  readonly ok: boolean;
+  /** What was found, or what is wrong. */
+  readonly detail: string;
+  /** A command where one exists, else an instruction. Absent when `ok`. */
+  readonly fix?: string;
+}
+
+const containerPrograms = ['runc', 'iptables', 'ip', 'cni-plugins', 'busybox', 'mount', 'unshare', 'nsenter'] as const;
+
+/** What real containers lose without each. */
+const extras = [
+  ['conntrack', 'UDP clients keep sending to removed endpoints'],
+  ['setfattr', 'binaries in images lose their file capabilities'],
+  ['mkfs.ext4', 'volume sizes are not enforced'],
+  ['curl', 'the example image has no curl'],
+] as const;
+
+/** The checks that apply to the platform. */
+export function hostChecks(facts: HostFacts): HostCheck[] {
+  return [
+    facts.platform === 'win32'
+      ? failed('nats-server', 'nats', 'Orrery does not run NATS on Windows', 'use WSL 2')
+      : programCheck(facts, 'nats-server', 'nats'),
+    ...(facts.platform === 'linux' ? linuxChecks(facts) : [notLinux(facts)]),
+    programCheck(facts, 'kubectl', 'optional', 'the examples use it'),
+  ];
+}
+
+/** The failed checks that rule a feature out. */
+export function obstaclesTo(feature: 'nats' | 'containers', checks: readonly HostCheck[]): HostCheck[] {
+  return checks.filter(({ ok, neededFor }) => !ok && neededFor === feature);
+}
+
+/** A failed check in one line. */
+export function problemAndFix({ detail, fix }: HostCheck): string {
+  return `${detail}: ${fix}`;
+}
+
+function notLinux({ platform }: HostFacts): HostCheck {
+  const fix = platform === 'win32' ? 'use WSL 2' : 'use a Linux virtual machine';
+  return failed('linux', 'containers', `real containers need Linux, this is ${platform}`, fix);
+}
+
+function linuxChecks(facts: HostFacts): HostCheck[] {
+  return [
+    ...privilegeChecks(facts),
+    cgroupCheck(facts),
+    facts.isDataOnOverlay
+      ? failed(
+          'data-folder',
+          'containers',
+          'the data folder is on overlayfs, which cannot hold container layers',
+          'choose a folder on a volume with --data',
+        )
+      : passed('data-folder', 'containers', 'not on overlayfs'),
+    ...containerPrograms.map((program) => programCheck(facts, program, 'containers')),
+    ...staticBusyboxCheck(facts),
+    ...extras.map(([program, loss]) => programCheck(facts, program, 'optional', loss)),
+  ];
+}
+
+function privilegeChecks({ isRoot, missingCapabilities }: HostFacts): HostCheck[] {
+  if (!isRoot)
+    return [failed('root', 'containers', 'real containers need root', 'run with sudo, or use --containers simulated')];
+  const missing = missingCapabilities.map((name) => `CAP_${name}`).join(' and ');
+  return [
+    passed('root', 'containers', 'user 0'),
+    missing
+      ? failed('capabilities', 'containers', `root lacks ${missing} here`, 'start the container with --privileged')
+      : passed('capabilities', 'containers', 'CAP_NET_ADMIN and CAP_SYS_ADMIN'),
+  ];
+}
+
+function cgroupCheck({ cgroups, isRoot }: HostFacts): HostCheck {
+  if (cgroups === undefined)
+    return failed('cgroups', 'containers', 'no cgroups are mounted', 'mount -t cgroup2 none /sys/fs/cgroup');
+  // Other users can never write there, which says nothing about root.
+  if (isRoot && !cgroups.isWritable)
+    return failed('cgroups', 'containers', '/sys/fs/cgroup is read-only', 'start the container with --privileged');
+  return passed('cgroups', 'containers', `v${cgroups.version}`);
+}
+
+function staticBusyboxCheck({ programs, isBusyboxDynamic, packageManager, isRoot }: HostFacts): HostCheck[] {
+  if (programs.busybox === undefined) return [];
+  if (!isBusyboxDynamic) return [passed('static-busybox', 'optional', programs.busybox)];
+  const problem = `${programs.busybox} is linked dynamically, so shareProcessNamespace and images built from it fail`;
+  return [failed('static-busybox', 'optional', problem, howToInstall('busybox', packageManager, isRoot))];
+}
+
+function programCheck(facts: HostFacts, program: Program, neededFor: HostCheck['neededFor'], loss?: string): HostCheck {
+  const path = facts.programs[program];
+  if (path !== undefined) return passed(program, neededFor, path);
+  const problem = program === 'cni-plugins' ? 'the CNI plugins were not found' : `${program} was not found`;
+  const fix = howToInstall(program, facts.packageManager, facts.isRoot);
+  return failed(program, neededFor, loss ? `${problem} (${loss})` : problem, fix);
+}
+
+function passed(name: string, neededFor: HostCheck['neededFor'], detail: string): HostCheck {
+  return { name, neededFor, ok: true, detail };
+}
+
+function failed(name: string, neededFor: HostCheck['neededFor'], detail: string, fix: string): HostCheck {
+  return { name, neededFor, ok: false, detail, fix };
+}

@@ -1,0 +1,18 @@
+import type { Capability } from '@orrery/runtime';
+import type { PackageManager, Program } from './packages.ts';
+
+/** What decides which clusters this process can run on this machine. */
+export interface HostFacts {
+  readonly platform: NodeJS.Platform;
+  readonly isRoot: boolean;
+  /** Of those that real containers need. */
+  readonly missingCapabilities: readonly Capability[];
+  /** Absent where no cgroup file system with the memory controller is mounted. */
+  readonly cgroups?: { readonly version: 1 | 2; readonly isWritable: boolean };
+  /** overlayfs cannot keep a container's upper layer on another overlayfs. */
+  readonly isDataOnOverlay: boolean;
+  /** The paths of those that are installed. */
+  readonly programs: Readonly<Partial<Record<Program, string>>>;
+  readonly isBusyboxDynamic: boolean;
+  readonly packageManager?: PackageManager;
+}

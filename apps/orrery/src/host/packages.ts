@@ -1,0 +1,59 @@
+/** In the order of preference: Homebrew also runs on Linux. */
+export const packageManagers = ['apt-get', 'dnf', 'zypper', 'pacman', 'apk', 'brew', 'winget'] as const;
+export type PackageManager = (typeof packageManagers)[number];
+
+const installVerbs: Record<PackageManager, string> = {
+  'apt-get': 'install',
+  dnf: 'install',
+  zypper: 'install',
+  pacman: '-S',
+  apk: 'add',
+  brew: 'install',
+  winget: 'install',
+};
+
+/** `linux` is the name in the distributions that are not listed. `url` is for systems without a package. */
+type PackageNames = Partial<Record<PackageManager | 'linux' | 'url', string>>;
+
+const packages = {
+  'nats-server': {
+    'apt-get': 'nats-server',
+    dnf: 'nats-server',
+    pacman: 'nats-server',
+    apk: 'nats-server',
+    brew: 'nats-server',
+    url: 'https://github.com/nats-io/nats-server/releases',
+  },
+  runc: { linux: 'runc' },
+  iptables: { linux: 'iptables', dnf: 'iptables-nft' },
+  ip: { linux: 'iproute2', dnf: 'iproute' },
+  'cni-plugins': { linux: 'cni-plugins', 'apt-get': 'containernetworking-plugins', dnf: 'containernetworking-plugins' },
+  busybox: { linux: 'busybox', 'apt-get': 'busybox-static', zypper: 'busybox-static', apk: 'busybox-static' },
+  mount: { linux: 'util-linux', 'apt-get': 'mount' },
+  unshare: { linux: 'util-linux' },
+  nsenter: { linux: 'util-linux' },
+  conntrack: { linux: 'conntrack-tools', 'apt-get': 'conntrack' },
+  setfattr: { linux: 'attr' },
+  'mkfs.ext4': { linux: 'e2fsprogs' },
+  curl: { linux: 'curl' },
+  // Debian's is too old, and Ubuntu has none.
+  kubectl: {
+    pacman: 'kubectl',
+    apk: 'kubectl',
+    brew: 'kubernetes-cli',
+    winget: 'Kubernetes.kubectl',
+    url: 'https://kubernetes.io/docs/tasks/tools/',
+  },
+} satisfies Record<string, PackageNames>;
+
+export type Program = keyof typeof packages;
+export const programs = Object.keys(packages) as Program[];
+
+/** The command that installs a program on this system, or else where to get it. */
+export function howToInstall(program: Program, manager: PackageManager | undefined, isRoot: boolean): string {
+  const names: PackageNames = packages[program];
+  const isSystemWide = manager !== 'brew' && manager !== 'winget';
+  const name = manager && (names[manager] ?? (isSystemWide ? names.linux : undefined));
+  if (!manager || !name) return names.url ? `download it from ${names.url}` : `install the package ${names.linux}`;
+  return `${isSystemWide && !isRoot ? 'sudo ' : ''}${manager} ${installVerbs[manager]} ${name}`;
+}
