@@ -1,4 +1,4 @@
-import { Pod, PodDisruptionBudget, type ResourceTable } from '@orrery/api';
+import { Lease, Pod, PodDisruptionBudget, type ResourceTable } from '@orrery/api';
 import type { Host } from '@orrery/runtime';
 import type { Registry } from '../assemble-registry.ts';
 import type { RequestAuthenticator } from '../authentication/request/request-authenticator.ts';
@@ -55,6 +55,8 @@ export function assembleRoutes(inputs: RouteInputs): AssembledRoutes {
   const proxy = new HttpProxyHandler(reader, services, simulatedAddresses, connections);
   const review = new AdmittedCreation(new ReviewHandler(authorizer, authenticator, decoder), admission);
   const token = new AdmittedCreation(new TokenRequestHandler(reader, cache, table, decoder, tokens), admission);
+  const findLease = (name: string) =>
+    lookup.cached(table.mustFind(Lease), 'kube-system', name)?.object as Lease | undefined;
   const settled = new SettledWrites(generic, cache);
   const routes = new ResourceRoutes(generic, {
     'admissionregistration.k8s.io/mutatingadmissionpolicies': settled,
@@ -65,7 +67,9 @@ export function assembleRoutes(inputs: RouteInputs): AssembledRoutes {
     'admissionregistration.k8s.io/validatingwebhookconfigurations': settled,
     'apiregistration.k8s.io/apiservices': settled,
     scale: new ScaleHandler(reader, updater, decoder, fields),
-    '/componentstatuses': new ComponentStatusHandler(cache, (context) => generic.represent(context)),
+    '/componentstatuses': new ComponentStatusHandler(cache, findLease, host.clock, (context) =>
+      generic.represent(context),
+    ),
     '/pods/eviction': new EvictionHandler({ reader, deleter, decoder, cache, writer, admission, host, budgets }),
     'authentication.k8s.io/selfsubjectreviews': review,
     'authentication.k8s.io/tokenreviews': review,

@@ -1,43 +1,68 @@
-import { type ComponentStatus, encodeObject, methodNotAllowed, notFound } from '@orrery/api';
+import { type ComponentStatus, encodeObject, type Lease, methodNotAllowed, notFound } from '@orrery/api';
+import { type Clock, parseTime } from '@orrery/runtime';
 import { CachedObject } from '../cache/cached-object.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { ApiResponse } from '../http/api-response.ts';
 import type { Representation } from '../negotiation/representation.ts';
 import type { ResourceContext } from '../registry/resource-context.ts';
 
-/** `componentstatuses`, deprecated but asked for by old clients: tells of storage, the only component that this server can see. */
+type Health = { readonly status: 'True' | 'False'; readonly message: string };
+
+const healthy: Health = { status: 'True', message: 'ok' };
+
+/** `componentstatuses`, deprecated but still requested: storage, and scheduler and controller manager where they have a leader election Lease. */
 export class ComponentStatusHandler {
   constructor(
     private readonly cache: ObjectCache,
+    /** From the cache, so that this responds while storage is down. */
+    private readonly findLease: (name: string) => Lease | undefined,
+    private readonly clock: Clock,
     private readonly represent: (context: ResourceContext) => Representation,
   ) {}
 
   async handle(context: ResourceContext): Promise<ApiResponse> {
     const { target, info } = context;
-    const storage = shown(storageStatus(this.cache.filled));
     switch (target.verb) {
       case 'list':
-        return this.represent(context).list([storage], { resourceVersion: '' });
-      case 'get':
-        if (target.name !== 'etcd-0') throw notFound(info, target.name);
-        return this.represent(context).object(storage);
+        return this.represent(context).list([...this.components().values()], { resourceVersion: '' });
+      case 'get': {
+        const component = this.components().get(target.name);
+        if (component === undefined) throw notFound(info, target.name);
+        return this.represent(context).object(component);
+      }
       default:
         throw methodNotAllowed(info, target.verb);
     }
   }
+
+  private components(): Map<string, CachedObject> {
+    const components = new Map<string, CachedObject>();
+    for (const name of ['scheduler', 'controller-manager']) {
+      const lease = this.findLease(`kube-${name}`);
+      if (lease) components.set(name, shown(name, leaderHealth(lease, this.clock.now())));
+    }
+    return components.set(
+      'etcd-0',
+      shown('etcd-0', this.cache.filled ? healthy : { status: 'False', message: 'not reached yet' }),
+    );
+  }
 }
 
-function storageStatus(reached: boolean): ComponentStatus {
-  const health = reached ? { status: 'True', message: 'ok' } : { status: 'False', message: 'not reached yet' };
-  return {
-    kind: 'ComponentStatus',
-    apiVersion: 'v1',
-    metadata: { name: 'etcd-0' },
-    conditions: [{ type: 'Healthy', ...health }],
-  } as ComponentStatus;
+function leaderHealth({ metadata, spec }: Lease, now: number): Health {
+  const { holderIdentity, renewTime = '', leaseDurationSeconds = 0 } = spec;
+  const lease = `the Lease kube-system/${metadata.name}`;
+  if (!holderIdentity) return { status: 'False', message: `no instance holds ${lease}` };
+  if (now <= (parseTime(renewTime) ?? 0) + leaseDurationSeconds * 1000) return healthy;
+  return { status: 'False', message: `${holderIdentity} has not renewed ${lease} since ${renewTime}` };
 }
 
 /** As if it were stored, so that it is written in every form that a client may ask for. */
-function shown(status: ComponentStatus): CachedObject {
+function shown(name: string, health: Health): CachedObject {
+  const status = {
+    kind: 'ComponentStatus',
+    apiVersion: 'v1',
+    metadata: { name },
+    conditions: [{ type: 'Healthy', ...health }],
+  } as ComponentStatus;
   return new CachedObject('', 0, encodeObject(status));
 }
