@@ -30,6 +30,8 @@ export interface KubeletConfig {
   readonly podLogs: Disk;
   /** Absolute; the runtime writes containers' logs there. */
   readonly podLogsFolder: string;
+  /** Absolute; holds the logs of Orrery's services, for `kubectl logs` of their mirror pods. */
+  readonly serviceLogsFolder?: string;
   readonly volumes: VolumeDriver;
   /** Where the facts about the machine come from. Default: the machine that this runs on. */
   readonly machine?: Machine;

@@ -20,6 +20,7 @@ export interface KubeletSettings
     | 'labels'
     | 'folder'
     | 'podLogsFolder'
+    | 'serviceLogsFolder'
     | 'https'
     | 'capacity'
     | 'cgroupRoot'
@@ -57,6 +58,7 @@ export function kubeletSettings(cluster: PlannedCluster, node: string): KubeletS
     ...(network.clusterDns && { clusterDns: network.clusterDns }),
     folder: paths.pods,
     podLogsFolder: paths.podLogs,
+    serviceLogsFolder: layout.logs,
     ...(keyPair && {
       https: {
         bindAddress: real ? '0.0.0.0' : '127.0.0.1',

@@ -16,6 +16,7 @@ import { ClientAccess } from './server/client-access.ts';
 import { KubeletApi } from './server/kubelet-api.ts';
 import { kubeletConfiguration } from './server/kubelet-configuration.ts';
 import type { KubeletServer } from './server/kubelet-server.driver.ts';
+import { ServicePodLogs } from './server/service-pod-logs.ts';
 import { NodeStats } from './stats/node-stats.ts';
 import { UsageReader } from './stats/usage-reader.ts';
 
@@ -126,7 +127,7 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
   }
 
   private async serve(
-    { api, cri, machine, facts }: NodeBase,
+    { api, cri, machine, facts, pods }: NodeBase,
     context: NodeContext,
     workers: PodWorkers,
   ): Promise<Served> {
@@ -144,7 +145,8 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
     };
     const stats = new NodeStats(source, context.probeMetrics);
     const configuration = kubeletConfiguration(config, Number(context.capacity.pods));
-    const kubeletApi: KubeletApi = new KubeletApi(context, workers, stats, configuration);
+    const servicePods = new ServicePodLogs(pods.lister, config.serviceLogsFolder);
+    const kubeletApi: KubeletApi = new KubeletApi(context, workers, stats, configuration, servicePods);
     const access = new ClientAccess(api, host.clock, host.logger, config.nodeName);
     const server = this.https && (await kubeletServer(this.https, kubeletApi, config, host, access));
     this.server = server;

@@ -40,6 +40,7 @@ export * from './selectors/node-selector.ts';
 export * from './selectors/selector-error.ts';
 export * from './selectors/toleration.ts';
 export * from './strategy/pod/pod-references.ts';
+export * from './strategy/pod/service-pod.ts';
 export { isExtendedResource } from './strategy/resource-amounts/resource-names.ts';
 export * from './volumes/claims-of-pod.ts';
 export * from './volumes/csi-successors.ts';

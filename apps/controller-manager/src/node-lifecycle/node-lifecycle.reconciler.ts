@@ -1,4 +1,4 @@
-import { Lease, Node, type ObjectKey, Pod, semanticEqual } from '@orrery/api/objects';
+import { isServicePod, Lease, Node, type ObjectKey, Pod, semanticEqual } from '@orrery/api/objects';
 import type { EventRecorder, Informers, Lister } from '@orrery/client';
 import {
   conditionOf,
@@ -113,10 +113,10 @@ export class NodeLifecycleReconciler {
     return api.updateStatus(Node, { ...node, status: { ...node.status, conditions } });
   }
 
-  /** Services send nothing to pods on a node that is not ready. */
+  /** Services send nothing to pods on a node that is not ready. Orrery's own services do not depend on the node. */
   private async markPodsNotReady(node: Node, { api, signal }: ReconcileContext): Promise<void> {
     for (const pod of this.pods.on(node)) {
-      if (signal.aborted || !isPodReady(pod) || isPodTerminal(pod)) continue;
+      if (signal.aborted || !isPodReady(pod) || isPodTerminal(pod) || isServicePod(pod)) continue;
       const lastTransitionTime = formatTime(this.clock.now());
       const conditions = (pod.status.conditions ?? []).map((condition) =>
         condition.type === 'Ready' ? { ...condition, status: 'False', lastTransitionTime } : condition,

@@ -8,6 +8,9 @@ export interface LogLine {
   readonly text: Uint8Array;
 }
 
+/** Returns undefined for a line that is not part of the log. */
+export type LogLineParser = (line: Uint8Array) => LogLine | undefined;
+
 const space = 0x20;
 
 /** Undefined for what is no log line. */

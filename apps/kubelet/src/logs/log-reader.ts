@@ -1,6 +1,6 @@
 import { basename, dirname } from 'node:path/posix';
 import { type Disk, type DiskFile, type Milliseconds, parseTime } from '@orrery/runtime';
-import { type LogLine, parseLogLine } from './log-line.ts';
+import { type LogLine, type LogLineParser, parseLogLine } from './log-line.ts';
 
 export interface LogOptions {
   /** Only the last lines; undefined: all. */
@@ -13,6 +13,8 @@ export interface LogOptions {
   readonly timestamps: boolean;
   readonly follow: boolean;
   readonly stream: 'all' | 'stdout' | 'stderr';
+  /** Default: the CRI log format. */
+  readonly parse?: LogLineParser;
 }
 
 /** What a reader that follows needs to know of the writer. */
@@ -52,7 +54,7 @@ export async function* readLog(
 async function* rawLog(
   disk: Disk,
   path: string,
-  { tailLines, follow }: LogOptions,
+  { tailLines, follow, parse }: LogOptions,
   watch: LogWatch,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
@@ -64,7 +66,7 @@ async function* rawLog(
     if (!live && (await disk.list(dirname(path))).length === 0) return;
     const file = await disk.open(path);
     try {
-      offset ??= tailLines === undefined ? 0 : await tailOffset(file, tailLines);
+      offset ??= tailLines === undefined ? 0 : await tailOffset(file, tailLines, parse);
       const start = await file.read(0, headBytes);
       // Until the new file has a line, the runtime may still write to the old one.
       if (start.length > 0 || !live) {
@@ -114,7 +116,7 @@ export function formatLines(
   const parts: Uint8Array[] = [];
   let start = 0;
   for (let end = data.indexOf(lineFeed); end >= 0; end = data.indexOf(lineFeed, start)) {
-    const line = parseLogLine(data.subarray(start, end));
+    const line = (options.parse ?? parseLogLine)(data.subarray(start, end));
     start = end + 1;
     if (!line || !isWanted(line, options)) continue;
     if (options.timestamps) parts.push(Buffer.from(`${line.time} `, 'latin1'));
@@ -130,17 +132,22 @@ function isWanted(line: LogLine, { stream, since }: LogOptions): boolean {
   return (parseTime(line.time) ?? 0) >= since;
 }
 
-/** Where the last `lines` lines of the file begin. */
-async function tailOffset(file: DiskFile, lines: number): Promise<number> {
+/** Where the last `lines` lines of the file begin. With `parse`, only lines that it accepts count. */
+async function tailOffset(file: DiskFile, lines: number, parse: LogLineParser | undefined): Promise<number> {
   if (lines <= 0) return file.size;
   let found = 0;
+  let rest: Uint8Array = new Uint8Array(0);
   for (let end = file.size; end > 0; ) {
     const start = Math.max(0, end - chunkBytes);
     const chunk = await file.read(start, end - start);
+    const data = parse ? joined(chunk, rest) : chunk;
+    let lineEnd = data.length;
     for (let i = chunk.length - 1; i >= 0; i--) {
       if (chunk[i] !== lineFeed || start + i === file.size - 1) continue;
-      if (++found === lines) return start + i + 1;
+      if ((!parse || parse(data.subarray(i + 1, lineEnd))) && ++found === lines) return start + i + 1;
+      lineEnd = i;
     }
+    rest = data.subarray(0, lineEnd);
     end = start;
   }
   return 0;

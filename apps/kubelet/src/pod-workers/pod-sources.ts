@@ -1,4 +1,4 @@
-import { keyOf, type Node, Pod } from '@orrery/api/objects';
+import { isServicePod, keyOf, type Node, Pod } from '@orrery/api/objects';
 import type { Subscription } from '@orrery/bus';
 import type { Informer } from '@orrery/client';
 import { FileDisk, holdTime, type Milliseconds } from '@orrery/runtime';
@@ -105,7 +105,7 @@ export class PodSources {
   private async deleteStaleMirrors(): Promise<void> {
     for (const pod of this.pods.lister.list()) {
       const uid = mirroredUid(pod);
-      if (uid !== undefined && (isTerminating(pod) || !this.running.has(uid)))
+      if (uid !== undefined && !isServicePod(pod) && (isTerminating(pod) || !this.running.has(uid)))
         await deleteFromApi(this.context.api, pod);
     }
   }

@@ -11,6 +11,7 @@ import type { NodeStats } from '../stats/node-stats.ts';
 import { containerLogPath, podLogFolder } from '../volumes/pod-folders.ts';
 import { KubeletApiError } from './kubelet-api-error.ts';
 import { nodeSummary } from './node-summary.ts';
+import type { ServicePodLogs } from './service-pod-logs.ts';
 
 export interface ContainerPath {
   readonly namespace: string;
@@ -53,6 +54,7 @@ export class KubeletApi {
     readonly stats: NodeStats,
     /** As `/configz` shows it. */
     readonly configuration: object,
+    private readonly servicePods: ServicePodLogs,
   ) {}
 
   /** Its items are without `kind` and `apiVersion`, as in every list. */
@@ -77,6 +79,8 @@ export class KubeletApi {
     changed: LogWatch['changed'],
     signal: AbortSignal,
   ): Promise<AsyncIterable<Uint8Array>> {
+    const servicePod = this.servicePods.find(path);
+    if (servicePod) return this.servicePods.read(servicePod, options, changed, signal);
     const pod = this.podOf(path);
     const { uid } = pod.metadata;
     this.checkContainer(pod, path.container);
@@ -186,6 +190,7 @@ export class KubeletApi {
   }
 
   private podOf({ namespace, pod }: { namespace: string; pod: string }): Pod {
+    this.servicePods.refuseContainerAccess({ namespace, pod });
     const found = this.workers.find(namespace, pod);
     if (!found) throw new KubeletApiError(404, `pod "${pod}" does not exist`);
     return found;

@@ -2,7 +2,7 @@ import { type FSWatcher, watch } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { join } from 'node:path';
+import { resolve as resolvePath } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
@@ -144,7 +144,7 @@ export class KubeletServer {
   private async sendLogs(wanted: Extract<KubeletRequest, { kind: 'logs' }>, response: ServerResponse): Promise<void> {
     const gone = new AbortController();
     response.once('close', () => gone.abort());
-    const changed = (path: string, signal: AbortSignal) => fileChanged(join(this.podLogsFolder, path), signal);
+    const changed = (path: string, signal: AbortSignal) => fileChanged(resolvePath(this.podLogsFolder, path), signal);
     const lines = await this.api.logs(wanted.path, wanted.options, changed, gone.signal);
     response.writeHead(200, { 'content-type': 'text/plain' });
     response.flushHeaders();

@@ -19,6 +19,11 @@ export async function haParts(
   const balancing = { addresses, backends: apiServerAddresses, port, authority };
   return {
     routePorts: [...routePorts],
-    loadBalancer: new LoadBalancer({ ...balancing, processId: process.pid, timers, logger }),
+    loadBalancer: new LoadBalancer({
+      ...balancing,
+      processId: process.pid,
+      timers,
+      logger: logger.child({ unit: 'load-balancer' }),
+    }),
   };
 }

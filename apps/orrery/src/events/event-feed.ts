@@ -38,7 +38,11 @@ async function feed(
   sink: LineSink<FeedLine>,
 ): Promise<void> {
   const { signal } = sink;
-  const isWanted = ({ subject }: TappedMessage): boolean => beginsWith(subject, `${subjects.cluster}.${pattern}`);
+  // The launcher polls every service's status each second, which would drown the rest.
+  const isNoise = (subject: string): boolean =>
+    topicOf(pattern) !== 'status' && beginsWith(subject, `${subjects.cluster}.status`);
+  const isWanted = ({ subject }: TappedMessage): boolean =>
+    beginsWith(subject, `${subjects.cluster}.${pattern}`) && !isNoise(subject);
   const send = (message: TappedMessage): void => {
     if (!isWanted(message)) return;
     const { subject, data, isReply, user } = message;

@@ -1,5 +1,5 @@
 import type { NatsServer } from '@orrery/bus';
-import type { Logger, Milliseconds, Timers } from '@orrery/runtime';
+import { exitCodeOf, type Logger, type Milliseconds, type ProcessExit, type Timers } from '@orrery/runtime';
 import type { Unit, UnitStatus } from './unit.ts';
 
 const restartDelay: Milliseconds = 100;
@@ -8,6 +8,8 @@ const restartDelay: Milliseconds = 100;
 export class BrokerUnit implements Unit {
   readonly service = 'nats';
   private wanted = false;
+  private starts = 0;
+  private lastExitCode = 0;
 
   constructor(
     readonly instance: string,
@@ -19,23 +21,28 @@ export class BrokerUnit implements Unit {
 
   async start(): Promise<void> {
     this.wanted = true;
+    const isNew = this.server.processId === undefined;
+    if (isNew) this.starts++;
     await this.server.start();
+    if (isNew) this.logger.info('nats-server started', { address: this.server.address, pid: this.server.processId });
     await this.onProcess(this.server.processId);
   }
 
   async stop(): Promise<void> {
     this.wanted = false;
+    if (this.server.processId !== undefined) this.lastExitCode = 0;
     await this.server.stop();
     await this.onProcess(undefined);
   }
 
   async kill(): Promise<void> {
     await this.server.kill();
-    await this.ended();
+    await this.ended({ kind: 'signalled', signal: 'SIGKILL' });
   }
 
   /** The server is gone; unless that was wanted, it comes back. */
-  async ended(): Promise<void> {
+  async ended(exit: ProcessExit): Promise<void> {
+    this.lastExitCode = exitCodeOf(exit);
     await this.onProcess(undefined);
     if (this.wanted) this.timers.after(restartDelay, () => this.restart());
   }
@@ -44,7 +51,9 @@ export class BrokerUnit implements Unit {
     const processId = this.server.processId ?? 0;
     const up = processId !== 0;
     const state = up ? 'running' : this.wanted ? 'restarting' : 'stopped';
-    return { service: this.service, instance: this.instance, state, processId, healthy: up, message: '', version: '' };
+    const { service, instance, starts, lastExitCode } = this;
+    const unit = { service, instance, restarts: Math.max(0, starts - 1), lastExitCode };
+    return { ...unit, state, processId, healthy: up, message: '', version: '' };
   }
 
   private restart(): void {

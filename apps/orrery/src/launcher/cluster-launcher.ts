@@ -185,6 +185,11 @@ export class ClusterLauncher {
     );
   }
 
+  /** In the order of `status`. */
+  get allUnits(): readonly Unit[] {
+    return this.units;
+  }
+
   async status(): Promise<UnitStatus[]> {
     return Promise.all(this.units.map((unit) => unit.status()));
   }

@@ -24,6 +24,7 @@ interface Life {
 /** A service inside the launcher's process. */
 export class InProcessUnit implements Unit {
   private life: Life | undefined;
+  private starts = 0;
 
   constructor(private readonly parts: InProcessParts) {}
 
@@ -58,12 +59,13 @@ export class InProcessUnit implements Unit {
 
   async status(): Promise<UnitStatus> {
     const { service, instance, processId, health } = this.parts;
-    if (!this.life)
-      return { service, instance, state: 'stopped', processId: 0, healthy: false, message: '', version: '' };
-    return { service, instance, state: 'running', processId, ...(await health()) };
+    const unit = { service, instance, restarts: Math.max(0, this.starts - 1) };
+    if (!this.life) return { ...unit, state: 'stopped', processId: 0, healthy: false, message: '', version: '' };
+    return { ...unit, state: 'running', processId, ...(await health()) };
   }
 
   private begin(): Life {
+    this.starts++;
     const stopping = new AbortController();
     const running = this.launch(stopping.signal);
     return {

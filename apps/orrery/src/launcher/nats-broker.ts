@@ -82,8 +82,9 @@ export class NatsBroker {
 
   private unitOf(member: BrokerMember | undefined, index: number, users: readonly BusUser[]): BrokerUnit {
     const { certificates, predecessor, host, childProcesses, records } = this.parts;
-    const { timers, logger } = host;
     const name = member?.name ?? 'nats';
+    const { timers } = host;
+    const logger = host.logger.child({ unit: name });
     const folder = join(this.parts.folder, member?.name ?? '');
     const server = new NatsServer({
       folder,
@@ -95,7 +96,7 @@ export class NatsBroker {
       processes: privately(childProcesses),
       timers,
       logger,
-      onEnded: () => void unit.ended(),
+      onEnded: (exit) => void unit.ended(exit),
     });
     const unit = new BrokerUnit(name, server, timers, logger, (processId) => records.note(name, processId));
     return unit;

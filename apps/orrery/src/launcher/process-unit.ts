@@ -1,4 +1,12 @@
-import type { ChildProcess, Logger, Milliseconds, Processes, Timer, Timers } from '@orrery/runtime';
+import {
+  type ChildProcess,
+  exitCodeOf,
+  type Logger,
+  type Milliseconds,
+  type Processes,
+  type Timer,
+  type Timers,
+} from '@orrery/runtime';
 import type { Unit, UnitStatus } from './unit.ts';
 
 /** What a process unit needs. */
@@ -48,6 +56,8 @@ export class ProcessUnit implements Unit {
   private wanted = false;
   private restart: Timer | undefined;
   private restartDelay = restartDelayMin;
+  private starts = 0;
+  private lastExitCode = 0;
 
   constructor(private readonly parts: ProcessParts) {}
 
@@ -86,12 +96,13 @@ export class ProcessUnit implements Unit {
 
   async status(): Promise<UnitStatus> {
     const { service, instance } = this.parts;
-    const child = this.child;
+    const { child, starts, lastExitCode } = this;
+    const unit = { service, instance, restarts: Math.max(0, starts - 1), lastExitCode };
     if (!child) {
       const state = this.wanted ? 'restarting' : 'stopped';
-      return { service, instance, state, processId: 0, healthy: false, message: '', version: '' };
+      return { ...unit, state, processId: 0, healthy: false, message: '', version: '' };
     }
-    return { service, instance, state: 'running', processId: child.pid, ...(await this.parts.health()) };
+    return { ...unit, state: 'running', processId: child.pid, ...(await this.parts.health()) };
   }
 
   private async launch(): Promise<void> {
@@ -103,6 +114,7 @@ export class ProcessUnit implements Unit {
       detached: true,
     });
     this.child = child;
+    this.starts++;
     const gone = new AbortController();
     const stable = timers.after(stableAfter, () => {
       this.restartDelay = restartDelayMin;
@@ -111,6 +123,7 @@ export class ProcessUnit implements Unit {
       stable.cancel();
       gone.abort();
       this.child = undefined;
+      this.lastExitCode = exitCodeOf(exit);
       await onProcess(undefined);
       if (this.wanted) this.restartLater(exit);
     });

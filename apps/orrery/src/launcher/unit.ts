@@ -9,6 +9,10 @@ export interface UnitStatus {
   /** What is wrong, where something is. */
   readonly message: string;
   readonly version: string;
+  /** Starts after the first one, by this launcher. Absent where a process of an earlier launcher still runs. */
+  readonly restarts?: number;
+  /** Of the last process that crashed or was killed, as a shell reports it; 0 or absent after an orderly stop. */
+  readonly lastExitCode?: number;
 }
 
 /**

@@ -27,6 +27,7 @@ export class LoadBalancer implements Unit {
   private readonly backends: readonly Backend[];
   private servers: Server[] = [];
   private checks: Timer | undefined;
+  private starts = 0;
 
   constructor(private readonly options: LoadBalancerOptions) {
     this.backends = options.backends.map((address) => new Backend(address, options));
@@ -35,7 +36,8 @@ export class LoadBalancer implements Unit {
   /** Throws `PortTakenError`. */
   async start(): Promise<void> {
     if (this.checks) return;
-    const { addresses, port, timers } = this.options;
+    const { addresses, backends, port, timers, logger } = this.options;
+    this.starts++;
     this.checks = timers.every(checkInterval, () => {
       for (const backend of this.backends) backend.check();
     });
@@ -47,6 +49,7 @@ export class LoadBalancer implements Unit {
         throw error.code === 'EADDRINUSE' ? new PortTakenError(`${address}:${port}`) : error;
       });
     }
+    logger.info('load balancer started', { addresses, port, backends });
   }
 
   async stop(): Promise<void> {
@@ -65,7 +68,15 @@ export class LoadBalancer implements Unit {
     const healthy = checks !== undefined && this.backends.some(({ isReady }) => isReady);
     const process = checks ? { state: 'running' as const, processId: this.options.processId } : stopped;
     const message = healthy || !checks ? '' : 'no API server is ready';
-    return { service, instance, ...process, healthy, message, version: ORRERY_VERSION };
+    return {
+      service,
+      instance,
+      ...process,
+      healthy,
+      message,
+      version: ORRERY_VERSION,
+      restarts: Math.max(0, this.starts - 1),
+    };
   }
 
   private accept(client: Socket): void {

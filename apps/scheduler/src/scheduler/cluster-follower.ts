@@ -1,4 +1,4 @@
-import { type ApiObject, Node, Pod, type ResourceType } from '@orrery/api/objects';
+import { type ApiObject, isServicePod, Node, Pod, type ResourceType } from '@orrery/api/objects';
 import type { Subscription } from '@orrery/bus';
 import type { Informers } from '@orrery/client';
 import type { ClusterCache } from '../cluster-cache/cluster-cache.ts';
@@ -58,6 +58,8 @@ export class ClusterFollower {
   }
 
   private podChanged(change: Change<Pod>): void {
+    const pod = change.current ?? change.previous;
+    if (pod && isServicePod(pod)) return;
     const previous = present(change.previous);
     const current = present(change.current);
     if (!current) this.podLeft(previous ?? change.current ?? change.previous);

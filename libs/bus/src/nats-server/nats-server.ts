@@ -4,6 +4,7 @@ import {
   CommandNotFoundError,
   type Disk,
   type Logger,
+  type ProcessExit,
   type Processes,
   type Timers,
 } from '@orrery/runtime';
@@ -38,7 +39,7 @@ export interface NatsServerOptions {
   readonly timers: Timers;
   readonly logger: Logger;
   /** Called when the server has ended although nobody stopped it. */
-  readonly onEnded?: () => void;
+  readonly onEnded?: (exit: ProcessExit) => void;
   /** Default `nats-server`, found by PATH. */
   readonly command?: string;
 }
@@ -176,7 +177,7 @@ export class NatsServer {
     if (this.child === child) {
       this.child = undefined;
       this.options.logger.error('nats-server ended', { exit, lastLines: this.lastLines });
-      this.options.onEnded?.();
+      this.options.onEnded?.(exit);
     }
     const isPortTaken = this.lastLines.some((line) => line.includes('address already in use'));
     throw isPortTaken

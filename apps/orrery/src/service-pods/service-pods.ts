@@ -1,0 +1,118 @@
+import { isServicePod, keyOf, Node, Pod, semanticEqual, servicePodNamespace } from '@orrery/api/objects';
+import { type ApiClient, clusterSource, createInformers, type Lister } from '@orrery/client';
+import { formatTime, type Host, type Milliseconds, sleepOrStop } from '@orrery/runtime';
+import type { ClusterLauncher } from '../launcher/cluster-launcher.ts';
+import { isOfLaunch, servicePod } from './service-pod.ts';
+import { servicePodStatus } from './service-pod-status.ts';
+import { type PlannedServices, type ShownService, shownServices } from './shown-services.ts';
+
+const syncInterval: Milliseconds = 1_000;
+/** While the API is down or admission rejects the pods, the interval doubles up to this. */
+const backoffMax: Milliseconds = 8_000;
+const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
+
+type Launcher = Pick<ClusterLauncher, 'bus' | 'subjects' | 'allUnits' | 'unit'>;
+
+/** Keeps a mirror pod in `kube-system` for each service of a launcher, with the status that `orrery status` shows. */
+export class ServicePods {
+  private readonly stopping = new AbortController();
+  private readonly launch: string;
+
+  constructor(
+    private readonly launcher: Launcher,
+    private readonly host: Host,
+    private readonly planned: PlannedServices,
+  ) {
+    this.launch = host.ids.uuid();
+  }
+
+  /** Begins when the cluster is `ready`, so as not to delay that, or a second after its services are `launched`. */
+  start(launched: Promise<void>, ready: Promise<void>): void {
+    const { signal } = this.stopping;
+    Promise.race([ready, launched.then(() => sleepOrStop(this.host.timers, syncInterval, signal))])
+      // The launcher reports a failed start.
+      .catch(() => this.stop())
+      .then(() => (signal.aborted ? undefined : this.run(signal)))
+      .catch((error: unknown) => {
+        if (!signal.aborted) this.host.logger.error('mirror pods of the services are not maintained', { error });
+      });
+  }
+
+  /** Does not wait for requests in flight: the API server may be down. */
+  stop(): void {
+    this.stopping.abort();
+  }
+
+  private async run(signal: AbortSignal): Promise<void> {
+    const { launcher, host } = this;
+    const { bus, subjects } = launcher;
+    const shown = shownServices(launcher.allUnits, this.planned);
+    const source = clusterSource({ bus, subjects, host, fieldManager: 'orrery' }, 'system:admin');
+    const informers = createInformers(source);
+    const { lister } = informers.for(Pod, { namespace: servicePodNamespace });
+    signal.addEventListener('abort', () => void informers.stop(), { once: true });
+    await informers.start();
+    for (let delay = syncInterval; !signal.aborted; await sleepOrStop(host.timers, delay, signal)) {
+      const [error] = await this.sync(source.api, lister, shown);
+      if (error && delay === syncInterval && !signal.aborted)
+        host.logger.warn('mirror pods of the services not updated', { error });
+      delay = error ? Math.min(delay * 2, backoffMax) : syncInterval;
+    }
+  }
+
+  /** Resolves with the errors: one pod's failure does not hold up the others. */
+  private async sync(api: ApiClient, pods: Lister<Pod>, shown: readonly ShownService[]): Promise<unknown[]> {
+    const names = new Set(shown.map(({ instance }) => instance));
+    const stale = pods.list().filter((pod) => isServicePod(pod) && !names.has(pod.metadata.name));
+    const nodes = new Map<string, Promise<Node | undefined>>();
+    const nodeNamed = (name: string): Promise<Node | undefined> => {
+      const isControlPlane = shown.some(({ node, tier }) => node === name && tier === 'control-plane');
+      const node = nodes.get(name) ?? ownerNode(api, name, isControlPlane);
+      nodes.set(name, node);
+      return node;
+    };
+    const results = await Promise.allSettled([
+      ...stale.map((pod) => remove(api, pod)),
+      ...shown.map((service) => {
+        const pod = pods.get({ namespace: servicePodNamespace, name: service.instance });
+        return this.syncPod(api, service, pod, nodeNamed);
+      }),
+    ]);
+    return results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []));
+  }
+
+  private async syncPod(
+    api: ApiClient,
+    service: ShownService,
+    existing: Pod | undefined,
+    nodeNamed: (name: string) => Promise<Node | undefined>,
+  ): Promise<void> {
+    // A user's pod keeps its name.
+    if (existing && !isServicePod(existing)) return;
+    // A finalizer holds it.
+    if (existing?.metadata.deletionGracePeriodSeconds === 0) return;
+    const unit = await this.launcher.unit(service.instance).status();
+    let pod = existing;
+    if (!pod || pod.metadata.deletionTimestamp || !isOfLaunch(pod, this.launch)) {
+      if (pod) await remove(api, pod);
+      const node = await nodeNamed(service.node);
+      if (!node) return;
+      pod = await api.create(Pod, servicePod(service, node, this.launch));
+    }
+    const status = servicePodStatus(pod, unit, formatTime(this.host.clock.now()));
+    if (!semanticEqual(status, pod.status) && !this.stopping.signal.aborted)
+      await api.updateStatus(Pod, { ...pod, status });
+  }
+}
+
+/** The node that is to own new pods. That of the control plane gets its role label, which a kubelet may not set. */
+async function ownerNode(api: ApiClient, name: string, isControlPlane: boolean): Promise<Node | undefined> {
+  const key = { namespace: '', name };
+  const node = await api.get(Node, key);
+  if (!node || !isControlPlane || node.metadata.labels?.[controlPlaneLabel] !== undefined) return node;
+  return api.patch(Node, key, { type: 'merge', body: { metadata: { labels: { [controlPlaneLabel]: '' } } } });
+}
+
+function remove(api: ApiClient, pod: Pod): Promise<void> {
+  return api.delete(Pod, keyOf(pod), { gracePeriodSeconds: 0, preconditions: { uid: pod.metadata.uid } });
+}
