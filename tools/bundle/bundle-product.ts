@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, isAbsolute, join } from 'node:path';
 import { build, type Metafile, type Plugin } from 'esbuild';
 import { asciiSource } from './ascii-source.ts';
 import { packageEntries } from './package-entries.ts';
@@ -66,7 +66,9 @@ function makeCodeCache(): void {
 const othersOutside: Plugin = {
   name: 'packages of others stay outside',
   setup: ({ onResolve }) =>
-    onResolve({ filter: /^[^./]/ }, ({ path }) => (bundledPackages.test(path) ? undefined : { external: true })),
+    onResolve({ filter: /^[^./]/ }, ({ path }) =>
+      bundledPackages.test(path) || isAbsolute(path) ? undefined : { external: true },
+    ),
 };
 
 function holds(path: string, contents: Uint8Array): boolean {

@@ -1,16 +1,19 @@
 import { readFileSync } from 'node:fs';
-import { dirname, relative, sep } from 'node:path';
+import { dirname, sep } from 'node:path';
 import type { Plugin, ResolveResult } from 'esbuild';
+import { relativeSpecifier } from './relative-specifier.ts';
+
+const ourModules = /[\\/]((apps|libs)[\\/][^\\/]+[\\/](dist|src)|tools[\\/]bundle)[\\/].*\.[jt]s$/;
 
 /** Modules find files, such as programs that they start, from where they lie themselves. `folder` is that of the bundle. */
 export function placesOfModules(folder: string): Plugin {
   return {
     name: 'import.meta.url is that of the module',
     setup: ({ onLoad }) =>
-      onLoad({ filter: /\/((apps|libs)\/[^/]+\/(dist|src)|tools\/bundle)\/.*\.[jt]s$/ }, ({ path }) => {
+      onLoad({ filter: ourModules }, ({ path }) => {
         const source = readFileSync(path, 'utf8');
         if (!source.includes('import.meta.url')) return undefined;
-        const place = `new URL(${JSON.stringify(relative(folder, path))}, import.meta.url).href`;
+        const place = `new URL(${JSON.stringify(relativeSpecifier(folder, path))}, import.meta.url).href`;
         return { contents: source.replaceAll('import.meta.url', place), resolveDir: dirname(path), loader: 'default' };
       }),
   };

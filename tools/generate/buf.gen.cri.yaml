@@ -4,7 +4,7 @@ inputs:
     paths:
       - proto/runtime
 plugins:
-  - local: node_modules/.bin/protoc-gen-ts_proto
+  - local: [node, node_modules/ts-proto/protoc-gen-ts_proto]
     out: libs/proto/src/generated
     opt:
       - esModuleInterop=true

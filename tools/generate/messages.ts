@@ -1,5 +1,5 @@
 /** Generates the message code of `libs/proto` from `proto/`. */
-import { execFileSync } from 'node:child_process';
+import { execSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -7,7 +7,8 @@ import { fileURLToPath } from 'node:url';
 process.chdir(join(dirname(fileURLToPath(import.meta.url)), '..', '..'));
 rmSync('libs/proto/src/generated', { recursive: true, force: true });
 for (const part of ['orrery', 'cri', 'etcd', 'plugins']) {
-  execFileSync('node_modules/.bin/buf', ['generate', '--template', `tools/generate/buf.gen.${part}.yaml`], {
+  // Through a shell: on Windows the command is `buf.cmd`.
+  execSync(`${join('node_modules', '.bin', 'buf')} generate --template tools/generate/buf.gen.${part}.yaml`, {
     stdio: 'inherit',
   });
 }

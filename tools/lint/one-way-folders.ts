@@ -5,14 +5,16 @@
  *   node tools/lint/one-way-folders.ts apps/* libs/*
  */
 import { globSync, readFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
 
 /** By folder: the folders that its code imports from, with one import as an example. */
 type Imports = Map<string, Map<string, string>>;
 
 const importStatement = /^(?:import|export)\s+(type\s+)?([^;'"]*?)\s*from\s+'(\.[^']+)'/gm;
 
-const problems = process.argv.slice(2).flatMap((path) => {
+// Windows' shell does not expand patterns.
+const packages = globSync(process.argv.slice(2)).sort();
+const problems = packages.flatMap((path) => {
   const imports = folderImports(join(path, 'src'));
   return circles(imports).map((circle) => {
     const links = circle.map((folder, index) => {
@@ -45,7 +47,7 @@ function folderImports(source: string): Imports {
 
 /** The topic folder of a file; none for what stands beside the folders and puts them together. */
 function folderOf(source: string, file: string): string | undefined {
-  const [folder, ...rest] = relative(source, file).split('/');
+  const [folder, ...rest] = relative(source, file).split(sep);
   return rest.length === 0 ? undefined : folder;
 }
 

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join } from 'node:path';
+import { relativeSpecifier } from '../bundle/relative-specifier.ts';
 import { packagesIn } from '../format/workspaces.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -22,7 +23,7 @@ export function writeDeclarations(folder: string, doors: Iterable<string>): void
   }));
 
   const copyOf = (source: string): string => {
-    const target = join(folder, 'dist/types', relative(root, source).replace('/dist/', '/'));
+    const target = join(folder, 'dist/types', relativeSpecifier(root, source).replace('/dist/', '/'));
     if (!copied.has(source)) waiting.push({ source, target });
     copied.add(source);
     return target;
@@ -101,7 +102,7 @@ function openTypes(names: readonly string[]): string {
 
 /** What an import in the file `from` calls the declarations `to`. */
 function nameFrom(from: string, to: string): string {
-  const path = relative(dirname(from), to).replace(/\.d\.ts$/, '.js');
+  const path = relativeSpecifier(dirname(from), to).replace(/\.d\.ts$/, '.js');
   return path.startsWith('.') ? path : `./${path}`;
 }
 

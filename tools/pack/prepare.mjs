@@ -3,6 +3,7 @@
  * copy into the package that people install. Plain JavaScript, because it runs on whatever Node there is.
  */
 import { spawnSync } from 'node:child_process';
+import { npmCommand } from '../setup/npm-command.mjs';
 
 /** npm sets it while it prepares a dependency from git, to the addresses of all that it prepares. */
 const isDependency = process.env._PACOTE_NO_PREPARE_ !== undefined;
@@ -12,7 +13,7 @@ if (isDependency) {
     ['run', '--silent', 'build'],
     ['exec', '--', 'node', 'tools/pack/in-place.ts'],
   ]) {
-    const { status } = spawnSync('npm', args, { stdio: ['ignore', 'inherit', 'inherit'] });
+    const { status } = spawnSync(...npmCommand(args), { stdio: ['ignore', 'inherit', 'inherit'] });
     if (status !== 0) process.exit(status ?? 1);
   }
 }

@@ -13,7 +13,7 @@ export const completedNodeModules: Plugin = {
   name: 'exports that Node 20 lacks',
   setup: ({ onResolve }) =>
     onResolve({ filter: /^node:(module|zlib)$/ }, ({ path, importer }) => {
-      const isOurs = /\/(apps|libs)\/[^/]+\/dist\//.test(importer);
+      const isOurs = /[\\/](apps|libs)[\\/][^\\/]+[\\/]dist[\\/]/.test(importer);
       if (!isOurs || !readFileSync(importer, 'utf8').includes(laterExports[path] ?? path)) return undefined;
       return { path: join(import.meta.dirname, `${path.slice('node:'.length)}.mjs`) };
     }),
