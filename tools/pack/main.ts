@@ -4,8 +4,9 @@
  *   node tools/pack/main.ts [FOLDER]      where to; the current folder unless one is given
  */
 import { execFileSync } from 'node:child_process';
-import { cpSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { npmCommand } from '../setup/npm-command.mjs';
 import { makePackageFolder } from './package-folder.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -14,9 +15,9 @@ const target = resolve(process.argv[2] ?? '.');
 const folder = join(root, `node_modules/.cache/orrery/package-${process.pid}`);
 try {
   await makePackageFolder(folder);
-  cpSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
-  cpSync(join(import.meta.dirname, 'README.md'), join(folder, 'README.md'));
-  const packed = execFileSync('npm', ['pack', '--json', '--pack-destination', target, folder], { encoding: 'utf8' });
+  const packed = execFileSync(...npmCommand(['pack', '--json', '--pack-destination', target, folder]), {
+    encoding: 'utf8',
+  });
   const [{ filename, size, entryCount }] = JSON.parse(packed);
   process.stdout.write(`${join(target, filename)}: ${(size / 1e6).toFixed(1)} MB, ${entryCount} files\n`);
 } finally {

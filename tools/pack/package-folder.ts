@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { bundlePackage } from './bundle-package.ts';
 import { writeDeclarations } from './declarations.ts';
 import { builtInsImport } from './node-20/older-node.ts';
+import { manualFolder, writeManual } from './package-manual.ts';
 
 const root = join(import.meta.dirname, '../..');
 /** The oldest versions of Node that `require` ES modules. */
@@ -14,7 +15,7 @@ const command = 'bin/orrery.mjs';
 const files = ['apps/orrery/bin/orrery.js', 'k8s-manifests/examples/hello.yaml', 'proto/orrery'];
 
 /**
- * Makes the package that people install, in `folder`, from what `npm run build` has written. Replaces `package.json`, `bin` and `dist` there; what else is in the
+ * Makes the package that people install, in `folder`, from what `npm run build` has written. Replaces `package.json`, `README.md`, `bin`, `dist` and `docs` there; what else is in the
  * folder is not touched and not packed.
  */
 export async function makePackageFolder(folder: string): Promise<void> {
@@ -24,6 +25,7 @@ export async function makePackageFolder(folder: string): Promise<void> {
   mkdirSync(dist, { recursive: true });
   const doors = await bundlePackage(dist);
   writeDeclarations(folder, doors);
+  writeManual(folder);
   cpSync(join(import.meta.dirname, 'command.mjs'), join(folder, command));
   for (const path of files) cpSync(join(root, path), join(dist, path), { recursive: true });
   for (const file of ['load.cjs', 'foreign-errors.cjs', 'node-version.cjs'])
@@ -56,7 +58,7 @@ function installable(
     engines: { node: oldestNode },
     bin: { orrery: command, 'orrery-cli': command },
     exports: { ...Object.fromEntries(exported), './package.json': './package.json' },
-    files: ['bin', 'dist', ...doors.flatMap((door) => [`${door}.js`, `${door}.d.ts`])],
+    files: ['bin', 'dist', manualFolder, ...doors.flatMap((door) => [`${door}.js`, `${door}.d.ts`])],
   };
 }
 

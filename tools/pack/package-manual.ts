@@ -1,0 +1,26 @@
+import { cpSync, globSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative, sep } from 'node:path';
+
+const root = join(import.meta.dirname, '../..');
+/** `[text](target)`, where the target is a file: not a URL, and not only an anchor. */
+const fileLink = /\[([^\]]*)\]\((?![a-z]+:|#)([^)#\s]+)[^)]*\)/g;
+
+/** What the package holds to be read. npm always adds `README.md` and `LICENSE`. */
+export const manualFolder = 'docs';
+
+/** Writes the package's README, licence and manual into `folder`, which may be the checkout itself. A link to a source file becomes plain text. */
+export function writeManual(folder: string): void {
+  cpSync(join(import.meta.dirname, 'README.md'), join(folder, 'README.md'));
+  if (relative(root, folder) !== '')
+    for (const path of ['LICENSE', manualFolder]) cpSync(join(root, path), join(folder, path), { recursive: true });
+  for (const page of globSync(`${manualFolder}/**/*.md`, { cwd: folder })) {
+    const text = readFileSync(join(folder, page), 'utf8').replace(fileLink, (link, label: string, target: string) =>
+      isPacked(join(dirname(page), target)) ? link : label,
+    );
+    writeFileSync(join(folder, page), text);
+  }
+}
+
+function isPacked(path: string): boolean {
+  return path.split(sep)[0] === manualFolder;
+}
