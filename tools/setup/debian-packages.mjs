@@ -1,22 +1,39 @@
-/** Debian packages that a running cluster and its tests need, each with the program that shows it is there. */
+/**
+ * Debian packages that a running cluster and its tests need. One counts as installed if its `program` or one of its `paths` exists; with neither, dpkg is asked.
+ * `service` is the system service that it brings and that set-up keeps off.
+ */
 export const debianPackages = [
-  { name: 'nats-server', program: 'nats-server', for: 'run', why: 'the message broker between the services' },
+  {
+    name: 'nats-server',
+    program: 'nats-server',
+    service: 'nats-server',
+    for: 'run',
+    why: 'the message broker between the services',
+  },
   { name: 'runc', program: 'runc', for: 'run', why: 'starts containers' },
   { name: 'iptables', program: 'iptables', for: 'run', why: 'service addresses' },
   { name: 'conntrack', program: 'conntrack', for: 'run', why: 'moves UDP clients away from endpoints that are gone' },
   { name: 'iproute2', program: 'ip', for: 'run', why: 'network namespaces and routes' },
-  { name: 'containernetworking-plugins', path: '/usr/lib/cni/bridge', for: 'run', why: 'connects pods to the network' },
+  {
+    name: 'containernetworking-plugins',
+    paths: ['/usr/lib/cni/bridge', '/usr/libexec/cni/bridge', '/opt/cni/bin/bridge'],
+    for: 'run',
+    why: 'connects pods to the network',
+  },
   { name: 'attr', program: 'setfattr', for: 'run', why: 'images whose programs have capabilities of their own' },
   { name: 'e2fsprogs', program: 'mkfs.ext4', for: 'run', why: 'volumes whose size is enforced, and local disks' },
-  { name: 'busybox-static', program: 'busybox', for: 'run', why: 'the content of the example images' },
+  // Not any `busybox`: a dynamically linked one does not run in a pod's sandbox.
+  { name: 'busybox-static', for: 'run', why: 'the first process of a pod, and the content of the example images' },
   { name: 'kubernetes-client', program: 'kubectl', for: 'test', why: 'the end-to-end tests are run with real kubectl' },
   {
     name: 'etcd-server',
     program: 'etcd',
+    service: 'etcd',
     for: 'test',
     why: 'the API tests run on a real etcd too, and storage is compared with it',
   },
   { name: 'etcd-client', program: 'etcdctl', for: 'test', why: "storage answers etcd's own command line" },
+  { name: 'procps', program: 'ps', for: 'test', why: 'lists processes, as on systems without /proc' },
   { name: 'nftables', program: 'nft', for: 'test', why: 'the proxy mode nftables' },
   { name: 'curl', program: 'curl', for: 'run', why: 'a part of the example images' },
   { name: 'docker.io', program: 'dockerd', for: 'long', why: 'the images of the services are tried on Docker' },

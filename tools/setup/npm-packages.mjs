@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { npmCommand } from './npm-command.mjs';
 import { run, say } from './run.mjs';
 
 /**
@@ -14,15 +15,18 @@ export async function installNpmPackages(root) {
   const lockfile = createHash('sha256').update(text).digest('hex');
   if (existsSync(stamp) && readFileSync(stamp, 'utf8') === lockfile) return;
   say('installing npm packages');
-  await installFromTarballs(root, JSON.parse(text)).catch(() => {
-    say('trying again: this registry may keep its packages elsewhere');
-    return npmInstall(root);
-  });
+  const readsShrinkwrap = Number.parseInt(npmOutput(root, '--version'), 10) < 12;
+  if (readsShrinkwrap) {
+    await installFromTarballs(root, JSON.parse(text)).catch(() => {
+      say('trying again: this registry may keep its packages elsewhere');
+      return npmInstall(root);
+    });
+  } else await npmInstall(root);
   writeFileSync(stamp, lockfile);
 }
 
 async function installFromTarballs(root, lockfile) {
-  const registry = execFileSync('npm', ['config', 'get', 'registry'], { cwd: root, encoding: 'utf8' }).trim();
+  const registry = npmOutput(root, 'config', 'get', 'registry');
   // npm prefers this file to the lockfile, so it must not outlive the installation.
   const shrinkwrap = join(root, 'npm-shrinkwrap.json');
   const remove = () => rmSync(shrinkwrap, { force: true });
@@ -42,7 +46,11 @@ async function installFromTarballs(root, lockfile) {
 }
 
 function npmInstall(root) {
-  return run('npm', ['install', '--no-save', '--no-audit', '--no-fund', '--loglevel=error'], root);
+  return run(...npmCommand(['install', '--no-save', '--no-audit', '--no-fund', '--loglevel=error']), { cwd: root });
+}
+
+function npmOutput(root, ...args) {
+  return execFileSync(...npmCommand(args), { cwd: root, encoding: 'utf8' }).trim();
 }
 
 /**

@@ -1,4 +1,4 @@
-import { execFile } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,6 +14,8 @@ jest.setTimeout(60_000);
 const run = promisify(execFile);
 const moon = { name: '@sky/moon', version: '1.0.0' };
 const usualPath = '/@sky/moon/-/moon-1.0.0.tgz';
+/** From npm 12 on there is no shortcut: npm always reads the list of versions first. */
+const hasShortcut = Number.parseInt(execFileSync('npm', ['--version'], { encoding: 'utf8', stdio: 'pipe' }), 10) < 12;
 let folder: string;
 
 beforeEach(() => {
@@ -61,9 +63,9 @@ async function install(archivePath: string): Promise<string[]> {
 }
 
 it('asks a registry for the archives alone', async () => {
-  expect(await install(usualPath)).toEqual([usualPath]);
+  expect(await install(usualPath)).toEqual(hasShortcut ? [usualPath] : [`/${moon.name}`, usualPath]);
 });
 
 it('asks where they are when the registry keeps them elsewhere', async () => {
-  expect(await install('/files/17')).toEqual([usualPath, `/${moon.name}`, '/files/17']);
+  expect(await install('/files/17')).toEqual([...(hasShortcut ? [usualPath] : []), `/${moon.name}`, '/files/17']);
 });

@@ -1,10 +1,10 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 
-export async function run(command, args, cwd) {
-  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
-  const child = spawn(command, args, { cwd, env, stdio: ['ignore', process.stderr, process.stderr] });
-  const [code] = await once(child, 'close');
+/** Runs a command with its output on stderr, and throws unless it succeeds. `env` is added to this process' environment. */
+export async function run(command, args, { cwd, env } = {}) {
+  const stdio = ['ignore', process.stderr, process.stderr];
+  const [code] = await once(spawn(command, args, { cwd, env: { ...process.env, ...env }, stdio }), 'close');
   if (code !== 0) throw new Error(`${command} ${args.join(' ')} failed`);
 }
 

@@ -13,6 +13,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { npmCommand } from '../setup/npm-command.mjs';
+import { returningFilesToCaller } from '../setup/sudo-caller.mjs';
 import { readJestReport } from './jest-report.ts';
 import { runStep, type StepOutcome } from './step.ts';
 import { summary, withSkipsAsFailures } from './summary.ts';
@@ -56,8 +58,8 @@ const folder = mkdtempSync(join(tmpdir(), 'orrery-test-'));
 process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
 
 const words = process.argv.slice(2);
-const outcomes = await withProduct(() =>
-  words.length === 0 ? runEverything() : words[0] === '--long' ? runLong() : runChosen(words),
+const outcomes = await returningFilesToCaller(process.cwd(), () =>
+  withProduct(() => (words.length === 0 ? runEverything() : words[0] === '--long' ? runLong() : runChosen(words))),
 );
 const steps = process.env.ORRERY_TEST_SKIPS === 'fail' ? outcomes.map(withSkipsAsFailures) : outcomes;
 process.stdout.write(`${summary(steps)}\n`);
@@ -116,7 +118,7 @@ async function inTurn(...steps: readonly (() => Promise<StepOutcome>)[]): Promis
 }
 
 function runScript(name: string): Promise<StepOutcome> {
-  return runStep(name, ['npm', 'run', '--silent', name]);
+  return runStep(name, npmCommand(['run', '--silent', name]).flat());
 }
 
 function runJest(name: string, args: readonly string[], environment: NodeJS.ProcessEnv = {}): Promise<StepOutcome> {

@@ -1,0 +1,1 @@
+export function returningFilesToCaller<T>(root: string, work: () => Promise<T>): Promise<T>;
