@@ -1,4 +1,11 @@
-import { CriError, containerEventTypes, signalName } from '@orrery/cri';
+import {
+  type Annotations,
+  CriError,
+  containerEventTypes,
+  parseJson,
+  signalName,
+  simulationUpdateKey,
+} from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import type { Milliseconds } from '@orrery/runtime';
 import { checkContainer } from './container-checks.ts';
@@ -48,7 +55,7 @@ export class ContainerOperations {
       createdAt: nowNanoseconds(host),
       logPath: logDirectory && config.logPath ? `${logDirectory}/${config.logPath}` : '',
     };
-    const created = await driver.createContainer(plan, sandbox);
+    const created = await driver.createContainer(plan, sandbox, sandboxConfig?.annotations);
     await records.saveContainer({
       ...plan,
       ...created,
@@ -111,9 +118,11 @@ export class ContainerOperations {
     return { status: toContainerStatus(container), info: verbose ? { sandboxID: container.sandboxId } : {} };
   }
 
-  async updateResources({ containerId, linux }: cri.UpdateContainerResourcesRequest) {
+  async updateResources({ containerId, linux, annotations }: cri.UpdateContainerResourcesRequest) {
     const { driver, records } = this.context;
     const container = records.container(containerId);
+    const simulation = parseJson(annotations?.[simulationUpdateKey]) as Annotations | undefined;
+    if (simulation) driver.updateSimulation?.(container, simulation);
     if (!linux) return {};
     // What the request leaves at zero or empty stays as it is.
     const given = Object.entries(linux).filter(([, value]) =>

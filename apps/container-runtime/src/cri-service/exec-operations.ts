@@ -26,7 +26,7 @@ export class ExecOperations {
         stdout: async (chunk: Uint8Array) => output.stdout.add(chunk),
         stderr: async (chunk: Uint8Array) => output.stderr.add(chunk),
       };
-      const exitCode = await driver.exec(container, { argv: cmd, tty: false }, io, expired.signal);
+      const exitCode = await driver.exec(container, { argv: cmd, tty: false, isSync: true }, io, expired.signal);
       if (expired.signal.aborted)
         throw new CriError(
           'deadlineExceeded',

@@ -1,3 +1,4 @@
+import type { Annotations } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import type { InterfaceCounters } from '@orrery/runtime';
 import type { Images } from './images.ts';
@@ -35,7 +36,12 @@ export interface RuntimeDriver {
   /** Leaves nothing behind. Twice is fine. */
   removeSandbox(sandbox: SandboxRecord): Promise<void>;
 
-  createContainer(container: ContainerPlan, sandbox: SandboxRecord): Promise<CreatedContainer>;
+  /** `podAnnotations`: as they are now; the sandbox has those of its creation. */
+  createContainer(
+    container: ContainerPlan,
+    sandbox: SandboxRecord,
+    podAnnotations?: Annotations,
+  ): Promise<CreatedContainer>;
   /** Resolves when the container's process runs. A container that could not be started will never `wait`. */
   startContainer(container: ContainerRecord, sandbox: SandboxRecord): Promise<{ startedAt: Nanoseconds }>;
   /** When a process before this one started the container without living to record it; `undefined` where none did. */
@@ -47,6 +53,8 @@ export interface RuntimeDriver {
   /** Leaves nothing behind. The container does not run. Twice is fine. */
   removeContainer(container: Pick<ContainerRecord, 'id'>): Promise<void>;
   updateContainerResources(container: ContainerRecord, resources: cri.LinuxContainerResources): Promise<void>;
+  /** The pod's simulation annotations have changed. */
+  updateSimulation?(container: ContainerRecord, podAnnotations: Annotations): void;
   /** The log was moved away: go on in a new file under the old name. */
   reopenContainerLog(container: ContainerRecord): Promise<void>;
   /** Writes memory and changed files of a running container to an archive at `location`. The container goes on. */
@@ -75,6 +83,8 @@ export type ContainerPlan = Pick<ContainerRecord, 'id' | 'sandboxId' | 'config' 
 export interface ExecCommand {
   readonly argv: readonly string[];
   readonly tty: boolean;
+  /** From `ExecSync`, as probes and hooks are. */
+  readonly isSync?: boolean;
 }
 
 export interface TerminalSize {

@@ -1,33 +1,74 @@
-import type { SimulatedNetwork, SimulatedService } from './simulated-network.ts';
+import type { SimulatedNetwork, SimulatedPod, SimulatedService } from './simulated-network.ts';
+
+/** A pod that accepts a connection, and the port on which it does. */
+export interface Peer {
+  readonly pod: SimulatedPod;
+  readonly port: number;
+}
+
+const loopback = new Set(['localhost', '127.0.0.1', '0.0.0.0', '[::1]']);
+const ipv4 = /^\d+(\.\d+){3}$/;
 
 /** The simulated network as one pod has it: names of services, and addresses that answer. */
 export class PodNetworkView {
+  /** `services`: `undefined` where the runtime is a process of its own and knows none. */
   constructor(
     private readonly network: SimulatedNetwork,
     private readonly pod: { readonly hostname: string; readonly namespace: string; readonly ip: string },
-    private readonly services: () => readonly SimulatedService[],
+    private readonly services: (() => readonly SimulatedService[]) | undefined,
   ) {}
 
-  /** Addresses of a host: this pod, a service in short or in full, or an address itself. Empty where nobody is called so. */
+  get ip(): string {
+    return this.pod.ip;
+  }
+
+  /** Addresses of a host: this pod, a Service or one of its pods in short or in full, or an address itself. Empty where nobody is called so. */
   resolve(host: string): readonly string[] {
-    const { hostname, namespace, ip } = this.pod;
-    if (host === 'localhost' || host === '127.0.0.1' || host === hostname) return [ip];
-    if (/^\d+(\.\d+){3}$/.test(host)) return [host];
-    const [name, ofNamespace = namespace, kind = 'svc'] = host.split('.');
-    const service = this.services().find(
-      ({ metadata }) => metadata.name === name && metadata.namespace === ofNamespace && kind === 'svc',
-    );
-    if (service === undefined) return [];
+    if (loopback.has(host) || host === this.pod.hostname) return [this.pod.ip];
+    if (ipv4.test(host)) return [host];
+    const service = this.serviceNamed(host);
+    if (service === undefined) {
+      const [hostname, ...domain] = host.split('.');
+      const subdomain = this.serviceNamed(domain.join('.'));
+      const members = subdomain ? this.network.endpoints(subdomain) : [];
+      return members.filter((ip) => this.network.find(ip)?.hostname === hostname);
+    }
     const { clusterIP } = service.spec;
     return clusterIP && clusterIP !== 'None' ? [clusterIP] : this.network.endpoints(service);
   }
 
-  /** The name of the pod that answers at an address, its own or a service's; `undefined`: nobody does. */
-  connect(address: string, port: number): string | undefined {
-    const service = this.services().find(({ spec }) => spec.clusterIP === address);
-    const served = service === undefined || service.spec.ports?.some((found) => found.port === port);
+  /** Who accepts a connection to an address, a pod's own or a Service's; `undefined`: nobody does. */
+  connect(address: string, port: number): Peer | undefined {
+    const service = this.serviceAt(address);
+    const served = service?.spec.ports?.find((found) => found.port === port);
     const [ip = ''] = service === undefined ? [address] : served ? this.network.endpoints(service) : [];
     const pod = this.network.find(ip);
-    return pod?.answers() ? pod.hostname : undefined;
+    if (!pod?.answers()) return undefined;
+    const target = served?.targetPort ?? port;
+    return { pod, port: typeof target === 'number' ? target : (pod.portNamed?.(target) ?? port) };
+  }
+
+  /** False for hosts whose state is not known here: those outside of the cluster, the nodes, and Services without a selector, such as the API's. */
+  isSimulated(host: string): boolean {
+    const [address = ''] = this.resolve(host);
+    const service = this.serviceAt(address) ?? this.serviceNamed(host);
+    if (service) return Object.keys(service.spec.selector ?? {}).length > 0;
+    if (address !== '') return this.network.find(address) !== undefined;
+    if (this.services === undefined) return false;
+    const [, second, ...rest] = host.split('.');
+    const isLocal = ({ metadata: { name, namespace } }: SimulatedService) => second === namespace || second === name;
+    return (
+      second === undefined || second === this.pod.namespace || rest.includes('svc') || this.services().some(isLocal)
+    );
+  }
+
+  private serviceAt(address: string): SimulatedService | undefined {
+    return this.services?.().find(({ spec }) => spec.clusterIP === address);
+  }
+
+  private serviceNamed(host: string): SimulatedService | undefined {
+    const [name, namespace = this.pod.namespace, kind = 'svc'] = host.split('.');
+    if (kind !== 'svc') return undefined;
+    return this.services?.().find(({ metadata }) => metadata.name === name && metadata.namespace === namespace);
   }
 }

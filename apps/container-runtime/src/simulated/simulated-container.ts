@@ -1,13 +1,22 @@
-import { CriError, runsToCompletionAnnotation } from '@orrery/cri';
+import { posix } from 'node:path';
+import {
+  type ContainerScript,
+  CriError,
+  findExecResponse,
+  hasBegun,
+  parseJson,
+  runsToCompletionAnnotation,
+} from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import type { Host, Timer } from '@orrery/runtime';
 import type { ContainerExit, ContainerRecord, Nanoseconds } from '../cri-service/records.ts';
 import { nowNanoseconds } from '../cri-service/runtime-context.ts';
 import type { ExecCommand, ProcessIo } from '../cri-service/runtime-driver.ts';
-import type { ContainerScript } from './container-script.ts';
+import { isSimulated, isUtility } from './shell/known-programs.ts';
+import { aborted, performCommand } from './shell/perform-command.ts';
+import type { ShellWorld, Stream } from './shell/shell-world.ts';
 import { SimulatedInput } from './simulated-input.ts';
 import type { SimulatedLog } from './simulated-log.ts';
-import { isKnownCommand, runCommand, type ShellStep, type ShellWorld } from './simulated-shell.ts';
 
 /** A container that only pretends: timers and log lines, no process. */
 export class SimulatedContainer {
@@ -19,14 +28,19 @@ export class SimulatedContainer {
   /** Undefined: the program finds its input at its end. */
   private readonly input: SimulatedInput | undefined;
   private startedMs: number | undefined;
+  /** Of the exit and of the log lines that the script asks for. */
+  private exitTimer: Timer | undefined;
+  private logTimer: Timer | undefined;
+  /** `healthy`: it counts as the image's own program. `held`: it would have exited, but the script says when it does. */
+  private command: 'unstarted' | 'running' | 'healthy' | { readonly held: number } = 'unstarted';
   /** Processor time used up to the last change of the limit, and the pace since. */
   private cpu = { nanoseconds: 0, at: 0, milliCores: 0 };
 
   constructor(
     private readonly host: Host,
     private readonly record: Pick<ContainerRecord, 'config'>,
-    readonly script: ContainerScript,
-    private readonly world: ShellWorld,
+    public script: ContainerScript,
+    private readonly surroundings: Pick<ShellWorld, 'hostname' | 'files' | 'network'>,
     private readonly log: SimulatedLog | undefined,
   ) {
     if (record.config.stdin) this.input = new SimulatedInput(record.config);
@@ -36,11 +50,23 @@ export class SimulatedContainer {
     return this.exit.promise;
   }
 
-  /** Whether it runs and its script lets probes pass. */
-  get ready(): boolean {
-    if (this.startedMs === undefined || this.over.signal.aborted) return false;
-    const { readyAfter } = this.script;
-    return readyAfter !== 'never' && this.host.clock.now() >= this.startedMs + readyAfter;
+  /** Whether it runs and its script lets it accept connections. */
+  get answers(): boolean {
+    return this.running && hasBegun(this.script.readyAfter, this.ranFor);
+  }
+
+  /** Whether its script lets Services send it traffic. */
+  get isReady(): boolean {
+    return hasBegun(this.script.readinessAfter, this.ranFor);
+  }
+
+  private get ranFor(): number {
+    return this.host.clock.now() - (this.startedMs ?? 0);
+  }
+
+  portNamed(name: string): number | undefined {
+    const ports = parseJson(this.record.config.annotations['io.kubernetes.container.ports']);
+    return Array.isArray(ports) ? ports.find((port) => port?.name === name)?.containerPort : undefined;
   }
 
   get running(): boolean {
@@ -54,15 +80,19 @@ export class SimulatedContainer {
     this.startedMs = this.host.clock.now();
     this.startedAt = nowNanoseconds(this.host);
     this.writeScriptedLines();
-    const argv = this.argv();
-    if (argv.length === 0)
-      this.write('stdout', encode(`simulated container ${this.record.config.metadata?.name} started\n`));
-    const attempt = this.record.config.metadata?.attempt ?? 0;
-    const { crashes, exitAfter, exitCode } = this.script;
-    if (crashes !== undefined && attempt < crashes) this.later(exitAfter ?? 0, () => this.end(exitCode ?? 1));
-    else if (exitAfter !== undefined && crashes === undefined) this.later(exitAfter, () => this.end(exitCode ?? 0));
-    else if (argv.length > 0) void this.runToEnd(argv);
-    else if (this.runsToCompletion) this.later(0, () => this.end(0));
+    if (!this.hasCommand) this.becomeHealthy();
+    this.planExit();
+  }
+
+  /** Follows another script from now on. Times count from now where they have changed. */
+  rescript(script: ContainerScript): void {
+    const before = this.script;
+    const differs = (...keys: (keyof ContainerScript)[]) =>
+      keys.some((key) => JSON.stringify(script[key]) !== JSON.stringify(before[key]));
+    this.script = script;
+    if (!this.running) return;
+    if (differs('logLines', 'logEvery')) this.writeScriptedLines();
+    if (differs('exitAfter', 'exitCode', 'crashes', 'oomKilled')) this.planExit();
   }
 
   get cpuNanoseconds(): number {
@@ -86,21 +116,24 @@ export class SimulatedContainer {
     if (!this.running) return;
     const { stopAfter } = this.script;
     if (name === 'SIGKILL') this.end(137);
-    else if (stopAfter !== 'never') this.later(stopAfter, () => this.end(this.argv().length > 0 ? 143 : 0));
+    else if (stopAfter !== 'never') this.later(stopAfter, () => this.end(this.command === 'running' ? 143 : 0));
   }
 
-  async exec({ argv }: ExecCommand, io: ProcessIo, signal: AbortSignal): Promise<number> {
-    const [program = ''] = argv;
-    if (!isKnownCommand(program))
-      throw new CriError(
-        'unknown',
-        `failed to exec in container: OCI runtime exec failed: exec failed: unable to start container process: exec: "${program}": executable file not found in $PATH: unknown`,
-      );
-    const until = AbortSignal.any([signal, this.over.signal]);
-    const write = async (to: 'stdout' | 'stderr', bytes: Uint8Array) => {
+  async exec({ argv, tty, isSync }: ExecCommand, io: ProcessIo, signal: AbortSignal): Promise<number> {
+    const write = async (to: Stream, bytes: Uint8Array) => {
       await (to === 'stdout' ? io.stdout?.(bytes) : io.stderr?.(bytes));
     };
-    return (await this.perform(runCommand(argv, this.world), io.stdin, write, until)) ?? 137;
+    const outcome = await performCommand(argv, this.world(), isSync ? 'task' : 'client', {
+      input: io.stdin,
+      write,
+      timers: this.host.timers,
+      until: AbortSignal.any([signal, this.over.signal]),
+    });
+    if (outcome !== 'healthy') return outcome ?? 137;
+    // Only for people: a program that reads the output gets none.
+    if (tty)
+      await write('stdout', encode('this container is simulated: programs of its image succeed without running\r\n'));
+    return 0;
   }
 
   /** Shows what the container prints from now on, and lets it read what the client sends. */
@@ -121,66 +154,92 @@ export class SimulatedContainer {
     return this.log?.reopen() ?? Promise.resolve();
   }
 
-  /** The program and its arguments, or nothing where the image's own program runs: it ends by itself only in an init container. */
-  private argv(): readonly string[] {
+  /** False where the image's own program runs. Arguments without a command are mostly for the image's entrypoint: `install` is then no utility. */
+  private get hasCommand(): boolean {
     const { command, args } = this.record.config;
-    const argv = [...command, ...args];
-    return argv[0] !== undefined && isKnownCommand(argv[0]) ? argv : [];
+    const [program] = [...command, ...args];
+    if (program === undefined) return false;
+    if (isSimulated(program) || (command.length > 0 && isUtility(program))) return true;
+    const mayBeScript = this.record.config.mounts.some(({ containerPath }) => program.startsWith(containerPath));
+    return mayBeScript || findExecResponse(this.script.exec, [...command, ...args]) !== undefined;
   }
 
   private get runsToCompletion(): boolean {
     return this.record.config.annotations[runsToCompletionAnnotation] === 'true';
   }
 
-  private async runToEnd(argv: readonly string[]): Promise<void> {
-    const steps = runCommand(argv, { ...this.world, unknownProgramsSucceed: this.runsToCompletion });
-    const write = async (to: 'stdout' | 'stderr', bytes: Uint8Array) => this.write(to, bytes);
-    const status = await this.perform(steps, this.input?.chunks, write, this.over.signal);
-    if (status !== undefined) this.end(status);
+  /** When the script lets it exit, or `undefined` where that is up to the command. */
+  private get scriptedExit(): ContainerScript['exitAfter'] {
+    const { crashes, exitAfter } = this.script;
+    if (crashes === undefined) return exitAfter;
+    return (this.record.config.metadata?.attempt ?? 0) < crashes ? (exitAfter ?? 0) : undefined;
   }
 
-  /** Resolves with the exit code, or `undefined` where it was cut short. */
-  private async perform(
-    steps: ReturnType<typeof runCommand>,
-    input: AsyncIterable<Uint8Array> | undefined,
-    write: (to: 'stdout' | 'stderr', bytes: Uint8Array) => Promise<void>,
-    until: AbortSignal,
-  ): Promise<number | undefined> {
-    for (;;) {
-      const next = await steps.next();
-      if (until.aborted) return undefined;
-      if (next.done) return next.value;
-      await this.performStep(next.value, input, write, until);
-      if (until.aborted) return undefined;
-    }
+  private planExit(): void {
+    this.exitTimer?.cancel();
+    const { scriptedExit, command } = this;
+    const { crashes, exitCode = crashes === undefined ? 0 : 1 } = this.script;
+    if (scriptedExit === 'never') return;
+    if (scriptedExit !== undefined) this.exitTimer = this.later(scriptedExit, () => this.end(exitCode));
+    else if (command === 'unstarted') void this.runCommand();
+    else if (typeof command === 'object') this.end(command.held);
+    else if (command === 'healthy' && this.runsToCompletion) this.exitTimer = this.later(0, () => this.end(0));
   }
 
-  private async performStep(
-    step: ShellStep,
-    input: AsyncIterable<Uint8Array> | undefined,
-    write: (to: 'stdout' | 'stderr', bytes: Uint8Array) => Promise<void>,
-    until: AbortSignal,
-  ): Promise<void> {
-    if (step.do === 'print') return write(step.to, step.bytes);
-    if (step.do === 'sleep')
-      return step.duration === 'forever'
-        ? aborted(until)
-        : this.host.timers.sleep(step.duration, until).catch(() => {});
-    for await (const chunk of input ?? []) await write('stdout', chunk);
-    return undefined;
+  private async runCommand(): Promise<void> {
+    const { command, args } = this.record.config;
+    this.command = 'running';
+    const outcome = await performCommand(
+      [...command, ...args],
+      this.world(),
+      this.runsToCompletion ? 'task' : 'server',
+      {
+        input: this.input?.chunks,
+        write: async (to, bytes) => this.write(to, bytes),
+        timers: this.host.timers,
+        until: this.over.signal,
+      },
+    );
+    if (outcome === undefined) return;
+    if (outcome === 'healthy' && !this.runsToCompletion) this.becomeHealthy();
+    else if (outcome === 'healthy') this.surroundings.files.markUnknownWrites();
+    if (this.command === 'running') this.command = { held: outcome === 'healthy' ? 0 : outcome };
+    if (this.scriptedExit === undefined) this.planExit();
+  }
+
+  private becomeHealthy(): void {
+    this.command = 'healthy';
+    this.surroundings.files.markUnknownWrites();
+    this.write('stdout', encode(`simulated container ${this.record.config.metadata?.name} started\n`));
+  }
+
+  private world(): ShellWorld {
+    const { envs, workingDir } = this.record.config;
+    return {
+      ...this.surroundings,
+      workingDir: posix.resolve('/', workingDir),
+      env: {
+        PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
+        HOSTNAME: this.surroundings.hostname,
+        ...Object.fromEntries(envs.map(({ key, value }) => [key, new TextDecoder().decode(value)])),
+      },
+      now: () => this.host.clock.now(),
+      respond: (argv) => findExecResponse(this.script.exec, argv),
+    };
   }
 
   private writeScriptedLines(): void {
     const { logLines, logEvery } = this.script;
+    this.logTimer?.cancel();
     if (logEvery === undefined) {
       for (const line of logLines) this.write('stdout', encode(`${line}\n`));
       return;
     }
     let next = 0;
-    const timer = this.host.timers.every(logEvery, () => {
+    this.logTimer = this.host.timers.every(logEvery, () => {
       this.write('stdout', encode(`${logLines[next++ % logLines.length] ?? ''}\n`));
     });
-    this.timers.add(timer);
+    this.timers.add(this.logTimer);
   }
 
   private write(stream: 'stdout' | 'stderr', bytes: Uint8Array): void {
@@ -188,8 +247,10 @@ export class SimulatedContainer {
     for (const watch of this.watchers) watch(stream, bytes);
   }
 
-  private later(delay: number, act: () => void): void {
-    this.timers.add(this.host.timers.after(delay, act));
+  private later(delay: number, act: () => void): Timer {
+    const timer = this.host.timers.after(delay, act);
+    this.timers.add(timer);
+    return timer;
   }
 
   private end(exitCode: number, oomKilled = this.script.oomKilled && exitCode !== 0): void {
@@ -207,13 +268,6 @@ export class SimulatedContainer {
     const logged = this.log?.close() ?? Promise.resolve();
     void logged.then(() => this.exit.resolve(exit));
   }
-}
-
-function aborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve();
-    else signal.addEventListener('abort', () => resolve(), { once: true });
-  });
 }
 
 function encode(text: string): Uint8Array {

@@ -1,4 +1,11 @@
-import { CriError, namespaceModes } from '@orrery/cri';
+import {
+  type Annotations,
+  CriError,
+  findHttpResponse,
+  namespaceModes,
+  readContainerScript,
+  simulatedRuntimeName,
+} from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import type { Host, InterfaceCounters } from '@orrery/runtime';
 import type { ContainerExit, ContainerRecord, CreatedContainer, SandboxRecord } from '../cri-service/records.ts';
@@ -11,15 +18,21 @@ import type {
   RuntimeDriver,
 } from '../cri-service/runtime-driver.ts';
 import { defaultHandlers, wellKnownRuntimes } from '../cri-service/runtime-handlers.ts';
-import { readContainerScript } from './container-script.ts';
 import { type HostFolder, pathOnDisk } from './host-folder.ts';
 import { PodAddressPool } from './pod-address-pool.ts';
 import { PodNetworkView } from './pod-network-view.ts';
 import { SimulatedContainer } from './simulated-container.ts';
+import { hostnameOf, type PodEffects, SimulatedFiles } from './simulated-files.ts';
+import { serveHttp } from './simulated-http.ts';
 import { SimulatedImages, simulatedUser } from './simulated-images.ts';
 import { SimulatedLog } from './simulated-log.ts';
-import { ConnectionRefusedError, type SimulatedNetwork, type SimulatedService } from './simulated-network.ts';
-import { simulatedWorld } from './simulated-world.ts';
+import {
+  ConnectionRefusedError,
+  responseOf,
+  type SimulatedNetwork,
+  type SimulatedPod,
+  type SimulatedService,
+} from './simulated-network.ts';
 
 export interface SimulatedDriverOptions {
   /** Of this node; `undefined` until the control plane says it through CRI. */
@@ -42,13 +55,14 @@ const usualMemoryBytes = 8 * 1024 * 1024;
 
 /** Pods with scripted behaviour: no root, no images, no resource of the operating system. Nothing survives its process. */
 export class SimulatedDriver implements RuntimeDriver {
-  readonly runtimeName = 'orrery-simulated';
+  readonly runtimeName = simulatedRuntimeName;
   readonly runtimeVersion = '0.1.0';
   readonly durable = false;
   readonly handlers = handlers;
   readonly images: SimulatedImages;
   private readonly containers = new Map<string, SimulatedContainer>();
   private readonly containersOfSandbox = new Map<string, Set<string>>();
+  private readonly podEffects = new Map<string, PodEffects>();
   private addresses: PodAddressPool | undefined;
 
   constructor(
@@ -83,10 +97,10 @@ export class SimulatedDriver implements RuntimeDriver {
     }
     const ip = this.addresses.take();
     this.options.network.join(ip, {
-      hostname: sandbox.config.hostname || sandbox.config.metadata?.name || '',
+      hostname: hostnameOf(sandbox),
       namespace: sandbox.config.metadata?.namespace ?? '',
       labels: sandbox.config.labels,
-      answers: () => this.podAnswers(sandbox.id),
+      ...this.podOf(sandbox.id),
     });
     return { ips: this.addresses.inEachFamily(ip) };
   }
@@ -105,15 +119,23 @@ export class SimulatedDriver implements RuntimeDriver {
 
   async removeSandbox(sandbox: SandboxRecord): Promise<void> {
     this.containersOfSandbox.delete(sandbox.id);
+    this.podEffects.delete(sandbox.id);
   }
 
-  async createContainer(plan: ContainerPlan, sandbox: SandboxRecord): Promise<CreatedContainer> {
+  async createContainer(
+    plan: ContainerPlan,
+    sandbox: SandboxRecord,
+    podAnnotations = sandbox.config.annotations,
+  ): Promise<CreatedContainer> {
     const reference = plan.config.image?.image ?? '';
     const image = await this.images.find(reference);
     if (!image) throw new CriError('notFound', `failed to get image from containerd "${reference}": not found`);
     const name = plan.config.metadata?.name ?? '';
-    const script = readContainerScript(name, { ...sandbox.config.annotations, ...plan.config.annotations });
-    const world = simulatedWorld(plan, sandbox, this.options.volumes, this.networkOf(sandbox));
+    const script = readContainerScript(name, { ...podAnnotations, ...plan.config.annotations });
+    const effects = this.podEffects.get(sandbox.id) ?? { hasUnknownWrites: false };
+    this.podEffects.set(sandbox.id, effects);
+    const files = new SimulatedFiles(plan.config.mounts, sandbox, this.options.volumes, effects);
+    const world = { hostname: hostnameOf(sandbox), files, network: this.networkOf(sandbox) };
     this.containers.set(plan.id, new SimulatedContainer(this.host, plan, script, world, this.openLog(plan.logPath)));
     const siblings = this.containersOfSandbox.get(sandbox.id) ?? new Set();
     this.containersOfSandbox.set(sandbox.id, siblings.add(plan.id));
@@ -156,6 +178,13 @@ export class SimulatedDriver implements RuntimeDriver {
     this.container(container).limit(resources);
   }
 
+  updateSimulation(container: ContainerRecord, podAnnotations: Annotations): void {
+    const { metadata, annotations } = container.config;
+    const simulated = this.container(container);
+    simulated.rescript(readContainerScript(metadata?.name ?? '', { ...podAnnotations, ...annotations }));
+    simulated.limit(container.resources);
+  }
+
   async reopenContainerLog(container: ContainerRecord): Promise<void> {
     await this.container(container).reopenLog();
   }
@@ -183,38 +212,53 @@ export class SimulatedDriver implements RuntimeDriver {
   }
 
   async exec(container: ContainerRecord, command: ExecCommand, io: ProcessIo, signal: AbortSignal): Promise<number> {
+    const [program, port, path] = command.argv;
+    if (program !== 'simulated-probe') return this.container(container).exec(command, io, signal);
     // How a kubelet in another process probes: see "simulated-probe" in the README.
-    if (command.argv[0] === 'simulated-probe') return this.podAnswers(container.sandboxId) ? 0 : 1;
-    return this.container(container).exec(command, io, signal);
+    const pod = this.podOf(container.sandboxId);
+    if (!pod.answers()) return 1;
+    if (path === undefined) return 0;
+    const { status } = responseOf({ ...pod, hostname: '' }, { method: 'GET', port: Number(port), path });
+    await io.stdout?.(new TextEncoder().encode(`${status}`));
+    return 0;
   }
 
   attach(container: Pick<ContainerRecord, 'id'>, io: ProcessIo, signal: AbortSignal): Promise<void> {
     return this.container(container).attach(io, signal);
   }
 
-  /** Every port answers the first thing it hears with the pod's name, by HTTP. */
   async portForward(sandbox: SandboxRecord, port: number, io: PortIo): Promise<void> {
     const pod = this.options.network.find(sandbox.ips[0] ?? '');
     if (!pod?.answers()) throw new ConnectionRefusedError('127.0.0.1', port);
-    for await (const _request of io.incoming) {
-      const body = `${pod.hostname}\n`;
-      const answer = `HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nContent-Length: ${body.length}\r\nConnection: close\r\n\r\n${body}`;
-      await io.outgoing(new TextEncoder().encode(answer));
-      return;
-    }
+    await serveHttp(pod, port, io);
   }
 
-  private networkOf({ config, ips: [ip = ''] }: SandboxRecord): PodNetworkView {
-    const { network, services = () => [] } = this.options;
-    const { name = '', namespace = '' } = config.metadata ?? {};
-    return new PodNetworkView(network, { hostname: config.hostname || name, namespace, ip }, services);
+  private networkOf(sandbox: SandboxRecord): PodNetworkView {
+    const { network, services } = this.options;
+    const { namespace = '' } = sandbox.config.metadata ?? {};
+    return new PodNetworkView(
+      network,
+      { hostname: hostnameOf(sandbox), namespace, ip: sandbox.ips[0] ?? '' },
+      services,
+    );
   }
 
-  private podAnswers(sandboxId: string): boolean {
-    if (this.host.death?.aborted) return false;
-    const ids = [...(this.containersOfSandbox.get(sandboxId) ?? [])];
-    const running = ids.flatMap((id) => this.containers.get(id) ?? []).filter((container) => container.running);
-    return running.length > 0 && running.every((container) => container.ready);
+  /** How the containers that run in a sandbox look from the network. */
+  private podOf(sandboxId: string): Omit<SimulatedPod, 'hostname'> {
+    const running = () =>
+      [...(this.containersOfSandbox.get(sandboxId) ?? [])]
+        .flatMap((id) => this.containers.get(id) ?? [])
+        .filter((container) => container.running);
+    return {
+      answers: () => !this.host.death?.aborted && running().length > 0 && running().every(({ answers }) => answers),
+      isReady: () => running().every(({ isReady }) => isReady),
+      respond: (request) =>
+        findHttpResponse(
+          running().flatMap(({ script }) => script.http),
+          request,
+        ),
+      portNamed: (name) => running().flatMap((container) => container.portNamed(name) ?? [])[0],
+    };
   }
 
   private container({ id }: Pick<ContainerRecord, 'id'>): SimulatedContainer {

@@ -1,7 +1,12 @@
-import { CriError, formatImageReference, normalizeImageReference, parseImageReference } from '@orrery/cri';
+import {
+  CriError,
+  formatImageReference,
+  normalizeImageReference,
+  parseImageReference,
+  readPullScript,
+} from '@orrery/cri';
 import type { Host } from '@orrery/runtime';
 import type { ImageRecord, Images, ImageUsage, PullRequest } from '../cri-service/images.ts';
-import { readPullScript } from './container-script.ts';
 
 /** Not root: pods that insist on that run as well, and nobody else can tell. */
 export const simulatedUser = 65_532;

@@ -1,3 +1,5 @@
+import type { HttpRequest, HttpResponse } from '@orrery/cri';
+
 /** A pod as others reach it. */
 export interface SimulatedPod {
   readonly hostname: string;
@@ -6,6 +8,11 @@ export interface SimulatedPod {
   readonly labels?: Readonly<Record<string, string>>;
   /** Whether its containers run and are ready to serve. */
   answers(): boolean;
+  /** False: Services leave it out although it answers. */
+  isReady?(): boolean;
+  /** The response that a rule prescribes, if any. */
+  respond?(request: HttpRequest): HttpResponse | undefined;
+  portNamed?(name: string): number | undefined;
 }
 
 /** What counts of a Service of the API. */
@@ -14,7 +21,8 @@ export interface SimulatedService {
   readonly spec: {
     readonly clusterIP?: string;
     readonly selector?: Readonly<Record<string, string>>;
-    readonly ports?: readonly { readonly port: number }[];
+    readonly ports?: readonly { readonly port: number; readonly targetPort?: number | string }[];
+    readonly publishNotReadyAddresses?: boolean;
   };
 }
 
@@ -35,13 +43,24 @@ export class SimulatedNetwork {
   }
 
   /** Addresses of the pods that a service leads to: those that it selects and that answer. */
-  endpoints({ metadata, spec: { selector = {} } }: SimulatedService): string[] {
+  endpoints({ metadata, spec: { selector = {}, publishNotReadyAddresses } }: SimulatedService): string[] {
     const wanted = Object.entries(selector);
     if (wanted.length === 0) return [];
     const isSelected = ({ namespace, labels = {} }: SimulatedPod) =>
       namespace === metadata.namespace && wanted.every(([key, value]) => labels[key] === value);
-    return [...this.pods].flatMap(([ip, pod]) => (isSelected(pod) && pod.answers() ? [ip] : []));
+    const isPublished = (pod: SimulatedPod) => publishNotReadyAddresses || (pod.answers() && pod.isReady?.() !== false);
+    return [...this.pods].flatMap(([ip, pod]) => (isSelected(pod) && isPublished(pod) ? [ip] : []));
   }
+}
+
+/** What a pod responds: as a rule says, else with its name. */
+export function responseOf(
+  pod: SimulatedPod,
+  request: HttpRequest,
+): { status: number; contentType: string; body: string; isScripted: boolean } {
+  const scripted = pod.respond?.(request);
+  const { status = 200, contentType = 'text/plain', body = '' } = scripted ?? { body: `${pod.hostname}\n` };
+  return { status, contentType, body, isScripted: scripted !== undefined };
 }
 
 /** How a probe reaches a simulated pod: every port and path answers while the pod does. */
@@ -59,7 +78,10 @@ export function simulatedProbeNetwork(network: SimulatedNetwork): SimulatedProbe
     return pod;
   };
   return {
-    http: async ({ host, port }) => ({ status: 200, body: `${reach(host, port).hostname}\n` }),
+    http: async ({ host, port, path = '/' }) => {
+      const { status, body } = responseOf(reach(host, port), { method: 'GET', port, path });
+      return { status, body };
+    },
     tcp: async ({ host, port }) => {
       reach(host, port);
     },

@@ -196,9 +196,7 @@ describe('the simulated runtime', () => {
     expect(await exec('ls', '/settings')).toMatchObject({ stdout: 'colour\n' });
     expect(await exec('cat', '/none')).toMatchObject({ stderr: expect.stringContaining('No such file'), exitCode: 1 });
     expect(await exec('sh', '-c', 'echo "$HOSTNAME"; exit 4')).toMatchObject({ stdout: 'web-0\n', exitCode: 4 });
-    await expect(exec('nonsense')).rejects.toMatchObject({
-      message: expect.stringContaining('executable file not found'),
-    });
+    expect(await exec('pg_isready')).toEqual({ stdout: '', stderr: '', exitCode: 0 });
   });
 
   it('gives up a command at its deadline', async () => {

@@ -107,9 +107,9 @@ describe('the streaming server', () => {
     });
 
   it('runs a command over WebSocket', async () => {
-    const { stdout, stderr, status } = await overWebSocket(await exec(['sh', '-c', 'hostname; nonsense; exit 3']));
+    const { stdout, stderr, status } = await overWebSocket(await exec(['sh', '-c', 'hostname; cat nonsense; exit 3']));
     expect(stdout).toBe('web-0\n');
-    expect(stderr).toContain('nonsense: not found');
+    expect(stderr).toContain("can't open 'nonsense'");
     expect(status).toEqual({
       metadata: {},
       status: 'Failure',

@@ -10,6 +10,7 @@ export const hashAnnotation = 'io.kubernetes.container.hash';
 export const terminationMessagePathAnnotation = 'io.kubernetes.container.terminationMessagePath';
 export const terminationMessagePolicyAnnotation = 'io.kubernetes.container.terminationMessagePolicy';
 export const podGracePeriodAnnotation = 'io.kubernetes.pod.terminationGracePeriod';
+const portsAnnotation = 'io.kubernetes.container.ports';
 /** Our own, left out where they would be empty or 0. */
 export const fixedSizeAnnotation = 'orrery.dev/fixed-size';
 export const roundAnnotation = 'orrery.dev/round';
@@ -32,6 +33,7 @@ export function containerAnnotations(
   return {
     ...(size && { [fixedSizeAnnotation]: size }),
     ...(round > 0 && { [roundAnnotation]: String(round) }),
+    ...(container.ports?.length && { [portsAnnotation]: JSON.stringify(container.ports) }),
     [hashAnnotation]: containerHash(container),
     [restartCountAnnotation]: String(restartCount),
     [terminationMessagePathAnnotation]: container.terminationMessagePath ?? '/dev/termination-log',

@@ -182,7 +182,7 @@ function isReady(
 ): boolean {
   if (current.mark === 'pastRound') return false;
   if (isInit && !isSidecar(container)) return current.state === 'exited' && current.exitCode === 0;
-  return started && (container.readinessProbe === undefined || verdicts.readiness === 'success');
+  return started && (container.readinessProbe ? verdicts.readiness === 'success' : verdicts.readiness !== 'failure');
 }
 
 function neverStarted(input: ContainerStatusInput, container: Container, isInit: boolean): ContainerStatus {

@@ -29,6 +29,9 @@ export interface ContainerConfigInput {
   readonly targetId?: string | undefined;
 }
 
+/** Of pods whose completion Helm or Argo CD waits for. */
+const hookAnnotations = ['helm.sh/hook', 'argocd.argoproj.io/hook'];
+
 /** One container as the runtime gets it. */
 export function containerConfig(input: ContainerConfigInput): cri.ContainerConfig {
   const { pod, container, restartCount, environment } = input;
@@ -66,10 +69,11 @@ export function containerConfig(input: ContainerConfigInput): cri.ContainerConfi
   };
 }
 
-/** Containers that nobody expects to run on: init containers, and those of a Job's pods. A simulated runtime cannot tell by their programs. */
+/** Containers that nobody expects to run on: init containers, and those of a Job's pods and of hook pods. A simulated runtime cannot tell by their programs. */
 function runsToCompletion(pod: Pod, container: Container): boolean {
   const isEphemeral = ephemeralContainersOf(pod).some(({ name }) => name === container.name);
   if (isSidecar(container) || isEphemeral) return false;
   const isOfJob = pod.metadata.ownerReferences?.some(({ kind, controller }) => kind === 'Job' && controller === true);
-  return isOfJob === true || initContainersOf(pod).some(({ name }) => name === container.name);
+  const isHook = pod.spec.restartPolicy !== 'Always' && hookAnnotations.some((key) => pod.metadata.annotations?.[key]);
+  return isOfJob === true || isHook || initContainersOf(pod).some(({ name }) => name === container.name);
 }

@@ -1,4 +1,5 @@
 import type { Pod, PodStatus } from '@orrery/api/objects';
+import { simulatedRuntimeName } from '@orrery/cri';
 import { type Milliseconds, parseTime } from '@orrery/runtime';
 import type { NodeAdmission } from '../admission/node-admission.ts';
 import {
@@ -32,6 +33,7 @@ import type { NodeContext } from './node-context.ts';
 import { deleteFromApi, PodTerminator } from './pod-terminator.ts';
 import { RetryDelays } from './retry-delays.ts';
 import { RunMarks } from './run-marks.ts';
+import { SimulationUpdates } from './simulation-updates.ts';
 import { StartAttempts } from './start-attempts.ts';
 import { startSandbox } from './start-sandbox.ts';
 import { TerminationMessages } from './termination-messages.ts';
@@ -65,6 +67,7 @@ export class PodWorker {
   private readonly killer: ContainerKiller;
   private readonly starter: ContainerStarter;
   private readonly probes: PodProbes;
+  private readonly simulation: SimulationUpdates | undefined;
   private readonly messages: TerminationMessages;
   private readonly terminator: PodTerminator;
   /** What probes had found before this kubelet started, by container id. */
@@ -100,7 +103,9 @@ export class PodWorker {
     this.killer = new ContainerKiller(context, (delay) => (delay ? this.alarm.after(delay) : wake()));
     this.starter = new ContainerStarter(context, this.killer, this.marks, wake);
     const { clock, timers } = host;
-    this.probes = new PodProbes({ clock, timers, cri, probeNetwork, metrics: probeMetrics, events }, wake);
+    const isSimulated = context.runtimeName === simulatedRuntimeName;
+    this.simulation = isSimulated ? new SimulationUpdates(cri) : undefined;
+    this.probes = new PodProbes({ clock, timers, cri, probeNetwork, isSimulated, metrics: probeMetrics, events }, wake);
     this.messages = new TerminationMessages(context);
     this.terminator = new PodTerminator(context, this.killer);
   }
@@ -210,6 +215,7 @@ export class PodWorker {
     this.silentSince = this.context.host.clock.monotonic();
     this.resizer.aimAt(this.pod);
     let runtime = await this.readMarked();
+    await this.simulation?.send(this.pod, runningContainers(runtime));
     this.volumes = await this.context.volumes.setUp(this.volumeFields(), () => this.wake());
     if (!this.volumes) {
       this.report(runtime, false);
@@ -369,6 +375,7 @@ export class PodWorker {
     const { pod } = this;
     const { runtime: reader, statuses } = this.context;
     let runtime = await this.read();
+    await this.simulation?.send(pod, runningContainers(runtime));
     const grace = Math.min(gracePeriodSeconds(pod), this.failure?.graceSecondsMax ?? Number.POSITIVE_INFINITY);
     const before = runtime;
     if (!(await this.terminator.killPod(pod, runtime, grace, this.podIp(runtime)))) {

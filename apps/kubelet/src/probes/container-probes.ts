@@ -6,8 +6,8 @@ import type { ProbeTitle } from '../stats/probe-metrics.ts';
 import type { ProbeContext } from './probe-context.ts';
 import { runProbe } from './probe-run.ts';
 import { counted, emptyTally, type ProbeTally } from './probe-tally.ts';
+import { type ProbeKind, scriptedFailure, scriptOf } from './scripted-probes.ts';
 
-type ProbeKind = 'startup' | 'liveness' | 'readiness';
 const titles: Record<ProbeKind, ProbeTitle> = { startup: 'Startup', liveness: 'Liveness', readiness: 'Readiness' };
 
 /** The container run that is probed, and what is known of it already. */
@@ -77,13 +77,18 @@ export class ContainerProbes {
 
   private async run(kind: ProbeKind, probe: Probe): Promise<void> {
     const startedAt = this.context.clock.monotonic();
-    const result = await runProbe(this.context, probe, {
-      pod: this.pod,
-      container: this.spec,
-      containerId: this.container.id,
-      podIp: this.podIp,
-      timeoutMs: (probe.timeoutSeconds ?? 1) * 1000,
-    });
+    const script = this.context.isSimulated ? scriptOf(this.pod, this.spec.name) : undefined;
+    const scripted =
+      script && scriptedFailure(script, kind, probe, this.context.clock.now() - this.container.startedAt);
+    const result =
+      scripted ??
+      (await runProbe(this.context, probe, {
+        pod: this.pod,
+        container: this.spec,
+        containerId: this.container.id,
+        podIp: this.podIp,
+        timeoutMs: (probe.timeoutSeconds ?? 1) * 1000,
+      }));
     if (this.stopped.has(kind)) return;
     const warn = (reason: string, text: string) =>
       this.context.events.containerEvent(this.pod, this.spec.name, 'Warning', reason, `${titles[kind]} probe ${text}`);

@@ -1,8 +1,11 @@
 import type { Container, Pod } from '@orrery/api/objects';
+import { hasBegun } from '@orrery/cri';
+import type { Timer } from '@orrery/runtime';
 import type { ProbeVerdicts } from '../pod-lifecycle/plan-pod.ts';
 import type { RuntimeContainer } from '../pod-lifecycle/runtime-pod.ts';
 import { ContainerProbes } from './container-probes.ts';
 import type { ProbeContext } from './probe-context.ts';
+import { scriptOf } from './scripted-probes.ts';
 
 const nothingKnown: ProbeVerdicts = { startup: 'unknown', liveness: 'unknown', readiness: 'unknown' };
 
@@ -34,6 +37,8 @@ export class PodProbes {
   /** By container id: a restarted container begins anew. */
   private readonly containers = new Map<string, ContainerProbes>();
   private pod: Pod | undefined;
+  /** Ids of simulated containers that a rule keeps unready, with the timer of when that ends. */
+  private readonly heldUnready = new Map<string, Timer | undefined>();
 
   /** `changed` is called when a verdict changes. */
   constructor(
@@ -49,6 +54,7 @@ export class PodProbes {
     adopted: ReadonlyMap<string, ProbeVerdicts>,
   ): void {
     this.pod = pod;
+    if (this.context.isSimulated) this.holdUnready(pod, running);
     const wanted = new Set(running.map(({ container }) => container.id));
     for (const [id, probes] of this.containers) {
       if (wanted.has(id)) continue;
@@ -67,7 +73,8 @@ export class PodProbes {
   }
 
   verdicts(containerId: string): ProbeVerdicts {
-    return this.containers.get(containerId)?.verdicts() ?? nothingKnown;
+    const verdicts = this.containers.get(containerId)?.verdicts() ?? nothingKnown;
+    return this.heldUnready.has(containerId) ? { ...verdicts, readiness: 'failure' } : verdicts;
   }
 
   /** For a pod that terminates: nothing is restarted any more, but services still use it while it is ready. */
@@ -78,6 +85,23 @@ export class PodProbes {
   stop(): void {
     for (const probes of this.containers.values()) probes.stop();
     this.containers.clear();
+    this.releaseUnready();
     if (this.pod) this.context.metrics.forget(this.pod);
+  }
+
+  private holdUnready(pod: Pod, running: readonly RunningContainer[]): void {
+    this.releaseUnready();
+    for (const { spec, container } of running) {
+      const after = scriptOf(pod, spec.name)?.readinessAfter;
+      const ranFor = this.context.clock.now() - container.startedAt;
+      if (after === undefined || hasBegun(after, ranFor)) continue;
+      const timer = after === 'never' ? undefined : this.context.timers.after(after - ranFor, this.changed);
+      this.heldUnready.set(container.id, timer);
+    }
+  }
+
+  private releaseUnready(): void {
+    for (const timer of this.heldUnready.values()) timer?.cancel();
+    this.heldUnready.clear();
   }
 }

@@ -10,6 +10,8 @@ export interface ProbeContext {
   readonly timers: Timers;
   readonly cri: Cri;
   readonly probeNetwork: ProbeNetwork;
+  /** Rules and annotations can make probes fail. */
+  readonly isSimulated: boolean;
   readonly events: PodEvents;
   readonly metrics: ProbeMetrics;
 }

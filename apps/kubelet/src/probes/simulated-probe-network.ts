@@ -1,7 +1,7 @@
 import type { CriEndpoint } from '@orrery/cri';
 import type { HttpProbe, ProbeNetwork, TcpProbe } from './probe-network.ts';
 
-/** A command that every simulated container knows: succeeds while its pod answers. */
+/** A command that every simulated container knows: succeeds while its pod answers. Given a port and a path, it prints the HTTP status. */
 const answersCommand = 'simulated-probe';
 
 /** Probes of simulated pods whose runtime is another process: there is no network to reach them by, so the runtime is asked instead. */
@@ -11,15 +11,24 @@ export class SimulatedProbeNetwork implements ProbeNetwork {
   constructor(private readonly endpoint: CriEndpoint) {}
 
   async http(probe: HttpProbe): Promise<{ status: number; body: string }> {
-    await this.tcp(probe);
-    return { status: 200, body: '' };
+    // A runtime of an earlier version prints nothing.
+    return { status: Number(await this.ask(probe, [`${probe.port}`, probe.path])) || 200, body: '' };
   }
 
-  async tcp({ target, host, port, timeoutMs }: Omit<TcpProbe, 'path'>): Promise<void> {
+  async tcp(probe: TcpProbe): Promise<void> {
+    await this.ask(probe, []);
+  }
+
+  private async ask({ target, host, port, timeoutMs }: TcpProbe, args: readonly string[]): Promise<string> {
     this.connection ??= this.endpoint.connect();
     const cri = await this.connection;
     const timeout = BigInt(Math.ceil(timeoutMs / 1000));
-    const { exitCode } = await cri.execSync({ containerId: target.containerId, cmd: [answersCommand], timeout });
+    const { exitCode, stdout } = await cri.execSync({
+      containerId: target.containerId,
+      cmd: [answersCommand, ...args],
+      timeout,
+    });
     if (exitCode !== 0) throw new Error(`dial tcp ${host}:${port}: connect: connection refused`);
+    return new TextDecoder().decode(stdout);
   }
 }

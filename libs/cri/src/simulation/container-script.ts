@@ -1,9 +1,11 @@
 import type { Milliseconds } from '@orrery/runtime';
+import { type ExecResponse, type HttpResponse, readExecResponses, readHttpResponses } from './scripted-responses.ts';
+import { type Annotations, parseJson, scriptValues, simulationPrefix } from './simulation-annotations.ts';
 
-/** What `simulation.orrery.dev/<container>.<key>` annotations of a pod make its container do. README.md lists the keys. */
+/** What rules and the annotations `simulation.orrery.dev/<container>.<key>` make a container do. docs/simulated-pods.md lists the keys. */
 export interface ContainerScript {
-  /** Ends by itself after that time; `undefined` leaves it to the command. */
-  readonly exitAfter: Milliseconds | undefined;
+  /** Ends by itself after that time; `never`: it runs on, also in a Job; `undefined` leaves it to the command. */
+  readonly exitAfter: Milliseconds | 'never' | undefined;
   readonly exitCode: number | undefined;
   readonly oomKilled: boolean;
   /** How many first starts of the container end with `exitCode` (1 where not given); later ones run on. */
@@ -17,6 +19,10 @@ export interface ContainerScript {
   readonly logEvery: Milliseconds | undefined;
   /** Probes fail before that time after the start; `never`: always. */
   readonly readyAfter: Milliseconds | 'never';
+  /** The same for readiness alone, with or without a readiness probe; `undefined` leaves it to the probe. */
+  readonly readinessAfter: Milliseconds | 'never' | undefined;
+  /** False: liveness and startup probes fail. */
+  readonly isLive: boolean;
   /** Memory that usage shows; over its limit, the container is killed. */
   readonly memoryBytes: number | undefined;
   /** Thousandths of a core that it would use without a limit. */
@@ -24,31 +30,43 @@ export interface ContainerScript {
   /** Size of its writable layer. */
   readonly diskBytes: number;
   readonly processes: number;
+  readonly exec: readonly ExecResponse[];
+  readonly http: readonly HttpResponse[];
 }
 
-const prefix = 'simulation.orrery.dev/';
-
-export function readContainerScript(container: string, annotations: Readonly<Record<string, string>>): ContainerScript {
-  const value = (key: string) => annotations[`${prefix}${container}.${key}`];
+export function readContainerScript(container: string, annotations: Annotations): ContainerScript {
+  const given = scriptValues(container, annotations);
+  const value = (key: string) => (typeof given(key) === 'string' ? String(given(key)) : undefined);
   const time = (key: string) => parseDuration(value(key));
+  const timeOrNever = (key: string) => (value(key) === 'never' ? 'never' : time(key));
   const count = (key: string) => parseCount(value(key));
   const log = value('log');
+  const exits = value('exit-code') !== undefined && !value('crashes');
   return {
-    exitAfter: time('exit-after') ?? (value('exit-code') !== undefined && !value('crashes') ? 0 : undefined),
+    exitAfter: timeOrNever('exit-after') ?? (exits ? 0 : undefined),
     exitCode: count('exit-code'),
     oomKilled: value('oom-killed') === 'true',
     crashes: count('crashes'),
-    stopAfter: value('stop-after') === 'never' ? 'never' : (time('stop-after') ?? 0),
+    stopAfter: timeOrNever('stop-after') ?? 0,
     startError: value('start-error'),
     startAfter: time('start-after') ?? 0,
     logLines: log === undefined ? [] : log.split('\n'),
-    logEvery: time('log-every'),
-    readyAfter: value('ready-after') === 'never' || value('ready') === 'false' ? 'never' : (time('ready-after') ?? 0),
+    logEvery: time('log-every') || undefined,
+    readyAfter: value('ready') === 'false' ? 'never' : (timeOrNever('ready-after') ?? 0),
+    readinessAfter: timeOrNever('readiness-after'),
+    isLive: value('live') !== 'false',
     memoryBytes: count('memory-bytes'),
     milliCores: parseMilliCores(value('cpu')) ?? 10,
     diskBytes: count('disk-bytes') ?? 0,
     processes: count('processes') ?? 1,
+    exec: readExecResponses(parseJson(given('exec'))),
+    http: readHttpResponses(parseJson(given('http'))),
   };
+}
+
+/** Whether a state that begins `after` a container's start has begun when it has run for `ranFor`. */
+export function hasBegun(after: Milliseconds | 'never' | undefined, ranFor: Milliseconds): boolean {
+  return after !== 'never' && ranFor >= (after ?? 0);
 }
 
 /** What the pod's annotations say of its image pulls. */
@@ -57,17 +75,17 @@ export interface PullScript {
   readonly duration: Milliseconds;
 }
 
-export function readPullScript(annotations: Readonly<Record<string, string>>): PullScript {
+export function readPullScript(annotations: Annotations): PullScript {
   return {
-    error: annotations[`${prefix}pull-error`],
-    duration: parseDuration(annotations[`${prefix}pull-duration`]) ?? 0,
+    error: annotations[`${simulationPrefix}pull-error`],
+    duration: parseDuration(annotations[`${simulationPrefix}pull-duration`]) ?? 0,
   };
 }
 
 const unitMilliseconds: Record<string, number> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 
 /** `250ms`, `3s`, `1m30s`; what is none of these counts as not given. */
-export function parseDuration(text: string | undefined): Milliseconds | undefined {
+function parseDuration(text: string | undefined): Milliseconds | undefined {
   if (text === undefined || !/^(\d+(\.\d+)?(ms|s|m|h))+$/.test(text)) return undefined;
   let sum = 0;
   for (const [, amount, unit] of text.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h)/g))

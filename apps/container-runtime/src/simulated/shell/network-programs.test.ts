@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { PodNetworkView } from './pod-network-view.ts';
-import { SimulatedNetwork, type SimulatedService } from './simulated-network.ts';
-import { runCommand } from './simulated-shell.ts';
+import { PodNetworkView } from '../pod-network-view.ts';
+import { SimulatedNetwork, type SimulatedService } from '../simulated-network.ts';
+import { testShell } from './shell.fixture.ts';
 
 const service = (name: string, clusterIP: string, selector: Record<string, string>): SimulatedService => ({
   metadata: { namespace: 'shop', name },
@@ -22,21 +22,9 @@ describe('programs that speak to the simulated network', () => {
 
   const run = async (command: string, namespace = 'shop') => {
     const pod = { hostname: 'client', namespace, ip: '10.244.0.9' };
-    const world = {
-      env: {},
-      hostname: 'client',
-      readFile: async () => new TextEncoder().encode('nameserver 10.96.0.10\n'),
-      list: async () => [],
-      network: new PodNetworkView(network, pod, () => services),
-    };
-    const steps = runCommand(command.split(' '), world);
-    const output = { stdout: '', stderr: '' };
-    for (;;) {
-      const { done, value } = await steps.next();
-      if (done) return { exitCode: value, ...output };
-      if (value.do === 'print') output[value.to] += new TextDecoder().decode(value.bytes);
-      else return { exitCode: undefined, ...output };
-    }
+    const shell = testShell({ network: new PodNetworkView(network, pod, () => services) });
+    const { outcome, stdout, stderr } = await shell.run(command.split(' '), 'client');
+    return { exitCode: outcome === 'forever' ? undefined : outcome, stdout, stderr };
   };
 
   it.each([
@@ -69,6 +57,27 @@ describe('programs that speak to the simulated network', () => {
     ['nslookup nobody', 1, expect.stringContaining("** server can't find nobody: NXDOMAIN"), ''],
   ])('%s', async (command, exitCode, stdout, stderr) => {
     expect(await run(command)).toEqual({ exitCode, stdout, stderr });
+  });
+
+  it('resolve the pods of a headless Service by name', async () => {
+    expect(await run('wget -qO- web-0.peers.shop.svc.cluster.local')).toMatchObject({ exitCode: 0, stdout: 'web-0\n' });
+    expect(await run('nc -z web-1.peers 80')).toMatchObject({ exitCode: 1 });
+  });
+
+  it.each([
+    ['until nc -z web 80; do sleep 1; done', 0],
+    ['until nc -z slow 80; do sleep 1; done', 'waiting'],
+    ['until nslookup later.shop.svc.cluster.local; do sleep 1; done', 'waiting'],
+    ['until nc -z db.example.org 5432; do sleep 1; done', 'healthy'],
+    ['until curl -ks https://kubernetes/healthz; do sleep 1; done', 'healthy'],
+    ['until [ "$(curl -s web/state)" = UP ]; do sleep 1; done', 'healthy'],
+    ['until [ "$(curl -so /dev/null -w %{http_code} web)" = 200 ]; do sleep 1; done', 0],
+    ['curl -s --unix-socket /run/app.sock http://app/', 'healthy'],
+  ])('in a wait loop: %s', async (script, outcome) => {
+    const pod = { hostname: 'client', namespace: 'shop', ip: '10.244.0.9' };
+    const known = [...services, service('kubernetes', '10.96.0.1', {})];
+    const shell = testShell({ network: new PodNetworkView(network, pod, () => known) });
+    expect((await shell.run(['sh', '-c', script], 'task')).outcome).toBe(outcome);
   });
 
   it('find services of other namespaces by their longer names', async () => {

@@ -1,0 +1,73 @@
+import { confirmMissing, type Process, type Program, pathOf, silently } from './process.ts';
+import { NotUnderstood, print, type Steps, unknownOutput } from './shell-world.ts';
+
+/** Programs that read and write the container's files, with the output of busybox. */
+export const filePrograms: Readonly<Record<string, Program>> = {
+  async *cat(args, process) {
+    let status = 0;
+    for (const name of args.length === 0 ? ['-'] : args) {
+      if (name === '-') {
+        yield process.input ? { do: 'print', to: 'stdout', bytes: process.input } : { do: 'echoInput' };
+        continue;
+      }
+      if (name.startsWith('-')) throw new NotUnderstood(`cat ${name}`);
+      const bytes = await process.world.files.read(pathOf(name, process));
+      if (bytes) yield { do: 'print', to: 'stdout', bytes };
+      else status = yield* missing(name, `cat: can't open '${name}'`, process);
+    }
+    return status;
+  },
+  async *ls(args, process) {
+    const { files } = process.world;
+    const given = operands(args);
+    const madeUp = given.length < args.length;
+    let status = 0;
+    for (const name of given.length === 0 ? ['.'] : given) {
+      const path = pathOf(name, process);
+      const names = (await files.list(path)) ?? ((await files.read(path)) && [name]);
+      if (names === undefined) status = yield* missing(name, `ls: ${name}`, process);
+      else for (const found of names) yield { ...print(`${found}\n`), madeUp };
+      if (names !== undefined && files.absence(`${path}/*`) === 'unknown') yield unknownOutput;
+    }
+    return status;
+  },
+  async *touch(args, process) {
+    const { files } = process.world;
+    for (const name of operands(args)) {
+      const path = pathOf(name, process);
+      if ((await files.read(path)) || (await files.write(path, new Uint8Array()))) continue;
+      yield print(`touch: ${name}: Read-only file system\n`, 'stderr');
+      return 1;
+    }
+    return 0;
+  },
+  mkdir: (args, process) =>
+    silently(() => {
+      for (const name of operands(args)) process.world.files.makeDirectory(pathOf(name, process));
+      return 0;
+    }),
+  rm: (args, process) =>
+    silently(async () => {
+      for (const name of operands(args)) await process.world.files.remove(pathOf(name, process));
+      return 0;
+    }),
+  async *tail(args) {
+    const follows = args.some((arg) => /^-[^-]*[fF]|^--follow/.test(arg));
+    yield follows ? { do: 'sleep', duration: 'forever' } : unknownOutput;
+    return 0;
+  },
+  async *pwd(_args, { workingDir }) {
+    yield print(`${workingDir}\n`);
+    return 0;
+  },
+};
+
+function operands(args: readonly string[]): string[] {
+  return args.filter((arg) => !arg.startsWith('-'));
+}
+
+async function* missing(name: string, complaint: string, process: Process): Steps {
+  confirmMissing(pathOf(name, process), process);
+  yield print(`${complaint}: No such file or directory\n`, 'stderr');
+  return 1;
+}

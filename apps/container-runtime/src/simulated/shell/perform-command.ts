@@ -1,0 +1,42 @@
+import type { Timers } from '@orrery/runtime';
+import { type Outcome, type Role, runCommand } from './run-command.ts';
+import type { ShellStep, ShellWorld, Stream } from './shell-world.ts';
+
+export interface CommandIo {
+  readonly input: AsyncIterable<Uint8Array> | undefined;
+  write(to: Stream, bytes: Uint8Array): Promise<void>;
+  readonly timers: Timers;
+  /** Kills the command. */
+  readonly until: AbortSignal;
+}
+
+/** Carries out the steps of a command. Resolves with `undefined` where it was killed. */
+export async function performCommand(
+  argv: readonly string[],
+  world: ShellWorld,
+  role: Role,
+  io: CommandIo,
+): Promise<Outcome | undefined> {
+  const steps = runCommand(argv, world, role);
+  while (!io.until.aborted) {
+    const next = await steps.next();
+    if (io.until.aborted) break;
+    if (next.done) return next.value;
+    await performStep(next.value, io);
+  }
+  return undefined;
+}
+
+async function performStep(step: ShellStep, { input, write, timers, until }: CommandIo): Promise<void> {
+  if (step.do === 'echoInput') for await (const chunk of input ?? []) await write('stdout', chunk);
+  else if (step.do === 'print') await (step.bytes.length > 0 ? write(step.to, step.bytes) : undefined);
+  else if (step.duration === 'forever') await aborted(until);
+  else await timers.sleep(step.duration, until).catch(() => {});
+}
+
+export function aborted(signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    if (signal.aborted) resolve();
+    else signal.addEventListener('abort', () => resolve(), { once: true });
+  });
+}

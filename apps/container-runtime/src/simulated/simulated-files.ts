@@ -1,0 +1,140 @@
+import { posix } from 'node:path';
+import type * as cri from '@orrery/proto/cri';
+import type { SandboxRecord } from '../cri-service/records.ts';
+import { type HostFolder, pathOnDisk } from './host-folder.ts';
+import { type Absence, NotUnderstood, type ShellFiles } from './shell/shell-world.ts';
+
+/** Of what one container writes; a script that writes more is not understood. */
+const filesMax = 256;
+const fileBytesMax = 256 * 1024;
+
+/** Where running programs leave marker files, sockets and PID files. */
+const scratchDirectories = /^\/(tmp|run|var|dev\/shm)(\/|$)/;
+const baseDirectories = ['/', '/bin', '/dev', '/etc', '/run', '/tmp', '/usr', '/var'];
+
+/** What the containers of one pod know of each other. */
+export interface PodEffects {
+  /** One of them has run a program whose effects are not simulated. */
+  hasUnknownWrites: boolean;
+}
+
+interface Place {
+  /** `payload`: the kubelet has written all of it. `pod`: an emptyDir, or a file that the kubelet reads. `shared`: a PVC or hostPath. */
+  readonly kind: 'payload' | 'pod' | 'shared';
+  readonly isReadOnly: boolean;
+  /** On the volumes' disk, where it is there. */
+  readonly path: string | undefined;
+}
+
+/** The files of a simulated container: what is mounted, what its scripts have written, and three files of /etc. */
+export class SimulatedFiles implements ShellFiles {
+  /** By absolute path. A file that is on the volumes' disk is here without content, to count it. */
+  private readonly written = new Map<string, Uint8Array | 'onDisk' | 'directory' | 'removed' | 'unknown'>();
+  private hasUnknownWrites = false;
+
+  constructor(
+    private readonly mounts: readonly cri.Mount[],
+    private readonly sandbox: SandboxRecord,
+    private readonly volumes: HostFolder | undefined,
+    private readonly pod: PodEffects,
+  ) {}
+
+  async read(path: string): Promise<Uint8Array | undefined> {
+    const own = this.written.get(path);
+    if (own instanceof Uint8Array) return own;
+    const onDisk = this.placeOf(path)?.path;
+    const isFile = onDisk !== undefined && (await this.namesOnDisk(onDisk)).length === 0;
+    const content = isFile ? await this.volumes?.disk.readFile(onDisk).catch(() => undefined) : undefined;
+    const text = content || own ? undefined : etcFile(path, this.sandbox);
+    return text === undefined ? content : new TextEncoder().encode(text);
+  }
+
+  async list(path: string): Promise<readonly string[] | undefined> {
+    const own = [...this.written].flatMap(([name, state]) => (/^(removed|onDisk)$/.test(`${state}`) ? [] : [name]));
+    const known = [...baseDirectories, ...this.mounts.map(({ containerPath }) => containerPath), ...own];
+    const start = path === '/' ? path : `${path}/`;
+    const below = known.flatMap((name) => (name.startsWith(start) && name.slice(start.length).split('/')[0]) || []);
+    const names = [...new Set([...below, ...(await this.namesOnDisk(this.placeOf(path)?.path))])].sort();
+    if (names.length > 0) return names;
+    return known.includes(path) && this.written.get(path) !== 'unknown' && !(await this.read(path)) ? [] : undefined;
+  }
+
+  absence(path: string): Absence {
+    const own = this.written.get(path);
+    if (own === 'removed' || own === 'unknown') return own === 'removed' ? 'missing' : 'unknown';
+    const kind = this.placeOf(path)?.kind;
+    if (kind === 'payload') return 'missing';
+    if (kind !== undefined && this.pod.hasUnknownWrites) return 'unknown';
+    if (kind !== undefined) return kind === 'shared' ? 'shared' : 'missing';
+    return this.hasUnknownWrites && scratchDirectories.test(path) ? 'unknown' : 'image';
+  }
+
+  async write(path: string, content: Uint8Array): Promise<boolean> {
+    if (content.length > fileBytesMax) throw new NotUnderstood('a large file');
+    const place = this.placeOf(path);
+    if (place?.isReadOnly) return false;
+    const onDisk = place?.kind === 'pod' ? place.path : undefined;
+    this.note(path, onDisk === undefined ? content : 'onDisk');
+    if (onDisk === undefined) return true;
+    if (await this.list(path)) throw new NotUnderstood(`writing to the directory ${path}`);
+    await this.volumes?.disk.writeFile(onDisk, content).catch((cause: unknown) => {
+      throw new NotUnderstood(`writing ${path}`, { cause });
+    });
+    return true;
+  }
+
+  makeDirectory(path: string): void {
+    this.note(path, 'directory');
+  }
+
+  async remove(path: string): Promise<void> {
+    const place = this.placeOf(path);
+    if (place?.isReadOnly || this.mounts.some(({ containerPath }) => containerPath === path)) return;
+    for (const name of this.written.keys()) if (name.startsWith(`${path}/`)) this.written.set(name, 'removed');
+    this.note(path, 'removed');
+    if (place?.kind === 'pod' && place.path !== undefined) await this.volumes?.disk.remove(place.path).catch(() => {});
+  }
+
+  markUnknownWrites(path?: string): void {
+    if (path !== undefined) this.note(path, 'unknown');
+    this.hasUnknownWrites ||= path === undefined;
+    this.pod.hasUnknownWrites ||= path === undefined || this.placeOf(path) !== undefined;
+  }
+
+  private note(path: string, state: NonNullable<ReturnType<typeof this.written.get>>): void {
+    if (this.written.size >= filesMax && !this.written.has(path)) throw new NotUnderstood('too many files');
+    this.written.set(path, state);
+  }
+
+  private async namesOnDisk(path: string | undefined): Promise<readonly string[]> {
+    return (path !== undefined && (await this.volumes?.disk.list(path).catch(() => []))) || [];
+  }
+
+  private placeOf(path: string): Place | undefined {
+    const [mount] = this.mounts
+      .map((found) => ({ ...found, at: posix.resolve('/', found.containerPath) }))
+      .filter(({ at }) => path === at || path.startsWith(`${at}/`))
+      .sort((a, b) => b.at.length - a.at.length);
+    if (mount === undefined) return undefined;
+    const onDisk = this.volumes && pathOnDisk(this.volumes, mount.hostPath + path.slice(mount.at.length));
+    const plugin = /\/kubernetes\.io~([^/]+)/.exec(mount.hostPath)?.[1] ?? 'empty-dir';
+    const isPayload = /^(configmap|secret|projected|downward-api)$/.test(plugin);
+    const kind = isPayload ? 'payload' : onDisk !== undefined && plugin === 'empty-dir' ? 'pod' : 'shared';
+    return { kind, isReadOnly: isPayload || mount.readonly, path: onDisk };
+  }
+}
+
+export function hostnameOf({ config }: SandboxRecord): string {
+  return config.hostname || config.metadata?.name || '';
+}
+
+function etcFile(path: string, sandbox: SandboxRecord): string | undefined {
+  if (path === '/etc/hostname') return `${hostnameOf(sandbox)}\n`;
+  if (path === '/etc/hosts') return `127.0.0.1\tlocalhost\n${sandbox.ips[0] ?? '127.0.0.1'}\t${hostnameOf(sandbox)}\n`;
+  if (path !== '/etc/resolv.conf') return undefined;
+  const { servers = [], searches = [], options = [] } = sandbox.config.dnsConfig ?? {};
+  const lines = servers.map((server) => `nameserver ${server}`);
+  if (searches.length > 0) lines.push(`search ${searches.join(' ')}`);
+  if (options.length > 0) lines.push(`options ${options.join(' ')}`);
+  return lines.map((line) => `${line}\n`).join('');
+}
