@@ -4,6 +4,8 @@ export { type ClusterCertificates, ensureClusterCertificates } from './certifica
 export { clusterLayout } from './cluster-plan/cluster-layout.ts';
 export { apiServerNames, type ClusterShape, planCluster, type ServicePlan } from './cluster-plan/cluster-plan.ts';
 export type { AnyService } from './cluster-plan/service-plan.ts';
+export { registryEventText } from './events/event-text.ts';
+export { beginsWith as subjectBeginsWith } from './events/topics.ts';
 export { machineProgramFiles } from './example-images/machine-program.driver.ts';
 export { kubeconfig } from './kubeconfig/kubeconfig.ts';
 export { busServices } from './launcher/bus-services.ts';

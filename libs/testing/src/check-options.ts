@@ -1,3 +1,6 @@
+import type { GroupVersionResource, ObjectKey } from '@orrery/api/objects';
+import { kindFactsOf } from '@orrery/client';
+import { checkOptionNames, checkResourceType } from '@orrery/controller';
 import { type Milliseconds, parseDuration } from '@orrery/runtime';
 import type { TestClusterOptions } from './test-cluster-options.ts';
 
@@ -34,4 +37,18 @@ export function durationOf(option: string, value: string | Milliseconds): Millis
   const duration = typeof value === 'string' ? parseDuration(value) : value;
   if (typeof duration === 'number' && duration >= 0) return duration;
   throw new TypeError(`${option} is a duration such as "30s", not ${JSON.stringify(value)}`);
+}
+
+/** In plain JavaScript a wrong argument would otherwise look like a wait that times out. */
+export function checkWait(method: string, type: unknown, condition: unknown, options: object): void {
+  checkResourceType(`cluster.${method}`, type);
+  if (typeof condition !== 'function') throw new TypeError(`the condition of cluster.${method} must be a function`);
+  checkOptionNames(`cluster.${method}`, Object(options), ['timeout']);
+}
+
+/** Plain JavaScript may leave out the namespace: that is `default`, as for kubectl, unless the kind is known to have none. */
+export function checkedKey(method: string, key: Partial<ObjectKey>, type: GroupVersionResource): ObjectKey {
+  if (typeof key?.name !== 'string')
+    throw new TypeError(`cluster.${method} takes a key, { namespace, name } or keyOf(object)`);
+  return { namespace: key.namespace ?? (kindFactsOf(type)?.namespaced ? 'default' : ''), name: key.name };
 }

@@ -1,14 +1,17 @@
 export { ManifestError } from '@orrery/orrery';
+export { ConditionNotMetError } from '@orrery/runtime';
 export type { ApplyOptions, Manifests } from './apply-manifests.ts';
+export type { LogsOptions } from './container-logs.ts';
 export * from './etcd-cluster.driver.ts';
 export { FaultyProcess, type FaultyProcessOptions } from './faults/faulty-process.ts';
 export * from './faulty-link.driver.ts';
 export * from './free-port.driver.ts';
 export * from './raw-api.ts';
-export * from './start-cluster.ts';
+export { startCluster, testStorage } from './start-cluster.ts';
 export type * from './test-chaos.ts';
 export * from './test-cluster.ts';
 export * from './test-cluster-options.ts';
 export * from './test-reconciler/reconciler-test.ts';
 export * from './test-reconciler/test-reconciler.ts';
 export type { ReconcilerFactory } from './tested-controllers.ts';
+export type { WaitOptions } from './waits/cluster-waits.ts';

@@ -9,6 +9,7 @@ import {
 } from '@orrery/orrery';
 import { MemoryDisk, SystemClock, SystemTimers, VirtualTime, virtualHost } from '@orrery/runtime';
 import { checkOptions } from './check-options.ts';
+import { type KeepMode, keepMode } from './cluster-keeper.driver.ts';
 import { EtcdCluster } from './etcd-cluster.driver.ts';
 import { etcdDataOn } from './etcd-disk.ts';
 import { freePort } from './free-port.driver.ts';
@@ -34,8 +35,15 @@ function certificatesFor(nodes: readonly string[], bus: 'memory' | 'nats'): Prom
  * at the end of the test.
  */
 export async function startCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
+  return assembleCluster(options, keepMode());
+}
+
+/** A cluster that may be kept open listens from its start: its certificates cannot be replaced later. */
+export async function assembleCluster(options: TestClusterOptions, keep: KeepMode | undefined): Promise<TestCluster> {
   checkOptions(options);
-  const { seed = 1, time = 'virtual', https = false, bus = 'memory', patience = '5m', disks = new Map() } = options;
+  const { seed = 1, time = 'virtual', bus = 'memory', disks = new Map() } = options;
+  const { patience = time === 'virtual' ? '5m' : '10m' } = options;
+  const https = options.https || keep !== undefined;
   if (bus === 'nats' && time === 'virtual') throw new Error('a NATS server lives in real time: add time: "real"');
   const nodes = Array.from({ length: options.nodes ?? 1 }, (_, index) => `node-${index + 1}`);
   const certificates = https || bus === 'nats' ? await certificatesFor(nodes, bus) : await silentClusterCertificates();
@@ -69,6 +77,7 @@ export async function startCluster(options: TestClusterOptions = {}): Promise<Te
     seed,
     time: virtualTime,
     patience,
+    keep,
     broker,
     etcd,
     bus: await broker.connect('orrery'),

@@ -39,7 +39,7 @@ export interface TestClusterOptions {
   readonly volumeProvisioner?: boolean;
   /** Names of the controllers that run: `*` for all, `-name` for all but one, as upstream's `--controllers`. Default `['*']`. */
   readonly controllers?: readonly string[];
-  /** How much virtual time a start or a wait may take before it counts as stuck. Default `5m`. */
+  /** The default timeout of `waitFor` and `waitForAll`; in virtual time also that of a start and of `settle`. Default `5m`, in real time `10m`. */
   readonly patience?: string;
   /** Settings that shall differ from the cluster's own, for all instances of a service. */
   readonly settings?: TestSettings;

@@ -1,9 +1,9 @@
-import { createHash } from 'node:crypto';
 import {
   type ApiObject,
   CustomResourceDefinition,
   type Draft,
   type ObjectKey,
+  Pod,
   type ResourceType,
 } from '@orrery/api/objects';
 import { type Bus, busUserName, Subjects } from '@orrery/bus';
@@ -25,16 +25,19 @@ import {
 } from '@orrery/runtime';
 import type { RunningService } from '@orrery/service';
 import { type ApplyOptions, applyManifests, type Manifests } from './apply-manifests.ts';
-import { durationOf } from './check-options.ts';
+import { checkedKey, checkWait, durationOf } from './check-options.ts';
+import { ClusterKeeper, type KeepMode } from './cluster-keeper.driver.ts';
+import { containerLogs, type LogsOptions } from './container-logs.ts';
 import type { EtcdCluster } from './etcd-cluster.driver.ts';
 import { etcdUnit, keepEtcdData } from './etcd-disk.ts';
 import { mortalBus } from './mortal-bus.ts';
 import { RawApi } from './raw-api.ts';
+import { RegistryHistory } from './registry-history.ts';
 import { Supervisor } from './supervisor.ts';
 import type { TestBroker } from './test-broker.driver.ts';
 import { TestChaos } from './test-chaos.ts';
 import { isServed, type ReconcilerFactory, TestedControllers } from './tested-controllers.ts';
-import { VirtualWaits } from './waits/virtual-waits.ts';
+import { ClusterWaits, callerOf, type ObjectWait, type WaitOptions } from './waits/cluster-waits.ts';
 
 export interface TestClusterParts {
   readonly plans: readonly ServicePlan[];
@@ -42,8 +45,10 @@ export interface TestClusterParts {
   readonly seed: number;
   /** `undefined`: real time. */
   readonly time: VirtualTime | undefined;
-  /** Virtual time that a start or a wait may take before it counts as stuck. */
+  /** The default timeout of waits; in virtual time also that of a start. */
   readonly patience: string;
+  /** When the cluster stays open for kubectl. Default: never. */
+  readonly keep?: KeepMode;
   /** YAML, where the API has an HTTPS port. */
   readonly kubeconfig: string | undefined;
   /** Of each API server; empty: none listens. */
@@ -95,7 +100,9 @@ export class TestCluster {
   private readonly supervisor: Supervisor;
   private readonly subjects = new Subjects(testClusterName);
   private readonly admin: BusApiClient;
-  private readonly virtualWaits: VirtualWaits | undefined;
+  private readonly waits: ClusterWaits;
+  private readonly past: RegistryHistory;
+  private readonly keeper: ClusterKeeper;
   private readonly bus: Bus;
   private readonly host: Host;
   private readonly links = new InProcessLinks();
@@ -115,9 +122,17 @@ export class TestCluster {
     this.bus = parts.bus;
     this.admin = this.adminOn(this.bus, this.host);
     this.api = this.admin;
-    this.virtualWaits = parts.time && new VirtualWaits(parts.time);
     this.raw = new RawApi(this.bus, this.subjects, (work) => this.settle(work));
     this.informers = createInformers({ api: this.api, bus: this.bus, subjects: this.subjects, host: this.host });
+    this.past = new RegistryHistory(this.bus, this.subjects);
+    this.waits = new ClusterWaits({
+      time: parts.time,
+      patience: durationOf('patience', parts.patience),
+      informers: this.informers,
+      changes: () => this.past.lastChanges(),
+      problems: () => this.controllers.problems,
+    });
+    this.keeper = new ClusterKeeper(parts.keep, parts.kubeconfig);
     this.kubeconfig = parts.kubeconfig;
     this.apiPorts = parts.apiPorts;
     this.apiPort = parts.apiPorts[0];
@@ -294,6 +309,10 @@ export class TestCluster {
 
   /** Ends everything. Nothing of the cluster is left, not even a timer. */
   async close(): Promise<void> {
+    await this.keeper.close(await this.waits.stop(), () => this.stopAll());
+  }
+
+  private async stopAll(): Promise<void> {
     await this.chaos.close();
     await this.settle(this.controllers.stop());
     await this.settle(this.informers.stop());
@@ -315,41 +334,45 @@ export class TestCluster {
   }
 
   /**
-   * Waits until the object satisfies `condition`, moving virtual time as needed, and answers it. With `undefined` the condition is asked about
-   * an object that does not exist.
+   * Waits until the object satisfies `condition`, moving virtual time as needed, and returns it. The condition gets `undefined` while the object does not
+   * exist. After the timeout it rejects with a `ConditionNotMetError` that shows the object, what it owns, and their warning events.
    */
   async waitFor<T extends ApiObject>(
     type: ResourceType<T>,
     key: ObjectKey,
     condition: (object: T | undefined) => boolean,
+    options: WaitOptions = {},
   ): Promise<T | undefined> {
-    const informer = await this.informer(type);
-    await this.until(informer, () => condition(informer.lister.get(key)));
-    return informer.lister.get(key);
+    checkWait('waitFor', type, condition, options);
+    const wait = { type, key: checkedKey('waitFor', key, type), caller: callerOf(TestCluster.prototype.waitFor) };
+    const [object] = await this.wait({ ...wait, holds: ([current]) => condition(current) }, options);
+    return object;
   }
 
-  /** Waits until the objects of a resource satisfy `condition`, moving virtual time as needed, and answers them. */
-  async waitForAll<T extends ApiObject>(type: ResourceType<T>, condition: (objects: T[]) => boolean): Promise<T[]> {
-    const informer = await this.informer(type);
-    await this.until(informer, () => condition(informer.lister.list()));
-    return informer.lister.list();
+  /** As `waitFor`, for all objects of a resource. */
+  async waitForAll<T extends ApiObject>(
+    type: ResourceType<T>,
+    condition: (objects: T[]) => boolean,
+    options: WaitOptions = {},
+  ): Promise<T[]> {
+    checkWait('waitForAll', type, condition, options);
+    return this.wait({ type, holds: condition, caller: callerOf(TestCluster.prototype.waitForAll) }, options);
+  }
+
+  /** A container's log, as `kubectl logs` prints it. Needs no `https`. */
+  async logs(pod: ObjectKey, options: LogsOptions = {}): Promise<string> {
+    const key = checkedKey('logs', pod, Pod);
+    return this.settle(containerLogs(this.api, (node) => this.nodeDisk(node, 'logs'), key, options));
+  }
+
+  /** The changes of objects so far, as the lines of `orrery events`: all, or those below a subject such as `registry.core.pods`. */
+  events(subject = 'registry'): Promise<string[]> {
+    return this.past.lines(subject);
   }
 
   /** The registry log's changes so far, one line each (revision, subject, digest of the event): for comparing two runs. */
-  async history(): Promise<string[]> {
-    const log = await this.bus.log(this.subjects.registryLog(), {
-      subjects: [this.subjects.registryOfAll()],
-      bytesMax: 0,
-    });
-    const last = await log.lastPosition();
-    const lines: string[] = [];
-    const end = new AbortController();
-    for await (const { position, subject, data } of log.follow({ after: 0, signal: end.signal })) {
-      const digest = createHash('sha256').update(data).digest('hex').slice(0, 16);
-      lines.push(`${position} ${subject} ${digest}`);
-      if (position >= last) end.abort();
-    }
-    return lines;
+  history(): Promise<string[]> {
+    return this.past.digests();
   }
 
   /** An informer that has synced. */
@@ -360,15 +383,8 @@ export class TestCluster {
   }
 
   /** Waits for something that may need time to pass: moves virtual time until `work` is done. */
-  async settle<R>(work: Promise<R>): Promise<R> {
-    if (!this.parts.time) return work;
-    let done = false;
-    const finished = work.finally(() => {
-      done = true;
-    });
-    finished.catch(() => undefined);
-    await this.runUntil(() => done);
-    return finished;
+  settle<R>(work: Promise<R>): Promise<R> {
+    return this.waits.settle(work);
   }
 
   /** Waits for all even where one fails, so that each can be stopped. */
@@ -377,23 +393,13 @@ export class TestCluster {
     for (const start of starts) if (start.status === 'rejected') throw start.reason;
   }
 
-  private async until<T extends ApiObject>(informer: Informer<T>, condition: () => boolean): Promise<void> {
-    if (this.parts.time) return this.runUntil(condition);
-    if (condition()) return;
-    await new Promise<void>((resolve) => {
-      const subscription = informer.onChange(() => {
-        if (!condition()) return;
-        void subscription.stop();
-        resolve();
-      });
-    });
-  }
-
-  private async runUntil(condition: () => boolean): Promise<void> {
+  private async wait<T extends ApiObject>(wait: Omit<ObjectWait<T>, 'timeout'>, options: WaitOptions): Promise<T[]> {
+    const timeout = durationOf('timeout', options.timeout ?? this.parts.patience);
     try {
-      await this.virtualWaits?.until(condition, durationOf('patience', this.parts.patience));
+      return await this.waits.forObjects({ ...wait, timeout });
     } catch (error) {
-      throw this.controllers.explained(error);
+      await this.keeper.afterFailure(error);
+      throw error;
     }
   }
 

@@ -9,7 +9,6 @@ import {
   problemText,
 } from '@orrery/controller';
 import type { Manifest, Operator, RunningOperator, WebhookReviews } from '@orrery/operator';
-import { ConditionNotMetError } from '@orrery/runtime';
 import type { TestCluster } from './test-cluster.ts';
 
 /** Makes a reconciler from the informers whose caches it reads. */
@@ -23,7 +22,7 @@ export class TestedControllers {
   private readonly running: { stop(): Promise<void> }[] = [];
   /** By namespace and name of the operator's Service. */
   private readonly reviews = new Map<string, WebhookReviews>();
-  private problems: readonly string[] = [];
+  private lastProblems: readonly string[] = [];
 
   /** How the API servers find the webhooks of operators. */
   readonly webhooks: LocalWebhooks = (namespace, name) => this.reviews.get(`${namespace}/${name}`);
@@ -69,10 +68,9 @@ export class TestedControllers {
     for (const one of this.running.splice(0).reverse()) await one.stop();
   }
 
-  /** Adds to a wait in vain what has gone wrong in the test's controllers: most often that is the reason. */
-  explained(error: unknown): unknown {
-    if (!(error instanceof ConditionNotMetError) || this.problems.length === 0) return error;
-    return new ConditionNotMetError([error.message, ...this.problems].join('\n  '));
+  /** What has gone wrong in them last. */
+  get problems(): readonly string[] {
+    return this.lastProblems;
   }
 
   /** Without the registry log: the operator watches, as it does elsewhere, and so needs its rights for that. */
@@ -82,7 +80,7 @@ export class TestedControllers {
   }
 
   private note(problem: ControllerProblem): void {
-    this.problems = [...new Set([...this.problems, problemText(problem)])].slice(-problemsMax);
+    this.lastProblems = [...new Set([...this.lastProblems, problemText(problem)])].slice(-problemsMax);
   }
 }
 

@@ -1,9 +1,17 @@
 import { isDeepStrictEqual } from 'node:util';
+import { isEncrypted } from '@orrery/api/objects';
+import { registryv1 } from '@orrery/proto';
+import { formatMicroTime } from '@orrery/runtime';
 import { plain, plainFields } from '../terminal/plain.ts';
 import type { Paint, Style } from '../terminal/terminal.ts';
 import type { DecodedEvent } from './message-decoder.driver.ts';
 
 const styles: Readonly<Record<string, Style>> = { ADDED: 'green', MODIFIED: 'yellow', DELETED: 'red' };
+const changeNames: Readonly<Record<number, string>> = {
+  [registryv1.Event_Type.TYPE_ADDED]: 'ADDED',
+  [registryv1.Event_Type.TYPE_MODIFIED]: 'MODIFIED',
+  [registryv1.Event_Type.TYPE_DELETED]: 'DELETED',
+};
 /** Fields that carry whole objects or keys: too long for a line, and perhaps secret. */
 const payloads = new Set(['body', 'value', 'data', 'settings']);
 const routineFields = new Set([
@@ -23,6 +31,15 @@ export function eventText({ time, subject, user, isReply, type, message }: Decod
   const route = plain(`${user ?? ''} ${isReply ? '←' : '→'} ${subject}`.trimStart());
   const fields = leavesOf(message).map(([path, value]) => plainFields({ [path]: value }));
   return `${clock} ${paint('cyan', route)} ${firstOf(fields)}`.trimEnd();
+}
+
+/** The line of an entry of the registry log, without colours. */
+export function registryEventText(data: Uint8Array): string {
+  const { type, object, previous, commitTimeMs, ...event } = registryv1.Event.decode(data);
+  const parsed = (json: Uint8Array): unknown =>
+    json.length === 0 || isEncrypted(json) ? undefined : JSON.parse(Buffer.from(json).toString());
+  const change = { ...event, type: changeNames[type], object: parsed(object), previous: parsed(previous) };
+  return `${formatMicroTime(Number(commitTimeMs)).slice(11, 23)} ${changeText(change, (_, text) => text)}`;
 }
 
 /** `#212 MODIFIED deployments.apps default/web spec.replicas`. */

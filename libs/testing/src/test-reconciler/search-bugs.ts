@@ -1,6 +1,7 @@
 import { checkOptionNames, DeclarationError } from '@orrery/controller';
 import { defineOperator, type Operator, type ReconcilerSource } from '@orrery/operator';
 import { parseDuration } from '@orrery/runtime';
+import { keepMode, keepOpen } from '../cluster-keeper.driver.ts';
 import { calm, exactly, type FaultPlan, faultPlans, mixRates } from './fault-plans.ts';
 import { type Fault, ReconcilerBugError, type ReconcilerReport, type ReconcilerTest } from './reconciler-test.ts';
 import { tell } from './story.ts';
@@ -22,11 +23,19 @@ export async function searchBugs(
   const operator = isOperator ? subject : defineOperator({ name: 'tested-operator', reconcilers: [subject] });
   const { seed = 1, mixes = 3, replay } = test;
   const run: Run = (plan) => runTrial(operator, test, plan);
+  const keep = keepMode();
   const trials: string[] = [];
   const faults: Partial<Record<Fault, number>> = {};
   const pass: Run = async (plan) => {
     const record = await run(plan);
-    if (record.finding !== undefined) throw bugOf(operator, await shrunk(record, run), seed, plan.name);
+    if (record.finding !== undefined) {
+      const shortest = await shrunk(record, run);
+      const bug = bugOf(operator, shortest, seed, plan.name);
+      // Only now is it known which trial is worth a look: it runs once more, in a cluster that listens.
+      if (keep)
+        await runTrial(operator, test, exactly('kept', shortest.struck), (config) => keepOpen(config, bug.message));
+      throw bug;
+    }
     trials.push(plan.name);
     for (const { fault } of record.struck) faults[fault] = (faults[fault] ?? 0) + 1;
     return record;

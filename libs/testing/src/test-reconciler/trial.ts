@@ -1,7 +1,7 @@
 import type { ApiClient } from '@orrery/client';
 import type { Operator } from '@orrery/operator';
 import { type Milliseconds, parseDuration, SystemTimers } from '@orrery/runtime';
-import { startCluster } from '../start-cluster.ts';
+import { assembleCluster } from '../start-cluster.ts';
 import type { TestCluster } from '../test-cluster.ts';
 import type { FaultPlan } from './fault-plans.ts';
 import type { ReconcilerTest, Step } from './reconciler-test.ts';
@@ -19,14 +19,21 @@ const hastyPause: Milliseconds = 1;
 const restTimeout: Milliseconds = 300_000;
 const changesMax = 1000;
 
-/** Lives through the test's steps once, in a cluster of its own, with the faults of `plan`. */
-export async function runTrial(operator: Operator, test: ReconcilerTest, plan: FaultPlan): Promise<TrialRecord> {
-  const cluster = await startCluster({ ...test.cluster, seed: test.seed, time: 'virtual', storage: 'orrery' });
+/** Lives through the test's steps once, in a cluster of its own, with the faults of `plan`. `inspect` gets the kubeconfig before the cluster closes. */
+export async function runTrial(
+  operator: Operator,
+  test: ReconcilerTest,
+  plan: FaultPlan,
+  inspect?: (kubeconfig: string) => Promise<void>,
+): Promise<TrialRecord> {
+  const options = { ...test.cluster, seed: test.seed, ...(inspect && { https: true }) };
+  const cluster = await assembleCluster({ ...options, time: 'virtual', storage: 'orrery' }, undefined);
   try {
     await cluster.install(operator);
     await test.setUp?.(cluster);
     const record = new TrialRecord(plan, test.without ?? [], cluster.time);
     await new Trial(operator, test, cluster, record).run();
+    await inspect?.(cluster.kubeconfig ?? '');
     return record;
   } finally {
     await cluster.close();

@@ -1,0 +1,53 @@
+import { badRequest, notFound, type ObjectKey, Pod } from '@orrery/api/objects';
+import { chooseContainer, waitingText } from '@orrery/apiserver';
+import type { ApiClient } from '@orrery/client';
+import { checkOptionNames } from '@orrery/controller';
+import { containerLogPath, podLogFolder, readLog } from '@orrery/kubelet';
+import type { Disk } from '@orrery/runtime';
+
+/** As those of `kubectl logs`. */
+export interface LogsOptions {
+  /** Default: the pod's only container, or the one that `kubectl.kubernetes.io/default-container` names. */
+  readonly container?: string;
+  /** The log of the container's run before its last restart. */
+  readonly previous?: boolean;
+  /** Only the last lines. Default: all. */
+  readonly tailLines?: number;
+  /** Each line begins with its time. */
+  readonly timestamps?: boolean;
+}
+
+const notFollowing = { changed: async () => {}, isLive: async () => false };
+
+/** Reads a container's log from its node's disk, so that no kubelet has to listen. Rejects with the `ApiError` that `pods/log` would give. */
+export async function containerLogs(
+  api: ApiClient,
+  logsOf: (node: string) => Disk,
+  key: ObjectKey,
+  options: LogsOptions,
+): Promise<string> {
+  checkOptionNames('cluster.logs', options, ['container', 'previous', 'tailLines', 'timestamps']);
+  const { previous = false, tailLines, timestamps = false } = options;
+  const pod = await api.get(Pod, key);
+  if (pod === undefined) throw notFound(Pod, key.name);
+  const container = chooseContainer(pod, options.container ?? '');
+  if (!pod.spec.nodeName) return '';
+  const waiting = waitingText(pod, container);
+  if (waiting !== undefined) throw badRequest(waiting);
+
+  const disk = logsOf(pod.spec.nodeName);
+  const folder = podLogFolder(key.namespace, key.name, pod.metadata.uid);
+  const run = restartCountOf(pod, container) - (previous ? 1 : 0);
+  if (run < 0) throw badRequest(`previous terminated container "${container}" in pod "${key.name}" not found`);
+  const path = `${folder}/${containerLogPath(container, run)}`;
+  const reading = { tailLines, timestamps, follow: false, stream: 'all' } as const;
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of readLog(disk, path, reading, notFollowing, new AbortController().signal))
+    chunks.push(chunk);
+  return Buffer.concat(chunks).toString('utf8');
+}
+
+function restartCountOf({ status }: Pod, container: string): number {
+  const { containerStatuses = [], initContainerStatuses = [] } = status;
+  return [...containerStatuses, ...initContainerStatuses].find(({ name }) => name === container)?.restartCount ?? 0;
+}
