@@ -1,0 +1,106 @@
+# NOT YET RUN on GitHub: checked by actionlint only. docs/platforms.md says what has been run, and where.
+name: platforms
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: true
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  test:
+    name: npm test as ${{ matrix.user }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        user: [an unprivileged user, root]
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # A test compares the messages with those of the last release.
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - if: matrix.user != 'root'
+        run: npm test
+      - if: matrix.user == 'root'
+        run: sudo env "PATH=$PATH" npm test
+
+  checkout:
+    name: npm run up on ${{ matrix.os }}, Node ${{ matrix.node }}, npm ${{ matrix.npm }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-24.04, macos-15, windows-2025]
+        node: [20, 26]
+        include:
+          - { node: 20, npm: 10 }
+          - { node: 26, npm: 12 }
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: ${{ matrix.node }}
+      - run: npm install --global npm@${{ matrix.npm }}
+      - run: |
+          npm run up
+          npm run status
+          npm run down
+
+  pack:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - run: npm run setup && npm run pack
+      - uses: actions/upload-artifact@v4
+        with:
+          name: package
+          path: orrery-*.tgz
+          if-no-files-found: error
+
+  package:
+    name: the package on ${{ matrix.os }}, Node ${{ matrix.node }}
+    needs: pack
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 15
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-24.04, macos-15, windows-2025]
+        node: [20, 22, 24, 26]
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          path: checkout
+      - uses: actions/setup-node@v4
+        with:
+          node-version: ${{ matrix.node }}
+      - uses: actions/download-artifact@v4
+        with:
+          name: package
+          path: project
+      - name: startCluster(), orrery up --bus memory, orrery envtest
+        working-directory: project
+        run: |
+          echo '{ "private": true }' > package.json
+          npm install --save-dev ./orrery-*.tgz
+          node ../checkout/tools/pack/smoke.mjs
