@@ -12,8 +12,8 @@ const root = join(import.meta.dirname, '../..');
 /** Packages of others whose objects our packages hand to each other: test files need the same classes. */
 const sharedPackages = ['@grpc/grpc-js', '@nestjs/common', '@nestjs/core', '@nestjs/microservices'];
 
-/** Ours, and those of others that only we use and that consist of many files. Nest stays outside: a program that uses ours brings its own, and both must be the same. */
-const bundledPackages = /^(@orrery|@bufbuild|yaml)(\/|$)/;
+/** Ours, and those of others that only we use and that consist of many files or are ES modules only. Nest stays outside: a program that uses ours brings its own, and both must be the same. */
+const bundledPackages = /^(@orrery|@bufbuild|unbash|yaml)(\/|$)/;
 
 /** Bundles the sources of all packages into one script, which loads in a fraction of the time of its thousands of files. Answers who imports what. */
 export async function bundleProduct(): Promise<Metafile> {
