@@ -1,5 +1,5 @@
 const keywords: ReadonlySet<string> = new Set(
-  'true false null in as break const continue else for function if import let loop package namespace return void while'.split(
+  'true false null in as break const continue else for function if import let loop package namespace return var void while'.split(
     ' ',
   ),
 );
@@ -11,11 +11,15 @@ const sequences: Readonly<Record<string, string>> = {
   '/': '__slash__',
 };
 
+/** The escaped form of a reserved word, other names as they are. Since Kubernetes 1.31 `self.namespace` selects `self.__namespace__`. */
+export function escapeKeyword(name: string): string {
+  return keywords.has(name) ? `__${name}__` : name;
+}
+
 /** The identifier that expressions use for a field of a schema; `undefined` for names that cannot be one. */
 export function escapeFieldName(name: string): string | undefined {
   if (name === '' || /^[0-9]/.test(name)) return undefined;
-  if (keywords.has(name)) return `__${name}__`;
-  const escaped = name.replace(escapable, (part) => sequences[part] ?? part);
+  const escaped = escapeKeyword(name.replace(escapable, (part) => sequences[part] ?? part));
   return /^[a-zA-Z_][a-zA-Z0-9_]*$/.test(escaped) ? escaped : undefined;
 }
 

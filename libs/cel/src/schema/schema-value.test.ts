@@ -13,6 +13,7 @@ const schema: CelSchema = {
     'dotted.name': { type: 'integer' },
     namespace: { type: 'string' },
     __under: { type: 'boolean' },
+    note: { type: 'string' },
     ratio: { type: 'number' },
     port: { 'x-kubernetes-int-or-string': true },
     at: { type: 'string', format: 'date-time' },
@@ -34,6 +35,7 @@ const self = {
   'dotted.name': 7,
   namespace: 'n',
   __under: true,
+  note: null,
   ratio: 2,
   port: '80%',
   at: '2024-01-01T00:00:00Z',
@@ -63,6 +65,7 @@ describe('a value with a schema', () => {
     'self.items.exists(i, i.value == 2) && self.items == self.items',
     'self.metadata.name == "it" && !has(self.metadata.generateName) && !has(self.kind)',
     '!has(self.free)',
+    '!has(self.note) && self.?note.orValue("none") == "none"',
   ])('%s', (rule) => {
     expect(evaluate(rule)).toBe(true);
   });
@@ -79,9 +82,42 @@ describe('a value with a schema', () => {
   it.each([
     ['self.untyped == 1', "undefined field 'untyped'"],
     ['self.metadata.labels.size() == 0', "undefined field 'labels'"],
-    ['self.namespace == "n"', "undefined field 'namespace'"],
+    ['self.package == "n"', "undefined field 'package'"],
   ])('%s is not to be seen: %s', (rule, problem) => {
     expect(() => environment.compile(rule)).toThrow(problem);
+  });
+});
+
+describe('a field named after a reserved word', () => {
+  const withField = (name: string) => {
+    const holder: CelSchema = { type: 'object', properties: { [name]: { type: 'string', maxLength: 10 } } };
+    const rules = CelEnvironment.kubernetes.with({ self: typeOfSchema(holder) ?? types.dyn });
+    const holds = (rule: string, json: object) =>
+      rules.compile(rule).evaluate({ self: valueOfSchema(json, holder) }, new CostBudget(1_000));
+    return { rules, holds };
+  };
+  const words = 'as break const continue else for function if import let loop namespace package return var void while';
+
+  it.each(words.split(' '))('is selected as self.%s and by its escaped name', (word) => {
+    const { holds } = withField(word);
+    for (const field of [word, `__${word}__`]) {
+      const isSet = `has(self.${field}) && self.${field} == "a" && self.?${field}.hasValue() && dyn(self).${field} == "a"`;
+      expect(holds(isSet, { [word]: 'a' })).toBe(true);
+      expect(holds(`has(self.${field}) || self.?${field}.hasValue()`, {})).toBe(false);
+    }
+  });
+
+  it.each(['true', 'false', 'null', 'in'])('needs its escaped name if it is the token %s', (word) => {
+    const { rules, holds } = withField(word);
+    expect(() => rules.compile(`self.${word} == "a"`)).toThrow('Syntax error');
+    expect(holds(`self.__${word}__ == "a"`, { [word]: 'a' })).toBe(true);
+  });
+
+  it('has its maxLength in the cost estimate only under the escaped name, as upstream', () => {
+    const { rules } = withField('namespace');
+    const cost = (field: string) => rules.compile(`self.${field}.matches("^a+$")`).estimateCost().max;
+    expect(cost('__namespace__')).toBeLessThan(100);
+    expect(cost('namespace')).toBeGreaterThan(10_000_000);
   });
 });
 

@@ -7,7 +7,7 @@ import { ObjectValue } from '../values/object-value.ts';
 import { CelRuntimeError } from '../values/runtime-errors.ts';
 import { TimestampValue } from '../values/timestamp-value.ts';
 import { type CelSchema, schemaIn } from './cel-schema.ts';
-import { escapeFieldName, namesByEscaped } from './escape-name.ts';
+import { escapeFieldName, escapeKeyword, namesByEscaped } from './escape-name.ts';
 import { withMetadata } from './schema-type.ts';
 
 /** JSON as its schema says, lazily: field names escaped, formats as timestamps, durations and bytes. `isRoot` as for `typeOfSchema`. */
@@ -48,12 +48,13 @@ function objectOrMap(json: unknown, schema: CelSchema): CelValue {
     return new RecordMap(record, (value) => valueOfSchema(value, additionalProperties));
   if (schema.properties === undefined && schema['x-kubernetes-preserve-unknown-fields']) return valueOfJson(json);
   const names = namesByEscaped(properties);
-  const isThere = (name: string): boolean => Object.hasOwn(record, name);
+  // As upstream, a nullable field that is null counts as absent.
+  const isThere = (name: string): boolean => Object.hasOwn(record, name) && record[name] !== null;
   return new ObjectValue(
     'object',
     () => [...names].flatMap(([escaped, name]) => (isThere(name) ? [escaped] : [])),
-    (escaped) => {
-      const name = names.get(escaped);
+    (selected) => {
+      const name = names.get(escapeKeyword(selected));
       if (name === undefined || !isThere(name)) return undefined;
       return valueOfSchema(record[name], properties[name] as CelSchema);
     },

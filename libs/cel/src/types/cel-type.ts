@@ -1,3 +1,5 @@
+import { escapeKeyword } from '../schema/escape-name.ts';
+
 /** The type of a CEL expression. Types without parameters are shared constants of `types`. */
 export type CelType =
   | { readonly kind: PlainKind; readonly lengthMax?: number }
@@ -75,9 +77,9 @@ export function openObjectType(name: string): ObjectType {
   return { kind: 'object', name, fields: new Map(), open: true };
 }
 
-/** The field's type; `undefined` where there is no such field. */
+/** The field's type; `undefined` where there is no such field. As upstream, cost estimation does not resolve unescaped keywords: it reads `fields`. */
 export function fieldType({ fields, open }: ObjectType, name: string): CelType | undefined {
-  return fields.get(name) ?? (open ? types.dyn : undefined);
+  return fields.get(name) ?? fields.get(escapeKeyword(name)) ?? (open ? types.dyn : undefined);
 }
 
 /** The type by the name that `type()` gives: unlike in error messages of the checker, null is `null_type`. */
