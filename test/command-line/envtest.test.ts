@@ -1,49 +1,25 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { CertificateAuthority, createSigningKey } from '@orrery/orrery';
-import { freePort } from '@orrery/testing';
-import { type Running, User } from './user.ts';
+import { EnvtestControlPlane } from './envtest-control-plane.ts';
+import { User } from './user.ts';
 
 jest.setTimeout(60_000);
 
 describe("envtest's programs", () => {
   const user = new User();
   const folder = "it's $(here)";
-  const program = (name: string): string => join(user.home, folder, name);
-  const write = (name: string, text: string): void => writeFileSync(join(user.home, name), text);
-  const admin = '--client-certificate=admin.crt --client-key=admin.key';
-  let port: number;
-  let servers: Running[];
-  const kubectl = (line: string, who = admin) =>
-    user.run(
-      program('kubectl'),
-      `--server=https://127.0.0.1:${port}`,
-      '--certificate-authority=certs/apiserver.crt',
-      ...`${who} ${line}`.split(' '),
-    );
+  const plane = new EnvtestControlPlane(user, folder);
+  const kubectl = plane.kubectl.bind(plane);
 
   beforeAll(async () => {
-    const authority = await CertificateAuthority.create('suite');
-    const { certificate, key } = await authority.issue({ commonName: 'admin', organizations: ['system:masters'] });
-    write('ca.crt', authority.keyPair.certificate);
-    write('admin.crt', certificate);
-    write('admin.key', key);
-    write('signing.key', await createSigningKey());
-    write('audit.yaml', 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{ level: Metadata, users: [admin] }]');
+    plane.write(
+      'audit.yaml',
+      'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{ level: Metadata, users: [admin] }]',
+    );
     await user.orrery('envtest', folder);
-    port = await freePort();
-    const url = `http://127.0.0.1:${await freePort()}`;
-    const etcd = user.start(program('etcd'), `--listen-client-urls=${url}`, '--data-dir', 'etcd-data');
-    await etcd.prints(/service started/);
-    const flags = `--etcd-servers=${url} --secure-port ${port} --cert-dir=certs --client-ca-file=ca.crt --profiling
-      --authorization-mode=RBAC --service-cluster-ip-range=10.0.0.0/24 --audit-policy-file=audit.yaml --audit-log-path=audit.log
-      --service-account-issuer=https://suite --service-account-signing-key-file=signing.key`;
-    const server = user.start(program('kube-apiserver'), ...flags.split(/\s+/));
-    servers = [server, etcd];
-    await server.prints(/--profiling is ignored/);
-    // As envtest does: the program gives no other sign.
-    while (!(await kubectl('get --raw /readyz').catch(() => false))) expect(server.child.exitCode).toBeNull();
+    await plane.start('--profiling --audit-policy-file=audit.yaml --audit-log-path=audit.log');
+    await plane.servers[0]?.prints(/--profiling is ignored/);
   });
   afterAll(() => user.leave());
 
@@ -51,6 +27,10 @@ describe("envtest's programs", () => {
     await kubectl('create deployment web --image=web --replicas=2');
     expect(await kubectl('rollout status deployment/web')).toContain('successfully rolled out');
     expect(readFileSync(join(user.home, 'audit.log'), 'utf8')).toContain('"resource":"deployments"');
+  });
+
+  it('have no StorageClass and no pods of their own without a preset', async () => {
+    expect(await kubectl('get storageclasses,pods --namespace=kube-system --output=name')).toBe('');
   });
 
   it('take the range of Services, and can be reached from orrery list', async () => {
@@ -66,12 +46,12 @@ describe("envtest's programs", () => {
   });
 
   it('do not replace real programs', async () => {
-    write('etcd', 'real');
+    plane.write('etcd', 'real');
     await expect(user.orrery('envtest', '.')).rejects.toThrow('etcd is another program');
   });
 
   it('end on SIGTERM and leave no folder of their own', async () => {
-    for (const server of servers) expect(await server.stop()).toMatchObject({ exitCode: 0 });
+    for (const server of plane.servers) expect(await server.stop()).toMatchObject({ exitCode: 0 });
     expect(readdirSync(user.home).join()).not.toContain('orrery-tmp');
   });
 });

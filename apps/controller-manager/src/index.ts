@@ -4,7 +4,9 @@ import { ControllerManagerModule } from './controller-manager.module.ts';
 import { controllerAccounts, controllerUser } from './leading/controller-accounts.ts';
 
 export type { ControllerManagerConfig } from './config/controller-manager-config.ts';
+export { UnknownControllerError } from './config/controller-selection.ts';
 export { type ControllerDependencies, controllers } from './leading/controllers.ts';
+export { enabledControllers } from './leading/enabled-controllers.ts';
 export { ObjectGraph } from './object-graph/object-graph.ts';
 export { PersistentVolumeBinderReconciler } from './persistent-volume-binder/persistent-volume-binder.reconciler.ts';
 export type { ProvisionRequest, VolumePlugin } from './persistent-volume-binder/volume-plugin.ts';

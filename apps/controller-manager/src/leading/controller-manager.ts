@@ -22,12 +22,11 @@ import {
   Startup,
 } from '@orrery/service';
 import type { ControllerManagerConfig } from '../config/controller-manager-config.ts';
-import { idleControllers, offByDefault } from '../config/controller-names.ts';
-import { selectControllers } from '../config/controller-selection.ts';
 import { shownConfiguration } from '../config/shown-configuration.ts';
 import { ObjectGraph } from '../object-graph/object-graph.ts';
 import { controllerUser, managerUser } from './controller-accounts.ts';
 import { controllers } from './controllers.ts';
+import { enabledControllers } from './enabled-controllers.ts';
 import { queueNames } from './queue-names.ts';
 
 const lease = { namespace: 'kube-system', name: 'kube-controller-manager' };
@@ -56,8 +55,7 @@ export class ControllerManager implements HealthCheck, Leader, Measured, Certifi
   ) {
     const { host, instance } = context;
     this.observer = clientMetrics(this.metrics, host.clock);
-    const known = [...new Set([...Object.keys(controllers), ...idleControllers])];
-    this.names = selectControllers(known, config.controllers, offByDefault).filter((name) => name in controllers);
+    this.names = enabledControllers(config.controllers);
     this.source = clusterSource(context, managerUser, config.kubeconfig, this.observer);
     this.election = new LeaderElection(this.source.api, host, { lease, identity: instance });
     const configuration = shownConfiguration(config);

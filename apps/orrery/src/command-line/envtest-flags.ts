@@ -1,7 +1,14 @@
 import type { Flags } from './command.ts';
-import { clusterFlags } from './up-flags.ts';
 
 export const envtestFlags = {
-  nodes: { value: 'N', default: '1', about: 'simulated nodes; 0: no scheduler either, pods stay Pending' },
-  controllers: clusterFlags.controllers,
+  preset: {
+    value: 'bare|cleanup|full',
+    about: [
+      'bare: only the API server, as in envtest',
+      'cleanup: also garbage collection, namespace deletion and service accounts',
+      'full: all controllers, a node and volumes (default: full without volumes)',
+    ].join('\n'),
+  },
+  nodes: { value: 'N', about: 'simulated nodes; 0: no scheduler either (default 1; bare and cleanup have none)' },
+  controllers: { value: 'LIST', about: "as upstream's: NAME adds one to the preset, -NAME leaves one out, * adds all" },
 } satisfies Flags;

@@ -12,13 +12,15 @@ import { runCluster } from '../commands/run-command.driver.ts';
 import { endWithParent } from '../ephemeral/process-facts.driver.ts';
 import { authorizationConfiguration, envtestOptions } from './envtest-options.ts';
 import { type Credentials, envtestPlans } from './envtest-plans.ts';
+import { apiServerChoice, type Components, chosenComponents, environmentChoice } from './presets.ts';
 import { type ApiServerFlags, apiServerFlags, UpstreamFlags } from './upstream-flags.ts';
 
-/** Runs API server, controllers, scheduler and simulated nodes in this process, from the flags of upstream's API server. */
+/** Runs the API server and the components of its preset in this process, from the flags of upstream's API server. */
 export async function asKubeApiServer({ values, operands, terminal }: Call<typeof envtestFlags>): Promise<void> {
   const flags = new UpstreamFlags(operands, apiServerFlags);
   for (const name of flags.unknown()) terminal.warn(`--${name} is ignored`);
-  const options = envtestOptions(flags, values);
+  const components = chosenComponents(values, environmentChoice(process.env), apiServerChoice(flags));
+  const options = envtestOptions(flags, components);
   const credentials = await readCredentials(flags);
   const cluster = newTemporaryCluster();
   const { root } = cluster;
@@ -29,7 +31,7 @@ export async function asKubeApiServer({ values, operands, terminal }: Call<typeo
   endWithParent();
   terminal.note(`orrery logs --data ${root} shows the logs of this cluster`);
   linkAuditLog(cluster, flags.text('audit-log-path'));
-  const apiFiles = { ...options.apiFiles, 'authorization-config': authorizationFile(root, flags) };
+  const apiFiles = { ...options.apiFiles, 'authorization-config': authorizationFile(root, flags, components) };
   await runCluster(root, { ...options, apiFiles }, undefined, (plans) => {
     if (credentials.serving) trustInKubeconfig(cluster, credentials.serving);
     return envtestPlans(plans, flags, credentials);
@@ -63,11 +65,11 @@ async function servingPair(flags: ApiServerFlags): Promise<KeyPair | undefined> 
   return { certificate: textOf(files.certificate), key: textOf(files.key) };
 }
 
-function authorizationFile(root: string, flags: ApiServerFlags): string {
+function authorizationFile(root: string, flags: ApiServerFlags, components: Components): string {
   const given = flags.text('authorization-config');
   if (given !== undefined) return given;
   const file = join(root, 'authorization.json');
-  writeFileSync(file, JSON.stringify(authorizationConfiguration(flags)));
+  writeFileSync(file, JSON.stringify(authorizationConfiguration(flags, components)));
   return file;
 }
 

@@ -2,19 +2,22 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
+import { findProgram } from '@orrery/runtime';
 import { ownCommand } from '../clusters/own-program.ts';
 import type { Call } from '../command-line/command.ts';
 import type { envtestFlags } from '../command-line/envtest-flags.ts';
-import { wholeNumber } from '../command-line/option-values.ts';
 import { UsageError } from '../command-line/usage-error.ts';
 import { envtestPrograms, scriptHead } from './envtest-programs.ts';
+import { choiceFlags, chosenComponents, environmentChoice } from './presets.ts';
 
 const scriptBytesMax = 64 * 1024;
 
 /** Writes the programs that envtest starts, and prints their folder for `KUBEBUILDER_ASSETS`. */
-export function envtest({ values: { nodes, controllers }, operands, terminal }: Call<typeof envtestFlags>): void {
-  const choices = [`--nodes=${wholeNumber('nodes', nodes, 0, 250)}`];
-  if (controllers !== undefined) choices.push(`--controllers=${controllers}`);
+export function envtest({ values, operands, terminal }: Call<typeof envtestFlags>): void {
+  // Validated here too, because envtest hides the errors of the API server.
+  chosenComponents(values);
+  chosenComponents(values, environmentChoice(process.env));
+  const choices = choiceFlags(values);
   const programs = envtestPrograms({ orrery: [process.execPath, ownCommand], choices, kubectl: realKubectl() });
   const folder = resolve(operands[0] ?? cacheFolder(programs));
   const foreign = Object.keys(programs)
@@ -40,8 +43,8 @@ function cacheFolder(programs: object): string {
 function realKubectl(): string | undefined {
   return (process.env.PATH ?? '')
     .split(delimiter)
-    .map((folder) => resolve(folder, 'kubectl'))
-    .find(isForeign);
+    .map((folder) => findProgram('kubectl', [folder]))
+    .find((path) => path !== undefined && isForeign(path));
 }
 
 function isForeign(path: string): boolean {

@@ -1,18 +1,23 @@
+import type { ClusterShape } from '../cluster-plan/cluster-plan.ts';
 import { apiFileFlags } from '../command-line/api-files.ts';
-import type { Values } from '../command-line/command.ts';
-import type { envtestFlags } from '../command-line/envtest-flags.ts';
-import { listed, oneOf, wholeNumber } from '../command-line/option-values.ts';
+import { oneOf, wholeNumber } from '../command-line/option-values.ts';
 import type { RunOptions } from '../commands/run-command.driver.ts';
+import type { Components } from './presets.ts';
 import type { ApiServerFlags } from './upstream-flags.ts';
 
 /** The flags of upstream's API server that `orrery up` has too, as its options. Throws `UsageError`. */
-export function envtestOptions(flags: ApiServerFlags, { nodes, controllers }: Values<typeof envtestFlags>): RunOptions {
+export function envtestOptions(
+  flags: ApiServerFlags,
+  { nodes, controllers, volumes }: Components,
+): RunOptions & Pick<ClusterShape, 'volumeProvisioner'> {
   return {
     bus: 'memory',
     processes: false,
     containers: 'simulated',
-    nodes: wholeNumber('nodes', nodes, 0, 250),
-    ...(controllers !== undefined && { controllers: listed(controllers) }),
+    nodes,
+    controllers,
+    volumeProvisioner: volumes,
+    without: [...(nodes === 0 ? ['scheduler'] : []), ...(controllers.length === 0 ? ['controller-manager'] : [])],
     storageReplicas: 1,
     storage: storageUrl(flags),
     port: wholeNumber('secure-port', flags.text('secure-port') ?? '6443', 1, 65_535),
@@ -23,12 +28,12 @@ export function envtestOptions(flags: ApiServerFlags, { nodes, controllers }: Va
   };
 }
 
-/** `--authorization-mode` as an `AuthorizationConfiguration`. The simulated nodes always need the mode `Node`. */
-export function authorizationConfiguration(flags: ApiServerFlags): object {
+/** `--authorization-mode` as an `AuthorizationConfiguration`. Simulated nodes need the mode `Node`. */
+export function authorizationConfiguration(flags: ApiServerFlags, { nodeAuthorizer }: Components): object {
   const asked = flags
     .list('authorization-mode')
     .map((mode) => oneOf('authorization-mode', mode, ['RBAC', 'Node', 'ABAC', 'AlwaysAllow', 'AlwaysDeny']));
-  const modes = new Set(['Node', ...(asked.length > 0 ? asked : ['RBAC'])]);
+  const modes = new Set([...(nodeAuthorizer ? ['Node'] : []), ...(asked.length > 0 ? asked : ['RBAC'])]);
   const authorizers = [...modes].map((type) => ({ type, name: type.toLowerCase() }));
   return { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AuthorizationConfiguration', authorizers };
 }

@@ -18,20 +18,19 @@ export function envtestPlans(
   flags: ApiServerFlags,
   credentials: Credentials,
 ): ServicePlan[] {
-  const hasNodes = plans.some(({ service }) => service === 'kubelet');
   // No elections: after a restart on the same etcd they would wait for the former leases.
-  return plans.flatMap((plan): ServicePlan[] => {
+  return plans.map((plan): ServicePlan => {
     switch (plan.service) {
       case 'apiserver':
-        return [{ ...plan, settings: apiServerSettings(plan.settings, flags, credentials) }];
+        return { ...plan, settings: apiServerSettings(plan.settings, flags, credentials) };
       case 'controller-manager': {
         const serviceAccountKey = credentials.signingKey ?? plan.settings.serviceAccountKey;
-        return [{ ...plan, settings: { ...plan.settings, leaderElect: false, serviceAccountKey } }];
+        return { ...plan, settings: { ...plan.settings, leaderElect: false, serviceAccountKey } };
       }
       case 'scheduler':
-        return hasNodes ? [{ ...plan, settings: { ...plan.settings, leaderElect: false } }] : [];
+        return { ...plan, settings: { ...plan.settings, leaderElect: false } };
       default:
-        return [plan];
+        return plan;
     }
   });
 }

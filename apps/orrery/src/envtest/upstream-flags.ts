@@ -1,7 +1,7 @@
 import { apiFileFlags } from '../command-line/api-files.ts';
 import { UsageError } from '../command-line/usage-error.ts';
 
-/** Flags of upstream's API server that take effect. */
+/** Flags of upstream's API server that take effect, and our own `--orrery-*`. */
 export const apiServerFlags = [
   'anonymous-auth',
   'api-audiences',
@@ -18,6 +18,9 @@ export const apiServerFlags = [
   'etcd-certfile',
   'etcd-keyfile',
   'etcd-servers',
+  'orrery-controllers',
+  'orrery-nodes',
+  'orrery-preset',
   'runtime-config',
   'secure-port',
   'service-account-issuer',
