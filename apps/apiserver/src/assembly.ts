@@ -45,6 +45,9 @@ import { AddressAllocator } from './service-addresses/address-allocator.ts';
 import { AddressClaims } from './service-addresses/address-claims.ts';
 import { AddressRepair } from './service-addresses/address-repair.ts';
 import { ServiceAddressHook } from './service-addresses/service-address-hook.ts';
+import { BackendWarnings } from './simulated-backends/backend-warnings.ts';
+import { SimulatedBackends } from './simulated-backends/simulated-backends.ts';
+import { withSimulatedWebhooks } from './simulated-backends/simulated-webhooks.ts';
 import { assembleStorage, type EtcdParts } from './storage/assemble-storage.ts';
 import { assembleRoutes } from './subresources/assemble-routes.ts';
 import { HttpsWebhookClient } from './webhooks/https-webhook-client.driver.ts';
@@ -105,7 +108,10 @@ export function assemble(config: ApiServerConfig, host: Host, bus: Bus, subjects
   const simulatedAddresses = new SimulatedAddresses(cache, config);
   const services = new ServiceResolver(cache, host.random, simulatedAddresses);
   const webhooks = new HttpsWebhookClient(services, host.timers);
-  const anyWebhooks = withLocalWebhooks(webhooks, config.localWebhooks, host.timers);
+  const warnings = new BackendWarnings(() => writer, host);
+  const simulatedBackends: SimulatedBackends = new SimulatedBackends(services, warnings, config.simulatedBackends);
+  const remoteWebhooks = withSimulatedWebhooks(webhooks, simulatedBackends, cache);
+  const anyWebhooks = withLocalWebhooks(remoteWebhooks, config.localWebhooks, host.timers);
   const versions = new ObjectVersions(catalog, new ConversionWebhook(anyWebhooks, host));
   const rbac = new RbacPolicy(ResourceTable.builtIn(), cache);
   const nodeReferences = new NodeReferences(ResourceTable.builtIn(), cache);
@@ -173,6 +179,7 @@ export function assemble(config: ApiServerConfig, host: Host, bus: Bus, subjects
     cache,
     writer,
     resolver: services,
+    simulatedBackends,
     metrics,
     host,
     paths: (request) => paths.answer(request),

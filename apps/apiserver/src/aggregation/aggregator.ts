@@ -1,7 +1,9 @@
-import type { GroupVersion } from '@orrery/api';
+import { type GroupVersion, unknownResource } from '@orrery/api';
 import type { UserInfo } from '../authentication/user-info.ts';
 import type { ApiRequest } from '../http/api-request.ts';
-import { type ApiResponse, textResponse } from '../http/api-response.ts';
+import { type ApiResponse, jsonResponse, textResponse } from '../http/api-response.ts';
+import { errorResponse } from '../http/error-response.ts';
+import type { SimulatedBackends } from '../simulated-backends/simulated-backends.ts';
 import { connectionProblem } from '../webhooks/connection-problem.ts';
 import { type ApiServices, isAvailable, type RemoteApiService } from './api-services.ts';
 import type { RemoteApiServers } from './remote-api-server.driver.ts';
@@ -13,6 +15,7 @@ export class Aggregator {
   constructor(
     private readonly services: ApiServices,
     private readonly servers: RemoteApiServers,
+    private readonly simulatedBackends: SimulatedBackends,
   ) {}
 
   /** Who serves the path; `undefined`: this server. */
@@ -23,6 +26,7 @@ export class Aggregator {
 
   /** The remote server's answer, as it comes. Failures are plain text, as upstream's are. */
   async handle(service: RemoteApiService, request: ApiRequest, user: UserInfo): Promise<ApiResponse> {
+    if (this.simulatedBackends.isHealthy(service, service.spec.service)) return emptyApiResponse(service, request);
     if (!isAvailable(service)) return problem('service unavailable');
     try {
       this.servers.resolve(service);
@@ -42,6 +46,14 @@ function groupVersionOf(path: string): GroupVersion | undefined {
   if (!path.startsWith('/apis/')) return undefined;
   const [, , group = '', version = ''] = path.split('/', 4);
   return group === '' || version === '' ? undefined : { group, version };
+}
+
+/** What a server responds that serves the group version without any resource. */
+function emptyApiResponse({ spec }: RemoteApiService, { method, path }: ApiRequest): ApiResponse {
+  const groupVersion = `${spec.group}/${spec.version}`;
+  const isDiscovery = method === 'GET' && path.replace(/\/$/, '') === `/apis/${groupVersion}`;
+  if (!isDiscovery) return errorResponse(unknownResource());
+  return jsonResponse({ kind: 'APIResourceList', apiVersion: 'v1', groupVersion, resources: [] });
 }
 
 function problem(text: string): ApiResponse {

@@ -7,6 +7,7 @@ import type { ProxyClientConfig } from '../config/api-server-config.ts';
 import type { ApiRequest } from '../http/api-request.ts';
 import type { ApiResponse } from '../http/api-response.ts';
 import type { SystemWriter } from '../registry/system-writer.ts';
+import type { SimulatedBackends } from '../simulated-backends/simulated-backends.ts';
 import type { ServiceResolver } from '../webhooks/service-resolver.ts';
 import { AggregatedPaths, type LocalPaths } from './aggregated-paths.ts';
 import { Aggregator } from './aggregator.ts';
@@ -21,6 +22,7 @@ export interface AggregationDependencies {
   readonly cache: ObjectCache;
   readonly writer: SystemWriter;
   readonly resolver: ServiceResolver;
+  readonly simulatedBackends: SimulatedBackends;
   readonly metrics: MetricsRegistry;
   readonly host: Host;
   /** Answers for discovery and OpenAPI of what this server serves by itself. */
@@ -38,14 +40,14 @@ export class ApiAggregation {
   private readonly aggregatedPaths: AggregatedPaths;
 
   constructor(parts: AggregationDependencies) {
-    const { table, cache, host, resolver, proxyClient, paths } = parts;
+    const { table, cache, host, resolver, simulatedBackends, proxyClient, paths } = parts;
     const info = table.mustFind(APIService);
     const services = new ApiServices(cache);
     this.servers = new RemoteApiServers(resolver, host.timers, proxyClient);
-    this.documents = new RemoteDocuments(services, this.servers, cache, host);
+    this.documents = new RemoteDocuments(services, this.servers, simulatedBackends, cache, host);
     this.registration = new ApiServiceRegistration({ ...parts, info, services });
     this.availability = new AvailabilityController({ ...parts, info, services, servers: this.servers });
-    this.aggregator = new Aggregator(services, this.servers);
+    this.aggregator = new Aggregator(services, this.servers, simulatedBackends);
     this.aggregatedPaths = new AggregatedPaths(paths, services, this.documents, this.aggregator);
   }
 

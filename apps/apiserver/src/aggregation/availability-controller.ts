@@ -5,6 +5,7 @@ import type { MetricsRegistry } from '@orrery/service';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { CacheEvent } from '../cache/resource-cache.ts';
 import type { SystemWriter } from '../registry/system-writer.ts';
+import type { SimulatedBackends } from '../simulated-backends/simulated-backends.ts';
 import { connectionProblem } from '../webhooks/connection-problem.ts';
 import type { ServiceResolver } from '../webhooks/service-resolver.ts';
 import { type ApiServices, apiRegistrationGroup, isRemote, type RemoteApiService } from './api-services.ts';
@@ -15,6 +16,7 @@ import {
   localAvailability,
   passed,
   serviceProblem,
+  simulated,
   withAvailability,
 } from './availability.ts';
 import { CacheFollower } from './cache-follower.ts';
@@ -32,6 +34,7 @@ export interface AvailabilityDependencies {
   readonly services: ApiServices;
   readonly resolver: ServiceResolver;
   readonly servers: RemoteApiServers;
+  readonly simulatedBackends: SimulatedBackends;
   readonly writer: SystemWriter;
   readonly cache: ObjectCache;
   readonly metrics: MetricsRegistry;
@@ -105,7 +108,11 @@ export class AvailabilityController {
   }
 
   private async remote(service: RemoteApiService): Promise<Availability> {
-    const { resolver } = this.parts;
+    const { resolver, simulatedBackends } = this.parts;
+    if (simulatedBackends.isHealthy(service, service.spec.service)) {
+      simulatedBackends.report(service, service.spec.service, 'the API is available and has no resources');
+      return simulated;
+    }
     const { name, namespace } = service.spec.service;
     const problem = serviceProblem(service, resolver.service(namespace, name), resolver.slices(namespace, name));
     return problem ?? this.discovery(service);

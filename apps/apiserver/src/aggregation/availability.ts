@@ -17,6 +17,12 @@ export const localAvailability: Availability = {
 
 export const passed: Availability = { status: 'True', reason: 'Passed', message: 'all checks passed' };
 
+export const simulated: Availability = {
+  status: 'True',
+  reason: 'SimulatedBackend',
+  message: 'the pods of the service are simulated, so the API has no resources',
+};
+
 export function failedDiscovery(message: string): Availability {
   return unavailable('FailedDiscoveryCheck', message);
 }

@@ -2,6 +2,7 @@ import type { ApiGroupDiscovery, ApiResourceDiscovery } from '@orrery/api';
 import { isRecord } from '@orrery/api';
 import type { Host, Milliseconds } from '@orrery/runtime';
 import type { ObjectCache } from '../cache/object-cache.ts';
+import type { SimulatedBackends } from '../simulated-backends/simulated-backends.ts';
 import { type ApiServices, apiRegistrationGroup, isAvailable, type RemoteApiService } from './api-services.ts';
 import { CacheFollower } from './cache-follower.ts';
 import { discoveredResources } from './legacy-discovery.ts';
@@ -37,6 +38,7 @@ export class RemoteDocuments {
   constructor(
     private readonly services: ApiServices,
     private readonly servers: RemoteApiServers,
+    private readonly simulatedBackends: SimulatedBackends,
     cache: ObjectCache,
     host: Host,
   ) {
@@ -71,6 +73,7 @@ export class RemoteDocuments {
   }
 
   private async fetched(service: RemoteApiService): Promise<RemoteDocument> {
+    if (this.simulatedBackends.isHealthy(service, service.spec.service)) return { ...nothing, current: true };
     const known = this.of(service);
     if (!isAvailable(service)) return { ...known, current: false };
     try {

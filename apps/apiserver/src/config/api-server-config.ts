@@ -1,4 +1,4 @@
-import type { ApiRights } from '@orrery/service';
+import type { ApiRights, SimulatedBackendMode } from '@orrery/service';
 import type { AdmissionSelection } from '../admission/plugin-selection.ts';
 import type { AuditBackendsConfig } from '../audit/audit-backends.ts';
 import type { AuditPolicy } from '../audit/audit-policy.ts';
@@ -19,6 +19,8 @@ export interface ApiServerConfig {
    * to them hears that there is no route. Default: pods are real.
    */
   readonly simulatedPodCidr?: string;
+  /** How webhooks and APIServices behave whose pods are simulated. Default `unreachable`. */
+  readonly simulatedBackends?: SimulatedBackendMode;
   readonly serviceAccount: ServiceAccountConfig;
   /** More ways to authenticate than client certificates and service account tokens, which are always there. */
   readonly authentication?: AuthenticationConfig;

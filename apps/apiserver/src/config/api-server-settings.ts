@@ -3,7 +3,14 @@ import type { ApiServerConfig } from './api-server-config.ts';
 
 /** The settings of the API server of a planned cluster, but for what a person may choose. */
 export function apiServerSettings(cluster: PlannedCluster): ApiServerConfig {
-  const { apiPort, certificates, network, apiRights } = cluster;
+  const {
+    apiPort,
+    certificates,
+    network,
+    apiRights,
+    addOns,
+    simulatedBackends = addOns ? 'healthy' : undefined,
+  } = cluster;
   const { certificate: certificateAuthority } = certificates.authority;
   return {
     https: {
@@ -16,6 +23,7 @@ export function apiServerSettings(cluster: PlannedCluster): ApiServerConfig {
     // Also where pods are simulated and reach nothing: the API takes no loopback address for an endpoint.
     advertiseAddress: network.gatewayIp,
     ...(cluster.containers === 'simulated' && { simulatedPodCidr: inEachFamily(network, 'clusterCidr').join() }),
+    ...(simulatedBackends && { simulatedBackends }),
     serviceAccount: {
       privateKey: certificates.serviceAccountKey,
       issuer: 'https://kubernetes.default.svc.cluster.local',

@@ -2,6 +2,7 @@ import {
   type ApiObject,
   type CustomConversion,
   type CustomKind,
+  CustomResourceDefinition,
   internal,
   isRecord,
   type ObjectMeta,
@@ -29,19 +30,22 @@ export class ConversionWebhook {
 
   /** In the order of `objects`, in the version asked for. The objects themselves stay as they are. */
   async convert(
-    { conversion }: Pick<CustomKind, 'conversion'>,
+    { conversion, definition }: Pick<CustomKind, 'conversion' | 'definition'>,
     objects: readonly ApiObject[],
     apiVersion: string,
   ): Promise<ApiObject[]> {
     if (conversion.strategy !== 'Webhook') return objects.map((object) => ({ ...object, apiVersion }));
     const converted: ApiObject[] = [];
     for (let at = 0; at < objects.length; at += reviewObjectsMax) {
-      converted.push(...(await this.review(conversion, objects.slice(at, at + reviewObjectsMax), apiVersion)));
+      converted.push(
+        ...(await this.review(definition, conversion, objects.slice(at, at + reviewObjectsMax), apiVersion)),
+      );
     }
     return converted;
   }
 
   private async review(
+    definition: string,
     conversion: WebhookConversion,
     objects: readonly ApiObject[],
     desiredAPIVersion: string,
@@ -57,7 +61,8 @@ export class ConversionWebhook {
         request: { uid, desiredAPIVersion, objects },
       };
       const { clientConfig } = conversion;
-      const answer = await this.client.call({ clientConfig, review, timeout: callTimeout });
+      const owner = { type: CustomResourceDefinition, name: definition };
+      const answer = await this.client.call({ owner, clientConfig, review, timeout: callTimeout });
       return convertedObjects(answer, { version, uid, desiredAPIVersion, objects });
     } catch (error) {
       if (error instanceof ConversionFailure || error instanceof WebhookCallError) {

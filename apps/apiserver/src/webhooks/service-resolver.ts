@@ -42,6 +42,20 @@ export class ServiceResolver {
     return { host, port: chosen.port, simulated: this.simulatedAddresses.isOfEndpoint(host, targetRef) };
   }
 
+  /**
+   * Whether only simulated pods can be behind the Service's port. A selector leads to such pods also while none is ready. A missing Service or port
+   * is not simulated: it is as wrong as on any cluster.
+   */
+  isSimulated(namespace: string, name: string, port: number): boolean {
+    const service = this.service(namespace, name);
+    if (service === undefined || service.spec.type === 'ExternalName') return false;
+    if (!service.spec.ports?.some((candidate) => candidate.port === port)) return false;
+    const ready = readyEndpoints(service, this.slices(namespace, name), port);
+    if (ready.length > 0)
+      return ready.every(({ host, targetRef }) => this.simulatedAddresses.isOfEndpoint(host, targetRef));
+    return this.simulatedAddresses.hasSimulatedPods && Object.keys(service.spec.selector ?? {}).length > 0;
+  }
+
   service(namespace: string, name: string): Service | undefined {
     const found = this.cache.resource('', 'services').get(`/registry/core/services/${namespace}/${name}`);
     return found?.object as Service | undefined;

@@ -28,6 +28,10 @@ export class SimulatedAddresses {
     this.advertiseAddress = advertiseAddress;
   }
 
+  get hasSimulatedPods(): boolean {
+    return this.podCidrs !== undefined;
+  }
+
   /** Whether the address in a pod's status is simulated. One outside of the range was written by hand, and is real. */
   isOfPod(ip: string): boolean {
     return this.podCidrs?.some((cidr) => offsetInCidr(cidr, ip) !== undefined) ?? false;

@@ -1,3 +1,4 @@
+import type { ApiObject, ResourceType } from '@orrery/api';
 import type { Milliseconds } from '@orrery/runtime';
 
 /** Where a webhook is: the `clientConfig` of webhook configurations and of CustomResourceDefinitions. */
@@ -24,8 +25,15 @@ export interface ClientCredentials {
   readonly password?: string;
 }
 
+/** The webhook configuration or CRD that registers a webhook. */
+export interface WebhookOwner {
+  readonly type: ResourceType<ApiObject>;
+  readonly name: string;
+}
+
 /** One question to a webhook. */
 export interface WebhookCall {
+  readonly owner: WebhookOwner;
   readonly clientConfig: WebhookClientConfig;
   /** Default: the webhook is not told who asks. */
   readonly credentials?: ClientCredentials;

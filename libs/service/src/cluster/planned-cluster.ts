@@ -4,8 +4,15 @@ import type { ClusterLayout } from './cluster-layout.ts';
 /** A cluster for which services are planned. All paths are absolute, all keys PEM. */
 export interface PlannedCluster {
   readonly containers: 'runc' | 'simulated';
-  /** Nodes make volumes for claims. Left out: those with real containers do. */
+  /**
+   * With simulated pods: the cluster has what applications wait for when they are installed. That is a default StorageClass, addresses for load
+   * balancers and Ingresses, healthy `simulatedBackends`, and placeholders for Secrets that simulated pods would create.
+   */
+  readonly addOns?: boolean;
+  /** Nodes make volumes for claims. Left out: they do with real containers or `addOns`. */
   readonly volumeProvisioner?: boolean;
+  /** Left out: `healthy` with `addOns`, else `unreachable`. */
+  readonly simulatedBackends?: SimulatedBackendMode;
   /** Names of the nodes. */
   readonly nodes: readonly string[];
   /** Members of the storage service; 0 where an etcd cluster keeps the objects. */
@@ -27,6 +34,9 @@ export interface PlannedCluster {
   /** What the cluster's services may do in the API, by their users. */
   readonly apiRights: Readonly<Record<string, ApiRights>>;
 }
+
+/** How webhooks and APIServices behave whose pods are simulated: as servers that allow everything and serve no resources, or as servers that are down. */
+export type SimulatedBackendMode = 'healthy' | 'unreachable';
 
 /** How kube-proxy carries traffic. */
 export type ProxyMode = 'iptables' | 'nftables' | 'ipvs' | 'userspace';

@@ -1,4 +1,11 @@
-import { codeOf, internal, type MutatingWebhook, type ValidatingWebhook } from '@orrery/api';
+import {
+  codeOf,
+  internal,
+  type MutatingWebhook,
+  MutatingWebhookConfiguration,
+  type ValidatingWebhook,
+  ValidatingWebhookConfiguration,
+} from '@orrery/api';
 import type { Host } from '@orrery/runtime';
 import type { ObjectVersions } from '../../custom-resources/object-versions.ts';
 import type { AdmissionMetrics, WebhookCall } from '../../metrics/admission-metrics.ts';
@@ -73,7 +80,8 @@ export class WebhookCaller {
     }
   }
 
-  private async answer(invocation: Invocation, { webhook }: AnyWebhook, mutating: boolean): Promise<AdmissionAnswer> {
+  private async answer(invocation: Invocation, hook: AnyWebhook, mutating: boolean): Promise<AdmissionAnswer> {
+    const { webhook } = hook;
     const { attributes } = invocation;
     if (attributes.dryRun && !harmless.has(webhook.sideEffects)) throw dryRunUnsupported(webhook.name);
     const version = reviewVersionOf(webhook.admissionReviewVersions);
@@ -83,7 +91,7 @@ export class WebhookCaller {
       throw new CallingWebhookError(webhook.name, reason);
     }
     const uid = this.host.ids.uuid();
-    const answer = await this.ask(invocation, webhook, version, uid, mutating);
+    const answer = await this.ask(invocation, hook, version, uid, mutating);
     for (const [key, value] of Object.entries(answer.auditAnnotations)) {
       attributes.annotate(`${webhook.name}/${key}`, value);
     }
@@ -93,7 +101,7 @@ export class WebhookCaller {
 
   private async ask(
     invocation: Invocation,
-    webhook: MutatingWebhook | ValidatingWebhook,
+    { configuration, webhook }: AnyWebhook,
     version: 'v1' | 'v1beta1',
     uid: string,
     mutating: boolean,
@@ -103,6 +111,7 @@ export class WebhookCaller {
     let answered = false;
     try {
       const call: ClientCall & { readonly credentials?: ClientCredentials } = {
+        owner: { type: mutating ? MutatingWebhookConfiguration : ValidatingWebhookConfiguration, name: configuration },
         clientConfig,
         credentials: credentialsFor(clientConfig, this.kubeconfig),
         review: admissionReview(version, uid, invocation, objects),

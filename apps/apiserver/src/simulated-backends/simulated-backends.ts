@@ -1,0 +1,37 @@
+import type { ApiObject } from '@orrery/api';
+import type { SimulatedBackendMode } from '@orrery/service';
+import type { ServiceResolver } from '../webhooks/service-resolver.ts';
+import type { BackendWarnings } from './backend-warnings.ts';
+
+/** On a webhook configuration, CRD or APIService: a `SimulatedBackendMode` that overrides the cluster's. */
+const modeAnnotation = 'simulation.orrery.dev/backend';
+
+/** The Service of a webhook or APIService. */
+export interface BackendService {
+  readonly namespace: string;
+  readonly name: string;
+  /** Default 443. */
+  readonly port?: number;
+}
+
+/** Decides for which webhooks and APIServices this server responds itself, because their pods are simulated. See ADR 0044. */
+export class SimulatedBackends {
+  constructor(
+    private readonly services: Pick<ServiceResolver, 'isSimulated'>,
+    private readonly warnings: BackendWarnings,
+    private readonly mode: SimulatedBackendMode = 'unreachable',
+  ) {}
+
+  /** `owner` is the object that registers the backend. False: call the Service, which fails where its pods are simulated. */
+  isHealthy(owner: ApiObject, { namespace, name, port = 443 }: BackendService): boolean {
+    const chosen = owner.metadata.annotations?.[modeAnnotation];
+    const mode = chosen === 'healthy' || chosen === 'unreachable' ? chosen : this.mode;
+    return mode === 'healthy' && this.services.isSimulated(namespace, name, port);
+  }
+
+  /** Records a Warning event on `owner`. `effect` says what happens instead of a call. */
+  report(owner: ApiObject, { namespace, name }: BackendService, effect: string): void {
+    const advice = `Annotate with ${modeAnnotation}=unreachable to make calls fail.`;
+    this.warnings.warn(owner, `The pods of service ${namespace}/${name} are simulated: ${effect}. ${advice}`);
+  }
+}
