@@ -1,9 +1,10 @@
-import { ClusterTrustBundle, PodGroup, StorageVersion, StorageVersionMigration } from '@orrery/api';
+import { ClusterTrustBundle, Pod, PodGroup, Secret, StorageVersion, StorageVersionMigration } from '@orrery/api';
+import { secretCreator, secretUser } from '../simulated-workloads/secrets.fixture.ts';
 import { type ControllerScenario, key } from './controller-scenario.ts';
 
 const cluster = { settings: { apiserver: { runtimeConfig: ['api/all=true'] } } };
 
-/** Of the controllers whose API is off by default. */
+/** Of the controllers that are off by default. */
 export const optionalScenarios: Readonly<Record<string, ControllerScenario>> = {
   'kube-apiserver-serving-clustertrustbundle-publisher-controller': {
     cluster,
@@ -25,6 +26,19 @@ export const optionalScenarios: Readonly<Record<string, ControllerScenario>> = {
       await api.delete(PodGroup, key);
     },
     outcome: async (api) => [await api.get(PodGroup, key), undefined],
+  },
+  'simulated-secret-controller': {
+    cluster: { services: undefined },
+    given: async (api) => {
+      await api.create(Pod, await secretCreator(api, 'operator', { args: ['--secret-name=tls'] }));
+      await api.create(Pod, secretUser('first', 'tls', 'tls.crt'));
+      await api.create(Pod, secretUser('second', 'tls', 'tls.key'));
+    },
+    lifetime: '10s',
+    outcome: async (api) => [
+      Object.keys((await api.get(Secret, { ...key, name: 'tls' }))?.data ?? {}).sort(),
+      ['tls.crt', 'tls.key'],
+    ],
   },
   // No objects: without an old key or version, their rewriting is no change that a next life could see.
   'storage-version-migrator-controller': {

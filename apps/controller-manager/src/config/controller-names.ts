@@ -2,6 +2,8 @@
 export const offByDefault: ReadonlySet<string> = new Set([
   'bootstrap-signer-controller',
   'token-cleaner-controller',
+  // Not upstream's: only for clusters whose pods are simulated.
+  'simulated-secret-controller',
   // Their APIs are off by default too.
   'kube-apiserver-serving-clustertrustbundle-publisher-controller',
   'podgroup-protection-controller',

@@ -52,8 +52,8 @@ export const controllerAccounts: Readonly<Record<string, string>> = {
   'storageversion-garbage-collector-controller': 'storage-version-garbage-collector',
 };
 
-/** The user that a controller is for the API. Upstream's roles let nobody but the manager itself write tokens. */
+/** The user that a controller is for the API. Upstream's roles let nobody but the manager itself write tokens and other Secrets. */
 export function controllerUser(name: string): string {
-  if (name === 'serviceaccount-token-controller') return managerUser;
+  if (name === 'serviceaccount-token-controller' || name === 'simulated-secret-controller') return managerUser;
   return `system:serviceaccount:kube-system:${controllerAccounts[name] ?? name}`;
 }

@@ -40,6 +40,7 @@ import { RootCaReconciler } from '../root-ca/root-ca.reconciler.ts';
 import { ServiceAccountReconciler } from '../service-account/service-account.reconciler.ts';
 import { ServiceAccountTokenReconciler } from '../service-account-token/service-account-token.reconciler.ts';
 import { ServiceCidrReconciler } from '../service-cidr/service-cidr.reconciler.ts';
+import { SimulatedSecretReconciler } from '../simulated-secret/simulated-secret.reconciler.ts';
 import { StatefulSetReconciler } from '../stateful-set/stateful-set.reconciler.ts';
 import { StorageVersionGcReconciler } from '../storage-version-gc/storage-version-gc.reconciler.ts';
 import { StorageVersionMigratorReconciler } from '../storage-version-migrator/storage-version-migrator.reconciler.ts';
@@ -116,6 +117,8 @@ export const controllers: Readonly<Record<string, (from: ControllerDependencies)
   'legacy-serviceaccount-token-cleaner-controller': ({ informers, host, config }) =>
     new LegacyTokenCleanerReconciler(informers, host.clock, config.legacyTokenCleanUpPeriodMs),
   'bootstrap-signer-controller': ({ informers, host }) => new BootstrapSignerReconciler(informers, host.clock),
+  'simulated-secret-controller': (from) =>
+    new SimulatedSecretReconciler(from.informers, events(from, 'simulated-secret-controller'), from.host.clock),
   'token-cleaner-controller': ({ informers, host }) => new TokenCleanerReconciler(informers, host.clock),
   'root-ca-certificate-publisher-controller': ({ informers, config }) =>
     new RootCaReconciler(informers, config.certificateAuthority),
