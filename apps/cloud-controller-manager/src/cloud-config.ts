@@ -9,8 +9,8 @@ export type CloudConfig = MachineCloudConfig | { readonly url: string } | { read
 export interface MachineCloudConfig {
   /** The addresses of load balancers: an IPv4 `/24`. */
   readonly cidr: string;
-  /** Names of the machine's nodes. */
-  readonly nodes: readonly string[];
+  /** Names of the machine's nodes. Left out: nodes are left alone. */
+  readonly nodes?: readonly string[];
   /** Addresses of the nodes to which the machine routes, by name. Left out: no routes, because the machine is the node. */
   readonly nodeAddresses?: Readonly<Record<string, string>>;
 }

@@ -20,9 +20,11 @@ export const cloudControllerManagerService: Service<CloudConfig> = {
     { group: '', resource: 'nodes' },
     { group: 'discovery.k8s.io', resource: 'endpointslices' },
   ],
-  settings: ({ cloudProvider: url, nodes, network: { loadBalancerCidr: cidr, hosts } }) => {
+  settings: ({ containers, cloudProvider: url, nodes, network: { loadBalancerCidr: cidr, hosts } }) => {
     if (url !== undefined) return url === 'none' ? undefined : { url };
     if (cidr === undefined) return undefined;
+    // Users choose the zones and provider IDs of simulated nodes.
+    if (containers === 'simulated') return { cidr };
     const addresses = Object.entries(hosts ?? {}).map(([node, { address }]) => [node, address]);
     return { cidr, nodes, ...(hosts && { nodeAddresses: Object.fromEntries(addresses) }) };
   },

@@ -32,8 +32,10 @@ export const ingressControllerService: Service<IngressConfig> = {
     { group: '', resource: 'services' },
     { group: 'discovery.k8s.io', resource: 'endpointslices' },
   ],
-  settings: ({ containers, network: { gatewayIp } }) =>
-    containers === 'simulated' ? undefined : { bindAddress: gatewayIp, advertiseAddress: gatewayIp },
+  settings: ({ containers, addOns, network: { gatewayIp } }) => {
+    if (containers === 'runc') return { bindAddress: gatewayIp, advertiseAddress: gatewayIp };
+    return addOns ? { advertiseAddress: gatewayIp } : undefined;
+  },
   // Loaded only in clusters that run it.
   module: async (config, context) =>
     (await import('./ingress-controller.module.ts')).ingressControllerModule(config, context),

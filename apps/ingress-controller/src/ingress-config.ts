@@ -7,8 +7,8 @@ export const className = 'orrery';
 export const gatewayGroup = 'gateway.networking.k8s.io';
 
 export interface IngressConfig {
-  /** IPv4 address to listen on. The ports are free ones, which EndpointSlices tell. */
-  readonly bindAddress: string;
+  /** IPv4 address to listen on. The ports are free ones, which EndpointSlices tell. Left out: pods are simulated, so no port is opened. */
+  readonly bindAddress?: string;
   /** The address at which nodes reach those ports. */
   readonly advertiseAddress: string;
 }

@@ -44,7 +44,7 @@ export const volumeProvisionerService: Service<VolumeProvisionerConfig, VolumePr
     may(['patch'], snapshotGroup, 'volumesnapshots/status', 'volumesnapshotcontents/status'),
   ],
   follows,
-  settings: ({ containers, layout, volumeProvisioner = containers === 'runc' }, { node, index }) =>
+  settings: ({ containers, layout, addOns, volumeProvisioner = containers === 'runc' || addOns }, { node, index }) =>
     volumeProvisioner
       ? {
           nodeName: node,

@@ -7,7 +7,8 @@ export class OpenPorts {
   private readonly ports = new Map<string, ProxyPort>();
 
   constructor(
-    private readonly address: string,
+    /** `undefined`: nothing listens, and each port stands for itself. */
+    private readonly address: string | undefined,
     private readonly context: ProxyContext,
   ) {}
 
@@ -17,6 +18,10 @@ export class OpenPorts {
     const bound = new Map(entrances.map((entrance) => [entrance, new Map<number, number>()]));
     for (const [entrance, boundPorts] of bound) {
       for (const [port, listeners] of Map.groupBy(entrance.listeners, (listener) => listener.port)) {
+        if (this.address === undefined) {
+          boundPorts.set(port, port);
+          continue;
+        }
         const scheme = listeners[0]?.certificates ? 'https' : 'http';
         const id = `${keyText(entrance.key)} ${scheme} ${port}`;
         const proxy = this.ports.get(id) ?? new ProxyPort({ scheme, port }, this.context);

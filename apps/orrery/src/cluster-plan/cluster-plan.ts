@@ -19,7 +19,11 @@ import type { AnyService, ServicePlan } from './service-plan.ts';
 export type { ServicePlan } from './service-plan.ts';
 
 /** What shapes a cluster. */
-export interface ClusterShape extends Pick<PlannedCluster, 'proxyMode' | 'kubeletConfiguration' | 'cloudProvider'> {
+export interface ClusterShape
+  extends Pick<
+    PlannedCluster,
+    'proxyMode' | 'kubeletConfiguration' | 'cloudProvider' | 'addOns' | 'simulatedBackends'
+  > {
   readonly containers: 'runc' | 'simulated';
   readonly nodes: readonly string[];
   readonly storageReplicas: number;
@@ -87,12 +91,18 @@ export function networkOf(
     dualStack,
     nodeIps,
     cni,
-  }: Pick<ClusterShape, 'containers' | 'nodes' | 'dualStack' | 'nodeIps' | 'cni'>,
+    addOns,
+  }: Pick<ClusterShape, 'containers' | 'nodes' | 'dualStack' | 'nodeIps' | 'cni' | 'addOns'>,
   layout: ClusterLayout,
 ): ClusterNetwork {
   const network = { ...clusterNetwork, ...(dualStack && { ipv6: ipv6Network }), ...(cni && { cni }) };
-  if (containers === 'simulated')
-    return nodes.length > nodeRanges ? { ...network, clusterCidr: wideClusterCidr } : network;
+  if (containers === 'simulated') {
+    return {
+      ...network,
+      ...(nodes.length > nodeRanges && { clusterCidr: wideClusterCidr }),
+      ...(addOns && { loadBalancerCidr }),
+    };
+  }
   if (nodeIps) return seenFrom({ ...network, loadBalancerCidr, spansMachines: true }, nodeIps);
   if (nodes.length < 2) return { ...network, loadBalancerCidr };
   return {
@@ -221,7 +231,8 @@ function planOf(
 
 /** What a person has chosen about a service. */
 function choicesFor(service: string, shape: ClusterShape): object {
-  const { api, etcd, scheduler, controllers, terminatedPodGcThreshold } = shape;
+  const { api, etcd, scheduler, terminatedPodGcThreshold } = shape;
+  const controllers = controllersOf(shape);
   if (service === 'controller-manager')
     return {
       ...(controllers && { controllers }),
@@ -229,4 +240,12 @@ function choicesFor(service: string, shape: ClusterShape): object {
     };
   if (service === 'scheduler') return { ...scheduler };
   return service === 'apiserver' ? { ...api, ...(etcd && { etcd }) } : {};
+}
+
+/** With `addOns` and simulated pods, `*` includes the controller of placeholder Secrets. */
+function controllersOf({ controllers, containers, addOns }: ClusterShape): readonly string[] | undefined {
+  const name = 'simulated-secret-controller';
+  const entries = controllers ?? ['*'];
+  const isAdded = addOns && containers === 'simulated' && entries.includes('*') && !entries.includes(`-${name}`);
+  return isAdded ? [...entries, name] : controllers;
 }
