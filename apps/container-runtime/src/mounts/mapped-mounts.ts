@@ -3,6 +3,8 @@
  * data folder. So its shim gets a mount namespace of its own, where id-mapped copies of all mounts lie in `stage`; they go with the shim.
  */
 
+import { forceMount2 } from './mounts.driver.ts';
+
 /** Empty for all but those shims. */
 const stage = '/run/orrery-mapped';
 export const stagedRoot = `${stage}/rootfs`;
@@ -39,7 +41,7 @@ system(qw(mount -t tmpfs -o mode=755 stage ${stage})) == 0 or exit 1;
 stage "${stage}/$_", splice @ARGV, 0, 2 for 0 .. $count - 1;
 stage '${stage}/layers', $layers, 1;
 mkdir '${stagedRoot}';
-system(qw(env -C ${stage}/layers mount -t overlay overlay ${stagedRoot} -o), $options) == 0 or exit 1;
+system(qw(env -C ${stage}/layers ${forceMount2} mount -t overlay overlay ${stagedRoot} -o), $options) == 0 or exit 1;
 exec @ARGV;
 `;
 

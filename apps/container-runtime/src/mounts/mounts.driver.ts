@@ -6,6 +6,12 @@ import type { Processes, RunResult } from '@orrery/runtime';
 /** What statfs says of overlayfs, on which no other can write. */
 const overlayFileSystem = 0x794c7630;
 
+/** mount(2) takes one page of options, and silently cuts off the rest. */
+const optionBytesMax = 4095;
+
+/** From util-linux 2.39 on, `mount` passes options through fsconfig(2), whose 256 bytes for a value hold ten layers. This has it use mount(2). */
+export const forceMount2 = 'LIBMOUNT_FORCE_MOUNT2=always';
+
 export interface OverlayMount {
   /** The lowest first; all in one folder. */
   readonly lower: readonly string[];
@@ -18,14 +24,13 @@ export interface OverlayMount {
 
 export async function mountOverlay(processes: Processes, overlay: OverlayMount): Promise<void> {
   const { cwd, options } = overlayOptions(overlay);
-  await mustRun(processes, 'mount', ['-t', 'overlay', 'overlay', '-o', options, overlay.target], cwd).catch(
-    async (error: unknown) => {
-      if ((await statfs(overlay.upper)).type !== overlayFileSystem) throw error;
-      const advice =
-        'it lies on overlayfs, as all of a container does; keep the data folder on a volume or another disk';
-      throw new CriError('unknown', `${overlay.upper} cannot hold containers: ${advice}`, { cause: error });
-    },
-  );
+  const mount = ['mount', '-t', 'overlay', 'overlay', '-o', options, overlay.target];
+  const { exitCode, stderr } = await processes.run('env', [forceMount2, ...mount], { cwd });
+  if (exitCode === 0) return;
+  const error = new CriError('unknown', `mount failed: ${stderr.trim() || `exit code ${exitCode}`}`);
+  if ((await statfs(overlay.upper)).type !== overlayFileSystem) throw error;
+  const advice = 'it lies on overlayfs, as all of a container does; keep the data folder on a volume or another disk';
+  throw new CriError('unknown', `${overlay.upper} cannot hold containers: ${advice}`, { cause: error });
 }
 
 /** Runs a command to which the target shows the overlay. Nobody else sees the mount, and it goes with the command, however that ends. */
@@ -35,21 +40,23 @@ export function runOnOverlay(
   command: readonly string[],
 ): Promise<RunResult> {
   const { cwd, options } = overlayOptions(overlay);
-  const script = 'mount -t overlay overlay -o "$1" "$2" && shift 2 && exec "$@"';
+  const script = `${forceMount2} mount -t overlay overlay -o "$1" "$2" && shift 2 && exec "$@"`;
   const args = ['--mount', 'sh', '-c', script, 'sh', options, overlay.target, ...command];
   return processes.run('unshare', args, { cwd });
 }
 
-/** Lower folders by their names in `cwd`: all options together have to fit into one page. */
+/** Lower folders by their names in `cwd`: all options together have to fit into one page. Throws `CriError` where they do not. */
 export function overlayOptions({ lower, upper, work, label }: OverlayMount): {
   readonly cwd: string;
   readonly options: string;
 } {
   const names = lower.map((path) => basename(path)).reverse();
-  return {
-    cwd: dirname(lower[0] ?? upper),
-    options: `lowerdir=${names.join(':')},upperdir=${upper},workdir=${work}${label ? `,context="${label}"` : ''}`,
-  };
+  const options = `lowerdir=${names.join(':')},upperdir=${upper},workdir=${work}${label ? `,context="${label}"` : ''}`;
+  if (Buffer.byteLength(options) > optionBytesMax) {
+    const advice = 'squash the image, or use a data folder with a shorter path';
+    throw new CriError('unknown', `${lower.length} layers do not fit into the options of one overlay mount: ${advice}`);
+  }
+  return { cwd: dirname(lower[0] ?? upper), options };
 }
 
 export async function mountTmpfs(processes: Processes, target: string, sizeBytes: number): Promise<void> {
