@@ -70,7 +70,7 @@ export async function execInContainer(
   }
 }
 
-/** Speaks to a port inside of a network namespace. */
+/** Speaks to a port on localhost inside of a network namespace. */
 export async function connectToPort(
   processes: StreamingProcesses,
   netnsPath: string,
@@ -79,7 +79,9 @@ export async function connectToPort(
   signal: AbortSignal,
 ): Promise<void> {
   const inside = netnsPath === '' ? [] : [`--net=${netnsPath}`];
-  const child = await processes.stream('nsenter', [...inside, 'busybox', 'nc', '127.0.0.1', String(port)]);
+  const listeners = await processes.run('nsenter', [...inside, 'ss', '-Hltn', `sport = :${port}`]);
+  const address = loopbackAddress(listeners.stdout);
+  const child = await processes.stream('nsenter', [...inside, 'busybox', 'nc', address, String(port)]);
   const kill = () => child.kill('SIGKILL');
   signal.addEventListener('abort', kill, { once: true });
   if (signal.aborted) kill();
@@ -100,6 +102,12 @@ export async function connectToPort(
   } finally {
     signal.removeEventListener('abort', kill);
   }
+}
+
+/** IPv4, unless the listeners in the output of `ss` take IPv6 only. Chosen beforehand: the input given to a failed `nc` would be lost. */
+function loopbackAddress(listeners: string): string {
+  const takesIpv4 = /\s(\*|0\.0\.0\.0|127\.0\.0\.1|\[::ffff:127\.0\.0\.1\]):\d/.test(listeners);
+  return !takesIpv4 && /\s\[::1?\]:\d/.test(listeners) ? '::1' : '127.0.0.1';
 }
 
 async function connect(child: StreamedProcess, io: ProcessIo): Promise<number> {
