@@ -25,6 +25,8 @@ export interface ImageRecipe {
   readonly workingDir?: string;
   readonly user?: string;
   readonly stopSignal?: string;
+  /** Paths, as a Dockerfile's `VOLUME`. */
+  readonly volumes?: readonly string[];
   /** `false` builds and unpacks several times as fast. Default `true`. */
   readonly isCompressed?: boolean;
 }
@@ -141,6 +143,7 @@ function imageConfig(recipe: ImageRecipe, layers: readonly Layer[]): ImageConfig
       ...(recipe.workingDir !== undefined && { WorkingDir: recipe.workingDir }),
       ...(recipe.user !== undefined && { User: recipe.user }),
       ...(recipe.stopSignal !== undefined && { StopSignal: recipe.stopSignal }),
+      ...(recipe.volumes && { Volumes: Object.fromEntries(recipe.volumes.map((path) => [path, {}])) }),
       ...(recipe.labels && { Labels: recipe.labels }),
     },
     rootfs: { type: 'layers', diff_ids: layers.map(({ diffId }) => diffId) },

@@ -33,6 +33,8 @@ export interface ImageConfig {
     readonly Cmd?: readonly string[] | null;
     readonly WorkingDir?: string;
     readonly StopSignal?: string;
+    /** The keys are the paths of the Dockerfile's `VOLUME`s. */
+    readonly Volumes?: Readonly<Record<string, object>> | null;
     readonly Labels?: Readonly<Record<string, string>>;
   };
   readonly rootfs: { readonly type: 'layers'; readonly diff_ids: readonly string[] };

@@ -96,7 +96,7 @@ describe('unpacking a layer', () => {
     expect(await readdir(join(folder, 'outside'))).toEqual([]);
   });
 
-  describe('that GNU tar has written', () => {
+  describe('that GNU tar has written [needs linux]', () => {
     const source = () => join(folder, 'source');
     const tar = (...args: string[]) => execFileSync('tar', ['-C', source(), '-cf', '-', ...args, '.']);
     beforeEach(() => mkdir(source()));
@@ -123,7 +123,7 @@ describe('unpacking a layer', () => {
       expect((await readdir(root)).sort()).toEqual(['sparse', 'the-next']);
     });
 
-    it('keeps extended attributes, but for those of the overlay', async () => {
+    it('keeps extended attributes, but for those of the overlay [needs setfattr]', async () => {
       const path = join(source(), 'a = b');
       await writeFile(path, 'x');
       execFileSync('setfattr', ['-n', 'user.colour', '-v', '0x00ff0a3d', path]);

@@ -8,6 +8,8 @@ import { unpackLayer } from './layer-unpack.driver.ts';
 import { uncompressed } from './uncompressed.driver.ts';
 
 const [blob = '', root = ''] = process.argv.slice(2);
+// For the folders that a layer only implies.
+process.umask(0o022);
 const hash = createHash('sha256');
 
 async function* hashed(): AsyncGenerator<Uint8Array> {

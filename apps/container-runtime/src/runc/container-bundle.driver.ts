@@ -1,4 +1,4 @@
-import { chown, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { chmod, chown, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CriError, mountPropagations } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
@@ -21,6 +21,7 @@ import { type IdRanges, idRangesOf } from '../security/user-namespace.ts';
 import { containerCapabilities } from './capabilities.ts';
 import type { Runc } from './container-process.driver.ts';
 import { type ImageUser, resolveUser } from './image-user.driver.ts';
+import { createImageVolumes } from './image-volumes.driver.ts';
 import { type OciSpec, ociSpec, type SpecDevice, type SpecInput } from './oci-spec.ts';
 
 export interface BundleOrder extends Omit<SpecInput, 'rootfs' | 'user' | 'devices' | 'confinement' | 'edits'> {
@@ -67,11 +68,15 @@ export class ContainerBundle {
       const layers = order.mountedLayers.get(mount);
       mounts.push(await (layers ? this.imageMount(mount, mounts.length, layers, label) : this.hostMount(mount, label)));
     }
+    const ranges = idRangesOf(order.sandbox.config);
+    const volumes = { image, root: root.target, folder: join(this.folder, 'volumes'), taken: config.mounts };
+    const uidMappings = ranges ? [ranges.uids] : [];
+    for (const volume of await createImageVolumes(this.processes, volumes))
+      mounts.push({ ...(await this.hostMount(volume, label)), uidMappings });
     const edits = await cdiEdits(
       config.CDIDevices.map(({ name }) => name),
       order.cdiFolders,
     );
-    const ranges = idRangesOf(order.sandbox.config);
     const input = {
       ...order,
       container: { ...container, config: { ...config, mounts } },
@@ -123,6 +128,8 @@ export class ContainerBundle {
   ): Promise<OverlayMount> {
     const overlay = { lower, upper: join(folder, 'upper'), work: join(folder, 'work'), target: rootOf(folder), label };
     for (const path of [overlay.upper, overlay.work, overlay.target]) await mkdir(path, { recursive: true });
+    // The container sees this mode as that of `/`, whatever the umask was.
+    await chmod(overlay.upper, 0o755);
     await mountOverlay(this.processes, overlay);
     return overlay;
   }
