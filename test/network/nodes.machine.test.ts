@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { kubectlPath } from '../e2e/kubectl-versions.ts';
 import { succeeded } from '../e2e/orrery-command.ts';
-import { eventually, TestMachine, unanswered } from './test-machine.ts';
+import { closeInput, eventually, TestMachine, unanswered } from './test-machine.ts';
 import { webPod, webService } from './web.fixture.ts';
 
 jest.setTimeout(120_000);
@@ -13,6 +13,7 @@ let [one, two] = ['', ''];
 
 beforeAll(async () => {
   await machine.start();
+  await machine.shell(closeInput);
   untouched = await machine.state();
   await machine.up('--nodes', '2');
   await machine.apply(

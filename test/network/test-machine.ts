@@ -15,6 +15,10 @@ ip6tables -P FORWARD DROP
 echo ready
 exec cat`;
 
+/** A firewall as ufw sets it up: nothing comes in unasked. */
+export const closeInput = `iptables -P INPUT DROP; iptables -A INPUT -i lo -j ACCEPT
+iptables -A INPUT -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT`;
+
 /** A network and mount namespace without a way out, in which a test types commands as a user does on a machine. */
 export class TestMachine {
   private readonly folder = mkdtempSync(join(tmpdir(), 'orrery-net-'));

@@ -103,12 +103,18 @@ async function mustBeFree(processes: Processes, range: string): Promise<void> {
   );
 }
 
-/** Without this module, packets between pods on one bridge pass no rules. Where it cannot be loaded, pod-network warns. */
+/**
+ * Without this module, packets between pods on one bridge pass no rules. Where it cannot be loaded, pod-network warns. Once loaded it filters every
+ * bridge, which cuts off virtual machines where the FORWARD policy is DROP; so that is switched off again, and pod-network asks for its own bridge.
+ */
 async function loadBridgeFilter(processes: Processes): Promise<void> {
   if (existsSync('/proc/sys/net/bridge')) return;
   try {
-    await processes.run('modprobe', ['br_netfilter']);
+    if ((await processes.run('modprobe', ['br_netfilter'])).exitCode !== 0) return;
   } catch (error) {
-    if (!(error instanceof CommandNotFoundError)) throw error;
+    if (error instanceof CommandNotFoundError) return;
+    throw error;
   }
+  for (const tables of ['iptables', 'ip6tables', 'arptables'])
+    await new IpNodeNetwork(processes).setParameter(`net/bridge/bridge-nf-call-${tables}`, '0');
 }

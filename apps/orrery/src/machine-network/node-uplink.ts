@@ -15,6 +15,7 @@ import { machineBridge } from './machine-claim.driver.ts';
 const chain = 'ORRERY-NODES';
 const rule = ['-m', 'comment', '--comment', 'orrery node traffic', '-j', chain];
 const jumps: readonly Jump[] = [
+  { table: 'filter', chain: 'INPUT', rule },
   { table: 'filter', chain: 'FORWARD', rule },
   { table: 'nat', chain: 'POSTROUTING', rule },
 ];
@@ -33,7 +34,7 @@ COMMIT
 /** Spreads connections, not only clients, over the nodes of a load balancer. */
 const multipathByPorts = 'net/ipv4/fib_multipath_hash_policy';
 
-/** Lets nodes reach each other whatever the machine's policy for forwarding is, and other machines with this one's address. */
+/** Lets nodes reach each other and the machine whatever its INPUT and FORWARD policies are, and other machines with this one's address. */
 export async function openUplink(processes: Processes, dataFolder: Disk, network: ClusterNetwork): Promise<void> {
   const families = familiesOf(network);
   for (const family of families) {

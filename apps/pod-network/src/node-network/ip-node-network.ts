@@ -29,6 +29,20 @@ export class IpNodeNetwork implements NodeNetwork {
     await this.ip('link', 'set', name, 'up');
   }
 
+  async filterBridge(name: string, family: IpFamily): Promise<void> {
+    await this.ip(
+      'link',
+      'set',
+      name,
+      'type',
+      'bridge',
+      family === 'IPv4' ? 'nf_call_iptables' : 'nf_call_ip6tables',
+      '1',
+    );
+    // The kernel accepts the option without the module too.
+    await this.run(['ls', '/proc/sys/net/bridge']);
+  }
+
   async ensureSink(name: string, cidrs: readonly string[], source: string): Promise<void> {
     // A bridge without ports leads nowhere, as a dummy device would; but every kernel that can run pods here has bridges.
     if (!(await this.hasLink(name))) await this.ip('link', 'add', name, 'type', 'bridge');

@@ -33,10 +33,12 @@ const noBridgeFilter =
   'services and network policies will not work between pods of one node: load the kernel module br_netfilter';
 /** Kernel parameters that are set to 1 where possible, and what is missing without each. */
 const optionalParameters: Record<IpFamily, Record<string, string>> = {
-  IPv4: {
-    'net/ipv4/conf/all/route_localnet': 'node ports will not answer on loopback addresses',
-    'net/bridge/bridge-nf-call-iptables': noBridgeFilter,
-  },
+  IPv4: { 'net/ipv4/conf/all/route_localnet': 'node ports will not answer on loopback addresses' },
+  IPv6: {},
+};
+/** The same where another plugin makes the bridges: they are not known here, so all bridges of the node are filtered. */
+const externalParameters: typeof optionalParameters = {
+  IPv4: { ...optionalParameters.IPv4, 'net/bridge/bridge-nf-call-iptables': noBridgeFilter },
   IPv6: { 'net/bridge/bridge-nf-call-ip6tables': noBridgeFilter },
 };
 const ethernetMtu = 1500;
@@ -113,9 +115,9 @@ export class PodNetworkAgent {
   }
 
   private rulesFor(podCidr: string): string {
-    const { mode, sink } = this.config;
+    const { mode, sink, bridge } = this.config;
     if (mode === 'external') return familyOf(podCidr) === 'IPv4' ? loopbackRules : '';
-    return masqueradingRules(podCidr, this.rangesOf(familyOf(podCidr)).clusterCidr, sink);
+    return masqueradingRules(podCidr, this.rangesOf(familyOf(podCidr)).clusterCidr, sink, bridge);
   }
 
   private rangesOf(family: IpFamily): Pick<PodNetworkConfig, 'clusterCidr' | 'serviceCidr' | 'loadBalancerCidr'> {
@@ -143,13 +145,18 @@ export class PodNetworkAgent {
     const family = familyOf(podCidr);
     const { clusterCidr, serviceCidr, loadBalancerCidr = [] } = this.rangesOf(family);
     const isOurs = mode === 'bridge';
-    if (isOurs) await network.ensureBridge(bridge, gatewayInterface(podCidr));
+    if (isOurs) {
+      await network.ensureBridge(bridge, gatewayInterface(podCidr));
+      await network
+        .filterBridge?.(bridge, family)
+        .catch((error: unknown) => host.logger.warn(noBridgeFilter, { error }));
+    }
     const source = isOurs ? gatewayOf(podCidr) : inFamily(addresses, family);
     if (source)
       await network.ensureSink(sink, [isOurs ? clusterCidr : [], serviceCidr, loadBalancerCidr].flat(), source);
     // After the rules, one of which guards loopback addresses.
     const parameters = new KernelParameters(network, nodeHost ? undefined : host.disk);
-    const optional = optionalParameters[family];
+    const optional = (isOurs ? optionalParameters : externalParameters)[family];
     for (const [path, error] of await parameters.enable([forwarding[family]], Object.keys(optional)))
       host.logger.warn(optional[path] ?? path, { error });
     // Probes, webhooks and proxies of the API server come from the machine.
