@@ -11,14 +11,14 @@ jest.setTimeout(900_000);
 const folder = mkdtempSync(join(tmpdir(), 'orrery-test-installs-'));
 /** The package with the program itself, which the install script of the package `node` would fetch. */
 const nodePackage = `node-${process.platform}-${process.arch}`.replace('darwin-arm64', 'bin-darwin-arm64');
-const olderNodes = { 20: '20.19.0', 22: '22.12.0' };
+const otherNodes = { 20: '20.19.0', 22: '22.12.0', 26: '26.15.1' };
 const nodeOf = (major: number): string =>
-  major in olderNodes ? join(folder, `nodes/node_modules/node-${major}/bin/node`) : process.execPath;
+  major in otherNodes ? join(folder, `nodes/node_modules/node-${major}/bin/node`) : process.execPath;
 let packed: string;
 
 beforeAll(async () => {
   const nodes = new UserProject(join(folder, 'nodes'));
-  const aliases = Object.entries(olderNodes).map(([major, version]) => `node-${major}@npm:${nodePackage}@${version}`);
+  const aliases = Object.entries(otherNodes).map(([major, version]) => `node-${major}@npm:${nodePackage}@${version}`);
   [packed] = await Promise.all([nodes.pack(), nodes.install('--no-bin-links', ...aliases)]);
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -30,7 +30,7 @@ describe.each(['file', 'git'])('the package from %s', (source) => {
     projectOn(20).install(source === 'git' ? `git+${pathToFileURL(checkout)}` : packed, ...missingRunners()),
   );
 
-  describe.each([20, 22, 24])('on Node %i', (major) => {
+  describe.each([20, 22, 24, 26])('on Node %i', (major) => {
     it('runs a cluster with npx', async () => {
       const project = projectOn(major);
       const orrery = (...args: string[]) => project.run('npx', ['--no-install', 'orrery', ...args]);
@@ -41,6 +41,11 @@ describe.each(['file', 'git'])('the package from %s', (source) => {
       await project.run('kubectl', [...access, 'apply', '-f', example]);
       await project.run('kubectl', [...access, 'rollout', 'status', 'deployment/hello', '--timeout=60s']);
       expect(await orrery('down')).toMatch(/stopped/);
+    });
+
+    it("passes the workflow's check of startCluster(), up and envtest", async () => {
+      const smoke = ['--test-reporter=tap', join(import.meta.dirname, 'smoke.mjs')];
+      expect(await projectOn(major).run('node', smoke)).toContain('# pass 3');
     });
 
     it.each(npmExamples)('passes examples/%s', async (example) => {
