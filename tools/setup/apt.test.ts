@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
@@ -58,5 +58,16 @@ describe('installing Debian packages', () => {
     ];
     const present = [{ name: 'busybox' }, { name: 'c', program: 'busybox' }, { name: 'd', paths: ['/none', folder] }];
     expect(JSON.parse(call('missingPackages', [...present, ...missing]).stdout)).toEqual(missing);
+  });
+
+  it.each([
+    ['keeps a package that was extracted completely', 0, ['kubernetes-client']],
+    ['keeps nothing of a package whose extraction failed', 2, []],
+  ])('%s [needs dpkg]', (_name, exitCode, kept) => {
+    command('apt-get');
+    command('dpkg-deb', `for last; do :; done; /bin/mkdir "$last"; exit ${exitCode}`);
+    const script = 'await setup.unpackOldKubectl(process.cwd())';
+    expect(runWithSetupModule('unpacked-packages.mjs', script, folder, { PATH: folder }).status).toBe(0);
+    expect(readdirSync(join(folder, 'node_modules/.cache/orrery'))).toEqual(kept);
   });
 });

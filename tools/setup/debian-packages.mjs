@@ -37,4 +37,9 @@ export const debianPackages = [
   { name: 'nftables', program: 'nft', for: 'test', why: 'the proxy mode nftables' },
   { name: 'curl', program: 'curl', for: 'run', why: 'a part of the example images' },
   { name: 'docker.io', program: 'dockerd', for: 'long', why: 'the images of the services are tried on Docker' },
+  { name: 'qemu-system-x86', program: 'qemu-system-x86_64', for: 'long', why: "boots Debian's kernel, with cgroup v2" },
+  // Without systemd-sysv it does not become this machine's init.
+  { name: 'systemd', paths: ['/lib/systemd/systemd'], for: 'long', why: 'the init of the guest in qemu' },
+  { name: 'kmod', program: 'depmod', for: 'long', why: 'kernel modules of the guest in qemu' },
+  { name: 'ipvsadm', program: 'ipvsadm', for: 'long', why: 'the proxy mode ipvs' },
 ];

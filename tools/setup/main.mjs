@@ -13,7 +13,7 @@ import { onPath } from './on-path.mjs';
 import { requirePinnedNode } from './pinned-node.mjs';
 import { say } from './run.mjs';
 import { returningFilesToCaller } from './sudo-caller.mjs';
-import { provideKubectl } from './test-kubectl.mjs';
+import { unpackKernel, unpackOldKubectl } from './unpacked-packages.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const purposes = { run: true, test: process.argv.includes('--tests'), long: process.argv.includes('--long') };
@@ -23,7 +23,7 @@ const begin = performance.now();
 const outcomes = await returningFilesToCaller(root, () =>
   Promise.allSettled([
     installNpmPackages(root).then(() => requirePinnedNode(root)),
-    provideDebianPackages().then(() => purposes.test && provideKubectl(root)),
+    provideDebianPackages().then(() => purposes.test && provideForTests()),
   ]),
 );
 const failures = outcomes.filter(({ status }) => status === 'rejected');
@@ -35,4 +35,11 @@ else say(`done in ${((performance.now() - begin) / 1000).toFixed(1)} s`);
 async function provideDebianPackages() {
   if (process.getuid?.() !== 0 || !onPath('apt-get')) return;
   await installDebianPackages(missingPackages(debianPackages.filter((entry) => purposes[entry.for])));
+}
+
+async function provideForTests() {
+  if (!onPath('kubectl'))
+    throw new Error('the tests need kubectl on PATH; see https://kubernetes.io/docs/tasks/tools/');
+  await unpackOldKubectl(root);
+  if (purposes.long) await unpackKernel(root);
 }
