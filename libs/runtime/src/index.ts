@@ -4,6 +4,7 @@ export * from './disk/disk.ts';
 export * from './disk/file-disk.ts';
 export * from './disk/memory-disk.ts';
 export * from './disk/sub-disk.ts';
+export * from './disk/sync-folder.ts';
 export * from './host.ts';
 export * from './invariant.ts';
 export * from './life/life.ts';

@@ -1,6 +1,7 @@
 import { type FileHandle, link, open, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { RandomAccess } from '@orrery/bolt';
+import { syncFolder } from '@orrery/runtime';
 
 /** The file is there already; it was not touched. */
 export class FileExistsError extends Error {
@@ -64,11 +65,6 @@ export async function openForReading(path: string): Promise<RandomAccess & { clo
     },
     close: () => handle.close(),
   };
-}
-
-async function syncFolder(folder: string): Promise<void> {
-  const handle = await open(folder, 'r');
-  await handle.sync().finally(() => handle.close());
 }
 
 function isExisting(error: unknown): boolean {

@@ -299,13 +299,12 @@ async function openEnd(
  * again in its place, it could be torn although it was acknowledged; so the whole segment is replaced. A full device keeps the old one.
  */
 async function copyOf(file: DiskFile, disk: Disk, sequence: number, end: LogEnd): Promise<DiskFile> {
+  // Closed first: Windows cannot replace an open file.
+  const bytes = await file.read(0, end.offset).finally(() => file.close());
   try {
-    const copy = await writeSegment(disk, sequence, await file.read(0, end.offset));
-    await file.close();
-    return copy;
+    return await writeSegment(disk, sequence, bytes);
   } catch (error) {
-    if (error instanceof DiskFullError) return file;
-    await file.close();
+    if (error instanceof DiskFullError) return disk.open(segmentPath(sequence));
     throw error;
   }
 }

@@ -32,7 +32,7 @@ export interface Disk {
   readFile(path: string): Promise<Uint8Array | undefined>;
   /** Replaces the file as a whole: after a crash there is the old content or the new, never a mix. */
   writeFile(path: string, data: Uint8Array): Promise<void>;
-  /** Gives the file another name, in place of what has that name. After a crash it has the old name or the new. */
+  /** Gives the file another name, in place of what has that name, which must not be open (Windows refuses). After a crash it has the old name or the new. */
   rename(from: string, to: string): Promise<void>;
   /** Names in a folder, sorted; empty where the folder does not exist. */
   list(path: string): Promise<string[]>;

@@ -15,6 +15,8 @@ export class FileDiskFile implements DiskFile {
   private readonly writing = new Set<Promise<void>>();
   /** The same file, opened so that a write returns when its data is on the device: one call instead of write and fdatasync. */
   private durable: FileHandle | undefined;
+  /** Windows has no `O_DSYNC`, and on macOS it leaves the data in the drive's cache, which `datasync` empties with `F_FULLFSYNC`. */
+  private readonly needsDatasync = process.platform !== 'linux';
   private readonly pace = new WritePace();
 
   private constructor(
@@ -44,9 +46,11 @@ export class FileDiskFile implements DiskFile {
   }
 
   async writeDurably(offset: number, data: Uint8Array): Promise<void> {
-    const durable = this.durable ?? (await this.openDurably());
+    const durable = this.needsDatasync ? undefined : (this.durable ?? (await this.openDurably()));
     try {
-      await this.tracked(() => this.writeAtItsPace(durable, offset, data));
+      await this.tracked(() =>
+        durable ? this.writeAtItsPace(durable, offset, data) : this.writeAndSync(offset, data),
+      );
     } catch (error) {
       const reason = this.fullOr(error);
       if (reason instanceof DiskFullError) await this.cutDurably(offset);
@@ -108,6 +112,11 @@ export class FileDiskFile implements DiskFile {
     if (this.pace.isQuick(data.length)) writeAllHere(fd, offset, data);
     else await writeAll(fd, offset, data);
     this.pace.note(data.length, performance.now() - startMs);
+  }
+
+  private async writeAndSync(offset: number, data: Uint8Array): Promise<void> {
+    await writeAll(this.handle.fd, offset, data);
+    await this.handle.datasync();
   }
 
   private write({ fd }: FileHandle, offset: number, data: Uint8Array): Promise<void> {

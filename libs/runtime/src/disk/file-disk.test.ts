@@ -1,7 +1,7 @@
-import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdtemp, open, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { describeDisk } from './disk.contract.ts';
 import { FileDisk } from './file-disk.ts';
 
@@ -37,6 +37,26 @@ describe('FileDisk', () => {
     await expect(file.writeDurably(0, Buffer.from('b'))).rejects.toThrow('is closed');
     expect((await stat(join(folder, 'log'))).size).toBe(1_000_000);
     await rm(folder, { recursive: true });
+  });
+
+  it.each(['darwin', 'win32'] as const)('calls datasync after a durable write on %s', async (platform) => {
+    const folder = await makeFolder();
+    const other = await open(join(folder, 'other'), 'w');
+    const datasync = jest.spyOn(Object.getPrototypeOf(other), 'datasync');
+    const real = process.platform;
+    Object.defineProperty(process, 'platform', { value: platform, configurable: true });
+    try {
+      const file = await new FileDisk(folder).open('log');
+      await file.writeDurably(0, Buffer.from('entry'));
+      expect(datasync).toHaveBeenCalledTimes(1);
+      expect(Buffer.from(await file.read(0, 5)).toString()).toBe('entry');
+      await file.close();
+    } finally {
+      Object.defineProperty(process, 'platform', { value: real });
+      datasync.mockRestore();
+      await other.close();
+      await rm(folder, { recursive: true });
+    }
   });
 
   it('says that the device is full', async () => {

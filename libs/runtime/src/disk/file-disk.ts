@@ -1,11 +1,16 @@
-import { mkdir, open as openHandle, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename as renameOnce, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type Disk, type DiskFile, DiskFullError } from './disk.ts';
 import { FileDiskFile } from './file-disk-file.ts';
+import { syncFolder } from './sync-folder.ts';
 import { hasCode } from './system-error.ts';
 
 /** Files being written by `writeFile` end so; what a crash left of them is never listed. */
 const TEMPORARY = '.tmp~';
+
+const renameTriesMax = 100;
+const renameRetryMs = 20;
 
 /** A folder of the machine's file system. Files and folders that it makes are their owner's only. */
 export class FileDisk implements Disk {
@@ -97,12 +102,16 @@ export class FileDisk implements Disk {
   }
 }
 
-async function syncFolder(folder: string): Promise<void> {
-  const handle = await openHandle(folder, 'r');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
+/** Windows refuses while anybody has the target open: a reader or a virus scanner, for a moment. */
+async function rename(from: string, to: string): Promise<void> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await renameOnce(from, to);
+    } catch (error) {
+      const isInUse = process.platform === 'win32' && ['EPERM', 'EACCES', 'EBUSY'].some((code) => hasCode(error, code));
+      if (!isInUse || tries === renameTriesMax) throw error;
+      await sleep(renameRetryMs);
+    }
   }
 }
 
