@@ -1,19 +1,21 @@
 #!/usr/bin/env node
 /* Starts the command with the Node that the project pins, whatever Node the machine has. */
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import module from 'node:module';
 import { fileURLToPath } from 'node:url';
 
 const pathOf = (place) => fileURLToPath(new URL(place, import.meta.url));
-const pinned = pathOf('../../../node_modules/.bin/node');
-const main = pathOf('../dist/programs/orrery.js');
+const pinned = pathOf(`../../../node_modules/node/bin/node${process.platform === 'win32' ? '.exe' : ''}`);
+const main = new URL('../dist/programs/orrery.js', import.meta.url);
+// Root's files in a user's checkout would break that user's next build.
+const usesCache = process.getuid?.() !== 0 || statSync(pathOf('.')).uid === 0;
 // Also for the services that the command starts: Node compiles a program once, not at each start.
-process.env.NODE_COMPILE_CACHE ??= pathOf('../dist/programs/compiled');
+if (usesCache) process.env.NODE_COMPILE_CACHE ??= pathOf('../dist/programs/compiled');
 if (Number(process.versions.node.split('.')[0]) >= 24 || !existsSync(pinned)) {
-  module.enableCompileCache?.();
-  await import(main);
+  if (usesCache) module.enableCompileCache?.();
+  await import(main.href);
 } else {
-  const { status, signal } = spawnSync(pinned, [main, ...process.argv.slice(2)], { stdio: 'inherit' });
+  const { status, signal } = spawnSync(pinned, [fileURLToPath(main), ...process.argv.slice(2)], { stdio: 'inherit' });
   process.exit(signal ? 1 : (status ?? 1));
 }

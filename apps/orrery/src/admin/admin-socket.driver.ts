@@ -19,6 +19,11 @@ export class NotRunningError extends Error {
 /** The system allows about 100 bytes for the path of a socket: no cluster can run from this folder. */
 export class SocketPathError extends NotRunningError {}
 
+/** This user may not connect, so it is unknown whether the cluster runs. */
+export class AdminAccessError extends Error {
+  override readonly name = 'AdminAccessError';
+}
+
 /** Listens for the `orrery` command; only this machine's owner of the data folder can connect. */
 export async function serveAdmin(socketPath: string, handler: AdminHandler): Promise<{ stop(): Promise<void> }> {
   const server = createServer((incoming, outgoing) => {
@@ -70,29 +75,37 @@ async function send(socketPath: string, path: string): Promise<IncomingMessage> 
   throw new AdminError(error ?? `the launcher answered ${incoming.statusCode}`);
 }
 
-/** Whether a launcher listens at the socket. Throws `SocketPathError`. */
+/** Whether a launcher listens at the socket. Throws `SocketPathError` and `AdminAccessError`. */
 export async function isRunning(socketPath: string): Promise<boolean> {
   try {
     (await open(socketPath)).destroy();
     return true;
   } catch (error) {
-    if (error instanceof SocketPathError) throw error;
+    if (error instanceof SocketPathError || error instanceof AdminAccessError) throw error;
     return false;
   }
 }
 
 function open(socketPath: string): Promise<Socket> {
   return new Promise((resolve, reject) => {
-    const socket = connect(socketPath, () => resolve(socket)).on('error', (cause: NodeJS.ErrnoException) =>
-      reject(
-        cause.code === 'EINVAL'
-          ? new SocketPathError(`${socketPath} is too long for a socket; choose a shorter folder with --data`, {
-              cause,
-            })
-          : new NotRunningError(`no cluster answers at ${socketPath}; orrery list shows the clusters`, { cause }),
-      ),
-    );
+    const socket = connect(socketPath, () => resolve(socket)).on('error', (cause) => reject(whyNot(socketPath, cause)));
   });
+}
+
+function whyNot(socketPath: string, cause: NodeJS.ErrnoException): Error {
+  switch (cause.code) {
+    case 'EINVAL':
+      return new SocketPathError(`${socketPath} is too long for a socket; choose a shorter folder with --data`, {
+        cause,
+      });
+    case 'EACCES':
+    case 'EPERM':
+      return new AdminAccessError(`permission denied at ${socketPath}: the cluster is another user's; try sudo`, {
+        cause,
+      });
+    default:
+      return new NotRunningError(`no cluster answers at ${socketPath}; orrery list shows the clusters`, { cause });
+  }
 }
 
 function listen(server: Server, path: string): Promise<void> {

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { ClusterLayout, ClusterNetwork } from '@orrery/service';
 
@@ -7,7 +8,7 @@ export function clusterLayout(root: string): ClusterLayout {
   return {
     root,
     kubeconfig: join(root, 'kubeconfig'),
-    adminSocket: join(root, 'run', 'orrery.sock'),
+    adminSocket: process.platform === 'win32' ? pipeOf(root) : join(root, 'run', 'orrery.sock'),
     logs: join(root, 'logs'),
     broker: join(root, 'nats'),
     archives: join(root, 'images'),
@@ -26,6 +27,11 @@ export function clusterLayout(root: string): ClusterLayout {
       };
     },
   };
+}
+
+/** Node on Windows has named pipes instead of unix sockets. Only the user who made one, and administrators, can write to it. */
+function pipeOf(root: string): string {
+  return `\\\\.\\pipe\\orrery-${createHash('sha256').update(root.toLowerCase()).digest('hex').slice(0, 32)}`;
 }
 
 export const machineCniFolder = '/etc/cni/net.d';

@@ -1,8 +1,9 @@
-import { mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { chownSync, existsSync, mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { type ClusterLayout, clusterLayout } from '../cluster-plan/cluster-layout.ts';
 import { dataFolderDefault, type UpOptions, UsageError } from '../command-line/command-line.ts';
+import { sudoCaller, userHome } from '../host/sudo.driver.ts';
 
 /** A cluster's places on this machine, whether it exists or not. */
 export interface Cluster extends ClusterLayout {
@@ -22,25 +23,30 @@ export function chosenCluster(flags: { readonly name?: string; readonly data?: s
   if (!validName.test(name)) {
     throw new UsageError(`a cluster's name has up to 32 lower-case letters, digits and dashes, unlike "${name}"`);
   }
-  return { ...clusterLayout(join(homeOfNamed(), name)), name };
+  return { ...clusterLayout(folderOfNamed(name)), name };
 }
 
 export function namedClusters(): Cluster[] {
-  return entriesOf(homeOfNamed())
+  return [...new Set([homedir(), userHome()].flatMap((home) => entriesOf(homeOfNamed(home))))]
     .filter((name) => validName.test(name))
     .map((name) => chosenCluster({ name }));
 }
 
 export function newTemporaryCluster(): Cluster {
-  return clusterLayout(mkdtempSync(resolve(tmpdir(), temporaryPrefix)));
+  const root = mkdtempSync(resolve(tmpdir(), temporaryPrefix));
+  const caller = sudoCaller();
+  if (caller) chownSync(root, caller.uid, caller.gid);
+  return clusterLayout(root);
 }
 
 /** Only this user's: the folder for temporary files is everybody's. */
 export function temporaryClusters(): Cluster[] {
+  // On Windows each user has a folder of their own, and every file has the user id 0.
+  const owners = [process.getuid?.() ?? 0, sudoCaller()?.uid];
   return entriesOf(tmpdir())
     .filter((entry) => entry.startsWith(temporaryPrefix))
     .map((entry) => clusterLayout(resolve(tmpdir(), entry)))
-    .filter(({ root }) => statSync(root, { throwIfNoEntry: false })?.uid === process.getuid?.());
+    .filter(({ root }) => owners.includes(statSync(root, { throwIfNoEntry: false })?.uid ?? -1));
 }
 
 /** The options of the cluster's last start; `undefined` where there is no readable record of one. */
@@ -62,6 +68,12 @@ export function entriesOf(folder: string): string[] {
   }
 }
 
-function homeOfNamed(): string {
-  return resolve(process.env.XDG_STATE_HOME || join(homedir(), '.local/state'), 'orrery');
+/** Under sudo it is in the caller's home, unless root has a cluster of that name. */
+function folderOfNamed(name: string): string {
+  const own = join(homeOfNamed(homedir()), name);
+  return existsSync(own) ? own : join(homeOfNamed(userHome()), name);
+}
+
+function homeOfNamed(home: string): string {
+  return resolve(process.env.XDG_STATE_HOME || join(home, '.local/state'), 'orrery');
 }

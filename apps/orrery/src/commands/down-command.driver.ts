@@ -5,6 +5,7 @@ import { FileDisk } from '@orrery/runtime';
 import { askAdmin, NotRunningError } from '../admin/admin-socket.driver.ts';
 import { type ClusterLayout, clusterLayout } from '../cluster-plan/cluster-layout.ts';
 import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts';
+import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.ts';
 import { hostChecks } from '../host/host-checks.ts';
 import { hostFacts } from '../host/host-facts.driver.ts';
 import { ProcessRecords } from '../process-records/process-records.driver.ts';
@@ -17,7 +18,7 @@ const neededToClean = ['linux', 'root', 'capabilities', 'runc', 'iptables', 'ip'
 /** Stops a cluster and undoes what `up` did; the data stays unless it is ephemeral or `remove` is set. May be repeated. */
 export async function down(root: string, remove: boolean, terminal: Terminal): Promise<void> {
   const { ephemeral = false, merged } = readStartNote(root);
-  const { stopped, leftovers } = await stopCluster(root);
+  const { stopped, leftovers } = await stopCluster(root).catch(explainingDenial(root));
   if (leftovers) terminal.warn(leftovers);
   if (merged) {
     await (await import('../kubeconfig/user-kubeconfig.driver.ts')).unmerge(merged);
@@ -26,6 +27,7 @@ export async function down(root: string, remove: boolean, terminal: Terminal): P
   // Removing a folder with mounts in it would empty what is mounted there.
   const removed = (ephemeral || remove) && !leftovers && existsSync(root);
   if (removed) rmSync(root, { recursive: true, force: true, maxRetries: 3 });
+  else if (stopped) handOver(root);
   const kept = stopped ? `stopped; the data stays in ${root}` : `nothing runs from ${root}`;
   terminal.result({ data: root, stopped, removed, leftovers }, removed ? `stopped; ${root} is removed` : kept);
 }
@@ -36,7 +38,11 @@ export async function stopCluster(root: string): Promise<{ stopped: boolean; lef
   const options = lastStart(root);
   if (!options) return { stopped: false };
   const records = new ProcessRecords(new FileDisk(root));
-  if (await askToStop(layout)) await records.awaitEnd('launcher', 30_000);
+  await records.checkPermission();
+  if (await askToStop(layout)) {
+    await records.awaitEnd('launcher', 30_000);
+    await records.end('launcher', 'SIGKILL');
+  }
   await records.endLeftovers();
   const leftovers = await removeNodes(layout, options);
   if (!leftovers) rmSync(join(root, 'run'), { recursive: true, force: true });

@@ -56,6 +56,12 @@ describe('the greeting of a cluster that has come up', () => {
     expect(commands.join()).not.toContain('clusterIP');
   });
 
+  it('speaks PowerShell on Windows', () => {
+    expect(commandsOf({ isWindows: true, kubeconfig: 'C:\\kubeconfig', dataFolder: "/tmp/it's" })).toEqual(
+      expect.arrayContaining(["$env:KUBECONFIG = 'C:\\kubeconfig'", "npx orrery down --data '/tmp/it''s'"]),
+    );
+  });
+
   it('suggests no manifest that is not there', () => {
     expect(commandsOf({ example: undefined }).join()).not.toContain('apply');
   });

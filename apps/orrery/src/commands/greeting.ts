@@ -1,6 +1,6 @@
-import { join, relative, resolve } from 'node:path';
+import { join, relative, resolve, sep } from 'node:path';
 import { dataFolderDefault } from '../command-line/command-line.ts';
-import { quoted } from '../terminal/quoted.ts';
+import { quoted, quotedForPowerShell } from '../terminal/quoted.ts';
 
 /** What there is to say about a cluster that has come up. Paths are absolute. */
 export interface GreetingFacts {
@@ -21,15 +21,23 @@ export interface GreetingFacts {
   readonly currentFolder: string;
   /** What starts this program there: `npx orrery`, or its path. */
   readonly program: readonly string[];
+  /** The commands are for PowerShell. */
+  readonly isWindows?: boolean;
+  /** The cluster runs as root, and the person who reads this is not root. */
+  readonly isSudo?: boolean;
 }
 
 /** Where the cluster is, and commands to try, which can be pasted into a shell as they are. */
 export function greeting(facts: GreetingFacts): string {
-  const { tookMs, mode, kubeconfig, logs, currentFolder } = facts;
+  const { tookMs, mode, kubeconfig, logs, currentFolder, isWindows } = facts;
+  // PowerShell would run an unquoted value as a command.
+  const choice = isWindows
+    ? `$env:KUBECONFIG = ${quotedForPowerShell(kubeconfig, 'always')}`
+    : `export KUBECONFIG=${quoted(kubeconfig)}`;
   return `
 ready in ${tookMs} ms (${mode})
 
-  export KUBECONFIG=${quoted(kubeconfig)}
+  ${choice}
 
 then, for example
 
@@ -38,12 +46,12 @@ ${[...kubectlCommands(facts), commandOn(facts, 'status'), commandOn(facts, 'down
 Logs are in ${shown(logs, currentFolder)}.`;
 }
 
-function kubectlCommands({ example, currentFolder, simulated }: GreetingFacts): string[] {
+function kubectlCommands({ example, currentFolder, simulated, isWindows }: GreetingFacts): string[] {
   const nodes = 'kubectl get nodes -o wide';
   if (example === undefined) return [nodes, 'kubectl get pods --all-namespaces'];
   return [
     nodes,
-    `kubectl apply -f ${quoted(shown(example, currentFolder))}`,
+    `kubectl apply -f ${commandLine([shown(example, currentFolder)], isWindows)}`,
     'kubectl rollout status deployment/hello',
     simulated
       ? 'kubectl port-forward service/hello 8080:80    # and elsewhere: curl http://127.0.0.1:8080/'
@@ -52,26 +60,24 @@ function kubectlCommands({ example, currentFolder, simulated }: GreetingFacts): 
 }
 
 /** `npx orrery down --data elsewhere`: a command of this program about this cluster. */
-export function commandOn(
-  {
-    program,
-    dataFolder,
-    currentFolder,
-    name,
-  }: Pick<GreetingFacts, 'name' | 'program' | 'dataFolder' | 'currentFolder'>,
-  verb: string,
-): string {
-  if (name !== undefined) return [...program, verb, name].map(quoted).join(' ');
+export function commandOn(facts: Omit<GreetingFacts, 'tookMs' | 'mode' | 'simulated'>, verb: string): string {
+  const { program, dataFolder, currentFolder, name, isWindows, isSudo } = facts;
   const isDefault = resolve(currentFolder, dataFolderDefault) === dataFolder;
-  const words = [...program, verb, ...(isDefault ? [] : ['--data', shown(dataFolder, currentFolder)])];
-  return words.map(quoted).join(' ');
+  const cluster = name !== undefined ? [name] : isDefault ? [] : ['--data', shown(dataFolder, currentFolder)];
+  // sudo's own PATH lacks a Node from nvm or Homebrew.
+  const prefix = isSudo && verb === 'down' ? 'sudo env "PATH=$PATH" ' : '';
+  return prefix + commandLine([...program, verb, ...cluster], isWindows);
+}
+
+function commandLine(words: readonly string[], isWindows = false): string {
+  return words.map((word) => (isWindows ? quotedForPowerShell(word) : quoted(word))).join(' ');
 }
 
 /** The shorter way to a path: from the current folder where it lies in there. One that could be taken for an option begins with `./`. */
 function shown(path: string, currentFolder: string): string {
   const short = relative(currentFolder, path);
   if (short === '') return '.';
-  if (short === '..' || short.startsWith('../')) return path;
+  if (short === '..' || short.startsWith(`..${sep}`)) return path;
   return short.startsWith('-') ? `./${short}` : short;
 }
 

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeNames } from '../cluster-plan/node-hosts.ts';
 
@@ -19,8 +19,8 @@ export function nodesOf({ joined, nodes }: LastStart): string[] {
   return joined ? [joined.node] : nodeNames(nodes);
 }
 
-/** How the cluster in a data folder was last started; `undefined` where it never was. */
+/** How the cluster in a data folder was last started; `undefined` where it never was. Throws where the folder may not be read. */
 export function lastStart(root: string): LastStart | undefined {
   const file = join(root, 'cluster.json');
-  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as LastStart) : undefined;
+  return statSync(file, { throwIfNoEntry: false }) ? (JSON.parse(readFileSync(file, 'utf8')) as LastStart) : undefined;
 }

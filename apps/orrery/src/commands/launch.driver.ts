@@ -3,6 +3,7 @@ import { openSync, readFileSync } from 'node:fs';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import type { ClusterLayout } from '../cluster-plan/cluster-layout.ts';
 import { ownProgram } from '../clusters/own-program.ts';
+import { handOver } from '../data-folder/folder-owner.driver.ts';
 import type { UnitStatus } from '../launcher/unit.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { LauncherMessage, RunOptions } from './run-command.driver.ts';
@@ -34,6 +35,7 @@ export async function launchCommand(
   const file = openSync(output, 'w', 0o600);
   const child = spawn(process.execPath, [ownProgram, ...args, '--data', layout.root], {
     detached: true,
+    windowsHide: true,
     stdio: ['ignore', file, file, 'ipc'],
   });
   const said = new Set<string>();
@@ -48,7 +50,10 @@ export async function launchCommand(
     });
     child.once('error', reject);
     child.once('exit', () => reject(new StartError(reasonFrom(output))));
-  }).finally(endProgress);
+  }).finally(() => {
+    endProgress?.();
+    handOver(layout.root);
+  });
   child.disconnect();
   child.unref();
   return child.pid;

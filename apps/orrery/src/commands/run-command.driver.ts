@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
-import { dirname } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { PROTOCOL_VERSION } from '@orrery/bus';
 import {
@@ -33,6 +33,7 @@ import {
 import { nodeNames } from '../cluster-plan/node-hosts.ts';
 import type { UpOptions } from '../command-line/command-line.ts';
 import { claimDataFolder } from '../data-folder/data-folder.ts';
+import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.ts';
 import { keepPrivate } from '../data-folder/private-files.driver.ts';
 import { eventFeed } from '../events/event-feed.ts';
 import { checkNodeAddresses } from '../join/node-addresses.driver.ts';
@@ -73,7 +74,9 @@ export async function runCluster(
   helper?: HelperProcesses,
   adapt = (plans: ServicePlan[]) => plans,
 ): Promise<void> {
-  const { parts, disk, startedAt, wasLeft, exit } = await becomeLauncher(root, helper, takesOver);
+  const { parts, disk, startedAt, wasLeft, exit } = await becomeLauncher(root, helper, takesOver).catch(
+    explainingDenial(root),
+  );
   const { layout, host, childProcesses: processes } = parts;
   const nodes = nodeNames(options.nodes);
   const network = networkOf({ ...options, nodes }, layout);
@@ -101,7 +104,10 @@ export async function runCluster(
     ha,
     predecessor,
   });
-  certificates.start((renewed) => launcher.renewCertificates(adapt(planWith(renewed)), renewed.broker));
+  certificates.start((renewed) => {
+    handOver(root);
+    return launcher.renewCertificates(adapt(planWith(renewed)), renewed.broker);
+  });
   const readiness = new Readiness(launcher, host, { nodes: completeNodes({ ...options, nodes }), startedAt });
   await serveUntilStopped(launcher, readiness, layout, host, async () => {
     if (!network.spansMachines) return;
@@ -236,15 +242,16 @@ function certificateNames(
 export async function serveUntilStopped(
   launcher: ClusterLauncher,
   readiness: Readiness,
-  { adminSocket }: ClusterLayout,
+  { root, adminSocket }: ClusterLayout,
   host: Host,
   afterStart: () => Promise<void>,
 ): Promise<void> {
   const { promise: stopRequested, resolve: stop } = Promise.withResolvers<void>();
   process.once('SIGTERM', () => stop());
   process.once('SIGINT', () => stop());
-  mkdirSync(dirname(adminSocket), { recursive: true, mode: 0o700 });
-  rmSync(adminSocket, { force: true });
+  mkdirSync(join(root, 'run'), { recursive: true, mode: 0o700 });
+  // A named pipe goes with its process.
+  if (process.platform !== 'win32') rmSync(adminSocket, { force: true });
 
   const launched = launcher.start().then(afterStart);
   const ready = launched.then(() => readiness.reached());

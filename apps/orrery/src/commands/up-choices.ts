@@ -36,5 +36,7 @@ export function ownerOf({ owner, ephemeral, detach }: UpValues): number | undefi
     return ownerId(owner);
   }
   if (!ephemeral) return undefined;
+  // The parent is usually the cmd.exe of npm's shim, which exits with this command.
+  if (detach && process.platform === 'win32') throw new UsageError('on Windows, --detach needs --owner PID');
   return detach ? callerOf(process.ppid, processFacts) : process.pid;
 }

@@ -10,9 +10,11 @@ import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts'
 import type { Call } from '../command-line/command.ts';
 import { type UpOptions, UsageError } from '../command-line/command-line.ts';
 import type { upFlags } from '../command-line/up-flags.ts';
+import { handOver, makeDataFolder } from '../data-folder/folder-owner.driver.ts';
 import { onProcessEnd } from '../ephemeral/process-facts.driver.ts';
 import { hostChecks, problemAndFix } from '../host/host-checks.ts';
 import { hostFacts } from '../host/host-facts.driver.ts';
+import { sudoCaller } from '../host/sudo.driver.ts';
 import { plainLines } from '../terminal/plain.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { commandOn, type GreetingFacts, greeting, installedPrograms } from './greeting.ts';
@@ -126,6 +128,7 @@ async function start(
   terminal: Terminal,
 ): Promise<number | undefined> {
   const { root } = cluster;
+  makeDataFolder(root);
   for (const folder of [cluster.logs, join(root, 'run')]) mkdirSync(folder, { recursive: true, mode: 0o700 });
   writeStartNote(root, { ...readStartNote(root), ephemeral });
   const hadKubeconfig = existsSync(cluster.kubeconfig);
@@ -147,6 +150,7 @@ async function mergeKubeconfig(cluster: Cluster, terminal: Terminal): Promise<st
   const note = readStartNote(cluster.root);
   const merged = await (await userKubeconfig()).merge(cluster, note.merged);
   writeStartNote(cluster.root, { ...note, merged });
+  handOver(cluster.root);
   terminal.note(`${merged.context} is now the current context of ${merged.file}`);
   const { KUBECONFIG } = process.env;
   if (KUBECONFIG && KUBECONFIG !== merged.file) terminal.warn(`kubectl reads ${KUBECONFIG} until you unset KUBECONFIG`);
@@ -164,11 +168,24 @@ function stayUntilSignal(pid: number): Promise<'signal' | 'stopped'> {
 /** Where the cluster is, seen from here. */
 function placeOf({ name, root, kubeconfig, logs }: Cluster): Omit<GreetingFacts, 'tookMs' | 'mode' | 'simulated'> {
   const currentFolder = process.cwd();
+  const isWindows = process.platform === 'win32';
   const places = ['orrery', 'orrery-cli'].flatMap((program) => installedPrograms(currentFolder, program));
-  const program = places.some((path) => existsSync(path)) ? ['npx', 'orrery'] : [ownCommand];
+  const program = places.some((path) => existsSync(path))
+    ? ['npx', 'orrery']
+    : [...(isWindows ? ['node'] : []), ownCommand];
   const manifest = fileURLToPath(new URL('../../../../k8s-manifests/examples/hello.yaml', import.meta.url));
   const example = existsSync(manifest) ? manifest : undefined;
-  return { name, dataFolder: root, kubeconfig, logs, currentFolder, program, example };
+  return {
+    name,
+    dataFolder: root,
+    kubeconfig,
+    logs,
+    currentFolder,
+    program,
+    example,
+    isWindows,
+    isSudo: sudoCaller() !== undefined,
+  };
 }
 
 function modeOf({ bus, processes, topology }: UpOptions): string {

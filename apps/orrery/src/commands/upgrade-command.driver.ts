@@ -5,6 +5,7 @@ import { type Cluster, lastOptions } from '../clusters/known-clusters.driver.ts'
 import { launcherFolder } from '../clusters/launcher-folder.driver.ts';
 import { readStartNote } from '../clusters/start-note.driver.ts';
 import { claimDataFolder } from '../data-folder/data-folder.ts';
+import { explainingDenial } from '../data-folder/folder-owner.driver.ts';
 import { ProcessRecords } from '../process-records/process-records.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { UpgradeError } from '../upgrade/take-over.ts';
@@ -28,7 +29,7 @@ export async function upgrade(cluster: Cluster, terminal: Terminal): Promise<voi
   const disk = new FileDisk(root);
   await claimDataFolder(disk, root);
   const records = new ProcessRecords(disk);
-  await records.earlierUnits();
+  await records.checkPermission().catch(explainingDenial(root));
   process.chdir(await launcherFolder(root));
 
   const begun = performance.now();

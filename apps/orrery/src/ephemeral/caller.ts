@@ -2,7 +2,7 @@ export interface ProcessFacts {
   readonly parent: number;
   /** Program and arguments, with spaces between them. */
   readonly command: string;
-  /** Tells it from a later process with the same id. */
+  /** Tells it from a later process with the same id. Empty on Windows, where nothing but its existence is known. */
   readonly startedAt: string;
 }
 

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { ownProgram } from '../clusters/own-program.ts';
 import { wholeNumber } from '../command-line/option-values.ts';
-import { onProcessEnd } from './process-facts.driver.ts';
+import { onProcessEnd, terminateSelf } from './process-facts.driver.ts';
 
 /** The process id in `--owner`. Throws `UsageError`. */
 export function ownerId(typed: string): number {
@@ -14,6 +14,7 @@ export function endWithOwner(owner: number, root: string): void {
     void spawn(process.execPath, [ownProgram, 'down', '--data', root], {
       cwd: '/',
       detached: true,
+      windowsHide: true,
       stdio: 'ignore',
     }).unref();
   for (const signal of ['SIGTERM', 'SIGINT']) {
@@ -23,5 +24,5 @@ export function endWithOwner(owner: number, root: string): void {
       if (process.listenerCount(signal) === 0) process.exit(1);
     });
   }
-  onProcessEnd(owner, () => process.kill(process.pid, 'SIGTERM')).unref();
+  onProcessEnd(owner, terminateSelf).unref();
 }

@@ -10,10 +10,10 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '../clusters/known-clusters.driver.ts';
+import { asCaller, sudoCaller, userHome } from '../host/sudo.driver.ts';
 import { KubeconfigDocument, KubeconfigFileError } from './kubeconfig-document.ts';
 
 /** A cluster's entries in the user's kubeconfig. */
@@ -27,7 +27,7 @@ export interface MergedContext {
 const lockTriesMax = 100;
 const lockRetryMs = 30;
 
-const userFile = (): string => join(homedir(), '.kube/config');
+const userFile = (): string => join(userHome(), '.kube/config');
 
 /** Throws `KubeconfigFileError` where `merge` could not read the file. */
 export function checkUserKubeconfig(): void {
@@ -38,7 +38,7 @@ export function checkUserKubeconfig(): void {
 export function merge({ name, root, kubeconfig }: Cluster, former: MergedContext | undefined): Promise<MergedContext> {
   const file = userFile();
   const context = `orrery-${name ?? createHash('sha256').update(root).digest('hex').slice(0, 8)}`;
-  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+  asCaller(() => mkdirSync(dirname(file), { recursive: true, mode: 0o700 }));
   return change(file, (document) => {
     if (former) document.remove(former.context, former.previous);
     const previous = document.currentContext;
@@ -75,7 +75,8 @@ function replace(file: string, text: string): void {
   const target = old ? realpathSync(file) : file;
   const draft = `${target}.${process.pid}`;
   writeFileSync(draft, text, { mode: 0o600, flush: true });
-  if (old && process.getuid?.() === 0) chownSync(draft, old.uid, old.gid);
+  const owner = old ?? sudoCaller();
+  if (owner && process.getuid?.() === 0) chownSync(draft, owner.uid, owner.gid);
   renameSync(draft, target);
 }
 

@@ -1,11 +1,11 @@
-import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Disk } from '@orrery/runtime';
+import { processFacts } from '../ephemeral/process-facts.driver.ts';
 
 /** A process that the launcher started. `startedAt` tells it from a later process with the same id. */
 interface ProcessRecord {
   readonly processId: number;
-  /** Clock ticks since boot, from /proc; empty where there is no /proc. */
+  /** As in `ProcessFacts`. Empty where it is unknown: on Windows, and on macOS in the records of the first release. */
   readonly startedAt: string;
 }
 
@@ -26,7 +26,7 @@ export class ProcessRecords {
   /** Notes the process of an instance, or with `undefined` that it has ended. */
   async note(instance: string, processId: number | undefined): Promise<void> {
     if (processId === undefined) this.records.delete(instance);
-    else this.records.set(instance, { processId, startedAt: startOf(processId) ?? '' });
+    else this.records.set(instance, { processId, startedAt: processFacts(processId)?.startedAt ?? '' });
     const content = Buffer.from(JSON.stringify(Object.fromEntries(this.records)));
     this.writing = this.writing.then(() => this.disk.writeFile(file, content));
     await this.writing;
@@ -50,6 +50,13 @@ export class ProcessRecords {
     return record && isAlive(record) ? record.processId : undefined;
   }
 
+  /** Throws `EPERM` where the earlier launcher runs as a user whose processes this one may not signal. */
+  async checkPermission(): Promise<void> {
+    await this.earlierUnits();
+    const processId = this.processOf('launcher');
+    if (processId !== undefined && this.earlier.launcher?.startedAt) process.kill(processId, 0);
+  }
+
   /** Keeps the earlier launcher's notes among ours, so that `orrery down` finds its processes too. */
   async inherit(): Promise<void> {
     await this.earlierUnits();
@@ -66,9 +73,9 @@ export class ProcessRecords {
     }
   }
 
-  /** Kills what an earlier launcher left running and forgets it. Answers the ids of the killed. */
+  /** Kills what an earlier launcher left running and forgets it. Answers the ids of the killed. Without a start time, an id may be another program's by now. */
   async endLeftovers(): Promise<number[]> {
-    const alive = Object.values(await this.read()).filter(isAlive);
+    const alive = Object.values(await this.read()).filter((record) => record.startedAt !== '' && isAlive(record));
     for (const { processId } of alive) process.kill(processId, 'SIGKILL');
     await this.disk.remove(file);
     return alive.map(({ processId }) => processId);
@@ -81,22 +88,11 @@ export class ProcessRecords {
 }
 
 function isAlive({ processId, startedAt }: ProcessRecord): boolean {
-  return startOf(processId) === startedAt;
+  const facts = processFacts(processId);
+  return facts !== undefined && (startedAt === '' || facts.startedAt === startedAt);
 }
 
 async function untilEnded(record: ProcessRecord, timeoutMs: number): Promise<void> {
   const deadline = performance.now() + timeoutMs;
   while (isAlive(record) && performance.now() < deadline) await sleep(20);
-}
-
-/** Field 22 of /proc/<pid>/stat, counted behind the command's closing bracket; `undefined` for a process that is gone or only waits to be reaped. */
-function startOf(processId: number): string | undefined {
-  try {
-    const stat = readFileSync(`/proc/${processId}/stat`, 'utf8');
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    // The first thread is a zombie before the others have ended, and with them the process's hold on its ports.
-    return fields[0] === 'Z' && fields[17] === '1' ? undefined : fields[19];
-  } catch {
-    return undefined;
-  }
 }

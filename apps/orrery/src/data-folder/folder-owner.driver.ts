@@ -1,0 +1,63 @@
+import { chownSync, lchownSync, lstatSync, mkdirSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { asCaller, sudoCaller } from '../host/sudo.driver.ts';
+
+/** This user may not change the cluster. Nothing was stopped. */
+export class ForeignClusterError extends Error {
+  override readonly name = 'ForeignClusterError';
+  constructor(root: string, options?: ErrorOptions) {
+    super(
+      `the cluster in ${root} was started by another user, or with sudo; ` +
+        '`sudo orrery down` stops it and gives a folder of yours back to you',
+      options,
+    );
+  }
+}
+
+/** For `catch`: turns "permission denied" into a `ForeignClusterError`. */
+export function explainingDenial(root: string): (error: NodeJS.ErrnoException) => never {
+  return (error) => {
+    const isDenied = (error.code === 'EACCES' || error.code === 'EPERM') && (process.getuid?.() ?? 0) !== 0;
+    throw isDenied ? new ForeignClusterError(root, { cause: error }) : error;
+  };
+}
+
+/** Makes the data folder. Under sudo a new one is the caller's, and so are new folders above it where the caller may make them. */
+export function makeDataFolder(root: string): void {
+  const make = () => mkdirSync(root, { recursive: true, mode: 0o700 });
+  try {
+    asCaller(make);
+  } catch (error) {
+    const caller = sudoCaller();
+    if (!caller) throw error;
+    const parent = dirname(root);
+    mkdirSync(parent, { recursive: true, mode: 0o755 });
+    if (make() !== undefined) chownSync(root, caller.uid, caller.gid);
+  }
+}
+
+/**
+ * Under sudo, gives root's files in the caller's data folder to the caller: the kubeconfig, the admin socket, logs and storage. That grants nothing
+ * beyond the kubeconfig, with which they can run privileged pods. What is in the nodes' folders keeps the owners that images and volumes gave it.
+ */
+export function handOver(root: string): void {
+  const caller = sudoCaller();
+  const folder = statSync(root, { throwIfNoEntry: false });
+  if (!caller || !folder || (folder.uid !== caller.uid && statSync(dirname(root)).uid !== caller.uid)) return;
+  const top = realpathSync(root);
+  const visit = (path: string, depthMax: number): void => {
+    try {
+      const entry = lstatSync(path);
+      // A mount or a second name belongs to something outside the folder.
+      if (entry.dev !== folder.dev || (entry.isFile() && entry.nlink > 1)) return;
+      if (entry.uid === 0) lchownSync(path, caller.uid, caller.gid);
+      if (!entry.isDirectory() || depthMax === 0) return;
+      for (const name of readdirSync(path))
+        visit(join(path, name), path === top && name === 'nodes' ? 1 : depthMax - 1);
+    } catch (error) {
+      // Services remove files meanwhile.
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+    }
+  };
+  visit(top, Number.POSITIVE_INFINITY);
+}

@@ -1,0 +1,43 @@
+/** Preloaded into Node on Linux: refuses what the system in `EMULATED_PLATFORM` refuses, `darwin` or `win32`. */
+import childProcess from 'node:child_process';
+import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+
+const platform = process.env.EMULATED_PLATFORM;
+const { readdirSync, readlinkSync, statSync } = fs;
+
+function refuse(owner, name, code, applies) {
+  const original = owner[name];
+  const checked = (...args) => {
+    if (applies(...args)) throw Object.assign(new Error(`${code}: ${name} ${args[0]}`), { code, syscall: name });
+    return original(...args);
+  };
+  owner[name] = owner === fs.promises ? async (...args) => checked(...args) : checked;
+}
+
+function isOpen(path) {
+  return readdirSync('/proc/self/fd').some((number) => {
+    try {
+      return readlinkSync(`/proc/self/fd/${number}`) === path;
+    } catch {
+      return false;
+    }
+  });
+}
+
+Object.defineProperty(process, 'platform', { value: platform });
+for (const name of ['readFile', 'readlink', 'readdir', 'realpath']) {
+  const isProc = (path) => String(path).startsWith('/proc/');
+  refuse(fs, `${name}Sync`, 'ENOENT', isProc);
+  refuse(fs.promises, name, 'ENOENT', isProc);
+}
+if (platform === 'win32') {
+  for (const name of ['getuid', 'geteuid', 'getgid', 'getegid']) delete process[name];
+  refuse(fs.promises, 'open', 'EPERM', (path) => statSync(path, { throwIfNoEntry: false })?.isDirectory());
+  refuse(fs.promises, 'rename', 'EPERM', (_, target) => isOpen(target));
+  for (const name of ['spawn', 'execFileSync'])
+    refuse(childProcess, name, 'ENOENT', (file) => file.startsWith('/bin/'));
+  const { kill } = process;
+  process.kill = (id, signal) => kill.call(process, id, signal === 0 ? 0 : 'SIGKILL');
+}
+syncBuiltinESMExports();
