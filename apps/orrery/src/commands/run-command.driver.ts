@@ -31,6 +31,7 @@ import {
   type ServicePlan,
 } from '../cluster-plan/cluster-plan.ts';
 import { nodeNames } from '../cluster-plan/node-hosts.ts';
+import { readStartNote } from '../clusters/start-note.driver.ts';
 import type { UpOptions } from '../command-line/command-line.ts';
 import { claimDataFolder } from '../data-folder/data-folder.ts';
 import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.ts';
@@ -42,6 +43,7 @@ import type { Predecessor } from '../launcher/predecessor.ts';
 import { Readiness } from '../launcher/readiness.ts';
 import { prepareMachineNetwork } from '../machine-network/machine-network.driver.ts';
 import { ProcessRecords } from '../process-records/process-records.driver.ts';
+import { ServicePods } from '../service-pods/service-pods.ts';
 import { writeNewFile } from '../storage-backup/backup-file.driver.ts';
 import { apiChoices } from './api-choices.driver.ts';
 import { etcdChoice } from './etcd-choice.driver.ts';
@@ -109,7 +111,10 @@ export async function runCluster(
     return launcher.renewCertificates(adapt(planWith(renewed)), renewed.broker);
   });
   const readiness = new Readiness(launcher, host, { nodes: completeNodes({ ...options, nodes }), startedAt });
-  await serveUntilStopped(launcher, readiness, layout, host, async () => {
+  const servicePods = readStartNote(root).ephemeral
+    ? undefined
+    : new ServicePods(launcher, host, { plans, processes: options.processes });
+  const afterStart = async (): Promise<void> => {
     if (!network.spansMachines) return;
     const { admitMachines } = await import('../join/admit-machines.ts');
     const facts = {
@@ -125,7 +130,8 @@ export async function runCluster(
       apiNames: () => names().apiserver,
     };
     await admitMachines({ bus: launcher.bus, subjects: launcher.subjects, host }, cluster);
-  });
+  };
+  await serveUntilStopped(launcher, readiness, layout, host, afterStart, servicePods);
   certificates.stop();
   await exit();
 }
@@ -245,6 +251,7 @@ export async function serveUntilStopped(
   { root, adminSocket }: ClusterLayout,
   host: Host,
   afterStart: () => Promise<void>,
+  servicePods?: ServicePods,
 ): Promise<void> {
   const { promise: stopRequested, resolve: stop } = Promise.withResolvers<void>();
   process.once('SIGTERM', () => stop());
@@ -255,6 +262,7 @@ export async function serveUntilStopped(
 
   const launched = launcher.start().then(afterStart);
   const ready = launched.then(() => readiness.reached());
+  servicePods?.start(launched, ready);
   const admin = await serveAdmin(adminSocket, (path) => answer(path, launcher, host, ready, stop));
   const progress = host.timers.every(progressInterval, () => {
     readiness.obstacles().then(
@@ -272,6 +280,7 @@ export async function serveUntilStopped(
   await Promise.race([launched, stopRequested]);
   await stopRequested;
   endProgress();
+  servicePods?.stop();
   await launcher.stop();
   await admin.stop();
 }
