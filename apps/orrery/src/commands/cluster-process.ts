@@ -7,6 +7,9 @@ import { upOptions } from '../command-line/up-options.ts';
 import { UsageError } from '../command-line/usage-error.ts';
 import { endWithOwner, ownerId } from '../ephemeral/owner.driver.ts';
 
+/** The umask reaches containers through their root, /etc/hosts, volumes and `exec`. Private files have modes of their own. */
+const containerUmask = 0o022;
+
 /** Makes this process that of a cluster, whose choices `up` has resolved. */
 export async function run({ values }: Call<typeof runFlags>): Promise<void> {
   const { root } = chosenCluster(values);
@@ -14,6 +17,7 @@ export async function run({ values }: Call<typeof runFlags>): Promise<void> {
   if (containers === 'auto') throw new UsageError('orrery run needs --containers runc or simulated');
   if (options.port === 0) throw new UsageError('orrery run needs a --port other than 0');
   if (values.owner !== undefined) endWithOwner(ownerId(values.owner), root);
+  if (containers === 'runc') process.umask(containerUmask);
   // Before all else is loaded: this process is forked once, while it is small.
   const helper = containers === 'runc' && !options.processes ? new HelperProcesses() : undefined;
   const { runCluster } = await import('./run-command.driver.ts');
@@ -23,6 +27,7 @@ export async function run({ values }: Call<typeof runFlags>): Promise<void> {
 
 /** Makes this process that of a joined machine. */
 export async function runJoined({ values }: Call<typeof nodeFlags>): Promise<void> {
+  process.umask(containerUmask);
   const helper = new HelperProcesses();
   await (await import('./run-node.ts')).runNode(chosenCluster(values).root, values['node-ip']?.split(','), helper);
 }
