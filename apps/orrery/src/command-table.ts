@@ -123,8 +123,8 @@ export const commands: readonly Command[] = [
     operands: ['[FOLDER]'],
     summary: 'write kube-apiserver, etcd and kubectl for envtest, and print their folder',
     examples: [
-      'KUBEBUILDER_ASSETS=$(orrery envtest) go test ./...',
-      "orrery envtest bin/k8s --nodes 0 --controllers ''",
+      'KUBEBUILDER_ASSETS=$(orrery envtest --preset bare) go test ./...',
+      'orrery envtest bin/k8s --preset full --nodes 3',
     ],
     flags: envtestFlags,
     run: async (call) => (await import('./envtest/envtest-command.driver.ts')).envtest(call),

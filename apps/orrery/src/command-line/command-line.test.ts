@@ -1,5 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { commands } from '../command-table.ts';
+import { argumentsOf } from '../commands/launch.driver.ts';
+import type { RunOptions } from '../commands/run-command.driver.ts';
 import { parseCommandLine, UsageError } from './command-line.ts';
 import { completions } from './completion.ts';
 import { help } from './help.ts';
@@ -22,7 +24,15 @@ describe('the command line', () => {
     expect(understood(['up'])).toEqual({
       name: 'up',
       operands: [],
-      options: { bus: 'auto', processes: false, containers: 'auto', nodes: 1, storageReplicas: 1, port: 6443 },
+      options: {
+        bus: 'auto',
+        processes: false,
+        containers: 'auto',
+        addOns: true,
+        nodes: 1,
+        storageReplicas: 1,
+        port: 6443,
+      },
     });
   });
 
@@ -35,6 +45,11 @@ describe('the command line', () => {
         auditPolicy: 'policy.yaml',
       },
     });
+  });
+
+  it("hands how simulated backends behave on to the cluster's process", () => {
+    const options = understood(['up', '--simulated-backends', 'unreachable']).options as RunOptions;
+    expect(understood(['up', ...argumentsOf(options)]).options).toMatchObject({ simulatedBackends: 'unreachable' });
   });
 
   it('takes how many ended pods are kept', () => {

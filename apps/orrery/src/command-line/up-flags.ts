@@ -11,6 +11,10 @@ export const clusterFlags = {
   processes: { about: 'every service its own process' },
   topology: { value: 'single|ha', about: 'ha: the control plane as on three machines, of which one may die' },
   containers: { value: 'auto|runc|simulated', default: 'auto', about: 'auto: real ones as root on Linux' },
+  'simulated-backends': {
+    value: 'healthy|unreachable',
+    about: 'webhooks and APIServices of simulated pods: allow everything, or fail (default healthy)',
+  },
   nodes: { value: 'N', default: '1', about: 'how many nodes; over 5 are simulated without --containers runc' },
   port: { value: 'N', about: 'of the API; 0: a free one (default 6443; 0 with a name or --ephemeral)' },
   controllers: { value: 'LIST', about: "as upstream's: * for the usual ones, NAME adds one, -NAME leaves one out" },

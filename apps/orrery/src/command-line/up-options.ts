@@ -1,4 +1,4 @@
-import type { ProxyMode } from '@orrery/service';
+import type { ProxyMode, SimulatedBackendMode } from '@orrery/service';
 import { type ApiFiles, apiFileFlags } from './api-files.ts';
 import type { Values } from './command.ts';
 import { listed, oneOf, wholeNumber } from './option-values.ts';
@@ -17,6 +17,9 @@ export interface UpOptions {
   readonly topology?: 'ha';
   /** `auto`: real containers where the machine can, simulated ones elsewhere. */
   readonly containers: 'auto' | 'runc' | 'simulated';
+  /** See `PlannedCluster`. */
+  readonly addOns?: boolean;
+  readonly simulatedBackends?: SimulatedBackendMode;
   readonly nodes: number;
   readonly storageReplicas: number;
   /** `etcd://…`: an etcd cluster keeps the objects, and no storage service runs. Default: our own storage. */
@@ -100,6 +103,7 @@ function singleOptions(values: UpValues): UpOptions {
     processes: values.processes,
     nodes: wholeNumber('nodes', values.nodes, 1, 250),
     port: wholeNumber('port', values.port ?? '6443', 0, 65_535),
+    ...simulationOptions(values),
     ...controllerOptions(values),
     ...monitoringOptions(values),
     ...clusterDnsOption(values['cluster-dns']),
@@ -109,6 +113,11 @@ function singleOptions(values: UpValues): UpOptions {
     ...apiOptions(values),
     ...schedulerOptions(values),
   };
+}
+
+function simulationOptions({ 'simulated-backends': mode }: UpValues): Pick<UpOptions, 'addOns' | 'simulatedBackends'> {
+  if (mode === undefined) return { addOns: true };
+  return { addOns: true, simulatedBackends: oneOf('simulated-backends', mode, ['healthy', 'unreachable'] as const) };
 }
 
 function controllerOptions(values: UpValues): Pick<UpOptions, 'controllers' | 'terminatedPodGcThreshold'> {

@@ -81,6 +81,7 @@ export function argumentsOf(options: RunOptions): string[] {
   return [
     ...['--bus', options.bus],
     ...['--containers', options.containers],
+    ...(options.simulatedBackends === undefined ? [] : ['--simulated-backends', options.simulatedBackends]),
     ...['--nodes', String(options.nodes)],
     ...(options.storage === undefined
       ? ['--storage-replicas', String(options.storageReplicas)]
