@@ -51,7 +51,7 @@ export class ApiServer
 function partsInOrder(parts: ApiServerParts, logger: Logger): Part[] {
   const { etcd, cache, rbac, nodeReferences, bootstrap, roles, addressRepair, definitions } = parts;
   const { policyStatus, webhooks, audit, encryption, authentication, authorization } = parts;
-  const { busFace, https, flowController, keeper, phase, aggregation } = parts;
+  const { busFace, https, flowController, keeper, phase, aggregation, podRules } = parts;
   const all: (Part | undefined)[] = [
     audit,
     encryption,
@@ -85,6 +85,7 @@ function partsInOrder(parts: ApiServerParts, logger: Logger): Part[] {
     addressRepair,
     definitions,
     policyStatus,
+    podRules,
     aggregation,
     // Nobody is served any more when the parts behind begin to stop.
     https && { stop: () => https.stop() },

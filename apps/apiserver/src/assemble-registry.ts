@@ -31,6 +31,8 @@ import type { ResourceContext } from './registry/resource-context.ts';
 import { ResourceHandler } from './registry/resource-handler.ts';
 import { SystemWriter } from './registry/system-writer.ts';
 import type { WriteHook } from './registry/write-hook.ts';
+import { PodRuleAdmission } from './simulated-pods/pod-rule-admission.ts';
+import { PodRules } from './simulated-pods/pod-rules.ts';
 import type { KeyValueStore } from './storage/key-value-store.ts';
 import { ObjectLeases } from './storage/object-leases.ts';
 import { WatchHandler } from './watch/watch-handler.ts';
@@ -61,6 +63,8 @@ export interface Registry {
   readonly updater: ObjectUpdater;
   readonly deleter: ObjectDeleter;
   readonly writer: SystemWriter;
+  /** Where pods are simulated. */
+  readonly podRules: PodRules | undefined;
   /** Serves every resource that has no handler of its own. */
   readonly generic: ResourceHandler;
 }
@@ -70,7 +74,8 @@ export function assembleRegistry(inputs: RegistryInputs): Registry {
   const { catalog, store, cache, versions, authorizer, hooks, host } = inputs;
   const objects = new ObjectStore(store, cache, new ObjectLeases(store, host.clock), versions);
   const lookup = new ObjectLookup(cache, objects);
-  const admission = assembleAdmission(inputs, objects, lookup);
+  const podRules = inputs.config.simulatedPodCidr === undefined ? undefined : new PodRules(cache, lookup, catalog);
+  const admission = assembleAdmission(inputs, objects, lookup, podRules);
   const decoder = new ObjectDecoder(catalog);
   const reader = new ObjectReader(cache, store, versions);
   const watches = new WatchHandler(reader, cache, versions, new WatchMetrics(inputs.metrics), host);
@@ -86,10 +91,15 @@ export function assembleRegistry(inputs: RegistryInputs): Registry {
   const { clock } = host;
   const parts = { reader, watches, creator, updater, deleter, decoder, fields, mayCreate, clock };
   const generic = new ResourceHandler(parts);
-  return { objects, lookup, admission, decoder, fields, reader, updater, deleter, writer, generic };
+  return { objects, lookup, admission, decoder, fields, reader, updater, deleter, writer, podRules, generic };
 }
 
-function assembleAdmission(inputs: RegistryInputs, objects: ObjectStore, lookup: ObjectLookup): AdmissionChain {
+function assembleAdmission(
+  inputs: RegistryInputs,
+  objects: ObjectStore,
+  lookup: ObjectLookup,
+  podRules: PodRules | undefined,
+): AdmissionChain {
   const { config, catalog, cache, versions, authorizer, webhooks, host } = inputs;
   const matcher = new RequestMatcher(catalog, lookup);
   const metrics = new AdmissionMetrics(inputs.metrics);
@@ -104,5 +114,7 @@ function assembleAdmission(inputs: RegistryInputs, objects: ObjectStore, lookup:
     new ExpressionValidation(),
     new DeviceGuard(reader, authorizer),
     ...selectPlugins(plugins, config.admission),
+    // Last: webhooks may have changed images and labels.
+    ...(podRules ? [new PodRuleAdmission(podRules, cache, host.clock)] : []),
   ]);
 }

@@ -48,6 +48,7 @@ import { ServiceAddressHook } from './service-addresses/service-address-hook.ts'
 import { BackendWarnings } from './simulated-backends/backend-warnings.ts';
 import { SimulatedBackends } from './simulated-backends/simulated-backends.ts';
 import { withSimulatedWebhooks } from './simulated-backends/simulated-webhooks.ts';
+import { PodRuleKeeper } from './simulated-pods/pod-rule-keeper.ts';
 import { assembleStorage, type EtcdParts } from './storage/assemble-storage.ts';
 import { assembleRoutes } from './subresources/assemble-routes.ts';
 import { HttpsWebhookClient } from './webhooks/https-webhook-client.driver.ts';
@@ -73,6 +74,8 @@ export interface ApiServerParts {
   readonly addressRepair: AddressRepair;
   readonly definitions: DefinitionController | undefined;
   readonly policyStatus: PolicyStatusController | undefined;
+  /** Where pods are simulated. */
+  readonly podRules: PodRuleKeeper | undefined;
   readonly webhooks: HttpsWebhookClient;
   readonly aggregation: ApiAggregation;
   readonly flowController: FlowController;
@@ -225,6 +228,10 @@ export function assemble(config: ApiServerConfig, host: Host, bus: Bus, subjects
   const definitions = catalog.definitions && new DefinitionController(catalog.definitions, cache, writer, host);
   const policyRow = table.find('admissionregistration.k8s.io', 'v1', 'validatingadmissionpolicies');
   const policyStatus = policyRow && new PolicyStatusController(policyRow, catalog, cache, writer, host);
+  const installsDefinition = config.installsPodRules === true;
+  const podRules =
+    registry.podRules &&
+    new PodRuleKeeper({ rules: registry.podRules, table, cache, writer, installsDefinition, host });
   return {
     etcd,
     authentication,
@@ -238,6 +245,7 @@ export function assemble(config: ApiServerConfig, host: Host, bus: Bus, subjects
     addressRepair,
     definitions,
     policyStatus,
+    podRules,
     webhooks,
     aggregation,
     flowController,

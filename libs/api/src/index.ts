@@ -66,6 +66,7 @@ export * from './selectors/fields-of.ts';
 export * from './selectors/label-format.ts';
 export * from './selectors/label-selector.ts';
 export * from './selectors/selector-error.ts';
+export * from './simulation/simulated-pod-rule.ts';
 export { type AccessReview, validateAccessReview } from './strategy/authorization/access-review-validation.ts';
 export { validateBindingTarget } from './strategy/binding/binding-rules.ts';
 export { GenericStrategy } from './strategy/generic-strategy.ts';

@@ -39,6 +39,7 @@ export * from './selectors/label-selector.ts';
 export * from './selectors/node-selector.ts';
 export * from './selectors/selector-error.ts';
 export * from './selectors/toleration.ts';
+export * from './simulation/simulated-pod-rule.ts';
 export * from './strategy/pod/pod-references.ts';
 export * from './strategy/pod/service-pod.ts';
 export { isExtendedResource } from './strategy/resource-amounts/resource-names.ts';

@@ -3,8 +3,4 @@ export * from './cri-signals.ts';
 export * from './cri-values.ts';
 export * from './image-reference.ts';
 export * from './in-process-cri-endpoint.ts';
-export * from './simulation/container-script.ts';
-export * from './simulation/scripted-responses.ts';
-export * from './simulation/simulation-annotations.ts';
-export * from './simulation/wildcard.ts';
 export * from './unix-socket-cri-endpoint.ts';

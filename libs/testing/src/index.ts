@@ -7,6 +7,7 @@ export { FaultyProcess, type FaultyProcessOptions } from './faults/faulty-proces
 export * from './faulty-link.driver.ts';
 export * from './free-port.driver.ts';
 export * from './raw-api.ts';
+export type { SimulationRule } from './simulate.ts';
 export { startCluster, testStorage } from './start-cluster.ts';
 export type * from './test-chaos.ts';
 export * from './test-cluster.ts';

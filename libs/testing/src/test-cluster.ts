@@ -5,6 +5,7 @@ import {
   type ObjectKey,
   Pod,
   type ResourceType,
+  type SimulatedPodRuleSpec,
 } from '@orrery/api/objects';
 import { type Bus, busUserName, Subjects } from '@orrery/bus';
 import { type ApiWatcher, BusApiClient, createInformers, type Informer, type Informers } from '@orrery/client';
@@ -33,6 +34,7 @@ import { etcdUnit, keepEtcdData } from './etcd-disk.ts';
 import { mortalBus } from './mortal-bus.ts';
 import { RawApi } from './raw-api.ts';
 import { RegistryHistory } from './registry-history.ts';
+import { Simulation, type SimulationRule } from './simulate.ts';
 import { Supervisor } from './supervisor.ts';
 import type { TestBroker } from './test-broker.driver.ts';
 import { TestChaos } from './test-chaos.ts';
@@ -114,6 +116,7 @@ export class TestCluster {
   private readonly connections: Bus[] = [];
   private readonly informers: Informers;
   private readonly controllers: TestedControllers = new TestedControllers(this);
+  private readonly simulation = new Simulation(this);
   private etcdClosed: Promise<void> | undefined;
 
   constructor(private readonly parts: TestClusterParts) {
@@ -289,6 +292,11 @@ export class TestCluster {
    */
   async apply(manifests: Manifests, options: ApplyOptions = {}): Promise<ApiObject[]> {
     return this.settle(applyManifests({ api: this.admin, timers: this.host.timers }, manifests, options));
+  }
+
+  /** Creates a SimulatedPodRule, which says how the pods that it selects behave, running ones too. */
+  simulate(rule: SimulatedPodRuleSpec): Promise<SimulationRule> {
+    return this.simulation.add(rule);
   }
 
   /** Runs controllers written with the SDK, with all rights, until the cluster is closed. Resolves when they work. */

@@ -21,6 +21,8 @@ export interface ApiServerConfig {
   readonly simulatedPodCidr?: string;
   /** How webhooks and APIServices behave whose pods are simulated. Default `unreachable`. */
   readonly simulatedBackends?: SimulatedBackendMode;
+  /** With simulated pods: creates the CRD of SimulatedPodRules. Default: rules apply once somebody else has. */
+  readonly installsPodRules?: boolean;
   readonly serviceAccount: ServiceAccountConfig;
   /** More ways to authenticate than client certificates and service account tokens, which are always there. */
   readonly authentication?: AuthenticationConfig;

@@ -24,6 +24,7 @@ export function apiServerSettings(cluster: PlannedCluster): ApiServerConfig {
     advertiseAddress: network.gatewayIp,
     ...(cluster.containers === 'simulated' && { simulatedPodCidr: inEachFamily(network, 'clusterCidr').join() }),
     ...(simulatedBackends && { simulatedBackends }),
+    ...(addOns && cluster.containers === 'simulated' && { installsPodRules: true }),
     serviceAccount: {
       privateKey: certificates.serviceAccountKey,
       issuer: 'https://kubernetes.default.svc.cluster.local',

@@ -1,11 +1,5 @@
-import {
-  type Annotations,
-  CriError,
-  containerEventTypes,
-  parseJson,
-  signalName,
-  simulationUpdateKey,
-} from '@orrery/cri';
+import { type Annotations, parseJson, simulationUpdateKey } from '@orrery/api/simulation';
+import { CriError, containerEventTypes, signalName } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import type { Milliseconds } from '@orrery/runtime';
 import { checkContainer } from './container-checks.ts';

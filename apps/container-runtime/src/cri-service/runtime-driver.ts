@@ -1,4 +1,4 @@
-import type { Annotations } from '@orrery/cri';
+import type { Annotations } from '@orrery/api/simulation';
 import type * as cri from '@orrery/proto/cri';
 import type { InterfaceCounters } from '@orrery/runtime';
 import type { Images } from './images.ts';

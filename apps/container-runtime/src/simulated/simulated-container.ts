@@ -1,12 +1,6 @@
 import { posix } from 'node:path';
-import {
-  type ContainerScript,
-  CriError,
-  findExecResponse,
-  hasBegun,
-  parseJson,
-  runsToCompletionAnnotation,
-} from '@orrery/cri';
+import { type ContainerScript, findExecResponse, hasBegun, parseJson } from '@orrery/api/simulation';
+import { CriError, runsToCompletionAnnotation } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import type { Host, Timer } from '@orrery/runtime';
 import type { ContainerExit, ContainerRecord, Nanoseconds } from '../cri-service/records.ts';

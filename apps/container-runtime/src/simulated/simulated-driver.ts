@@ -1,11 +1,5 @@
-import {
-  type Annotations,
-  CriError,
-  findHttpResponse,
-  namespaceModes,
-  readContainerScript,
-  simulatedRuntimeName,
-} from '@orrery/cri';
+import { type Annotations, findHttpResponse, readContainerScript, simulatedRuntimeName } from '@orrery/api/simulation';
+import { CriError, namespaceModes } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import type { Host, InterfaceCounters } from '@orrery/runtime';
 import type { ContainerExit, ContainerRecord, CreatedContainer, SandboxRecord } from '../cri-service/records.ts';

@@ -1,10 +1,5 @@
-import {
-  CriError,
-  formatImageReference,
-  normalizeImageReference,
-  parseImageReference,
-  readPullScript,
-} from '@orrery/cri';
+import { readPullScript } from '@orrery/api/simulation';
+import { CriError, formatImageReference, normalizeImageReference, parseImageReference } from '@orrery/cri';
 import type { Host } from '@orrery/runtime';
 import type { ImageRecord, Images, ImageUsage, PullRequest } from '../cri-service/images.ts';
 

@@ -1,4 +1,4 @@
-import type { HttpRequest, HttpResponse } from '@orrery/cri';
+import type { HttpRequest, HttpResponse } from '@orrery/api/simulation';
 
 /** A pod as others reach it. */
 export interface SimulatedPod {

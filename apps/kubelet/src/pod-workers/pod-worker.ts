@@ -1,5 +1,5 @@
 import type { Pod, PodStatus } from '@orrery/api/objects';
-import { simulatedRuntimeName } from '@orrery/cri';
+import { simulatedRuntimeName } from '@orrery/api/simulation';
 import { type Milliseconds, parseTime } from '@orrery/runtime';
 import type { NodeAdmission } from '../admission/node-admission.ts';
 import {

@@ -1,5 +1,6 @@
 import type { Pod } from '@orrery/api/objects';
-import { type Cri, isCriNotFound, simulationAnnotations, simulationUpdateKey } from '@orrery/cri';
+import { simulationAnnotations, simulationUpdateKey } from '@orrery/api/simulation';
+import { type Cri, isCriNotFound } from '@orrery/cri';
 import type { RuntimeContainer } from '../pod-lifecycle/runtime-pod.ts';
 
 const none = '{}';

@@ -1,5 +1,5 @@
 import type { Container, Pod } from '@orrery/api/objects';
-import { hasBegun } from '@orrery/cri';
+import { hasBegun } from '@orrery/api/simulation';
 import type { Timer } from '@orrery/runtime';
 import type { ProbeVerdicts } from '../pod-lifecycle/plan-pod.ts';
 import type { RuntimeContainer } from '../pod-lifecycle/runtime-pod.ts';

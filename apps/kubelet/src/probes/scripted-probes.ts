@@ -1,5 +1,5 @@
 import type { Pod, Probe } from '@orrery/api/objects';
-import { type ContainerScript, hasBegun, readContainerScript } from '@orrery/cri';
+import { type ContainerScript, hasBegun, readContainerScript } from '@orrery/api/simulation';
 import type { Milliseconds } from '@orrery/runtime';
 import type { ProbeResult } from './probe-run.ts';
 

@@ -1,4 +1,4 @@
-import { matchesWildcard } from '@orrery/cri';
+import { matchesWildcard } from '@orrery/api/simulation';
 import type { ParameterExpansionPart, Word, WordPart } from 'unbash';
 import { calculate } from './arithmetic.ts';
 import { captured } from './redirection.ts';

@@ -1,4 +1,4 @@
-import { matchesWildcard } from '@orrery/cri';
+import { matchesWildcard } from '@orrery/api/simulation';
 import type { AndOr, Case, If, Pipeline, PipelineNode, Statement, TestExpression } from 'unbash';
 import { calculate } from './arithmetic.ts';
 import { binaryHolds, unaryHolds } from './conditions.ts';

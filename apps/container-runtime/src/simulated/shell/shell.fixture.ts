@@ -1,4 +1,4 @@
-import { type ExecResponse, findExecResponse } from '@orrery/cri';
+import { type ExecResponse, findExecResponse } from '@orrery/api/simulation';
 import type * as cri from '@orrery/proto/cri';
 import { MemoryDisk } from '@orrery/runtime';
 import type { SandboxRecord } from '../../cri-service/records.ts';

@@ -1,4 +1,4 @@
-import type { Milliseconds } from '@orrery/runtime';
+import { type Milliseconds, parseDuration } from '@orrery/runtime';
 import { type ExecResponse, type HttpResponse, readExecResponses, readHttpResponses } from './scripted-responses.ts';
 import { type Annotations, parseJson, scriptValues, simulationPrefix } from './simulation-annotations.ts';
 
@@ -37,7 +37,7 @@ export interface ContainerScript {
 export function readContainerScript(container: string, annotations: Annotations): ContainerScript {
   const given = scriptValues(container, annotations);
   const value = (key: string) => (typeof given(key) === 'string' ? String(given(key)) : undefined);
-  const time = (key: string) => parseDuration(value(key));
+  const time = (key: string) => parseTimeSpan(value(key));
   const timeOrNever = (key: string) => (value(key) === 'never' ? 'never' : time(key));
   const count = (key: string) => parseCount(value(key));
   const log = value('log');
@@ -78,19 +78,13 @@ export interface PullScript {
 export function readPullScript(annotations: Annotations): PullScript {
   return {
     error: annotations[`${simulationPrefix}pull-error`],
-    duration: parseDuration(annotations[`${simulationPrefix}pull-duration`]) ?? 0,
+    duration: parseTimeSpan(annotations[`${simulationPrefix}pull-duration`]) ?? 0,
   };
 }
 
-const unitMilliseconds: Record<string, number> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
-
 /** `250ms`, `3s`, `1m30s`; what is none of these counts as not given. */
-function parseDuration(text: string | undefined): Milliseconds | undefined {
-  if (text === undefined || !/^(\d+(\.\d+)?(ms|s|m|h))+$/.test(text)) return undefined;
-  let sum = 0;
-  for (const [, amount, unit] of text.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h)/g))
-    sum += Number(amount) * (unitMilliseconds[unit ?? ''] ?? 0);
-  return sum;
+function parseTimeSpan(text: string | undefined): Milliseconds | undefined {
+  return text === undefined || text.startsWith('-') ? undefined : parseDuration(text);
 }
 
 function parseCount(text: string | undefined): number | undefined {

@@ -1,0 +1,8 @@
+/** How simulated containers are scripted: shared by the API server, the kubelet and the container runtime. */
+
+export * from './simulation/applied-rules.ts';
+export * from './simulation/container-script.ts';
+export * from './simulation/rule-definition.ts';
+export * from './simulation/scripted-responses.ts';
+export * from './simulation/simulation-annotations.ts';
+export * from './simulation/wildcard.ts';

@@ -1,0 +1,39 @@
+import { CustomResourceDefinition, isNotFound, SimulatedPodRule, type SimulatedPodRuleSpec } from '@orrery/api/objects';
+import { simulatedPodRuleDefinition } from '@orrery/api/simulation';
+import type { TestCluster } from './test-cluster.ts';
+
+/** A SimulatedPodRule that a test has created. */
+export interface SimulationRule {
+  readonly name: string;
+  /** Running containers go back to what their commands and the other rules say. Twice is fine. */
+  remove(): Promise<void>;
+}
+
+/** The work of `cluster.simulate`. Rules are numbered, so that a later one overrides an earlier one. */
+export class Simulation {
+  private count = 0;
+
+  constructor(private readonly cluster: Pick<TestCluster, 'api' | 'apply' | 'settle'>) {}
+
+  async add(spec: SimulatedPodRuleSpec): Promise<SimulationRule> {
+    const { cluster } = this;
+    const name = `rule-${String(++this.count).padStart(6, '0')}`;
+    const manifest = ({ group, version }: { group: string; version: string }, kind: string, rest: object) => ({
+      apiVersion: `${group}/${version}`,
+      kind,
+      ...rest,
+    });
+    await cluster.apply([
+      manifest(CustomResourceDefinition, 'CustomResourceDefinition', simulatedPodRuleDefinition),
+      manifest(SimulatedPodRule, 'SimulatedPodRule', { metadata: { name }, spec }),
+    ]);
+    const remove = async () => {
+      try {
+        await cluster.settle(cluster.api.delete(SimulatedPodRule, { namespace: '', name }));
+      } catch (error) {
+        if (!isNotFound(error)) throw error;
+      }
+    };
+    return { name, remove };
+  }
+}
