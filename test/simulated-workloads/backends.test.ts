@@ -13,9 +13,9 @@ let cluster: TestCluster;
 let connections: OutgoingConnections;
 
 /** A cluster with a Service that has no pod yet. */
-async function start(simulatedBackends: SimulatedBackendMode = 'healthy'): Promise<void> {
+async function start(simulatedBackends?: SimulatedBackendMode): Promise<void> {
   connections = new OutgoingConnections();
-  cluster = await startNode({ settings: { apiserver: { simulatedBackends } } });
+  cluster = await startNode({ addOns: true, simulatedBackends });
   const spec = { selector: labels, ports: [{ port: 443 }] };
   await cluster.settle(cluster.api.create(Service, { metadata: backend, spec }));
 }

@@ -12,7 +12,7 @@ describe('a missing Secret that a simulated pod needs', () => {
   let cluster: TestCluster;
 
   beforeEach(async () => {
-    cluster = await startNode({ controllers: ['*', 'simulated-secret-controller'] });
+    cluster = await startNode({ addOns: true });
   });
   afterEach(() => cluster.close());
 

@@ -14,7 +14,9 @@ const known = Object.keys({
   apiServers: true,
   services: true,
   moreServices: true,
+  addOns: true,
   volumeProvisioner: true,
+  simulatedBackends: true,
   controllers: true,
   patience: true,
   settings: true,
@@ -27,7 +29,9 @@ export function checkOptions(options: TestClusterOptions): void {
   const unknown = Object.keys(options).find((name) => !known.includes(name));
   if (unknown !== undefined) throw new TypeError(`startCluster has no option "${unknown}"; it has ${known.join(', ')}`);
   if (options.patience !== undefined) durationOf('patience', options.patience);
-  const { nodes = 1 } = options;
+  const { nodes = 1, simulatedBackends = 'healthy' } = options;
+  if (simulatedBackends !== 'healthy' && simulatedBackends !== 'unreachable')
+    throw new TypeError(`simulatedBackends is "healthy" or "unreachable", not ${JSON.stringify(simulatedBackends)}`);
   if (!Number.isInteger(nodes) || nodes < 0)
     throw new TypeError(`nodes is how many simulated nodes there are, 0 or more, not ${JSON.stringify(nodes)}`);
 }

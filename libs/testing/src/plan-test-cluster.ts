@@ -16,21 +16,21 @@ export function planTestCluster(
   options: TestClusterOptions,
   { nodes, certificates, apiPorts, etcd }: TestClusterFacts,
 ): ServicePlan[] {
-  const { services, storageReplicas = 1, apiServers = 1, volumeProvisioner } = options;
+  const { services, storageReplicas = 1, apiServers = 1, controllers = ['*'] } = options;
+  const { addOns, volumeProvisioner, simulatedBackends } = options;
   const shape = { containers: 'simulated' as const, nodes, storageReplicas, apiPort: apiPorts[0] ?? 0, etcd };
-  return planCluster({ ...shape, volumeProvisioner }, clusterLayout('/orrery'), certificates, options.moreServices)
+  const choices = { controllers: [...controllers], addOns, volumeProvisioner, simulatedBackends };
+  return planCluster({ ...shape, ...choices }, clusterLayout('/orrery'), certificates, options.moreServices)
     .filter(({ service, definition }) => definition !== undefined || (services?.includes(service) ?? true))
     .map((plan) => adapted(plan, options, apiPorts.length > 0))
     .flatMap((plan) => (plan.service === 'apiserver' ? replicas(plan, apiServers, apiPorts) : [plan]));
 }
 
 /** No sockets unless asked for, and the settings that the test wants. */
-function adapted(plan: ServicePlan, { controllers = ['*'], settings = {} }: TestClusterOptions, sockets: boolean) {
+function adapted(plan: ServicePlan, { settings = {} }: TestClusterOptions, sockets: boolean) {
   switch (plan.service) {
     case 'apiserver':
       return withSettings(plan, sockets ? {} : { https: undefined }, settings[plan.service]);
-    case 'controller-manager':
-      return withSettings(plan, { controllers: [...controllers] }, settings[plan.service]);
     case 'container-runtime':
       return withSettings(plan, sockets ? {} : { streaming: undefined }, settings[plan.service]);
     case 'kubelet':

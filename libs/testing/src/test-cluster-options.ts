@@ -1,5 +1,6 @@
 import type { AnyService, ServicePlan } from '@orrery/orrery';
 import type { MemoryDisk } from '@orrery/runtime';
+import type { SimulatedBackendMode } from '@orrery/service';
 
 /** `storage`, `apiserver`, `controller-manager`, `scheduler`, `container-runtime`, `kubelet`. */
 export type TestServiceName = ServicePlan['service'];
@@ -35,8 +36,18 @@ export interface TestClusterOptions {
   readonly services?: readonly TestServiceName[];
   /** Services of your own, beside Orrery's: each describes itself as they do. Default: none. */
   readonly moreServices?: readonly AnyService[];
-  /** The cluster has the default StorageClass, and its claims get (empty) volumes. Default no. */
+  /**
+   * What `orrery up` has for whole applications: the default StorageClass, addresses for load balancers and Ingresses, healthy `simulatedBackends`, and
+   * placeholders for Secrets that simulated pods would create. Default no.
+   */
+  readonly addOns?: boolean;
+  /** The cluster has the default StorageClass, and its claims get (empty) volumes. Default: only with `addOns`. */
   readonly volumeProvisioner?: boolean;
+  /**
+   * Webhooks and APIServices whose pods are simulated. `healthy`: they allow everything and serve no resources. `unreachable`: calls fail. Default
+   * `unreachable`, with `addOns` `healthy`.
+   */
+  readonly simulatedBackends?: SimulatedBackendMode;
   /** Names of the controllers that run: `*` for all, `-name` for all but one, as upstream's `--controllers`. Default `['*']`. */
   readonly controllers?: readonly string[];
   /** The default timeout of `waitFor` and `waitForAll`; in virtual time also that of a start and of `settle`. Default `5m`, in real time `10m`. */

@@ -41,7 +41,14 @@ export interface ReconcilerTest {
   /** Default: a whole cluster with one node. */
   readonly cluster?: Pick<
     TestClusterOptions,
-    'nodes' | 'services' | 'controllers' | 'settings' | 'moreServices' | 'volumeProvisioner'
+    | 'nodes'
+    | 'services'
+    | 'controllers'
+    | 'settings'
+    | 'moreServices'
+    | 'addOns'
+    | 'volumeProvisioner'
+    | 'simulatedBackends'
   >;
 }
 
