@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { decodeText } from '@orrery/runtime';
 import { withHostFacts } from './host-facts.driver.ts';
 import {
   checkServiceFile,
@@ -37,10 +38,7 @@ export function serviceFileOfProcess<Settings>(given?: ServiceFile<Settings>): S
 function readFile(path: string): object {
   if (!existsSync(path)) throw new ServiceFileError(`there is no configuration file ${path}`);
   try {
-    const bytes = readFileSync(path);
-    // Editors on Windows write UTF-16, or a byte-order mark, which the decoder drops.
-    const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8';
-    const file: unknown = JSON.parse(new TextDecoder(encoding, { fatal: true }).decode(bytes));
+    const file: unknown = JSON.parse(decodeText(readFileSync(path), { fatal: true }));
     if (isFields(file)) return file;
   } catch (error) {
     throw new ServiceFileError(`${path} is not JSON: ${String(error)}`, { cause: error });

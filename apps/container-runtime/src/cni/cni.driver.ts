@@ -1,7 +1,7 @@
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CriError } from '@orrery/cri';
-import { inNetwork, type Processes } from '@orrery/runtime';
+import { decodeText, inNetwork, type Processes } from '@orrery/runtime';
 import type { SandboxRecord } from '../cri-service/records.ts';
 import { exists } from '../files/exists.driver.ts';
 import { bandwidthOf } from './bandwidth.ts';
@@ -138,7 +138,7 @@ export class Cni {
     const names = (await readdir(this.configFolder).catch(() => [])).sort();
     for (const name of names) {
       if (!/\.(conflist|conf|json)$/.test(name)) continue;
-      const config = parseConfig(await readFile(join(this.configFolder, name), 'utf8'));
+      const config = parseConfig(decodeText(await readFile(join(this.configFolder, name))));
       if (config) return config;
     }
     return undefined;

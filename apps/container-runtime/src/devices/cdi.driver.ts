@@ -24,13 +24,12 @@ export async function cdiEdits(
   folders: readonly string[] = ['/etc/cdi', '/var/run/cdi'],
 ): Promise<ContainerEdits[]> {
   if (names.length === 0) return [];
-  // In a bundle, a CommonJS package has only its default export.
-  const { parse } = (await import('yaml')).default;
+  const { readYaml } = await import('@orrery/api/yaml');
   const known = new Map<string, ContainerEdits[]>();
   const unreadable: string[] = [];
   for (const path of (await Promise.all(folders.map(specFiles))).flat()) {
     try {
-      const { kind, devices, containerEdits } = parse(await readFile(path, 'utf8')) as CdiSpec;
+      const { kind, devices, containerEdits } = readYaml(await readFile(path)).value as CdiSpec;
       for (const device of devices)
         known.set(`${kind}=${device.name}`, [containerEdits ?? {}, device.containerEdits ?? {}]);
     } catch {

@@ -7,6 +7,12 @@ import { cdiEdits } from './cdi.driver.ts';
 const folder = mkdtempSync(join(tmpdir(), 'orrery-cdi-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
+it('reads a specification as upstream does: UTF-16, merge keys and a document marker at the end', async () => {
+  const text = 'kind: x.test/tty\ndevices:\n- &a {name: a, containerEdits: {env: [a=1]}}\n- {<<: *a, name: b}\n---\n';
+  writeFileSync(join(folder, 'tty.yaml'), `\uFEFF${text}`, 'utf16le');
+  expect(await cdiEdits(['x.test/tty=b'], [folder])).toContainEqual({ env: ['a=1'] });
+});
+
 it("gives a vendor's edits once and each device's own, and names what it cannot find", async () => {
   const devices = ['a', 'b', 'c'].map((name) => ({ name, containerEdits: { env: [`${name}=1`] } }));
   writeFileSync(

@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { CriError, seccompProfileTypes as profileTypes } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import type { Processes } from '@orrery/runtime';
+import { decodeText } from '@orrery/runtime';
 import { exists } from '../files/exists.driver.ts';
 import { defaultSeccomp } from './default-seccomp.ts';
 
@@ -44,7 +45,7 @@ async function seccompFilter(profile: cri.SecurityProfile | undefined, capabilit
   if (profile.profileType === profileTypes.runtimeDefault) return defaultSeccomp(capabilities, process.arch);
   const path = profile.localhostRef.replace(/^localhost\//, '');
   try {
-    const filter = JSON.parse(await readFile(path, 'utf8')) as { defaultAction?: string } | null;
+    const filter = JSON.parse(decodeText(await readFile(path))) as { defaultAction?: string } | null;
     // To runc, a filter without it is no filter.
     if (!filter?.defaultAction) throw new Error('it has no defaultAction');
     return filter;

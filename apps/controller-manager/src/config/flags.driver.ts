@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { readKubeconfigFile } from '@orrery/client';
+import { decodeText } from '@orrery/runtime';
 import type { OutsideSettings } from '@orrery/service';
 import type { ControllerManagerConfig } from './controller-manager-config.ts';
 
@@ -15,7 +16,7 @@ export const flags = {
 };
 
 export function configOfFlags(common: OutsideSettings, given: Partial<typeof flags>): ControllerManagerConfig {
-  const read = (path: string | undefined) => (path ? readFileSync(path, 'utf8') : undefined);
+  const read = (path: string | undefined) => (path ? decodeText(readFileSync(path)) : undefined);
   const access = readKubeconfigFile(common.kubeconfig);
   const certificateAuthority = read(given['root-ca-file']) ?? access.certificateAuthority;
   if (certificateAuthority === undefined)

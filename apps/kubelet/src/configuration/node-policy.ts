@@ -1,3 +1,4 @@
+import { isAbsolute } from 'node:path';
 import { type Amounts, addAmounts, Quantity, type Taint } from '@orrery/api/objects';
 import type { Milliseconds } from '@orrery/runtime';
 import { sysctlNamespace } from '../admission/sysctls.ts';
@@ -54,7 +55,7 @@ export function readNodePolicy(document: Readonly<Record<string, unknown>> = {})
     restartBackOff: restartBackOff(fields.object('crashLoopBackOff')),
     registerWithTaints: fields.objects('registerWithTaints').map(taint),
     staticPodPath: fields.read('staticPodPath', 'an absolute path', (path) =>
-      typeof path === 'string' && path.startsWith('/') ? path : undefined,
+      typeof path === 'string' && isAbsolute(path) ? path : undefined,
     ),
     clusterDns: fields.has('clusterDNS') ? fields.texts('clusterDNS') : undefined,
     clusterDomain: fields.text('clusterDomain'),

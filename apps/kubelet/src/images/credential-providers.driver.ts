@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
+import { readYaml } from '@orrery/api/yaml';
 import { type Host, systemProcesses } from '@orrery/runtime';
-import { parse } from 'yaml';
 import { CredentialProviders, providersOf } from './credential-providers.ts';
 
 /** `path`: of a `CredentialProviderConfig`, YAML or JSON. */
@@ -10,7 +10,7 @@ export async function loadCredentialProviders(
   host: Host,
 ): Promise<CredentialProviders> {
   try {
-    const providers = providersOf(parse(await readFile(path, 'utf8')));
+    const providers = providersOf(readYaml(await readFile(path)).value as Parameters<typeof providersOf>[0]);
     return new CredentialProviders(
       providers,
       binFolder,

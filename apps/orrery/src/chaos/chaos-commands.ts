@@ -38,7 +38,7 @@ export const chaosCommands: readonly Command[] = [
   command({
     name: 'chaos run',
     operands: ['EXPERIMENT'],
-    summary: 'run a ready experiment, or that of a file; exits with 1 unless it passes',
+    summary: 'run a ready experiment, or those of a file; exits with 1 unless all pass',
     examples: ['orrery chaos run scheduler-gone --report report.html', 'orrery chaos run ./mine.yaml --seed 7'],
     flags: experimentFlags,
     run: async (call) => (await experiments()).run(call),

@@ -1,7 +1,9 @@
 import { once } from 'node:events';
 import { accessSync, constants, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { isRecord } from '@orrery/api/objects';
 import {
+  type Chaos,
   ChaosError,
   checkExperiment,
   Experiment,
@@ -15,12 +17,13 @@ import {
 } from '@orrery/chaos';
 import { stringify } from 'yaml';
 import type { Call } from '../command-line/command.ts';
+import { UsageError } from '../command-line/usage-error.ts';
 import { plain } from '../terminal/plain.ts';
 import { table } from '../terminal/table.ts';
+import { documentsOf } from '../user-files/user-files.driver.ts';
 import { asUsage, seedOf } from './as-usage.ts';
 import type { experimentFlags, reachFlags } from './chaos-flags.ts';
 import { withChaos } from './reach-cluster.driver.ts';
-import { readDocument } from './read-document.driver.ts';
 
 export function library({ operands: [name], terminal }: Call): void {
   if (name !== undefined) {
@@ -40,19 +43,39 @@ export function library({ operands: [name], terminal }: Call): void {
   );
 }
 
+/** Runs the experiments of a file one after the other, also after one has failed. */
 export async function run(call: Call<typeof experimentFlags>): Promise<void> {
-  const { operands, values, terminal } = call;
-  const { metadata, spec } = experimentOf(operands[0] ?? '');
-  const seed = seedOf(values.seed) ?? spec.seed;
+  const {
+    operands: [word = ''],
+    values,
+  } = call;
+  const seed = seedOf(values.seed);
+  const experiments = experimentsOf(word);
   // Before the run, which may take minutes.
-  if (values.report !== undefined) accessSync(dirname(values.report), constants.W_OK);
-  const result = await withChaos(call, (chaos, signal) => {
-    const began = chaos.cluster.host.clock.now();
-    const listener = ({ at, text }: Happening) =>
-      terminal.note(plain(`${((at - began) / 1_000).toFixed(1).padStart(6)}s  ${text}`));
-    terminal.note(plain(spec.question));
-    return chaos.run({ metadata, spec: { ...spec, seed } }, { signal, listener });
+  if (values.report !== undefined) {
+    if (experiments.length > 1)
+      throw new UsageError(`--report takes one Experiment, and ${word} has ${experiments.length}`);
+    accessSync(dirname(values.report), constants.W_OK);
+  }
+  await withChaos(call, async (chaos, signal) => {
+    for (const { metadata, spec } of experiments) {
+      await runOne(chaos, { metadata, spec: { ...spec, seed: seed ?? spec.seed } }, call, signal);
+      if (signal.aborted) return;
+    }
   });
+}
+
+async function runOne(
+  chaos: Chaos,
+  experiment: NamedExperiment,
+  { values, terminal }: Call<typeof experimentFlags>,
+  signal: AbortSignal,
+): Promise<void> {
+  const began = chaos.cluster.host.clock.now();
+  const listener = ({ at, text }: Happening) =>
+    terminal.note(plain(`${((at - began) / 1_000).toFixed(1).padStart(6)}s  ${text}`));
+  terminal.note(plain(experiment.spec.question));
+  const result = await chaos.run(experiment, { signal, listener });
   const isPassed = result.verdict === 'Passed';
   terminal.result(result, `${terminal.paint(isPassed ? 'green' : 'red', result.verdict)}: ${plain(result.reason)}`);
   if (values.report !== undefined) writeFileSync(values.report, reportPage(result));
@@ -82,8 +105,14 @@ export async function report(call: Call<typeof reachFlags>): Promise<void> {
   call.terminal.result({ file, verdict: result.verdict }, plain(`${file}: ${result.verdict}`));
 }
 
-/** A word with a dot or a slash is a file. */
-function experimentOf(word: string): NamedExperiment {
-  if (!/[./]/.test(word)) return asUsage(() => readyExperiment(word));
-  return asUsage(() => checkExperiment(readDocument(word)), `${word}: `);
+/** A word with a dot or a slash is a file. All its documents and the items of a `List` count, as with `kubectl apply`. */
+function experimentsOf(word: string): NamedExperiment[] {
+  if (!/[./]/.test(word)) return [asUsage(() => readyExperiment(word))];
+  const objects = documentsOf(word).flatMap((one) =>
+    isRecord(one) && one.kind === 'List' ? (one.items ?? []) : [one],
+  );
+  if (objects.length === 0) throw new UsageError(`${word} holds no Experiment`);
+  return objects.map((object, index) =>
+    asUsage(() => checkExperiment(object), objects.length > 1 ? `${word}, object ${index + 1}: ` : `${word}: `),
+  );
 }

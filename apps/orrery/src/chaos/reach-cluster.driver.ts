@@ -11,8 +11,8 @@ import type { UnitStatus } from '../launcher/unit.ts';
 import { services } from '../services.ts';
 import { plain } from '../terminal/plain.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { firstDocumentOf } from '../user-files/user-files.driver.ts';
 import type { reachFlags } from './chaos-flags.ts';
-import { readDocument } from './read-document.driver.ts';
 import type { RelayedReply } from './relay.ts';
 
 /** `--bus-file`: `cluster` and `bus` as in a service's file, and the names of the instances by service. */
@@ -67,7 +67,7 @@ async function throughLauncher(place: Cluster, host: Host): Promise<Reached> {
 }
 
 async function overBus(path: string, host: Host): Promise<Reached> {
-  const { cluster, bus: access, instances: names } = (readDocument(path) ?? {}) as Partial<BusFile>;
+  const { cluster, bus: access, instances: names } = (firstDocumentOf(path) ?? {}) as Partial<BusFile>;
   if (typeof cluster !== 'string' || !Array.isArray(access?.servers) || !names) {
     throw new UsageError(`${path} needs cluster, bus with servers, and instances`);
   }

@@ -10,7 +10,7 @@ import {
 import type { Logger } from '@orrery/runtime';
 import type { ApiChoices } from '../cluster-plan/cluster-plan.ts';
 import type { UpOptions } from '../command-line/command-line.ts';
-import { bytesOf, textOf } from './etcd-choice.driver.ts';
+import { bytesOf, exactTextOf, textOf } from '../user-files/user-files.driver.ts';
 
 /** What a person chose for the API server, with the contents of the files that he named. Throws `UsageError`, and the errors of the files' readers. */
 export function apiChoices(options: UpOptions, logger: Logger): ApiChoices {
@@ -42,7 +42,7 @@ function authenticationChoice({ apiFiles = {}, nodeIps }: UpOptions): Pick<ApiCh
     authentication: {
       ...(nodeIps && { bootstrapTokens: true }),
       ...(configuration && { configuration: readAuthenticationConfiguration(bytesOf(configuration)) }),
-      ...(tokens && { tokenFile: { path: tokens, content: textOf(tokens) } }),
+      ...(tokens && { tokenFile: { path: tokens, content: exactTextOf(tokens) } }),
     },
   };
 }

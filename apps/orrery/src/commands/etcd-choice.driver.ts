@@ -1,6 +1,8 @@
-import { readFileSync } from 'node:fs';
 import { type EtcdConfig, EtcdUrlError, parseEtcdUrl } from '@orrery/apiserver';
 import { type UpOptions, UsageError } from '../command-line/command-line.ts';
+import { textOf } from '../user-files/user-files.driver.ts';
+
+export { textOf };
 
 /** The etcd cluster that `--storage` names, with the contents of the files that it names. Throws `UsageError`. */
 export function etcdChoice({ storage }: UpOptions): EtcdConfig | undefined {
@@ -13,20 +15,6 @@ export function etcdChoice({ storage }: UpOptions): EtcdConfig | undefined {
     ...(cert !== undefined && key !== undefined && { certificate: textOf(cert), key: textOf(key) }),
   };
   return { endpoints, prefix, tls };
-}
-
-/** Throws `UsageError` where the file cannot be read. */
-export function textOf(file: string): string {
-  return bytesOf(file).toString('utf8');
-}
-
-/** Throws `UsageError` where the file cannot be read. */
-export function bytesOf(file: string): Buffer {
-  try {
-    return readFileSync(file);
-  } catch (cause) {
-    throw new UsageError(`${file} cannot be read`, { cause });
-  }
 }
 
 function understood(storage: string): ReturnType<typeof parseEtcdUrl> {

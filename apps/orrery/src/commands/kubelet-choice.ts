@@ -1,21 +1,27 @@
+import { dirname, resolve } from 'node:path';
+import { isRecord } from '@orrery/api/objects';
 import { readNodePolicy, readUpkeepPolicy } from '@orrery/kubelet';
 import type { PlannedCluster } from '@orrery/service';
-import { parseDocument } from 'yaml';
 import type { NodeOptions } from '../command-line/up-options.ts';
 import { UsageError } from '../command-line/usage-error.ts';
-import { textOf } from './etcd-choice.driver.ts';
+import { firstDocumentOf } from '../user-files/user-files.driver.ts';
+
+/** Relative to the file, as upstream has it. */
+const pathFields = ['staticPodPath', 'imageCredentialProviderConfig', 'imageCredentialProviderBinDir'];
 
 /** The contents of `--kubelet-config`. Throws `UsageError`. */
 export function kubeletChoice({ kubeletConfig: file }: NodeOptions): Pick<PlannedCluster, 'kubeletConfiguration'> {
   if (file === undefined) return {};
-  const document = parseDocument(textOf(file));
-  const [fault] = document.errors;
-  if (fault) throw new UsageError(`${file} is no YAML: ${fault.message}`);
-  const content: unknown = document.toJS();
-  if (typeof content !== 'object' || content === null || Array.isArray(content)) {
-    throw new UsageError(`${file} holds no KubeletConfiguration`);
+  const content = firstDocumentOf(file);
+  if (!isRecord(content)) throw new UsageError(`${file} holds no KubeletConfiguration`);
+  const { kind = 'KubeletConfiguration' } = content;
+  if (kind !== 'KubeletConfiguration')
+    throw new UsageError(`${file}: the first document must be a KubeletConfiguration, not ${JSON.stringify(kind)}`);
+  const kubeletConfiguration = { ...content };
+  for (const field of pathFields) {
+    const path = content[field];
+    if (typeof path === 'string' && path !== '') kubeletConfiguration[field] = resolve(dirname(file), path);
   }
-  const kubeletConfiguration = content as Record<string, unknown>;
   try {
     readNodePolicy(kubeletConfiguration);
     readUpkeepPolicy(kubeletConfiguration);

@@ -1,3 +1,4 @@
+import { decodeText } from '@orrery/runtime';
 import { type Document, isMap, isSeq, parse, parseDocument, YAMLSeq } from 'yaml';
 
 /** A kubeconfig cannot be changed safely. It was left as it is. */
@@ -6,7 +7,6 @@ export class KubeconfigFileError extends Error {
 }
 
 const lists = ['clusters', 'users', 'contexts'] as const;
-const encodings: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' };
 
 /** Somebody's kubeconfig, of which only our entries change: comments, order and unknown fields stay. */
 export class KubeconfigDocument {
@@ -75,7 +75,7 @@ export class KubeconfigDocument {
   }
 
   private decode(bytes: Buffer): string {
-    const text = new TextDecoder(encodings[bytes.toString('hex', 0, 2)]).decode(bytes);
+    const text = decodeText(bytes);
     if (text.includes('\uFFFD') || text.includes('\0'))
       this.refuse('it is neither UTF-8 nor UTF-16 with a byte-order mark');
     return text.replace(/\r\n?/g, '\n');

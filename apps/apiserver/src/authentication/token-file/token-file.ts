@@ -1,3 +1,4 @@
+import { decodeText } from '@orrery/runtime';
 import { acceptedForApi } from '../api-audiences.ts';
 import type { TokenAuthenticator, TokenVerdict } from '../token-authenticator.ts';
 import type { UserInfo } from '../user-info.ts';
@@ -66,9 +67,5 @@ function recordsOf({ path, content }: TokenFileSource): string[][] {
 
 /** Editors put a byte-order mark in front, which would belong to the first token, or write UTF-16. */
 function textOf(content: Uint8Array | string): string {
-  if (typeof content === 'string') return content.replace(/^\uFEFF/, '');
-  const [first, second] = content;
-  const encoding =
-    first === 0xff && second === 0xfe ? 'utf-16le' : first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
-  return new TextDecoder(encoding, { fatal: true }).decode(content);
+  return typeof content === 'string' ? content.replace(/^\uFEFF/, '') : decodeText(content, { fatal: true });
 }
