@@ -352,6 +352,7 @@ describe('the request pipeline', () => {
     );
     for (const name of [
       'apiserver_request_duration_seconds_bucket',
+      'apiserver_request_sli_duration_seconds_bucket{verb="POST",group="",version="v1",resource="configmaps",subresource="",scope="resource",component="apiserver",le="1"}',
       'apiserver_current_inflight_requests{request_kind="mutating"}',
       'apiserver_flowcontrol_dispatched_requests_total{priority_level="exempt",flow_schema="exempt"}',
       'apiserver_storage_objects{resource="configmaps"}',

@@ -30,4 +30,6 @@ export interface AdmissionAttributes {
   warn(text: string): void;
   /** Adds to the annotations of the request's audit event. */
   annotate(key: string, value: string): void;
+  /** Reports the time of a webhook call, in milliseconds of the clock, which the latency SLI leaves out. */
+  waited?(from: number, until: number): void;
 }

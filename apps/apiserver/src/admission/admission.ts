@@ -81,6 +81,7 @@ export function attributesOf(
     dryRun,
     signal: request.signal,
     warn: (text) => notes.warn(text),
+    waited: (from, until) => notes.waited(from, until),
     annotate: (key, value) => notes.annotate(key, value),
   };
 }

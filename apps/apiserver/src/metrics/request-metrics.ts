@@ -1,6 +1,7 @@
 import type { Clock } from '@orrery/runtime';
 import { type Histogram, type MetricsRegistry, onFirstUse, seriesMax, type Value } from '@orrery/service';
 import { type ApiResponse, bodyLength } from '../http/api-response.ts';
+import type { RequestNotes } from '../registry/request-notes.ts';
 import { isLongRunning } from '../request-info/long-running.ts';
 import type { RequestInfo } from '../request-info/request-info.ts';
 
@@ -8,6 +9,7 @@ import type { RequestInfo } from '../request-info/request-info.ts';
 const durationBuckets = [
   0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60,
 ];
+const sliBuckets = durationBuckets.filter((seconds) => seconds >= 0.05);
 const sizeBuckets = [1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9];
 const component = 'apiserver';
 const readVerbs = new Set(['get', 'list', 'watch', 'head', 'options']);
@@ -26,6 +28,7 @@ interface RequestLabels {
 /** Where one kind of request is counted. */
 interface RequestSeries {
   duration(): Histogram;
+  sliDuration(): Histogram;
   size(): Histogram;
   longRunning(): Value;
   terminations(status: number): Value;
@@ -36,6 +39,7 @@ interface RequestSeries {
 export class RequestMetrics {
   private readonly totals;
   private readonly durations;
+  private readonly sliDurations;
   private readonly sizes;
   private readonly longRunning;
   private readonly terminations;
@@ -59,6 +63,12 @@ export class RequestMetrics {
       help: 'Response latency distribution in seconds for each verb, dry run value, group, version, resource, subresource, scope and component.',
       labels: ['verb', 'dry_run', ...place],
       buckets: durationBuckets,
+    });
+    this.sliDurations = registry.histogram({
+      name: 'apiserver_request_sli_duration_seconds',
+      help: 'Response latency distribution (not counting webhook duration and priority & fairness queue wait times) in seconds for each verb, group, version, resource, subresource, scope and component.',
+      labels: ['verb', ...place],
+      buckets: sliBuckets,
     });
     this.sizes = registry.histogram({
       name: 'apiserver_response_sizes',
@@ -91,7 +101,12 @@ export class RequestMetrics {
   }
 
   /** Begins a request; call the result with its answer once. It gives the answer back, counted to its end. */
-  begin(target: RequestInfo, method: string, query: URLSearchParams): (response: ApiResponse) => ApiResponse {
+  begin(
+    target: RequestInfo,
+    method: string,
+    query: URLSearchParams,
+    notes: Pick<RequestNotes, 'waitedMs'>,
+  ): (response: ApiResponse) => ApiResponse {
     const startedAt = this.clock.monotonic();
     const dryRun = query.getAll('dryRun').includes('All') ? 'All' : '';
     const series = this.seriesOf(this.labels(target, method), dryRun);
@@ -104,7 +119,9 @@ export class RequestMetrics {
       series.total(status).add();
       if (status === 504 || status === 429) series.terminations(status).add();
       if (isLongRunning(target)) return untilEnd(response, series);
-      series.duration().observe((this.clock.monotonic() - startedAt) / 1_000);
+      const tookMs = this.clock.monotonic() - startedAt;
+      series.duration().observe(tookMs / 1_000);
+      series.sliDuration().observe(Math.max(0, tookMs - notes.waitedMs) / 1_000);
       const size = bodyLength(response.body);
       if (size !== undefined && reads) series.size().observe(size);
       return response;
@@ -122,6 +139,7 @@ export class RequestMetrics {
     const totals = new Map<number, Value>();
     const made: RequestSeries = {
       duration: onFirstUse(() => this.durations.of(verb, dryRun, ...place)),
+      sliDuration: onFirstUse(() => this.sliDurations.of(verb, ...place)),
       size: onFirstUse(() => this.sizes.of(verb, ...place)),
       longRunning: () => this.longRunning.of(verb, ...place),
       terminations: (status) => this.terminations.of(verb, ...place, String(status)),

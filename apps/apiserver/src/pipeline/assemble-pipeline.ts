@@ -1,5 +1,5 @@
 import { ResourceTable } from '@orrery/api';
-import type { Host } from '@orrery/runtime';
+import { type Host, SystemClock } from '@orrery/runtime';
 import type { MetricsRegistry } from '@orrery/service';
 import { AuditBackends } from '../audit/audit-backends.ts';
 import { AuditTrail } from '../audit/audit-trail.ts';
@@ -15,6 +15,7 @@ import { FlowControlMetrics } from '../flow-control/flow-control-metrics.ts';
 import { FlowController } from '../flow-control/flow-controller.ts';
 import { FlowGate } from '../flow-control/flow-gate.ts';
 import { RequestWidth } from '../flow-control/request-width.ts';
+import { ClientCertificateMetrics } from '../metrics/client-certificate-metrics.ts';
 import { RequestMetrics } from '../metrics/request-metrics.ts';
 import { RequestDeadline } from './request-deadline.ts';
 import { RequestPipeline, type RequestRoutes } from './request-pipeline.ts';
@@ -60,6 +61,7 @@ export function assemblePipeline(inputs: PipelineInputs): PipelineParts {
       authorizer,
       deadline: new RequestDeadline(host.timers),
       metrics,
+      certificateMetrics: new ClientCertificateMetrics(registry, new SystemClock()),
     },
     {
       ...routes,

@@ -19,6 +19,7 @@ import type { FlowGate } from '../flow-control/flow-gate.ts';
 import type { ApiRequest } from '../http/api-request.ts';
 import type { ApiResponse } from '../http/api-response.ts';
 import { errorResponse, isUnexpected } from '../http/error-response.ts';
+import type { ClientCertificateMetrics } from '../metrics/client-certificate-metrics.ts';
 import type { RequestMetrics } from '../metrics/request-metrics.ts';
 import {
   askingForJson,
@@ -58,6 +59,7 @@ export interface PipelineSteps {
   readonly authorizer: Authorizer;
   readonly deadline: RequestDeadline;
   readonly metrics: RequestMetrics;
+  readonly certificateMetrics: ClientCertificateMetrics;
 }
 
 /** One request on its way. */
@@ -100,7 +102,7 @@ export class RequestPipeline {
     const authorizedAs = requestSubject(target, request.query);
     const notes = new RequestNotes();
     const exchange: Exchange = { target, authorizedAs, onlyProtobuf, auditId, notes, receivedAt, headers };
-    const finish = this.steps.metrics.begin(target, request.method, request.query);
+    const finish = this.steps.metrics.begin(target, request.method, request.query, notes);
     const response = await this.negotiated(request, exchange);
     return finish({ ...withWarnings(response, notes), headers: { ...response.headers, ...headers } });
   }
@@ -138,6 +140,7 @@ export class RequestPipeline {
   private async authenticated(request: ApiRequest, exchange: Exchange): Promise<UserInfo> {
     try {
       const { credentials, path, rawHeaders = [] } = request;
+      if (credentials.certificate) this.steps.certificateMetrics.presented(credentials.certificate);
       const evidence = { ...credentials, path, headers: () => headerPairs(rawHeaders) };
       return await this.steps.authenticator.authenticate(evidence, exchange.notes);
     } catch (error) {
@@ -166,7 +169,9 @@ export class RequestPipeline {
     const impersonated = await this.steps.impersonation.apply(authenticated, request);
     if (impersonated !== undefined) record?.actsAs(impersonated);
     const user = impersonated ?? authenticated;
+    const queuedAt = this.host.clock.now();
     return this.steps.flowGate.pass(request, authorizedAs, user, headers, async () => {
+      exchange.notes.waited(queuedAt, this.host.clock.now());
       await this.authorize(exchange, user);
       return this.route(request, exchange, user);
     });
