@@ -3,7 +3,7 @@ import type { Bus, Subjects } from '@orrery/bus';
 import { clusterSource, createInformers, type Informers } from '@orrery/client';
 import type { Cri } from '@orrery/cri';
 import type { Host } from '@orrery/runtime';
-import { type CertificateHolder, type HealthCheck, Startup } from '@orrery/service';
+import { type CertificateHolder, type HealthCheck, MetricsRegistry, Startup } from '@orrery/service';
 import { readNodePolicy } from './configuration/node-policy.ts';
 import type { KubeletConfig, KubeletHttpsConfig } from './kubelet-config.ts';
 import type { Machine } from './node/machine.ts';
@@ -18,6 +18,7 @@ import { kubeletConfiguration } from './server/kubelet-configuration.ts';
 import type { KubeletServer } from './server/kubelet-server.driver.ts';
 import { ServicePodLogs } from './server/service-pod-logs.ts';
 import { NodeStats } from './stats/node-stats.ts';
+import { withOperationCounters } from './stats/runtime-operations.ts';
 import { UsageReader } from './stats/usage-reader.ts';
 
 /** A node: everything that runs there, put together. Started once and stopped once. */
@@ -100,8 +101,9 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
       fieldSelector: `metadata.name=${config.nodeName}`,
       objectName: config.nodeName,
     });
+    const metrics = new MetricsRegistry();
     const cri = await startup.open(
-      async () => withNodeSecurity(await config.cri.connect(), config),
+      async () => withNodeSecurity(withOperationCounters(await config.cri.connect(), metrics), config),
       (connection) => connection.close(),
     );
     const machine = config.machine ?? (await hostMachine(config));
@@ -117,6 +119,7 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
       policy,
       api: cluster.api,
       cri,
+      metrics,
       machine,
       facts,
       runtimeVersion,

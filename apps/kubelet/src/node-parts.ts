@@ -3,7 +3,7 @@ import { ApiEventRecorder, type ClusterSource, type Informer } from '@orrery/cli
 import type { Cri } from '@orrery/cri';
 import { MemoryPluginSockets, type PluginSockets } from '@orrery/grpc/plugins';
 import type { Host } from '@orrery/runtime';
-import type { Startup } from '@orrery/service';
+import type { MetricsRegistry, Startup } from '@orrery/service';
 import { NodeRequests } from './admission/node-requests.ts';
 import { cgroupDriverOf } from './cgroups/cgroup-driver.ts';
 import { PodCgroups } from './cgroups/pod-cgroups.ts';
@@ -40,6 +40,8 @@ export interface NodeBase {
   readonly services: Informer<Service>;
   readonly node: Informer<Node>;
   readonly cri: Cri;
+  /** Holds the counters of `/metrics`. */
+  readonly metrics: MetricsRegistry;
   readonly runtimeVersion: { readonly name: string; readonly version: string };
   readonly machine: Machine;
   readonly facts: MachineFacts;
@@ -89,7 +91,7 @@ export async function startNodeParts(base: NodeBase): Promise<NodeParts> {
     statuses,
     probeNetwork: config.probeNetwork ?? (await hostProbeNetwork(config.networkNamespace)),
     probeMetrics: new ProbeMetrics(),
-    counters: new PodCounters(),
+    counters: new PodCounters(base.metrics),
     podLogs: config.podLogs,
     sandbox: sandboxSettings(base, driver),
     nodeIp: config.nodeIp,

@@ -3,6 +3,7 @@ import { MetricsRegistry } from '@orrery/service';
 import type { MachineFacts } from '../node/machine.ts';
 import { containerResources } from '../resources/linux-resources.ts';
 import type { ContainerUsage, NodeUsage, PodUsage, ResourceUsage } from './node-usage.ts';
+import type { RuntimeMetric } from './runtime-metrics.ts';
 
 const baseLabels = ['container', 'id', 'image', 'name', 'namespace', 'pod'];
 const machineLabels = ['boot_id', 'machine_id', 'system_uuid'];
@@ -14,7 +15,12 @@ interface Cgroup {
 }
 
 /** What `/metrics/cadvisor` answers: the metrics of cAdvisor that a CRI runtime has numbers for, with cAdvisor's names and labels. */
-export function cadvisorMetrics(node: NodeUsage, facts: MachineFacts, memoryCapacity: number): string {
+export function cadvisorMetrics(
+  node: NodeUsage,
+  more: readonly RuntimeMetric[],
+  facts: MachineFacts,
+  memoryCapacity: number,
+): string {
   const registry = new MetricsRegistry();
   addMachine(registry, facts, memoryCapacity);
   const containers = node.pods.flatMap((pod) =>
@@ -27,6 +33,14 @@ export function cadvisorMetrics(node: NodeUsage, facts: MachineFacts, memoryCapa
   const pods = node.pods.map((usage) => ({ usage, labels: podLabels(usage) }));
   addUsage(registry, [{ usage: node, labels: ['', '/', '', '', '', ''] }, ...pods, ...containers]);
   addNetwork(registry, pods);
+  addRuntimeMetrics(
+    registry,
+    more,
+    new Map<string, Cgroup>([
+      ...pods.map((pod) => [pod.usage.sandboxId, pod] as const),
+      ...containers.map((container) => [container.usage.id, container] as const),
+    ]),
+  );
   const gauge = (name: string, help: string, read: (found: (typeof containers)[number]) => number | undefined) =>
     registry.computed('gauge', { name, help, labels: baseLabels }, () =>
       containers.flatMap((found) => {
@@ -141,6 +155,23 @@ function addNetwork(
     { name: 'container_processes', help: 'Number of processes running inside the container.', labels: baseLabels },
     () => pods.map(({ usage, labels }) => [labels, usage.processes, usage.at]),
   );
+}
+
+/** `cgroups` by the id of their sandbox or container. */
+function addRuntimeMetrics(
+  registry: MetricsRegistry,
+  metrics: readonly RuntimeMetric[],
+  cgroups: ReadonlyMap<string, Cgroup>,
+): void {
+  for (const { name, help, labels, samples } of metrics) {
+    const type = name.endsWith('_total') ? 'counter' : 'gauge';
+    registry.computed(type, { name, help, labels: [...baseLabels, ...labels] }, () =>
+      samples.flatMap((sample) => {
+        const cgroup = cgroups.get(sample.id);
+        return cgroup ? [[[...cgroup.labels, ...sample.labels], sample.value, cgroup.usage.at] as const] : [];
+      }),
+    );
+  }
 }
 
 function podLabels({ pod, sandboxId, cgroup }: PodUsage): string[] {

@@ -4,6 +4,7 @@ import { cadvisorMetrics } from './cadvisor-metrics.ts';
 import type { NodeUsage, SystemContainerUsage } from './node-usage.ts';
 import type { ProbeMetrics } from './probe-metrics.ts';
 import { resourceMetrics } from './resource-metrics.ts';
+import { runtimeMetrics } from './runtime-metrics.ts';
 import { UsageReader, type UsageSource } from './usage-reader.ts';
 
 /** What the node tells of its pods' resources and probes, in the shapes that programs around Kubernetes read. */
@@ -31,8 +32,9 @@ export class NodeStats {
   }
 
   async cadvisor(): Promise<string> {
-    const { facts, memoryCapacity } = this.source;
-    return cadvisorMetrics(await this.reader.read(), facts, memoryCapacity);
+    const { facts, memoryCapacity, cri } = this.source;
+    const [usage, more] = await Promise.all([this.reader.read(), runtimeMetrics(cri)]);
+    return cadvisorMetrics(usage, more, facts, memoryCapacity);
   }
 
   probes(): string {

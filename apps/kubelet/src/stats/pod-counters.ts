@@ -1,5 +1,5 @@
 import type { ContainerStatus, Pod, PodStatus } from '@orrery/api/objects';
-import { MetricsRegistry } from '@orrery/service';
+import type { MetricsRegistry } from '@orrery/service';
 
 const statusLists = {
   container: 'containerStatuses',
@@ -9,7 +9,7 @@ const statusLists = {
 
 /** The counters of `/metrics`: starts and ends of pods and containers since this kubelet started. */
 export class PodCounters {
-  private readonly registry = new MetricsRegistry();
+  constructor(private readonly registry: MetricsRegistry) {}
 
   /** An attempt to start the pod's sandbox. */
   sandboxStarted(pod: Pod, hasFailed: boolean): void {
