@@ -1,0 +1,3 @@
+export * from './http/http-connections.ts';
+export * from './http/proxy-rules.ts';
+export * from './http/upgrade-aware-message.ts';
