@@ -11,6 +11,7 @@ import type { Duplex, Writable } from 'node:stream';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { badRequest, tooLarge } from '@orrery/api';
 import type { Timers } from '@orrery/runtime';
+import { UpgradeAwareMessage } from '@orrery/runtime/http';
 import { modernCiphers } from '@orrery/service';
 import { presentedCertificate } from '../authentication/certificates/presented-certificate.driver.ts';
 import type { HttpsConfig } from '../config/api-server-config.ts';
@@ -60,6 +61,7 @@ export class HttpsServer {
     const { bindAddress, port } = this.config;
     const server = createSecureServer({
       allowHTTP1: true,
+      Http1IncomingMessage: UpgradeAwareMessage,
       ...secureContext(this.config),
       requestCert: true,
       rejectUnauthorized: false,
@@ -177,12 +179,17 @@ function listenError(error: NodeJS.ErrnoException, address: string, port: number
 function listenProblem({ code, message }: NodeJS.ErrnoException, address: string, port: number): string {
   switch (code) {
     case 'EADDRINUSE':
-      return `port ${port} on ${address} is taken: stop the program that listens there (ss -ltnp 'sport = :${port}' shows it) or configure another port`;
+      return `port ${port} on ${address} is taken: stop the program that listens there (${listenerCommand(port)} shows it) or configure another port`;
     case 'EACCES':
       return `port ${port} on ${address} needs privileges: run as root or configure a port above 1023`;
     default:
       return `cannot listen on ${address} port ${port}: ${message}`;
   }
+}
+
+function listenerCommand(port: number): string {
+  if (process.platform === 'darwin') return `lsof -nP -iTCP:${port} -sTCP:LISTEN`;
+  return process.platform === 'win32' ? `netstat -ano | findstr :${port}` : `ss -ltnp 'sport = :${port}'`;
 }
 
 /** `undefined` as soon as there is more than the server takes. */

@@ -28,6 +28,8 @@ export interface Answer {
   trailers(): Headers | undefined;
 }
 
+/** Of all headers of a request or a response, as HTTP/2 has it by default. Cookies and tokens outgrow Node's 16 KiB. */
+export const headerBytesMax = 64 * 1024;
 /** The address of a pod that is gone may not answer at all. */
 const connectTime: Milliseconds = 3_000;
 /** Under the five seconds after which many servers close an idle connection, perhaps just as a request is sent. */
@@ -47,7 +49,15 @@ export class BackendConnections {
     const { method, target: path, body } = call;
     const isChunked = body !== undefined && call.headers['content-length'] === undefined;
     const headers = isChunked ? { ...call.headers, 'transfer-encoding': 'chunked' } : call.headers;
-    const request = http.request({ agent: this.agent, host, port, method, path, headers });
+    const request = http.request({
+      agent: this.agent,
+      host,
+      port,
+      method,
+      path,
+      headers,
+      maxHeaderSize: headerBytesMax,
+    });
     let isSent = false;
     const send = () => {
       isSent = true;

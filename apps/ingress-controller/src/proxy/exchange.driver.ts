@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { constants, type Http2ServerRequest, type Http2ServerResponse } from 'node:http2';
 import type { Socket } from 'node:net';
-import { pipeline, type Readable } from 'node:stream';
+import { type Duplex, pipeline, type Readable } from 'node:stream';
 import type { Host } from '@orrery/runtime';
 import type { Pool } from '../references/endpoint-pools.ts';
 import { answerHeaders, type Onward, type OwnAnswer } from '../routing/decide.ts';
@@ -15,7 +15,7 @@ interface Client {
   readonly request: Request;
   readonly response: Response;
   /** The connection of a request that asks for another protocol. */
-  readonly upgrading: Socket | undefined;
+  readonly upgrading: Duplex | undefined;
 }
 
 const attemptsMax = 3;
@@ -52,8 +52,7 @@ export class Exchange {
     });
     // A reset stream of HTTP/2 goes on to end as a whole one does.
     this.body?.on('aborted', () => this.end());
-    if (upgrading && this.body) this.fail(400, 'a request for an upgrade cannot have a body');
-    else if (!pool?.endpoints.length) this.fail(503, 'the service has no ready endpoint');
+    if (!pool?.endpoints.length) this.fail(503, 'the service has no ready endpoint');
     else this.attempt(pool, pool.turn++);
   }
 
@@ -112,7 +111,7 @@ export class Exchange {
     this.client.response.end();
   }
 
-  private tunnel(received: Headers, endpoint: Socket, client: Socket | undefined): void {
+  private tunnel(received: Headers, endpoint: Socket, client: Duplex | undefined): void {
     if (!client) {
       endpoint.destroy();
       this.fail(502, 'the endpoint has changed the protocol unasked');
@@ -123,7 +122,7 @@ export class Exchange {
       [values].flat().map((value) => `${name}: ${value}\r\n`),
     );
     client.write(`HTTP/1.1 101 Switching Protocols\r\n${lines.join('')}\r\n`, 'latin1');
-    pipeline(client, endpoint, client, () => client.destroySoon());
+    pipeline(client, endpoint, client, () => closeAfterWrites(client));
   }
 
   /** Node throws at a message that one version of HTTP allows and the other does not. That must end the request only. */
@@ -158,6 +157,11 @@ export function answer(response: Response, { status, text, headers }: OwnAnswer)
     if ('stream' in response) response.stream.close(constants.NGHTTP2_INTERNAL_ERROR);
     else response.destroy();
   }
+}
+
+/** `destroySoon`, which only sockets have: what the event `upgrade` passes need not be one. */
+export function closeAfterWrites(stream: Duplex): void {
+  stream.end(() => stream.destroy());
 }
 
 function hasBody(request: Request): boolean {

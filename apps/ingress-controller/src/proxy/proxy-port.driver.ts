@@ -3,8 +3,10 @@ import http from 'node:http';
 import http2 from 'node:http2';
 import https from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import type { Host, Milliseconds } from '@orrery/runtime';
+import { UpgradeAwareMessage } from '@orrery/runtime/http';
 import { modernCiphers } from '@orrery/service';
 import { secureContextOf } from '../references/certificates.driver.ts';
 import type { EndpointPools } from '../references/endpoint-pools.ts';
@@ -12,8 +14,8 @@ import { type Arrival, decide } from '../routing/decide.ts';
 import { requestHead } from '../routing/request-head.ts';
 import type { Listener } from '../routing/route.ts';
 import { RouteTable } from '../routing/route-table.ts';
-import type { BackendConnections } from './backend-connections.driver.ts';
-import { answer, Exchange, type Request, type Response } from './exchange.driver.ts';
+import { type BackendConnections, headerBytesMax } from './backend-connections.driver.ts';
+import { answer, closeAfterWrites, Exchange, type Request, type Response } from './exchange.driver.ts';
 
 /** What all ports share. */
 export interface ProxyContext {
@@ -31,6 +33,7 @@ const idleTime: Milliseconds = 75_000;
 const http2Preface = 'PRI ';
 /** An upload may take any time, its headers may not. */
 const limits = {
+  maxHeaderSize: headerBytesMax,
   requestTimeout: 0,
   headersTimeout: 60_000,
   keepAliveTimeout: idleTime,
@@ -49,10 +52,7 @@ export class ProxyPort {
     private readonly place: Omit<Arrival, 'client'>,
     private readonly context: ProxyContext,
   ) {
-    const options = {
-      ...limits,
-      shouldUpgradeCallback: ({ headers }: http.IncomingMessage) => headers.upgrade !== 'h2c',
-    };
+    const options = { ...limits, IncomingMessage: UpgradeAwareMessage };
     this.server = place.scheme === 'https' ? this.secureServer(options) : this.plainServer(options);
     this.server.maxConnections = connectionsMax;
     this.server.on('error', (error) => context.host.logger.warn('a port of the proxy has failed', { error }));
@@ -61,7 +61,7 @@ export class ProxyPort {
       socket.on('error', () => socket.destroy()).on('close', () => this.sockets.delete(socket));
     });
     this.server.on('request', (request, response) => this.serve(request, response));
-    this.server.on('upgrade', (request, socket, rest) => this.upgrade(request, socket as Socket, rest));
+    this.server.on('upgrade', (request, socket, rest) => this.upgrade(request, socket, rest));
     this.http2Server.on('request', (request, response) => this.serve(request, response));
     this.http2Server.on('session', (session) => session.setTimeout(idleTime, () => session.close()));
   }
@@ -129,14 +129,14 @@ export class ProxyPort {
   }
 
   /** Node hands over the bare socket. Unless the endpoint agrees to the upgrade, the client gets one usual answer on it. */
-  private upgrade(request: http.IncomingMessage, socket: Socket, rest: Buffer): void {
+  private upgrade(request: http.IncomingMessage, socket: Duplex, rest: Buffer): void {
     socket.on('error', () => socket.destroy()).unshift(rest);
     const response = new http.ServerResponse(request);
     response.shouldKeepAlive = false;
-    response.on('finish', () => socket.destroySoon());
-    socket.on('drain', () => response.emit('drain'));
+    response.on('finish', () => closeAfterWrites(socket));
+    request.socket.on('drain', () => response.emit('drain'));
     try {
-      response.assignSocket(socket);
+      response.assignSocket(request.socket);
     } catch (error) {
       // The answer to an earlier, pipelined request still has the socket.
       socket.destroy(error as Error);
@@ -145,7 +145,7 @@ export class ProxyPort {
     this.serve(request, response, socket);
   }
 
-  private serve(request: Request, response: Response, upgrading?: Socket): void {
+  private serve(request: Request, response: Response, upgrading?: Duplex): void {
     const { host, pools, connections } = this.context;
     const head = requestHead(request.method ?? 'GET', request.url ?? '', request.headers);
     const arrival = { scheme: this.place.scheme, port: this.place.port, client: request.socket.remoteAddress ?? '' };

@@ -162,6 +162,56 @@ describe('an upgrade', () => {
   });
 });
 
+describe('a request with an Upgrade header and a body', () => {
+  it.each([
+    ['tcp', 'content-length: 5', 'order'],
+    ['websocket', 'transfer-encoding: chunked', '5\r\norder\r\n0\r\n\r\n'],
+    ['h2c', 'content-length: 5', 'order'],
+  ])('is served as an ordinary one (%s, %s), also when the body comes late', async (protocol, framing, body) => {
+    const server = http.createServer(async (request, response) =>
+      response.end(`upgrade=${request.headers.upgrade} ${await text(request)}`),
+    );
+    const head = `POST / HTTP/1.1\r\nhost: a\r\nconnection: upgrade, close\r\nupgrade: ${protocol}\r\n${framing}\r\n\r\n`;
+    const proxy = await proxyTo([await listening(server)]);
+    const client = sending(proxy, `${head}${body.slice(0, 4)}`);
+    await once(server, 'request');
+    client.write(body.slice(4));
+    expect(await text(client)).toMatch(/^HTTP\/1.1 200.*upgrade=undefined order$/s);
+  });
+
+  it('gets the error of the controller, which goes on serving', async () => {
+    const ports: number[] = [];
+    const proxy = await proxyTo(ports);
+    const head =
+      'POST / HTTP/1.1\r\nhost: a\r\nconnection: upgrade, close\r\nupgrade: tcp\r\ncontent-length: 5\r\n\r\n';
+    expect(await text(sending(proxy, head))).toMatch(/^HTTP\/1.1 503/);
+    ports.push(await echo());
+    expect(await overHttp1(proxy)).toBe('200 GET ');
+  });
+});
+
+describe('large headers', () => {
+  const cookie = `session=${'x'.repeat(40_000)}`;
+  const reflecting = () =>
+    listening(
+      http.createServer({ maxHeaderSize: 1 << 20 }, ({ headers }, response) =>
+        response.writeHead(200, { 'set-cookie': headers.cookie }).end(),
+      ),
+    );
+
+  it('pass both ways over HTTP/1.1 and HTTP/2', async () => {
+    const proxy = await proxyTo([await reflecting()]);
+    const request = http.get({ host: loopback, port: proxy.boundPort, headers: { cookie }, maxHeaderSize: 1 << 20 });
+    expect((await once(request, 'response'))[0].resume().headers['set-cookie']).toEqual([cookie]);
+    expect((await once(streamTo(proxy, { cookie }, true), 'response'))[0]['set-cookie']).toEqual([cookie]);
+  });
+
+  it('get 431 above 64 KiB', async () => {
+    const head = `GET / HTTP/1.1\r\nhost: a\r\ncookie: ${'x'.repeat(65_600)}\r\n\r\n`;
+    expect(String(await once(sending(await proxyTo([await reflecting()]), head), 'data'))).toMatch(/^HTTP\/1.1 431/);
+  });
+});
+
 describe('a gRPC call', () => {
   const called = async (handler: (stream: http2.ServerHttp2Stream) => void) =>
     streamTo(await proxyTo([await listening(http2.createServer().on('stream', handler))]), grpc);
