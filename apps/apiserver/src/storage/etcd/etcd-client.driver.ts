@@ -1,6 +1,7 @@
 import { type ChannelCredentials, Client, credentials, Metadata, type ServiceError } from '@grpc/grpc-js';
 import { etcdserverpb } from '@orrery/proto/etcd';
 import { holdTime, type Timers } from '@orrery/runtime';
+import { proxyFromEnvironment } from '@orrery/runtime/http';
 import type { EtcdConfig } from './etcd-config.ts';
 import { type FailedCall, GrpcCode } from './etcd-failure.ts';
 
@@ -128,9 +129,19 @@ export class EtcdClient {
 
   private client(): Client {
     if (this.closed) throw new EtcdCallError(this.endpoint, GrpcCode.cancelled, 'the connection to etcd is closed');
-    const client = this.clients[this.favourite] ?? new Client(this.endpoint, this.credentials(), channelOptions);
+    const client = this.clients[this.favourite] ?? this.connect();
     this.clients[this.favourite] = client;
     return client;
+  }
+
+  private connect(): Client {
+    // By itself grpc-js sends loopback through the proxy too, and knows only a part of the forms of NO_PROXY.
+    const url = URL.parse(`https://${this.endpoint}`);
+    const isProxied = url !== null && proxyFromEnvironment(process.env)(url) !== undefined;
+    return new Client(this.endpoint, this.credentials(), {
+      ...channelOptions,
+      'grpc.enable_http_proxy': Number(isProxied),
+    });
   }
 
   private credentials(): ChannelCredentials {
