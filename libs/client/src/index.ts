@@ -1,16 +1,28 @@
 export * from './access-reviews/access-reviews.ts';
 export { certificateUser } from './access-reviews/certificate-user.driver.ts';
+export { accessOptions } from './api/access-options.ts';
 export { failureOf } from './api/api-answer.ts';
 export * from './api/api-client.ts';
 export * from './api/api-transport.ts';
 export * from './api/api-watcher.ts';
 export * from './api/bus-api-client.ts';
+export {
+  type ClusterAccess,
+  type CredentialPlugin,
+  type CredentialSource,
+  type Credentials,
+  type Impersonation,
+  KubeconfigError,
+  serverUrl,
+  type UserAccess,
+} from './api/cluster-access.ts';
 export { type ClusterSource, clusterSource } from './api/cluster-source.ts';
 export type { Discovery, ServedResource } from './api/discovery.ts';
 export * from './api/http-api-client.ts';
 export * from './api/kind-facts.ts';
 export * from './api/kubeconfig.ts';
-export { readKubeconfigFile } from './api/kubeconfig-file.driver.ts';
+export type { FileReader } from './api/kubeconfig-entry.ts';
+export { loadKubeconfig, readKubeconfigFile } from './api/kubeconfig-file.driver.ts';
 export type { ApiObserver } from './api/observed-transport.ts';
 export * from './api/resource-path.ts';
 export * from './api/rest-api-client.ts';

@@ -173,6 +173,7 @@ users:
         backend: {
           server: 'https://images.example.com/review',
           certificateAuthority: 'authority',
+          insecureSkipTlsVerify: false,
           clientCertificate: 'cert',
           clientKey: 'key',
         },
@@ -186,7 +187,7 @@ users:
     expect(readOne('MutatingAdmissionWebhook', webhook, files).MutatingAdmissionWebhook?.kubeconfig).toEqual({
       users: {
         apiserver: { clientCertificate: 'cert', clientKey: 'key' },
-        '*.example.com': { bearerToken: 'secret' },
+        '*.example.com': { bearerToken: 'secret', credentialSource: expect.anything() },
       },
       currentUser: 'apiserver',
     });

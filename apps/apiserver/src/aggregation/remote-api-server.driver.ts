@@ -1,6 +1,7 @@
-import { Agent } from 'node:https';
+import type { Agent } from 'node:https';
 import { hostAndPort } from '@orrery/api';
 import type { Milliseconds, Timers } from '@orrery/runtime';
+import { HttpConnections } from '@orrery/runtime/http';
 import type { UserInfo } from '../authentication/user-info.ts';
 import type { ApiRequest } from '../http/api-request.ts';
 import type { ApiResponse } from '../http/api-response.ts';
@@ -35,7 +36,9 @@ const ownUser: UserInfo = { name: 'system:kube-aggregator', groups: ['system:mas
 
 /** HTTPS to extension API servers behind Services, with connections that are kept. */
 export class RemoteApiServers {
-  private readonly agent = new Agent({ keepAlive: true, maxSockets: socketsPerHostMax, timeout: idleMs });
+  private readonly agent = new HttpConnections({ keepAlive: true, maxSockets: socketsPerHostMax, timeout: idleMs })
+    .secureAgent;
+  private readonly upgradeAgent = new HttpConnections().secureAgent;
 
   constructor(
     private readonly services: Pick<ServiceResolver, 'resolve'>,
@@ -64,7 +67,7 @@ export class RemoteApiServers {
     const authority = this.resolve(service);
     const query = request.query.toString();
     const path = `${request.path}${query === '' ? '' : `?${query}`}`;
-    const agent = request.upgrade === undefined ? this.agent : false;
+    const agent = request.upgrade === undefined ? this.agent : this.upgradeAgent;
     const target = this.target(service, authority, path, user, { agent });
     const foreign = request.rawHeaders && { rawHeaders: withoutRemoteUser(request.rawHeaders) };
     return tunnel({ ...request, ...foreign }, target);
@@ -103,7 +106,7 @@ export class RemoteApiServers {
     authority: Authority,
     path: string,
     user: UserInfo,
-    { agent }: { readonly agent: Agent | false },
+    { agent }: { readonly agent: Agent },
   ): ForwardTarget {
     const { service, caBundle, insecureSkipTLSVerify } = spec;
     return {

@@ -1,6 +1,5 @@
-import { Agent as PlainAgent, request as plainRequest } from 'node:http';
-import { Agent, request as httpsRequest } from 'node:https';
-import { accessOptions } from '../remote-servers/access-options.ts';
+import { accessOptions, serverUrl } from '@orrery/client';
+import { HttpConnections } from '@orrery/runtime/http';
 import type { ReviewServer } from '../remote-servers/review-post.ts';
 import { shownUrl } from '../remote-servers/shown-url.ts';
 import { connectionProblem } from '../webhooks/connection-problem.ts';
@@ -13,31 +12,30 @@ const answerCharactersMax = 1_024;
 /** Posts to a webhook over connections that are kept. */
 export class AuditHttpPost implements AuditPost {
   private readonly url: URL;
-  private readonly agent: Agent | PlainAgent;
+  private readonly connections = new HttpConnections({
+    environment: process.env,
+    keepAlive: true,
+    maxSockets: socketsMax,
+  });
 
   constructor(private readonly access: ReviewServer) {
-    this.url = new URL(access.server);
-    const kept = { keepAlive: true, maxSockets: socketsMax };
-    this.agent = this.url.protocol === 'http:' ? new PlainAgent(kept) : new Agent(kept);
+    this.url = serverUrl(access);
   }
 
   close(): void {
-    this.agent.destroy();
+    this.connections.close();
   }
 
   async send(body: Buffer, signal: AbortSignal): Promise<void> {
-    const { bearerToken } = this.access;
     const headers = {
       accept: 'application/json, */*',
       'content-type': 'application/json',
       'content-length': body.length,
-      ...(bearerToken !== undefined && { authorization: `Bearer ${bearerToken}` }),
     };
-    const start = this.url.protocol === 'http:' ? plainRequest : httpsRequest;
     try {
+      const options = await accessOptions(this.access, headers, signal);
       await new Promise<void>((resolve, reject) => {
-        const options = { method: 'POST', headers, agent: this.agent, signal, ...accessOptions(this.access) };
-        const request = start(this.url, options);
+        const request = this.connections.request(this.url, { ...options, method: 'POST' });
         request.on('error', reject);
         request.on('response', (response) => {
           let text = '';

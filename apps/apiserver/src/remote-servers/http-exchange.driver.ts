@@ -1,9 +1,9 @@
-import { type ClientRequest, Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
-import { Agent as HttpsAgent, request as httpsRequest, type RequestOptions } from 'node:https';
+import type { ClientRequest, IncomingMessage } from 'node:http';
+import { accessOptions } from '@orrery/client';
 import { holdTime, type Milliseconds, type Timers } from '@orrery/runtime';
+import { HttpConnections } from '@orrery/runtime/http';
 import { answerText } from '../webhooks/answer-text.ts';
 import { connectionProblem } from '../webhooks/connection-problem.ts';
-import { accessOptions } from './access-options.ts';
 import { type HttpAnswer, type HttpExchange, HttpExchangeError, type HttpQuestion } from './http-exchange.ts';
 import { shownUrl } from './shown-url.ts';
 
@@ -14,26 +14,23 @@ const redirects: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 /** As long as upstream's client keeps a connection that nobody uses. */
 const idleMax: Milliseconds = 90_000;
 
-interface Agents {
-  readonly http: HttpAgent;
-  readonly https: HttpsAgent;
-}
-
 export interface HttpExchangeOptions {
   /** For servers that are asked all the time; the connections keep no process alive. Default: each question has a connection of its own. */
   readonly keepsConnections?: boolean;
 }
 
 export function httpExchange(timers: Timers, { keepsConnections = false }: HttpExchangeOptions = {}): HttpExchange {
-  const kept = { keepAlive: true, timeout: idleMax };
-  const agents = keepsConnections ? { http: new HttpAgent(kept), https: new HttpsAgent(kept) } : undefined;
+  const connections = new HttpConnections({
+    environment: process.env,
+    ...(keepsConnections && { keepAlive: true, timeout: idleMax }),
+  });
   return async (question) => {
     const { signal: canceled } = question;
     const ended = new AbortController();
     const signal = canceled === undefined ? ended.signal : AbortSignal.any([ended.signal, canceled]);
     const timer = timers.after(question.timeout, () => ended.abort(new Error('context deadline exceeded')));
     try {
-      return await holdTime(timers, answerOf(question, agents, signal));
+      return await holdTime(timers, answerOf(question, connections, signal));
     } catch (cause) {
       const verb = question.body === undefined ? 'Get' : 'Post';
       const { problem, kind } = failureOf(cause, ended.signal, canceled);
@@ -59,11 +56,15 @@ function isReset(cause: unknown): boolean {
   return cause instanceof Error && 'code' in cause && cause.code === 'ECONNRESET' && cause.message !== 'socket hang up';
 }
 
-async function answerOf(question: HttpQuestion, agents: Agents | undefined, signal: AbortSignal): Promise<HttpAnswer> {
+async function answerOf(
+  question: HttpQuestion,
+  connections: HttpConnections,
+  signal: AbortSignal,
+): Promise<HttpAnswer> {
   let url = new URL(question.url);
   let { access } = question;
   for (let hops = 0; hops <= redirectsMax; hops += 1) {
-    const response = await send(url, { ...question, access }, agents, signal);
+    const response = await send(url, { ...question, access }, connections, signal);
     const { statusCode = 0, headers } = response;
     if (question.body !== undefined || !redirects.has(statusCode) || headers.location === undefined) {
       return {
@@ -77,41 +78,35 @@ async function answerOf(question: HttpQuestion, agents: Agents | undefined, sign
     const next = new URL(headers.location, url);
     if (url.protocol === 'https:' && next.protocol !== 'https:') throw new Error('redirected from https to http');
     // What proves this server to one is not for another.
-    if (next.host !== url.host) access = { certificateAuthority: access.certificateAuthority };
+    if (next.host !== url.host)
+      access = { certificateAuthority: access.certificateAuthority, proxyUrl: access.proxyUrl };
     url = next;
   }
   throw new Error(`stopped after ${redirectsMax} redirects`);
 }
 
-function send(
+async function send(
   url: URL,
   question: HttpQuestion,
-  agents: Agents | undefined,
+  connections: HttpConnections,
   signal: AbortSignal,
 ): Promise<IncomingMessage> {
-  const { body, access } = question;
-  const isPlain = url.protocol === 'http:';
-  const options: RequestOptions = {
-    method: body === undefined ? 'GET' : 'POST',
-    agent: agents?.[isPlain ? 'http' : 'https'] ?? false,
-    signal,
-    headers: {
-      accept: 'application/json, */*',
-      'user-agent': 'kube-apiserver',
-      ...(body !== undefined && { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) }),
-      ...(access.bearerToken && { authorization: `Bearer ${access.bearerToken}` }),
-    },
-    ...accessOptions(access),
+  const body = question.body === undefined ? undefined : Buffer.from(question.body);
+  const headers = {
+    accept: 'application/json, */*',
+    'user-agent': 'kube-apiserver',
+    ...(body && { 'content-type': 'application/json', 'content-length': body.length }),
   };
+  const options = await accessOptions(question.access, headers, signal);
   return new Promise((resolve, reject) => {
-    const request = (isPlain ? httpRequest : httpsRequest)(url, options);
+    const request = connections.request(url, { ...options, method: body ? 'POST' : 'GET' });
     let isAnswered = false;
     request.once('response', (response) => {
       isAnswered = true;
       resolve(response);
     });
     request.once('error', (error) => {
-      if (!isAnswered && wasClosedBefore(request, error)) resolve(send(url, question, agents, signal));
+      if (!isAnswered && wasClosedBefore(request, error)) resolve(send(url, question, connections, signal));
       else reject(error);
     });
     request.end(body);

@@ -1,14 +1,8 @@
+import type { ClusterAccess } from '@orrery/client';
 import type { Milliseconds } from '@orrery/runtime';
-import type { ClientCredentials } from '../webhooks/webhook-client.ts';
 
-/** How to reach a server, and as whom: PEM texts. Has the fields of a kubeconfig that is read already (`ClusterAccess`). */
-export interface RemoteAccess extends ClientCredentials {
-  /** Without it the certificates that the machine trusts. */
-  readonly certificateAuthority?: string;
-  /** What the server's certificate must be for, where that is not its address. */
-  readonly tlsServerName?: string;
-  readonly insecureSkipTlsVerify?: boolean;
-}
+/** How to reach a server, and as whom: what a kubeconfig says besides the address. */
+export type RemoteAccess = Omit<ClusterAccess, 'server'>;
 
 export interface HttpQuestion {
   /** A user and password in it count where `access` names nobody. */

@@ -1,4 +1,5 @@
 import { isRecord } from '@orrery/api';
+import { KubeconfigError, serverUrl } from '@orrery/client';
 import { formatDuration, type Host, type Milliseconds, sleepOrStop } from '@orrery/runtime';
 import { httpProblem } from '../webhooks/http-problem.ts';
 import { type HttpAnswer, type HttpExchange, HttpExchangeError, type RemoteAccess } from './http-exchange.ts';
@@ -111,14 +112,12 @@ export function answeredStatus({ status }: Readonly<Record<string, unknown>>): R
   return isRecord(status) ? status : {};
 }
 
-/** The server may be a URL, or `host:port`, which is HTTPS where the kubeconfig speaks of certificates. */
-function addressOf({ server, ...access }: ReviewServer): URL {
-  const isUrl = /^https?:\/\//i.test(server);
-  const usesTls = access.certificateAuthority || access.clientCertificate || access.insecureSkipTlsVerify;
-  const text = isUrl ? server : `${usesTls ? 'https' : 'http'}://${server}`;
-  const url = URL.canParse(text) ? new URL(text) : undefined;
-  if (url !== undefined && (isUrl || url.pathname === '/')) return url;
-  throw new ServerAddressError(`host must be a URL or a host:port pair: ${JSON.stringify(server)}`);
+function addressOf(access: ReviewServer): URL {
+  try {
+    return serverUrl(access);
+  } catch (cause) {
+    throw cause instanceof KubeconfigError ? new ServerAddressError(cause.message, { cause }) : cause;
+  }
 }
 
 function withoutAnswer(cause: HttpExchangeError): ReviewPostError {

@@ -1,13 +1,13 @@
-import type { IncomingMessage } from 'node:http';
-import { Agent, type RequestOptions } from 'node:https';
-import { isIP } from 'node:net';
+import type { ClientRequest, IncomingMessage } from 'node:http';
 import { ApiError, isRecord, type Status } from '@orrery/api';
+import { accessOptions } from '@orrery/client';
 import type { Milliseconds, Timers } from '@orrery/runtime';
+import { HttpConnections, hostOf, type OutgoingOptions } from '@orrery/runtime/http';
 import { answerText } from './answer-text.ts';
 import { connectionProblem } from './connection-problem.ts';
 import { httpProblem } from './http-problem.ts';
 import { openRequest } from './open-request.driver.ts';
-import type { Authority, ServiceResolver } from './service-resolver.ts';
+import type { ServiceResolver } from './service-resolver.ts';
 import { trustedBundle } from './trusted-bundle.ts';
 import {
   type ClientCredentials,
@@ -29,12 +29,13 @@ interface Destination {
   readonly authority: string;
   readonly serverName: string;
   readonly path: string;
-  connectTo(): Authority;
+  open(options: OutgoingOptions): ClientRequest;
 }
 
 /** HTTPS to webhooks, with connections that are kept for the next call. */
 export class HttpsWebhookClient implements WebhookClient {
-  private readonly agent = new Agent({
+  private readonly connections = new HttpConnections({
+    environment: process.env,
     keepAlive: true,
     maxSockets: socketsPerHostMax,
     maxFreeSockets: idleSocketsPerHostMax,
@@ -48,7 +49,7 @@ export class HttpsWebhookClient implements WebhookClient {
 
   /** Closes the connections that are kept. */
   stop(): void {
-    this.agent.destroy();
+    this.connections.close();
   }
 
   async call({
@@ -58,7 +59,7 @@ export class HttpsWebhookClient implements WebhookClient {
     timeout,
     signal,
   }: WebhookCall): Promise<Record<string, unknown>> {
-    const destination = destinationOf(clientConfig, this.services);
+    const destination = destinationOf(clientConfig, this.services, this.connections);
     const path = `${destination.path}${destination.path.includes('?') ? '&' : '?'}timeout=${Math.ceil(timeout / 1000)}s`;
     const url = `https://${destination.authority}${path}`;
     const ended = new AbortController();
@@ -68,12 +69,8 @@ export class HttpsWebhookClient implements WebhookClient {
     signal?.addEventListener('abort', cancel, { once: true });
     try {
       const body = Buffer.from(JSON.stringify(review));
-      const { response, text } = await this.exchange(
-        destination.connectTo(),
-        requestOptions({ ...destination, path }, clientConfig, credentials, body, this.agent),
-        body,
-        ended.signal,
-      );
+      const options = await requestOptions({ ...destination, path }, clientConfig, credentials, body, ended.signal);
+      const { response, text } = await this.exchange(destination, options, body, ended.signal);
       return reviewOf(response, text);
     } catch (error) {
       if (error instanceof WebhookCallError) throw error;
@@ -87,13 +84,13 @@ export class HttpsWebhookClient implements WebhookClient {
 
   /** One request and its whole answer. A connection that the webhook closed while it was idle is no failure: the next one is tried. */
   private async exchange(
-    authority: Authority,
-    options: RequestOptions,
+    destination: Destination,
+    options: OutgoingOptions,
     body: Buffer,
     signal: AbortSignal,
   ): Promise<{ response: IncomingMessage; text: string }> {
     for (;;) {
-      const request = openRequest(authority, { ...options, secure: true, signal });
+      const request = destination.open(options);
       try {
         const response = await new Promise<IncomingMessage>((resolve, reject) => {
           request.once('response', resolve);
@@ -110,7 +107,12 @@ export class HttpsWebhookClient implements WebhookClient {
   }
 }
 
-function destinationOf(config: WebhookClientConfig, services: Pick<ServiceResolver, 'resolve'>): Destination {
+/** A URL is reached through the proxy that the environment names, a Service never. */
+function destinationOf(
+  config: WebhookClientConfig,
+  services: Pick<ServiceResolver, 'resolve'>,
+  connections: HttpConnections,
+): Destination {
   if (config.service !== undefined) {
     const { namespace, name, path = '', port = 443 } = config.service;
     const serverName = `${name}.${namespace}.svc`;
@@ -118,17 +120,21 @@ function destinationOf(config: WebhookClientConfig, services: Pick<ServiceResolv
       authority: `${serverName}:${port}`,
       serverName,
       path: path.startsWith('/') ? path : `/${path}`,
-      connectTo: () => services.resolve(namespace, name, port),
+      open: (options) =>
+        openRequest(services.resolve(namespace, name, port), {
+          ...options,
+          secure: true,
+          agent: connections.secureAgent,
+        }),
     };
   }
   const url = parsedUrl(config.url ?? '');
-  const host = url.hostname.replace(/^\[|\]$/g, '');
   return {
     authority: url.host,
-    serverName: host,
+    serverName: hostOf(url),
     // Upstream's client cleans the path, and envtest relies on it: its URLs are like `https://host//mutate`.
     path: `${url.pathname.replace(/\/{2,}/g, '/')}${url.search}`,
-    connectTo: () => ({ host, port: url.port === '' ? 443 : Number(url.port), simulated: false }),
+    open: (options) => connections.request(new URL(`https://${url.host}`), options),
   };
 }
 
@@ -140,31 +146,22 @@ function parsedUrl(text: string): URL {
   }
 }
 
-function requestOptions(
+async function requestOptions(
   { authority, serverName, path }: Destination,
   { caBundle }: WebhookClientConfig,
-  { clientCertificate, clientKey, bearerToken, username, password = '' }: ClientCredentials,
+  credentials: ClientCredentials,
   body: Buffer,
-  agent: Agent,
-): RequestOptions {
-  return {
-    // An IP address is no name for SNI; it is checked against the certificate's addresses all the same.
-    servername: isIP(serverName) === 0 ? serverName : '',
-    ...trustedBundle(caBundle),
-    ...(clientCertificate && { cert: clientCertificate, key: clientKey }),
-    ...(username && { auth: `${username}:${password}` }),
-    method: 'POST',
-    path,
-    agent,
-    headers: {
-      host: authority,
-      ...(bearerToken && { authorization: `Bearer ${bearerToken}` }),
-      accept: 'application/json, */*',
-      'content-type': 'application/json',
-      'content-length': body.length,
-      'user-agent': 'kube-apiserver-admission',
-    },
+  signal: AbortSignal,
+): Promise<OutgoingOptions> {
+  const headers = {
+    host: authority,
+    accept: 'application/json, */*',
+    'content-type': 'application/json',
+    'content-length': body.length,
+    'user-agent': 'kube-apiserver-admission',
   };
+  const options = await accessOptions(credentials, headers, signal);
+  return { ...options, ...trustedBundle(caBundle), servername: serverName, method: 'POST', path };
 }
 
 function reviewOf({ statusCode = 0, headers }: IncomingMessage, text: string): Record<string, unknown> {

@@ -33,7 +33,8 @@ export async function withApi<T>(
   timers: Timers,
   work: (api: ApiClient) => Promise<T>,
 ): Promise<T> {
-  const api = new HttpApiClient(access, timers);
+  // A node must reach the control plane directly: its connection to NATS takes no proxy either.
+  const api = new HttpApiClient({ ...access, proxyUrl: false }, timers);
   try {
     return await work(api);
   } catch (cause) {

@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs';
-import { request as httpRequest, type RequestOptions } from 'node:http';
-import { request as httpsRequest } from 'node:https';
 import { parseDuration } from '@orrery/runtime';
+import { HttpConnections, type OutgoingOptions } from '@orrery/runtime/http';
 import type { ConfiguredExtender, ExtenderTls } from '../configuration/configuration-types.ts';
 import type { ExtenderConnection } from './extender.ts';
 
 const timeoutDefault = 5_000;
+/** As Node's global agent has it. */
+const idleTimeout = 5_000;
 /** Bytes of an answer. */
 const answerMax = 64 * 1024 * 1024;
 
@@ -14,10 +15,11 @@ export function httpConnection(config: ConfiguredExtender): ExtenderConnection {
   const { urlPrefix, enableHTTPS = false, tlsConfig, httpTimeout = '0' } = config;
   const timeout = parseDuration(httpTimeout) || timeoutDefault;
   const tls = tlsOptions(tlsConfig, enableHTTPS);
+  const connections = new HttpConnections({ keepAlive: true, timeout: idleTimeout });
   return {
     async post(verb, body) {
       const url = new URL(`${urlPrefix.replace(/\/+$/, '')}/${verb}`);
-      const { status, text } = await send(url, JSON.stringify(body), { ...tls, timeout });
+      const { status, text } = await send(connections, url, JSON.stringify(body), { ...tls, timeout });
       if (status !== 200) throw new Error(`failed ${verb} with extender at URL ${url}, code ${status}`);
       return JSON.parse(text);
     },
@@ -37,12 +39,17 @@ function tlsOptions(tls: ExtenderTls = {}, isHttps: boolean): object {
   };
 }
 
-function send(url: URL, body: string, options: RequestOptions): Promise<{ status: number; text: string }> {
+function send(
+  connections: HttpConnections,
+  url: URL,
+  body: string,
+  options: OutgoingOptions,
+): Promise<{ status: number; text: string }> {
   const headers = { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
-  const request = url.protocol === 'https:' ? httpsRequest : httpRequest;
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(Number(options.timeout));
-    const sent = request(url, { ...options, method: 'POST', headers, signal }, (response) => {
+    const sent = connections.request(url, { ...options, method: 'POST', headers, signal });
+    sent.on('response', (response) => {
       const parts: Buffer[] = [];
       let size = 0;
       response.on('data', (part: Buffer) => {

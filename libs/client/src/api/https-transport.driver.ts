@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
-import { Agent, request as httpsRequest } from 'node:https';
+import { HttpConnections, ProxyError } from '@orrery/runtime/http';
+import { accessOptions } from './access-options.ts';
 import {
   type ApiStreamOptions,
   type ApiTransport,
@@ -10,7 +11,7 @@ import {
   isForLease,
   wholeAnswer,
 } from './api-transport.ts';
-import type { ClusterAccess } from './kubeconfig.ts';
+import { type ClusterAccess, hasCredentials, KubeconfigError, serverUrl } from './cluster-access.ts';
 
 const socketsMax = 16;
 const timeoutMs = 30_000;
@@ -18,20 +19,18 @@ const timeoutMs = 30_000;
 /** Requests over kept-alive HTTPS connections, at most 16 at once; more wait. Answers that last, and leases, have connections of their own. */
 export class HttpsTransport implements ApiTransport {
   readonly host: string;
-  private readonly agent: Agent;
-  private readonly ownAgent: Agent;
+  private readonly access: ClusterAccess;
+  private readonly server: URL;
+  private readonly shared: HttpConnections;
+  private readonly own: HttpConnections;
 
-  constructor(private readonly access: ClusterAccess) {
-    this.host = URL.parse(access.server)?.host ?? access.server;
-    const options = {
-      keepAlive: true,
-      ca: access.certificateAuthority,
-      cert: access.clientCertificate,
-      key: access.clientKey,
-      rejectUnauthorized: access.insecureSkipTlsVerify !== true,
-    };
-    this.agent = new Agent({ ...options, maxSockets: socketsMax });
-    this.ownAgent = new Agent(options);
+  /** `environment` names proxies and CAs. Throws `KubeconfigError`. */
+  constructor(access: ClusterAccess, environment = process.env) {
+    this.server = serverUrl(access);
+    this.host = this.server.host;
+    this.access = this.server.protocol === 'http:' ? withoutCredentials(access) : withRunnablePlugin(access);
+    this.shared = new HttpConnections({ environment, keepAlive: true, maxSockets: socketsMax });
+    this.own = new HttpConnections({ environment, keepAlive: true });
   }
 
   async send(request: ApiTransportRequest): Promise<ApiTransportResponse> {
@@ -43,30 +42,52 @@ export class HttpsTransport implements ApiTransport {
     { signal, silenceMaxMs }: ApiStreamOptions = {},
   ): Promise<ApiTransportStream> {
     const { method, path, contentType, accept = 'application/json', body } = request;
-    const { currentToken, server } = this.access;
-    const bearerToken = currentToken === undefined ? this.access.bearerToken : await currentToken();
     const headers: Record<string, string | number> = { accept };
     if (contentType !== '') headers['content-type'] = contentType;
     if (body.length > 0) headers['content-length'] = body.length;
-    if (bearerToken !== undefined) headers.authorization = `Bearer ${bearerToken}`;
+    const options = await accessOptions(this.access, headers, signal);
+    const url = new URL(this.server.pathname.replace(/\/+$/, '').replace(/^\/+/, '/') + path, this.server);
 
     const timeout = silenceMaxMs ?? timeoutMs;
-    const agent = silenceMaxMs === undefined && !isForLease(request) ? this.agent : this.ownAgent;
+    const connections = silenceMaxMs === undefined && !isForLease(request) ? this.shared : this.own;
     return new Promise((resolve, reject) => {
-      const outgoing = httpsRequest(new URL(path, server), { method, headers, agent, timeout, signal });
+      const outgoing = connections.request(url, { ...options, method, timeout });
       outgoing.on('error', (error) => reject(unreachable(path, error)));
       outgoing.on('timeout', () => outgoing.destroy(new Error(`nothing came for ${timeout} ms`)));
-      outgoing.on('response', (response) =>
-        resolve({ status: response.statusCode ?? 0, body: bodyOf(response, path) }),
-      );
+      outgoing.on('response', (response) => {
+        const { statusCode: status = 0 } = response;
+        if (status === 401) this.access.credentialSource?.invalidate();
+        resolve({ status, warnings: warningsOf(response), body: bodyOf(response, path) });
+      });
       outgoing.end(body);
     });
   }
 
   close(): void {
-    this.agent.destroy();
-    this.ownAgent.destroy();
+    this.shared.close();
+    this.own.close();
   }
+}
+
+/** kubectl sends no credentials without TLS either; it does impersonate. */
+function withoutCredentials({ server, proxyUrl, impersonate }: ClusterAccess): ClusterAccess {
+  return { server, proxyUrl, impersonate };
+}
+
+/** Requests would otherwise be anonymous, without a word. */
+function withRunnablePlugin(access: ClusterAccess): ClusterAccess {
+  const { credentialPlugin, credentialSource, currentToken } = access;
+  if (!credentialPlugin || credentialSource || currentToken || hasCredentials(access)) return access;
+  throw new KubeconfigError(
+    `exec: the credential plugin ${credentialPlugin.command} runs only with readKubeconfigFile`,
+  );
+}
+
+function warningsOf(response: IncomingMessage): string[] | undefined {
+  if (response.headers.warning === undefined) return undefined;
+  return response.headersDistinct.warning?.map((header) =>
+    (/^299 \S+ "(.*)"/.exec(header)?.[1] ?? header).replaceAll(/\\(.)/g, '$1'),
+  );
 }
 
 async function* bodyOf(response: IncomingMessage, path: string): AsyncIterable<Uint8Array> {
@@ -78,5 +99,6 @@ async function* bodyOf(response: IncomingMessage, path: string): AsyncIterable<U
 }
 
 function unreachable(path: string, cause: NodeJS.ErrnoException): ApiUnreachableError {
-  return new ApiUnreachableError(path, cause.code === 'ECONNREFUSED' ? 'no' : 'unknown', { cause });
+  const isUnsent = cause.code === 'ECONNREFUSED' || cause instanceof ProxyError;
+  return new ApiUnreachableError(path, isUnsent ? 'no' : 'unknown', { cause });
 }

@@ -1,87 +1,94 @@
+import { isRecord } from '@orrery/api/objects';
 import { readYaml } from '@orrery/api/yaml';
-
-/** How to reach one API server, and as whom. Certificates and keys are PEM texts. */
-export interface ClusterAccess {
-  /** `https://127.0.0.1:6443`. */
-  readonly server: string;
-  readonly certificateAuthority?: string;
-  readonly clientCertificate?: string;
-  readonly clientKey?: string;
-  readonly bearerToken?: string;
-  /** Asked before each request, in the place of `bearerToken`: for tokens that run out. */
-  readonly currentToken?: () => Promise<string>;
-  /** The program that a kubeconfig names for credentials. Clients do not run it; `runOperator` does. */
-  readonly credentialPlugin?: CredentialPlugin;
-  readonly insecureSkipTlsVerify?: boolean;
-}
-
-/** `exec` of a kubeconfig's user. */
-export interface CredentialPlugin {
-  readonly apiVersion: string;
-  readonly command: string;
-  readonly args?: readonly string[] | null;
-  readonly env?: readonly { readonly name: string; readonly value: string }[] | null;
-}
-
-/** The kubeconfig does not say what is needed. */
-export class KubeconfigError extends Error {
-  override readonly name = 'KubeconfigError';
-}
-
-interface Kubeconfig {
-  'current-context'?: string;
-  contexts?: { name: string; context: { cluster: string; user: string } }[];
-  clusters?: { name: string; cluster: Record<string, unknown> }[];
-  users?: { name: string; user: Record<string, unknown> }[];
-}
-
-/** Reads a file that a kubeconfig names. */
-export type FileReader = (path: string) => string;
+import { ProxyError, parseProxy } from '@orrery/runtime/http';
+import { type ClusterAccess, KubeconfigError, serverUrl, type UserAccess } from './cluster-access.ts';
+import { type FileReader, KubeconfigEntry, type KubeconfigOrigin } from './kubeconfig-entry.ts';
+import { userAccess } from './kubeconfig-user.ts';
 
 /**
  * Reads the current context, or `context`, of a kubeconfig. Certificates, keys and tokens in files of their own are read with `readFile`; without it all
- * must be embedded (`…-data`). Runs no credential plugin.
+ * must be embedded (`…-data`). Its credential plugin is never run, since the text may be anybody's: that takes `readKubeconfigFile`.
  */
 export function readKubeconfig(source: string | Uint8Array, context?: string, readFile?: FileReader): ClusterAccess {
-  const config = parsed(source);
-  const name = context ?? config['current-context'] ?? '';
-  const chosen = config.contexts?.find((entry) => entry.name === name)?.context;
-  if (chosen === undefined) throw new KubeconfigError(`context "${name}" does not exist`);
-  const cluster = config.clusters?.find((entry) => entry.name === chosen.cluster)?.cluster;
-  if (cluster === undefined) throw new KubeconfigError(`cluster "${chosen.cluster}" does not exist`);
-  const user = config.users?.find((entry) => entry.name === chosen.user)?.user ?? {};
-  const server = cluster.server;
-  if (typeof server !== 'string') throw new KubeconfigError(`cluster "${chosen.cluster}" names no server`);
-  return {
-    server,
-    certificateAuthority: pem(cluster, 'certificate-authority', readFile),
-    clientCertificate: pem(user, 'client-certificate', readFile),
-    clientKey: pem(user, 'client-key', readFile),
-    bearerToken: tokenOf(user, readFile),
-    ...(user.exec ? { credentialPlugin: user.exec as CredentialPlugin } : {}),
-    insecureSkipTlsVerify: cluster['insecure-skip-tls-verify'] === true,
-  };
+  return new Kubeconfig().add(source, { readFile }).access(context);
 }
 
-function parsed(source: string | Uint8Array): Kubeconfig {
+/** The clusters, users and contexts of one kubeconfig or several. Only those that are asked for are checked. Throws `KubeconfigError`. */
+export class Kubeconfig {
+  private currentContext = '';
+  private readonly entries = {
+    cluster: new Map<string, KubeconfigEntry>(),
+    user: new Map<string, KubeconfigEntry>(),
+    context: new Map<string, KubeconfigEntry>(),
+  };
+
+  /** Of two entries with one name the first counts, as when kubectl merges the files of `KUBECONFIG`. */
+  add(source: string | Uint8Array, origin: KubeconfigOrigin): this {
+    const config = parsed(source);
+    this.currentContext ||= String(config['current-context'] ?? '');
+    for (const [kind, entries] of Object.entries(this.entries)) {
+      const list = config[`${kind}s`];
+      for (const item of Array.isArray(list) ? list.filter(isRecord) : []) {
+        const [name, fields] = [String(item.name ?? ''), item[kind]];
+        const entry = new KubeconfigEntry(`${kind} ${JSON.stringify(name)}`, isRecord(fields) ? fields : {}, origin);
+        if (!entries.has(name)) entries.set(name, entry);
+      }
+    }
+    return this;
+  }
+
+  /** The name of the current context's user. */
+  get currentUser(): string | undefined {
+    return this.entries.context.get(this.currentContext)?.text('user');
+  }
+
+  users(): Record<string, UserAccess> {
+    return Object.fromEntries([...this.entries.user].map(([name, user]) => [name, userAccess(user)]));
+  }
+
+  access(contextName = this.currentContext): ClusterAccess {
+    const context = this.entries.context.get(contextName);
+    if (context === undefined) throw new KubeconfigError(`context ${JSON.stringify(contextName)} does not exist`);
+    const cluster = this.cluster(context.text('cluster') ?? '');
+    const user = this.entries.user.get(context.text('user') ?? '');
+    const access = { ...cluster, ...(user && userAccess(user, cluster)) };
+    serverUrl(access);
+    return access;
+  }
+
+  private cluster(name: string): ClusterAccess {
+    const cluster = this.entries.cluster.get(name);
+    const server = cluster?.text('server');
+    if (!cluster || !server)
+      throw new KubeconfigError(`invalid configuration: no server found for cluster ${JSON.stringify(name)}`);
+    return {
+      server,
+      certificateAuthority: cluster.content('certificate-authority'),
+      insecureSkipTlsVerify: cluster.flag('insecure-skip-tls-verify'),
+      tlsServerName: cluster.text('tls-server-name'),
+      proxyUrl: proxyOf(cluster),
+      pluginConfig: cluster
+        .objects('extensions')
+        .find((entry) => entry.text('name') === 'client.authentication.k8s.io/exec')?.fields.extension,
+    };
+  }
+}
+
+function parsed(source: string | Uint8Array): Readonly<Record<string, unknown>> {
   try {
-    return (readYaml(source).value ?? {}) as Kubeconfig;
+    const { value } = readYaml(source);
+    return isRecord(value) ? value : {};
   } catch (cause) {
     if (!(cause instanceof SyntaxError)) throw cause;
     throw new KubeconfigError(`the kubeconfig is no YAML: ${cause.message}`, { cause });
   }
 }
 
-function pem(fields: Record<string, unknown>, name: string, readFile: FileReader | undefined): string | undefined {
-  const data = fields[`${name}-data`];
-  if (typeof data === 'string') return Buffer.from(data, 'base64').toString('utf8');
-  const path = fields[name];
-  if (typeof path !== 'string' || path === '') return undefined;
-  if (readFile !== undefined) return readFile(path);
-  throw new KubeconfigError(`${name} is a file name; embed it with "kubectl config view --raw --flatten"`);
-}
-
-function tokenOf({ token, tokenFile }: Record<string, unknown>, readFile: FileReader | undefined): string | undefined {
-  if (typeof tokenFile === 'string' && readFile !== undefined) return readFile(tokenFile).trim();
-  return typeof token === 'string' ? token : undefined;
+function proxyOf(cluster: KubeconfigEntry): string | undefined {
+  const text = cluster.text('proxy-url');
+  try {
+    return text && parseProxy(text, 'proxy-url').href;
+  } catch (error) {
+    throw error instanceof ProxyError ? cluster.error(error.message) : error;
+  }
 }

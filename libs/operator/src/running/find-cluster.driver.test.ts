@@ -1,6 +1,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
 import { findCluster } from './find-cluster.driver.ts';
 
@@ -16,6 +16,20 @@ it("takes a pod's service account, with each new token", async () => {
   expect(await access.currentToken?.()).toBe('first');
   writeFileSync(join(folder, 'token'), 'second\n');
   expect(await access.currentToken?.()).toBe('second');
+});
+
+it('merges the files of KUBECONFIG, of which the first to define a name counts', () => {
+  const files = {
+    context: 'current-context: a\ncontexts: [{name: a, context: {cluster: c, user: u}}]',
+    cluster: 'current-context: b\nclusters: [{name: c, cluster: {server: "https://first.test"}}]',
+    user: 'clusters: [{name: c, cluster: {server: "https://second.test"}}]\nusers: [{name: u, user: {as: viewer}}]',
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  const KUBECONFIG = ['none', ...Object.keys(files)].map((name) => join(folder, name)).join(delimiter);
+  expect(findCluster(undefined, { KUBECONFIG }, folder)).toMatchObject({
+    server: 'https://first.test',
+    impersonate: { user: 'viewer' },
+  });
 });
 
 it('does not fall back to another cluster where the named kubeconfig is missing', () => {
