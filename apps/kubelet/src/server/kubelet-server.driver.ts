@@ -9,6 +9,7 @@ import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { certificateUser } from '@orrery/client';
 import { CriError } from '@orrery/cri';
 import { type Host, listenAt, type Milliseconds } from '@orrery/runtime';
+import { UpgradeAwareMessage } from '@orrery/runtime/http';
 import { modernCiphers } from '@orrery/service';
 import type { KubeletHttpsConfig } from '../kubelet-config.ts';
 import type { ClientAccess } from './client-access.ts';
@@ -46,7 +47,10 @@ export class KubeletServer {
   async start(): Promise<void> {
     const { bindAddress, port } = this.config;
     const tls = { ...secureContext(this.config), requestCert: true, rejectUnauthorized: false };
-    const server = createServer(tls, (request, response) => void this.answer(request, response));
+    const server = createServer(
+      { ...tls, IncomingMessage: UpgradeAwareMessage },
+      (request, response) => void this.answer(request, response),
+    );
     server.on(
       'upgrade',
       (request: IncomingMessage, socket: Duplex, head: Buffer) => void this.upgrade(request, socket, head),
