@@ -53,7 +53,7 @@ export interface RuncDriverConfig {
 export interface RegistriesConfig {
   /** Registry host → base URLs to ask before it, in order. */
   readonly mirrors?: Readonly<Record<string, readonly string[]>>;
-  /** Hosts (with port) that are spoken to without TLS. Loopback ones always are. */
+  /** Hosts (with port) that are spoken to without TLS. Loopback ones are unless they speak TLS. */
   readonly insecureHosts?: readonly string[];
   /** A pull fails when a registry has sent nothing for so long. Default 60,000. */
   readonly silenceMaxMs?: number;

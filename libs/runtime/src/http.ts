@@ -1,3 +1,4 @@
 export * from './http/http-connections.ts';
 export * from './http/proxy-rules.ts';
 export * from './http/upgrade-aware-message.ts';
+export { hostOf, isLoopback, portOf } from './http/url-address.ts';

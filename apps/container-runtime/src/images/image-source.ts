@@ -10,10 +10,12 @@ export interface ImageSource {
 export interface FoundImage {
   /** Of the manifest or index that the reference names. */
   readonly digest: string;
-  readonly document: Uint8Array;
-  /** A manifest that the index names. */
+  /** That manifest or index, where finding the digest has already read it. */
+  readonly document?: Uint8Array;
+  /** That of `digest`, or one that the index names. */
   manifest(digest: string): Promise<Uint8Array>;
-  blob(digest: string): AsyncIterable<Uint8Array>;
+  /** `size`: in bytes, as its descriptor says. */
+  blob(digest: string, size?: number): AsyncIterable<Uint8Array>;
   /** Whether the digest is a registry's, good for `repoDigests`. */
   readonly fromRegistry: boolean;
 }

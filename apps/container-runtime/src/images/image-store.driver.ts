@@ -5,7 +5,8 @@ import type { Host, Milliseconds, Processes } from '@orrery/runtime';
 import type { ImageRecord, Images, ImageUsage, PullRequest } from '../cri-service/images.ts';
 import type { ArchiveSource } from './archive-source.driver.ts';
 import { BlobStore } from './blob-store.driver.ts';
-import { chooseManifest, type ImageConfig, type ImageIndex, type ImageManifest, isIndex } from './image-manifest.ts';
+import { ImageDownload } from './image-download.ts';
+import type { Descriptor, ImageConfig, ImageManifest } from './image-manifest.ts';
 import type { FoundImage, ImageSource } from './image-source.ts';
 import { LayerStore } from './layer-store.driver.ts';
 
@@ -182,11 +183,12 @@ export class ImageStore implements Images {
   }
 
   private async keep(reference: ImageReference, found: FoundImage): Promise<ImageRecord> {
-    const manifest = await this.keepManifest(found);
+    const download = new ImageDownload(found, this.blobs);
+    const manifest = await download.manifest(this.storedAs(found.digest)?.manifestDigest);
     const { config } = manifest.document;
-    if (!(await this.blobs.has(config.digest))) await this.blobs.put(found.blob(config.digest), config.digest);
+    await download.blob(config);
     const imageConfig = await this.blobs.readJson<ImageConfig>(config.digest);
-    const layers = await this.keepLayers(manifest.document, imageConfig, found);
+    const layers = await this.keepLayers(manifest.document, imageConfig, download);
     const tag = reference.digest !== undefined ? undefined : formatImageReference({ ...reference, digest: undefined });
     const repoDigest = formatImageReference({ ...reference, tag: undefined, digest: found.digest });
     await this.takeTagFromOthers(tag, config.digest);
@@ -205,35 +207,31 @@ export class ImageStore implements Images {
     return image;
   }
 
-  private async keepManifest(found: FoundImage): Promise<{ digest: string; document: ImageManifest }> {
-    const document = JSON.parse(new TextDecoder().decode(found.document)) as ImageManifest | ImageIndex;
-    if (!isIndex(document)) {
-      await this.blobs.put([found.document], found.digest);
-      return { digest: found.digest, document };
-    }
-    const architecture = process.arch === 'x64' ? 'amd64' : process.arch;
-    const chosen = chooseManifest(document, architecture);
-    if (!chosen) throw new CriError('notFound', `no match for platform in manifest: not found`);
-    const bytes = await found.manifest(chosen.digest);
-    await this.blobs.put([bytes], chosen.digest);
-    return { digest: chosen.digest, document: JSON.parse(new TextDecoder().decode(bytes)) as ImageManifest };
+  /** The image whose manifest or index has that digest. Indexes are not kept. */
+  private storedAs(digest: string): StoredImage | undefined {
+    return [...this.images.values()].find(
+      (image) => sourceOf(image) === digest || image.repoDigests.some((name) => name.endsWith(`@${digest}`)),
+    );
   }
 
-  private async keepLayers(manifest: ImageManifest, config: ImageConfig, found: FoundImage): Promise<string[]> {
+  private async keepLayers(manifest: ImageManifest, config: ImageConfig, download: ImageDownload): Promise<string[]> {
     const { diff_ids: diffIds } = config.rootfs;
     if (diffIds.length !== manifest.layers.length)
       throw new CriError('unknown', 'mismatched image rootfs and manifest layers');
-    const layers: string[] = [];
+    const chains: string[] = [];
+    const missing: (Descriptor & { at: number; chain: string; diffId: string })[] = [];
     for (const [at, layer] of manifest.layers.entries()) {
       const diffId = diffIds[at] ?? '';
-      const chain = this.layers.chain(layers.at(-1), diffId);
-      if (!(await this.layers.has(chain))) {
-        if (!(await this.blobs.has(layer.digest))) await this.blobs.put(found.blob(layer.digest), layer.digest);
-        await this.layers.unpack(chain, layers, this.blobs.pathOf(layer.digest), diffId);
-      }
-      layers.push(chain);
+      const chain = this.layers.chain(chains.at(-1), diffId);
+      if (!(await this.layers.has(chain))) missing.push({ ...layer, at, chain, diffId });
+      chains.push(chain);
     }
-    return layers;
+    await download.layers(missing, async ({ at, chain, digest, diffId }) => {
+      // Another pull may have unpacked it meanwhile.
+      if (await this.layers.has(chain)) return;
+      await this.layers.unpack(chain, chains.slice(0, at), this.blobs.pathOf(digest), diffId);
+    });
+    return chains;
   }
 
   /** A tag names one image; the one that had it before keeps its digest. */

@@ -1,18 +1,39 @@
 import { createHash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { CriError, formatImageReference, type ImageReference } from '@orrery/cri';
+import { isLoopback } from '@orrery/runtime/http';
 import type { RegistriesConfig } from '../container-runtime.config.ts';
 import type { RegistryCredentials } from '../cri-service/images.ts';
 import { mediaTypes } from './image-manifest.ts';
 import type { FoundImage, ImageSource } from './image-source.ts';
-import { isLoopback, RegistryHttp, readDocument } from './registry-http.driver.ts';
+import { resumed } from './registry-download.driver.ts';
+import {
+  causeOf,
+  discard,
+  isTransient,
+  RegistryHttp,
+  type RegistryRequest,
+  type RegistryResponse,
+  type RetryHost,
+  readDocument,
+  statusText,
+} from './registry-http.driver.ts';
+import { authorizationFor } from './registry-login.ts';
 
-const acceptManifests = [
-  mediaTypes.ociIndex,
-  mediaTypes.dockerManifestList,
-  mediaTypes.ociManifest,
-  mediaTypes.dockerManifest,
-].join(', ');
+const acceptManifests = {
+  accept: [mediaTypes.ociIndex, mediaTypes.dockerManifestList, mediaTypes.ociManifest, mediaTypes.dockerManifest].join(
+    ', ',
+  ),
+};
+/** Hosts that one request logs in to, along its redirects. */
+const loginsMax = 5;
+
+/** A registry, or a mirror of it. */
+interface Endpoint {
+  readonly baseUrl: string;
+  readonly query?: string;
+  readonly trustsLoopback?: boolean;
+}
 
 /** Registries that speak the OCI distribution protocol: with tokens, mirrors, and TLS unless told otherwise. */
 export class RegistrySource implements ImageSource {
@@ -22,164 +43,146 @@ export class RegistrySource implements ImageSource {
     private readonly config: RegistriesConfig,
     environment = process.env,
     nodeNetwork?: string,
+    host?: RetryHost,
   ) {
-    this.http = new RegistryHttp(config.silenceMaxMs ?? 60_000, environment, nodeNetwork);
+    this.http = new RegistryHttp(config.silenceMaxMs ?? 60_000, environment, nodeNetwork, host);
   }
 
   async find(reference: ImageReference, credentials: RegistryCredentials | undefined): Promise<FoundImage | undefined> {
-    let failure: CriError | undefined;
-    for (const baseUrl of this.baseUrls(reference.registry)) {
-      // A mirror may stand for several registries.
-      const query = this.config.mirrors?.[reference.registry]?.includes(baseUrl) ? `?ns=${reference.registry}` : '';
-      const repository = new Repository(
-        this.http,
-        `${baseUrl}/v2/${reference.repository}`,
-        query,
-        reference,
-        credentials,
-      );
+    const failures: unknown[] = [];
+    for await (const endpoint of this.endpoints(reference.registry)) {
       try {
-        const found = await repository.resolve();
+        const found = await new Repository(this.http, endpoint, reference, credentials).resolve();
         if (found) return found;
       } catch (error) {
-        if (!(error instanceof CriError)) throw error;
-        failure ??= error;
+        failures.push(error);
       }
     }
-    if (failure) throw failure;
-    return undefined;
+    if (failures.length === 0) return undefined;
+    const [cause] = failures;
+    throw new CriError(
+      'unknown',
+      `failed to resolve reference "${formatImageReference(reference)}": ${causeOf(cause)}`,
+      { cause },
+    );
   }
 
-  private baseUrls(registry: string): string[] {
+  private async *endpoints(registry: string): AsyncGenerator<Endpoint> {
+    // A mirror may stand for several registries.
+    for (const baseUrl of this.config.mirrors?.[registry] ?? []) yield { baseUrl, query: `?ns=${registry}` };
     const host = registry === 'docker.io' ? 'registry-1.docker.io' : registry;
-    const name = host.replace(/:\d+$/, '');
-    const plain = this.config.insecureHosts?.includes(host) || isLoopback(name);
-    return [...(this.config.mirrors?.[registry] ?? []), `${plain ? 'http' : 'https'}://${host}`];
+    const isLocal = isLoopback(host.replace(/:\d+$/, ''));
+    const isPlain = this.config.insecureHosts?.includes(host) || (isLocal && !(await this.http.speaksTls(host)));
+    yield { baseUrl: `${isPlain ? 'http' : 'https'}://${host}`, trustsLoopback: isLocal };
   }
 }
 
-/** One repository at one host. Remembers the token that it was given. */
+/** One repository at one endpoint. Remembers the token of each host that has asked for one. */
 class Repository {
-  private authorization: string | undefined;
+  private readonly authorizations = new Map<string, string>();
+  private readonly url: string;
 
   constructor(
     private readonly http: RegistryHttp,
-    private readonly url: string,
-    private readonly query: string,
+    private readonly endpoint: Endpoint,
     private readonly reference: ImageReference,
     private readonly credentials: RegistryCredentials | undefined,
-  ) {}
+  ) {
+    this.url = `${endpoint.baseUrl}/v2/${reference.repository}`;
+  }
 
+  /** By HEAD, which Docker Hub does not count as a pull. GET is for registries that do not tell the digest, and for the text of a failure. */
   async resolve(): Promise<FoundImage | undefined> {
-    const response = await this.get(`manifests/${this.reference.digest ?? this.reference.tag}`, acceptManifests);
-    if (response.statusCode === 404) return void response.destroy();
-    const document = await this.body(response);
-    const digest = `sha256:${createHash('sha256').update(document).digest('hex')}`;
+    const path = `manifests/${this.reference.digest ?? this.reference.tag}`;
+    const head = (await this.request(path, { method: 'HEAD', headers: acceptManifests })).resume();
+    if (head.statusCode === 404) return undefined;
+    const told = String(head.headers['docker-content-digest']);
+    if (head.statusCode === 200 && /^sha256:[a-f0-9]{64}$/.test(told)) return this.found(told);
+    const response = await this.request(path, {
+      headers: acceptManifests,
+      ...(isTransient(head) && { attemptsMax: 1 }),
+    });
+    if (response.statusCode === 404) return void discard(response);
+    const document = await readDocument(await this.successful(response, path));
+    return this.found(`sha256:${createHash('sha256').update(document).digest('hex')}`, document);
+  }
+
+  private found(digest: string, document?: Uint8Array): FoundImage {
     if (this.reference.digest !== undefined && digest !== this.reference.digest)
-      throw this.failure(`the registry answered with ${digest} instead`);
+      throw new Error(`the registry answered with ${digest} instead`);
     return {
       digest,
       document,
-      manifest: async (of) => this.body(await this.get(`manifests/${of}`, acceptManifests)),
-      blob: (of) => this.blob(of),
+      manifest: (of) => readDocument(this.download(`manifests/${of}`, acceptManifests)),
+      blob: (of, size) => this.download(`blobs/${of}`, { accept: '*/*' }, size),
       fromRegistry: true,
     };
   }
 
-  private async *blob(digest: string): AsyncGenerator<Uint8Array> {
-    const response = await this.get(`blobs/${digest}`, '*/*');
-    this.mustBeOk(response, `unexpected status code ${this.url}/blobs/${digest}`);
+  private async *download(path: string, headers: Record<string, string>, size?: number): AsyncGenerator<Uint8Array> {
+    const open = async (offset: number) => {
+      const range = offset > 0 && { range: `bytes=${offset}-` };
+      return this.successful(await this.request(path, { headers: { ...headers, ...range } }), path);
+    };
     try {
-      yield* response;
+      yield* resumed({ open, backOff: (attempt) => this.http.backOff(attempt), size });
     } catch (cause) {
-      throw new CriError('unknown', `failed to copy ${digest}: ${causeOf(cause)}`, { cause });
+      throw new CriError('unknown', `failed to copy ${path.split('/').at(-1)}: ${causeOf(cause)}`, { cause });
     }
   }
 
-  private async body(response: IncomingMessage): Promise<Uint8Array> {
-    const isDenied = response.statusCode === 401 || response.statusCode === 403;
-    this.mustBeOk(
-      response,
-      isDenied
+  private async successful(response: IncomingMessage, path: string): Promise<IncomingMessage> {
+    const { statusCode } = response;
+    if (statusCode === 200 || statusCode === 206) return response;
+    const problem =
+      statusCode === 401 || statusCode === 403
         ? 'pull access denied, repository does not exist or may require authorization: authorization failed'
-        : `unexpected status from GET request to ${this.url}`,
-    );
-    return readDocument(response);
+        : `unexpected status from GET request to ${this.url}/${path}`;
+    throw new Error(`${problem}: ${await statusText(response)}`);
   }
 
-  private mustBeOk(response: IncomingMessage, problem: string): void {
-    if (response.statusCode === 200) return;
-    response.destroy();
-    throw this.failure(`${problem}: ${response.statusCode} ${response.statusMessage}`);
-  }
-
-  /** Each request may ask for a token once: they run out within minutes. */
-  private async get(path: string, accept: string): Promise<IncomingMessage> {
-    const response = await this.fetch(path, accept);
-    if (response.statusCode !== 401) return response;
-    response.destroy();
-    this.authorization = await this.authorize(response.headers['www-authenticate'] ?? '');
-    return this.authorization === undefined ? response : this.fetch(path, accept);
-  }
-
-  private async fetch(path: string, accept: string): Promise<IncomingMessage> {
-    const headers: Record<string, string> = { accept, 'user-agent': 'orrery' };
-    if (this.authorization !== undefined) headers.authorization = this.authorization;
-    try {
-      return await this.http.send(new URL(`${this.url}/${path}${this.query}`), { headers });
-    } catch (error) {
-      throw this.failure(`failed to do request: Head "${this.url}/${path}": ${causeOf(error)}`, error);
+  /** Each request may log in once to each host: tokens expire within minutes. */
+  private async request(path: string, request: RegistryRequest): Promise<RegistryResponse> {
+    const challenged = new Set<string>();
+    for (;;) {
+      const response = await this.send(path, request);
+      const { statusCode, origin } = response;
+      if (statusCode !== 401 || challenged.has(origin) || challenged.size === loginsMax) return response;
+      challenged.add(origin);
+      const authorization = await this.logIn(response);
+      if (authorization === undefined) return response;
+      discard(response);
+      this.authorizations.set(origin, authorization);
     }
   }
 
-  /** Answers a challenge: with the credentials themselves, or with a token that they are good for. */
-  private async authorize(challenge: string): Promise<string | undefined> {
-    const { credentials } = this;
-    if (credentials?.kind === 'bearer') return `Bearer ${credentials.token}`;
-    const basic = credentials?.kind === 'basic' ? encodeBasic(credentials) : undefined;
-    if (/^basic/i.test(challenge)) return basic;
-    const parameters = new Map(
-      [...challenge.matchAll(/(\w+)="([^"]*)"/g)].map(([, key = '', value = '']) => [key, value]),
-    );
-    const realm = parameters.get('realm');
-    if (!/^bearer/i.test(challenge) || realm === undefined) return undefined;
-    const service = parameters.get('service') ?? '';
-    const scope = parameters.get('scope') ?? `repository:${this.reference.repository}:pull`;
-    const response =
-      credentials?.kind === 'identityToken'
-        ? await this.http.send(new URL(realm), {
-            headers: { 'content-type': 'application/x-www-form-urlencoded' },
-            form: new URLSearchParams({
-              grant_type: 'refresh_token',
-              service,
-              scope,
-              refresh_token: credentials.token,
-              client_id: 'orrery',
-            }),
-          })
-        : await this.http.send(
-            new URL(`${realm}${realm.includes('?') ? '&' : '?'}${new URLSearchParams({ service, scope })}`),
-            {
-              headers: basic ? { authorization: basic } : {},
-            },
-          );
-    this.mustBeOk(response, 'failed to authorize: failed to fetch oauth token: unexpected status');
-    const answer = JSON.parse((await readDocument(response)).toString()) as { token?: string; access_token?: string };
-    return `Bearer ${answer.token ?? answer.access_token ?? ''}`;
+  private async send(path: string, request: RegistryRequest): Promise<RegistryResponse> {
+    const { query = '', trustsLoopback } = this.endpoint;
+    const url = `${this.url}/${path}`;
+    try {
+      return await this.http.send(new URL(url + query), {
+        ...request,
+        authorizations: this.authorizations,
+        trustsLoopback,
+      });
+    } catch (cause) {
+      const verb = request.method === 'HEAD' ? 'Head' : 'Get';
+      throw new Error(`failed to do request: ${verb} "${url}": ${causeOf(cause)}`, { cause });
+    }
   }
 
-  private failure(why: string, cause?: unknown): CriError {
-    const full = formatImageReference(this.reference);
-    return new CriError('unknown', `failed to resolve reference "${full}": ${why}`, { cause });
+  /** The credentials of the pull are not for a host that a redirect names: that gets an anonymous token. */
+  private async logIn(response: RegistryResponse): Promise<string | undefined> {
+    try {
+      return await authorizationFor(this.http, {
+        challenge: response.headers['www-authenticate'] ?? '',
+        repository: this.reference.repository,
+        credentials: response.origin === new URL(this.url).origin ? this.credentials : undefined,
+        trustsLoopback: this.endpoint.trustsLoopback,
+      });
+    } catch (error) {
+      discard(response);
+      throw error;
+    }
   }
-}
-
-function encodeBasic({ username, password }: { username: string; password: string }): string {
-  return `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`;
-}
-
-/** A connection that failed at several addresses has only a code. */
-function causeOf(error: unknown): string {
-  const { message, code } = error as NodeJS.ErrnoException;
-  return message || code || String(error);
 }

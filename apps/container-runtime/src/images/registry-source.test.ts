@@ -5,7 +5,10 @@ import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { parseImageReference } from '@orrery/cri';
 import type { FoundImage } from './image-source.ts';
+import { recordedBackoff } from './mock-registry.fixture.driver.ts';
 import { RegistrySource } from './registry-source.driver.ts';
+
+const noBackoff = recordedBackoff([]);
 
 describe('a registry', () => {
   let server: Server;
@@ -40,7 +43,7 @@ describe('a registry', () => {
     server.close();
   });
   const find = (name: string, credentials?: { kind: 'basic'; username: string; password: string }) =>
-    new RegistrySource({}).find(parseImageReference(`${host}/${name}`), credentials);
+    new RegistrySource({}, {}, undefined, noBackoff).find(parseImageReference(`${host}/${name}`), credentials);
 
   it('gives a manifest and its blobs', async () => {
     const found = await find('public/app:1');
@@ -69,7 +72,7 @@ describe('a registry', () => {
 
   it('fails a pull when it stops halfway', async () => {
     await expect(blobText(await find('public/app:1'), 'breaks')).rejects.toThrow('failed to copy breaks: aborted');
-    const impatient = new RegistrySource({ silenceMaxMs: 100 }).find(
+    const impatient = new RegistrySource({ silenceMaxMs: 100, insecureHosts: [host] }, {}, undefined, noBackoff).find(
       parseImageReference(`${host}/public/app:1`),
       undefined,
     );

@@ -6,9 +6,10 @@ import type { Duplex } from 'node:stream';
 import tls from 'node:tls';
 import { urlToHttpOptions } from 'node:url';
 import type { Milliseconds } from '../time/clock.ts';
-import { hostOf, ProxyError, type ProxyRules, proxyFromEnvironment } from './proxy-rules.ts';
-import { isSocks, openTunnel, portOf, proxyAuthorization } from './proxy-tunnel.ts';
+import { ProxyError, type ProxyRules, proxyFromEnvironment } from './proxy-rules.ts';
+import { openTunnel, proxyAuthorization } from './proxy-tunnel.ts';
 import { systemCas } from './system-cas.ts';
+import { hostOf, isSocks, portOf } from './url-address.ts';
 
 /** For each address of a name but the last. Node then drops the attempt, and its own 250 ms are less than the round trip to a far server. */
 const addressTimeout: Milliseconds = 4_000;

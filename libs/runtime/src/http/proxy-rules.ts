@@ -1,5 +1,6 @@
 import { BlockList, isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
+import { hostOf, isLoopback, portOf } from './url-address.ts';
 
 /** The proxy for a request; `undefined` where it goes directly. Throws `ProxyError` for a proxy that cannot be used. */
 export type ProxyRules = (url: URL) => URL | undefined;
@@ -11,7 +12,7 @@ export class ProxyError extends Error {
 
 const proxySchemes = ['http:', 'https:', 'socks5:', 'socks5h:'];
 
-type Exemption = (host: string, port: string) => boolean;
+type Exemption = (host: string, port: number) => boolean;
 
 /**
  * The rules of Go's `httpproxy`, which kubectl, containerd and upstream's components follow: `HTTPS_PROXY` or `HTTP_PROXY` by the request's scheme,
@@ -23,12 +24,10 @@ export function proxyFromEnvironment(environment: NodeJS.ProcessEnv): ProxyRules
     .split(',')
     .map((entry) => exemptionOf(entry.trim().toLowerCase()));
   return (url) => {
-    const isPlain = url.protocol === 'http:';
-    const name = isPlain ? 'HTTP_PROXY' : 'HTTPS_PROXY';
+    const name = url.protocol === 'http:' ? 'HTTP_PROXY' : 'HTTPS_PROXY';
     const proxy = variable(name).trim();
     if (proxy === '' || isLoopback(url.hostname)) return undefined;
-    const port = url.port || (isPlain ? '80' : '443');
-    if (exemptions.some((exempts) => exempts(hostOf(url), port))) return undefined;
+    if (exemptions.some((exempts) => exempts(hostOf(url), portOf(url)))) return undefined;
     return parseProxy(proxy.includes('://') ? proxy : `http://${proxy}`, name);
   };
 }
@@ -40,16 +39,6 @@ export function parseProxy(text: string, source: string): URL {
   throw new ProxyError(`${source} must be an http://, https:// or socks5:// URL`);
 }
 
-/** `hostname` as a `URL` has it: canonical, and IPv6 in brackets. */
-export function isLoopback(hostname: string): boolean {
-  return /^(localhost|127(\.\d+){3}|\[::1\]|\[::ffff:7f[\da-f]{2}:[\da-f]+\])$/.test(hostname);
-}
-
-/** What to connect to: IPv6 without brackets. */
-export function hostOf({ hostname }: URL): string {
-  return hostname.replace(/^\[|\]$/g, '');
-}
-
 /** An entry of `NO_PROXY`: `*`, a CIDR, or an IP address or domain with or without a port. A malformed one matches nothing. */
 function exemptionOf(entry: string): Exemption {
   if (entry === '*') return () => true;
@@ -58,7 +47,7 @@ function exemptionOf(entry: string): Exemption {
   const [, bracketed, plain, onlyPort] = /^(?:\[(.+)\]|([^:]+))(?::(\d*))?$/.exec(entry) ?? [];
   const name = bracketed ?? plain ?? entry;
   const matches = isIP(name) === 0 ? inDomain(name) : inSubnet(name, bitsOf(name));
-  return (host, port) => matches(host) && (!onlyPort || onlyPort === port);
+  return (host, port) => matches(host) && (!onlyPort || Number(onlyPort) === port);
 }
 
 function inSubnet(network: string, bits: number): (host: string) => boolean {

@@ -2,19 +2,12 @@ import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import type { Socket } from 'node:net';
 import { unescape as percentDecoded } from 'node:querystring';
-import { hostOf, ProxyError } from './proxy-rules.ts';
+import { ProxyError } from './proxy-rules.ts';
+import { hostOf, isSocks, portOf } from './url-address.ts';
 
 /** Asks the proxy, to which `socket` is connected, for a tunnel to the server of `target`. Destroying the socket cancels it. */
 export function openTunnel(socket: Socket, proxy: URL, target: URL): Promise<void> {
   return isSocks(proxy) ? socksTunnel(socket, proxy, target) : connectTunnel(socket, proxy, target);
-}
-
-export function isSocks({ protocol }: URL): boolean {
-  return protocol.startsWith('socks');
-}
-
-export function portOf(url: URL): number {
-  return Number(url.port || (isSocks(url) ? 1080 : url.protocol === 'https:' ? 443 : 80));
 }
 
 /** The header with the user and password of the proxy's URL, where it has them. */

@@ -1,0 +1,40 @@
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it } from '@jest/globals';
+import { systemProcesses, virtualHost } from '@orrery/runtime';
+import { writeTar } from '../tar/tar-writer.ts';
+import { ArchiveSource } from './archive-source.driver.ts';
+import { ImageStore } from './image-store.driver.ts';
+import { MockRegistry } from './mock-registry.fixture.driver.ts';
+import { RegistrySource } from './registry-source.driver.ts';
+
+it('pulls and unpacks layers in order, and downloads only the new ones of the next image', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'orrery-test-pull-'));
+  const registry = await new MockRegistry().start();
+  try {
+    const texts = ['a', 'b', 'a', 'c', 'd'];
+    const tars = texts.map((text) => writeTar([{ path: 'file', type: 'file', content: Buffer.from(text) }]));
+    registry.addImage('old', tars.slice(0, 4));
+    registry.addImage('new', tars);
+    const archives = new ArchiveSource(join(folder, 'archives'));
+    const store = new ImageStore(
+      folder,
+      archives,
+      new RegistrySource({}, {}),
+      virtualHost({ seed: 1 }),
+      systemProcesses,
+    );
+    await store.start();
+    const pull = (tag: string) =>
+      store.pull({ reference: `${registry.host}/app:${tag}`, credentials: undefined, podAnnotations: {} });
+    await pull('old');
+    registry.requests.length = 0;
+    const { layers } = await store.unpacked((await pull('new')).id, 'container');
+    expect(await Promise.all(layers.map((layer) => readFile(join(layer, 'file'), 'utf8')))).toEqual(texts);
+    expect(registry.requests.filter((request) => request.includes('layer'))).toEqual(['GET blobs/layer-4']);
+  } finally {
+    registry.close();
+    await rm(folder, { recursive: true });
+  }
+}, 120_000);
