@@ -1,6 +1,11 @@
+import { once } from 'node:events';
+import { request } from 'node:http';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Node } from '@orrery/api/objects';
+import { virtualHost } from '@orrery/runtime';
 import { startCluster, type TestCluster } from '@orrery/testing';
+import type { RuntimeDriver } from '../../apps/container-runtime/src/cri-service/runtime-driver.ts';
+import { HttpStreamingServer } from '../../apps/container-runtime/src/streaming/http-streaming-server.driver.ts';
 import { exchange } from './https-exchange.ts';
 
 let cluster: TestCluster;
@@ -29,4 +34,19 @@ it('the kubelet does, too', async () => {
     certificates: cluster.certificates,
   };
   expect(await exchange(kubelet, '/healthz', { headers, body: 'body' })).toMatchObject({ status: 200, text: 'ok' });
+});
+
+it("the runtime's streaming server refuses it before any session begins", async () => {
+  const server = new HttpStreamingServer(
+    { bindAddress: '127.0.0.1', port: 0 },
+    {} as RuntimeDriver,
+    virtualHost({ seed: 1 }),
+  );
+  await server.start();
+  const url = server.open({ kind: 'portForward', podSandboxId: 'pod', ports: [] });
+  const sent = request(url, { method: 'POST', headers, agent: false }).end('body');
+  const [response] = await Promise.race([once(sent, 'response'), once(sent, 'upgrade')]);
+  sent.destroy();
+  await server.stop();
+  expect(response.statusCode).toBe(400);
 });

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { request as httpRequest } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
@@ -81,15 +80,6 @@ describe('the streaming server', () => {
     await server.stop();
     await server.stop();
     await runtime.stop();
-  });
-
-  it('takes no request with a body for an upgrade', async () => {
-    const headers = { connection: 'Upgrade', upgrade: 'SPDY/3.1', 'content-length': 5 };
-    const request = httpRequest(await exec(['true']), { method: 'POST', headers });
-    request.flushHeaders();
-    const [response] = await Promise.race([once(request, 'response'), once(request, 'upgrade')]);
-    request.destroy();
-    expect(response.statusCode).toBe(400);
   });
 
   const exec = async (cmd: string[], stdin = false) =>
