@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { decodeText } from '@orrery/runtime';
 import { type ClusterAccess, KubeconfigError } from './cluster-access.ts';
 import { pluginSource, tokenFileSource } from './credential-sources.driver.ts';
 import { Kubeconfig } from './kubeconfig.ts';
@@ -20,7 +21,8 @@ export function loadKubeconfig(
     const readFile = (file: string): string => {
       const found = resolve(folder, file);
       try {
-        return Buffer.from(read(found)).toString('utf8');
+        const content = read(found);
+        return typeof content === 'string' ? content : decodeText(content);
       } catch (cause) {
         throw new KubeconfigError(`unable to read ${found} named in ${path}: ${(cause as Error).message}`, { cause });
       }

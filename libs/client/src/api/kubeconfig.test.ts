@@ -29,7 +29,7 @@ describe('a kubeconfig', () => {
       writeFileSync(join(folder, 'config'), named.replace('token: secret', 'tokenFile: token'));
       mkdirSync(join(folder, 'pki'));
       writeFileSync(join(folder, 'pki/ca.crt'), 'a certificate');
-      writeFileSync(join(folder, 'token'), 'secret\n');
+      writeFileSync(join(folder, 'token'), '\uFEFFsecret\r\n', 'utf16le');
       const found = readKubeconfigFile(join(folder, 'config'));
       expect(found).toMatchObject({ certificateAuthority: 'a certificate', bearerToken: 'secret' });
       expect(() => readKubeconfig(named)).toThrow('certificate-authority is a file name');
