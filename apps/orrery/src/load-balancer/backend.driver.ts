@@ -1,7 +1,9 @@
-import { get } from 'node:https';
+import { Agent, get } from 'node:https';
 import type { Socket } from 'node:net';
 import type { Logger, Milliseconds, Timers } from '@orrery/runtime';
 
+/** Not the global one, which goes through the environment's proxy under `NODE_USE_ENV_PROXY`. */
+const agent = new Agent({ keepAlive: true, timeout: 5_000 });
 /** An API server that is silent for so long is taken for dead. */
 const silenceMax: Milliseconds = 4_000;
 
@@ -50,7 +52,7 @@ export class Backend {
     this.asked.add(path);
     const { port, authority: ca, timers } = this.options;
     let answer: Parameters<typeof onAnswer>[0] | undefined;
-    const request = get({ host: this.address, port, path, ca, servername: 'localhost' }, (response) => {
+    const request = get({ host: this.address, port, path, ca, servername: 'localhost', agent }, (response) => {
       answer ??= response.resume().statusCode;
     });
     const timer = timers.after(silenceMax, () => {
