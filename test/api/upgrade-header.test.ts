@@ -43,7 +43,7 @@ it("the runtime's streaming server refuses it before any session begins", async 
     virtualHost({ seed: 1 }),
   );
   await server.start();
-  const url = server.open({ kind: 'portForward', podSandboxId: 'pod', ports: [] });
+  const url = server.open({ kind: 'portForward', ports: [], sandbox: {} as never });
   const sent = request(url, { method: 'POST', headers, agent: false }).end('body');
   const [response] = await Promise.race([once(sent, 'response'), once(sent, 'upgrade')]);
   sent.destroy();
