@@ -66,6 +66,7 @@ export class WebhookCaller {
     const startedAt = this.host.clock.now();
     const count = (outcome: WebhookCall['outcome'], code: number): void => {
       const seconds = (this.host.clock.now() - startedAt) / 1_000;
+      invocation.attributes.waited?.(startedAt, this.host.clock.now());
       this.metrics.webhookCalled({ name, mutating, operation, seconds, outcome, code });
     };
     try {
