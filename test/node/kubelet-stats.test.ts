@@ -90,6 +90,8 @@ describe('a node tells what its pods use', () => {
     expect(valueIn(text, `container_spec_memory_limit_bytes${labels}`)).toBe(64 * mebibyte);
     expect(valueIn(text, `container_spec_cpu_quota${labels}`)).toBe(50_000);
     expect(text).toMatch(/^container_network_receive_bytes_total\{.*pod="busy",interface="eth0"\} [1-9]/m);
+    expect(text).toMatch(/^container_network_receive_packets_total\{.*pod="busy",interface="eth0"\} (99|100) /m);
+    expect(text).toMatch(/^container_network_transmit_packets_dropped_total\{.*pod="busy",interface="eth0"\} 0 /m);
     expect(text).toMatch(/^machine_cpu_cores\{.*\} 8$/m);
   });
 
@@ -132,6 +134,17 @@ describe('a node tells what its pods use', () => {
       'kubelet_terminated_containers_total{container_type="container",exit_code="0",reason="Completed"} 1',
       'kubelet_terminated_containers_total{container_type="container",exit_code="137",reason="OOMKilled"} 1',
     ]);
+  });
+
+  it('and how many calls of the runtime it has made, and which have failed', async () => {
+    const before = await get(`${proxy}/metrics`);
+    expect(valueIn(before, 'kubelet_runtime_operations_total{operation_type="run_podsandbox"}')).toBe(3);
+    expect(before).not.toContain('kubelet_runtime_operations_errors_total{operation_type="start_container"}');
+    const annotations = { 'simulation.orrery.dev/web.start-error': 'no such file' };
+    await new NodePods(cluster).create('broken', {}, { restartPolicy: 'Never' }, annotations);
+    await cluster.time.advance('1s');
+    const after = await get(`${proxy}/metrics`);
+    expect(valueIn(after, 'kubelet_runtime_operations_errors_total{operation_type="start_container"}')).toBe(1);
   });
 
   it('to kubectl top, by way of a server for the metrics API', async () => {

@@ -6,7 +6,7 @@ import { ContainerOperations } from './container-operations.ts';
 import { EventBroadcast } from './event-broadcast.ts';
 import { ExecOperations } from './exec-operations.ts';
 import { ImageOperations } from './image-operations.ts';
-import { metricDescriptors, podMetrics } from './pod-metrics.ts';
+import { metricDescriptors } from './pod-metrics.ts';
 import { RecordStore } from './record-store.ts';
 import type { RuntimeContext } from './runtime-context.ts';
 import type { RuntimeDriver } from './runtime-driver.ts';
@@ -119,9 +119,7 @@ export class CriService implements Cri {
   listPodSandboxStats = (request: cri.ListPodSandboxStatsRequest) => this.stats.listSandboxes(request);
   podSandboxStats = (request: cri.PodSandboxStatsRequest) => this.stats.sandbox(request);
   listMetricDescriptors = async () => ({ descriptors: metricDescriptors() });
-  listPodSandboxMetrics = async () => ({
-    podMetrics: (await this.stats.listSandboxes({ filter: undefined })).stats.map(podMetrics),
-  });
+  listPodSandboxMetrics = () => this.stats.listMetrics();
 
   /** Only news: the kubelet has resized the pod's cgroup, and nothing of a sandbox depends on its size. */
   async updatePodSandboxResources({ podSandboxId }: cri.UpdatePodSandboxResourcesRequest) {

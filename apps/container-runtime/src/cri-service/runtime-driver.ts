@@ -1,6 +1,7 @@
 import type { Annotations } from '@orrery/api/simulation';
 import type * as cri from '@orrery/proto/cri';
 import type { InterfaceCounters } from '@orrery/runtime';
+import type { CgroupCounters } from '../cgroup-counters/cgroup-counters.ts';
 import type { Images } from './images.ts';
 import type { ContainerExit, ContainerRecord, CreatedContainer, Nanoseconds, SandboxRecord } from './records.ts';
 
@@ -117,4 +118,6 @@ export interface ContainerUsage {
   /** Those that had to read from disk. */
   readonly majorPageFaults: bigint;
   readonly processes: number;
+  /** Absent where there is no cgroup. */
+  readonly counters?: CgroupCounters;
 }

@@ -1,6 +1,7 @@
 import { namespaceModes } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import { containerMatches, sandboxMatches } from './filters.ts';
+import { type PodUsage, podMetrics } from './pod-metrics.ts';
 import type { ContainerRecord, SandboxRecord } from './records.ts';
 import { nowNanoseconds, type RuntimeContext } from './runtime-context.ts';
 import { toContainerStats, toSandboxStats } from './status-messages.ts';
@@ -29,24 +30,41 @@ export class StatsOperations {
   }
 
   async listSandboxes({ filter }: cri.ListPodSandboxStatsRequest): Promise<cri.ListPodSandboxStatsResponse> {
+    const stats = this.readyPods(filter).map(([sandbox, running]) => this.podStats(sandbox, running));
+    return { stats: await Promise.all(stats) };
+  }
+
+  async listMetrics(): Promise<cri.ListPodSandboxMetricsResponse> {
+    const metrics = this.readyPods(undefined).map(async ([sandbox, running]) =>
+      podMetrics(sandbox, await this.podUsage(sandbox, running)),
+    );
+    return { podMetrics: await Promise.all(metrics) };
+  }
+
+  /** Each with its running containers. */
+  private readyPods(filter: cri.ListPodSandboxStatsRequest['filter']): [SandboxRecord, ContainerRecord[]][] {
     const matching = [...this.context.records.sandboxes.values()].filter(
       (sandbox) => sandbox.phase === 'ready' && sandboxMatches(sandbox, filter && { ...filter, state: undefined }),
     );
     const bySandbox = Map.groupBy(this.running(), ({ sandboxId }) => sandboxId);
-    return {
-      stats: await Promise.all(matching.map((sandbox) => this.podStats(sandbox, bySandbox.get(sandbox.id) ?? []))),
-    };
+    return matching.map((sandbox) => [sandbox, bySandbox.get(sandbox.id) ?? []]);
   }
 
   private async podStats(sandbox: SandboxRecord, running: readonly ContainerRecord[]): Promise<cri.PodSandboxStats> {
     const { driver, host } = this.context;
-    const usages = await Promise.all(
+    const { containers, interfaces } = await this.podUsage(sandbox, running);
+    return toSandboxStats(sandbox, containers, interfaces, nowNanoseconds(host), driver.images.folder);
+  }
+
+  private async podUsage(sandbox: SandboxRecord, running: readonly ContainerRecord[]): Promise<PodUsage> {
+    const { driver } = this.context;
+    const containers = await Promise.all(
       running.map(async (container) => ({ container, usage: await driver.containerUsage(container) })),
     );
     const network = sandbox.config.linux?.securityContext?.namespaceOptions?.network ?? namespaceModes.pod;
     const [first] = running;
     const interfaces = first && network !== namespaceModes.node ? await driver.networkUsage(first) : [];
-    return toSandboxStats(sandbox, usages, interfaces, nowNanoseconds(host), driver.images.folder);
+    return { containers, interfaces };
   }
 
   private async statsOf(container: ContainerRecord): Promise<cri.ContainerStats> {

@@ -202,7 +202,8 @@ export class SimulatedDriver implements RuntimeDriver {
   async networkUsage(container: ContainerRecord): Promise<readonly InterfaceCounters[]> {
     const ranMs = this.host.clock.now() - Number(this.container(container).startedAt / 1_000_000n);
     const bytes = BigInt(Math.max(0, Math.floor(ranMs)));
-    return [{ name: 'eth0', receivedBytes: bytes, receiveErrors: 0n, sentBytes: bytes, sendErrors: 0n }];
+    const packets = { received: bytes / 1000n, receiveDrops: 0n, sent: bytes / 1000n, sendDrops: 0n };
+    return [{ name: 'eth0', receivedBytes: bytes, receiveErrors: 0n, sentBytes: bytes, sendErrors: 0n, packets }];
   }
 
   async exec(container: ContainerRecord, command: ExecCommand, io: ProcessIo, signal: AbortSignal): Promise<number> {
