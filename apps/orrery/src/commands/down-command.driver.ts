@@ -26,7 +26,7 @@ export async function down(root: string, remove: boolean, terminal: Terminal): P
   }
   // Removing a folder with mounts in it would empty what is mounted there.
   const removed = (ephemeral || remove) && !leftovers && existsSync(root);
-  if (removed) rmSync(root, { recursive: true, force: true, maxRetries: 3 });
+  if (removed) rmSync(root, { recursive: true, force: true, maxRetries: 5 });
   else if (stopped) handOver(root);
   const kept = stopped ? `stopped; the data stays in ${root}` : `nothing runs from ${root}`;
   terminal.result({ data: root, stopped, removed, leftovers }, removed ? `stopped; ${root} is removed` : kept);

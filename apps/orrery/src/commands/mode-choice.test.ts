@@ -4,7 +4,7 @@ import { hostChecks } from '../host/host-checks.ts';
 import type { HostFacts } from '../host/host-facts.ts';
 import { type Program, programs } from '../host/packages.ts';
 import type { LastStart } from './last-start.driver.ts';
-import { chooseMode, type ModeOptions } from './mode-choice.ts';
+import { chooseMode, containerWarnings, type ModeOptions } from './mode-choice.ts';
 
 const without = (...missing: Program[]): Pick<HostFacts, 'programs'> => ({
   programs: Object.fromEntries(
@@ -32,6 +32,14 @@ describe('orrery up without options', () => {
   it('uses NATS and real containers where nothing that they need is missing', () => {
     expect(choose({})).toEqual({ bus: 'nats', containers: 'runc' });
     expect(choose({ ...without('conntrack', 'kubectl'), isBusyboxDynamic: true }).containers).toBe('runc');
+  });
+
+  it('warns of firewalld and of a dynamically linked busybox', () => {
+    const host = { ...debianRoot, ...without('curl'), isBusyboxDynamic: true, firewalldFix: 'firewall-cmd --reload' };
+    expect(containerWarnings(hostChecks(host))).toEqual([
+      expect.stringMatching(/linked dynamically.*: apt-get install busybox-static$/),
+      expect.stringMatching(/^firewalld rejects.*: firewall-cmd --reload$/),
+    ]);
   });
 
   it.each<[Partial<HostFacts>, string]>([

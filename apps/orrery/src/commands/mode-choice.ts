@@ -5,6 +5,9 @@ import type { LastStart } from './last-start.driver.ts';
 /** More nodes are simulated unless real ones are asked for: each has its own images and rules. */
 const realNodesByDefaultMax = 5;
 
+/** Failed optional checks that break ordinary pods, so `up` reports them too. */
+const seriousChecks = ['static-busybox', 'firewalld'];
+
 /** `--bus auto` and `--containers auto`, resolved. */
 export interface Mode {
   readonly bus: 'nats' | 'memory';
@@ -35,6 +38,11 @@ export function chooseMode(options: ModeOptions, checks: readonly HostCheck[], l
   const reasons = obstacles.length > 0 ? obstacles : reasonsToSimulate(options.nodes, last);
   if (reasons.length === 0) return { bus: 'nats', containers: 'runc' };
   return { bus: 'nats', containers: 'simulated', note: ['pods will be simulated:', ...reasons].join('\n  ') };
+}
+
+/** What will not work although real containers run, each with its fix. */
+export function containerWarnings(checks: readonly HostCheck[]): string[] {
+  return checks.filter(({ name, ok }) => !ok && seriousChecks.includes(name)).map(problemAndFix);
 }
 
 /** The option that rules out the in-memory bus, if there is one. */

@@ -12,7 +12,7 @@ import { type UpOptions, UsageError } from '../command-line/command-line.ts';
 import type { upFlags } from '../command-line/up-flags.ts';
 import { handOver, makeDataFolder } from '../data-folder/folder-owner.driver.ts';
 import { onProcessEnd } from '../ephemeral/process-facts.driver.ts';
-import { hostChecks, problemAndFix } from '../host/host-checks.ts';
+import { hostChecks } from '../host/host-checks.ts';
 import { hostFacts } from '../host/host-facts.driver.ts';
 import { sudoCaller } from '../host/sudo.driver.ts';
 import { plainLines } from '../terminal/plain.ts';
@@ -20,7 +20,7 @@ import type { Terminal } from '../terminal/terminal.ts';
 import { commandOn, type GreetingFacts, greeting, installedPrograms } from './greeting.ts';
 import { lastStart } from './last-start.driver.ts';
 import { launch, StartError } from './launch.driver.ts';
-import { chooseMode, type Mode } from './mode-choice.ts';
+import { chooseMode, containerWarnings, type Mode } from './mode-choice.ts';
 import type { RunOptions } from './run-command.driver.ts';
 import { optionsOf, ownerOf, withPort } from './up-choices.ts';
 
@@ -108,8 +108,7 @@ function modeOnHost(asked: UpOptions, root: string | undefined, terminal: Termin
   try {
     const mode = chooseMode(asked, checks, root === undefined ? undefined : lastStart(root));
     if (mode.note) terminal.note(mode.note);
-    const busybox = checks.find(({ name, ok }) => name === 'static-busybox' && !ok);
-    if (busybox && mode.containers === 'runc') terminal.warn(problemAndFix(busybox));
+    if (mode.containers === 'runc') for (const warning of containerWarnings(checks)) terminal.warn(warning);
     return mode;
   } catch (error) {
     throw pointingToDoctor(error);

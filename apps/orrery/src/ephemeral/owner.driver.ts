@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { rmSync } from 'node:fs';
 import { ownProgram } from '../clusters/own-program.ts';
 import { wholeNumber } from '../command-line/option-values.ts';
 import { onProcessEnd, terminateSelf } from './process-facts.driver.ts';
@@ -10,13 +11,7 @@ export function ownerId(typed: string): number {
 
 /** Stops the cluster of this process when `owner` ends. `orrery down` then clears away what a cluster cannot while it runs; also after a signal. */
 export function endWithOwner(owner: number, root: string): void {
-  const down = (): void =>
-    void spawn(process.execPath, [ownProgram, 'down', '--data', root], {
-      cwd: '/',
-      detached: true,
-      windowsHide: true,
-      stdio: 'ignore',
-    }).unref();
+  const down = (): void => startDown(root);
   for (const signal of ['SIGTERM', 'SIGINT']) {
     process.once(signal, () => {
       process.off('exit', down).once('exit', down);
@@ -25,4 +20,20 @@ export function endWithOwner(owner: number, root: string): void {
     });
   }
   onProcessEnd(owner, terminateSelf).unref();
+}
+
+/** Removes the folder of this process's ephemeral cluster when the process exits. Windows keeps a folder while a log in it is open, so `orrery down` does it there. */
+export function removeAtExit(root: string): void {
+  process.once('exit', () =>
+    process.platform === 'win32' ? startDown(root) : rmSync(root, { recursive: true, force: true }),
+  );
+}
+
+function startDown(root: string): void {
+  spawn(process.execPath, [ownProgram, 'down', '--data', root], {
+    cwd: '/',
+    detached: true,
+    windowsHide: true,
+    stdio: 'ignore',
+  }).unref();
 }

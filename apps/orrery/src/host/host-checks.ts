@@ -63,6 +63,7 @@ function linuxChecks(facts: HostFacts): HostCheck[] {
       : passed('data-folder', 'containers', 'not on overlayfs'),
     ...containerPrograms.map((program) => programCheck(facts, program, 'containers')),
     ...staticBusyboxCheck(facts),
+    ...firewallCheck(facts),
     ...extras.map(([program, loss]) => programCheck(facts, program, 'optional', loss)),
   ];
 }
@@ -93,6 +94,13 @@ function staticBusyboxCheck({ programs, isBusyboxDynamic, packageManager, isRoot
   if (!isBusyboxDynamic) return [passed('static-busybox', 'optional', programs.busybox)];
   const problem = `${programs.busybox} is linked dynamically, so shareProcessNamespace and images built from it fail`;
   return [failed('static-busybox', 'optional', problem, howToInstall('busybox', packageManager, isRoot))];
+}
+
+function firewallCheck({ firewalldFix }: HostFacts): HostCheck[] {
+  if (firewalldFix === undefined) return [];
+  return [
+    failed('firewalld', 'optional', 'firewalld rejects what pods send to cluster DNS and the API server', firewalldFix),
+  ];
 }
 
 function programCheck(facts: HostFacts, program: Program, neededFor: HostCheck['neededFor'], loss?: string): HostCheck {

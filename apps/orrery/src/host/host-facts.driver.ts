@@ -1,6 +1,7 @@
 import { accessSync, closeSync, constants, existsSync, openSync, readSync, statfsSync } from 'node:fs';
 import { delimiter, dirname } from 'node:path';
 import { cniPluginFolders, findProgram, hasCapability } from '@orrery/runtime';
+import { firewalldBlocksPods, firewalldFix } from '../machine-network/firewalld.driver.ts';
 import { needsDynamicLoader } from './elf.ts';
 import type { HostFacts } from './host-facts.ts';
 import { packageManagers, programs } from './packages.ts';
@@ -31,6 +32,7 @@ export function hostFacts(dataFolder: string): HostFacts {
     isDataOnOverlay: fileSystemType(dataFolder) === overlayType,
     programs: found,
     isBusyboxDynamic: found.busybox !== undefined && needsDynamicLoader(headOf(found.busybox)),
+    firewalldFix: firewalldBlocksPods() ? firewalldFix : undefined,
     packageManager: packageManagers.find((name) => findProgram(name)),
   };
 }

@@ -14,5 +14,7 @@ export interface HostFacts {
   /** The paths of those that are installed. */
   readonly programs: Readonly<Partial<Record<Program, string>>>;
   readonly isBusyboxDynamic: boolean;
+  /** Where firewalld runs and does not trust the pods' bridge: the command that changes that. */
+  readonly firewalldFix?: string;
   readonly packageManager?: PackageManager;
 }
