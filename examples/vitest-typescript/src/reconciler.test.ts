@@ -3,7 +3,9 @@ import { expect, test } from 'vitest';
 import { Website } from './kind.ts';
 import { WebsiteReconciler } from './reconciler.ts';
 
-test('the pods follow the spec, whatever goes wrong', { timeout: 120_000 }, async () => {
+const timeout = process.env.ORRERY_KEEP_CLUSTER ? 0 : 120_000;
+
+test('the pods follow the spec, whatever goes wrong', { timeout }, async () => {
   await testReconciler(WebsiteReconciler, {
     steps: [
       {

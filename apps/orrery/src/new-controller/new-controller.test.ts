@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
 import { newController } from './new-controller.driver.ts';
+import { projectFiles } from './project-files.ts';
 import { projectManifests } from './project-manifests.ts';
 import { projectNames } from './project-names.ts';
 import { projectSources } from './project-sources.ts';
@@ -13,6 +14,12 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 it.each(Object.entries(projectSources(projectNames('website'))))('writes %s as the example has it', (path, text) => {
   expect(text).toBe(readFileSync(join(example, path), 'utf8'));
+});
+
+it('pins the tools of the example, whose failing test is run on each supported Node', () => {
+  const { orrery: _, ...tools } = JSON.parse(readFileSync(join(example, 'package.json'), 'utf8')).devDependencies;
+  const manifest = projectFiles(projectNames('website'), 'orrery.tgz')['package.json'] ?? '';
+  expect(JSON.parse(manifest).devDependencies).toEqual(tools);
 });
 
 it.each(['backup-policy', 'BackupPolicy'])('makes a kind and an operator of the name %s', (name) => {

@@ -1,4 +1,4 @@
-import { execFile } from 'node:child_process';
+import { exec, execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -21,7 +21,9 @@ export async function packOwnPackage(folder: string): Promise<void> {
   try {
     // The compile cache is this machine's.
     await cp(root, copy, { recursive: true, filter: (path) => basename(path) !== 'compiled' });
-    await run('npm', ['pack', '--ignore-scripts', '--loglevel=error', '--pack-destination', folder], { cwd: copy });
+    // On Windows npm is a script that only a shell starts. The folder stays off its command line.
+    const env = { ...process.env, npm_config_pack_destination: folder };
+    await promisify(exec)('npm pack --ignore-scripts --loglevel=error', { cwd: copy, env });
   } finally {
     await rm(copy, { recursive: true, force: true });
   }

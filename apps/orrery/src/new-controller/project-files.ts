@@ -15,7 +15,8 @@ export function projectFiles(names: ProjectNames, archive: string): Record<strin
       manifests: 'tsc >&2 && node dist/main.js manifests',
     },
     dependencies: { orrery: `file:${archive}` },
-    devDependencies: { '@types/node': '24.19.2', typescript: '7.0.2', vitest: '5.1.2' },
+    // Vitest 5 needs Node 22: on Node 20 its reporter crashes at the first failure.
+    devDependencies: { '@types/node': '24.19.2', typescript: '7.0.2', vitest: '4.1.12' },
   };
   return {
     ...projectSources(names),
@@ -49,6 +50,8 @@ Keeps a Deployment for each ${kind}. The kind is in \`src/kind.ts\`, what become
 
     npm install
     npm test
+
+\`ORRERY_KEEP_CLUSTER=failed npm test\` keeps the cluster of a failed test open for kubectl.
 
 ## On your machine
 

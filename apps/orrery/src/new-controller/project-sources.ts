@@ -40,7 +40,9 @@ import { expect, test } from 'vitest';
 import { ${kind} } from './kind.ts';
 import { ${kind}Reconciler } from './reconciler.ts';
 
-test('the pods follow the spec, whatever goes wrong', { timeout: 120_000 }, async () => {
+const timeout = process.env.ORRERY_KEEP_CLUSTER ? 0 : 120_000;
+
+test('the pods follow the spec, whatever goes wrong', { timeout }, async () => {
   await testReconciler(${kind}Reconciler, {
     steps: [
       {
