@@ -58,14 +58,20 @@ export class ShopWebhook {
   }
 }
 
+/** What v1alpha1 has no field for travels in this annotation. Otherwise each update through v1alpha1 would reset it. */
+const newerFields = 'example.org/v1-fields';
+
 @Conversion(OldShop, Shop)
 export class ShopConversion {
-  toStored({ spec }: ObjectOf<typeof OldShop>) {
-    return { spec: { shelves: spec.shelves.split(','), size: 3 } };
+  toStored({ metadata, spec }: ObjectOf<typeof OldShop>) {
+    const { [newerFields]: newer = '{}', ...annotations } = metadata.annotations ?? {};
+    const shelves = spec.shelves.split(',').filter(Boolean);
+    return { metadata: { annotations }, spec: { size: 3, ...JSON.parse(newer), shelves } };
   }
 
-  fromStored({ spec }: Shop) {
-    return { spec: { shelves: spec.shelves.join(',') } };
+  fromStored({ metadata, spec: { shelves, ...newer } }: Shop) {
+    const annotations = { ...metadata.annotations, [newerFields]: JSON.stringify(newer) };
+    return { metadata: { annotations }, spec: { shelves: shelves.join(',') } };
   }
 }
 

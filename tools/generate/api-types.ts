@@ -64,12 +64,13 @@ export function generateApi(factsFolder: string, outFolder: string): void {
     namesSeen.set(name, (namesSeen.get(name) ?? 0) + 1);
     const lines = files.get(file) ?? [];
     files.set(file, lines);
-    lines.push(interfaceOf(name, fact, module, typeName));
+    lines.push(interfaceOf(name, fact, module, typeName, types));
   }
   const imports = [...modules].map(([module, file]) => `import type * as ${module} from './${file}.ts';`);
   for (const [file, lines] of files) {
     const body = lines.join('\n');
     const used = imports.filter((line) => body.includes(`${line.split(' ')[4]}.`));
+    if (body.includes('Embedded<')) used.push(`import type { Embedded } from '../resource/resource-type.ts';`);
     write(outFolder, `${file}.ts`, `${used.join('\n')}\n\n${body}`);
   }
 
@@ -89,7 +90,7 @@ export function generateApi(factsFolder: string, outFolder: string): void {
     const { module } = locate(typeName);
     tokens.push(
       `export type ${kind} = ${module}.${kind};`,
-      `export const ${kind}: ResourceType<${kind}> = resourceType('${group}', '${version}', '${resource}');`,
+      `export const ${kind}: ${tokenTypeOf(kind, types[typeName] ?? {}, types)} = resourceType('${group}', '${version}', '${resource}');`,
     );
   }
   const kinds = new Set(chosen.keys());
@@ -103,7 +104,7 @@ export function generateApi(factsFolder: string, outFolder: string): void {
     outFolder,
     'kinds.ts',
     [
-      `import { type ResourceType, resourceType } from '../resource/resource-type.ts';`,
+      `import { type Draft, type ResourceType, resourceType } from '../resource/resource-type.ts';`,
       ...imports,
       '',
       ...tokens,
@@ -144,9 +145,15 @@ function rank(fact: ResourceFact): number {
   return (stable ? 100 + Number(stable[1]) : 0) + (fact.group === '' ? 50 : 0);
 }
 
-function interfaceOf(name: string, fact: TypeFact, module: string, typeName: string): string {
+function interfaceOf(
+  name: string,
+  fact: TypeFact,
+  module: string,
+  typeName: string,
+  types: Record<string, TypeFact>,
+): string {
   if (!fact.fields) return `export type ${name} = unknown;\n`;
-  const isKind = 'metadata' in fact.fields && 'apiVersion' in fact.fields;
+  const isKind = isKindFact(fact);
   const isMeta = typeName.endsWith('meta.v1.ObjectMeta');
   const fields = Object.entries(fact.fields).map(([field, { t, req }]) => {
     const there = req || (isKind && kindFieldsAlwaysThere.has(field)) || (isMeta && metadataAlwaysThere.has(field));
@@ -154,9 +161,22 @@ function interfaceOf(name: string, fact: TypeFact, module: string, typeName: str
     // The metadata of a template is what a user wrote, not what the server filled in.
     const isTemplateMeta = !isKind && t.endsWith('meta.v1.ObjectMeta');
     const type = isTemplateMeta ? `Partial<${typescriptOf(t, module)}>` : typescriptOf(t, module);
-    return `  ${key}${there ? '' : '?'}: ${type};`;
+    // Nor is a kind within a spec a stored object; the items of a list are.
+    const isEmbedded = !isKind && isKindFact(types[t.replace(/^\[\]/, '')]);
+    return `  ${key}${there ? '' : '?'}: ${isEmbedded ? type.replace(/[\w.]+/, 'Embedded<$&>') : type};`;
   });
   return `export interface ${name} {\n${fields.join('\n')}\n}\n`;
+}
+
+function isKindFact({ fields = {} }: TypeFact = {}): boolean {
+  return 'metadata' in fields && 'apiVersion' in fields;
+}
+
+/** A kind whose spec needs no field, as a Namespace, may be created without one. */
+function tokenTypeOf(kind: string, { fields = {} }: TypeFact, types: Record<string, TypeFact>): string {
+  const { spec } = fields;
+  const needsSpec = !spec || spec.req || Object.values(types[spec.t]?.fields ?? {}).some(({ req }) => req);
+  return `ResourceType<${kind}>${needsSpec ? '' : ` & { readonly draftType?: Omit<Draft<${kind}>, 'spec'> }`}`;
 }
 
 function typescriptOf(t: string, module: string): string {

@@ -2,7 +2,7 @@ import {
   type ApiObject,
   CustomResourceDefinition,
   type Draft,
-  type ObjectKey,
+  type LookupKey,
   Pod,
   type ResourceType,
   type SimulatedPodRuleSpec,
@@ -347,7 +347,7 @@ export class TestCluster {
    */
   async waitFor<T extends ApiObject>(
     type: ResourceType<T>,
-    key: ObjectKey,
+    key: LookupKey,
     condition: (object: T | undefined) => boolean,
     options: WaitOptions = {},
   ): Promise<T | undefined> {
@@ -368,7 +368,7 @@ export class TestCluster {
   }
 
   /** A container's log, as `kubectl logs` prints it. Needs no `https`. */
-  async logs(pod: ObjectKey, options: LogsOptions = {}): Promise<string> {
+  async logs(pod: LookupKey, options: LogsOptions = {}): Promise<string> {
     const key = checkedKey('logs', pod, Pod);
     return this.settle(containerLogs(this.api, (node) => this.nodeDisk(node, 'logs'), key, options));
   }

@@ -1,6 +1,6 @@
 import {
-  type ApiObject,
   type Draft,
+  type Embedded,
   isAlreadyExists,
   PersistentVolumeClaim,
   type Pod,
@@ -102,11 +102,11 @@ export class ClaimIsLeavingError extends Error {
 }
 
 function claimFrom(
-  { metadata, spec }: PersistentVolumeClaim,
+  { metadata, spec }: Embedded<PersistentVolumeClaim>,
   set: StatefulSet,
   name: string,
 ): Draft<PersistentVolumeClaim> {
-  const { annotations, labels } = metadata as Partial<ApiObject['metadata']>;
+  const { annotations, labels } = metadata;
   return {
     metadata: {
       name,

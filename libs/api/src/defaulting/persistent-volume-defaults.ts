@@ -1,4 +1,5 @@
 import type { PersistentVolume, PersistentVolumeClaim, PersistentVolumeClaimSpec } from '../generated/kinds.ts';
+import type { Embedded } from '../resource/resource-type.ts';
 import { defaultNetworkDisks } from './network-disk-defaults.ts';
 
 export function defaultPersistentVolume({ spec, status }: PersistentVolume): void {
@@ -9,7 +10,7 @@ export function defaultPersistentVolume({ spec, status }: PersistentVolume): voi
   defaultNetworkDisks(spec);
 }
 
-export function defaultPersistentVolumeClaim(claim: PersistentVolumeClaim): void {
+export function defaultPersistentVolumeClaim(claim: Embedded<PersistentVolumeClaim>): void {
   claim.status ??= {};
   claim.status.phase ||= 'Pending';
   claim.spec ??= {};

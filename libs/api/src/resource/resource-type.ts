@@ -23,14 +23,33 @@ export interface ResourceType<T extends ApiObject> extends GroupVersionResource 
   readonly objectType?: T;
 }
 
-/** The token of a resource, built-in or custom. */
-export function resourceType<T extends ApiObject>(group: string, version: string, resource: string): ResourceType<T> {
-  return { group, version, resource };
+/** What a path does not tell of a resource. The types that `defineKind` and `orrery types` make carry it themselves. */
+export interface KindFacts {
+  readonly kind: string;
+  readonly namespaced: boolean;
+  /** Objects are stored in another version, so only an API server can tell them in this one. */
+  readonly converted?: boolean;
+}
+
+/** The token of a resource, built-in or custom; `resource` is its plural in lower case. Without `facts`, clients find the kind by discovery. */
+export function resourceType<T extends ApiObject>(
+  group: string,
+  version: string,
+  resource: string,
+  facts?: KindFacts,
+): ResourceType<T> {
+  return { group, version, resource, ...facts };
 }
 
 /** Namespace and name of an object; cluster-scoped objects have the namespace `''`. */
 export interface ObjectKey {
   readonly namespace: string;
+  readonly name: string;
+}
+
+/** What requests and caches take as a key: also `metadata.namespace` as it is, which is `undefined` for cluster-scoped objects. */
+export interface LookupKey {
+  readonly namespace: string | undefined;
   readonly name: string;
 }
 
@@ -40,8 +59,8 @@ export function keyOf(object: ApiObject): ObjectKey {
 }
 
 /** `namespace/name`, or `name` for cluster-scoped objects: for maps, work queues and logs. */
-export function keyText(key: ObjectKey): string {
-  return key.namespace === '' ? key.name : `${key.namespace}/${key.name}`;
+export function keyText(key: LookupKey): string {
+  return key.namespace ? `${key.namespace}/${key.name}` : key.name;
 }
 
 /** An object as a client sends it to be created: the server fills in the rest. */
@@ -50,6 +69,14 @@ export type Draft<T extends ApiObject> = Omit<T, 'apiVersion' | 'kind' | 'metada
   kind?: string;
   metadata: Partial<ObjectMeta>;
   status?: unknown;
+};
+
+/** An object within another one, as a StatefulSet's claim templates: it is not stored by itself, so it has no uid or resourceVersion. */
+export type Embedded<T extends ApiObject> = Omit<T, 'apiVersion' | 'kind' | 'metadata' | 'status'> & {
+  apiVersion?: string;
+  kind?: string;
+  metadata: Partial<ObjectMeta> & { name: string };
+  status?: T extends { status?: infer Status } ? Status : never;
 };
 
 /** A list as the API serves it. */

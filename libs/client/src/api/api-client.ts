@@ -1,4 +1,4 @@
-import type { ApiObject, Draft, ObjectKey, ObjectList, ResourceType } from '@orrery/api/objects';
+import type { ApiObject, Draft, LookupKey, ObjectList, ResourceType } from '@orrery/api/objects';
 import type { Discovery } from './discovery.ts';
 
 /**
@@ -7,7 +7,7 @@ import type { Discovery } from './discovery.ts';
  */
 export interface ApiClient {
   /** `undefined` where the object does not exist. */
-  get<T extends ApiObject>(type: ResourceType<T>, key: ObjectKey): Promise<T | undefined>;
+  get<T extends ApiObject>(type: ResourceType<T>, key: LookupKey): Promise<T | undefined>;
   /** All objects, of all namespaces unless one is given. */
   list<T extends ApiObject>(type: ResourceType<T>, options?: ListOptions): Promise<ObjectList<T>>;
   /** A type from `defineKind` has a `draftType`, in which fields with a default may be left out. */
@@ -19,19 +19,19 @@ export interface ApiClient {
   /** Replaces the object; the server refuses it with `Conflict` unless its resourceVersion is the newest. */
   update<T extends ApiObject>(type: ResourceType<T>, object: T, options?: WriteOptions): Promise<T>;
   updateStatus<T extends ApiObject>(type: ResourceType<T>, object: T, options?: WriteOptions): Promise<T>;
-  patch<T extends ApiObject>(type: ResourceType<T>, key: ObjectKey, patch: Patch, options?: PatchOptions): Promise<T>;
+  patch<T extends ApiObject>(type: ResourceType<T>, key: LookupKey, patch: Patch, options?: PatchOptions): Promise<T>;
   /** Succeeds also where the object does not exist any more. */
-  delete<T extends ApiObject>(type: ResourceType<T>, key: ObjectKey, options?: DeleteOptions): Promise<void>;
+  delete<T extends ApiObject>(type: ResourceType<T>, key: LookupKey, options?: DeleteOptions): Promise<void>;
   /** GET of a subresource: `scale`. Rejects with `NotFound` where the object does not exist. */
   getSubresource<T extends ApiObject, B extends object>(
     type: ResourceType<T>,
-    key: ObjectKey,
+    key: LookupKey,
     subresource: string,
   ): Promise<B>;
   /** POST to a subresource: `binding`, `eviction`, `token`. */
   createSubresource<T extends ApiObject, B extends object>(
     type: ResourceType<T>,
-    key: ObjectKey,
+    key: LookupKey,
     subresource: string,
     body: object,
   ): Promise<B>;

@@ -1,12 +1,6 @@
-import { type GroupVersionResource, ResourceTable } from '@orrery/api/objects';
+import { type GroupVersionResource, type KindFacts, ResourceTable } from '@orrery/api/objects';
 
-/** What a path does not tell of a resource. The types that `defineKind` makes carry it themselves. */
-export interface KindFacts {
-  readonly kind: string;
-  readonly namespaced: boolean;
-  /** Objects are stored in another version, so only an API server can tell them in this one. */
-  readonly converted?: boolean;
-}
+export type { KindFacts };
 
 /** `undefined` for a custom resource that is known by its path alone. */
 export function kindFactsOf(type: GroupVersionResource, table = ResourceTable.builtIn()): KindFacts | undefined {

@@ -1,4 +1,4 @@
-import type { ApiObject, GroupVersionResource, ObjectKey, ResourceType } from '@orrery/api/objects';
+import type { ApiObject, GroupVersionResource, LookupKey, ResourceType } from '@orrery/api/objects';
 
 /** Path of a collection; all namespaces, or cluster-scoped, where `namespace` is `''`. */
 export function collectionPath(type: GroupVersionResource, namespace: string): string {
@@ -8,8 +8,8 @@ export function collectionPath(type: GroupVersionResource, namespace: string): s
 }
 
 /** Path of one object, or of its subresource. */
-export function objectPath<T extends ApiObject>(type: ResourceType<T>, key: ObjectKey, subresource = ''): string {
-  const path = `${collectionPath(type, key.namespace)}/${encodeURIComponent(key.name)}`;
+export function objectPath<T extends ApiObject>(type: ResourceType<T>, key: LookupKey, subresource = ''): string {
+  const path = `${collectionPath(type, key.namespace ?? '')}/${encodeURIComponent(key.name)}`;
   return subresource === '' ? path : `${path}/${subresource}`;
 }
 

@@ -9,7 +9,7 @@ import {
   isRecord,
   isServiceUnavailable,
   isTooManyRequests,
-  type ObjectKey,
+  type LookupKey,
   type ObjectList,
   ResourceTable,
   type ResourceType,
@@ -60,7 +60,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     this.resources = options.resources ?? ResourceTable.builtIn();
   }
 
-  async get<T extends ApiObject>(type: ResourceType<T>, key: ObjectKey): Promise<T | undefined> {
+  async get<T extends ApiObject>(type: ResourceType<T>, key: LookupKey): Promise<T | undefined> {
     try {
       return await this.call<T>('GET', objectPath(type, key));
     } catch (error) {
@@ -117,7 +117,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
 
   async patch<T extends ApiObject>(
     type: ResourceType<T>,
-    key: ObjectKey,
+    key: LookupKey,
     patch: Patch,
     options?: PatchOptions,
   ): Promise<T> {
@@ -129,7 +129,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     return this.call<T>('PATCH', path, { body, contentType: patchContentTypes[patch.type] });
   }
 
-  async delete<T extends ApiObject>(type: ResourceType<T>, key: ObjectKey, options?: DeleteOptions): Promise<void> {
+  async delete<T extends ApiObject>(type: ResourceType<T>, key: LookupKey, options?: DeleteOptions): Promise<void> {
     const body = { kind: 'DeleteOptions', apiVersion: 'v1', ...options };
     try {
       await this.call('DELETE', objectPath(type, key), { body });
@@ -156,7 +156,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
 
   getSubresource<T extends ApiObject, B extends object>(
     type: ResourceType<T>,
-    key: ObjectKey,
+    key: LookupKey,
     subresource: string,
   ): Promise<B> {
     return this.call<B>('GET', objectPath(type, key, subresource));
@@ -164,7 +164,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
 
   createSubresource<T extends ApiObject, B extends object>(
     type: ResourceType<T>,
-    key: ObjectKey,
+    key: LookupKey,
     subresource: string,
     body: object,
   ): Promise<B> {
@@ -217,7 +217,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     }
   }
 
-  private patchBody<T extends ApiObject>(type: ResourceType<T>, { name }: ObjectKey, patch: Patch): object {
+  private patchBody<T extends ApiObject>(type: ResourceType<T>, { name }: LookupKey, patch: Patch): object {
     if (patch.type === 'json') return patch.operations;
     if (patch.type !== 'apply') return patch.body;
     const metadata = { ...(patch.body as Partial<ApiObject>).metadata, name };
@@ -276,7 +276,7 @@ function chosenPath<T extends ApiObject>(type: ResourceType<T>, options: ListOpt
   return collectionPath(type, namespace) + queryText({ ...parameters, continue: from });
 }
 
-function keyIn(object: ApiObject): ObjectKey {
+function keyIn(object: ApiObject): LookupKey {
   return { namespace: object.metadata.namespace ?? '', name: object.metadata.name };
 }
 

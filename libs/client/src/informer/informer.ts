@@ -1,11 +1,11 @@
-import type { ApiObject, ObjectKey, ResourceType } from '@orrery/api/objects';
+import type { ApiObject, LookupKey, ResourceType } from '@orrery/api/objects';
 import type { Subscription } from '@orrery/bus';
 import type { LogFields } from '@orrery/runtime';
 import type { ChangeSelection } from '../change-feed/change-feed.ts';
 
 /** Reads from an informer's cache. Objects are shared: never change one, copy it first. */
 export interface Lister<T extends ApiObject> {
-  get(key: ObjectKey): T | undefined;
+  get(key: LookupKey): T | undefined;
   /** In no particular order. */
   list(namespace?: string): T[];
   /** Objects under `value` in an index that was declared when the informer was made. */

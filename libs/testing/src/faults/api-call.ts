@@ -48,7 +48,8 @@ export function changeOf(before: ApiObject | undefined, after: ApiObject): strin
   );
 }
 
-function differences(before: unknown, after: unknown, path: string): string[] {
+/** `spec.size = 3`, `spec.sign removed`: one for each field below `path` that differs. */
+export function differences(before: unknown, after: unknown, path: string): string[] {
   const text = JSON.stringify(after);
   if (bookkeeping.has(path) || JSON.stringify(before) === text) return [];
   if (after === undefined) return [`${path} removed`];

@@ -32,9 +32,13 @@ export const mixRates: Readonly<Record<Fault, number>> = {
   downtime: 0.1,
   haste: 0.25,
   restart: 0.1,
+  // Conversions do not depend on timing: their own trial is enough.
+  'round-trip': 0,
 };
 
 export const calm: FaultPlan = { name: 'calm', strikes: () => false };
+
+export const roundTrips: FaultPlan = { name: 'round-trip', strikes: ({ fault }) => fault === 'round-trip' };
 
 /** The trials after the calm one: each kind of fault by itself, then the mixes. `resources` are those that the controller watches. */
 export function faultPlans(resources: readonly string[], seed: number, mixes: number): FaultPlan[] {

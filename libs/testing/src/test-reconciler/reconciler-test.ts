@@ -10,7 +10,8 @@ export type Fault =
   | 'repeated-events'
   | 'downtime'
   | 'haste'
-  | 'restart';
+  | 'restart'
+  | 'round-trip';
 
 /** Something that a user does, and what has to come of it. Both get the API with all rights, and the trial's cluster for `apply`, `logs` and the like. */
 export interface Step {

@@ -2,8 +2,9 @@ import { checkOptionNames, DeclarationError } from '@orrery/controller';
 import { defineOperator, type Operator, type ReconcilerSource } from '@orrery/operator';
 import { parseDuration } from '@orrery/runtime';
 import { keepMode, keepOpen } from '../cluster-keeper.driver.ts';
-import { calm, exactly, type FaultPlan, faultPlans, mixRates } from './fault-plans.ts';
+import { calm, exactly, type FaultPlan, faultPlans, mixRates, roundTrips } from './fault-plans.ts';
 import { type Fault, ReconcilerBugError, type ReconcilerReport, type ReconcilerTest } from './reconciler-test.ts';
+import { otherVersions } from './round-trip.ts';
 import { tell } from './story.ts';
 import { runTrial } from './trial.ts';
 import type { TrialRecord } from './trial-record.ts';
@@ -42,7 +43,8 @@ export async function searchBugs(
   };
 
   const { resources } = await pass(calm);
-  const plans = faultPlans([...resources].sort(), seed, mixes);
+  const hasVersions = otherVersions(operator).length > 0;
+  const plans = [...(hasVersions ? [roundTrips] : []), ...faultPlans([...resources].sort(), seed, mixes)];
   const names = [calm, ...plans].map(({ name }) => name);
   if (replay !== undefined && !names.includes(replay)) {
     throw new DeclarationError(`there is no trial "${replay}" to replay; there are ${names.join(', ')}`);

@@ -25,6 +25,7 @@ const faultTexts: Readonly<Record<Fault, (target: string) => string>> = {
   'repeated-events': () => "this step's events come once more, old states after newer ones",
   downtime: () => 'the controller is down during the next step',
   haste: () => 'the next step follows before the controller is done',
+  'round-trip': (resource) => `a client reads ${resource} and writes them back unchanged`,
   restart: () => 'the controller is restarted, with nothing to do',
 };
 

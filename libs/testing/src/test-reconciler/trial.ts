@@ -1,10 +1,11 @@
-import type { ApiClient } from '@orrery/client';
+import { type ApiClient, resourceName } from '@orrery/client';
 import type { Operator } from '@orrery/operator';
 import { type Milliseconds, parseDuration, SystemTimers } from '@orrery/runtime';
 import { assembleCluster } from '../start-cluster.ts';
 import type { TestCluster } from '../test-cluster.ts';
 import type { FaultPlan } from './fault-plans.ts';
 import type { ReconcilerTest, Step } from './reconciler-test.ts';
+import { lossInRoundTrip, type OtherVersion, otherVersions } from './round-trip.ts';
 import { TrialRecord } from './trial-record.ts';
 import { TriedOperator } from './tried-operator.ts';
 
@@ -42,6 +43,7 @@ export async function runTrial(
 
 class Trial {
   private readonly operator: TriedOperator;
+  private readonly versions: readonly OtherVersion[];
   /** The controller has not been given the time to deal with the last step. */
   private isBehind = false;
 
@@ -52,6 +54,7 @@ class Trial {
     private readonly record: TrialRecord,
   ) {
     this.operator = new TriedOperator(operator, cluster, record, () => this.afterChange());
+    this.versions = otherVersions(operator);
   }
 
   async run(): Promise<void> {
@@ -87,7 +90,17 @@ class Trial {
       operator.repeatEvents();
       await this.check(step);
     }
+    await this.roundTrips();
     await this.restart(step);
+  }
+
+  private async roundTrips(): Promise<void> {
+    const { cluster, record } = this;
+    for (const version of this.versions) {
+      if (!record.strikes('round-trip', `${resourceName(version.other)} as ${version.other.version}`)) continue;
+      const loss = await cluster.settle(lossInRoundTrip(cluster.api, version));
+      if (loss !== undefined) record.find(`an update through ${version.other.version} loses data`, loss);
+    }
   }
 
   private async act(step: Step): Promise<void> {

@@ -1,0 +1,44 @@
+import { expect, it, jest } from '@jest/globals';
+import { Conversion, defineOperator, type ObjectOf } from '@orrery/operator';
+import { type ReconcilerTest, testReconciler } from '@orrery/testing';
+import { OldShop, Shop, ShopReconciler, shopOperator } from './shop.fixture.ts';
+
+jest.setTimeout(60_000);
+
+const test: ReconcilerTest = {
+  cluster: { services: ['storage', 'apiserver'] },
+  steps: [
+    {
+      name: 'create',
+      act: (api) => Shop.client(api).create('books', { shelves: ['a'], size: 5, sign: 'on' }),
+      check: async (api) => expect((await Shop.client(api).get('books'))?.status?.filled).toBe(1),
+    },
+  ],
+  replay: 'round-trip',
+};
+
+@Conversion(OldShop, Shop)
+class LossyConversion {
+  toStored({ spec }: ObjectOf<typeof OldShop>) {
+    return { spec: { shelves: spec.shelves.split(','), size: 3 } };
+  }
+
+  fromStored({ spec }: Shop) {
+    return { spec: { shelves: spec.shelves.join(',') } };
+  }
+}
+const lossy = defineOperator({ name: 'shops', reconcilers: [ShopReconciler], webhooks: [LossyConversion] });
+
+it("passes the manual's conversion", async () => {
+  expect((await testReconciler(shopOperator, test)).faults).toEqual({ 'round-trip': 1 });
+});
+
+it('finds a conversion that loses fields', async () => {
+  await expect(testReconciler(lossy, test)).rejects.toThrow(
+    /an update through v1alpha1 loses data, after round-trip[\s\S]*Shop default\/books now has spec.size = 3, spec.sign removed/,
+  );
+});
+
+it('accepts that loss where the test leaves round trips out', async () => {
+  expect((await testReconciler(lossy, { ...test, without: ['round-trip'] })).faults).toEqual({});
+});
