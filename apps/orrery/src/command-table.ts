@@ -10,6 +10,7 @@ import { restoreChoices, restoreFlags, snapshotFlags } from './command-line/stor
 import { runFlags, upFlags } from './command-line/up-flags.ts';
 import { UsageError } from './command-line/usage-error.ts';
 import { statusTable } from './commands/status-table.ts';
+import { typesCommand } from './crd-types/types-command.ts';
 import { instanceCommands } from './instance-commands.ts';
 import type { UnitStatus } from './launcher/unit.ts';
 
@@ -118,6 +119,7 @@ export const commands: readonly Command[] = [
       terminal.result({ folder }, lines.join('\n'));
     },
   }),
+  typesCommand,
   command({
     name: 'envtest',
     operands: ['[FOLDER]'],

@@ -10,7 +10,7 @@ export const advice = {
   mistake: "mend the reconciler's code at the place that the error names; it is tried again with growing pauses",
   'no-rights': 'declare the right in "rights" of @Reconciler, as may(verb, Kind), and apply the manifests again',
   'unknown-kind':
-    "apply the kind's CustomResourceDefinition (in a test: cluster.define), or correct its group, version and plural",
+    "apply the kind's CustomResourceDefinition (in a test: cluster.define or cluster.apply), or correct its group, version and plural",
   stuck: 'return requeueAfter(delay) instead of waiting, hand "signal" to slow calls, or set "timeout" in @Reconciler',
   circle:
     'write only what differs, and no time, counter or random value that is new in each run; until then its runs are slowed down',

@@ -1,4 +1,11 @@
-import { CustomResourceDefinition, Event, Lease, Secret } from '@orrery/api/objects';
+import {
+  CustomResourceDefinition,
+  Event,
+  type GroupVersionResource,
+  Lease,
+  ResourceTable,
+  Secret,
+} from '@orrery/api/objects';
 import { followedTypes, may, type Right } from '@orrery/controller';
 import { isDefinedKind } from '../kind/define-kind.ts';
 import type { DeclaredReconciler, Operator } from '../operator/operator.ts';
@@ -44,7 +51,8 @@ export function serviceRules({ reconcilers, kinds }: Operator): Rule[] {
 function rightsOf({ settings, syncs, finalizes }: DeclaredReconciler): Right[] {
   const { for: own, owns, prune, rights: more = [] } = settings;
   const rights = followedTypes(settings).map((type) => may(['list', 'watch'], type));
-  if (isDefinedKind(own)) rights.push(may('update', own, 'status'));
+  // `sync` has `setStatus`, also for a custom resource whose CRD comes from elsewhere.
+  if (isDefinedKind(own) || (syncs && isCustom(own))) rights.push(may('update', own, 'status'));
   // Clusters that enforce owner references, as OpenShift does, ask for it before `blockOwnerDeletion` is set.
   if (own !== undefined && owns.length > 0) rights.push(may('update', own, 'finalizers'));
   if (own !== undefined && finalizes) rights.push(may('patch', own));
@@ -55,6 +63,10 @@ function rightsOf({ settings, syncs, finalizes }: DeclaredReconciler): Right[] {
   }
   if (syncs) rights.push(may(['create', 'patch'], Event));
   return [...rights, ...more];
+}
+
+function isCustom(type: GroupVersionResource | undefined): type is GroupVersionResource {
+  return type !== undefined && ResourceTable.builtIn().find(type.group, type.version, type.resource) === undefined;
 }
 
 /** One rule for each resource. */

@@ -1,0 +1,6 @@
+apiVersion: example.org/v1
+kind: Gear
+metadata:
+  name: sun
+spec:
+  teeth: 48
