@@ -1,4 +1,3 @@
-import type { ClusterShape } from '../cluster-plan/cluster-plan.ts';
 import { apiFileFlags } from '../command-line/api-files.ts';
 import { oneOf, wholeNumber } from '../command-line/option-values.ts';
 import type { RunOptions } from '../commands/run-command.driver.ts';
@@ -6,17 +5,14 @@ import type { Components } from './presets.ts';
 import type { ApiServerFlags } from './upstream-flags.ts';
 
 /** The flags of upstream's API server that `orrery up` has too, as its options. Throws `UsageError`. */
-export function envtestOptions(
-  flags: ApiServerFlags,
-  { nodes, controllers, volumes }: Components,
-): RunOptions & Pick<ClusterShape, 'volumeProvisioner'> {
+export function envtestOptions(flags: ApiServerFlags, { nodes, controllers, addOns }: Components): RunOptions {
   return {
     bus: 'memory',
     processes: false,
     containers: 'simulated',
     nodes,
     controllers,
-    volumeProvisioner: volumes,
+    addOns,
     without: [...(nodes === 0 ? ['scheduler'] : []), ...(controllers.length === 0 ? ['controller-manager'] : [])],
     storageReplicas: 1,
     storage: storageUrl(flags),

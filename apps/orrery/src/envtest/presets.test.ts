@@ -5,13 +5,13 @@ import { apiServerFlags, UpstreamFlags } from './upstream-flags.ts';
 
 describe('the components of an envtest cluster', () => {
   it.each<[Choice[], object]>([
-    [[{}], { nodes: 1, controllers: ['*'], volumes: false, nodeAuthorizer: true }],
+    [[{}], { nodes: 1, controllers: ['*'], addOns: false, nodeAuthorizer: true }],
     [[{ nodes: '0', controllers: '' }], { nodes: 0, controllers: [], nodeAuthorizer: true }],
     [[{ controllers: 'job-controller' }], { controllers: ['job-controller'] }],
-    [[{ preset: 'bare' }], { nodes: 0, controllers: [], volumes: false }],
+    [[{ preset: 'bare' }], { nodes: 0, controllers: [], addOns: false }],
     [[{ preset: 'bare', controllers: 'job-controller' }], { nodes: 0, controllers: ['job-controller'] }],
-    [[{ preset: 'full', controllers: '-job-controller' }], { controllers: ['*', '-job-controller'], volumes: true }],
-    [[{ preset: 'full', nodes: '2' }, { nodes: '3' }, {}], { nodes: 3, volumes: true }],
+    [[{ preset: 'full', controllers: '-job-controller' }], { controllers: ['*', '-job-controller'], addOns: true }],
+    [[{ preset: 'full', nodes: '2' }, { nodes: '3' }, {}], { nodes: 3, addOns: true }],
     [[{ nodes: '3', controllers: '*' }, { preset: 'bare' }], { nodes: 0, controllers: [] }],
   ])('follow from %j', (choices, expected) => {
     expect(chosenComponents(...choices)).toMatchObject(expected);

@@ -10,8 +10,8 @@ export interface Components {
   readonly nodes: number;
   /** Entries of upstream's `--controllers`. */
   readonly controllers: readonly string[];
-  /** The volume provisioner and its default StorageClass. */
-  readonly volumes: boolean;
+  /** What `orrery up` adds to simulated nodes, such as the default StorageClass. See `PlannedCluster`. */
+  readonly addOns: boolean;
   /** The authorization mode `Node` is on, whatever `--authorization-mode` says. */
   readonly nodeAuthorizer: boolean;
 }
@@ -31,13 +31,13 @@ const cleanupControllers = [
 ];
 
 const presets = {
-  bare: { nodes: 0, controllers: [], volumes: false, nodeAuthorizer: false },
-  cleanup: { nodes: 0, controllers: cleanupControllers, volumes: false, nodeAuthorizer: false },
-  full: { nodes: 1, controllers: ['*'], volumes: true, nodeAuthorizer: true },
+  bare: { nodes: 0, controllers: [], addOns: false, nodeAuthorizer: false },
+  cleanup: { nodes: 0, controllers: cleanupControllers, addOns: false, nodeAuthorizer: false },
+  full: { nodes: 1, controllers: ['*'], addOns: true, nodeAuthorizer: true },
 } satisfies Record<string, Components>;
 
 const presetNames = Object.keys(presets) as (keyof typeof presets)[];
-const withoutPreset: Components = { ...presets.full, volumes: false };
+const withoutPreset: Components = { ...presets.full, addOns: false };
 const nodesMax = 250;
 
 /** Later choices win, and one that names a preset discards all earlier ones. Throws `UsageError`. */
