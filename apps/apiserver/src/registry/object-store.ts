@@ -48,6 +48,9 @@ const attemptsMax = 50;
 
 /** Objects in storage with optimistic concurrency: changes are functions of the current state and are repeated when it moved. */
 export class ObjectStore {
+  /** Creations of objects with a lease that are in flight, by key. */
+  private readonly creating = new Map<string, Promise<WriteOutcome>>();
+
   constructor(
     private readonly store: KeyValueStore,
     private readonly cache: ObjectCache,
@@ -71,7 +74,8 @@ export class ObjectStore {
       if (existing !== undefined) throw alreadyExists(stored, name);
       return this.versions.serveOne(stored, new CachedObject(key, 0, value));
     }
-    const outcome = await this.withLease(options, (lease) => this.store.create(key, value, lease));
+    const writing = this.withLease(options, (lease) => this.store.create(key, value, lease));
+    const outcome = await (options.ttlSeconds === undefined ? writing : this.tracked(key, writing));
     if (!outcome.succeeded) throw alreadyExists(stored, name);
     const created = new CachedObject(key, outcome.revision, spliceResourceVersion(value, outcome.revision));
     return this.versions.serveOne(stored, created);
@@ -91,6 +95,7 @@ export class ObjectStore {
     let current = this.cache.resource(stored.storage.group, stored.storage.resource).get(key);
     let certain = false;
     if (current === undefined) {
+      if (this.creating.has(key)) await Promise.allSettled([this.creating.get(key)]);
       current = await this.read(address);
       certain = true;
     }
@@ -110,6 +115,20 @@ export class ObjectStore {
       certain = true;
     }
     throw conflict(stored, name);
+  }
+
+  /**
+   * Makes changes of `key` wait for its creation. client-go patches a repeated Event without waiting for the response to its creation. A patch that
+   * overtook the lease grant would get 404, and the client would record the series only after a backoff of 10 seconds.
+   */
+  private async tracked(key: string, creation: Promise<WriteOutcome>): Promise<WriteOutcome> {
+    if (this.creating.has(key)) return creation;
+    this.creating.set(key, creation);
+    try {
+      return await creation;
+    } finally {
+      this.creating.delete(key);
+    }
   }
 
   /** A refusal is a result: it holds only for the state that it was made for. */
