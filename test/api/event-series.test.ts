@@ -4,7 +4,13 @@ import { startCluster } from '@orrery/testing';
 
 it('applies a patch of an Event whose creation still waits for its lease, as client-go sends it for a series', async () => {
   const cluster = await startCluster({ nodes: 0, services: ['storage', 'apiserver'] });
-  await cluster.chaos.inject({ kind: 'delay', service: 'apiserver', peer: 'storage', direction: 'out', delay: '100ms' });
+  await cluster.chaos.inject({
+    kind: 'delay',
+    service: 'apiserver',
+    peer: 'storage',
+    direction: 'out',
+    delay: '100ms',
+  });
   const key = { namespace: 'default', name: 'repeated' };
   const involvedObject = { namespace: 'default', kind: 'Pod', name: 'web' };
 
