@@ -34,7 +34,8 @@ export function commonObjects({ clusterCidr }: NftSettings): NftObject[] {
     { kind: 'set', name: 'cluster-ips', head: `type ${address};` },
     { kind: 'set', name: 'hairpins', head: `type ${address} . ${address};` },
     hooked('prerouting', -100, ['jump services']),
-    hooked('output', -100, ['jump services']),
+    // With ipvs the node connects from the cluster IP itself, so the reset that refuses it goes to a cluster IP too, and must pass.
+    hooked('output', -100, ['ct direction original jump services']),
     hooked('postrouting', 100, [
       `meta mark & ${masqueradeMark} != 0 meta mark set meta mark ^ ${masqueradeMark} masquerade fully-random`,
       // A pod that reaches itself through its service would answer itself past the translation.
