@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { readdir, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type InterfaceCounters, interfaceCounters } from '@orrery/runtime';
+import { cgroupCounters } from '../cgroup-counters/cgroup-counters.ts';
 import type { ContainerUsage } from '../cri-service/runtime-driver.ts';
 
 const root = '/sys/fs/cgroup';
@@ -34,6 +35,7 @@ export async function cgroupUsage(cgroup: string, version: 1 | 2): Promise<Omit<
     processes: Number(
       number(await read(join(root, ...(v2 === undefined ? ['pids', cgroup] : [cgroup]), 'pids.current'))),
     ),
+    counters: await cgroupCounters(read, cgroup, version),
   };
 }
 

@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { decodeText } from '@orrery/runtime';
 import type { RuncDriverConfig } from '../container-runtime.config.ts';
 import { exists } from '../files/exists.driver.ts';
 
@@ -9,7 +10,7 @@ export async function withNodeOptions(config: RuncDriverConfig): Promise<RuncDri
   const path = config.optionsFile;
   if (path === undefined || !(await exists(path))) return config;
   try {
-    const options = JSON.parse(await readFile(path, 'utf8')) as object;
+    const options = JSON.parse(decodeText(await readFile(path))) as object;
     for (const [name, value] of Object.entries(options)) {
       if (!fields.includes(name)) throw new Error(`"${name}" is none of ${fields.join(', ')}`);
       if (typeof value !== 'object') throw new Error(`"${name}" cannot be a ${typeof value}`);

@@ -13,19 +13,7 @@ import { buildImage } from '../image-build/build-image.ts';
 import { busyboxFiles, storeArchive } from '../image-build/image-archives.driver.ts';
 import { createRuncDriver } from './runc.driver.ts';
 
-const missing = process.geteuid?.() !== 0 ? 'not root' : ['runc', 'busybox', 'unshare'].find((name) => !exists(name));
-if (missing) process.stderr.write(`real containers are not tested here: ${missing}\n`);
-
-function exists(program: string): boolean {
-  try {
-    execFileSync('sh', ['-c', `command -v ${program}`]);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-(missing ? describe.skip : describe)('the runc runtime', () => {
+describe('the runc runtime', () => {
   let folder: string;
   let host: Host;
   let config: RuncDriverConfig;
