@@ -1,0 +1,99 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { buildImage, busyboxFiles } from '@orrery/container-runtime';
+import { kubectlPath } from '../e2e/kubectl-versions.ts';
+import { succeeded } from '../e2e/orrery-command.ts';
+import { closeInput, eventually, TestMachine } from '../network/test-machine.ts';
+import { webPod, webService } from '../network/web.fixture.ts';
+
+jest.setTimeout(180_000);
+
+/** One node on a machine with a strict umask, a closed firewall, unfiltered bridges and a current `mount`. */
+const machine = new TestMachine();
+const layerCount = 100;
+const bridgeFilter = '/proc/sys/net/bridge/bridge-nf-call-iptables';
+
+async function loadImage(): Promise<void> {
+  const layer = (index: number) => ({ [`/layers/${index}`]: { content: '' }, '/top': { content: String(index) } });
+  const files = {
+    '/data': { folderMode: 0o1777 },
+    '/data/seed': { content: 'from the image', mode: 0o604 },
+    '/mounted/hidden': { content: '' },
+    '/link': { symlinkTo: '/layers' },
+  };
+  const archive = buildImage({
+    reference: 'layered:1',
+    baseLayers: [await busyboxFiles(), ...Array.from({ length: layerCount - 2 }, (_, index) => layer(index + 2))],
+    files: { ...layer(layerCount), ...files },
+    volumes: ['/data/', 'absent', '/mounted', '/link'],
+    isCompressed: false,
+  });
+  writeFileSync(`${machine.data}.tar`, archive);
+  succeeded(await machine.orrery('image', 'load', `${machine.data}.tar`));
+}
+
+beforeAll(async () => {
+  await machine.start();
+  await machine.shell(`${closeInput}; [ -e ${bridgeFilter} ] || modprobe br_netfilter; echo 0 > ${bridgeFilter}`);
+  const up = 'umask 077; PATH=$1:$PATH; shift; "$@" up --containers runc';
+  await machine.shell(up, join(import.meta.dirname, 'testdata/fd-based-mount'), ...machine.orreryCommand);
+  await loadImage();
+  const configMap = { name: 'kube-root-ca.crt', items: [{ key: 'ca.crt', path: 'nested/ca.crt' }] };
+  await machine.apply(
+    webPod('web', 'node-1'),
+    webService('web', 'web', 80),
+    webPod(
+      'layered',
+      'node-1',
+      { volumes: [{ name: 'config', configMap }] },
+      {
+        image: 'layered:1',
+        command: ['sh', '-c', 'echo six > /data/index.html; exec httpd -f -p [::1]:8080 -h /data'],
+        readinessProbe: undefined,
+        securityContext: { runAsUser: 1000, runAsGroup: 1000, readOnlyRootFilesystem: true },
+        volumeMounts: [{ name: 'config', mountPath: '/mounted' }],
+      },
+    ),
+  );
+  await machine.kubectl('wait', '--for=condition=Ready', 'pods', '--all', '--timeout=110s');
+});
+afterAll(() => machine.remove());
+
+const inPod = (script: string) => machine.inPod('layered', script);
+
+it('runs an image of 100 layers', async () => {
+  expect(await inPod('echo $(cat /top) $(ls /layers | wc -l)')).toBe(`${layerCount} ${layerCount - 1}`);
+});
+
+it("keeps the machine's umask out of containers", async () => {
+  const modes = 'stat -Lc %a / /mounted/nested /etc/hostname /etc/resolv.conf /etc/hosts';
+  expect(await inPod(`echo $(umask; ${modes})`)).toBe('0022 755 755 644 644 644');
+});
+
+describe("an image's VOLUME", () => {
+  it("has the image's content and modes, and is writable on a read-only root", async () => {
+    expect(await inPod('echo $(cat /data/seed) $(stat -c %a /data /data/seed)')).toBe('from the image 1777 604');
+    expect(await inPod('touch /data/new; touch /tmp/new 2>&1 || true')).toContain('Read-only file system');
+  });
+
+  it('is made where the image has no such folder, and follows links inside the image', async () => {
+    expect(await inPod("awk '/ .(absent|layers) / { print $2, substr($4, 1, 2) }' /proc/mounts")).toBe(
+      '/absent rw\n/layers rw',
+    );
+  });
+
+  it("gives way to the pod's mount at the same path", async () => {
+    expect(await inPod('ls /mounted')).toBe('nested');
+  });
+});
+
+it('forwards a port to a server that listens on ::1 only', async () => {
+  const forward = `"$1" port-forward layered 7000:8080 >&2 & trap "kill $!" EXIT; ${eventually('curl -fs 127.0.0.1:7000')}`;
+  expect(await machine.shell(forward, kubectlPath())).toBe('six');
+});
+
+it('lets pods reach cluster DNS through an INPUT policy of DROP, and filters only its own bridge', async () => {
+  expect(await inPod(eventually('timeout 5 wget -qO- http://web'))).toBe('web');
+  expect(await machine.shell(`cat ${bridgeFilter}`)).toBe('0');
+});
