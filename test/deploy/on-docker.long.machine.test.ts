@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
@@ -72,9 +71,7 @@ class ComposedContainer extends GenericContainer {
   }
 }
 
-const hasDocker = spawnSync('dockerd', ['--version']).status === 0;
-
-(hasDocker ? describe : describe.skip)("each service in a container of its own (needs Debian's docker.io)", () => {
+describe('each service in a container of its own [needs dockerd]', () => {
   let machine: TestMachine;
   let cluster: DeployedCluster;
   let network: StartedNetwork;

@@ -1,4 +1,4 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,8 +7,6 @@ import { parse, parseAllDocuments } from 'yaml';
 import { kubectlPath } from '../e2e/kubectl-versions.ts';
 
 jest.setTimeout(120_000);
-
-const hasHelm = spawnSync('helm', ['version']).status === 0;
 
 /** Objects by kind and name, without what only one of the tools adds: the hash of a Secret, as a name's end or as an annotation. */
 function rendered(command: string, ...args: string[]): Record<string, unknown> {
@@ -49,7 +47,7 @@ describe.each([
     expect(Object.keys(whole).filter((key) => key.startsWith('ServiceMonitor/'))).toEqual([]);
   });
 
-  (hasHelm ? it : it.skip)('has a chart with the same objects (needs helm)', () => {
+  it('has a chart with the same objects [needs helm]', () => {
     const args = [
       'template',
       'inner',
