@@ -1,4 +1,13 @@
-import { isServicePod, keyOf, Node, Pod, semanticEqual, servicePodNamespace } from '@orrery/api/objects';
+import {
+  isAlreadyExists,
+  isConflict,
+  isServicePod,
+  keyOf,
+  Node,
+  Pod,
+  semanticEqual,
+  servicePodNamespace,
+} from '@orrery/api/objects';
 import { type ApiClient, clusterSource, createInformers, type Lister } from '@orrery/client';
 import { formatTime, type Host, type Milliseconds, sleepOrStop } from '@orrery/runtime';
 import type { ClusterLauncher } from '../launcher/cluster-launcher.ts';
@@ -78,7 +87,9 @@ export class ServicePods {
         return this.syncPod(api, service, pod, nodeNamed);
       }),
     ]);
-    return results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []));
+    const errors = results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []));
+    // The cache was behind; the next sync sees more.
+    return errors.filter((error) => !isConflict(error) && !isAlreadyExists(error));
   }
 
   private async syncPod(
