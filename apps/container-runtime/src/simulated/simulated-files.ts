@@ -8,8 +8,10 @@ import { type Absence, NotUnderstood, type ShellFiles } from './shell/shell-worl
 const filesMax = 256;
 const fileBytesMax = 256 * 1024;
 
-/** Where running programs leave marker files, sockets and PID files. */
-const scratchDirectories = /^\/(tmp|run|var|dev\/shm)(\/|$)/;
+/** Where programs are installed, and where they leave marker files, sockets and PID files. */
+const programDirectories = /^\/(tmp|run|var|opt|usr|s?bin|lib|home|srv|app)(\/|$)/;
+/** Every real container has files there. */
+const kernelDirectories = /^\/(proc|sys|dev)(\/|$)/;
 const baseDirectories = ['/', '/bin', '/dev', '/etc', '/run', '/tmp', '/usr', '/var'];
 
 /** What the containers of one pod know of each other. */
@@ -66,7 +68,8 @@ export class SimulatedFiles implements ShellFiles {
     if (kind === 'payload') return 'missing';
     if (kind !== undefined && this.pod.hasUnknownWrites) return 'unknown';
     if (kind !== undefined) return kind === 'shared' ? 'shared' : 'missing';
-    return this.hasUnknownWrites && scratchDirectories.test(path) ? 'unknown' : 'image';
+    const mayExist = kernelDirectories.test(path) || (this.hasUnknownWrites && programDirectories.test(path));
+    return mayExist ? 'unknown' : 'image';
   }
 
   async write(path: string, content: Uint8Array): Promise<boolean> {

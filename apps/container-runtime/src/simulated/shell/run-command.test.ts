@@ -85,6 +85,7 @@ describe('a script that is not fully understood', () => {
     'until [ "$(kubectl get job -o name)" ]; do sleep 2; done',
     'for i in $(seq 30); do ready && exit 0; sleep 2; done; exit 1',
     'until [ -S /data/agent.sock ]; do sleep 1; done',
+    'test -d /proc/1',
     'generate > /tmp/out; cat /tmp/out',
     'read -r line < /etc/hosts; exit 1',
     'list=(a b); exit 1',
@@ -124,6 +125,8 @@ describe('a script that is not fully understood', () => {
     await shell.run(['server'], 'server');
     expect((await shell.run(['cat', '/tmp/ready'], 'task')).outcome).toBe('healthy');
     expect((await shell.run(['cat', '/tmp/ready'], 'client')).outcome).toBe(1);
+    expect((await shell.run(['test', '-x', '/opt/app/bin'], 'task')).outcome).toBe('healthy');
+    expect((await shell.run(['test', '-f', '/opt/app/ready'], 'task')).outcome).toBe('healthy');
     expect((await shell.run(['cat', '/config/ready'], 'task')).outcome).toBe(1);
   });
 
