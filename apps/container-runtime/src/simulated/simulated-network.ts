@@ -63,27 +63,36 @@ export function responseOf(
   return { status, contentType, body, isScripted: scripted !== undefined };
 }
 
+interface ProbeRequest {
+  readonly host: string;
+  readonly port: number;
+  /** A pod on the host's network is also reached on loopback. */
+  readonly target?: { readonly hostNetworkIp?: string };
+}
+
 /** How a probe reaches a simulated pod: every port and path answers while the pod does. */
 export interface SimulatedProbeNetwork {
   /** Rejects as an HTTP client does where nothing listens. */
-  http(request: { host: string; port: number; path?: string }): Promise<{ status: number; body: string }>;
+  http(request: ProbeRequest & { path?: string }): Promise<{ status: number; body: string }>;
   /** Rejects where nothing listens. */
-  tcp(request: { host: string; port: number }): Promise<void>;
+  tcp(request: ProbeRequest): Promise<void>;
 }
 
 export function simulatedProbeNetwork(network: SimulatedNetwork): SimulatedProbeNetwork {
-  const reach = (host: string, port: number): SimulatedPod => {
-    const pod = network.find(host);
+  const reach = ({ host, port, target }: ProbeRequest): SimulatedPod => {
+    const isLoopback = /^(localhost|127\.[\d.]+|::1)$/.test(host);
+    const pod = network.find((isLoopback && target?.hostNetworkIp) || host);
     if (!pod?.answers()) throw new ConnectionRefusedError(host, port);
     return pod;
   };
   return {
-    http: async ({ host, port, path = '/' }) => {
-      const { status, body } = responseOf(reach(host, port), { method: 'GET', port, path });
+    http: async (request) => {
+      const { port, path = '/' } = request;
+      const { status, body } = responseOf(reach(request), { method: 'GET', port, path });
       return { status, body };
     },
-    tcp: async ({ host, port }) => {
-      reach(host, port);
+    tcp: async (request) => {
+      reach(request);
     },
   };
 }

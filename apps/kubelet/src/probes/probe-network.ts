@@ -5,6 +5,8 @@ export interface ProbeTarget {
   readonly podUid: string;
   readonly containerName: string;
   readonly containerId: string;
+  /** The address of a pod on the host's network. A simulated one has its own, at which it serves what a real one serves on loopback. */
+  readonly hostNetworkIp?: string;
 }
 
 export interface HttpProbe {

@@ -28,8 +28,9 @@ export function httpProbe(action: HTTPGetAction, target: RequestTarget, agent = 
   };
 }
 
-export function probeTarget({ pod, container, containerId }: RequestTarget): ProbeTarget {
-  return { podUid: pod.metadata.uid, containerName: container.name, containerId };
+export function probeTarget({ pod, container, containerId, podIp }: RequestTarget): ProbeTarget {
+  const onHost = pod.spec.hostNetwork && { hostNetworkIp: podIp };
+  return { podUid: pod.metadata.uid, containerName: container.name, containerId, ...onHost };
 }
 
 /** A port's number, given by number or by the name of one of the container's ports. */
