@@ -11,10 +11,10 @@ const addressOf = (object: Service | Ingress | undefined) => object?.status.load
 const listeningCount = () => process.getActiveResourcesInfo().filter((name) => name === 'TCPServerWrap').length;
 
 describe('a simulated cluster with addOns', () => {
-  it('binds a PVC without a class, and deletes its volume with it', async () => {
+  it('binds a large PVC without a class, and deletes its volume with it', async () => {
     cluster = await startNode({ addOns: true });
     await cluster.waitForAll(StorageClass, (classes) => classes.length > 0);
-    const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+    const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '2Ti' } } };
     await cluster.settle(cluster.api.create(PersistentVolumeClaim, { metadata: keyFor('data'), spec }));
     const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
     const volumeMounts = [{ name: 'data', mountPath: '/data' }];

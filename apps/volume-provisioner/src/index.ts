@@ -51,6 +51,8 @@ export const volumeProvisionerService: Service<VolumeProvisionerConfig, VolumePr
           kubeletFolder: layout.node(node).pods,
           simulated: containers === 'simulated',
           installs: index === 0,
+          // Charts request production sizes, and simulated volumes use no disk.
+          ...(containers === 'simulated' && addOns && { capacity: '1Pi' }),
         }
       : undefined,
   // Loaded only in clusters that run it.
