@@ -34,8 +34,8 @@ ${shellScripts.run(command)}`,
 };
 
 /**
- * Go's `exec.Command` tries the extensions of `PATHEXT`, so it finds `etcd.cmd` where envtest asks for `etcd`. To stop it, envtest kills cmd.exe; the
- * server then exits because its parent has. Code page 65001 makes cmd.exe read the paths as UTF-8.
+ * Go's `exec.Command` tries the extensions of `PATHEXT`, so it finds `etcd.cmd` where envtest asks for `etcd`. When that cmd.exe is killed, the
+ * server exits because its parent has. Code page 65001 makes cmd.exe read the paths as UTF-8.
  */
 const batchFiles: ScriptFormat = {
   extension: '.cmd',
