@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { ValidatingWebhookConfiguration } from '@orrery/api/objects';
 import { SystemTimers } from '@orrery/runtime';
 import {
   readKubeconfigServer,
@@ -12,6 +13,7 @@ import { LoopbackServers, type RecordingProxy } from './loopback-servers.ts';
 
 const timers = new SystemTimers();
 const limits = { timeout: 20_000, bytesMax: 100 };
+const owner = { type: ValidatingWebhookConfiguration, name: 'test' };
 let servers: LoopbackServers;
 let proxy: RecordingProxy;
 
@@ -49,7 +51,7 @@ describe("behind a proxy and with a company's CA, the API server", () => {
       { url: `https://127.0.0.1:${port}` },
       { service },
     ])
-      await client.call({ clientConfig, review: {}, timeout: limits.timeout });
+      await client.call({ owner, clientConfig, review: {}, timeout: limits.timeout });
     expect(seen).toHaveLength(3);
     expect(proxy.requests).toEqual([`CONNECT hook.test:${port}`]);
   });
@@ -75,6 +77,7 @@ describe("a webhook's kubeconfig", () => {
     await httpExchange(timers)({ url: access.server, body: '{}', access, ...limits });
     await servers.using(new AuditHttpPost(access)).send(Buffer.from('{}'), new AbortController().signal);
     await webhookClient().call({
+      owner,
       clientConfig: { url: `https://127.0.0.1:${port}` },
       credentials,
       review: {},

@@ -90,7 +90,7 @@ describe('a pull', () => {
   it('retries after a broken connection, and waits as long as Retry-After says', async () => {
     const failures: Interceptor[] = [
       ({ socket }) => socket.destroy(),
-      (_, response) => response.writeHead(429, { 'retry-after': 3 }).end(),
+      (_, response) => response.writeHead(429, { 'retry-after': '3' }).end(),
     ];
     registry.intercept = (request, response) => failures.shift()?.(request, response);
     await pull();
@@ -99,7 +99,7 @@ describe('a pull', () => {
 
   it.each([
     [429, {}, 5, '429 Too Many Requests'],
-    [429, { 'retry-after': 3600 }, 1, '429 Too Many Requests'],
+    [429, { 'retry-after': '3600' }, 1, '429 Too Many Requests'],
     [403, {}, 1, 'authorization failed: 403 Forbidden'],
   ])(
     "that keeps getting %s %j fails after %s HEADs, with the registry's message",
