@@ -1,6 +1,6 @@
 import { readlinkSync } from 'node:fs';
 import { FileDisk } from '@orrery/runtime';
-import { ProcessRecords } from '../process-records/process-records.driver.ts';
+import { ProcessRecords } from './process-records.driver.ts';
 
 /** The folder in which a running cluster was started, from which its options name files. This process's own where that is gone, or there is no /proc. */
 export async function launcherFolder(root: string): Promise<string> {
