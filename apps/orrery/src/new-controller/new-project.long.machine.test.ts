@@ -1,6 +1,6 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -36,6 +36,33 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 it('passes its test', async () => {
   expect(await run('npm', 'test')).toContain('1 passed');
+});
+
+it('shows why its test fails, on the oldest Node that it supports', async () => {
+  const binaries = `node-${process.platform}-${process.arch}`.replace('darwin-arm64', 'bin-darwin-arm64');
+  await run(
+    'npm',
+    'install',
+    '--prefer-offline',
+    '--no-bin-links',
+    '--prefix',
+    join(folder, 'node'),
+    `${binaries}@20.19.0`,
+  );
+  const oldest = join(folder, 'node/node_modules', binaries, 'bin/node');
+  const test = readFileSync(join(project, 'src/reconciler.test.ts'), 'utf8');
+  mkdirSync(join(project, 'src/failing'));
+  writeFileSync(
+    join(project, 'src/failing/wrong.test.ts'),
+    test.replaceAll("'./", "'../").replace('toBe(1)', 'toBe(7)'),
+  );
+  try {
+    await expect(run(oldest, 'node_modules/vitest/vitest.mjs', 'run', '--dir', 'src/failing')).rejects.toThrow(
+      /the check of "create" does not hold[\s\S]*expected 1 to be 7/,
+    );
+  } finally {
+    rmSync(join(project, 'src/failing'), { recursive: true });
+  }
 });
 
 it('has the manifests that follow from its code', async () => {
