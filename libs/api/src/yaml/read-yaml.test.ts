@@ -119,6 +119,10 @@ describe('a text with several documents', () => {
     ]);
   });
 
+  it('may have carriage returns alone as line breaks', () => {
+    expect(readYamlDocuments('a: |\r  x\r---\rb: 2\r').map(({ value }) => value)).toEqual([{ a: 'x\n' }, { b: 2 }]);
+  });
+
   it('names the line of an error in a later document', () => {
     expect(() => readYamlDocuments('a: 1\n---\nb: 1\n c: 2\n')).toThrow('yaml: line 3');
   });

@@ -14,7 +14,8 @@ const forbiddenCharacter = /[^\t\n\r\x20-\x7E\x85\xA0-\uD7FF\uE000-\uFFFD\u{1000
 export function yamlText(source: Uint8Array | string): string {
   const text = (typeof source === 'string' ? source : decoded(source)).replace(byteOrderMark, '');
   if (forbiddenCharacter.test(text)) throw new YamlTextError('yaml: control characters are not allowed');
-  return text;
+  // A carriage return alone is a line break in YAML, which the parser does not know.
+  return text.replaceAll(/\r(?!\n)/g, '\n');
 }
 
 function decoded(bytes: Uint8Array): string {
