@@ -52,5 +52,5 @@ it('passes an operator with webhooks, pruning and a finalizer in a whole cluster
       { name: 'create again', act: (api) => Shop.client(api).create('s', { shelves: ['c'] }), check: has('c') },
     ],
   });
-  expect(Object.keys(faults)).toHaveLength(12);
+  expect(Object.keys(faults)).toHaveLength(13);
 }, 300_000);
