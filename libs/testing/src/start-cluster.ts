@@ -42,7 +42,7 @@ export async function startCluster(options: TestClusterOptions = {}): Promise<Te
 export async function assembleCluster(options: TestClusterOptions, keep: KeepMode | undefined): Promise<TestCluster> {
   checkOptions(options);
   const { seed = 1, time = 'virtual', bus = 'memory', disks = new Map() } = options;
-  const { patience = time === 'virtual' ? '5m' : '10m' } = options;
+  const { patience = '5m' } = options;
   const https = options.https || keep !== undefined;
   if (bus === 'nats' && time === 'virtual') throw new Error('a NATS server lives in real time: add time: "real"');
   const nodes = Array.from({ length: options.nodes ?? 1 }, (_, index) => `node-${index + 1}`);

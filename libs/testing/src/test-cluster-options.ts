@@ -50,7 +50,7 @@ export interface TestClusterOptions {
   readonly simulatedBackends?: SimulatedBackendMode;
   /** Names of the controllers that run: `*` for all, `-name` for all but one, as upstream's `--controllers`. Default `['*']`. */
   readonly controllers?: readonly string[];
-  /** The default timeout of `waitFor` and `waitForAll`; in virtual time also that of a start and of `settle`. Default `5m`, in real time `10m`. */
+  /** In virtual time, the timeout of a start and of `settle`, and the default of `waitFor` and `waitForAll`. Default `5m`. */
   readonly patience?: string;
   /** Settings that shall differ from the cluster's own, for all instances of a service. */
   readonly settings?: TestSettings;

@@ -402,7 +402,8 @@ export class TestCluster {
   }
 
   private async wait<T extends ApiObject>(wait: Omit<ObjectWait<T>, 'timeout'>, options: WaitOptions): Promise<T[]> {
-    const timeout = durationOf('timeout', options.timeout ?? this.parts.patience);
+    const given = options.timeout ?? (this.parts.time && this.parts.patience);
+    const timeout = given === undefined ? Number.POSITIVE_INFINITY : durationOf('timeout', given);
     try {
       return await this.waits.forObjects({ ...wait, timeout });
     } catch (error) {

@@ -6,7 +6,7 @@ import { VirtualWaits } from './virtual-waits.ts';
 import { section, waitReport } from './wait-report.ts';
 
 export interface WaitOptions {
-  /** In the cluster's time, virtual or real: a duration such as `30s`, or milliseconds. Default: the cluster's `patience`. */
+  /** In the cluster's time, virtual or real: a duration such as `30s`, or milliseconds. Default: the cluster's `patience`; in real time, none. */
   readonly timeout?: string | Milliseconds;
 }
 

@@ -19,10 +19,10 @@ export class RealWaits {
     try {
       await new Promise<void>((resolve, reject) => {
         let thrown = '';
-        const timer = this.timers.after(timeout, () =>
-          reject(new ConditionNotMetError(`condition not met within ${timeout} ms of real time${thrown}`)),
-        );
-        end.signal.addEventListener('abort', () => timer.cancel());
+        const expire = () =>
+          reject(new ConditionNotMetError(`condition not met within ${timeout} ms of real time${thrown}`));
+        const timer = Number.isFinite(timeout) ? this.timers.after(timeout, expire) : undefined;
+        end.signal.addEventListener('abort', () => timer?.cancel());
         trigger(() => {
           try {
             thrown = '';
