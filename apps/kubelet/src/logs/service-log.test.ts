@@ -12,7 +12,8 @@ async function read(file: string, content: string[], options: Partial<LogOptions
   const parse = serviceLogParser(file, 'scheduler-1');
   const all = { timestamps: false, follow: false, stream: 'all', parse, ...options } as const;
   const ended = { changed: async () => undefined, isLive: async () => false };
-  const parts = await Array.fromAsync(readLog(disk, `logs/${file}`, all, ended, new AbortController().signal));
+  const parts: Uint8Array[] = [];
+  for await (const part of readLog(disk, `logs/${file}`, all, ended, new AbortController().signal)) parts.push(part);
   return Buffer.concat(parts).toString().split('\n').slice(0, -1);
 }
 
