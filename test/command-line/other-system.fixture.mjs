@@ -33,6 +33,11 @@ for (const name of ['readFile', 'readlink', 'readdir', 'realpath']) {
 }
 if (platform === 'win32') {
   for (const name of ['getuid', 'geteuid', 'getgid', 'getegid']) delete process[name];
+  // Every file has the user id 0, whoever runs the test.
+  fs.statSync = (...args) => {
+    const stats = statSync(...args);
+    return stats && Object.assign(stats, { uid: 0 });
+  };
   refuse(fs.promises, 'open', 'EPERM', (path) => statSync(path, { throwIfNoEntry: false })?.isDirectory());
   refuse(fs.promises, 'rename', 'EPERM', (_, target) => isOpen(target));
   for (const name of ['spawn', 'execFileSync'])
