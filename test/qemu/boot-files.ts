@@ -40,6 +40,10 @@ export interface BootFiles {
 
 /** Writes what qemu boots from into the folder. */
 export async function writeBootFiles(folder: string): Promise<BootFiles> {
+  if (!existsSync(kernelFolder))
+    throw new Error(
+      `${kernelFolder} is missing: on Debian for x86-64, \`node tools/setup/main.mjs --long\` unpacks it`,
+    );
   const [version = ''] = readdirSync(join(kernelFolder, 'lib/modules'));
   const [tree, initramfs, disk] = [join(folder, 'tree'), join(folder, 'initramfs'), join(folder, 'disk')];
   for (const name of ['bin', 'modules']) mkdirSync(join(tree, name), { recursive: true });

@@ -115,13 +115,20 @@ describe("the README's first session", () => {
 
 describe('one node in ipvs mode, in the cgroup namespace of a privileged container', () => {
   const shell = shellOf('nested');
-  const cgroup = '/sys/fs/cgroup/container';
-  const contained = (command: string) => `echo $$ > ${cgroup}/cgroup.procs
-    exec unshare --cgroup --mount sh -ec "umount /sys/fs/cgroup; mount -t cgroup2 none /sys/fs/cgroup; ${command}"`;
+  const pidFile = `${guestFolder}/container.pid`;
+  const startContainer = `echo +cpu +cpuset +memory +pids > /sys/fs/cgroup/cgroup.subtree_control
+    mkdir /sys/fs/cgroup/container; echo $$ > /sys/fs/cgroup/container/cgroup.procs
+    unshare --cgroup --mount sh -ec 'umount /sys/fs/cgroup; mount -t cgroup2 none /sys/fs/cgroup
+      echo $$ > ${pidFile}; exec sleep infinity' > /dev/null 2>&1 &
+    ${eventually(`[ -s ${pidFile} ]`)}`;
+  /** As `docker exec` does it: in the cgroup where the container's first process is now. */
+  const contained = (command: string) => `read pid < ${pidFile}
+    echo $$ > /sys/fs/cgroup$(cut -d: -f3 /proc/$pid/cgroup)/cgroup.procs
+    exec nsenter --target $pid --cgroup --mount --wd ${command}`;
 
   it('runs pods with limits, which reach a Service and cluster DNS through a closed firewall', async () => {
-    await shell(`${closeInput}; mkdir ${cgroup}; echo +cpu +cpuset +memory +pids > /sys/fs/cgroup/cgroup.subtree_control
-      ${contained(`${orrery} up --containers runc --proxy-mode ipvs`)}`);
+    await shell(`${closeInput}; ${startContainer}`);
+    await shell(contained(`${orrery} up --containers runc --proxy-mode ipvs`));
     const pod = limitedPod('client', 'sleep 600');
     await shell(`${create}; kubectl apply -f ${example}; ${rolledOut}; ${until('client', 'Running')}`, pod);
     expect(await shell(`kubectl exec client -- sh -c 'cd /sys/fs/cgroup; ${readLimits}'`)).toBe(limits);
