@@ -1,4 +1,4 @@
-import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { CertificateAuthority } from '@orrery/certificates';
 import type { KeyPair } from '@orrery/service';
@@ -8,6 +8,7 @@ import type { Call } from '../command-line/command.ts';
 import type { envtestFlags } from '../command-line/envtest-flags.ts';
 import { UsageError } from '../command-line/usage-error.ts';
 import { runCluster } from '../commands/run-command.driver.ts';
+import { removeAtExit } from '../ephemeral/owner.driver.ts';
 import { endWithParent } from '../ephemeral/process-facts.driver.ts';
 import { textOf } from '../user-files/user-files.driver.ts';
 import { authorizationConfiguration, envtestOptions } from './envtest-options.ts';
@@ -25,7 +26,7 @@ export async function asKubeApiServer({ values, operands, terminal }: Call<typeo
   const cluster = newTemporaryCluster();
   const { root } = cluster;
   writeStartNote(root, { ephemeral: true });
-  process.once('exit', () => rmSync(root, { recursive: true, force: true }));
+  removeAtExit(root);
   // The log goes with the folder, so a crash is told here as well.
   process.on('uncaughtExceptionMonitor', (error) => terminal.note(error.stack ?? error.message));
   endWithParent();
