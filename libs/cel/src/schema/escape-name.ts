@@ -1,8 +1,5 @@
-const keywords: ReadonlySet<string> = new Set(
-  'true false null in as break const continue else for function if import let loop package namespace return var void while'.split(
-    ' ',
-  ),
-);
+import { escapeKeyword } from '../syntax/reserved-words.ts';
+
 const escapable = /__|[./-]/g;
 const sequences: Readonly<Record<string, string>> = {
   __: '__underscores__',
@@ -10,11 +7,6 @@ const sequences: Readonly<Record<string, string>> = {
   '-': '__dash__',
   '/': '__slash__',
 };
-
-/** The escaped form of a reserved word, other names as they are. Since Kubernetes 1.31 `self.namespace` selects `self.__namespace__`. */
-export function escapeKeyword(name: string): string {
-  return keywords.has(name) ? `__${name}__` : name;
-}
 
 /** The identifier that expressions use for a field of a schema; `undefined` for names that cannot be one. */
 export function escapeFieldName(name: string): string | undefined {

@@ -1,3 +1,4 @@
+import { escapeKeyword } from '../syntax/reserved-words.ts';
 import type { CelValue } from '../values/cel-value.ts';
 import { DurationValue } from '../values/duration-value.ts';
 import { valueOfJson } from '../values/json-value.ts';
@@ -7,7 +8,7 @@ import { ObjectValue } from '../values/object-value.ts';
 import { CelRuntimeError } from '../values/runtime-errors.ts';
 import { TimestampValue } from '../values/timestamp-value.ts';
 import { type CelSchema, schemaIn } from './cel-schema.ts';
-import { escapeFieldName, escapeKeyword, namesByEscaped } from './escape-name.ts';
+import { escapeFieldName, namesByEscaped } from './escape-name.ts';
 import { withMetadata } from './schema-type.ts';
 
 /** JSON as its schema says, lazily: field names escaped, formats as timestamps, durations and bytes. `isRoot` as for `typeOfSchema`. */

@@ -10,14 +10,11 @@ import type {
 import { type Token, tokenize } from './lexer.ts';
 import { expandMacro, MacroError } from './macros.ts';
 import { NodeBuilder, nestingMax, tooDeep } from './node-builder.ts';
+import { keywords, reserved } from './reserved-words.ts';
 
 /** Longest expression that is read, in code points: cel-go's limit. */
 const lengthMax = 100_000;
 
-const reserved: ReadonlySet<string> = new Set(
-  'as break const continue else for function if import let loop package namespace return var void while'.split(' '),
-);
-const keywords: ReadonlySet<string> = new Set(['true', 'false', 'null', 'in']);
 const relations: ReadonlySet<string> = new Set(['<', '<=', '>', '>=', '==', '!=']);
 const expressionStart =
   "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";

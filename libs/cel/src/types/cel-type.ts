@@ -1,4 +1,4 @@
-import { escapeKeyword } from '../schema/escape-name.ts';
+import { escapeKeyword } from '../syntax/reserved-words.ts';
 
 /** The type of a CEL expression. Types without parameters are shared constants of `types`. */
 export type CelType =
