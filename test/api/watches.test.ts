@@ -74,6 +74,29 @@ describe('a watch', () => {
     watch.close();
   });
 
+  it('shows a pod terminating before it is deleted, also where it has no grace period', async () => {
+    const pods = '/api/v1/namespaces/default/pods';
+    const account = JSON.stringify({ metadata: { name: 'default' } });
+    await exchange(cluster, '/api/v1/namespaces/default/serviceaccounts', { method: 'POST', body: account });
+    const spec = { containers: [{ name: 'main', image: 'web' }] };
+    const body = JSON.stringify({ metadata: { name: 'unscheduled' }, spec });
+    const { resourceVersion } = (await exchange(cluster, pods, { method: 'POST', body })).body.metadata;
+    const watch = await OpenWatch.open(cluster, `${pods}?watch=true&resourceVersion=${resourceVersion}`);
+    const terminating = { metadata: { deletionTimestamp: expect.any(String), deletionGracePeriodSeconds: 0 } };
+
+    for (const query of ['?dryRun=All', '']) {
+      expect((await exchange(cluster, `${pods}/unscheduled${query}`, { method: 'DELETE' })).body).toMatchObject(
+        terminating,
+      );
+    }
+
+    expect(await watch.next(2)).toMatchObject([
+      { type: 'MODIFIED', object: terminating },
+      { type: 'DELETED', object: terminating },
+    ]);
+    watch.close();
+  });
+
   it('of one object is a watch with its name', async () => {
     const since = await create('one');
     const watch = await OpenWatch.open(

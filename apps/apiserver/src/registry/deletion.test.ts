@@ -19,7 +19,10 @@ function plan(metadata: Partial<ApiObject['metadata']>, options: DeletionOptions
 
 describe('a deletion', () => {
   it('removes at once what nothing holds', () => {
-    expect(plan({}).kind).toBe('remove');
+    expect(plan({}).kind).toBe('markAndRemove');
+    expect(
+      planDeletion({ kind: 'Secret', apiVersion: 'v1', metadata: { name: 's' } } as ApiObject, {}, 0, 0).kind,
+    ).toBe('remove');
   });
 
   it('marks what has a grace period, with the time of its end', () => {
@@ -37,7 +40,7 @@ describe('a deletion', () => {
   it('asks the garbage collector by finalizers', () => {
     expect(plan({}, { propagationPolicy: 'Foreground' }).finalizers).toEqual(['foregroundDeletion']);
     expect(plan({}, { propagationPolicy: 'Orphan' }).finalizers).toEqual(['orphan']);
-    expect(plan({ finalizers: ['orphan'] }, { propagationPolicy: 'Background' }).kind).toBe('remove');
+    expect(plan({ finalizers: ['orphan'] }, { propagationPolicy: 'Background' }).kind).toBe('markAndRemove');
   });
 
   const running = { deletionTimestamp: '2026-01-01T00:00:30Z', deletionGracePeriodSeconds: 30 };

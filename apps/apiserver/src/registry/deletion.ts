@@ -16,6 +16,8 @@ export type DeletionStep =
   | { readonly kind: 'remove' }
   /** It stays for a while, changed: deletion has begun, or its end was moved. */
   | { readonly kind: 'mark'; readonly object: ApiObject }
+  /** It is stored with its `deletionTimestamp` and removed right after: as upstream, watchers see every pod terminating, also without a grace period. */
+  | { readonly kind: 'markAndRemove'; readonly object: ApiObject }
   /** Its deletion is under way already, and nothing changes. */
   | { readonly kind: 'pending' };
 
@@ -69,7 +71,9 @@ export function planDeletion(
     const marked = markDeleted(object, nowMs, 0);
     return marked || finalizersChanged ? { kind: 'mark', object } : { kind: 'pending' };
   }
-  return { kind: 'remove' };
+  if (!isPod(object) || object.metadata.deletionTimestamp !== undefined) return { kind: 'remove' };
+  markDeleted(object, nowMs, 0);
+  return { kind: 'markAndRemove', object };
 }
 
 /** Is this the update that removes the last thing which kept a deleted object? */
@@ -84,6 +88,10 @@ function isHeld(object: ApiObject): boolean {
   // A namespace has finalizers of its own, in its spec.
   const { spec } = object as JsonObject;
   return object.kind === 'Namespace' && Array.isArray(spec?.finalizers) && spec.finalizers.length > 0;
+}
+
+function isPod({ apiVersion, kind }: ApiObject): boolean {
+  return apiVersion === 'v1' && kind === 'Pod';
 }
 
 function isNamespace(info: ResourceInfo): boolean {

@@ -3,7 +3,7 @@ import { forEachBounded, type Host } from '@orrery/runtime';
 import { type AdmissionChain, attributesOf } from '../admission/admission.ts';
 import type { CachedObject } from '../cache/cached-object.ts';
 import { checkPreconditions, type DeletionOptions, deletionOptionErrors, planDeletion } from './deletion.ts';
-import type { ChangeResult, ObjectStore } from './object-store.ts';
+import type { ChangeResult, ObjectAddress, ObjectStore, WriteOptions } from './object-store.ts';
 import { type ResourceContext, writeOptionsOf } from './resource-context.ts';
 import { strategyContext } from './strategy-context.ts';
 import type { WriteHook } from './write-hook.ts';
@@ -35,7 +35,8 @@ export class ObjectDeleter {
     const strategy = strategyOf(stored);
     const address = { stored, namespace: target.namespace, name: target.name };
     let deleted: ApiObject | undefined;
-    const result = await this.objects.change(address, write, async (current) => {
+    let removesNext = false;
+    let result = await this.objects.change(address, write, async (current) => {
       if (current === undefined) throw notFound(context.info, target.name);
       const { object } = current;
       checkPreconditions(context.info, object, options);
@@ -57,9 +58,15 @@ export class ObjectDeleter {
       }
       const step = planDeletion(object, options, strategy.gracePeriodSeconds(object, options), this.host.clock.now());
       deleted = object;
-      if (step.kind === 'mark') return { kind: 'put', object: step.object };
+      removesNext = step.kind === 'markAndRemove';
+      if (step.kind === 'mark' || step.kind === 'markAndRemove') return { kind: 'put', object: step.object };
       return step.kind === 'pending' ? { kind: 'keep' } : { kind: 'delete' };
     });
+    if (removesNext) {
+      const isRemoved = !write.dryRun && (await this.removeMarked(address, write, result.object));
+      result = { ...result, outcome: 'deleted' };
+      if (!isRemoved) return result;
+    }
     if (result.outcome === 'deleted' && deleted !== undefined && !write.dryRun) {
       for (const hook of this.hooks) await hook.afterDelete(stored, deleted);
     }
@@ -77,5 +84,20 @@ export class ObjectDeleter {
         if (!isNotFound(error)) throw error;
       }
     });
+  }
+
+  /** False where another request has removed it in the meantime. */
+  private async removeMarked(address: ObjectAddress, write: WriteOptions, marked: CachedObject): Promise<boolean> {
+    const { uid } = marked.object.metadata;
+    try {
+      await this.objects.change(address, write, (current) => {
+        if (current?.object.metadata.uid !== uid) throw notFound(address.stored, address.name);
+        return { kind: 'delete' };
+      });
+      return true;
+    } catch (error) {
+      if (!isNotFound(error)) throw error;
+      return false;
+    }
   }
 }
