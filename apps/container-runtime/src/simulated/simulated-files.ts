@@ -52,7 +52,7 @@ export class SimulatedFiles implements ShellFiles {
   }
 
   async list(path: string): Promise<readonly string[] | undefined> {
-    const own = [...this.written].flatMap(([name, state]) => (/^(removed|onDisk)$/.test(`${state}`) ? [] : [name]));
+    const own = [...this.written].flatMap(([name, state]) => (state === 'removed' || state === 'onDisk' ? [] : [name]));
     const known = [...baseDirectories, ...this.mounts.map(({ containerPath }) => containerPath), ...own];
     const start = path === '/' ? path : `${path}/`;
     const below = known.flatMap((name) => (name.startsWith(start) && name.slice(start.length).split('/')[0]) || []);
