@@ -110,7 +110,7 @@ export class SimulatedContainer {
     if (!this.running) return;
     const { stopAfter } = this.script;
     if (name === 'SIGKILL') this.end(137);
-    else if (stopAfter !== 'never') this.later(stopAfter, () => this.end(this.command === 'running' ? 143 : 0));
+    else if (stopAfter !== 'never') this.later(stopAfter, () => this.end(this.command === 'healthy' ? 0 : 143));
   }
 
   async exec({ argv, tty, isSync }: ExecCommand, io: ProcessIo, signal: AbortSignal): Promise<number> {
