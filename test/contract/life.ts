@@ -44,7 +44,9 @@ export async function untilGone(raw: RawFace, next: NextEvent, info: ResourceInf
     if (info.resource === 'namespaces') {
       await raw.ok('PUT', `/api/v1/namespaces/${key.name}/finalize`, { ...object, spec: { finalizers: [] } });
     } else if (info.resource === 'pods') {
-      await raw.ok('DELETE', `${pathOf(info, key)}?gracePeriodSeconds=0`);
+      // Without a grace period it is gone already.
+      if (object.metadata.deletionGracePeriodSeconds !== 0)
+        await raw.ok('DELETE', `${pathOf(info, key)}?gracePeriodSeconds=0`);
     } else if (info.resource !== 'customresourcedefinitions' && (object.metadata.finalizers ?? []).length > 0) {
       await raw.patch(info, key, 'merge', { metadata: { finalizers: null } });
     }
