@@ -71,14 +71,14 @@ describe('programs that a simulated node does not know', () => {
   });
 
   it('do not hide the failure of a mounted script that is understood, which reads what an init container wrote', async () => {
-    const data = { 'run.sh': '#!/bin/sh\ncat /work/reason > /dev/termination-log\nexit 7\n' };
+    const data = { 'run.sh': '#!/bin/sh\ncat /temp/reason > /dev/termination-log\nexit 7\n' };
     await cluster.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'scripts' }, data });
     const volumes = [
       { name: 'scripts', configMap: { name: 'scripts' } },
-      { name: 'work', emptyDir: {} },
+      { name: 'temp', emptyDir: {} },
     ];
     const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}` }));
-    const init = { name: 'init', image: 'busybox', command: sh('printf full > /work/reason'), volumeMounts };
+    const init = { name: 'init', image: 'busybox', command: sh('printf full > /temp/reason'), volumeMounts };
     const spec = { restartPolicy: 'Never', volumes, initContainers: [init] };
     await create('fails', { command: ['/scripts/run.sh'], volumeMounts }, spec);
     expect((await ended('fails'))?.containerStatuses?.[0]?.state?.terminated).toMatchObject({

@@ -28,7 +28,7 @@ describe('a script that is fully understood', () => {
     ['(exit 3); echo $?; x=$(echo in; exit 2); echo $? $x', 0, '3\n2 in\n'],
     ['echo a | cat; set -o pipefail; false | true', 1, 'a\n'],
     ['echo a > /tmp/f; echo b >> /tmp/f; cat /tmp/f; rm /tmp/f; test -f /tmp/f', 1, 'a\nb\n'],
-    ['cd /work; mkdir -p d; touch d/f; ls d; [ -d /work ] && cat <<END\n$WHO\nEND', 0, 'f\nyou\n'],
+    ['cd /temp; mkdir -p d; touch d/f; ls d; [ -d /temp ] && cat <<END\n$WHO\nEND', 0, 'f\nyou\n'],
     ['echo a > /config/f', 1, ''],
     ['cat /missing 2>&1 >/dev/null', 1, "cat: can't open '/missing': No such file or directory\n"],
     ['date; date +%s; exit 1', 1, 'Sat Dec 26 09:23:20 UTC 2026\n1798277000\n'],
@@ -43,7 +43,7 @@ describe('a script that is fully understood', () => {
     ['tail -f /dev/null', 'forever'],
     ['while :; do :; done', 'forever'],
     ['while true; do sleep 5 & wait $!; done', 'waiting'],
-    ['until [ -f /work/go ]; do sleep 1; done', 'waiting'],
+    ['until [ -f /temp/go ]; do sleep 1; done', 'waiting'],
   ])('does not exit, also in a Job: %s', async (script, outcome) => {
     expect((await run(script)).outcome).toBe(outcome);
   });
@@ -60,8 +60,8 @@ describe('a script that is fully understood', () => {
   it('cannot leave its volumes with ..', async () => {
     const shell = testShell();
     await shell.disk.writeFile('pod/other', Buffer.from('private'));
-    await shell.run(['sh', '-c', 'echo x > /work/../../../made'], 'task');
-    expect(await shell.run(['cat', '/work/../../other'], 'task')).toMatchObject({ outcome: 1, stdout: '' });
+    await shell.run(['sh', '-c', 'echo x > /temp/../../../made'], 'task');
+    expect(await shell.run(['cat', '/temp/../../other'], 'task')).toMatchObject({ outcome: 1, stdout: '' });
     expect(await shell.disk.list('')).toEqual(['pod']);
   });
 });
@@ -146,7 +146,7 @@ it('ends or sleeps on any script, and never throws', async () => {
   const words =
     String.raw`if then else fi while until for in do done case esac ;; ; && || | & ! ( ) { } [ ] [[ ]] (( )) $( $(( > >> < << <<< 2>&1
     " ' \ # * = == x x=1 $x ${'$'}{x:-a} ${'$'}{x##*} $@ $? f f() break continue return exit exec eval . sh -c set -e shift wait local export echo printf cat
-    ls rm touch mkdir cd test seq sleep date env curl wget nc nslookup tool 0 1 -1 -f / /tmp /tmp/f /work /work/f /config ..`.split(
+    ls rm touch mkdir cd test seq sleep date env curl wget nc nslookup tool 0 1 -1 -f / /tmp /tmp/f /temp /temp/f /config ..`.split(
       /\s+/,
     );
   const script = fc.array(fc.constantFrom(...words, '\n', ';'), { maxLength: 14 }).map((parts) => parts.join(' '));

@@ -14,11 +14,11 @@ const sleptMax = 600_000;
 const mount = (containerPath: string, plugin: string) =>
   ({ containerPath, hostPath: `/node/pod/kubernetes.io~${plugin}/v`, readonly: false }) as cri.Mount;
 
-/** One container with a ConfigMap at /config, an emptyDir at /work and a PVC at /data. */
+/** One container with a ConfigMap at /config, an emptyDir at /temp and a PVC at /data. */
 export function testShell(options: { network?: PodNetworkView; responses?: readonly ExecResponse[] } = {}) {
   const disk = new MemoryDisk();
   const sandbox = { ips: ['10.244.0.9'], config: { hostname: 'client', dnsConfig: { servers: ['10.96.0.10'] } } };
-  const mounts = [mount('/config', 'configmap'), mount('/work', 'empty-dir'), mount('/data', 'csi')];
+  const mounts = [mount('/config', 'configmap'), mount('/temp', 'empty-dir'), mount('/data', 'csi')];
   const pod = { hostname: 'client', namespace: 'shop', ip: '10.244.0.9' };
   const world: ShellWorld = {
     env: { WHO: 'you', POD: 'db-12' },
