@@ -1,4 +1,4 @@
-import { chmod, mkdir, stat } from 'node:fs/promises';
+import { chmod, mkdir, readdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { CriError } from '@orrery/cri';
 import { Mount } from '@orrery/proto/cri';
@@ -24,6 +24,7 @@ export async function createImageVolumes(processes: Processes, order: ImageVolum
   for (const path of ['/', ...taken.map(({ containerPath }) => containerPath)]) paths.delete(resolve('/', path));
   const mounts: Mount[] = [];
   for (const containerPath of paths) {
+    if (await wouldHideData(containerPath, taken)) continue;
     const hostPath = join(folder, String(mounts.length));
     await mkdir(hostPath, { recursive: true });
     await chmod(hostPath, 0o755);
@@ -35,4 +36,17 @@ export async function createImageVolumes(processes: Processes, order: ImageVolum
     mounts.push(Mount.fromPartial({ containerPath, hostPath, selinuxRelabel: true }));
   }
   return mounts;
+}
+
+/** Whether a mount above `path` has files there already, as a PVC has that was written without the volume. */
+async function wouldHideData(path: string, mounts: readonly Mount[]): Promise<boolean> {
+  for (const { containerPath, hostPath } of mounts) {
+    const parent = resolve('/', containerPath);
+    if (hostPath === '' || !path.startsWith(`${parent}/`)) continue;
+    const names = await resolveInRoot(hostPath, path.slice(parent.length), { followLast: true })
+      .then((found) => readdir(found))
+      .catch(() => []);
+    if (names.length > 0) return true;
+  }
+  return false;
 }
