@@ -44,7 +44,10 @@ describe('files as Windows PowerShell saves them', () => {
     ];
     await user.orrery('up', '--data=data', '--bus=memory', '--port=0', ...files);
   });
-  afterAll(() => user.leave());
+  afterAll(async () => {
+    await user.orrery('down', '--data=data');
+    await user.leave();
+  });
 
   it('authenticate and authorize the user of a token file', async () => {
     await kubectl('config', 'set-credentials', 'token', '--token=made-up-token');

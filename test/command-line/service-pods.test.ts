@@ -62,7 +62,10 @@ describe('the services of orrery up as mirror pods', () => {
     writeFileSync(join(user.home, 'kubelet.yaml'), 'maxPods: 1\n');
     await session.up('--bus=memory', '--nodes=2', '--kubelet-config=kubelet.yaml');
   });
-  afterAll(() => user.leave());
+  afterAll(async () => {
+    await session.orrery('down');
+    await user.leave();
+  });
 
   it('has one Running pod for each row of orrery status, and a control-plane node', async () => {
     const pods = await session.pods();
@@ -149,7 +152,10 @@ describe('mirror pods of services that are processes [needs nats-server]', () =>
   const session = new Session();
 
   beforeAll(() => session.up('--bus=nats', '--processes'));
-  afterAll(() => session.user.leave());
+  afterAll(async () => {
+    await session.orrery('down');
+    await session.user.leave();
+  });
 
   it.each(['scheduler-1', 'apiserver-1', 'nats'])('counts a restart after orrery kill %s', async (name) => {
     await session.orrery('kill', name);
