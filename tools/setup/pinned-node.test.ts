@@ -17,7 +17,7 @@ describe('a package `node` whose install script has not run', () => {
       packages: {
         'node_modules/node': {
           version,
-          resolved: `https://registry.npmjs.org/node/-/node-${version}.tgz`,
+          resolved: `https://registry.example/node/-/node-${version}.tgz`,
           hasInstallScript: true,
         },
       },
