@@ -41,6 +41,12 @@ export interface Bus {
   /** The append-only log of that name, made on first use. */
   log(name: string, options: LogOptions): Promise<Log>;
 
+  /**
+   * Every `Log.follow` of this connection has received all that matches its filter up to this position; `undefined` without any. Entries that do not match
+   * count too, at the latest after two idle heartbeats: `orrery status` reports a service whose position stays behind storage's revision.
+   */
+  consumedPosition?(): LogPosition | undefined;
+
   /** Calls `listener` each time that a lost broker was found again, until the returned function is called. What it had not synced may be gone. */
   onReconnect(listener: () => void): () => void;
 

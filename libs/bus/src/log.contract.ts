@@ -132,6 +132,17 @@ export function describeLog(given: () => Given): void {
       await beyond.stop();
     });
 
+    it('reports how far a connection has consumed, past entries that its filter skips', async () => {
+      await log.append(entry(1, 'pods.x'), 0);
+      expect(peer.consumedPosition?.()).toBeUndefined();
+      const reader = follow(await openLog(peer, prefix), { after: 0, filter: `${prefix}.log.pods.>` });
+      await world.until(() => reader.entries.length === 1);
+      await fill(log, prefix, 2, 3);
+      await world.until(() => peer.consumedPosition?.() === 3);
+      await reader.stop();
+      expect(peer.consumedPosition?.()).toBeUndefined();
+    });
+
     it('gives a follower only what its filter matches', async () => {
       for (let i = 1; i <= 9; i += 1)
         await log.append(entry(i, i % 3 === 0 ? 'pods.node-1.x' : 'pods.node-2.x'), i - 1);

@@ -16,7 +16,7 @@ export class MemoryBus extends WireBus {
 
   async log(name: string, options: LogOptions): Promise<Log> {
     this.mustBeOpen();
-    return new MemoryLog(this.broker, this.broker.logStore(name, options), this.closed.signal);
+    return new MemoryLog(this.broker, this.broker.logStore(name, options), this.closed.signal, this.logConsumers);
   }
 
   protected override stopLogs(): void {

@@ -3,6 +3,7 @@ import type { FollowOptions, Log, LogEntry, LogPosition } from '../bus.ts';
 import { LogExpiredError } from '../bus-errors.ts';
 import { subjectMatches } from '../matching/subject-matches.ts';
 import { BEHIND_PATIENCE_MS, LogBuffer } from '../messaging/log-buffer.ts';
+import type { LogConsumers } from '../messaging/log-consumers.ts';
 import { PENDING_MAX } from '../messaging/message-pump.ts';
 import type { MemoryBroker } from './memory-broker.ts';
 import type { LiveReader, MemoryLogStore } from './memory-log-store.ts';
@@ -13,6 +14,7 @@ export class MemoryLog implements Log {
     private readonly broker: MemoryBroker,
     private readonly store: MemoryLogStore,
     private readonly closed: AbortSignal,
+    private readonly consumers: LogConsumers,
   ) {}
 
   async append(entry: LogEntry, previous: LogPosition): Promise<void> {
@@ -88,10 +90,12 @@ export class MemoryLog implements Log {
     const forgetStarts = broker.onStart(waitForLog);
     store.addLive(reader);
     waitForLog();
+    const forgetConsumer = this.consumers.add(() => Math.max(reader.reached, store.lastPosition));
     try {
       yield* buffer.read(signal);
     } finally {
       patience?.cancel();
+      forgetConsumer();
       forgetStarts();
       store.removeLive(reader);
     }

@@ -3,6 +3,7 @@ import type {
   Bus,
   Log,
   LogOptions,
+  LogPosition,
   MessageHandler,
   RequestHandler,
   RequestOptions,
@@ -13,6 +14,7 @@ import type {
   Subscription,
 } from '../bus.ts';
 import { BusClosedError, NotPermittedError } from '../bus-errors.ts';
+import { LogConsumers } from './log-consumers.ts';
 import { MessagePump, PENDING_MAX } from './message-pump.ts';
 import { mustFit, Requester } from './requester.ts';
 import { Responder } from './responder.ts';
@@ -27,6 +29,7 @@ export interface WireBusParts {
 /** A `Bus` on any `Wire`. What differs between brokers besides the wire is the log, which a subclass adds. */
 export abstract class WireBus implements Bus {
   protected readonly requester: Requester;
+  protected readonly logConsumers = new LogConsumers();
   private readonly responder: Responder;
   private readonly subscriptions = new Set<Subscription>();
   /** Subjects of subscriptions that the broker has not confirmed yet, and whether it has refused one. */
@@ -44,6 +47,10 @@ export abstract class WireBus implements Bus {
   }
 
   abstract log(name: string, options: LogOptions): Promise<Log>;
+
+  consumedPosition(): LogPosition | undefined {
+    return this.logConsumers.lowestPosition;
+  }
 
   publish(subject: string, data: Uint8Array): void {
     this.mustBeOpen();

@@ -55,8 +55,8 @@ export class NatsBus extends WireBus {
   async log(name: string, options: LogOptions): Promise<Log> {
     this.mustBeOpen();
     const { timers, logger } = this.parts;
-    const { natsWire: wire, jetStream, ids, closed } = this;
-    return new NatsLog({ name, options, wire, jetStream, timers, logger, ids, closed: closed.signal });
+    const { natsWire: wire, jetStream, ids, closed, logConsumers: consumers } = this;
+    return new NatsLog({ name, options, wire, jetStream, timers, logger, ids, consumers, closed: closed.signal });
   }
 
   protected override stopLogs(): void {

@@ -62,6 +62,8 @@ export class NatsLogFeed {
   private isLive = false;
   /** Entries after this one may have been removed before they came to us; `undefined`: none. */
   private uncertainAfter: LogPosition | undefined;
+  /** No entry up to here is still to come, as the last idle heartbeat has reported. */
+  private skippedTo: LogPosition = 0;
   /** Every entry matches our filter. */
   private readonly takesAll: boolean;
   private readonly heartbeat: Milliseconds;
@@ -78,6 +80,10 @@ export class NatsLogFeed {
     const { subjects } = parts.options;
     this.takesAll = filter === '>' || (subjects.length === 1 && subjects[0] === filter);
     this.heartbeat = parts.wire.isClustered ? CLUSTERED_HEARTBEAT_MS : HEARTBEAT_MS;
+  }
+
+  get consumedPosition(): LogPosition {
+    return Math.max(this.position, this.skippedTo);
   }
 
   start(): void {
@@ -247,11 +253,12 @@ export class NatsLogFeed {
     const lastSent = message.headers?.get('Nats-Last-Consumer');
     if (!lastSent || consumer === undefined || consumer.early !== undefined) return;
     if (Number(lastSent) !== consumer.deliveredCount) this.open();
-    else if (!stalled) this.drained();
+    else if (!stalled) this.drained(Number(message.headers?.get('Nats-Last-Stream')) || 0);
   }
 
   /** A consumer with nothing to send says so, also where its count of pending entries is wrong, as that of nats-server 2.9 is after a purge. */
-  private drained(): void {
+  private drained(skippedTo: LogPosition): void {
+    this.skippedTo = skippedTo;
     this.isDrained = true;
     this.becomeCertain();
     this.buffer.announceEmpty();

@@ -3,6 +3,7 @@ import type { FollowOptions, Log, LogEntry, LogOptions, LogPosition } from '../b
 import { NoResponderError, PayloadTooLargeError, WrongPredecessorError } from '../bus-errors.ts';
 import { subjectMatches } from '../matching/subject-matches.ts';
 import { BEHIND_PATIENCE_MS, LogBuffer } from '../messaging/log-buffer.ts';
+import type { LogConsumers } from '../messaging/log-consumers.ts';
 import { PENDING_MAX } from '../messaging/message-pump.ts';
 import { isJetStreamError, isMissingFile, type JetStreamApi, type StreamState } from './jet-stream-api.ts';
 import { LogStream, LogTakenError } from './log-stream.ts';
@@ -18,6 +19,7 @@ export interface NatsLogParts {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly ids: Ids;
+  readonly consumers: LogConsumers;
   /** Aborts when the bus is closed. */
   readonly closed: AbortSignal;
 }
@@ -107,9 +109,11 @@ export class NatsLog implements Log {
       options.behindPatienceMs ?? BEHIND_PATIENCE_MS,
     );
     feed.start();
+    const forget = this.parts.consumers.add(() => feed.consumedPosition);
     try {
       yield* buffer.read(signal);
     } finally {
+      forget();
       feed.stop();
     }
   }

@@ -2,6 +2,7 @@ import type {
   Bus,
   Log,
   LogOptions,
+  LogPosition,
   MessageHandler,
   RequestHandler,
   RequestOptions,
@@ -11,6 +12,7 @@ import type {
   SubscribeOptions,
   Subscription,
 } from '../bus.ts';
+import { LogConsumers } from '../messaging/log-consumers.ts';
 import { NearFirstLog } from './near-first-log.ts';
 import type { ProcessBroker } from './process-broker.ts';
 
@@ -21,6 +23,7 @@ import type { ProcessBroker } from './process-broker.ts';
  */
 export class NearFirstBus implements Bus {
   private readonly near: Bus;
+  private readonly nearConsumers = new LogConsumers();
   private readonly closed = new AbortController();
 
   /** `broker` is shared by all services of the process; `user` as in its `connect`. */
@@ -58,7 +61,18 @@ export class NearFirstBus implements Bus {
 
   async log(name: string, options: LogOptions): Promise<Log> {
     const far = await this.far.log(name, options);
-    return new NearFirstLog(far, this.broker.logEnd(name, options), this.broker, this.closed.signal);
+    return new NearFirstLog(
+      far,
+      this.broker.logEnd(name, options),
+      this.broker,
+      this.closed.signal,
+      this.nearConsumers,
+    );
+  }
+
+  /** A consumer stays at the broker only until it has caught up with the writer in this process. */
+  consumedPosition(): LogPosition | undefined {
+    return this.far.consumedPosition?.() ?? this.nearConsumers.lowestPosition;
   }
 
   onReconnect(listener: () => void): () => void {

@@ -1,5 +1,6 @@
 import type { FollowOptions, Log, LogEntry, LogPosition } from '../bus.ts';
 import { MemoryLog } from '../memory/memory-log.ts';
+import type { LogConsumers } from '../messaging/log-consumers.ts';
 import type { ProcessBroker } from './process-broker.ts';
 import type { SharedLogEnd } from './shared-log-end.ts';
 
@@ -13,6 +14,7 @@ export class NearFirstLog implements Log {
     private readonly end: SharedLogEnd,
     private readonly broker: ProcessBroker,
     private readonly closed: AbortSignal,
+    private readonly consumers: LogConsumers,
   ) {}
 
   async append(entry: LogEntry, previous: LogPosition): Promise<void> {
@@ -46,6 +48,6 @@ export class NearFirstLog implements Log {
       }
       if (options.signal.aborted || this.closed.aborted) return;
     }
-    yield* new MemoryLog(this.broker, store, this.closed).follow({ ...options, after });
+    yield* new MemoryLog(this.broker, store, this.closed, this.consumers).follow({ ...options, after });
   }
 }
