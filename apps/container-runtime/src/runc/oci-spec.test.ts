@@ -3,12 +3,12 @@ import { LinuxContainerConfig, LinuxContainerResources } from '@orrery/proto/cri
 import { containerConfig, sandboxConfig } from '../cri-service/cri-messages.fixture.ts';
 import { capabilities } from './capabilities.ts';
 import { type MachineLimits, noLimits } from './machine-limits.driver.ts';
-import { ociResources, ociSpec } from './oci-spec.ts';
+import { ociResources, ociSpec, type SpecInput } from './oci-spec.ts';
 
 type Asked = Parameters<typeof LinuxContainerConfig.fromPartial>[0];
 
 /** The process of a container on a machine with these limits. */
-function processOn(limits: Partial<MachineLimits>, linux: Asked) {
+function processOn(limits: Partial<MachineLimits>, linux: Asked, more: Partial<SpecInput> = {}) {
   const config = containerConfig({ linux: LinuxContainerConfig.fromPartial(linux) });
   return ociSpec({
     container: { id: 'c', sandboxId: 's', config, createdAt: 0n, logPath: '' },
@@ -21,8 +21,21 @@ function processOn(limits: Partial<MachineLimits>, linux: Asked) {
     cgroupsPath: '/c',
     devices: [],
     limits: { ...noLimits, ...limits },
+    ...more,
   }).process;
 }
+
+describe('the default HOME', () => {
+  it('follows the variables of CDI devices', () => {
+    const { env } = processOn({}, {}, { edits: [{ env: ['COLOUR=red'] }] });
+    expect(env.slice(-2)).toEqual(['COLOUR=red', 'HOME=/']);
+  });
+
+  it('does not replace that of the image', () => {
+    const image = { rootfs: { type: 'layers', diff_ids: [] }, config: { Env: ['HOME=/srv', 'LANG=C'] } };
+    expect(processOn({}, {}, { image }).env.slice(2)).toEqual(['HOME=/srv', 'LANG=C']);
+  });
+});
 
 describe('on a machine that forbids something', () => {
   it.each([

@@ -188,7 +188,6 @@ function environmentOf({
   const env = new Map<string, string>([
     ['PATH', '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'],
     ['HOSTNAME', sandbox.config.hostname || nodeHostname],
-    ['HOME', user.home],
     ...(config.tty ? ([['TERM', 'xterm']] as const) : []),
   ]);
   const own = config.envs.map(({ key, value }) => `${key}=${new TextDecoder().decode(value)}`);
@@ -196,6 +195,8 @@ function environmentOf({
     const equals = variable.indexOf('=');
     env.set(variable.slice(0, equals), variable.slice(equals + 1));
   }
+  // Last, where runc would add it.
+  if (!env.has('HOME')) env.set('HOME', user.home);
   return [...env].map(([name, value]) => `${name}=${value}`);
 }
 
