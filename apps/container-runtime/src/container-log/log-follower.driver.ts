@@ -34,14 +34,18 @@ export class LogFollower {
 
   /** Call whenever a raw file may have grown. Resolves when what was there has been written. `final`: nothing follows. */
   async follow(final = false): Promise<void> {
-    for (let more = true; more; ) {
-      more = false;
-      // In turns, so that a container that never pauses holds up neither its other stream nor a rotation.
-      await this.enqueue(async () => {
-        await this.loadOffsets();
-        for (const stream of ['stdout', 'stderr'] as const) if (await this.copySome(stream, final)) more = true;
-      });
-    }
+    // In turns, so that a container that never pauses holds up neither its other stream nor a rotation.
+    while (await this.copyOnce(final));
+  }
+
+  /** One turn of `follow`. Resolves with whether it has written anything. */
+  async copyOnce(final = false): Promise<boolean> {
+    let hasWritten = false;
+    await this.enqueue(async () => {
+      await this.loadOffsets();
+      for (const stream of ['stdout', 'stderr'] as const) if (await this.copySome(stream, final)) hasWritten = true;
+    });
+    return hasWritten;
   }
 
   /** Like `follow`, for each change of a raw file: changes that come while it works make one further round. */

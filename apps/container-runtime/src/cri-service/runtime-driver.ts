@@ -66,7 +66,7 @@ export interface RuntimeDriver {
 
   /** Runs a command in a running container and resolves with its exit code; `signal` kills it. */
   exec(container: ContainerRecord, command: ExecCommand, io: ProcessIo, signal: AbortSignal): Promise<number>;
-  /** Connects to the container's own process until it ends or `signal` aborts. */
+  /** Connects to the container's own process until it ends, `signal` aborts, or the client's input ends (see `endsWithInput`). */
   attach(container: ContainerRecord, io: ProcessIo, signal: AbortSignal): Promise<void>;
   /** Carries bytes to and from a port that a process of the pod listens on, until both directions have ended. */
   portForward(sandbox: SandboxRecord, port: number, io: PortIo, signal: AbortSignal): Promise<void>;

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { CriError } from '@orrery/cri';
 import type { Host, Milliseconds, Processes, Timer } from '@orrery/runtime';
 import { LogFollower } from '../container-log/log-follower.driver.ts';
+import { endsWithInput } from '../cri-service/attach-session.ts';
 import type { ContainerExit } from '../cri-service/records.ts';
 import type { ProcessIo } from '../cri-service/runtime-driver.ts';
 import { exists } from '../files/exists.driver.ts';
@@ -37,6 +38,8 @@ export interface Runc {
 const shimCheckInterval: Milliseconds = 10_000;
 const orphanCheckInterval: Milliseconds = 1_000;
 const startCheckInterval: Milliseconds = 50;
+/** An attached client whose input has ended still gets what the container prints within this time. */
+const lastOutputTime: Milliseconds = 500;
 
 /** A container's process behind its shim: started by this service or by one before it. */
 export class ContainerProcess {
@@ -142,7 +145,10 @@ export class ContainerProcess {
     const left = () => ended.resolve();
     signal.addEventListener('abort', left, { once: true });
     void this.over.promise.then(left);
-    void this.feed(io);
+    if (io.stdin && (this.options.stdin || this.options.tty))
+      this.feed(io.stdin)
+        .then(() => (endsWithInput(io, this.options) ? this.passLastOutput().then(left) : undefined))
+        .catch(ended.reject);
     void this.resize(io);
     try {
       await ended.promise;
@@ -175,8 +181,7 @@ export class ContainerProcess {
     return false;
   }
 
-  private async feed({ stdin }: ProcessIo): Promise<void> {
-    if (!stdin || !(this.options.stdin || this.options.tty)) return;
+  private async feed(stdin: AsyncIterable<Uint8Array>): Promise<void> {
     const fifo = await open(join(this.options.folder, 'stdin'), 'r+');
     try {
       for await (const chunk of stdin) await fifo.writeFile(chunk);
@@ -185,6 +190,12 @@ export class ContainerProcess {
     }
     const holder = Number(await this.read('stdin-holder'));
     if (this.options.stdinOnce && holder > 0) await this.mustRun('kill', [String(holder)]).catch(() => {});
+  }
+
+  /** One round only: a container may never stop printing. */
+  private async passLastOutput(): Promise<void> {
+    await this.host.timers.sleep(lastOutputTime);
+    await this.follower.copyOnce();
   }
 
   private async resize({ resize }: ProcessIo): Promise<void> {

@@ -3,6 +3,7 @@ import { type ContainerScript, findExecResponse, hasBegun, parseJson } from '@or
 import { CriError, runsToCompletionAnnotation } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import type { Host, Timer } from '@orrery/runtime';
+import { endsWithInput } from '../cri-service/attach-session.ts';
 import type { ContainerExit, ContainerRecord, Nanoseconds } from '../cri-service/records.ts';
 import { nowNanoseconds } from '../cri-service/runtime-context.ts';
 import type { ExecCommand, ProcessIo } from '../cri-service/runtime-driver.ts';
@@ -138,7 +139,9 @@ export class SimulatedContainer {
     this.watchers.add(watcher);
     try {
       const sent = io.stdin && this.input?.take(io.stdin);
-      await Promise.race([this.ended, aborted(signal), ...(sent ? [sent.then(() => this.ended)] : [])]);
+      const echoed = () => new Promise<void>((resolve) => this.host.timers.soon(resolve));
+      const afterInput = async () => void (await (endsWithInput(io, this.record.config) ? echoed() : this.ended));
+      await Promise.race([this.ended, aborted(signal), ...(sent ? [sent.then(afterInput)] : [])]);
     } finally {
       this.watchers.delete(watcher);
     }

@@ -146,6 +146,24 @@ describe('the simulated runtime', () => {
     expect(await statusOf(id)).toMatchObject({ state: containerStates.exited, exitCode: 0 });
   });
 
+  it('ends an attach session with its input, and keeps the container’s input open for the next', async () => {
+    const { containerId: id } = await run({}, { command: ['cat'], stdin: true });
+    for (const line of ['hi\n', 'again\n']) {
+      const stdin = (async function* () {
+        yield new TextEncoder().encode(line);
+      })();
+      let seen = '';
+      const stdout = async (bytes: Uint8Array) => {
+        seen += text(bytes);
+      };
+      const session = driver.attach({ id }, { stdin, stdout }, new AbortController().signal);
+      await host.time.settle();
+      await session;
+      expect(seen).toBe(line);
+    }
+    expect((await statusOf(id))?.state).toBe(containerStates.running);
+  });
+
   it('crashes as often as its script says', async () => {
     const annotations = { ...simulation('crashes', '1'), ...simulation('exit-code', '7') };
     const first = await run({ annotations });
