@@ -1,4 +1,5 @@
 import { isReachable } from '@orrery/api/objects';
+import type { PathKind } from '../volume-driver.ts';
 import { inStep, VolumeStepError } from '../volume-error.ts';
 import {
   applyFsGroup,
@@ -33,17 +34,26 @@ export function localPlugin({ driver, folders, node }: VolumeTools): VolumePlugi
         throw new VolumeStepError('MountVolume.NodeAffinity check', 'no matching NodeSelectorTerms');
       }
       const source = volume?.spec.local?.path ?? '';
+      if (isBlock(order)) {
+        if (driver.mounter) requireBlockDevice(source, await driver.kindOf(source));
+        return { kind: 'device', path: source, readOnly };
+      }
       const kind = driver.mounter ? await driver.kindOf(source) : 'folder';
       if (kind !== 'folder' && kind !== 'blockDevice') {
         const cause =
           kind === 'missing' ? `path "${source}" does not exist` : 'only directory and block device are supported';
         throw new VolumeStepError('MountVolume.NewMounter initialization', cause);
       }
-      if (isBlock(order)) return { kind: 'device', path: source, readOnly };
       const path = await inStep('MountVolume.MountDevice', mounted(order, source, kind === 'blockDevice'));
       if (!readOnly) await applyFsGroup(driver, order, path);
       return { kind: 'folder', path, readOnly };
     },
     usage: (order, path) => (isBlock(order) ? undefined : driver.mounter?.usage(path, 'fileSystem')),
   };
+}
+
+function requireBlockDevice(path: string, kind: PathKind): void {
+  if (kind === 'blockDevice') return;
+  const problem = kind === 'missing' ? 'does not exist' : 'is not a block device';
+  throw new VolumeStepError('MapVolume.MapBlockVolume', `path "${path}" ${problem}`);
 }
