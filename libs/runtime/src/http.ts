@@ -1,3 +1,4 @@
+export * from './http/header-limits.ts';
 export * from './http/http-connections.ts';
 export * from './http/proxy-rules.ts';
 export * from './http/upgrade-aware-message.ts';

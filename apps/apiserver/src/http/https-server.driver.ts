@@ -67,10 +67,11 @@ export class HttpsServer {
       rejectUnauthorized: false,
       settings: { maxConcurrentStreams: streamsMax, maxHeaderListSize: headerBytesMax },
       maxSessionMemory: sessionMegabytesMax,
-      maxHeaderSize: headerBytesMax,
       headersTimeout: headersTimeoutMs,
       keepAliveTimeout: idleTimeoutMs,
     } as SecureServerOptions);
+    // For HTTP/1.1, which exec uses. An HTTP/2 server ignores the option of this name.
+    Object.assign(server, { maxHeaderSize: headerBytesMax });
     server.on('secureConnection', (socket: TLSSocket) => {
       this.connections.add(socket);
       socket.setNoDelay(true);

@@ -1,5 +1,6 @@
 import { type ClientRequest, request as httpRequest } from 'node:http';
 import { request as httpsRequest, type RequestOptions } from 'node:https';
+import { responseHeaderBytesMax } from '@orrery/runtime/http';
 import type { Authority } from './service-resolver.ts';
 
 /** Nothing leads to the address. Has the fields of the error that the operating system's refusal becomes. */
@@ -25,5 +26,5 @@ export function openRequest(
 ): ClientRequest {
   if (simulated) throw new NoRouteError(host, port);
   const { secure, ...rest } = options;
-  return (secure ? httpsRequest : httpRequest)({ ...rest, host, port });
+  return (secure ? httpsRequest : httpRequest)({ maxHeaderSize: responseHeaderBytesMax, ...rest, host, port });
 }

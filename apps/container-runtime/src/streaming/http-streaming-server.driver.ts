@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type Host, invariant, type Timer } from '@orrery/runtime';
-import { UpgradeAwareMessage } from '@orrery/runtime/http';
+import { proxiedHeaderBytesMax, UpgradeAwareMessage } from '@orrery/runtime/http';
 import { type WebSocket, WebSocketServer } from 'ws';
 import type { RuntimeDriver } from '../cri-service/runtime-driver.ts';
 import type { StreamingRequest } from '../cri-service/streaming-sessions.ts';
@@ -33,7 +33,8 @@ export class HttpStreamingServer implements StreamingServer {
   ) {}
 
   async start(): Promise<void> {
-    const server = createServer({ IncomingMessage: UpgradeAwareMessage }, (_request, response) =>
+    const options = { IncomingMessage: UpgradeAwareMessage, maxHeaderSize: proxiedHeaderBytesMax };
+    const server = createServer(options, (_request, response) =>
       response.writeHead(400).end('upgrade request required'),
     );
     server.on('upgrade', (request, socket, head) => this.upgrade(request, socket, head));

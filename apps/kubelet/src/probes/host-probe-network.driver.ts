@@ -4,6 +4,7 @@ import { request as httpsRequest } from 'node:https';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { connectIn } from '@orrery/runtime';
+import { responseHeaderBytesMax } from '@orrery/runtime/http';
 import { decodeHealthResponse, encodeHealthRequest } from './grpc-health.ts';
 import type { GrpcProbe, HttpProbe, ProbeNetwork, TcpProbe } from './probe-network.ts';
 
@@ -96,6 +97,7 @@ function get(
     const options = {
       method: 'GET',
       headers,
+      maxHeaderSize: responseHeaderBytesMax,
       ...(socket ? { createConnection } : { agent: false }),
       signal,
       rejectUnauthorized: false,

@@ -9,7 +9,7 @@ import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { certificateUser } from '@orrery/client';
 import { CriError } from '@orrery/cri';
 import { type Host, listenAt, type Milliseconds } from '@orrery/runtime';
-import { UpgradeAwareMessage } from '@orrery/runtime/http';
+import { proxiedHeaderBytesMax, UpgradeAwareMessage } from '@orrery/runtime/http';
 import { modernCiphers } from '@orrery/service';
 import type { KubeletHttpsConfig } from '../kubelet-config.ts';
 import type { ClientAccess } from './client-access.ts';
@@ -48,7 +48,7 @@ export class KubeletServer {
     const { bindAddress, port } = this.config;
     const tls = { ...secureContext(this.config), requestCert: true, rejectUnauthorized: false };
     const server = createServer(
-      { ...tls, IncomingMessage: UpgradeAwareMessage },
+      { ...tls, IncomingMessage: UpgradeAwareMessage, maxHeaderSize: proxiedHeaderBytesMax },
       (request, response) => void this.answer(request, response),
     );
     server.on(

@@ -3,6 +3,7 @@ import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { toApiError } from '@orrery/api/objects';
 import { listenAt } from '@orrery/runtime';
+import { proxiedHeaderBytesMax } from '@orrery/runtime/http';
 import { modernCiphers } from '@orrery/service';
 import type { MetricsServerConfig } from '../metrics-server-config.ts';
 import type { MetricsApi } from './metrics-api.ts';
@@ -16,7 +17,10 @@ export class MetricsListener {
     private readonly api: MetricsApi,
   ) {
     const tls = { ...secureContext(config), requestCert: true, rejectUnauthorized: true };
-    this.server = createServer(tls, (request, response) => void this.answer(request, response));
+    this.server = createServer(
+      { ...tls, maxHeaderSize: proxiedHeaderBytesMax },
+      (request, response) => void this.answer(request, response),
+    );
   }
 
   get port(): number {

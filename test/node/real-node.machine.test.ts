@@ -1,0 +1,97 @@
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { kubectlPath } from '../e2e/kubectl-versions.ts';
+import { succeeded } from '../e2e/orrery-command.ts';
+import { eventually, TestMachine } from '../network/test-machine.ts';
+import { webPod } from '../network/web.fixture.ts';
+import { claim, claimed, podWith } from '../volumes/volume-objects.ts';
+
+jest.setTimeout(120_000);
+
+const machine = new TestMachine();
+
+beforeAll(async () => {
+  await machine.start();
+  await machine.up();
+});
+afterAll(() => machine.remove());
+
+it("reports a real container's CPU throttling, page cache and packets", async () => {
+  const script = 'dd if=/dev/zero of=/tmp/file bs=1M count=4; ping -c 1 10.244.0.1; while :; do :; done';
+  const container = {
+    name: 'busy',
+    image: 'orrery.local/hello:1',
+    command: ['sh', '-c', script],
+    resources: { limits: { cpu: '50m' } },
+  };
+  const spec = { terminationGracePeriodSeconds: 0, containers: [container] };
+  await machine.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'busy' }, spec });
+  const metrics = '"$1" get --raw /api/v1/nodes/node-1/proxy/metrics/cadvisor';
+  for (const name of ['cpu_cfs_throttled_periods_total', 'memory_cache', 'network_transmit_packets_total'])
+    await machine.shell(eventually(`${metrics} | grep '^container_${name}{.*pod="busy".*} [1-9]'`), kubectlPath());
+  const text = await machine.shell(metrics, kubectlPath());
+  expect(text).toMatch(/^container_cpu_cfs_periods_total\{container="busy",.*\} [1-9]/m);
+  expect(text).toMatch(/^container_memory_swap\{container="busy",.*\} \d/m);
+});
+
+it('shows the services of a real node as mirror pods with logs, and leaves them out of the metrics API', async () => {
+  await machine.kubectl('-n', 'kube-system', 'wait', '--for=condition=Ready', 'pod/kube-proxy-node-1', 'pod/dns-1');
+  expect(await machine.kubectl('-n', 'kube-system', 'logs', 'kube-proxy-node-1')).toContain(
+    '"unit":"kube-proxy-node-1"',
+  );
+  const pods = await machine.shell(eventually('"$1" top pods -A | grep -B9 -A9 busy'), kubectlPath());
+  expect(pods).not.toContain('kube-system');
+});
+
+describe('streaming sessions', () => {
+  const cat = (name: string, more: object) =>
+    webPod(name, 'node-1', { restartPolicy: 'Never' }, { ...catInput, ...more });
+  const catInput = { command: ['sh', '-c', 'cat; echo closed'], stdin: true, readinessProbe: undefined };
+  const kubectl = (webSockets: boolean, args: string[], input = '') =>
+    machine.run(['env', `KUBECTL_REMOTE_COMMAND_WEBSOCKETS=${webSockets}`, kubectlPath(), ...args], input);
+
+  beforeAll(async () => {
+    await machine.apply(cat('open', {}), cat('once', { stdinOnce: true }));
+    await machine.kubectl('wait', '--for=condition=Ready', 'pod/open', 'pod/once', '--timeout=90s');
+  });
+
+  it('end with the input of `attach -i`, and leave stdin open for the next client', async () => {
+    succeeded(await kubectl(true, ['attach', '-i', 'open'], 'hi\n'));
+    succeeded(await kubectl(false, ['attach', '-i', 'open'], 'again\n'));
+    await machine.shell(eventually('"$1" logs open | grep again'), kubectlPath());
+    expect(await machine.kubectl('logs', 'open')).toBe('hi\nagain');
+  });
+
+  it('wait for the last output of a container with stdinOnce', async () => {
+    expect(succeeded(await kubectl(true, ['attach', '-i', 'once'], 'hi\n'))).toBe('hi\nclosed\n');
+  });
+
+  it.each([
+    ['WebSocket', true, ['x'.repeat(17_000)]],
+    ['SPDY', false, ['x'.repeat(17_000)]],
+    ['WebSocket, where the API server escapes more than kubectl', true, Array(5).fill('~'.repeat(100_000))],
+  ])('take a long exec command over %s', async (_, webSockets, words) => {
+    expect(succeeded(await kubectl(webSockets, ['exec', 'open', '--', 'echo', ...words]))).toBe(`${words.join(' ')}\n`);
+  });
+});
+
+it('keeps a pod pending whose local block volume is a folder', async () => {
+  const volumeMode = 'Block';
+  const onNode = { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'Exists' }] };
+  const spec = {
+    volumeMode,
+    local: { path: machine.data },
+    capacity: { storage: '1Gi' },
+    accessModes: ['ReadWriteOnce'],
+    nodeAffinity: { required: { nodeSelectorTerms: [onNode] } },
+  };
+  const asDevice = { volumeMounts: [], volumeDevices: [{ name: 'data', devicePath: '/dev/data' }] };
+  await machine.apply(
+    { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'folder' }, spec },
+    claim('raw', { volumeMode, storageClassName: '', volumeName: 'folder' }),
+    podWith('raw', claimed('raw'), {}, asDevice),
+  );
+  expect(await machine.shell(eventually('"$1" events --for pod/raw | grep FailedMapVolume'), kubectlPath())).toContain(
+    `MapVolume.MapBlockVolume failed for volume "folder" : path "${machine.data}" is not a block device`,
+  );
+  expect(await machine.kubectl('get', 'pod', 'raw', '-o', 'jsonpath={.status.phase}')).toBe('Pending');
+});
