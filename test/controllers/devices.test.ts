@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals
 import {
   type Device,
   DeviceClass,
+  Node,
   Pod,
   ResourceClaim,
   ResourceClaimTemplate,
@@ -94,6 +95,66 @@ describe('pods with devices', () => {
     await publish('node-1', [{ name: 'fpga-0' }]);
     await cluster.settle(cluster.api.create(DeviceClass, { metadata: { name: 'fpga' }, spec: {} }));
     await runs('a');
+  });
+
+  describe('as extended resources', () => {
+    const resource = 'example.com/gpu';
+    const requesting = (name: string, limits: Record<string, string> = { [resource]: '1' }) => {
+      const spec = { containers: [{ name: 'main', image: 'web:1', resources: { limits } }] };
+      return cluster.settle(cluster.api.create(Pod, { metadata: { namespace, name }, spec }));
+    };
+    const serve = () => {
+      const body = { spec: { extendedResourceName: resource } };
+      return cluster.settle(cluster.api.patch(DeviceClass, { namespace: '', name: 'gpu' }, { type: 'merge', body }));
+    };
+    const advertise = (name: string) => {
+      const patch = { type: 'merge', body: { status: { capacity: { [resource]: '1' } } } } as const;
+      return cluster.settle(cluster.api.patch(Node, { namespace: '', name }, patch, { subresource: 'status' }));
+    };
+
+    it('get a claim from the scheduler once a class serves the resource, and free the device for the next pod', async () => {
+      await publish('node-2', [{ name: 'gpu-0' }]);
+      await requesting('a');
+      expect(await waits('a')).toContain(`2 Insufficient ${resource}`);
+      await serve();
+      const running = await runs('a');
+      const [claim] = await claims();
+      expect(running?.status.extendedResourceClaimStatus).toEqual({
+        resourceClaimName: claim?.metadata.name,
+        requestMappings: [{ containerName: 'main', resourceName: resource, requestName: 'container-0-request-0' }],
+      });
+      expect(claim?.status.allocation?.devices?.results).toMatchObject([{ pool: 'node-2', device: 'gpu-0' }]);
+
+      await requesting('b', { 'deviceclass.resource.kubernetes.io/gpu': '1' });
+      expect(await waits('b')).toContain('2 cannot allocate all claims');
+      await remove('a');
+      await runs('b');
+      await cluster.waitForAll(ResourceClaim, (all) => all.length === 1);
+    });
+
+    it('need no claim on a node that has the resource allocatable', async () => {
+      await serve();
+      await requesting('a');
+      expect(await waits('a')).toContain('2 cannot allocate all claims');
+      await advertise('node-1');
+      expect((await runs('a'))?.status.extendedResourceClaimStatus).toBeUndefined();
+      expect(await claims()).toEqual([]);
+    });
+
+    it('lose the claim of a scheduler that crashed before the binding', async () => {
+      await serve();
+      await publish('node-2', [
+        { name: 'fabric-0', bindingConditions: ['Attached'], bindingFailureConditions: ['Broken'] },
+      ]);
+      await requesting('a');
+      await cluster.waitFor(Pod, { namespace, name: 'a' }, (found) => !!found?.status.extendedResourceClaimStatus);
+      await cluster.crash('scheduler-1');
+      await cluster.settle(cluster.api.delete(ResourceSlice, { namespace: '', name: 'node-2' }));
+      await advertise('node-1');
+      await cluster.start('scheduler-1');
+      expect((await runs('a'))?.status.extendedResourceClaimStatus).toBeUndefined();
+      expect(await claims()).toEqual([]);
+    });
   });
 
   it('start when their device has come to the node, or try another one', async () => {

@@ -5,12 +5,13 @@ import {
   isReservedForPod,
   keyOf,
   keyText,
-  type Pod,
+  Pod,
   ResourceClaim,
 } from '@orrery/api/objects';
 import type { ApiClient } from '@orrery/client';
 import { type Clock, formatTime } from '@orrery/runtime';
 import { isIdle } from './claims-in-question.ts';
+import type { ExtendedResourceClaim } from './extended-resource-claim.ts';
 
 const attemptsMax = 5;
 
@@ -42,6 +43,32 @@ export class ClaimWriter {
     if (newest?.metadata.uid !== claim.metadata.uid || !isIdle(newest, pod)) return;
     const { allocation: _, reservedFor: __, devices: ___, ...status } = newest.status;
     await this.api.updateStatus(ResourceClaim, { ...newest, status });
+  }
+
+  /** Stores the claim for a pod's extended resources, without devices yet. */
+  create({ claim: { metadata, spec } }: ExtendedResourceClaim): Promise<ResourceClaim> {
+    const { namespace, generateName, annotations, ownerReferences } = metadata;
+    const given = { namespace, generateName, annotations, ownerReferences };
+    return this.api.create(ResourceClaim, { metadata: { ...given, finalizers: [deviceProtection] }, spec });
+  }
+
+  /** The kubelet learns of that claim from the pod's status. */
+  async announce(pod: Pod, status: Pod['status']['extendedResourceClaimStatus'] | null): Promise<void> {
+    const body = { metadata: { uid: pod.metadata.uid }, status: { extendedResourceClaimStatus: status } };
+    await this.api.patch(Pod, keyOf(pod), { type: 'merge', body }, { subresource: 'status' });
+  }
+
+  /** Undoes `announce` and `create`. The claim goes last: while it exists, the pod is not bound. */
+  async discard(claim: ResourceClaim, pod: Pod): Promise<void> {
+    const { uid, resourceVersion, finalizers = [] } = claim.metadata;
+    const newest = await this.api.get(Pod, keyOf(pod));
+    // A binding whose response was lost may have succeeded.
+    if (newest?.metadata.uid !== pod.metadata.uid || newest.spec.nodeName) return;
+    await this.announce(pod, null);
+    const metadata = { resourceVersion, finalizers: finalizers.filter((one) => one !== deviceProtection) };
+    await this.api.patch(ResourceClaim, keyOf(claim), { type: 'merge', body: { metadata } });
+    if (!claim.metadata.deletionTimestamp)
+      await this.api.delete(ResourceClaim, keyOf(claim), { preconditions: { uid } });
   }
 
   private async write(claim: ResourceClaim, pod: Pod, allocation?: AllocationResult): Promise<ResourceClaim> {

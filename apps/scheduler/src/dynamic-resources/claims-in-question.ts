@@ -12,6 +12,7 @@ import {
 import { type Informers, isControlledBy, type Lister } from '@orrery/client';
 import { sharedByProfiles } from '../framework/shared-state.ts';
 import { DeviceUsage } from './device-usage.ts';
+import { isExtendedResourceClaim } from './extended-resource-claim.ts';
 
 /** Claims for devices as the cluster has them, and as they will be once the pods before have theirs. */
 export class ClaimsInQuestion {
@@ -51,6 +52,11 @@ export class ClaimsInQuestion {
       found.push(claim);
     }
     return found;
+  }
+
+  /** The claim for the extended resources of a pod without a node: an earlier attempt has created it and then failed. */
+  leftOver(pod: Pod): ResourceClaim | undefined {
+    return this.claims.ownedBy(pod).find(isExtendedResourceClaim);
   }
 
   hold({ metadata }: ResourceClaim, allocation: AllocationResult): void {

@@ -1,6 +1,8 @@
 import {
   type AllocationResult,
   DeviceClass,
+  deepEqual,
+  Node,
   type Pod,
   ResourceClaim,
   ResourceSlice,
@@ -9,9 +11,11 @@ import {
 } from '@orrery/api/objects';
 import type { Informers, Lister } from '@orrery/client';
 import { parseDuration } from '@orrery/runtime';
-import type { NodeInfo, PodInfo } from '../cluster-cache/node-info.ts';
+import { type NodeInfo, PodInfo } from '../cluster-cache/node-info.ts';
+import { amountOf } from '../cluster-cache/resource-amount.ts';
 import {
   accepted,
+  type Change,
   forGood,
   normalizeByMax,
   type Plugin,
@@ -28,6 +32,8 @@ import { type ClaimsInQuestion, claimsInQuestion, isIdle, isUsableOn } from './c
 import { DevicePools } from './device-pools.ts';
 import { missingClass } from './device-requests.ts';
 import { DeviceSelectors } from './device-selectors.ts';
+import { type ExtendedResourceClaim, planExtendedResourceClaim } from './extended-resource-claim.ts';
+import { type ClassOfResource, extendedResourceClasses } from './extended-resource-classes.ts';
 import { preferenceScore } from './preference-score.ts';
 import { PreparedDevices } from './prepared-devices.ts';
 
@@ -39,14 +45,24 @@ export interface DynamicResourcesArgs {
   readonly bindingTimeout?: string;
 }
 
-/** Pods go where the devices are that they claim, and get them before they start. */
+/** What a pod would get on one node. */
+interface NodePlan {
+  /** Its claims that have no devices yet; that of `extended` is the last. */
+  readonly wanting: readonly ResourceClaim[];
+  /** In the order of `wanting`. */
+  readonly allocations: readonly AllocationResult[];
+  readonly extended?: ExtendedResourceClaim | undefined;
+}
+
+/** Pods go where the devices are that they claim or request as extended resources, and get them before they start. */
 export class DynamicResources implements Plugin {
   readonly name = 'DynamicResources';
   readonly weight = 2;
   readonly wakeOn = [
     whenNodeIsLabelled,
     whenItselfChanges(),
-    whenPodLeaves((_, gone) => resourceClaimsOfPod(gone).length > 0),
+    whenPodLeaves((_, gone) => resourceClaimsOfPod(gone).length > 0 || this.classesFor(new PodInfo(gone)).length > 0),
+    wakeUp(Node, (pod) => this.classesFor(new PodInfo(pod)).length > 0, hasOtherAllocatable),
     wakeUp(ResourceClaim),
     wakeUp(ResourceSlice, undefined, exists),
     wakeUp(DeviceClass, undefined, exists),
@@ -57,6 +73,7 @@ export class DynamicResources implements Plugin {
   private readonly writer: ClaimWriter;
   private readonly prepared: PreparedDevices;
   private readonly market: DeviceMarket;
+  private readonly classOfResource: ClassOfResource;
   /** Made anew after the slices have changed. */
   private pools: DevicePools | undefined;
 
@@ -67,6 +84,7 @@ export class DynamicResources implements Plugin {
     this.informers = informers;
     this.slices = slices.lister;
     this.claims = claimsInQuestion(informers);
+    this.classOfResource = extendedResourceClasses(informers);
     this.writer = new ClaimWriter(api, host.clock);
     this.prepared = new PreparedDevices(informers, events, host, parseDuration(bindingTimeout) ?? 600_000);
     this.market = {
@@ -86,8 +104,11 @@ export class DynamicResources implements Plugin {
     return missing ? `pod "${pod.metadata.namespace}/${pod.metadata.name}": ResourceClaim not created yet` : undefined;
   }
 
-  consider({ pod }: PodInfo): PodOpinion | undefined {
-    if (!pod.spec.resourceClaims?.length) return undefined;
+  consider(info: PodInfo): PodOpinion | undefined {
+    const { pod, requests } = info;
+    if (!pod.spec.resourceClaims?.length && requests.extended.size === 0) return undefined;
+    if (this.claims.leftOver(pod))
+      return { rejection: { reason: 'cannot schedule extended resource claim', forGood: true } };
     const claims = this.claims.of(pod);
     if (typeof claims === 'string') return { rejection: { reason: claims, forGood: true } };
     const wanting = claims.filter(({ status }) => status.allocation === undefined);
@@ -97,11 +118,17 @@ export class DynamicResources implements Plugin {
       const reason = `request ${missing.path}: device class ${missing.className} does not exist`;
       return { rejection: { reason, forGood: true } };
     }
-    return claims.length === 0 ? undefined : this.opinion(pod, claims, wanting);
+    const classes = this.classesFor(info);
+    return claims.length + classes.length === 0 ? undefined : this.opinion(pod, claims, classes);
   }
 
   /** Devices that a claim has where its pod cannot run are given back, one claim at a time. */
   async postFilter({ pod }: PodInfo, { nodes }: { readonly nodes: readonly NodeInfo[] }): Promise<PostFilterResult> {
+    const leftOver = this.claims.leftOver(pod);
+    if (leftOver !== undefined) {
+      await this.writer.discard(leftOver, pod);
+      return { message: 'deletion of ResourceClaim completed' };
+    }
     const claims = resourceClaimsOfPod(pod).length === 0 ? [] : this.claims.of(pod);
     if (typeof claims === 'string') return {};
     const claim = claims.find(
@@ -112,44 +139,53 @@ export class DynamicResources implements Plugin {
     return { message: 'deallocation of ResourceClaim completed' };
   }
 
-  private opinion(pod: Pod, claims: readonly ResourceClaim[], wanting: readonly ResourceClaim[]): PodOpinion {
+  /** Names of DeviceClasses, by the extended resources of the pod that they serve. */
+  private classesFor({ requests }: PodInfo): [resource: string, className: string][] {
+    return [...requests.extended].flatMap(([resource, amount]) => {
+      const className = amount > 0 ? this.classOfResource(resource) : undefined;
+      return className === undefined ? [] : [[resource, className]];
+    });
+  }
+
+  private opinion(pod: Pod, claims: readonly ResourceClaim[], classes: readonly [string, string][]): PodOpinion {
     this.pools ??= new DevicePools(this.slices.list());
     const { pools, market } = this;
-    const plans = new Map<string, readonly AllocationResult[]>();
-    let held = false;
+    const unallocated = claims.filter(({ status }) => status.allocation === undefined);
+    const plans = new Map<string, NodePlan>();
+    const planOn = ({ name }: NodeInfo): NodePlan => plans.get(name) ?? { wanting: [], allocations: [] };
+    let held: readonly ResourceClaim[] = [];
     const letGo = () => {
-      if (held) for (const claim of wanting) this.claims.letGo(claim);
-      held = false;
+      for (const claim of held) this.claims.letGo(claim);
+      held = [];
     };
     return {
-      filter: ({ name, node }) => {
+      filter: ({ name, node, allocatable }) => {
         if (!claims.every((claim) => isUsableOn(claim, node))) return elsewhere;
-        const plan = wanting.length === 0 ? [] : allocateDevices(wanting, node, pools.on(node), market);
-        if (plan === undefined) return notEnough;
-        plans.set(name, plan);
+        // Where a device plugin offers a resource, it serves the pod.
+        const served = classes.filter(([resource]) => amountOf(allocatable, resource) === 0);
+        const extended = served.length === 0 ? undefined : planExtendedResourceClaim(pod, new Map(served));
+        const wanting = extended ? [...unallocated, extended.claim] : unallocated;
+        const allocations = wanting.length === 0 ? [] : allocateDevices(wanting, node, pools.on(node), market);
+        if (allocations === undefined) return notEnough;
+        plans.set(name, { wanting, allocations, extended });
         return accepted;
       },
-      score: ({ name }) => preferenceScore(wanting, plans.get(name) ?? []),
+      score: (node) => preferenceScore(unallocated, planOn(node).allocations),
       normalize: normalizeByMax,
-      reserve: ({ name }) => {
-        held = true;
-        plans.get(name)?.forEach((allocation, index) => {
+      reserve: (node) => {
+        const { wanting, allocations } = planOn(node);
+        held = wanting;
+        allocations.forEach((allocation, index) => {
           const claim = wanting[index];
           if (claim !== undefined) this.claims.hold(claim, allocation);
         });
       },
       unreserve: letGo,
-      preBind: async ({ name }, signal) => {
-        const plan = plans.get(name) ?? [];
-        const reserved: ResourceClaim[] = [];
-        for (const claim of claims) {
-          const written = await this.writer.reserve(claim, pod, plan[wanting.indexOf(claim)]);
-          await this.informers.for(ResourceClaim).caughtUp(written.metadata.resourceVersion, signal);
-          reserved.push(written);
-        }
+      preBind: async (node, signal) => {
+        const reserved = await this.write(pod, claims, planOn(node), signal);
         letGo();
         try {
-          await this.prepared.all(reserved, pod, name, signal);
+          await this.prepared.all(reserved, pod, node.name, signal);
         } catch (error) {
           // Other devices may work.
           if (!signal.aborted) await Promise.all(reserved.map((claim) => this.writer.deallocate(claim, pod)));
@@ -158,4 +194,35 @@ export class DynamicResources implements Plugin {
       },
     };
   }
+
+  /** Resolves with all claims of the pod, once the cache has them as reserved. */
+  private async write(
+    pod: Pod,
+    claims: readonly ResourceClaim[],
+    { wanting, allocations, extended }: NodePlan,
+    signal: AbortSignal,
+  ): Promise<ResourceClaim[]> {
+    const cached = async (writing: Promise<ResourceClaim>) => {
+      const written = await writing;
+      await this.informers.for(ResourceClaim).caughtUp(written.metadata.resourceVersion, signal);
+      return written;
+    };
+    const reserved: ResourceClaim[] = [];
+    for (const claim of claims)
+      reserved.push(await cached(this.writer.reserve(claim, pod, allocations[wanting.indexOf(claim)])));
+    if (extended === undefined) return reserved;
+    const created = await cached(this.writer.create(extended));
+    reserved.push(await cached(this.writer.reserve(created, pod, allocations.at(-1))));
+    const { requestMappings } = extended;
+    await this.writer.announce(pod, {
+      resourceClaimName: created.metadata.name,
+      requestMappings: [...requestMappings],
+    });
+    return reserved;
+  }
+}
+
+/** A device plugin may have come or gone. */
+function hasOtherAllocatable({ previous, current }: Change<Node>): boolean {
+  return current !== undefined && !deepEqual(previous?.status.allocatable, current.status.allocatable);
 }

@@ -1,4 +1,4 @@
-import { deepEqual, isExtendedResource, Node, Pod } from '@orrery/api/objects';
+import { DeviceClass, deepEqual, isExtendedResource, Node, Pod } from '@orrery/api/objects';
 import { NodeInfo, PodInfo } from '../cluster-cache/node-info.ts';
 import { RecentMap } from '../cluster-cache/recent-map.ts';
 import { amountOf } from '../cluster-cache/resource-amount.ts';
@@ -15,10 +15,21 @@ export interface NodeResourcesFitArgs {
   readonly scoringStrategy?: ScoringStrategy;
 }
 
-/** What a pod requests must be left on the node; which use of its resources is liked best, the strategy says. */
-export function createNodeResourcesFit(args: NodeResourcesFitArgs = {}): Plugin {
+/** Whether the node's amount of a resource does not matter. */
+type IsIgnored = (name: string, node: NodeInfo) => boolean;
+
+/**
+ * What a pod requests must be left on the node; which use of its resources is liked best, the strategy says. A resource that the node has none of is left to
+ * DynamicResources if `deviceClassOf` finds a class for it.
+ */
+export function createNodeResourcesFit(
+  args: NodeResourcesFitArgs = {},
+  deviceClassOf: (resource: string) => string | undefined = () => undefined,
+): Plugin {
   const { resources, score, isRatio } = scorerOf(args.scoringStrategy);
-  const ignored = ignoredBy(args);
+  const isConfiguredAway = ignoredBy(args);
+  const ignored: IsIgnored = (name, { allocatable }) =>
+    isConfiguredAway(name) || (amountOf(allocatable, name) === 0 && deviceClassOf(name) !== undefined);
   return {
     name: 'NodeResourcesFit',
     weight: 1,
@@ -28,7 +39,8 @@ export function createNodeResourcesFit(args: NodeResourcesFitArgs = {}): Plugin 
         const isAboutRoom = Boolean(current?.spec.nodeName) || current?.metadata.uid === pod.metadata.uid;
         return isAboutRoom && previous !== undefined && current !== undefined && asksForLess(pod, previous, current);
       }),
-      wakeUp(Node, (pod, { previous, current }) => current !== undefined && mayFitNow(pod, previous, current)),
+      wakeUp(Node, (pod, { previous, current }) => current !== undefined && mayFitNow(pod, previous, current, ignored)),
+      wakeUp(DeviceClass, (pod) => new PodInfo(pod).requests.extended.size > 0),
     ],
     consider(pod) {
       const shares = sharesOf(resources, pod, true);
@@ -65,7 +77,7 @@ function ignoredBy({
     (ignoredResources.includes(name) || ignoredResourceGroups.includes(name.split('/')[0] ?? ''));
 }
 
-function shortages(pod: PodInfo, node: NodeInfo, isIgnored: (name: string) => boolean): readonly Rejection[] {
+function shortages(pod: PodInfo, node: NodeInfo, isIgnored: IsIgnored): readonly Rejection[] {
   const { requests } = pod;
   const { allocatable, requested } = node;
   const isShort =
@@ -80,17 +92,14 @@ function shortages(pod: PodInfo, node: NodeInfo, isIgnored: (name: string) => bo
 /** The reasons that there are, by their text: most nodes have the same ones, which are then counted together. */
 const knownReasons = new RecentMap<readonly Rejection[]>(256);
 
-function shortagesInWords(
-  { requests }: PodInfo,
-  { allocatable, requested, podCount, podsMax }: NodeInfo,
-  isIgnored: (name: string) => boolean,
-): readonly Rejection[] {
+function shortagesInWords({ requests }: PodInfo, node: NodeInfo, isIgnored: IsIgnored): readonly Rejection[] {
+  const { allocatable, requested, podCount, podsMax } = node;
   let text = podCount >= podsMax ? 'Too many pods' : '';
   let forGood = false;
   const check = (name: string): void => {
     const wanted = amountOf(requests, name);
     const capacity = amountOf(allocatable, name);
-    if (wanted === 0 || wanted <= capacity - amountOf(requested, name) || isIgnored(name)) return;
+    if (wanted === 0 || wanted <= capacity - amountOf(requested, name) || isIgnored(name, node)) return;
     text += `${text && '\n'}Insufficient ${name}`;
     if (wanted > capacity) forGood = true;
   };
@@ -114,19 +123,21 @@ function asksForLess(pod: Pod, previous: Pod, current: Pod): boolean {
   );
 }
 
-/** The empty node would take the pod, and has more now of something than it had. */
-function mayFitNow(pod: Pod, previous: Node | undefined, current: Node): boolean {
+/** The empty node would take the pod, and has more now of something than it had, or leaves it to a DeviceClass now. */
+function mayFitNow(pod: Pod, previous: Node | undefined, current: Node, isIgnored: IsIgnored): boolean {
   if (previous && deepEqual(previous.status.allocatable, current.status.allocatable)) return false;
   const wanted = new PodInfo(pod);
   const now = new NodeInfo(current);
-  if (shortages(wanted, now, () => false).length > 0) return false;
+  if (shortages(wanted, now, isIgnored).length > 0) return false;
   if (!previous) return true;
   const before = new NodeInfo(previous);
   return (
     now.podsMax > before.podsMax ||
     ['cpu', 'memory', 'ephemeral-storage', ...wanted.requests.extended.keys()].some(
       (name) =>
-        amountOf(wanted.requests, name) > 0 && amountOf(now.allocatable, name) > amountOf(before.allocatable, name),
+        amountOf(wanted.requests, name) > 0 &&
+        (amountOf(now.allocatable, name) > amountOf(before.allocatable, name) ||
+          isIgnored(name, now) !== isIgnored(name, before)),
     )
   );
 }

@@ -1,5 +1,6 @@
 import { DefaultPreemption } from '../default-preemption/default-preemption.ts';
 import { DynamicResources } from '../dynamic-resources/dynamic-resources.ts';
+import { extendedResourceClasses } from '../dynamic-resources/extended-resource-classes.ts';
 import type { Plugin, PluginContext, PluginFactory } from '../framework/plugin.ts';
 import { createImageLocality } from '../image-locality/image-locality.ts';
 import { followedNamespaces } from '../inter-pod-affinity/followed-namespaces.ts';
@@ -39,6 +40,7 @@ const pureRules = {
 /** All built-in plugins by name, in the order in which a node is asked; cheap and selective ones first. */
 export const builtInPlugins: Readonly<Record<string, PluginFactory>> = {
   ...pureRules,
+  NodeResourcesFit: ({ args, informers }) => createNodeResourcesFit(args, extendedResourceClasses(informers)),
   PodTopologySpread: ({ args, informers }) => createPodTopologySpread(args, kindredSelector(informers)),
   InterPodAffinity: ({ args, informers }) => createInterPodAffinity(args, followedNamespaces(informers)),
   VolumeRestrictions: (context) => new VolumeRestrictions(context),
