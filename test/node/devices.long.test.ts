@@ -1,11 +1,9 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { DeviceClass, Node, Pod, ResourceClaim, ResourceSlice } from '@orrery/api/objects';
-import { serviceMethods } from '@orrery/grpc/plugins';
+import { Node, Pod, ResourceClaim, ResourceSlice } from '@orrery/api/objects';
 import { clusterLayout } from '@orrery/orrery';
-import { type Claim, DRAPluginDefinition } from '@orrery/proto/dra';
-import { RegistrationDefinition } from '@orrery/proto/plugin-registration';
 import type { TestCluster } from '@orrery/testing';
 import { DonglePlugin, dongle } from './device-plugin.fixture.ts';
+import { GpuDriver } from './dra-driver.fixture.ts';
 import { NodePods, nodeKey, startNode } from './node-pods.fixture.ts';
 
 const folder = clusterLayout('/orrery').node('node-1').pods;
@@ -55,39 +53,20 @@ it("gives each of a plugin's devices to one pod, across restarts, and tells thei
 
 it('has a claim prepared from its first pod to its last, and withdraws the devices of a driver that has gone', async () => {
   const { api } = cluster;
-  const [driver, namespace] = ['gpu.example.com', 'default'];
-  const prepared = new Set<string>();
-  let error = 'too hot';
-  const answer = (claims: Claim[], change: 'add' | 'delete') => {
-    for (const { name } of error ? [] : claims) prepared[change](name);
-    return { claims: Object.fromEntries(claims.map(({ uid }) => [uid, { error }])) };
-  };
-  const server = await cluster.pluginSockets('node-1').serve(`${folder}/plugins_registry/gpu.sock`, {
-    ...serviceMethods(RegistrationDefinition, {
-      getInfo: async () => ({ type: 'DRAPlugin', name: driver, supportedVersions: ['v1.DRAPlugin'] }),
-      notifyRegistrationStatus: async () => ({}),
-    }),
-    ...serviceMethods(DRAPluginDefinition, {
-      nodePrepareResources: async ({ claims }) => answer(claims, 'add'),
-      nodeUnprepareResources: async ({ claims }) => answer(claims, 'delete'),
-    }),
-  });
-  const metadata = { name: 'gpu' };
-  const pool = { name: 'node-1', generation: 1, resourceSliceCount: 1 };
-  await cluster.settle(api.create(DeviceClass, { metadata, spec: {} }));
-  await cluster.settle(
-    api.create(ResourceSlice, { metadata, spec: { driver, nodeName: 'node-1', pool, devices: [metadata] } }),
-  );
+  const namespace = 'default';
+  const driver = new GpuDriver();
+  driver.errors.prepare = 'too hot';
+  const server = await driver.install(cluster);
   const requests = [{ name: 'gpu', exactly: { deviceClassName: 'gpu' } }];
   await cluster.settle(
-    api.create(ResourceClaim, { metadata: { ...metadata, namespace }, spec: { devices: { requests } } }),
+    api.create(ResourceClaim, { metadata: { name: 'gpu', namespace }, spec: { devices: { requests } } }),
   );
   await cluster.time.advance('1s');
   for (const name of ['a', 'b'])
     await pods.create(name, {}, { nodeName: undefined, resourceClaims: [{ name: 'gpu', resourceClaimName: 'gpu' }] });
   expect((await pods.statusAfter('5s', 'a')).phase).toBe('Pending');
   expect(await pods.events('a')).toContainEqual(expect.stringMatching(/FailedPrepareDynamicResources .*: too hot/));
-  error = '';
+  driver.errors.prepare = '';
   expect((await pods.statusAfter('12s', 'b')).phase).toBe('Running');
 
   await pods.restartKubelet();
@@ -97,7 +76,7 @@ it('has a claim prepared from its first pod to its last, and withdraws the devic
   ] as const) {
     await cluster.settle(api.delete(Pod, { namespace, name }));
     await cluster.waitFor(Pod, { namespace, name }, (pod) => pod === undefined);
-    expect(prepared.size).toBe(left);
+    expect(driver.prepared.size).toBe(left);
   }
   await server.stop();
   await cluster.waitForAll(ResourceSlice, (slices) => slices.length === 0);

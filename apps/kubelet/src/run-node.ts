@@ -44,6 +44,9 @@ export async function runNode(
     registration.refresh();
     for (const uid of context.hardware.holders()) workers.wake(uid);
   };
+  equipment.drivers.healthChanged = () => {
+    for (const uid of context.claimedDevices.holders()) workers.wake(uid);
+  };
   await startup.run(podCidr);
   await Promise.all([startup.run(registration), startup.run(statuses), startup.run(workers)]);
   await startup.run(lease);

@@ -3,6 +3,7 @@ import {
   isReservedForPod,
   type Pod,
   ResourceClaim,
+  type ResourceStatus,
   resourceClaimName,
   resourceClaimsOfPod,
 } from '@orrery/api/objects';
@@ -18,6 +19,12 @@ interface Preparation {
   readonly claim: Claim;
   /** Undefined until the driver has answered. */
   devices?: readonly Device[] | undefined;
+}
+
+/** Without a request, all devices of the claim are meant. */
+interface ClaimRequest {
+  readonly claimName: string | undefined;
+  readonly request: string | undefined;
 }
 
 /** Has the devices of pods' ResourceClaims prepared before the first pod of a claim starts, and unprepared after the last has ended. */
@@ -87,17 +94,34 @@ export class ClaimedDevices {
 
   /** The CDI names of the devices that a container asks for. */
   cdiDevices(pod: Pod, container: Container): string[] {
-    const preparations = this.records.get(pod.metadata.uid) ?? [];
-    const names = requestsOf(pod, container).flatMap(({ claimName, request }) =>
-      preparations
-        .flatMap(({ claim, devices = [] }) => (claim.name === claimName ? devices : []))
-        .filter(
-          ({ requestNames }) =>
-            !request || requestNames.length === 0 || requestNames.some((name) => name.split('/')[0] === request),
-        )
-        .flatMap(({ cdiDeviceIds }) => cdiDeviceIds),
-    );
-    return [...new Set(names)];
+    const devices = requestsOf(pod, container).flatMap((request) => this.devicesFor(pod, request));
+    return [...new Set(devices.flatMap(({ cdiDeviceIds }) => cdiDeviceIds))];
+  }
+
+  /** A container's `allocatedResourcesStatus`, as far as its `resources.claims` go. */
+  deviceHealth(pod: Pod, containerName: string): ResourceStatus[] {
+    const container = pod.spec.containers.find(({ name }) => name === containerName);
+    return (container?.resources?.claims ?? []).flatMap(({ name, request }) => {
+      const byId = new Map(
+        this.devicesFor(pod, { claimName: claimNameOf(pod, name), request }).map((device) => {
+          const { driver, poolName, deviceName, cdiDeviceIds } = device;
+          const resourceID = cdiDeviceIds[0] ?? `${driver}/${poolName}/${deviceName}`;
+          return [resourceID, { resourceID, ...this.drivers.healthOf(driver, poolName, deviceName) }];
+        }),
+      );
+      if (byId.size === 0) return [];
+      return { name: request ? `claim:${name}/${request}` : `claim:${name}`, resources: [...byId.values()] };
+    });
+  }
+
+  private devicesFor(pod: Pod, { claimName, request }: ClaimRequest): (Device & { driver: string })[] {
+    return (this.records.get(pod.metadata.uid) ?? [])
+      .filter(({ claim }) => claim.name === claimName)
+      .flatMap(({ driver, devices = [] }) => devices.map((device) => ({ ...device, driver })))
+      .filter(
+        ({ requestNames }) =>
+          !request || requestNames.length === 0 || requestNames.some((name) => name.split('/')[0] === request),
+      );
   }
 
   private async preparationsFor(pod: Pod): Promise<Preparation[]> {
@@ -112,12 +136,22 @@ export class ClaimedDevices {
         throw new Error(
           `pod ${pod.metadata.name} (${pod.metadata.uid}) is not allowed to use ResourceClaim ${key.name} (${uid})`,
         );
+      this.rejectNamesake({ ...key, uid });
       for (const driver of new Set(claim.status.allocation?.devices?.results?.map((result) => result.driver))) {
         if (this.isSimulated ? this.drivers.find(driver) : this.driver(driver))
           preparations.push({ driver, claim: { ...key, uid } });
       }
     }
     return preparations;
+  }
+
+  /** After a pod's forced deletion the API counts its claim's devices as free, though the driver may not have unprepared them yet. */
+  private rejectNamesake({ namespace, name, uid }: Claim): void {
+    const old = [...this.records.values()]
+      .flat()
+      .find(({ claim }) => claim.namespace === namespace && claim.name === name && claim.uid !== uid);
+    if (old)
+      throw new Error(`old ResourceClaim with same name ${name} and different UID ${old.claim.uid} still exists`);
   }
 
   private async prepareOne(one: Preparation): Promise<void> {
@@ -159,13 +193,17 @@ function answerFor<T extends { error: string }>(
   return answer;
 }
 
-/** Without a request, all devices of the claim are meant. */
-function requestsOf(pod: Pod, container: Container): { claimName: string | undefined; request: string | undefined }[] {
+function requestsOf(pod: Pod, container: Container): ClaimRequest[] {
   const { resourceClaimName: extended, requestMappings = [] } = pod.status.extendedResourceClaimStatus ?? {};
-  const named = (container.resources?.claims ?? []).map(({ name, request }) => {
-    const entry = pod.spec.resourceClaims?.find((claim) => claim.name === name);
-    return { claimName: entry && resourceClaimName(pod, entry), request };
-  });
+  const named = (container.resources?.claims ?? []).map(({ name, request }) => ({
+    claimName: claimNameOf(pod, name),
+    request,
+  }));
   const mapped = requestMappings.filter(({ containerName }) => containerName === container.name);
   return [...named, ...mapped.map(({ requestName }) => ({ claimName: extended, request: requestName }))];
+}
+
+function claimNameOf(pod: Pod, entryName: string): string | undefined {
+  const entry = pod.spec.resourceClaims?.find(({ name }) => name === entryName);
+  return entry && resourceClaimName(pod, entry);
 }

@@ -434,7 +434,10 @@ export class PodWorker {
       runtimeName,
       nodeIp,
       nodeIpv6,
-      deviceHealth: (name) => this.context.hardware.deviceHealth(this.pod.metadata.uid, name),
+      deviceHealth: (name) => [
+        ...this.context.hardware.deviceHealth(this.pod.metadata.uid, name),
+        ...this.context.claimedDevices.deviceHealth(this.pod, name),
+      ],
       hasRecursiveReadOnly: state.hasRecursiveReadOnly,
       resize: { pending: this.pendingResize, progress: this.resizer.progress },
       ended,

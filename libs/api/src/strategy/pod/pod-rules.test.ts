@@ -134,6 +134,17 @@ describe('the status of a pod', () => {
     expect(pod.status.conditions).toEqual([{ type: 'Ready', status: 'True', observedGeneration: 1 }]);
   });
 
+  it.each([
+    ['', 'Required value: must be non-empty if specified'],
+    ['é'.repeat(513), 'Too long: may not be more than 1024 bytes'],
+  ])('rejects an empty or overlong message about the health of a device (%#)', (message, problem) => {
+    const allocatedResourcesStatus = [{ name: 'cpu', resources: [{ resourceID: 'a', health: 'Healthy', message }] }];
+    const container = { name: 'web', ready: false, restartCount: 0, image: 'a', imageID: '', allocatedResourcesStatus };
+    expect(reported(running, { containerStatuses: [container] }).texts).toContain(
+      `status.containerStatuses[0].allocatedResourcesStatus[0].resources[0].message: ${problem}`,
+    );
+  });
+
   it('has one address of each family', () => {
     const { texts } = reported(running, {
       podIPs: [{ ip: '10.0.0.1' }, { ip: '10.0.0.2' }],

@@ -5,6 +5,8 @@ import {
   invalidTexts,
   invalidValue,
   notSupported,
+  required,
+  tooLong,
 } from '../../errors/field-error.ts';
 import type { Container, ContainerStatus, Pod, PodSpec } from '../../generated/kinds.ts';
 import { dnsSubdomainErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
@@ -16,6 +18,7 @@ import { validatePodAnnotations, validatePodAnnotationsUpdate } from './pod-anno
 const systemConditions: ReadonlySet<string> = new Set(['PodScheduled', 'Ready', 'Initialized']);
 const idRangeText = 'must be between 0 and 2147483647, inclusive';
 const idMax = 2 ** 31 - 1;
+const healthMessageBytesMax = 1024;
 const healths = ['Healthy', 'Unhealthy', 'Unknown'];
 
 /** What a kubelet, or anybody else, may report of a pod. */
@@ -157,13 +160,19 @@ function validateDevices(
       const ids = resources.map(({ resourceID }) => resourceID);
       return [
         ...(problem ? [invalidValue(`${at}.name`, resource, problem)] : []),
-        ...resources.flatMap(({ health = '', resourceID }, k) => [
+        ...resources.flatMap(({ health = '', resourceID, message }, k) => [
           ...(healths.includes(health) ? [] : [notSupported(`${at}.resources[${k}].health`, health, healths)]),
+          ...validateHealthMessage(message, `${at}.resources[${k}].message`),
           ...(ids.indexOf(resourceID) < k ? [duplicateValue(`${at}.resources[${k}].resourceID`, resourceID)] : []),
         ]),
       ];
     });
   });
+}
+
+function validateHealthMessage(message: string | undefined, field: string): FieldError[] {
+  if (message === '') return [required(field, 'must be non-empty if specified')];
+  return Buffer.byteLength(message ?? '') > healthMessageBytesMax ? [tooLong(field, healthMessageBytesMax)] : [];
 }
 
 function deviceProblem({ resources }: Container, name: string): string | undefined {
