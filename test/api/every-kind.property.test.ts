@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { decodeProtobuf, encodeProtobuf } from '@orrery/api';
 import { type ApiObject, type ResourceInfo, ResourceTable } from '@orrery/api/objects';
 import { type RawAnswer, startCluster, type TestCluster } from '@orrery/testing';
 import fc from 'fast-check';
@@ -69,6 +70,8 @@ describe(`objects of every kind, with anything in them (seed ${seed})`, () => {
     const path = pathOf(info, { namespace: answer.metadata.namespace ?? '', name: answer.metadata.name });
     try {
       expect(lostFields(info, sent, answer)).toEqual([]);
+      // Go clients read protobuf: one object that cannot be encoded would fail every list of its kind.
+      expect(decodeProtobuf(encodeProtobuf(answer))).toMatchObject({ metadata: { name: answer.metadata.name } });
       if (changedByFirstUpdate.has(info.resource)) await writeBack(path);
       const { before, after } = await writeBack(path);
       expect(after).toEqual(before);

@@ -1,3 +1,5 @@
+import type { Timers } from '@orrery/runtime';
+
 /** Bytes, several pieces of bytes that are written one after the other, or a stream that the client may leave. */
 export type ResponseBody = Uint8Array | readonly Uint8Array[] | AsyncIterable<Uint8Array>;
 
@@ -9,6 +11,8 @@ export interface ApiResponse {
   readonly headers?: Readonly<Record<string, string>>;
   /** Texts of `Warning: 299` headers. */
   readonly warnings?: readonly string[];
+  /** Set where the encoding has been chosen by `Accept`. With `protobuf`, that is what the client gets, and `body` is the same in JSON. */
+  readonly negotiated?: { readonly protobuf?: (timers: Timers) => Promise<ResponseBody> };
   /** The connection was taken over (exec, port-forward): nothing is left to send. */
   readonly hijacked?: boolean;
 }

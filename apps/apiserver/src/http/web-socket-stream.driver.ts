@@ -1,5 +1,6 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { protobufWatchMediaType } from '@orrery/api';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { type ApiResponse, bodyChunks, jsonMediaType } from './api-response.ts';
 
@@ -30,7 +31,7 @@ export function isForWebSocket({ headers }: IncomingMessage, { status, body }: A
 }
 
 /**
- * Sends each line of a JSON stream as one text message. Other bytes go out as they come, in binary messages or as text in base64, behind an empty
+ * Sends each line of a JSON stream as one text message, and each frame of a protobuf watch as a binary one. Other bytes go out as they come, in binary messages or as text in base64, behind an empty
  * message that shows that the connection stands. Resolves at the end of the stream.
  */
 export async function serveOverWebSocket(
@@ -40,18 +41,20 @@ export async function serveOverWebSocket(
   head: Buffer,
 ): Promise<void> {
   const isJson = response.contentType === jsonMediaType;
+  const isWatch = isJson || response.contentType === protobufWatchMediaType;
   const offered = listOf(incoming.headers[protocolHeader]).filter(
     (protocol) => !protocol.startsWith(tokenProtocolPrefix),
   );
-  const protocol = offered.find((name) => isJson || byteProtocols.includes(name));
+  const protocol = offered.find((name) => isWatch || byteProtocols.includes(name));
   if (protocol === undefined && offered.length > 0) {
     socket.end('HTTP/1.1 403 Forbidden\r\nConnection: close\r\nContent-Length: 0\r\n\r\n');
     return;
   }
   const client = await accept(incoming, protocol, socket, head);
   try {
-    if (!isJson) await send(client, new Uint8Array(0));
-    for await (const message of isJson ? linesOf(bodyChunks(response.body)) : bodyChunks(response.body)) {
+    if (!isWatch) await send(client, new Uint8Array(0));
+    const chunks = bodyChunks(response.body);
+    for await (const message of isJson ? linesOf(chunks) : isWatch ? framesOf(chunks) : chunks) {
       await send(client, isJson ? Buffer.from(message).toString('utf8') : message);
     }
     client.close();
@@ -85,6 +88,19 @@ async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncIterable<Uint8A
     }
   }
   if (rest.length > 0) yield rest;
+}
+
+/** Without the four bytes of their length: a message has its own. */
+async function* framesOf(chunks: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+  let rest = Buffer.alloc(0);
+  for await (const chunk of chunks) {
+    rest = Buffer.concat([rest, chunk]);
+    while (rest.length >= 4 && rest.length >= 4 + rest.readUInt32BE()) {
+      const end = 4 + rest.readUInt32BE();
+      yield rest.subarray(4, end);
+      rest = rest.subarray(end);
+    }
+  }
 }
 
 /** Text in a text message, bytes in a binary one unless the client asked for base64. */

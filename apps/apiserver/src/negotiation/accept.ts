@@ -2,7 +2,7 @@ import { notAcceptable, protobufMediaType } from '@orrery/api';
 
 /** What a client wants to read. */
 export interface OutputForm {
-  readonly encoding: 'json' | 'yaml';
+  readonly encoding: 'json' | 'yaml' | 'protobuf';
   /** Another shape than the object's own. */
   readonly as: 'Object' | 'Table' | 'PartialObjectMetadata' | 'PartialObjectMetadataList';
   /** Version of `meta.k8s.io` for the shapes of that group. */
@@ -18,6 +18,7 @@ const encodings: Readonly<Record<string, OutputForm['encoding']>> = {
   '*/*': 'json',
   'application/yaml': 'yaml',
   'text/yaml': 'yaml',
+  [protobufMediaType]: 'protobuf',
 };
 
 interface Clause {
@@ -31,13 +32,24 @@ interface Clause {
  * With `plain`, clauses that ask for another shape are passed over.
  */
 export function negotiate(accept: string | undefined, shapes: 'shapes' | 'plain' = 'shapes'): OutputForm {
-  if (accept === undefined || accept.trim() === '') return plainJson;
-  const clauses = parseAccept(accept);
-  for (const clause of clauses) {
-    const form = formOf(clause, shapes);
-    if (form !== undefined) return form;
-  }
+  const [form] = acceptedForms(accept, shapes);
+  if (form === undefined) throw notAcceptable(supported);
+  return form;
+}
+
+/** As `negotiate`, for a custom resource: only its metadata has a protobuf form, and the Status of its deletion. */
+export function negotiateCustom(accept: string | undefined, verb: string): OutputForm {
+  const forms = acceptedForms(accept, 'shapes');
+  const form = forms.find(({ encoding, as }) => encoding !== 'protobuf' || as !== 'Object');
+  if (form !== undefined) return form;
+  if (forms.length > 0 && (verb === 'delete' || verb === 'deletecollection')) return plainJson;
   throw notAcceptable(supported);
+}
+
+/** The forms in an `Accept` header that this server can write, best first. */
+export function acceptedForms(accept: string | undefined, shapes: 'shapes' | 'plain'): OutputForm[] {
+  if (accept === undefined || accept.trim() === '') return [plainJson];
+  return parseAccept(accept).flatMap((clause) => formOf(clause, shapes) ?? []);
 }
 
 /** The clauses of an `Accept` header, best first. */
@@ -67,5 +79,5 @@ function formOf({ mediaType, parameters }: Clause, shapes: 'shapes' | 'plain'): 
   if (as === undefined) return { encoding, as: 'Object', metaVersion: 'v1' };
   if (shapes === 'plain' || g !== 'meta.k8s.io' || (v !== 'v1' && v !== 'v1beta1')) return undefined;
   if (as !== 'Table' && as !== 'PartialObjectMetadata' && as !== 'PartialObjectMetadataList') return undefined;
-  return { encoding, as, metaVersion: v };
+  return as === 'Table' && encoding === 'protobuf' ? undefined : { encoding, as, metaVersion: v };
 }

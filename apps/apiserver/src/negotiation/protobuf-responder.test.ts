@@ -1,8 +1,12 @@
-import { describe, expect, it } from '@jest/globals';
-import { decodeProtobuf, encodeProtobuf, encodeWatchFrame } from '@orrery/api';
-import { jsonResponse, wholeBody } from '../http/api-response.ts';
+import { describe, expect, it, jest } from '@jest/globals';
+import { ConfigMap, decodeProtobuf, encodeProtobuf, ResourceTable } from '@orrery/api';
+import { VirtualTime } from '@orrery/runtime';
+import { CachedObject } from '../cache/cached-object.ts';
+import { wholeBody } from '../http/api-response.ts';
 import type { RequestInfo } from '../request-info/request-info.ts';
-import { asProtobuf, wantsOnlyProtobuf } from './protobuf-responder.ts';
+import { negotiate } from './accept.ts';
+import { acceptsProtobuf, inPreferredEncoding } from './protobuf-responder.ts';
+import { representationOf } from './representation.ts';
 import { decodeBody } from './request-body.ts';
 
 const protobuf = 'application/vnd.kubernetes.protobuf';
@@ -19,43 +23,35 @@ const pods: RequestInfo = {
 } as RequestInfo;
 const namespace = { kind: 'Namespace', apiVersion: 'v1', metadata: { name: 'a' } };
 
-describe('answers in protobuf', () => {
-  it.each([
-    ['kubectl, which reads JSON as well', `${protobuf},application/json`, false],
-    ['anything goes', `${protobuf}, */*;q=0.1`, false],
-    ['nothing but protobuf', protobuf, true],
-    ['nothing but protobuf, for a watch', `${protobuf};stream=watch`, true],
-    ['no wish', undefined, false],
-  ])('%s', (_, accept, expected) => {
-    expect(wantsOnlyProtobuf(accept, pods)).toBe(expected);
+describe('responses in protobuf', () => {
+  it('leave what comes through a proxy as it is', () => {
+    expect(acceptsProtobuf(protobuf, pods)).toBe(true);
+    expect(acceptsProtobuf(protobuf, { ...pods, subresource: 'proxy' } as RequestInfo)).toBe(false);
   });
 
-  it('leaves what comes through a proxy as it is', () => {
-    expect(wantsOnlyProtobuf(protobuf, { ...pods, subresource: 'proxy' } as RequestInfo)).toBe(false);
-  });
-
-  it('carries the object', async () => {
-    const { contentType, status, body } = await asProtobuf(jsonResponse(namespace, 201), 'create');
-    expect({ contentType, status }).toEqual({ contentType: protobuf, status: 201 });
-    expect(decodeProtobuf(await wholeBody(body))).toEqual(namespace);
-  });
-
-  it('turns the lines of a watch into frames, however they are cut', async () => {
-    const line = Buffer.from(`${JSON.stringify({ type: 'ADDED', object: namespace })}\n`);
-    async function* chunks(): AsyncIterable<Uint8Array> {
-      yield Buffer.concat([line, line.subarray(0, 10)]);
-      yield line.subarray(10);
+  it('encode a large list in slices, and each object only once', async () => {
+    const info = ResourceTable.builtIn().mustFind(ConfigMap);
+    const items = Array.from({ length: 40 }, (_, i) => ({
+      metadata: { name: `c${i}` },
+      data: { a: 'x'.repeat(65_536) },
+    }));
+    const objects = items.map(
+      (item) => new CachedObject('', 1, Buffer.from(JSON.stringify({ kind: 'ConfigMap', apiVersion: 'v1', ...item }))),
+    );
+    const time = new VirtualTime();
+    const soon = jest.spyOn(time, 'soon').mockImplementation((callback) => callback());
+    const options = { info, stored: info, form: negotiate(protobuf), clock: time, pretty: false };
+    const representation = representationOf({ ...options, includeObject: 'None' });
+    for (const turns of [9, 0]) {
+      soon.mockClear();
+      const { body } = await inPreferredEncoding(
+        representation.list(objects, { resourceVersion: '1' }),
+        protobuf,
+        time,
+      );
+      expect(decodeProtobuf(await wholeBody(body)).items).toEqual(items);
+      expect(soon).toHaveBeenCalledTimes(turns);
     }
-    const response = { status: 200, contentType: 'application/json', body: chunks() };
-    const { contentType, body } = await asProtobuf(response, 'watch');
-    expect(contentType).toBe(`${protobuf};stream=watch`);
-    const frame = encodeWatchFrame('ADDED', namespace);
-    expect(Buffer.from(await wholeBody(body))).toEqual(Buffer.concat([frame, frame]));
-  });
-
-  it('has none for tables', async () => {
-    const table = jsonResponse({ kind: 'Table', apiVersion: 'meta.k8s.io/v1', rows: [] });
-    await expect(asProtobuf(table, 'list')).rejects.toMatchObject({ status: { code: 406 } });
   });
 });
 

@@ -1,81 +1,37 @@
-import {
-  encodeProtobuf,
-  encodeWatchFrame,
-  hasProtobuf,
-  type KindedObject,
-  notAcceptable,
-  protobufMediaType,
-  protobufWatchMediaType,
-} from '@orrery/api';
-import type { ApiRequest } from '../http/api-request.ts';
-import { type ApiResponse, bodyChunks, jsonMediaType, wholeBody } from '../http/api-response.ts';
+import { encodeProtobuf, hasProtobuf, type KindedObject, protobufMediaType } from '@orrery/api';
+import type { Timers } from '@orrery/runtime';
+import { type ApiResponse, jsonMediaType } from '../http/api-response.ts';
 import type { RequestInfo } from '../request-info/request-info.ts';
-import { parseAccept } from './accept.ts';
+import { acceptedForms } from './accept.ts';
 
-const supported = ['application/json', 'application/yaml', protobufMediaType];
 /** Subresources whose answers are not ours. */
 const passedThrough = new Set(['proxy', 'log', 'exec', 'attach', 'portforward']);
-const readable = new Set(['application/json', 'application/yaml', 'text/yaml', 'application/*', '*/*']);
 
-/**
- * Does the client read nothing but protobuf? Who also takes JSON (kubectl, client-go's default) gets JSON: our stored bytes as they are, which is
- * cheaper for us and as good for them.
- */
-export function wantsOnlyProtobuf(accept: string | undefined, target: RequestInfo): boolean {
-  if (accept?.includes(protobufMediaType) !== true) return false;
-  if (target.kind === 'path' || passedThrough.has(target.subresource)) return false;
-  const clauses = parseAccept(accept);
-  const protobuf = clauses.some(({ mediaType }) => mediaType === protobufMediaType);
-  return protobuf && !clauses.some(({ mediaType }) => readable.has(mediaType));
+/** Does the client name protobuf, in a request whose response this server encodes? */
+export function acceptsProtobuf(accept: string | undefined, target: RequestInfo): boolean {
+  return (
+    accept?.includes(protobufMediaType) === true && target.kind !== 'path' && !passedThrough.has(target.subresource)
+  );
 }
 
 /**
- * Custom resources have no protobuf form, their metadata alone and their deletion have. Throws `NotAcceptable` before anything is done for a client
- * that could not read the answer.
+ * The response in protobuf where the client prefers that and the kind has such a form. It is the last step of a request, because the audit log reads
+ * responses as JSON.
  */
-export function requireProtobufForm(accept: string | undefined, verb: string): void {
-  if (verb === 'delete' || verb === 'deletecollection') return;
-  const clauses = parseAccept(accept ?? '');
-  const readableShape = clauses.some(({ parameters }) => parameters.as?.startsWith('PartialObjectMetadata'));
-  if (!readableShape) throw notAcceptable(supported);
-}
-
-/** The same request from a client that reads JSON. */
-export function askingForJson(request: ApiRequest): ApiRequest {
-  const accept = (request.header('accept') ?? '').replaceAll(protobufMediaType, jsonMediaType);
-  return {
-    ...request,
-    header: (name) => (name === 'accept' ? accept.replaceAll(';stream=watch', '') : request.header(name)),
-  };
-}
-
-/** A JSON answer as protobuf. Answers in plain text stay what they are. Throws `NotAcceptable` for kinds that have no protobuf form. */
-export async function asProtobuf(response: ApiResponse, verb: string): Promise<ApiResponse> {
-  if (response.hijacked === true || response.contentType !== jsonMediaType) return response;
-  const { body } = response;
-  if (verb === 'watch' && response.status === 200) {
-    return { ...response, contentType: protobufWatchMediaType, body: frames(bodyChunks(body)) };
+export async function inPreferredEncoding(
+  response: ApiResponse,
+  accept: string | undefined,
+  timers: Timers,
+): Promise<ApiResponse> {
+  const { body, negotiated } = response;
+  if (negotiated !== undefined) {
+    if (negotiated.protobuf === undefined) return response;
+    return { ...response, contentType: protobufMediaType, body: await negotiated.protobuf(timers) };
   }
-  const object = JSON.parse(new TextDecoder().decode(await wholeBody(body))) as KindedObject;
-  if (!hasProtobuf(object)) throw notAcceptable(supported);
-  return { ...response, contentType: protobufMediaType, body: encodeProtobuf(object) };
-}
-
-interface WatchLine {
-  readonly type: string;
-  readonly object: KindedObject;
-}
-
-/** Each line of a watch as a frame. A chunk of the stream may hold several lines, and a part of one. */
-async function* frames(chunks: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
-  const decoder = new TextDecoder();
-  let rest = '';
-  for await (const chunk of chunks) {
-    const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n');
-    rest = lines.pop() ?? '';
-    for (const line of lines) {
-      const { type, object } = JSON.parse(line) as WatchLine;
-      yield encodeWatchFrame(type, object);
-    }
-  }
+  // What no `Representation` has written is one small object: a Status, a Scale, a review.
+  if (response.contentType !== jsonMediaType || !(body instanceof Uint8Array)) return response;
+  const form = acceptedForms(accept, 'plain')[0] ?? acceptedForms(accept, 'shapes')[0];
+  if (form?.encoding !== 'protobuf') return response;
+  const object = JSON.parse(new TextDecoder().decode(body)) as KindedObject;
+  return hasProtobuf(object) ? { ...response, contentType: protobufMediaType, body: encodeProtobuf(object) } : response;
 }

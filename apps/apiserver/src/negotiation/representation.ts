@@ -6,6 +6,7 @@ import {
   metadataStart,
   type ResourceInfo,
   renderTable,
+  type Status,
   spliceResourceVersion,
 } from '@orrery/api';
 import type { Clock } from '@orrery/runtime';
@@ -13,6 +14,7 @@ import { stringify } from 'yaml';
 import type { CachedObject } from '../cache/cached-object.ts';
 import type { ApiResponse, ResponseBody } from '../http/api-response.ts';
 import type { OutputForm } from './accept.ts';
+import { ProtobufRepresentation, type ProtobufShape } from './protobuf-representation.ts';
 
 export interface ListMetadata {
   readonly resourceVersion: string;
@@ -26,8 +28,11 @@ export type WatchEventType = 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ER
 export interface Representation {
   object(object: CachedObject, status?: number): ApiResponse;
   list(objects: readonly CachedObject[], metadata: ListMetadata): ApiResponse;
-  /** One line of a watch. */
+  readonly watchMediaType: string;
+  /** One line or frame of a watch. */
   watchEvent(type: WatchEventType, object: CachedObject): Uint8Array;
+  /** The last one of a watch that has failed. */
+  watchError(status: Status): Uint8Array;
 }
 
 export interface RepresentationOptions {
@@ -44,8 +49,22 @@ export interface RepresentationOptions {
 export function representationOf(options: RepresentationOptions): Representation {
   const { info, stored, form } = options;
   const bytesFit = info.group === stored.group && info.version === stored.version;
-  if (bytesFit && form.encoding === 'json' && form.as === 'Object' && !options.pretty) return new StoredBytes(info);
-  return new Rendered(options);
+  const isAsStored = bytesFit && form.encoding !== 'yaml' && form.as === 'Object';
+  const text = isAsStored && !options.pretty ? new StoredBytes(info) : new Rendered(options);
+  return form.encoding === 'protobuf' ? new ProtobufRepresentation(text, protobufShape(options, isAsStored)) : text;
+}
+
+function protobufShape({ info, stored, form }: RepresentationOptions, isAsStored: boolean): ProtobufShape {
+  if (form.as !== 'Object') {
+    const list = { kind: 'PartialObjectMetadataList', apiVersion: `meta.k8s.io/${form.metaVersion}` };
+    return { list, item: ({ object }) => partial(convertVersion(object, stored, info), form) };
+  }
+  const list = { kind: info.listKind, apiVersion: apiVersionOf(info) };
+  return isAsStored ? { list } : { list, item: ({ object }) => convertVersion(object, stored, info) };
+}
+
+function partial({ metadata }: ApiObject, { metaVersion }: OutputForm): ApiObject {
+  return { kind: 'PartialObjectMetadata', apiVersion: `meta.k8s.io/${metaVersion}`, metadata };
 }
 
 const encoder = new TextEncoder();
@@ -63,8 +82,12 @@ const eventHeads: Readonly<Record<WatchEventType, Uint8Array>> = {
 };
 
 /** A line of a watch around the JSON of its object. */
-export function watchLine(type: WatchEventType, object: Uint8Array): Uint8Array {
+function watchLine(type: WatchEventType, object: Uint8Array): Uint8Array {
   return Buffer.concat([eventHeads[type], object, lineEnd]);
+}
+
+function errorLine(status: Status): Uint8Array {
+  return watchLine('ERROR', encoder.encode(JSON.stringify(status)));
 }
 
 /** Bytes of items that are worth a copy in one piece; larger lists are sent from the cache's own. */
@@ -101,18 +124,20 @@ function withoutKind({ kind: _kind, apiVersion: _apiVersion, ...rest }: ApiObjec
 class StoredBytes implements Representation {
   /** One line serves all watchers of the same change. */
   private static readonly lines = new WeakMap<CachedObject, { type: WatchEventType; line: Uint8Array }>();
+  readonly watchMediaType = 'application/json';
+  readonly watchError = errorLine;
 
   constructor(private readonly info: ResourceInfo) {}
 
   object(object: CachedObject, status = 200): ApiResponse {
-    return { status, contentType: 'application/json', body: [object.bytes, newline] };
+    return { status, contentType: 'application/json', body: [object.bytes, newline], negotiated: {} };
   }
 
   list(objects: readonly CachedObject[], metadata: ListMetadata): ApiResponse {
     const { listKind } = this.info;
     const head = JSON.stringify({ kind: listKind, apiVersion: apiVersionOf(this.info), metadata, items: [] });
     const body = [encoder.encode(head.slice(0, -2)), ...itemPieces(objects, this.info), listEnd];
-    return { status: 200, contentType: 'application/json', body };
+    return { status: 200, contentType: 'application/json', body, negotiated: {} };
   }
 
   watchEvent(type: WatchEventType, object: CachedObject): Uint8Array {
@@ -126,6 +151,8 @@ class StoredBytes implements Representation {
 
 /** Reads each object and writes it in another version, shape or encoding. */
 class Rendered implements Representation {
+  readonly watchMediaType = 'application/json';
+  readonly watchError = errorLine;
   private columnsSent = false;
 
   constructor(private readonly options: RepresentationOptions) {}
@@ -144,7 +171,7 @@ class Rendered implements Representation {
         kind: 'PartialObjectMetadataList',
         apiVersion,
         metadata,
-        items: items.map((i) => this.partial(i)),
+        items: items.map((i) => partial(i, form)),
       };
       return this.respond(list, 200);
     }
@@ -178,7 +205,7 @@ class Rendered implements Representation {
         return this.table([object], { resourceVersion: object.metadata.resourceVersion });
       case 'PartialObjectMetadata':
       case 'PartialObjectMetadataList':
-        return this.partial(object);
+        return partial(object, this.options.form);
     }
   }
 
@@ -187,7 +214,7 @@ class Rendered implements Representation {
     const { form } = this.options;
     const { metadata } = object.object;
     if (form.as !== 'Table') return this.shaped(this.converted(object));
-    const row = { cells: [], object: this.partial(object.object) };
+    const row = { cells: [], object: partial(object.object, form) };
     return {
       kind: 'Table',
       apiVersion: `meta.k8s.io/${form.metaVersion}`,
@@ -195,11 +222,6 @@ class Rendered implements Representation {
       columnDefinitions: null,
       rows: [row],
     };
-  }
-
-  private partial(object: ApiObject): unknown {
-    const apiVersion = `meta.k8s.io/${this.options.form.metaVersion}`;
-    return { kind: 'PartialObjectMetadata', apiVersion, metadata: object.metadata };
   }
 
   private table(objects: readonly ApiObject[], metadata: ListMetadata): unknown {
@@ -214,7 +236,7 @@ class Rendered implements Representation {
     }
     const text = this.options.pretty ? JSON.stringify(value, undefined, 2) : JSON.stringify(value);
     const body: ResponseBody = encoder.encode(`${text}\n`);
-    return { status, contentType: 'application/json', body };
+    return { status, contentType: 'application/json', body, negotiated: {} };
   }
 }
 

@@ -21,12 +21,7 @@ import type { ApiResponse } from '../http/api-response.ts';
 import { errorResponse, isUnexpected } from '../http/error-response.ts';
 import type { ClientCertificateMetrics } from '../metrics/client-certificate-metrics.ts';
 import type { RequestMetrics } from '../metrics/request-metrics.ts';
-import {
-  askingForJson,
-  asProtobuf,
-  requireProtobufForm,
-  wantsOnlyProtobuf,
-} from '../negotiation/protobuf-responder.ts';
+import { acceptsProtobuf, inPreferredEncoding } from '../negotiation/protobuf-responder.ts';
 import { RequestNotes } from '../registry/request-notes.ts';
 import type { ResourceContext } from '../registry/resource-context.ts';
 import { isLongRunning } from '../request-info/long-running.ts';
@@ -67,8 +62,6 @@ interface Exchange {
   readonly target: RequestInfo;
   /** What authorization, audit and flow control take the target for, see `requestSubject`. */
   readonly authorizedAs: RequestInfo;
-  /** The client reads nothing but protobuf. */
-  readonly onlyProtobuf: boolean;
   readonly auditId: string;
   readonly notes: RequestNotes;
   /** Milliseconds since the epoch. */
@@ -90,7 +83,7 @@ export class RequestPipeline {
     private readonly resources: ResourceCatalog & Pick<DefinitionCatalog, 'findNewest'>,
     private readonly steps: PipelineSteps,
     private readonly routes: RequestRoutes,
-    private readonly host: Pick<Host, 'clock' | 'ids' | 'logger'>,
+    private readonly host: Pick<Host, 'clock' | 'ids' | 'logger' | 'timers'>,
   ) {}
 
   async handle(request: ApiRequest): Promise<ApiResponse> {
@@ -98,21 +91,24 @@ export class RequestPipeline {
     const auditId = (request.header(auditIdHeader) ?? this.host.ids.uuid()).slice(0, auditIdLengthMax);
     const headers: Record<string, string> = { 'Audit-Id': auditId };
     const receivedAt = this.host.clock.now();
-    const onlyProtobuf = wantsOnlyProtobuf(request.header('accept'), target) && !this.routes.isRemote(request.path);
     const authorizedAs = requestSubject(target, request.query);
     const notes = new RequestNotes();
-    const exchange: Exchange = { target, authorizedAs, onlyProtobuf, auditId, notes, receivedAt, headers };
+    const exchange: Exchange = { target, authorizedAs, auditId, notes, receivedAt, headers };
     const finish = this.steps.metrics.begin(target, request.method, request.query, notes);
     const response = await this.negotiated(request, exchange);
     return finish({ ...withWarnings(response, notes), headers: { ...response.headers, ...headers } });
   }
 
-  /** Everything behind this point speaks JSON or YAML. */
+  /** Behind this point only watches are in protobuf. */
   private async negotiated(request: ApiRequest, exchange: Exchange): Promise<ApiResponse> {
-    if (!exchange.onlyProtobuf) return this.answer(request, exchange);
+    const accept = request.header('accept');
+    const mayBeProtobuf = acceptsProtobuf(accept, exchange.target) && !this.routes.isRemote(request.path);
+    const response = await this.answer(request, exchange);
+    if (!mayBeProtobuf) return response;
     try {
-      return await asProtobuf(await this.answer(askingForJson(request), exchange), exchange.target.verb);
+      return await inPreferredEncoding(response, accept, this.host.timers);
     } catch (error) {
+      this.host.logger.error('response could not be encoded', { error, path: request.path, auditId: exchange.auditId });
       return errorResponse(error);
     }
   }
@@ -184,20 +180,13 @@ export class RequestPipeline {
     if (refusal !== undefined) throw refused(authorizedAs, refusal);
   }
 
-  private async route(
-    request: ApiRequest,
-    { target, notes, onlyProtobuf }: Exchange,
-    user: UserInfo,
-  ): Promise<ApiResponse> {
+  private async route(request: ApiRequest, { target, notes }: Exchange, user: UserInfo): Promise<ApiResponse> {
     const remote = this.routes.remote(request, user);
     if (remote !== undefined) return remote;
     if (target.kind === 'path') return this.routes.path(request, target, user);
     const info = await this.resources.findNewest(target.group, target.version, target.resource);
     if (info === undefined) throw unknownResource();
     checkServed(info, target);
-    if (onlyProtobuf && info.custom !== undefined && target.subresource !== 'scale') {
-      requireProtobufForm(request.header('accept'), target.verb);
-    }
     if (info.deprecationWarning !== undefined) notes.warn(info.deprecationWarning);
     for (const warning of info.custom?.warnings ?? []) notes.warn(warning);
     const stored = this.storedForm(info);

@@ -13,7 +13,7 @@ import type { Clock } from '@orrery/runtime';
 import type { CachedObject } from '../cache/cached-object.ts';
 import { type ApiResponse, jsonResponse } from '../http/api-response.ts';
 import { integerParameter } from '../http/query-parameters.ts';
-import { negotiate } from '../negotiation/accept.ts';
+import { negotiate, negotiateCustom } from '../negotiation/accept.ts';
 import { type Representation, representationOf } from '../negotiation/representation.ts';
 import { decodeBody } from '../negotiation/request-body.ts';
 import type { WatchHandler } from '../watch/watch-handler.ts';
@@ -84,12 +84,13 @@ export class ResourceHandler {
     }
   }
 
-  represent({ request, info, stored }: ResourceContext): Representation {
+  represent({ request, target, info, stored }: ResourceContext): Representation {
     const { query } = request;
+    const accept = request.header('accept');
     return representationOf({
       info,
       stored,
-      form: negotiate(request.header('accept')),
+      form: info.custom === undefined ? negotiate(accept) : negotiateCustom(accept, target.verb),
       clock: this.parts.clock,
       includeObject: includeObjectOf(query),
       pretty: booleanParameter(query, 'pretty') ?? false,

@@ -6,7 +6,7 @@ import { HistoryExpiredError } from '../cache/resource-cache.ts';
 import type { ObjectVersions } from '../custom-resources/object-versions.ts';
 import type { ApiResponse } from '../http/api-response.ts';
 import type { WatchMetrics } from '../metrics/watch-metrics.ts';
-import { type Representation, watchLine } from '../negotiation/representation.ts';
+import type { Representation } from '../negotiation/representation.ts';
 import { type ListOptions, listOptionsOf } from '../registry/list-options.ts';
 import { filterOf, type ObjectReader } from '../registry/object-reader.ts';
 import type { ResourceContext } from '../registry/resource-context.ts';
@@ -39,8 +39,8 @@ export class WatchHandler {
     } catch (error) {
       if (!(error instanceof HistoryExpiredError)) throw error;
       // The watch itself began well: clients learn from its first event that they have to list again.
-      const status = new TextEncoder().encode(JSON.stringify(expired(error.message).status));
-      return { status: 200, contentType: 'application/json', body: watchLine('ERROR', status) };
+      const body = representation.watchError(expired(error.message).status);
+      return { status: 200, contentType: representation.watchMediaType, body, negotiated: {} };
     }
   }
 
@@ -73,7 +73,7 @@ export class WatchHandler {
       this.host,
       request.signal,
     );
-    return { status: 200, contentType: 'application/json', body: stream.lines() };
+    return { status: 200, contentType: representation.watchMediaType, body: stream.lines() };
   }
 
   private timeoutMs({ timeoutSeconds = 0 }: ListOptions): number {

@@ -3,7 +3,7 @@ import type { Host, Timer } from '@orrery/runtime';
 import { CachedObject } from '../cache/cached-object.ts';
 import type { CacheEvent, CacheListener, ResourceCache } from '../cache/resource-cache.ts';
 import type { Eventually } from '../custom-resources/object-versions.ts';
-import { type Representation, type WatchEventType, watchLine } from '../negotiation/representation.ts';
+import type { Representation, WatchEventType } from '../negotiation/representation.ts';
 import type { ObjectFilter } from '../registry/object-filter.ts';
 import type { WatchRounds } from './watch-rounds.ts';
 
@@ -46,7 +46,7 @@ interface PendingEvent {
 }
 
 /**
- * One client's watch: lines of JSON. Listens from its construction on, so that nothing between the initial state and the first read is lost;
+ * One client's watch: lines of JSON, or frames. Listens from its construction on, so that nothing between the initial state and the first read is lost;
  * ends by itself at its timeout, when the client leaves, falls behind, or the cache starts over. Events wait as the cache's own objects and are
  * written when the client takes them.
  */
@@ -158,7 +158,7 @@ export class WatchStream implements CacheListener {
   private lastWord({ status }: ApiError): Uint8Array {
     this.end();
     this.pending = [];
-    return watchLine('ERROR', new TextEncoder().encode(JSON.stringify(status)));
+    return this.options.representation.watchError(status);
   }
 
   private async judged(taken: readonly (PendingEvent | CacheEvent)[]): Promise<readonly PendingEvent[]> {

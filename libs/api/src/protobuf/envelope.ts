@@ -1,8 +1,9 @@
 import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
+import { invariant } from '@orrery/runtime';
 import { MessageDecoder } from './message-decoder.ts';
 import { MessageEncoder } from './message-encoder.ts';
 import { type ClaimedKind, ProtobufError } from './protobuf-error.ts';
-import { WireSchemas } from './wire-schema.ts';
+import { type WireMessage, WireSchemas } from './wire-schema.ts';
 
 export const protobufMediaType = 'application/vnd.kubernetes.protobuf';
 /** Of a watch: frames, each after its length. */
@@ -10,6 +11,8 @@ export const protobufWatchMediaType = `${protobufMediaType};stream=watch`;
 
 /** `k8s` and a zero: what every object begins with; an envelope with its kind follows. */
 const magic = Uint8Array.of(0x6b, 0x38, 0x73, 0x00);
+/** Fields 3 and 4 of the envelope, content encoding and content type: empty, and upstream writes them so. */
+const envelopeEnd = Uint8Array.of(0x1a, 0x00, 0x22, 0x00);
 
 /** An object that says what it is. */
 export interface KindedObject {
@@ -24,18 +27,41 @@ export function hasProtobuf({ apiVersion, kind }: KindedObject): boolean {
 
 /** An object as `application/vnd.kubernetes.protobuf`. Throws `ProtobufError`: `unknownKind`, `wrongType`. */
 export function encodeProtobuf(object: KindedObject): Uint8Array {
-  const { apiVersion, kind } = object;
-  const schemas = WireSchemas.builtIn();
-  const message = schemas.messageOf(apiVersion, kind);
+  const writer = new BinaryWriter();
+  for (const piece of inEnvelope(object, [encodeProtobufMessage(object)])) writer.raw(piece);
+  return writer.finish();
+}
+
+/** An object without its envelope, as a list holds it. Throws as `encodeProtobuf` does. */
+export function encodeProtobufMessage(object: KindedObject): Uint8Array {
+  return new MessageEncoder(WireSchemas.builtIn()).encode(object, messageOf(object));
+}
+
+/** What `encodeProtobuf` makes of `list` with these `items`, each from `encodeProtobufMessage`: in pieces, which share the items' bytes. */
+export function encodeProtobufList(list: KindedObject, items: readonly Uint8Array[]): Uint8Array[] {
+  const field = messageOf(list).fields.find(({ name }) => name === 'items');
+  invariant(field !== undefined, `${list.kind} is no list`);
+  const writer = new BinaryWriter();
+  const pieces = items.flatMap((item) => [
+    writer.tag(field.number, WireType.LengthDelimited).uint32(item.length).finish(),
+    item,
+  ]);
+  return inEnvelope(list, [encodeProtobufMessage(list), ...pieces]);
+}
+
+function messageOf({ apiVersion, kind }: KindedObject): WireMessage {
+  const message = WireSchemas.builtIn().messageOf(apiVersion, kind);
   if (message === undefined) throw unknownKind({ apiVersion, kind });
+  return message;
+}
+
+function inEnvelope({ apiVersion, kind }: KindedObject, message: readonly Uint8Array[]): Uint8Array[] {
   const writer = new BinaryWriter().raw(magic);
   writer.tag(1, WireType.LengthDelimited).fork();
   writer.tag(1, WireType.LengthDelimited).string(apiVersion);
   writer.tag(2, WireType.LengthDelimited).string(kind).join();
-  writer.tag(2, WireType.LengthDelimited).bytes(new MessageEncoder(schemas).encode(object, message));
-  // Content encoding and content type: none, and upstream writes so.
-  writer.tag(3, WireType.LengthDelimited).string('').tag(4, WireType.LengthDelimited).string('');
-  return writer.finish();
+  writer.tag(2, WireType.LengthDelimited).uint32(message.reduce((sum, piece) => sum + piece.length, 0));
+  return [writer.finish(), ...message, envelopeEnd];
 }
 
 /** One frame of a watch: four bytes of length (big-endian), then a `WatchEvent` that holds the object in its envelope. */

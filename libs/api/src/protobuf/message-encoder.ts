@@ -86,7 +86,8 @@ function writeScalar(writer: BinaryWriter, value: unknown, scalar: WireScalar, n
       writer.bool(typed(value, 'boolean', name));
       break;
     case 'double':
-      writer.double(typed(value, 'number', name));
+      // A bound in a CRD's schema may be an integer of more than 53 bits.
+      writer.double(typeof value === 'bigint' ? Number(value) : typed(value, 'number', name));
       break;
     case 'int32':
       writer.int32(integer(value, name));
@@ -115,8 +116,11 @@ function integer(value: unknown, name: string): number {
   return value;
 }
 
-/** Go sorts strings by their bytes. */
+const surrogate = /[\ud800-\udfff]/;
+
+/** Go sorts strings by their bytes; JavaScript's order differs only for surrogates. */
 function byCodePoints(a: string, b: string): number {
+  if (!surrogate.test(a) && !surrogate.test(b)) return a < b ? -1 : Number(a > b);
   return Buffer.compare(Buffer.from(a), Buffer.from(b));
 }
 
