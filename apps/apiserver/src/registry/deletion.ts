@@ -1,4 +1,4 @@
-import type { JsonObject } from '@orrery/api';
+import type { JsonObject, Strategy } from '@orrery/api';
 import { type ApiObject, conflict, type FieldError, invalidValue, type ResourceInfo } from '@orrery/api';
 import { formatTime, parseTime } from '@orrery/runtime';
 
@@ -56,14 +56,20 @@ export function deletionOptionErrors(options: DeletionOptions): FieldError[] {
   return errors;
 }
 
+/** The policy that the client chose, in either of the two fields. */
+export function requestedPolicy(options: DeletionOptions): DeletionOptions['propagationPolicy'] {
+  return options.propagationPolicy ?? policyOfOrphanDependents(options.orphanDependents);
+}
+
 /** `graceSeconds`: what the kind's strategy grants this object. May change `object`, which is the caller's own copy. */
 export function planDeletion(
   object: ApiObject,
   options: DeletionOptions,
   graceSeconds: number,
   nowMs: number,
+  garbageCollection?: Strategy['garbageCollection'],
 ): DeletionStep {
-  const finalizersChanged = applyPropagation(object, options);
+  const finalizersChanged = applyPropagation(object, effectivePolicy(object, options, garbageCollection));
   const grace = graceStep(object, options, graceSeconds, nowMs);
   if (grace === 'pending') return finalizersChanged ? { kind: 'mark', object } : { kind: 'pending' };
   if (grace === 'graceful') return { kind: 'mark', object };
@@ -98,8 +104,18 @@ function isNamespace(info: ResourceInfo): boolean {
   return info.group === '' && info.resource === 'namespaces';
 }
 
-function applyPropagation(object: ApiObject, options: DeletionOptions): boolean {
-  const policy = options.propagationPolicy ?? policyOfOrphanDependents(options.orphanDependents);
+/** The request wins over the object's finalizers, which win over the kind's default. `undefined`: the finalizers stay as they are. */
+function effectivePolicy(
+  { metadata: { finalizers = [] } }: ApiObject,
+  options: DeletionOptions,
+  garbageCollection: Strategy['garbageCollection'],
+): DeletionOptions['propagationPolicy'] {
+  if (garbageCollection === 'Unsupported') return 'Background';
+  const hasPolicy = finalizers.includes(orphanFinalizer) || finalizers.includes(foregroundFinalizer);
+  return requestedPolicy(options) ?? (garbageCollection === 'OrphanByDefault' && !hasPolicy ? 'Orphan' : undefined);
+}
+
+function applyPropagation(object: ApiObject, policy: DeletionOptions['propagationPolicy']): boolean {
   if (policy === undefined) return false;
   const before = object.metadata.finalizers ?? [];
   const after = before.filter((finalizer) => finalizer !== orphanFinalizer && finalizer !== foregroundFinalizer);

@@ -2,7 +2,13 @@ import { type ApiObject, invalid, isNotFound, notFound, strategyOf } from '@orre
 import { forEachBounded, type Host } from '@orrery/runtime';
 import { type AdmissionChain, attributesOf } from '../admission/admission.ts';
 import type { CachedObject } from '../cache/cached-object.ts';
-import { checkPreconditions, type DeletionOptions, deletionOptionErrors, planDeletion } from './deletion.ts';
+import {
+  checkPreconditions,
+  type DeletionOptions,
+  deletionOptionErrors,
+  planDeletion,
+  requestedPolicy,
+} from './deletion.ts';
 import type { ChangeResult, ObjectAddress, ObjectStore, WriteOptions } from './object-store.ts';
 import { type ResourceContext, writeOptionsOf } from './resource-context.ts';
 import { strategyContext } from './strategy-context.ts';
@@ -31,6 +37,7 @@ export class ObjectDeleter {
     if (optionErrors.length > 0) {
       throw invalid({ group: 'meta.k8s.io', kind: 'DeleteOptions' }, '', optionErrors);
     }
+    warnOfDefaultPolicy(context, options);
     const write = writeOptionsOf(context);
     const strategy = strategyOf(stored);
     const address = { stored, namespace: target.namespace, name: target.name };
@@ -56,7 +63,8 @@ export class ObjectDeleter {
         strategy.prepareForDelete?.(object, strategyContext(this.host, target.namespace));
         mark?.(object as T);
       }
-      const step = planDeletion(object, options, strategy.gracePeriodSeconds(object, options), this.host.clock.now());
+      const graceSeconds = strategy.gracePeriodSeconds(object, options);
+      const step = planDeletion(object, options, graceSeconds, this.host.clock.now(), strategy.garbageCollection);
       deleted = object;
       removesNext = step.kind === 'markAndRemove';
       if (step.kind === 'mark' || step.kind === 'markAndRemove') return { kind: 'put', object: step.object };
@@ -75,6 +83,7 @@ export class ObjectDeleter {
 
   /** Deletes each of `chosen`; what is gone by then is as good as deleted. */
   async deleteAll(context: ResourceContext, chosen: readonly CachedObject[], options: DeletionOptions): Promise<void> {
+    warnOfDefaultPolicy(context, options);
     await forEachBounded(chosen, deletionsMax, async ({ object }) => {
       const { name, namespace = '' } = object.metadata;
       const target = { ...context.target, name, namespace };
@@ -100,4 +109,9 @@ export class ObjectDeleter {
       return false;
     }
   }
+}
+
+function warnOfDefaultPolicy({ stored, notes }: ResourceContext, options: DeletionOptions): void {
+  const warning = strategyOf(stored).defaultPropagationWarning;
+  if (warning !== undefined && requestedPolicy(options) === undefined) notes.warn(warning);
 }

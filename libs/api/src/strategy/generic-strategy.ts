@@ -17,6 +17,8 @@ type SpecAndStatus = ApiObject & { spec?: unknown; status?: unknown };
 export class GenericStrategy implements Strategy {
   readonly allowsUnconditionalUpdate: boolean;
   readonly allowsCreateOnUpdate: boolean;
+  readonly garbageCollection: Strategy['garbageCollection'];
+  readonly defaultPropagationWarning: string | undefined;
   private readonly hasStatus: boolean;
 
   constructor(
@@ -25,6 +27,8 @@ export class GenericStrategy implements Strategy {
   ) {
     this.allowsUnconditionalUpdate = rules.allowsUnconditionalUpdate ?? true;
     this.allowsCreateOnUpdate = rules.allowsCreateOnUpdate ?? false;
+    this.garbageCollection = rules.garbageCollection;
+    this.defaultPropagationWarning = rules.defaultPropagationWarning;
     this.hasStatus = info.subresources.some(({ name }) => name === 'status');
   }
 

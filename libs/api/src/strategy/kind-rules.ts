@@ -1,7 +1,7 @@
 import type { FieldError } from '../errors/field-error.ts';
 import type { GroupVersion } from '../resource/group-version.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
-import type { StrategyContext } from './strategy.ts';
+import type { Strategy, StrategyContext } from './strategy.ts';
 
 /** A subresource that writes a part of the object, which is neither its spec as a whole nor its status. */
 export interface SubresourceRules<T extends ApiObject = ApiObject> {
@@ -26,6 +26,8 @@ export interface KindRules<T extends ApiObject = ApiObject> {
   /** False where an update must name the resourceVersion that it replaces. */
   readonly allowsUnconditionalUpdate?: boolean;
   readonly allowsCreateOnUpdate?: boolean;
+  readonly garbageCollection?: Strategy['garbageCollection'];
+  readonly defaultPropagationWarning?: string;
   /** Finalizers need not say whose they are: most kinds demand a domain in front. */
   readonly allowsBareFinalizers?: boolean;
   prepareForCreate?(object: T, context: StrategyContext): void;

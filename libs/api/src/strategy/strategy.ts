@@ -45,6 +45,13 @@ export interface Strategy {
   prepareForDelete?(object: ApiObject, context: StrategyContext): void;
   /** Seconds between the request to delete and the deletion; 0 = at once. Only pods have more. */
   gracePeriodSeconds(object: ApiObject, options: { readonly gracePeriodSeconds?: number }): number;
+  /**
+   * `OrphanByDefault`: a deletion without a propagation policy orphans the dependents. `Unsupported`: every policy is ignored. Absent: a deletion
+   * without a policy is a background deletion.
+   */
+  readonly garbageCollection?: 'OrphanByDefault' | 'Unsupported' | undefined;
+  /** The warning for a deletion without a propagation policy. */
+  readonly defaultPropagationWarning?: string | undefined;
   /** An update without `resourceVersion` replaces whatever is there. */
   readonly allowsUnconditionalUpdate: boolean;
   /** An update of an object that does not exist creates it. */

@@ -29,6 +29,7 @@ const immutableFields = [
 const otherNamespaceText = 'does not match event.namespace';
 
 export const eventRules: KindRules<Event> = {
+  garbageCollection: 'Unsupported',
   allowsCreateOnUpdate: true,
   validate: (event, old, requested) => [
     ...(event.eventTime ? validateNewEvent(event, reporterField(requested)) : validateOldEvent(event)),

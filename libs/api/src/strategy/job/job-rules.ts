@@ -14,6 +14,9 @@ const uidLabels = ['batch.kubernetes.io/controller-uid', 'controller-uid'] as co
 const nameLabels = ['batch.kubernetes.io/job-name', 'job-name'] as const;
 
 export const jobRules: KindRules<Job> = {
+  garbageCollection: 'OrphanByDefault',
+  defaultPropagationWarning:
+    'child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning',
   countsGenerations: true,
   prepareForCreate: (job) => {
     if (!job.spec.manualSelector) selectOwnPods(job);

@@ -8,6 +8,7 @@ import { validateRunningPodTemplate } from '../pod-template/pod-template-validat
 import { validateReplicaSetStatus } from '../workload/replica-set-rules.ts';
 
 export const replicationControllerRules: KindRules<ReplicationController> = {
+  garbageCollection: 'OrphanByDefault',
   countsGenerations: true,
   validate: ({ spec }) => {
     const selector = spec.selector ?? {};
