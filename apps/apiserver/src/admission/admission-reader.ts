@@ -26,6 +26,11 @@ export class AdmissionReader {
     return (await this.lookup.find(this.rowOf(type), namespace, name))?.object as T | undefined;
   }
 
+  /** What the cache has now, which may be a moment old. */
+  cached<T extends ApiObject>(type: ResourceType<T>, namespace: string, name: string): T | undefined {
+    return this.lookup.cached(this.rowOf(type), namespace, name)?.object as T | undefined;
+  }
+
   /** The namespace of a request. Throws 404 where it does not exist. */
   async namespace(name: string): Promise<Namespace> {
     const namespace = await this.find(Namespace, '', name);

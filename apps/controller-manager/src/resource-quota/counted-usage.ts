@@ -28,16 +28,18 @@ export function countedUsage(quota: ResourceQuota, content: NamespaceContent, no
     ...onlyNamed(parseAmounts(quota.status?.used), limited),
     ...countedObjects(quota, limited, content),
   ]);
+  // Pods and ResourceClaims both use extended resources.
+  let weighed = noAmounts;
   for (const { evaluator, objects } of content.weighed) {
     const names = evaluator.matchingResources(limited);
     if (names.length === 0) continue;
-    const usage = objects
+    const zeros: Amounts = new Map(names.map((name) => [name, Quantity.zero]));
+    weighed = objects
       .filter((object) => isInScopes(quota, evaluator, object))
       .map((object) => onlyNamed(evaluator.usage(object, now), names))
-      .reduce(addAmounts, noAmounts);
-    for (const name of names) used.set(name, usage.get(name) ?? Quantity.zero);
+      .reduce(addAmounts, addAmounts(zeros, weighed));
   }
-  return used;
+  return new Map([...used, ...weighed]);
 }
 
 /** Nothing that only counts as one is in any scope. */

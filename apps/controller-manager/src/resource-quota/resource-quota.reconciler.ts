@@ -1,7 +1,9 @@
 import {
   type ApiObject,
   countedResourceOf,
+  DeviceClass,
   formatAmounts,
+  isInScopes,
   keyOf,
   type ObjectKey,
   PersistentVolumeClaim,
@@ -20,6 +22,7 @@ import { type Clock, invariant, type Milliseconds } from '@orrery/runtime';
 import type { GraphResource } from '../object-graph/graph-resources.ts';
 import type { ObjectGraph } from '../object-graph/object-graph.ts';
 import { countedUsage, type NamespaceContent } from './counted-usage.ts';
+import { deviceClaims, limitsDevices } from './device-claims.ts';
 
 /** Whatever admission charged for writes that failed afterwards is found by then. */
 const recountInterval: Milliseconds = 300_000;
@@ -32,7 +35,7 @@ interface WeighedKind {
 }
 
 /**
- * Counts what the quotas of a namespace are used for: at first, when their limits change, and when something is given back. What is taken, admission
+ * Counts what the quotas of a namespace are used for: at first, when their limits change, and when something is given back or changes its scope. What is taken, admission
  * charges itself; to count on every creation would undo charges whose objects are not written yet.
  */
 @Reconciler({
@@ -43,6 +46,7 @@ interface WeighedKind {
 })
 export class ResourceQuotaReconciler {
   private readonly quotas: Lister<ResourceQuota>;
+  private readonly pods: Lister<Pod>;
   private readonly weighed: readonly WeighedKind[];
 
   constructor(
@@ -51,6 +55,7 @@ export class ResourceQuotaReconciler {
     private readonly clock: Clock,
   ) {
     this.quotas = informers.for(ResourceQuota).lister;
+    this.pods = informers.for(Pod).lister;
     this.weighed = weighedTypes.map((type) => {
       const evaluator = quotaEvaluatorOf(type);
       invariant(evaluator !== undefined, `${type.resource} use up no quota`);
@@ -71,9 +76,15 @@ export class ResourceQuotaReconciler {
           if (previous === undefined) return;
           // The graph may have told of the deletion while this cache still had the object.
           if (current === undefined) return recount(previous.metadata.namespace ?? '');
-          if (this.quotas.list(current.metadata.namespace).length === 0) return;
-          const [before, after] = [previous, current].map((object) => evaluator.usage(object, this.clock.now()));
-          if (before && after && !sameAmounts(before, after)) recount(current.metadata.namespace ?? '');
+          const quotas = this.quotas.list(current.metadata.namespace);
+          if (quotas.length === 0) return;
+          const now = this.clock.now();
+          const hasMoved = quotas.some(
+            (quota) => isInScopes(quota, evaluator, previous) !== isInScopes(quota, evaluator, current),
+          );
+          if (hasMoved || !sameAmounts(evaluator.usage(previous, now), evaluator.usage(current, now))) {
+            recount(current.metadata.namespace ?? '');
+          }
         }),
       ),
     ];
@@ -82,6 +93,10 @@ export class ResourceQuotaReconciler {
     });
     this.graph.onChange(({ previous, current }) => {
       if (previous !== undefined && current === undefined) recount(previous.key.namespace);
+      // A class decides which extended resources its claims use.
+      const type = (current ?? previous)?.type;
+      if (type?.group !== DeviceClass.group || type.resource !== DeviceClass.resource) return;
+      for (const quota of this.quotas.list().filter(limitsDevices)) enqueue(keyOf(quota));
     }, signal);
     this.graph.onKnown((resource) => {
       for (const quota of this.quotas.list()) if (countsResource(quota, resource)) enqueue(keyOf(quota));
@@ -91,7 +106,8 @@ export class ResourceQuotaReconciler {
   async reconcile(key: ObjectKey, { api }: ReconcileContext): Promise<Outcome> {
     const quota = this.quotas.get(key);
     if (quota === undefined || quota.metadata.deletionTimestamp !== undefined) return done();
-    const used = countedUsage(quota, this.contentOf(key.namespace), this.clock.now());
+    const claims = limitsDevices(quota) ? await deviceClaims(api, key.namespace, this.pods) : [];
+    const used = countedUsage(quota, this.contentOf(key.namespace, claims), this.clock.now());
     const hard = parseAmounts(quota.spec.hard);
     const { status } = quota;
     const isCurrent =
@@ -106,9 +122,13 @@ export class ResourceQuotaReconciler {
     return requeueAfter(recountInterval);
   }
 
-  private contentOf(namespace: string): NamespaceContent {
+  private contentOf(namespace: string, claims: NamespaceContent['weighed']): NamespaceContent {
+    const cached = this.weighed.map(({ informer, evaluator }) => ({
+      evaluator,
+      objects: informer.lister.list(namespace),
+    }));
     return {
-      weighed: this.weighed.map(({ informer, evaluator }) => ({ evaluator, objects: informer.lister.list(namespace) })),
+      weighed: [...cached, ...claims],
       countOf: (group, resource) => this.graph.count(namespace, group, resource),
     };
   }

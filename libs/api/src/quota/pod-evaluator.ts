@@ -10,6 +10,8 @@ import { matchesScopeValue } from './quota-scopes.ts';
 const countName = objectCountName({ group: '', resource: 'pods' });
 const computeResources = ['cpu', 'memory', 'ephemeral-storage'];
 const requestsPrefix = 'requests.';
+/** With a class's name: the extended resource that every DeviceClass stands for. */
+export const deviceClassResourcePrefix = 'deviceclass.resource.kubernetes.io/';
 const names = [
   countName,
   'pods',
@@ -21,17 +23,24 @@ const statedResources = ['cpu', 'limits.cpu', 'limits.memory', 'memory', 'reques
 /** Pods, while they live, and what they request. */
 export const podEvaluator: QuotaEvaluator = {
   matchingResources: (wanted) => wanted.filter(isPodResource),
-  handles: ({ operation, subresource }: QuotaWrite) =>
-    operation === 'CREATE' ? subresource === '' : subresource === 'resize',
+  handles,
   usage: (object, now) => podUsage(object as Pod, now),
   matchesScope: (requirement, object) => podMatchesScope(requirement, object as Pod),
   missing: (resources, object) => missingResources(resources, object as Pod),
 };
 
+/** An update can set `activeDeadlineSeconds`, which moves the pod into the scope `Terminating`. */
+function handles({ operation, subresource, object, old }: QuotaWrite): boolean {
+  if (operation === 'CREATE') return subresource === '';
+  if (subresource !== '') return subresource === 'resize';
+  return old !== undefined && isTerminating(old as Pod) !== isTerminating(object as Pod);
+}
+
 function isPodResource(name: string): boolean {
   if (names.includes(name) || isHugePages(name)) return true;
   if (!name.startsWith(requestsPrefix)) return false;
-  return isHugePages(name.slice(requestsPrefix.length)) || !isNativeResource(name);
+  const requested = name.slice(requestsPrefix.length);
+  return isHugePages(requested) || !isNativeResource(name) || requested.startsWith(deviceClassResourcePrefix);
 }
 
 /** Pods that have ended, or should have been gone long ago, take nothing but their place among the objects. */
@@ -51,7 +60,8 @@ function computeUsage(requests: Amounts, limits: Amounts): Amounts {
   const usage = new Map();
   for (const [name, amount] of requests) {
     if (computeResources.includes(name) || isHugePages(name)) usage.set(name, amount);
-    if (computeResources.includes(name) || isHugePages(name) || isExtendedResource(name)) {
+    const isDevice = isExtendedResource(name) || name.startsWith(deviceClassResourcePrefix);
+    if (computeResources.includes(name) || isHugePages(name) || isDevice) {
       usage.set(`${requestsPrefix}${name}`, amount);
     }
   }

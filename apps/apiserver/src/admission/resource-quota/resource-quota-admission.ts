@@ -1,15 +1,19 @@
 import {
   type Amounts,
   type ApiObject,
+  type ClaimSurroundings,
   chargeQuota,
+  DeviceClass,
   excessOf,
   formatAmounts,
+  Pod,
   parseAmounts,
   type QuotaEvaluator,
   type QuotaWrite,
   quotaCovers,
   quotaEvaluatorOf,
   quotaProblem,
+  ResourceClaim,
   ResourceQuota,
   unknownFailure,
 } from '@orrery/api';
@@ -38,6 +42,11 @@ interface Charge {
 export class ResourceQuotaAdmission implements ConfigurablePlugin {
   readonly name = 'ResourceQuota';
   private readonly turns = new NamespaceTurns();
+  private readonly surroundings: ClaimSurroundings = {
+    deviceClasses: () => this.reader.list(DeviceClass),
+    pod: (namespace, name) => this.reader.cached(Pod, namespace, name),
+    claims: (namespace) => this.reader.list(ResourceClaim, namespace),
+  };
 
   constructor(
     private readonly reader: AdmissionReader,
@@ -55,7 +64,7 @@ export class ResourceQuotaAdmission implements ConfigurablePlugin {
     const { info, namespace } = attributes;
     const write = quotaWriteOf(attributes);
     if (write === undefined || namespace === '') return;
-    const evaluator = quotaEvaluatorOf(info);
+    const evaluator = quotaEvaluatorOf(info, this.surroundings);
     if (!evaluator?.handles(write)) return;
     if (this.limited.length === 0 && this.reader.list(ResourceQuota, namespace).length === 0) return;
     // Writes that wait for one another here would otherwise race for the same status again and again.
