@@ -27,6 +27,7 @@ export async function prepared(name: string) {
     certificateAuthority: certificates.authority.certificate,
     serviceAccountKey: certificates.serviceAccountKey,
     legacyTokenCleanUpPeriodMs: 1_000,
+    namespaceDeletionGracePeriodMs: 50,
     leaderElect: false,
   };
   const authority = CertificateAuthority.load(certificates.authority, cluster.time);

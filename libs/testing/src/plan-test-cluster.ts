@@ -26,11 +26,13 @@ export function planTestCluster(
     .flatMap((plan) => (plan.service === 'apiserver' ? replicas(plan, apiServers, apiPorts) : [plan]));
 }
 
-/** No sockets unless asked for, and the settings that the test wants. */
+/** No sockets and no grace period for namespaces unless asked for, and the settings that the test wants. */
 function adapted(plan: ServicePlan, { settings = {} }: TestClusterOptions, sockets: boolean) {
   switch (plan.service) {
     case 'apiserver':
       return withSettings(plan, sockets ? {} : { https: undefined }, settings[plan.service]);
+    case 'controller-manager':
+      return withSettings(plan, { namespaceDeletionGracePeriodMs: 0 }, settings[plan.service]);
     case 'container-runtime':
       return withSettings(plan, sockets ? {} : { streaming: undefined }, settings[plan.service]);
     case 'kubelet':

@@ -19,6 +19,8 @@ export interface ControllerManagerConfig {
   readonly legacyTokenCleanUpPeriodMs?: Milliseconds;
   /** So many ended pods are kept for people to look at; beyond it evicted ones go, then the oldest. 0: all are kept. Default 12,500. */
   readonly terminatedPodGcThreshold?: number;
+  /** How long a deleted namespace keeps its content, so that clients can still delete it themselves. Default: 5 s, as upstream; 0 in `startCluster()` and envtest. */
+  readonly namespaceDeletionGracePeriodMs?: Milliseconds;
   /** With several instances only the holder of the Lease works. */
   readonly leaderElect: boolean;
   /** Path of a kubeconfig: the controllers keep that cluster, which may be any Kubernetes, over HTTPS. Default: the cluster that this service is part of. */

@@ -109,8 +109,8 @@ export const controllers: Readonly<Record<string, (from: ControllerDependencies)
   'endpointslice-mirroring-controller': (from) =>
     new EndpointSliceMirroringReconciler(from.informers, events(from, 'endpoint-slice-mirroring-controller')),
   'service-cidr-controller': ({ informers, host }) => new ServiceCidrReconciler(informers, host.clock),
-  'namespace-controller': ({ informers, api, graph, host }) =>
-    new NamespaceReconciler(informers, api, graph, host.clock),
+  'namespace-controller': ({ informers, api, graph, host, config }) =>
+    new NamespaceReconciler(informers, api, graph, host.clock, config.namespaceDeletionGracePeriodMs),
   'serviceaccount-controller': ({ informers }) => new ServiceAccountReconciler(informers),
   'serviceaccount-token-controller': ({ informers, config }) =>
     new ServiceAccountTokenReconciler(informers, config.certificateAuthority, config.serviceAccountKey),

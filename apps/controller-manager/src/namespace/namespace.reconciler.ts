@@ -9,17 +9,22 @@ import { isEmptied, namespaceFinalizer, needsEmptying, terminatingConditions } f
 
 /** Content that waits for a finalizer is looked at again after this time, if nothing happens before. */
 const recheckDelay: Milliseconds = 8_000;
+/** Upstream's. `kubectl delete -f` relies on it: it deletes a manifest's Namespace first, and fails on each object that is gone before its turn. */
+const gracePeriodDefault: Milliseconds = 5_000;
 
 /** Empties namespaces that are being deleted, and lets them go when nothing is left. */
 @Reconciler({ for: Namespace, name: 'namespace-controller', concurrency: 10, retryDelayMax: 60_000 })
 export class NamespaceReconciler {
   private readonly namespaces: Lister<Namespace>;
+  /** When each terminating namespace was first seen, by name, on the monotonic clock. */
+  private readonly firstSeen = new Map<string, { readonly uid: string; readonly at: Milliseconds }>();
 
   constructor(
     informers: Informers,
     private readonly api: DynamicClient,
     private readonly graph: ObjectGraph,
     private readonly clock: Clock,
+    private readonly gracePeriod: Milliseconds = gracePeriodDefault,
   ) {
     this.namespaces = informers.for(Namespace).lister;
   }
@@ -39,7 +44,12 @@ export class NamespaceReconciler {
 
   async reconcile(key: ObjectKey, { api, signal }: ReconcileContext): Promise<Outcome> {
     const namespace = this.namespaces.get(key);
-    if (namespace === undefined || !needsEmptying(namespace)) return done();
+    if (namespace === undefined || !needsEmptying(namespace)) {
+      this.firstSeen.delete(key.name);
+      return done();
+    }
+    const graceLeft = this.graceLeft(namespace);
+    if (graceLeft > 0) return requeueAfter(graceLeft);
 
     const content = await deleteNamespaceContent(this.api, key.name, signal);
     if (signal.aborted) return done();
@@ -51,6 +61,15 @@ export class NamespaceReconciler {
     if (!isEmptied(content)) return requeueAfter(recheckDelay);
     await finalize(current, api);
     return done();
+  }
+
+  /** Not counted from `deletionTimestamp`, which has whole seconds of another host's clock. */
+  private graceLeft({ metadata: { name, uid } }: Namespace): Milliseconds {
+    const now = this.clock.monotonic();
+    const known = this.firstSeen.get(name);
+    const seen = known?.uid === uid ? known : { uid, at: now };
+    this.firstSeen.set(name, seen);
+    return Math.ceil(seen.at + this.gracePeriod - now);
   }
 
   private wasLast({ key, type }: GraphNode): boolean {

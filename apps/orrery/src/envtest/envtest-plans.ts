@@ -25,7 +25,9 @@ export function envtestPlans(
         return { ...plan, settings: apiServerSettings(plan.settings, flags, credentials) };
       case 'controller-manager': {
         const serviceAccountKey = credentials.signingKey ?? plan.settings.serviceAccountKey;
-        return { ...plan, settings: { ...plan.settings, leaderElect: false, serviceAccountKey } };
+        // Suites wait for their namespaces to go, often with Gomega's default timeout of one second.
+        const settings = { ...plan.settings, leaderElect: false, serviceAccountKey, namespaceDeletionGracePeriodMs: 0 };
+        return { ...plan, settings };
       }
       case 'scheduler':
         return { ...plan, settings: { ...plan.settings, leaderElect: false } };
