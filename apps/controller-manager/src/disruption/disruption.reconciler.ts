@@ -12,7 +12,7 @@ import {
   StatefulSet,
   semanticEqual,
 } from '@orrery/api/objects';
-import type { EventRecorder, Informers, Lister } from '@orrery/client';
+import type { DynamicClient, EventRecorder, Informers, Lister } from '@orrery/client';
 import {
   done,
   type Outcome,
@@ -22,7 +22,7 @@ import {
   SelectedPods,
   watch,
 } from '@orrery/controller';
-import type { Clock } from '@orrery/runtime';
+import type { Clock, Milliseconds } from '@orrery/runtime';
 import {
   budgetStatus,
   countsPodsOnly,
@@ -32,6 +32,9 @@ import {
   pendingDisruptions,
 } from './plan-disruption.ts';
 import { PodScale } from './pod-scale.ts';
+
+/** How often the `scale` of a controller is read that no informer watches. */
+const scaleRecheckInterval: Milliseconds = 30_000;
 
 /** Tells how many pods of each disruption budget may be evicted now. */
 @Reconciler({
@@ -52,12 +55,13 @@ export class DisruptionReconciler {
 
   constructor(
     informers: Informers,
+    api: DynamicClient,
     private readonly events: EventRecorder,
     private readonly clock: Clock,
   ) {
     this.budgets = informers.for(PodDisruptionBudget).lister;
     this.pods = new SelectedPods(informers);
-    this.scale = new PodScale(informers);
+    this.scale = new PodScale(informers, api);
   }
 
   async reconcile(key: ObjectKey, { api }: ReconcileContext): Promise<Outcome> {
@@ -66,7 +70,7 @@ export class DisruptionReconciler {
     const now = this.clock.now();
     const pods = this.pods.of(key.namespace, budget.spec.selector);
     const { pending, overdue, nextIn } = pendingDisruptions(budget, pods, now);
-    const status = this.statusOf(budget, pods, pending);
+    const status = await this.statusOf(budget, pods, pending);
     if (!semanticEqual(status, budget.status)) {
       await api.updateStatus(PodDisruptionBudget, { ...budget, status });
       for (const pod of overdue) {
@@ -74,17 +78,19 @@ export class DisruptionReconciler {
         this.events.event(pod, 'Warning', 'NotDeleted', message);
       }
     }
-    return nextIn === undefined ? done() : requeueAfter(nextIn);
+    const isWatched = countsPodsOnly(budget) || pods.every((pod) => this.scale.isWatched(pod));
+    const delay = isWatched ? nextIn : Math.min(nextIn ?? scaleRecheckInterval, scaleRecheckInterval);
+    return delay === undefined ? done() : requeueAfter(delay);
   }
 
-  private statusOf(
+  private async statusOf(
     budget: PodDisruptionBudget,
     pods: readonly Pod[],
     pending: Readonly<Record<string, string>>,
-  ): PodDisruptionBudget['status'] {
+  ): Promise<PodDisruptionBudget['status']> {
     const now = this.clock.now();
     try {
-      return budgetStatus(budget, pods, this.expectation(budget, pods), pending, now);
+      return budgetStatus(budget, pods, await this.expectation(budget, pods), pending, now);
     } catch (error) {
       if (isConflict(error)) throw error;
       const message = error instanceof Error ? error.message : String(error);
@@ -94,10 +100,10 @@ export class DisruptionReconciler {
     }
   }
 
-  private expectation(budget: PodDisruptionBudget, pods: readonly Pod[]): Expectation {
+  private async expectation(budget: PodDisruptionBudget, pods: readonly Pod[]): Promise<Expectation> {
     if (pods.length === 0) this.events.event(budget, 'Normal', 'NoPods', 'No matching pods found');
     if (countsPodsOnly(budget)) return expectationOf(budget, pods, 0);
-    const { total, unmanaged } = this.scale.of(pods);
+    const { total, unmanaged } = await this.scale.of(pods);
     if (unmanaged.length > 0) {
       const selector = labelSelectorMatcher(budget.spec.selector);
       const message = `Pods selected by this PodDisruptionBudget (selector: ${selector}) were found to be unmanaged. As a result, the status of the PDB cannot be calculated correctly, which may result in undefined behavior. To account for these pods please set ".spec.minAvailable" field of the PDB to an integer value.`;

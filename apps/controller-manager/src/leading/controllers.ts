@@ -90,7 +90,7 @@ export const controllers: Readonly<Record<string, (from: ControllerDependencies)
       from.host.clock,
     ),
   'disruption-controller': (from) =>
-    new DisruptionReconciler(from.informers, events(from, 'controllermanager'), from.host.clock),
+    new DisruptionReconciler(from.informers, from.api, events(from, 'controllermanager'), from.host.clock),
   'resourcequota-controller': ({ informers, graph, host }) => new ResourceQuotaReconciler(informers, graph, host.clock),
   'persistentvolume-binder-controller': (from) =>
     new PersistentVolumeBinderReconciler(from.informers, events(from, 'persistentvolume-controller')),
