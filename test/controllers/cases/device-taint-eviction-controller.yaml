@@ -27,3 +27,35 @@ calls the eviction off with the taint:
   - patch ResourceSlice/a: {spec: {devices: [{name: mine}]}}
   - wait: 5s
   - expect Pod/a: *stays
+keeps a pod whose claim tolerates the taint for ever, in whichever order:
+  - create ResourceSlice/a: *tainted
+  - create Pod/a: *pod
+  - create ResourceClaim/a:
+      status:
+        reservedFor: *reserved
+        allocation:
+          devices:
+            results:
+              - request: one
+                driver: example.com
+                pool: $ns
+                device: mine
+                tolerations: [{key: broken, operator: Exists, effect: NoExecute, tolerationSeconds: 4}, {operator: Exists, effect: NoExecute}]
+  - wait: 5s
+  - expect Pod/a: *stays
+evicts after the shortest of several tolerations:
+  - create ResourceSlice/a: *tainted
+  - create Pod/a: *pod
+  - create ResourceClaim/a:
+      status:
+        reservedFor: *reserved
+        allocation:
+          devices:
+            results:
+              - request: one
+                driver: example.com
+                pool: $ns
+                device: mine
+                tolerations: [{key: broken, operator: Exists, effect: NoExecute, tolerationSeconds: 600}, {operator: Exists, effect: NoExecute, tolerationSeconds: 4}]
+  - wait: 5s
+  - expect Pod/a: *evicted

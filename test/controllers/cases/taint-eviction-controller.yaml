@@ -27,3 +27,16 @@ calls the eviction off with the taint:
   - wait: 5s
   - expect Pod/a: *stays
   - events Pod/a: [Normal TaintManagerEviction Cancelling deletion of Pod $ns/a]
+goes by the first toleration that matches:
+  - create Node/n6:
+  - create Pod/own-first:
+      spec:
+        nodeName: n6
+        tolerations: [&own {key: pool, operator: Equal, value: batch, effect: NoExecute}, &timed {operator: Exists, effect: NoExecute, tolerationSeconds: 4}]
+  - create Pod/timed-first: {spec: {nodeName: n6, tolerations: [*timed, *own]}}
+  - create Pod/longer-first: {spec: {nodeName: n6, tolerations: [{key: pool, operator: Exists, effect: NoExecute, tolerationSeconds: 600}, *timed]}}
+  - patch Node/n6: {spec: {taints: [{key: pool, value: batch, effect: NoExecute}]}}
+  - wait: 5s
+  - expect Pod/timed-first: *evicted
+  - expect Pod/own-first: *stays
+  - expect Pod/longer-first: *stays

@@ -75,7 +75,13 @@ export class DeviceTaintEvictionReconciler {
     const taints = slices
       .filter(({ spec }) => spec.pool.generation === generation)
       .flatMap(({ spec }) => spec.devices?.find(({ name }) => name === device)?.taints ?? []);
-    return planEviction(taints, tolerations, now);
+    // Unlike a pod's, their order does not count: one without a time wins, and otherwise the shortest.
+    const rank = ({ tolerationSeconds }: (typeof tolerations)[number]) => tolerationSeconds ?? -Number.MAX_VALUE;
+    return planEviction(
+      taints,
+      tolerations.toSorted((a, b) => rank(a) - rank(b)),
+      now,
+    );
   }
 }
 

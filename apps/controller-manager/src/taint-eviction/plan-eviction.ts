@@ -8,7 +8,10 @@ export type EvictionPlan =
   /** Tolerated for a while. */
   | { readonly kind: 'evict-in'; readonly delay: Milliseconds };
 
-/** `since`: when a taint counts as added that does not say so itself, as none does that a person has set. */
+/**
+ * For each taint the first toleration that matches counts, as upstream. `since`: when a taint counts as added that does not say so itself, as none
+ * does that a person has set.
+ */
 export function planEviction(
   taints: readonly Taint[],
   tolerations: readonly Toleration[],
@@ -17,12 +20,11 @@ export function planEviction(
 ): EvictionPlan {
   let deadline = Number.POSITIVE_INFINITY;
   for (const taint of taints.filter(({ effect }) => effect === 'NoExecute')) {
-    const matching = tolerations.filter((toleration) => tolerates([toleration], taint));
-    if (matching.length === 0) return { kind: 'evict' };
-    const limits = matching.flatMap(({ tolerationSeconds }) => tolerationSeconds ?? []);
-    if (limits.length === 0) continue;
+    const first = tolerations.find((toleration) => tolerates([toleration], taint));
+    if (first === undefined) return { kind: 'evict' };
+    if (first.tolerationSeconds === undefined) continue;
     const added = parseTime(taint.timeAdded ?? '') ?? since;
-    deadline = Math.min(deadline, added + Math.max(0, Math.min(...limits)) * 1000);
+    deadline = Math.min(deadline, added + Math.max(0, first.tolerationSeconds) * 1000);
   }
   if (deadline === Number.POSITIVE_INFINITY) return { kind: 'stay' };
   return deadline <= now ? { kind: 'evict' } : { kind: 'evict-in', delay: deadline - now };
