@@ -34,6 +34,36 @@ function web(spec: Partial<StatefulSet['spec']> = {}, script: Record<string, str
   };
 }
 
+it('deletes a PVC with its StatefulSet before the controller has seen the PVC', async () => {
+  const cluster = await startCluster({ volumeProvisioner: true });
+  try {
+    await cluster.chaos.inject({
+      kind: 'watch-lag',
+      service: 'controller-manager',
+      resource: 'persistentvolumeclaims',
+      delay: '10s',
+      duration: '20s',
+    });
+    const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+    const volumeClaimTemplates = [{ metadata: { name: 'data' }, spec }] as StatefulSet['spec']['volumeClaimTemplates'];
+    const set = web({
+      replicas: 1,
+      volumeClaimTemplates,
+      persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' },
+    });
+    const claims = async () => (await cluster.settle(cluster.api.list(PersistentVolumeClaim))).items;
+    await cluster.settle(cluster.api.create(StatefulSet, set));
+    await cluster.time.advance('3s');
+    expect(await claims()).toHaveLength(1);
+
+    await cluster.settle(cluster.api.delete(StatefulSet, key));
+    await cluster.time.advance('1m');
+    expect(await claims()).toEqual([]);
+  } finally {
+    await cluster.close();
+  }
+});
+
 describe('stateful sets', () => {
   let cluster: TestCluster;
   beforeEach(async () => {

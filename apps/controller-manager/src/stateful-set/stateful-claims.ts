@@ -107,12 +107,15 @@ function claimFrom(
   name: string,
 ): Draft<PersistentVolumeClaim> {
   const { annotations, labels } = metadata;
+  // From the start: the set may be deleted before the cache shows the claim.
+  const isOwned = set.spec.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Delete';
   return {
     metadata: {
       name,
       namespace: set.metadata.namespace,
       labels: { ...labels, ...set.spec.selector.matchLabels },
       ...(annotations && { annotations }),
+      ...(isOwned && { ownerReferences: [controllerReference(set)] }),
     },
     spec,
   };
