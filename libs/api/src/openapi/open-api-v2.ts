@@ -61,7 +61,7 @@ export function buildOpenApiV2(table: ResourceTable, descriptions: TypeDescripti
 function pathItem({ parameters, operations }: PathOperations): PathItemV2 {
   return {
     ...Object.fromEntries(operations.map((operation) => [operation.method, operationV2(operation)])),
-    parameters: parameters.map(parameterV2),
+    ...(parameters.length > 0 && { parameters: parameters.map(parameterV2) }),
   };
 }
 
@@ -71,6 +71,7 @@ function operationV2(operation: Operation): OperationV2 {
     body === undefined
       ? []
       : [{ name: 'body', in: 'body', required: action !== 'delete', schema: refTo(body, dialectV2) }];
+  const parameters = [...bodyParameter, ...operation.parameters.map(parameterV2)];
   return {
     description: operation.description,
     operationId: operation.id,
@@ -78,7 +79,7 @@ function operationV2(operation: Operation): OperationV2 {
     produces: action === 'connect' ? ['*/*'] : action === 'list' ? watchMediaTypes : jsonMediaTypes,
     schemes: ['https'],
     tags: [operation.tag],
-    parameters: [...bodyParameter, ...operation.parameters.map(parameterV2)],
+    ...(parameters.length > 0 && { parameters }),
     responses: responsesV2(operation),
     'x-kubernetes-action': action,
     'x-kubernetes-group-version-kind': operation.kind,

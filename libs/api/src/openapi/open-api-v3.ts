@@ -23,7 +23,7 @@ interface OperationV3 {
   readonly description: string;
   readonly operationId: string;
   readonly tags: readonly string[];
-  readonly parameters: readonly ParameterV3[];
+  readonly parameters?: readonly ParameterV3[];
   readonly requestBody?: { readonly content: Content; readonly required?: boolean };
   readonly responses: Readonly<Record<string, { readonly description: string; readonly content?: Content }>>;
   readonly 'x-kubernetes-action': Operation['action'];
@@ -44,7 +44,7 @@ export interface OpenApiV3Index {
 }
 
 /** Counts the forms that our documents have had: a client's cached copy of an older form gets another hash. */
-const documentRevision = 3;
+const documentRevision = 4;
 
 /** Answer of `/openapi/v3`. The hash lets clients keep a document for ever: it changes with the resources. */
 export function buildOpenApiV3Index(table: ResourceTable): OpenApiV3Index {
@@ -115,7 +115,7 @@ function reachable(writer: SchemaWriter, paths: readonly PathOperations[]): stri
 function pathItem({ parameters, operations }: PathOperations): OpenApiV3['paths'][string] {
   return {
     ...Object.fromEntries(operations.map((operation) => [operation.method, operationV3(operation)])),
-    parameters: parameters.map(parameterV3),
+    ...(parameters.length > 0 && { parameters: parameters.map(parameterV3) }),
   };
 }
 
@@ -126,7 +126,7 @@ function operationV3(operation: Operation): OperationV3 {
     description: operation.description,
     operationId: operation.id,
     tags: [operation.tag],
-    parameters: operation.parameters.map(parameterV3),
+    ...(operation.parameters.length > 0 && { parameters: operation.parameters.map(parameterV3) }),
     ...(body === undefined
       ? {}
       : {

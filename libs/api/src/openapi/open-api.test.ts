@@ -188,3 +188,11 @@ describe('the OpenAPI documents of version 3', () => {
     expect(await openApiV3(table, { group: 'apps', version: 'v9' })).toBeUndefined();
   });
 });
+
+it("no document has an empty list of parameters, which Go's types would drop", async () => {
+  const documents = [openApiV2(table), ...table.groupVersions().map((groupVersion) => openApiV3(table, groupVersion))];
+  for (const document of await Promise.all(documents)) {
+    const text = JSON.stringify(document?.paths);
+    expect([text.includes('"parameters":[{'), text.includes('"parameters":[]')]).toEqual([true, false]);
+  }
+});
