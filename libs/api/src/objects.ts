@@ -28,6 +28,7 @@ export * from './resource/resource-table.ts';
 export * from './resource/resource-type.ts';
 export * from './resource/runtime-config.ts';
 export * from './schedule/cron-schedule.ts';
+export * from './schedule/iana-time-zones.ts';
 export * from './schedule/next-cron-time.ts';
 export * from './schema/json-object.ts';
 export { normalized } from './schema/normalized.ts';

@@ -62,7 +62,7 @@ export function parseCronSchedule(text: string): CronSchedule {
   return { ...zone, ...parseFields(fields) };
 }
 
-/** An IANA name that this machine knows. */
+/** Can this machine compute times in the zone? Stored CronJobs may have names that validation refuses, such as `BST`: they keep running. */
 export function isKnownTimeZone(name: string): boolean {
   if (!/^[A-Za-z]/.test(name)) return false;
   try {

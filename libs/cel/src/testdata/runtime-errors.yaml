@@ -11,6 +11,7 @@ numbers:
   - ['9223372036854775807 + 1', integer overflow]
   - ['0u - 1u', unsigned integer overflow]
   - ['int("x")', "type conversion error from 'string' to 'int'"]
+  - ['timestamp("2024-07-01T09:00:00Z").getHours("BST")', unknown time zone BST]
 types:
   - ['any.a + "x"', no such overload]
   - ['any.a && true', no such overload]

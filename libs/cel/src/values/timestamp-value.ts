@@ -1,3 +1,4 @@
+import { isIanaTimeZone } from '@orrery/api/objects';
 import { CelRuntimeError } from './runtime-errors.ts';
 
 const shape = /^(\d{4})-(\d\d)-(\d\d)[Tt](\d\d):(\d\d):(\d\d)(?:\.(\d{1,9}))?([Zz]|[+-]\d\d:\d\d)$/;
@@ -118,6 +119,7 @@ function zoneOffset(zone: string): number | undefined {
 }
 
 function namedOffset(zone: string, seconds: bigint): number {
+  if (!isIanaTimeZone(zone)) throw new CelRuntimeError(`unknown time zone ${zone}`);
   let format: Intl.DateTimeFormat;
   try {
     format = new Intl.DateTimeFormat('en-US', { timeZone: zone, timeZoneName: 'longOffset' });

@@ -1,6 +1,7 @@
 import { type FieldError, invalidValue, notSupported, required } from '../../errors/field-error.ts';
 import type { CronJob, CronJobSpec } from '../../generated/kinds.ts';
 import { CronScheduleError, isKnownTimeZone, parseCronSchedule } from '../../schedule/cron-schedule.ts';
+import { isIanaTimeZone } from '../../schedule/iana-time-zones.ts';
 import { dnsSubdomainErrors } from '../../selectors/label-format.ts';
 import { validateChoice } from '../choice-validation.ts';
 import { validateNonNegatives } from '../field-validation.ts';
@@ -76,7 +77,7 @@ function validateTimeZone(timeZone: string | undefined, field: string): FieldErr
     const text = 'timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones';
     return [invalidValue(field, timeZone, text)];
   }
-  return isKnownTimeZone(timeZone) ? [] : [unknown];
+  return isIanaTimeZone(timeZone) && isKnownTimeZone(timeZone) ? [] : [unknown];
 }
 
 function validateJobTemplate({ jobTemplate }: CronJobSpec, path: string): FieldError[] {

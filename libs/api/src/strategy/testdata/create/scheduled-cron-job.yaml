@@ -44,6 +44,10 @@ cases:
     patch: { spec: { timeZone: Mars/Olympus } }
     errors:
       - 'spec.timeZone: Invalid value: "Mars/Olympus": unknown time zone Mars/Olympus'
+  - name: an abbreviation that only ICU knows
+    patch: { spec: { timeZone: BST } }
+    errors:
+      - 'spec.timeZone: Invalid value: "BST": unknown time zone BST'
   - name: no zone
     patch: { spec: { timeZone: '' } }
     errors:
