@@ -1,6 +1,6 @@
 import { GrpcCode, GrpcError, type ServiceClient } from '@orrery/grpc/plugins';
 import type { DeviceHealth, DRAResourceHealthDefinition } from '@orrery/proto/dra';
-import { type Host, type Milliseconds, sleepOrStop, type Timer } from '@orrery/runtime';
+import { Backoff, type Host, type Milliseconds, sleepOrStop, type Timer } from '@orrery/runtime';
 
 /** What a pod's status says of one device. */
 export interface HealthReport {
@@ -13,7 +13,7 @@ const healths: Partial<Record<DeviceHealth['health'], string>> = { HEALTHY: 'Hea
 const timeoutDefault: Milliseconds = 30_000;
 /** The longest delay that a timer takes. */
 const timeoutMax: Milliseconds = 2 ** 31 - 1;
-const reconnectDelay: Milliseconds = 5_000;
+const reconnectBackoff = { initialMs: 1_000, maxMs: 30_000 };
 /** The API rejects a pod status with a longer one. */
 const messageBytesMax = 1024;
 
@@ -23,7 +23,7 @@ export class DeviceHealthWatch {
   private readonly reports = new Map<string, { readonly report: HealthReport; readonly expiry: Timer }>();
 
   constructor(
-    private readonly host: Pick<Host, 'timers' | 'logger'>,
+    private readonly host: Pick<Host, 'timers' | 'logger' | 'random'>,
     private readonly changed: () => void,
   ) {}
 
@@ -33,16 +33,20 @@ export class DeviceHealthWatch {
 
   /** Resolves when `signal` aborts, or when the driver turns out not to have the service. */
   async watch(driver: string, client: ServiceClient<DRAResourceHealthDefinition>, signal: AbortSignal): Promise<void> {
+    const backoff = new Backoff(reconnectBackoff, this.host.random);
     while (!signal.aborted) {
       try {
-        for await (const { devices } of client.nodeWatchResources({})) this.record(devices);
+        for await (const { devices } of client.nodeWatchResources({})) {
+          backoff.reset();
+          this.record(devices);
+        }
       } catch (error) {
         if (error instanceof GrpcError && error.code === GrpcCode.unimplemented) return;
         if (!signal.aborted) this.host.logger.debug('device health stream failed', { driver, error });
       } finally {
         this.forget([...this.reports.keys()]);
       }
-      await sleepOrStop(this.host.timers, reconnectDelay, signal);
+      await sleepOrStop(this.host.timers, backoff.next(), signal);
     }
   }
 

@@ -1,7 +1,5 @@
-import type { Container, Pod, ResourceClaim } from '@orrery/api/objects';
+import { type Container, extendedClaimAnnotation, type Pod, type ResourceClaim } from '@orrery/api/objects';
 import { resourcesOf } from '../cluster-cache/resources.ts';
-
-const annotation = 'resource.kubernetes.io/extended-resource-claim';
 
 type RequestMapping = NonNullable<Pod['status']['extendedResourceClaimStatus']>['requestMappings'][number];
 
@@ -46,7 +44,7 @@ export function planExtendedResourceClaim(
     resourceVersion: '',
     creationTimestamp: '',
     generateName: `${name}-extended-resources-`,
-    annotations: { [annotation]: 'true' },
+    annotations: { [extendedClaimAnnotation]: 'true' },
     ownerReferences: [{ apiVersion: 'v1', kind: 'Pod', name, uid, controller: true }],
   };
   return {
@@ -62,7 +60,7 @@ export function planExtendedResourceClaim(
 }
 
 export function isExtendedResourceClaim({ metadata }: ResourceClaim): boolean {
-  return metadata.annotations?.[annotation] === 'true';
+  return metadata.annotations?.[extendedClaimAnnotation] === 'true';
 }
 
 /** Requests are named as upstream's: by the container's position, and the resource's among its sorted requests. */

@@ -1,9 +1,6 @@
-import { DeviceClass } from '@orrery/api/objects';
+import { DeviceClass, deviceClassResourcePrefix } from '@orrery/api/objects';
 import type { Informers } from '@orrery/client';
 import { sharedByProfiles } from '../framework/shared-state.ts';
-
-/** Every DeviceClass serves the resource of this prefix and its own name. */
-const implicitPrefix = 'deviceclass.resource.kubernetes.io/';
 
 /** The name of the DeviceClass that serves an extended resource on nodes that have none of it allocatable. */
 export type ClassOfResource = (resource: string) => string | undefined;
@@ -16,7 +13,7 @@ export function classesByResource(classes: readonly DeviceClass[]): Map<string, 
   });
   const byResource = new Map<string, string>();
   for (const { metadata, spec } of winnerLast) {
-    byResource.set(`${implicitPrefix}${metadata.name}`, metadata.name);
+    byResource.set(`${deviceClassResourcePrefix}${metadata.name}`, metadata.name);
     if (spec.extendedResourceName) byResource.set(spec.extendedResourceName, metadata.name);
   }
   return byResource;

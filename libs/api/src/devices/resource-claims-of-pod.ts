@@ -3,6 +3,10 @@ import type { ObjectKey } from '../resource/resource-type.ts';
 
 /** Keeps a claim for devices while it has any. */
 export const deviceProtection = 'resource.kubernetes.io/delete-protection';
+/** Marks the claim that the scheduler creates for a pod's extended resources. */
+export const extendedClaimAnnotation = 'resource.kubernetes.io/extended-resource-claim';
+/** Every DeviceClass serves the extended resource of this prefix and its own name. */
+export const deviceClassResourcePrefix = 'deviceclass.resource.kubernetes.io/';
 
 /** Name of the claim behind an entry of `spec.resourceClaims`; empty where none is needed, `undefined` where it has not been made yet. */
 export function resourceClaimName(pod: Pod, { name, resourceClaimName: given }: PodResourceClaim): string | undefined {

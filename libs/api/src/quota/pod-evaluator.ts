@@ -1,4 +1,5 @@
 import { parseTime } from '@orrery/runtime';
+import { deviceClassResourcePrefix } from '../devices/resource-claims-of-pod.ts';
 import type { Affinity, Container, Pod, ScopedResourceSelectorRequirement } from '../generated/kinds.ts';
 import { isExtendedResource, isHugePages, isNativeResource } from '../strategy/resource-amounts/resource-names.ts';
 import { type Amounts, parseAmounts } from './amounts.ts';
@@ -10,8 +11,6 @@ import { matchesScopeValue } from './quota-scopes.ts';
 const countName = objectCountName({ group: '', resource: 'pods' });
 const computeResources = ['cpu', 'memory', 'ephemeral-storage'];
 const requestsPrefix = 'requests.';
-/** With a class's name: the extended resource that every DeviceClass stands for. */
-export const deviceClassResourcePrefix = 'deviceclass.resource.kubernetes.io/';
 const names = [
   countName,
   'pods',

@@ -1,14 +1,13 @@
+import { deviceClassResourcePrefix, extendedClaimAnnotation } from '../devices/resource-claims-of-pod.ts';
 import type { DeviceClass, Pod, ResourceClaim } from '../generated/kinds.ts';
 import { Quantity } from '../quantity/quantity.ts';
 import { type Amounts, addAmounts, excessOf, maxAmounts, noAmounts, withoutZeros } from './amounts.ts';
 import { objectCountName, one } from './object-count-evaluator.ts';
-import { deviceClassResourcePrefix, podEvaluator } from './pod-evaluator.ts';
+import { podEvaluator } from './pod-evaluator.ts';
 import type { QuotaEvaluator, QuotaWrite } from './quota-evaluator.ts';
 
 const countName = objectCountName({ group: 'resource.k8s.io', resource: 'resourceclaims' });
 const devicesSuffix = '.deviceclass.resource.k8s.io/devices';
-/** Marks the claim that the scheduler creates for a pod's extended resources. */
-const extendedClaimAnnotation = 'resource.kubernetes.io/extended-resource-claim';
 /** The most that one claim can be allocated, and so what `allocationMode: All` is charged. */
 const allocatedDevicesMax = 32;
 
