@@ -4,7 +4,7 @@ import { connect, type Socket } from 'node:net';
 import type { Readable, Writable } from 'node:stream';
 import type { Milliseconds, Timers } from '@orrery/runtime';
 import type { Endpoint } from '../references/endpoint-pools.ts';
-import type { Headers } from '../routing/headers.ts';
+import { type Headers, withLengthLast } from '../routing/headers.ts';
 
 /** One request to one endpoint. */
 export interface Call {
@@ -30,6 +30,8 @@ export interface Answer {
 
 /** Of all headers of a request or a response, as HTTP/2 has it by default. Cookies and tokens outgrow Node's 16 KiB. */
 export const headerBytesMax = 64 * 1024;
+/** Of one HTTP/2 message. Browsers send each cookie as a header of its own, and Node would reset the stream at 129. */
+export const headersMax = 2048;
 /** The address of a pod that is gone may not answer at all. */
 const connectTime: Milliseconds = 3_000;
 /** Under the five seconds after which many servers close an idle connection, perhaps just as a request is sent. */
@@ -55,9 +57,13 @@ export class BackendConnections {
       port,
       method,
       path,
-      headers,
+      headers: withLengthLast(headers),
       maxHeaderSize: headerBytesMax,
+      // Takes lines that end with LF alone. Clients never see the endpoint's framing: it is made anew.
+      insecureHTTPParser: true,
     });
+    // Node would silently drop those past its own count.
+    request.maxHeadersCount = 0;
     let isSent = false;
     const send = () => {
       isSent = true;
@@ -67,6 +73,8 @@ export class BackendConnections {
     request.on('error', (error) => call.onFailure(error, isSent));
     request.on('response', (answer) => {
       answer.on('error', (error) => call.onFailure(error, true));
+      // RFC 9112, section 6.3: the coding wins, and a proxy removes the length.
+      if (answer.headers['transfer-encoding'] !== undefined) delete answer.headers['content-length'];
       call.onAnswer({
         status: answer.statusCode ?? 502,
         headers: answer.headers,
@@ -132,6 +140,7 @@ export class BackendConnections {
     const session = http2.connect('http://endpoint', {
       createConnection: () => this.connect(endpoint),
       settings: { enablePush: false },
+      maxHeaderListPairs: headersMax,
     });
     const forget = () => this.sessions.get(key) === session && this.sessions.delete(key);
     // Streams get the session's error too, and open ones outlast its `close()`.

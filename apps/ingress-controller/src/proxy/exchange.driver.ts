@@ -1,11 +1,11 @@
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:http';
 import { constants, type Http2ServerRequest, type Http2ServerResponse } from 'node:http2';
 import type { Socket } from 'node:net';
 import { type Duplex, pipeline, type Readable } from 'node:stream';
 import type { Host } from '@orrery/runtime';
 import type { Pool } from '../references/endpoint-pools.ts';
 import { answerHeaders, type Onward, type OwnAnswer } from '../routing/decide.ts';
-import { endToEnd, type Headers } from '../routing/headers.ts';
+import { endToEnd, type Headers, withLengthLast } from '../routing/headers.ts';
 import type { Answer, BackendConnections, Call } from './backend-connections.driver.ts';
 
 export type Request = IncomingMessage | Http2ServerRequest;
@@ -94,10 +94,10 @@ export class Exchange {
       return;
     }
     const out = response as ServerResponse;
-    out.writeHead(status, headers);
+    out.writeHead(status, withLengthLast(headers));
     if (!body) out.end();
-    // The first part of a stream of events may be long in coming.
-    else if (headers['content-length'] === undefined) out.flushHeaders();
+    // The first part of a stream of events may be long in coming. `flushHeaders` would encode the head as UTF-8.
+    else if (headers['content-length'] === undefined && !('stream' in response)) out.write('', 'latin1');
     body?.on('data', (chunk) => out.write(chunk) || body.pause());
     out.on('drain', () => body?.resume());
     body?.on('end', () => this.guarded(() => this.finish(trailers())));
@@ -152,7 +152,11 @@ export class Exchange {
 export function answer(response: Response, { status, text, headers }: OwnAnswer): void {
   try {
     for (const name of response.getHeaderNames()) response.removeHeader(name);
-    (response as ServerResponse).writeHead(status, { 'content-type': 'text/plain', ...headers }).end(`${text}\n`);
+    // A `writeHead` that has failed leaves its own.
+    if (!('stream' in response)) response.statusMessage = STATUS_CODES[status] ?? '';
+    // With a string, Node would encode the head as UTF-8 too.
+    const body = Buffer.from(`${text}\n`);
+    (response as ServerResponse).writeHead(status, { 'content-type': 'text/plain', ...headers }).end(body);
   } catch {
     if ('stream' in response) response.stream.close(constants.NGHTTP2_INTERNAL_ERROR);
     else response.destroy();

@@ -14,8 +14,9 @@ import { type Arrival, decide } from '../routing/decide.ts';
 import { requestHead } from '../routing/request-head.ts';
 import type { Listener } from '../routing/route.ts';
 import { RouteTable } from '../routing/route-table.ts';
-import { type BackendConnections, headerBytesMax } from './backend-connections.driver.ts';
+import { type BackendConnections, headerBytesMax, headersMax } from './backend-connections.driver.ts';
 import { answer, closeAfterWrites, Exchange, type Request, type Response } from './exchange.driver.ts';
+import { restored, serveNormalized } from './lenient-requests.driver.ts';
 
 /** What all ports share. */
 export interface ProxyContext {
@@ -45,7 +46,10 @@ const limits = {
 export class ProxyPort {
   private table = new RouteTable([]);
   private readonly server: http.Server | https.Server;
-  private readonly http2Server = http2.createServer({ settings: { maxConcurrentStreams: streamsMax } });
+  private readonly http2Server = http2.createServer({
+    settings: { maxConcurrentStreams: streamsMax },
+    maxHeaderListPairs: headersMax,
+  });
   private readonly sockets = new Set<Socket>();
 
   constructor(
@@ -55,13 +59,14 @@ export class ProxyPort {
     const options = { ...limits, IncomingMessage: UpgradeAwareMessage };
     this.server = place.scheme === 'https' ? this.secureServer(options) : this.plainServer(options);
     this.server.maxConnections = connectionsMax;
+    this.server.maxHeadersCount = 0;
     this.server.on('error', (error) => context.host.logger.warn('a port of the proxy has failed', { error }));
     this.server.on('connection', (socket: Socket) => {
       this.sockets.add(socket);
       socket.on('error', () => socket.destroy()).on('close', () => this.sockets.delete(socket));
     });
-    this.server.on('request', (request, response) => this.serve(request, response));
-    this.server.on('upgrade', (request, socket, rest) => this.upgrade(request, socket, rest));
+    this.server.on('request', (request, response) => this.serve(restored(request), response));
+    this.server.on('upgrade', (request, socket, rest) => this.upgrade(restored(request), socket, rest));
     this.http2Server.on('request', (request, response) => this.serve(request, response));
     this.http2Server.on('session', (session) => session.setTimeout(idleTime, () => session.close()));
   }
@@ -124,7 +129,10 @@ export class ProxyPort {
     server.removeAllListeners(event);
     return (socket, isHttp2) => {
       if (isHttp2) this.http2Server.emit('connection', Object.assign(socket, { allowHalfOpen: false }));
-      else for (const listener of listeners) listener.call(server, socket);
+      else
+        serveNormalized(socket, () => {
+          for (const listener of listeners) listener.call(server, socket);
+        });
     };
   }
 

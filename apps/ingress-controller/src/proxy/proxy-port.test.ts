@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import http from 'node:http';
 import http2 from 'node:http2';
 import net from 'node:net';
-import { text } from 'node:stream/consumers';
+import { buffer, text } from 'node:stream/consumers';
 import tls from 'node:tls';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { CertificateAuthority } from '@orrery/certificates';
@@ -71,6 +71,25 @@ function sending(proxy: ProxyPort, bytes: string): net.Socket {
   const socket = net.connect(proxy.boundPort, loopback);
   socket.write(bytes);
   return socket;
+}
+
+/** An endpoint that sends `response` byte for byte, once it has a request's head. */
+async function scripted(response: string): Promise<{ port: number; seen: () => string }> {
+  let seen = Buffer.alloc(0);
+  const server = net.createServer((socket) =>
+    socket.on('data', (bytes: Buffer) => {
+      seen = Buffer.concat([seen, bytes]);
+      if (seen.includes('\r\n\r\n') && socket.writable) socket.end(response);
+    }),
+  );
+  return { port: await listening(server), seen: () => seen.toString() };
+}
+
+/** What the endpoint has seen and the client has got, both decoded as UTF-8. */
+async function through(head: string, response: string, body = ''): Promise<{ seen: string; got: string }> {
+  const { port, seen } = await scripted(response);
+  const got = await buffer(sending(await proxyTo([port]), `${head}host: a\r\nconnection: close\r\n\r\n${body}`));
+  return { seen: seen(), got: got.toString() };
 }
 
 describe.each([
@@ -206,9 +225,99 @@ describe('large headers', () => {
     expect((await once(streamTo(proxy, { cookie }, true), 'response'))[0]['set-cookie']).toEqual([cookie]);
   });
 
+  it('pass as four request headers of 17 KB together, and as five cookies of 4,000 bytes', async () => {
+    const cookies = [...'abcde'].map((name) => `set-cookie: ${name}=${'x'.repeat(4000)}\r\n`).join('');
+    const headers = [...'abcd'].map((name) => `${name}: ${'x'.repeat(4300)}\r\n`).join('');
+    const { got, seen } = await through(`GET / HTTP/1.1\r\n${headers}`, `HTTP/1.1 200 OK\r\n${cookies}\r\n`);
+    expect([seen.includes(headers), got.includes(cookies)]).toEqual([true, true]);
+  });
+
+  it('pass however many they are', async () => {
+    const names = Array.from({ length: 1500 }, (_, at) => `h${at}`);
+    const lines = names.map((name) => `${name}: 1\r\n`).join('');
+    const { got, seen } = await through(`GET / HTTP/1.1\r\n${lines}`, `HTTP/1.1 200 OK\r\n${lines}\r\n`);
+    expect([seen.includes(lines), got.includes(lines)]).toEqual([true, true]);
+    const crumbs = names.slice(0, 200).map((name) => `${name}=1`);
+    const stream = streamTo(await proxyTo([await reflecting()]), { cookie: crumbs as never }, true);
+    expect((await once(stream, 'response'))[0]['set-cookie']).toEqual([crumbs.join('; ')]);
+  });
+
   it('get 431 above 64 KiB', async () => {
     const head = `GET / HTTP/1.1\r\nhost: a\r\ncookie: ${'x'.repeat(65_600)}\r\n\r\n`;
     expect(String(await once(sending(await proxyTo([await reflecting()]), head), 'data'))).toMatch(/^HTTP\/1.1 431/);
+  });
+});
+
+describe('bytes that are not ASCII', () => {
+  const file = (name: string) => `content-disposition: attachment; filename="${name}"\r\n`;
+  const ok = 'HTTP/1.1 200 OK\r\n';
+
+  it.each([
+    ['chunked', ok, file('Übersicht März.csv'), 'Transfer-Encoding: chunked\r\n\r\n3\r\nok\n\r\n0\r\n\r\n'],
+    ['with a length', `${ok}Content-Length: 3\r\n`, file('Übersicht März.csv'), '\r\nok\n'],
+    ['in Chinese', `${ok}Content-Length: 3\r\n`, file('报告.csv'), '\r\nok\n'],
+    ['of a redirect', 'HTTP/1.1 302 Found\r\n', 'location: /straße\r\n', '\r\n'],
+  ])('reach clients unchanged in a response %s', async (_, before, header, after) => {
+    const { got } = await through('GET / HTTP/1.1\r\n', before + header + after);
+    expect(got.slice(0, 12)).toBe(before.slice(0, 12));
+    expect(got).toContain(header);
+    const stream = streamTo(await proxyTo([(await scripted(before + header + after)).port]), {}, true);
+    const [name = '', value] = header.trim().split(': ');
+    expect(Buffer.from((await once(stream, 'response'))[0][name], 'latin1').toString()).toBe(value);
+  });
+
+  it('reach the endpoint unchanged in the target and the headers of a request', async () => {
+    const head = `PUT /ü/x?c=é HTTP/1.1\r\ncontent-length: 2\r\n${file('报告.csv')}`;
+    const { seen, got } = await through(head, `${ok}\r\n`, 'ab');
+    expect(seen).toContain(`PUT /ü/x?c=é HTTP/1.1\r\n${file('报告.csv')}host: a\r\n`);
+    expect(got).toMatch(/^HTTP\/1.1 200/);
+  });
+
+  it('stay in the target of the controller’s own redirect', async () => {
+    const proxy = await proxyTo([]);
+    const redirects = routes.map((route) => ({ ...route, filters: { requestRedirect: { hostname: 'b' } } }));
+    proxy.route([{ port: 80, hostname: '', routes: redirects }]);
+    expect(await text(sending(proxy, 'GET /straße HTTP/1.0\r\n\r\n'))).toContain('location: http://b/straße\r\n');
+  });
+});
+
+describe('what Node’s parser refuses', () => {
+  it('passes as a response whose lines end with LF alone', async () => {
+    const { got } = await through('GET / HTTP/1.1\r\n', 'HTTP/1.0 200 OK\nContent-Type: text/plain\n\nok\n');
+    expect(got).toMatch(/^HTTP\/1.1 200 OK\r\ncontent-type: text\/plain\r\n.*\r\nok\n/s);
+  });
+
+  it('passes as the method BAN, also later on a connection, with TLS, and with lines that end with LF alone', async () => {
+    const { port, seen } = await scripted('HTTP/1.1 204 No Content\r\nconnection: close\r\n\r\n');
+    const { certificate: cert, key } = await (await CertificateAuthority.create('test')).issue({ commonName: 'a' });
+    const secure = await proxyTo([port], 'https');
+    secure.route([{ port: 443, hostname: '', routes, certificates: new Map([['', { cert, key }]]) }]);
+    const plain = net.connect((await proxyTo([port])).boundPort, loopback);
+    for (const client of [plain, tls.connect({ host: loopback, port: secure.boundPort, rejectUnauthorized: false })]) {
+      for (const head of ['BAN /one HTTP/1.1\r\nhost: a\r\n\r\n', 'BAN /two HTTP/1.1\nhost: a\n\n']) {
+        client.write(head);
+        expect(String(await once(client, 'data'))).toMatch(/^HTTP\/1.1 204/);
+      }
+      client.destroy();
+    }
+    expect(seen().match(/^BAN \S+/gm)).toEqual(['BAN /one', 'BAN /two', 'BAN /one', 'BAN /two']);
+  });
+
+  it('is still refused where a request has two ends, and a response loses its wrong length', async () => {
+    const both = 'content-length: 1\r\ntransfer-encoding: chunked\r\n';
+    const response = `HTTP/1.1 200 OK\r\n${both}\r\n3\r\nok\n\r\n0\r\n\r\n`;
+    expect(await through(`BAN / HTTP/1.1\r\n${both}`, response, '0\r\n\r\n')).toEqual({
+      seen: '',
+      got: expect.stringMatching(/^HTTP\/1.1 400/),
+    });
+    const { got } = await through('GET / HTTP/1.1\r\n', response);
+    expect(got).toMatch(/\r\n\r\n3\r\nok\n\r\n0\r\n\r\n$/);
+    expect(got).not.toContain('content-length');
+  });
+
+  it('gets a 502 with its own status text where a header cannot be passed on', async () => {
+    const { got } = await through('GET / HTTP/1.1\r\n', 'HTTP/1.1 200 OK\r\nodd: a\x01b\r\n\r\n');
+    expect(got).toMatch(/^HTTP\/1.1 502 Bad Gateway\r\n/);
   });
 });
 

@@ -1,6 +1,6 @@
 import type { HeaderChanges } from './route.ts';
 
-/** By their names in lower case. */
+/** By their names in lower case. Each character of a value stands for one byte. */
 export type Headers = Record<string, string | string[] | undefined>;
 
 /** These hold for one connection only (RFC 9110, 7.6.1), or are answered by the proxy. */
@@ -31,6 +31,13 @@ export function endToEnd(headers: Headers): Headers {
     if (name[0] !== ':' && !hopByHop.has(name) && !named.includes(name)) passed[name] = headers[name];
   }
   return passed;
+}
+
+/** For Node's HTTP/1 writer, which decodes a `Content-Disposition` as UTF-8 when it follows a `Content-Length`. */
+export function withLengthLast(headers: Headers): Headers {
+  if (headers['content-disposition'] === undefined) return headers;
+  const { 'content-length': length, ...others } = headers;
+  return length === undefined ? headers : { ...others, 'content-length': length };
 }
 
 export function changeHeaders(headers: Headers, changes: HeaderChanges | undefined): void {
