@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { kubectlPath } from '../e2e/kubectl-versions.ts';
 import { succeeded } from '../e2e/orrery-command.ts';
+import { checkBuiltInPolicies } from './built-in-policies.fixture.ts';
 import { eventually, TestMachine, unanswered } from './test-machine.ts';
 import { webPod, webService } from './web.fixture.ts';
 
@@ -96,6 +97,12 @@ describe('joined machines', () => {
     expect(await router.fetch('http://198.18.1.2:30080/')).toBe('far');
   });
 
+  it('apply NetworkPolicies to cluster DNS and the ingress controller of the first machine', async () => {
+    await first.kubectl('create', 'ingress', 'web', '--default-backend=web:80');
+    await checkBuiltInPolicies(first, { namespace: 'default', pod: 'near', ingress: 'web' });
+    await first.kubectl('delete', 'ingress', 'web');
+  });
+
   it.each(names)('serve logs, proxies and forwarded ports of %s through the API server', async (name) => {
     expect(await first.kubectl('logs', name)).toBe(name);
     expect(await first.kubectl('get', '--raw', `/api/v1/namespaces/default/pods/${name}:8080/proxy/`)).toBe(name);
@@ -118,7 +125,7 @@ describe('while a machine is cut off', () => {
         apiVersion: 'networking.k8s.io/v1',
         kind: 'NetworkPolicy',
         metadata: { name: 'only' },
-        spec: { ...spec, egress: [{ to: [{ ipBlock: { cidr } }] }] },
+        spec: { ...spec, egress: [{ to: [{ ipBlock: { cidr } }] }, { ports: [{ protocol: 'UDP', port: 53 }] }] },
       });
     await allow('0.0.0.0/0');
     await first.inPod('far', eventually(unanswered(`[${ipv6}]:8086`)));

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { kubectlPath } from '../e2e/kubectl-versions.ts';
 import { succeeded } from '../e2e/orrery-command.ts';
+import { checkBuiltInPolicies } from './built-in-policies.fixture.ts';
 import { closeInput, eventually, TestMachine, unanswered } from './test-machine.ts';
 import { webPod, webService } from './web.fixture.ts';
 
@@ -120,16 +121,21 @@ describe('a network policy', () => {
     for (const pod of ['one', 'two']) expect(await machine.inPod(pod, 'wget -qO- 10.96.0.80')).toBe('two');
   });
 
-  it('lets out to the addresses that it names, and to the name server', async () => {
+  it('lets out to the addresses that it names', async () => {
     const to = [{ ipBlock: { cidr: '10.0.0.0/8', except: [`${two}/32`] } }];
     await machine.apply(policy({ ...app('one'), policyTypes: ['Egress'], egress: [{ to, ports: [{ port: 8080 }] }] }));
     await machine.inPod('one', eventually(unanswered('10.96.0.80')));
-    expect(await machine.inPod('one', 'wget -qO- 10-243-0-2.default.pod:8080')).toBe('node-2');
+    expect(await machine.inPod('one', 'wget -qO- 10.243.0.2:8080')).toBe('node-2');
   });
 
   it('holds no longer when it is deleted', async () => {
     await machine.kubectl('delete', 'networkpolicy', 'only');
     expect(await machine.inPod('one', eventually(`timeout 1 wget -qO- ${two}:8081`))).toBe('two');
+  });
+
+  it('applies to cluster DNS and the ingress controller', async () => {
+    await machine.kubectl('create', 'ingress', 'web', '--default-backend=web:80');
+    await checkBuiltInPolicies(machine, { namespace: 'default', pod: 'one', ingress: 'web' });
   });
 });
 

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { kubectlPath } from '../e2e/kubectl-versions.ts';
-import { succeeded } from '../e2e/orrery-command.ts';
+import { repository, succeeded } from '../e2e/orrery-command.ts';
+import { checkBuiltInPolicies, closedPolicy } from '../network/built-in-policies.fixture.ts';
 import { eventually, TestMachine } from '../network/test-machine.ts';
 import { webPod } from '../network/web.fixture.ts';
 import { claim, claimed, podWith } from '../volumes/volume-objects.ts';
@@ -94,4 +95,15 @@ it('keeps a pod pending whose local block volume is a folder', async () => {
     `MapVolume.MapBlockVolume failed for volume "folder" : path "${machine.data}" is not a block device`,
   );
   expect(await machine.kubectl('get', 'pod', 'raw', '-o', 'jsonpath={.status.phase}')).toBe('Pending');
+});
+
+it('applies NetworkPolicies to cluster DNS and the ingress controller, but not to probes', async () => {
+  await machine.kubectl('create', 'namespace', 'shop');
+  await machine.apply(closedPolicy('shop'));
+  await machine.kubectl('-n', 'shop', 'apply', '-f', `${repository}/k8s-manifests/examples/hello.yaml`);
+  await machine.kubectl('-n', 'shop', 'rollout', 'status', 'deployment/hello', '--timeout=90s');
+  await checkBuiltInPolicies(machine, { namespace: 'shop', pod: 'deploy/hello', ingress: 'hello' });
+  expect(await machine.kubectl('-n', 'kube-system', 'get', 'pods', '-l', 'k8s-app=kube-dns', '-o', 'name')).toBe(
+    'pod/dns-1',
+  );
 });

@@ -1,4 +1,4 @@
-import { Ingress, Node, Service } from '@orrery/api';
+import { Ingress, NetworkPolicy, Node, Service } from '@orrery/api';
 import type { Cloud } from '@orrery/cloud-controller-manager';
 import type { TestCluster } from '@orrery/testing';
 import {
@@ -45,6 +45,7 @@ async function work(cluster: TestCluster): Promise<void> {
     () => api.create(Gateway, { metadata: key, spec: gatewaySpec({}) }),
     () => api.create(HttpRoute, { metadata: key, spec: { parentRefs: [key] } }),
     () => api.patch(Gateway, key, { type: 'merge', body: { spec: gatewaySpec({ port: 81 }) } }),
+    () => api.create(NetworkPolicy, { metadata: key, spec: { podSelector: {} } }),
     () => api.delete(Ingress, key),
     () => api.create(Node, { metadata: { name: 'rented' }, spec: {} }),
   ];

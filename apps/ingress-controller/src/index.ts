@@ -10,12 +10,12 @@ export const ingressControllerService: Service<IngressConfig> = {
   name: 'ingress-controller',
   user: ingressUser,
   apiRights: [
-    { verbs: read, apiGroups: [''], resources: ['secrets', 'namespaces'] },
+    { verbs: read, apiGroups: [''], resources: ['secrets', 'namespaces', 'pods'] },
     { verbs: [...read, 'create', 'patch', 'delete'], apiGroups: [''], resources: ['services'] },
     { verbs: ['create', 'patch'], apiGroups: [''], resources: ['events'] },
     { verbs: [...read, 'create', 'patch'], apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'] },
     { verbs: read, apiGroups: ['apiextensions.k8s.io'], resources: ['customresourcedefinitions'] },
-    { verbs: read, apiGroups: ['networking.k8s.io'], resources: ['ingresses'] },
+    { verbs: read, apiGroups: ['networking.k8s.io'], resources: ['ingresses', 'networkpolicies'] },
     { verbs: [...read, 'create'], apiGroups: ['networking.k8s.io'], resources: ['ingressclasses'] },
     { verbs: ['update'], apiGroups: ['networking.k8s.io'], resources: ['ingresses/status'] },
     { verbs: read, apiGroups: [gatewayGroup], resources: ['gateways', 'httproutes', 'referencegrants'] },
@@ -32,8 +32,13 @@ export const ingressControllerService: Service<IngressConfig> = {
     { group: '', resource: 'services' },
     { group: 'discovery.k8s.io', resource: 'endpointslices' },
   ],
-  settings: ({ containers, addOns, network: { gatewayIp } }) => {
-    if (containers === 'runc') return { bindAddress: gatewayIp, advertiseAddress: gatewayIp };
+  settings: ({ containers, addOns, network: { gatewayIp, cni } }) => {
+    if (containers === 'runc')
+      return {
+        bindAddress: gatewayIp,
+        advertiseAddress: gatewayIp,
+        ...(cni === 'none' && { ignoresNetworkPolicies: true }),
+      };
     return addOns ? { advertiseAddress: gatewayIp } : undefined;
   },
   // Loaded only in clusters that run it.

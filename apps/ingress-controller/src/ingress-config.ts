@@ -11,4 +11,6 @@ export interface IngressConfig {
   readonly bindAddress?: string;
   /** The address at which nodes reach those ports. */
   readonly advertiseAddress: string;
+  /** For clusters in which NetworkPolicies are another network plugin's work. Default: the controller applies them to its connections to pods. */
+  readonly ignoresNetworkPolicies?: boolean;
 }

@@ -19,6 +19,7 @@ export const podNetworkService: Service<PodNetworkConfig, PodNetworkSettings> = 
   apiRights: [
     { verbs: ['list', 'watch'], apiGroups: [''], resources: ['nodes', 'pods', 'namespaces'] },
     { verbs: ['list', 'watch'], apiGroups: ['networking.k8s.io'], resources: ['networkpolicies'] },
+    { verbs: ['list', 'watch'], apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'] },
   ],
   follows: [
     { group: '', resource: 'nodes' },

@@ -24,7 +24,7 @@ export interface PodNetworkConfig {
   readonly tunnels?: boolean;
   /** With `tunnels`: also to nodes of the same subnet, because the network between them drops packets with pods' addresses. */
   readonly alwaysTunnels?: boolean;
-  /** The cluster's own name server, where it runs on another machine. Policies never close the way to it. */
+  /** Cluster DNS, where it runs on another machine. NetworkPolicies expect the ingress controller at the same address. */
   readonly nameServer?: { readonly address: string; readonly serviceIp: string };
   /** Path of a kubeconfig, with which the API is followed over HTTPS. Default: over the bus. */
   readonly kubeconfig?: string;
@@ -38,7 +38,7 @@ export interface PodNetworkConfig {
     readonly address: string;
     readonly machineAddress: string;
     readonly ipv6Address?: string | undefined;
-    /** Cluster IP of a name server on the machine. */
+    /** Has no effect: cluster DNS is found by its EndpointSlice. */
     readonly dnsServiceIp?: string | undefined;
   };
   /** Default: the node's network namespace. */

@@ -34,7 +34,6 @@ export function podNetworkSettings(
         address: own.address,
         ipv6Address: own.ipv6Address,
         machineAddress: network.gatewayIp,
-        dnsServiceIp: network.dnsServiceIp,
       },
     }),
   };

@@ -25,7 +25,14 @@ function nodeProviders(config: PodNetworkConfig, context: ServiceContext): Provi
     packetFilters,
     machineNetwork: config.nodeHost ? new IpNodeNetwork(processes) : network,
   };
-  const enforcer = () => new PolicyEnforcer(config, createInformers(source), packetFilters, host);
+  const enforcer = () =>
+    new PolicyEnforcer(
+      config,
+      createInformers(source),
+      packetFilters,
+      host,
+      createInformers({ api: source.api, host }),
+    );
   return [
     {
       provide: PodNetworkAgent,

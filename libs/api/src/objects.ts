@@ -10,6 +10,7 @@ export * from './errors/api-error.ts';
 export * from './errors/api-errors.ts';
 export * from './errors/field-error.ts';
 export * from './generated/kinds.ts';
+export * from './network-policy/policy-rule.ts';
 export { copyJson } from './object/copy-json.ts';
 export { deepEqual } from './object/deep-equal.ts';
 export * from './object/object-json.ts';

@@ -20,6 +20,7 @@ import {
 import type { Host, Milliseconds } from '@orrery/runtime';
 import { Startup } from '@orrery/service';
 import type { IngressConfig } from '../ingress-config.ts';
+import { PolicyGate } from '../network-policy/policy-gate.ts';
 import { BackendConnections } from '../proxy/backend-connections.driver.ts';
 import { EndpointPools, serviceOf } from '../references/endpoint-pools.ts';
 import { References } from '../references/references.ts';
@@ -62,6 +63,7 @@ export class EntranceKeeper {
   private readonly services: Informer<Service>;
   private readonly slices: Informer<EndpointSlice>;
   private readonly secrets: Informer<Secret>;
+  private readonly gate: PolicyGate | undefined;
   private readonly pools: EndpointPools;
   private readonly ports: OpenPorts;
   private readonly writer: PlanWriter;
@@ -85,7 +87,9 @@ export class EntranceKeeper {
     this.secrets = this.watches.for(Secret, { fieldSelector: 'type=kubernetes.io/tls' });
     const [services, slices] = [this.services.lister, this.slices.lister];
     const events = new ApiEventRecorder(api, host, { component: 'ingress-controller' });
-    this.pools = new EndpointPools(services, slices);
+    if (config.bindAddress !== undefined && !config.ignoresNetworkPolicies)
+      this.gate = new PolicyGate(config.advertiseAddress, this.watches, host);
+    this.pools = new EndpointPools(services, slices, this.gate);
     this.ports = new OpenPorts(config.bindAddress, {
       host,
       pools: this.pools,
@@ -105,7 +109,7 @@ export class EntranceKeeper {
     const { startup, sync, pools } = this;
     this.context.host.death?.addEventListener('abort', () => this.ports.stop(), { signal: startup.signal });
     await this.context.informers.start();
-    for (const part of [this.watches, this.ports, sync]) await startup.run(part);
+    for (const part of [this.watches, this.gate, this.ports, sync]) if (part) await startup.run(part);
     await this.follow(this.services, (service) => pools.forget(keyText(keyOf(service))));
     await this.follow(this.slices, (slice) => pools.forget(serviceOf(slice)));
     await this.follow(this.secrets);

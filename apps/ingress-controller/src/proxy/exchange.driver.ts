@@ -52,7 +52,8 @@ export class Exchange {
     });
     // A reset stream of HTTP/2 goes on to end as a whole one does.
     this.body?.on('aborted', () => this.end());
-    if (!pool?.endpoints.length) this.fail(503, 'the service has no ready endpoint');
+    if (pool?.isClosed) this.fail(502, "no NetworkPolicy allows the ingress controller to reach the service's pods");
+    else if (!pool?.endpoints.length) this.fail(503, 'the service has no ready endpoint');
     else this.attempt(pool, pool.turn++);
   }
 

@@ -12,9 +12,20 @@ export interface Endpoint {
 export interface Pool {
   readonly endpoints: readonly Endpoint[];
   readonly speaksHttp2: boolean;
+  /** There are ready endpoints, but NetworkPolicies close all of them to the controller. */
+  readonly isClosed?: boolean;
   /** Counts requests, for the round robin. */
   turn: number;
 }
+
+/** Says which endpoints the controller may connect to. */
+export interface EndpointGate {
+  /** Changes whenever a verdict may have. */
+  readonly generation: number;
+  admits(endpoint: Endpoint): boolean;
+}
+
+const openGate: EndpointGate = { generation: 0, admits: () => true };
 
 export const serviceNameLabel = 'kubernetes.io/service-name';
 
@@ -25,26 +36,35 @@ export function serviceOf({ metadata }: EndpointSlice): string {
 
 /** Pools are made at their first request, so a change of endpoints costs nothing but the pools of its Service. */
 export class EndpointPools {
-  private readonly pools = new Map<string, Map<number | string, Pool>>();
+  private readonly pools = new Map<string, Map<number | string, Pool & { readonly generation: number }>>();
 
   /** `slices` has the index `service`, by `serviceOf`. */
   constructor(
     private readonly services: Lister<Service>,
     private readonly slices: Lister<EndpointSlice>,
+    private readonly gate = openGate,
   ) {}
 
   /** `undefined` where the Service or its port does not exist. */
   of(backend: ServicePortName): Pool | undefined {
     const key = keyText(backend);
     const known = this.pools.get(key)?.get(backend.port);
-    if (known) return known;
+    const { generation } = this.gate;
+    if (known?.generation === generation) return known;
     const service = this.services.get(backend);
     const port = service && portOf(service, backend);
     if (!port) return undefined;
     const slices = this.slices.byIndex('service', key);
     const ready = endpointsOf(slices, port.name ?? '', 'ready');
-    const endpoints = ready.length > 0 ? ready : endpointsOf(slices, port.name ?? '', 'serving');
-    const pool = { endpoints, speaksHttp2: port.appProtocol === 'kubernetes.io/h2c', turn: 0 };
+    const all = ready.length > 0 ? ready : endpointsOf(slices, port.name ?? '', 'serving');
+    const endpoints = all.filter((endpoint) => this.gate.admits(endpoint));
+    const pool = {
+      endpoints,
+      speaksHttp2: port.appProtocol === 'kubernetes.io/h2c',
+      isClosed: all.length > 0 && endpoints.length === 0,
+      turn: known?.turn ?? 0,
+      generation,
+    };
     this.pools.set(key, (this.pools.get(key) ?? new Map()).set(backend.port, pool));
     return pool;
   }

@@ -3,18 +3,12 @@ import {
   type Node,
   type Pod,
   serviceLogAnnotation,
+  servicePodLabels,
   servicePodNamespace,
   servicePodSource,
 } from '@orrery/api/objects';
 import { ORRERY_VERSION } from '@orrery/service';
 import type { ShownService } from './shown-services.ts';
-
-/** kubeadm's values of the label `component`, where they differ from the service's name. */
-const upstreamComponents: Readonly<Record<string, string>> = {
-  apiserver: 'kube-apiserver',
-  'controller-manager': 'kube-controller-manager',
-  scheduler: 'kube-scheduler',
-};
 
 /** The mirror pod of a service. `launch` identifies this run of the launcher. */
 export function servicePod({ service, instance, tier, logFile }: ShownService, node: Node, launch: string): Draft<Pod> {
@@ -23,7 +17,7 @@ export function servicePod({ service, instance, tier, logFile }: ShownService, n
     metadata: {
       name: instance,
       namespace: servicePodNamespace,
-      labels: { component: upstreamComponents[service] ?? service, tier },
+      labels: servicePodLabels(service, tier),
       annotations: { ...servicePodSource, 'kubernetes.io/config.mirror': launch, [serviceLogAnnotation]: logFile },
       ownerReferences: [{ apiVersion: 'v1', kind: 'Node', name: nodeName, uid, controller: true }],
     },

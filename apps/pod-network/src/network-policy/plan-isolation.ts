@@ -1,12 +1,18 @@
 import {
+  containerPortsOf,
+  isOnPodNetwork,
   labelSelectorMatcher,
   type Namespace,
   type NetworkPolicy,
   type NetworkPolicyPeer,
   type NetworkPolicyPort,
   type Pod,
+  peersInclude,
+  portsInclude,
+  servicePodNamespace,
 } from '@orrery/api/objects';
 import { type AddressRange, covers, everywhere, merged, rangesOf, without } from './address-ranges.ts';
+import type { BuiltInPort } from './built-in-ports.ts';
 
 export type Direction = 'Ingress' | 'Egress';
 
@@ -14,6 +20,7 @@ export interface PolicyObjects {
   readonly policies: readonly NetworkPolicy[];
   readonly pods: readonly Pod[];
   readonly namespaces: readonly Namespace[];
+  readonly builtIn?: readonly BuiltInPort[];
 }
 
 /** Connections that a policy allows. */
@@ -21,6 +28,8 @@ export interface Allowance {
   readonly peers: readonly AddressRange[];
   /** Left out: all protocols and ports. */
   readonly ports?: { readonly protocol: string; readonly first: number; readonly last: number };
+  /** The port of a built-in service that it stands for. */
+  readonly builtIn?: BuiltInPort;
 }
 
 /** Addresses on this node that have, in one direction, only the allowed connections. */
@@ -28,25 +37,26 @@ export interface Isolation {
   readonly direction: Direction;
   readonly addresses: readonly AddressRange[];
   readonly allowed: readonly Allowance[];
+  /** Ports of built-in services that are closed to them, although these may be on their own node or in an allowed range of ports. */
+  readonly refused: readonly BuiltInPort[];
 }
 
 /** What the policies ask of a node whose pods have addresses from `podCidrs`. */
 export function planIsolation(objects: PolicyObjects, nodeName: string, podCidrs: readonly string[]): Isolation[] {
-  // A pod that has ended still shows its address, which another one may have by now.
-  const pods = objects.pods.filter(
-    ({ spec, status }) => !spec.hostNetwork && status.phase !== 'Succeeded' && status.phase !== 'Failed',
-  );
+  const pods = objects.pods.filter(isOnPodNetwork);
   const local = pods.filter(({ spec }) => spec.nodeName === nodeName);
   return (['Egress', 'Ingress'] as const).flatMap((direction) => {
     const allowedOf = allowedByPod({ ...objects, pods }, local, direction);
-    const isolations = [...allowedOf].map(([pod, allowed]) => ({ direction, addresses: addressesOf(pod), allowed }));
+    const builtIn = (direction === 'Egress' && objects.builtIn) || [];
+    const isolation = (addresses: AddressRange[], allowed: Allowance[]): Isolation => {
+      const open = new Set(allowed.map((allowance) => allowance.builtIn));
+      return { direction, addresses, allowed, refused: builtIn.filter((port) => !open.has(port)) };
+    };
+    const isolations = [...allowedOf].map(([pod, allowed]) => isolation(addressesOf(pod), allowed));
     const known = isolations.filter(({ addresses }) => addresses.length > 0);
     if (known.length === isolations.length) return known;
     // An isolated pod is starting, and may run before its address is reported: until then, addresses without a pod are closed.
-    return [
-      ...known,
-      { direction, addresses: without(podCidrs.flatMap(rangesOf), local.flatMap(addressesOf)), allowed: [] },
-    ];
+    return [...known, isolation(without(podCidrs.flatMap(rangesOf), local.flatMap(addressesOf)), [])];
   });
 }
 
@@ -63,16 +73,42 @@ function allowedByPod(objects: PolicyObjects, local: readonly Pod[], direction: 
     for (const pod of selected) if (!allowed.has(pod)) allowed.set(pod, []);
     const rules = direction === 'Ingress' ? spec.ingress?.map(({ from, ports }) => ({ to: from, ports })) : spec.egress;
     for (const { to, ports = [] } of rules ?? []) {
-      const peers = to?.length ? merged(to.flatMap((peer) => peerRanges(peer, namespace, objects))) : everywhere;
+      const builtIn = includedBuiltIn(to, namespace, objects);
+      const sources = direction === 'Ingress' ? builtIn.flatMap((port) => port.sources.flatMap(rangesOf)) : [];
+      const peers = to?.length
+        ? merged([...to.flatMap((peer) => peerRanges(peer, namespace, objects)), ...sources])
+        : everywhere;
       const common = [
         ...byNumber(peers, ports),
-        ...(direction === 'Egress' ? toNamedPorts(peers, ports, objects.pods) : []),
+        ...(direction === 'Egress' ? [...toNamedPorts(peers, ports, objects.pods), ...toBuiltIn(builtIn, ports)] : []),
       ];
       for (const pod of selected)
         allowed.get(pod)?.push(...common, ...(direction === 'Ingress' ? byName(peers, ports, pod) : []));
     }
   }
   return allowed;
+}
+
+/** The ports of those built-in services that a rule's peers include. */
+function includedBuiltIn(
+  peers: readonly NetworkPolicyPeer[] | undefined,
+  namespace: string,
+  { builtIn = [], namespaces }: PolicyObjects,
+): BuiltInPort[] {
+  const namespaceLabels = namespaces.find(({ metadata }) => metadata.name === servicePodNamespace)?.metadata.labels;
+  return builtIn.filter(({ service, address }) =>
+    peersInclude(peers, namespace, { service, address, namespaceLabels }),
+  );
+}
+
+function toBuiltIn(included: readonly BuiltInPort[], ports: readonly NetworkPolicyPort[]): Allowance[] {
+  return included
+    .filter(({ target }) => portsInclude(ports, target))
+    .map((builtIn) => ({
+      peers: rangesOf(builtIn.address),
+      ports: { protocol: builtIn.target.protocol, first: builtIn.boundPort, last: builtIn.boundPort },
+      builtIn,
+    }));
 }
 
 function peerRanges(peer: NetworkPolicyPeer, namespace: string, objects: PolicyObjects): AddressRange[] {
@@ -106,10 +142,8 @@ function byNumber(peers: readonly AddressRange[], ports: readonly NetworkPolicyP
 }
 
 /** A port's name means what the pod that is connected to says. */
-function byName(peers: readonly AddressRange[], ports: readonly NetworkPolicyPort[], { spec }: Pod): Allowance[] {
-  const sidecars = (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
-  return [...spec.containers, ...sidecars]
-    .flatMap((container) => container.ports ?? [])
+function byName(peers: readonly AddressRange[], ports: readonly NetworkPolicyPort[], pod: Pod): Allowance[] {
+  return containerPortsOf(pod)
     .filter(
       ({ name, protocol = 'TCP' }) =>
         name && ports.some((one) => one.port === name && (one.protocol ?? 'TCP') === protocol),

@@ -1,15 +1,18 @@
-import { Namespace, NetworkPolicy, Node, Pod, podCidrsOf } from '@orrery/api/objects';
+import { EndpointSlice, Namespace, NetworkPolicy, Node, Pod, podCidrsOf } from '@orrery/api/objects';
 import { CoalescedSync, type Informer, type Informers, type Lister } from '@orrery/client';
 import { type IpFamily, type PacketFilter, type RuleKeeper, ruleCheckInterval } from '@orrery/packet-filter';
 import type { Host } from '@orrery/runtime';
 import { Startup } from '@orrery/service';
 import type { PodNetworkConfig } from '../pod-network-config.ts';
+import { builtInPorts, internalIpOf } from './built-in-ports.ts';
 import { type Isolation, planIsolation } from './plan-isolation.ts';
 import { type PolicyPlace, policyKeeper, policyRules } from './policy-rules.ts';
 
 interface Peers {
   readonly pods: Lister<Pod>;
   readonly namespaces: Lister<Namespace>;
+  readonly nodes: Lister<Node>;
+  readonly slices: Lister<EndpointSlice>;
 }
 
 /** Keeps the node's rules as NetworkPolicies want them. The rules stay when it stops. */
@@ -23,10 +26,12 @@ export class PolicyEnforcer {
   private peers: Peers | undefined;
 
   constructor(
-    private readonly config: Pick<PodNetworkConfig, 'nodeName'> & PolicyPlace,
+    private readonly config: Pick<PodNetworkConfig, 'nodeName' | 'nameServer'> & PolicyPlace,
     private readonly informers: Informers,
     packetFilters: ReadonlyMap<IpFamily, PacketFilter>,
     private readonly host: Host,
+    /** For what the service does not consume from the registry log. */
+    private readonly watches = informers,
   ) {
     this.policies = informers.for(NetworkPolicy);
     this.node = informers.for(Node, { fieldSelector: `metadata.name=${config.nodeName}` });
@@ -54,7 +59,7 @@ export class PolicyEnforcer {
   }
 
   health(): string | undefined {
-    return this.informers.problem ?? this.sync.problem;
+    return this.informers.problem ?? this.watches.problem ?? this.sync.problem;
   }
 
   private async apply(): Promise<void> {
@@ -65,21 +70,26 @@ export class PolicyEnforcer {
 
   /** `undefined` in a cluster without policies. */
   private async isolations(): Promise<Isolation[] | undefined> {
-    const { nodeName } = this.config;
+    const { nodeName, nameServer, nodeHost } = this.config;
     const policies = this.policies.lister.list();
     if (policies.length === 0) return undefined;
     this.peers ??= await this.followPeers();
-    const objects = { policies, pods: this.peers.pods.list(), namespaces: this.peers.namespaces.list() };
+    const { pods, namespaces, nodes, slices } = this.peers;
     const node = this.node.lister.get({ namespace: '', name: nodeName });
+    const machineAddress = nameServer?.address ?? nodeHost?.machineAddress ?? internalIpOf(node);
+    const builtIn = builtInPorts(slices.list(), nodes.list(), machineAddress);
+    const objects = { policies, pods: pods.list(), namespaces: namespaces.list(), builtIn };
     return planIsolation(objects, nodeName, node ? podCidrsOf(node) : []);
   }
 
   /** From the first policy on: a cluster without any need not keep all its pods on each node. */
   private async followPeers(): Promise<Peers> {
-    const { informers, startup, sync } = this;
-    const [pods, namespaces] = [informers.for(Pod), informers.for(Namespace)];
-    await startup.run(informers);
-    for (const informer of [pods, namespaces]) await startup.run(informer.onChange(() => sync.request()));
-    return { pods: pods.lister, namespaces: namespaces.lister };
+    const { informers, watches, startup, sync } = this;
+    const [pods, namespaces, nodes] = [informers.for(Pod), informers.for(Namespace), informers.for(Node)];
+    const slices = watches.for(EndpointSlice);
+    for (const source of [informers, watches]) await startup.run(source);
+    for (const informer of [pods, namespaces, nodes, slices])
+      await startup.run(informer.onChange(() => sync.request()));
+    return { pods: pods.lister, namespaces: namespaces.lister, nodes: nodes.lister, slices: slices.lister };
   }
 }

@@ -2,29 +2,41 @@ import { hash } from 'node:crypto';
 import { type IpFamily, type PacketFilter, RuleKeeper } from '@orrery/packet-filter';
 import { neighbourDiscovery } from '../addresses/neighbour-discovery.ts';
 import type { PodNetworkConfig } from '../pod-network-config.ts';
-import { type AddressRange, rangesIn, rangeText } from './address-ranges.ts';
+import { type AddressRange, merged, rangesIn, rangesOf, rangeText } from './address-ranges.ts';
 import type { Allowance, Isolation } from './plan-isolation.ts';
 
 const entryChain = 'ORRERY-POLICY';
+/** Drops what pods may not send to built-in services. Where the node is their machine, such packets are not forwarded, so INPUT jumps here too. */
+const builtInChain = 'ORRERY-BUILT-IN';
+const openConnections = '-m conntrack --ctstate RELATED,ESTABLISHED -j RETURN';
 
-export type PolicyPlace = Pick<PodNetworkConfig, 'bridge' | 'nodeHost' | 'nameServer'>;
+export type PolicyPlace = Pick<PodNetworkConfig, 'bridge' | 'nodeHost'>;
 
 /**
  * Keeps the chains of policies. They are in `mangle`, which a forwarded packet passes after a service's address has become a pod's, and before any rule
  * in `filter` can accept it.
  */
 export function policyKeeper(filter: PacketFilter): RuleKeeper {
-  const rule = ['-m', 'comment', '--comment', 'orrery network policies', '-j', entryChain];
-  return new RuleKeeper(filter, (chain) => chain.startsWith(entryChain), [{ table: 'mangle', chain: 'FORWARD', rule }]);
+  const jump = (chain: string, target: string) => ({
+    table: 'mangle' as const,
+    chain,
+    rule: ['-m', 'comment', '--comment', 'orrery network policies', '-j', target],
+  });
+  const jumps = [jump('FORWARD', entryChain), jump('INPUT', builtInChain)];
+  return new RuleKeeper(filter, (chain) => chain.startsWith(entryChain) || chain === builtInChain, jumps);
 }
 
 /** `iptables-restore` input of one table, hence one step. It holds only numbers, no text of users. */
 export function policyRules(isolations: readonly Isolation[], place: PolicyPlace, family: IpFamily): string {
-  const entry = ['-m conntrack --ctstate RELATED,ESTABLISHED -j RETURN', ...firstRules(place, family)];
-  const chains = new Map([[entryChain, entry]]);
+  const entry = [openConnections, ...firstRules(place, family), `-j ${builtInChain}`];
+  const chains = new Map([
+    [entryChain, entry],
+    [builtInChain, [`! -i ${place.bridge} -j RETURN`, openConnections, ...refusing(isolations, family)]],
+  ]);
   for (const { direction, addresses, allowed } of isolations) {
     const [own, other] = direction === 'Ingress' ? (['dst', 'src'] as const) : (['src', 'dst'] as const);
-    const rules = [...new Set(allowed.flatMap((allowance) => allowing(allowance, other, family)))].sort();
+    const matches = new Set(allowed.flatMap((allowance) => matching(allowance, other, family)));
+    const rules = [...matches].map((one) => `${one} -j RETURN`).sort();
     // Pods with the same rules share a chain.
     const chain = `${entryChain}-${hash('sha256', rules.join('\n'), 'base64url').slice(0, 14)}`;
     chains.set(chain, [...rules, '-j DROP']);
@@ -40,7 +52,7 @@ export function policyRules(isolations: readonly Isolation[], place: PolicyPlace
 }
 
 /** Rules that hold whatever the policies say. */
-function firstRules({ bridge, nodeHost, nameServer }: PolicyPlace, family: IpFamily): string[] {
+function firstRules({ bridge, nodeHost }: PolicyPlace, family: IpFamily): string[] {
   if (family === 'IPv6') {
     return [
       ...neighbourDiscovery.map((discovery) => `${discovery} -j RETURN`),
@@ -48,19 +60,25 @@ function firstRules({ bridge, nodeHost, nameServer }: PolicyPlace, family: IpFam
       ...['-s', '-d'].map((side) => `-i ${bridge} ${side} fe80::/10 -j DROP`),
     ];
   }
-  const { address, serviceIp } = nameServer ?? { address: nodeHost?.machineAddress, serviceIp: nodeHost?.dnsServiceIp };
-  return [
-    // The kubelet's probes come from the machine.
-    ...(nodeHost ? [`-s ${nodeHost.machineAddress} -i eth0 -j RETURN`] : []),
-    // The name server is no pod, so that the usual rule for the pods of kube-dns could not allow it.
-    ...(serviceIp ? [`-d ${address} -m conntrack --ctorigdst ${serviceIp} -j RETURN`] : []),
-  ];
+  // The kubelet's probes come from the machine. So do the ingress controller's requests, to which it applies the policies itself.
+  return nodeHost ? [`-s ${nodeHost.machineAddress} -i eth0 -j RETURN`] : [];
 }
 
-function allowing({ peers, ports }: Allowance, side: 'src' | 'dst', family: IpFamily): string[] {
+function refusing(isolations: readonly Isolation[], family: IpFamily): string[] {
+  const pairs = isolations.flatMap(({ addresses, refused }) => refused.map((port) => ({ port, addresses })));
+  return [...Map.groupBy(pairs, ({ port }) => port)].flatMap(([{ address, boundPort, target }, ofPort]) => {
+    const ports = { protocol: target.protocol, first: boundPort, last: boundPort };
+    const senders = rangesIn(merged(ofPort.flatMap(({ addresses }) => addresses)), family);
+    return matching({ peers: rangesOf(address), ports }, 'dst', family).flatMap((destination) =>
+      senders.map((range) => `${match('src', range)} ${destination} -j DROP`),
+    );
+  });
+}
+
+function matching({ peers, ports }: Allowance, side: 'src' | 'dst', family: IpFamily): string[] {
   const protocol = ports?.protocol === 'UDP' ? 'udp' : ports?.protocol === 'SCTP' ? 'sctp' : 'tcp';
   const port = ports ? ` -p ${protocol} -m ${protocol} --dport ${ports.first}:${ports.last}` : '';
-  return rangesIn(peers, family).map((range) => `${match(side, range)}${port} -j RETURN`);
+  return rangesIn(peers, family).map((range) => `${match(side, range)}${port}`);
 }
 
 function match(side: 'src' | 'dst', range: AddressRange): string {

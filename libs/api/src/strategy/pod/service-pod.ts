@@ -16,3 +16,15 @@ export function isServicePod({ metadata: { namespace, annotations } }: Pod): boo
     annotations['kubernetes.io/config.mirror'] !== undefined
   );
 }
+
+/** kubeadm's labels, where the service's name does not give them. */
+const upstreamLabels: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  apiserver: { component: 'kube-apiserver' },
+  'controller-manager': { component: 'kube-controller-manager' },
+  scheduler: { component: 'kube-scheduler' },
+  dns: { 'k8s-app': 'kube-dns' },
+};
+
+export function servicePodLabels(service: string, tier: 'control-plane' | 'node'): Record<string, string> {
+  return { component: service, tier, ...upstreamLabels[service] };
+}
