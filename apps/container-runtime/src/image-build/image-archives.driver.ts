@@ -3,7 +3,8 @@ import { createHash } from 'node:crypto';
 import { copyFile, mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { archiveReferences } from '../images/archive-source.driver.ts';
+import { type ArchiveContents, readArchive } from '../images/archive-contents.driver.ts';
+import { stampOf, writeIndex } from '../images/archive-index.driver.ts';
 import type { ImageFile } from './build-image.ts';
 
 const run = promisify(execFile);
@@ -34,14 +35,15 @@ export async function busyboxFiles(busyboxPath = '/bin/busybox'): Promise<Record
 
 /** Makes an image known to the nodes that look into `archivesFolder`. Resolves with the references that it holds. */
 export async function importArchive(path: string, archivesFolder: string): Promise<{ references: string[] }> {
-  const references = await archiveReferences(path).catch((error: unknown) => {
+  const contents = await readArchive(path).catch((error: unknown) => {
     throw new NoImageArchiveError(path, { cause: error });
   });
+  const references = [...contents.references.keys()];
   if (references.length === 0) throw new NoImageArchiveError(path);
   await mkdir(archivesFolder, { recursive: true });
   const target = archivePath(archivesFolder, references.join(' '));
   await copyFile(path, `${target}.new`);
-  await rename(`${target}.new`, target);
+  await publish(target, contents);
   return { references };
 }
 
@@ -50,6 +52,12 @@ export async function storeArchive(archive: Uint8Array, reference: string, archi
   await mkdir(archivesFolder, { recursive: true });
   const target = archivePath(archivesFolder, reference);
   await writeFile(`${target}.new`, archive);
+  await publish(target, await readArchive(`${target}.new`));
+}
+
+/** The index first, so that no node finds the archive without it. */
+async function publish(target: string, contents: ArchiveContents): Promise<void> {
+  await writeIndex(target, await stampOf(`${target}.new`), contents);
   await rename(`${target}.new`, target);
 }
 

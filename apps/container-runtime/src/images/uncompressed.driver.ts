@@ -1,22 +1,55 @@
-import { createReadStream } from 'node:fs';
-import { open } from 'node:fs/promises';
+import { type FileHandle, open } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { createGunzip, createZstdDecompress } from 'node:zlib';
+import { ByteReader } from '../tar/byte-reader.ts';
 import { zstdFrameParts } from './zstd-frames.ts';
 
-/** A file's content, unpacked where its first bytes say that it is compressed (gzip, zstd). */
-export async function* uncompressed(path: string): AsyncGenerator<Uint8Array> {
+/** A file's content from `offset` on, unpacked where its first bytes say that it is compressed (gzip, zstd). The file is closed however the reading ends. */
+export async function* uncompressed(path: string, offset = 0): AsyncGenerator<Uint8Array> {
   const file = await open(path);
+  try {
+    const compression = await compressionOf(file);
+    const source = file.createReadStream({ start: compression ? 0 : offset });
+    yield* compression ? after(offset, unpacked(source, compression)) : source;
+  } finally {
+    await file.close();
+  }
+}
+
+/** `size` bytes of the same. Only a compressed file has to be read from its start. */
+export async function* uncompressedExtent(path: string, offset: number, size: number): AsyncGenerator<Uint8Array> {
+  const input = new ByteReader(uncompressed(path, offset));
+  try {
+    yield* input.portion(size);
+  } finally {
+    await input.close();
+  }
+}
+
+async function compressionOf(file: FileHandle): Promise<'gzip' | 'zstd' | undefined> {
   const start = Buffer.alloc(4);
   await file.read(start, 0, 4, 0);
-  await file.close();
-  const source = createReadStream(path);
-  const isGzip = start[0] === 0x1f && start[1] === 0x8b;
-  const isZstd = start.readUInt32LE(0) === 0xfd2fb528;
-  if (!isGzip && !isZstd) return yield* source;
-  const unpacker = isGzip ? createGunzip() : createZstdDecompress();
+  if (start[0] === 0x1f && start[1] === 0x8b) return 'gzip';
+  return start.readUInt32LE(0) === 0xfd2fb528 ? 'zstd' : undefined;
+}
+
+async function* unpacked(source: Readable, compression: 'gzip' | 'zstd'): AsyncGenerator<Uint8Array> {
+  const unpacker = compression === 'gzip' ? createGunzip() : createZstdDecompress();
   // Node's decompressor takes what follows a frame in the same piece for rubbish, and ends.
-  const pieces: Readable = isGzip ? source : Readable.from(zstdFrameParts(source));
-  pieces.once('error', (error) => unpacker.destroy(error));
-  return yield* pieces.pipe(unpacker);
+  const pieces: Readable = compression === 'gzip' ? source : Readable.from(zstdFrameParts(source));
+  pieces.on('error', (error) => unpacker.destroy(error));
+  try {
+    yield* pieces.pipe(unpacker);
+  } finally {
+    pieces.destroy();
+    source.destroy();
+  }
+}
+
+async function* after(offset: number, chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  let left = offset;
+  for await (const chunk of chunks) {
+    if (left < chunk.length) yield chunk.subarray(left);
+    left = Math.max(0, left - chunk.length);
+  }
 }

@@ -8,6 +8,8 @@ export class CutOffError extends Error {
 
 /** Takes a stream of chunks apart at byte counts. */
 export class ByteReader {
+  /** Bytes taken so far. */
+  position = 0;
   private readonly chunks: AsyncIterator<Uint8Array>;
   private rest: Uint8Array = new Uint8Array();
 
@@ -24,7 +26,13 @@ export class ByteReader {
     }
     const taken = this.rest.subarray(0, max);
     this.rest = this.rest.subarray(taken.length);
+    this.position += taken.length;
     return taken;
+  }
+
+  /** Ends the source, so that a file behind it is closed. */
+  async close(): Promise<void> {
+    await this.chunks.return?.();
   }
 
   /** `length` bytes; fewer only at the end. */

@@ -16,6 +16,8 @@ export interface TarEntry {
   readonly type: 'file' | 'directory' | 'symlink' | 'hardlink' | 'characterDevice' | 'blockDevice' | 'fifo';
   /** Of the file; a sparse one has less content. */
   readonly size: number;
+  /** Of the content in the archive, in bytes. */
+  readonly offset: number;
   /** Where the pieces of the content belong, for a file with holes. */
   readonly sparse: SparseMap | undefined;
   /** Extended attributes by their whole names, such as `security.capability`. */
@@ -63,9 +65,17 @@ interface Extended {
 
 const nothingExtended = (): Extended => ({ texts: new Map(), attributes: new Map() });
 
-/** The members of a tar archive in order: POSIX (ustar, pax), GNU's long names and sparse files. */
+/** The members of a tar archive in order: POSIX (ustar, pax), GNU's long names and sparse files. Ends `source` when it ends or is left. */
 export async function* readTar(source: AsyncIterable<Uint8Array>): AsyncGenerator<TarEntry> {
   const input = new ByteReader(source);
+  try {
+    yield* entriesOf(input);
+  } finally {
+    await input.close();
+  }
+}
+
+async function* entriesOf(input: ByteReader): AsyncGenerator<TarEntry> {
   let extended = nothingExtended();
   for (;;) {
     const header = await input.take(blockBytes);
@@ -89,7 +99,15 @@ export async function* readTar(source: AsyncIterable<Uint8Array>): AsyncGenerato
     const content = input.portion(size - bytes);
     const { attributes } = extended;
     if (type)
-      yield { ...readEntry(header, extended.texts), type, size: sparse?.size ?? size, sparse, attributes, content };
+      yield {
+        ...readEntry(header, extended.texts),
+        type,
+        size: sparse?.size ?? size,
+        offset: input.position,
+        sparse,
+        attributes,
+        content,
+      };
     await content.skipRest();
     await input.skip(padding(size));
     extended = nothingExtended();
@@ -99,7 +117,7 @@ export async function* readTar(source: AsyncIterable<Uint8Array>): AsyncGenerato
 function readEntry(
   header: Uint8Array,
   extended: ReadonlyMap<string, string>,
-): Omit<TarEntry, 'type' | 'size' | 'sparse' | 'attributes' | 'content'> {
+): Omit<TarEntry, 'type' | 'size' | 'offset' | 'sparse' | 'attributes' | 'content'> {
   const prefix = readText(header, 257, 6).startsWith('ustar') && header[263] === 0x30 ? readText(header, 345, 155) : '';
   const name = readText(header, 0, 100);
   const number = (key: string, offset: number, length: number) =>

@@ -1,0 +1,89 @@
+import { createHash } from 'node:crypto';
+import { normalizeImageReference } from '@orrery/cri';
+import { readTar } from '../tar/tar-reader.ts';
+import { type Descriptor, type ImageIndex, type ImageManifest, mediaTypes } from './image-manifest.ts';
+import { uncompressed } from './uncompressed.driver.ts';
+
+/** JSON documents beyond this are none of an image. */
+const documentBytesMax = 4 * 1024 * 1024;
+
+/** Where a member's content is in the uncompressed archive, in bytes. */
+export interface Extent {
+  readonly offset: number;
+  readonly size: number;
+}
+
+/** An archive's images: full reference → the digest of its manifest, and where the blobs are. */
+export interface ArchiveContents {
+  readonly references: ReadonlyMap<string, string>;
+  /** Made up for a docker archive, which has no manifests. */
+  readonly documents: ReadonlyMap<string, Uint8Array>;
+  /** By digest. */
+  readonly members: ReadonlyMap<string, Extent>;
+}
+
+/** Reads and hashes the whole archive. */
+export async function readArchive(path: string): Promise<ArchiveContents> {
+  const members = new Map<string, Extent>();
+  const digests = new Map<string, { digest: string; size: number }>();
+  const documents = new Map<string, Buffer>();
+  for await (const entry of readTar(uncompressed(path))) {
+    if (entry.type !== 'file') continue;
+    const name = entry.path.replace(/^\.\//, '');
+    const hash = createHash('sha256');
+    const kept: Uint8Array[] = [];
+    for await (const chunk of entry.content) {
+      hash.update(chunk);
+      if (/\.json$/.test(name) && entry.size <= documentBytesMax) kept.push(chunk);
+    }
+    const digest = `sha256:${hash.digest('hex')}`;
+    members.set(digest, { offset: entry.offset, size: entry.size });
+    digests.set(name, { digest, size: entry.size });
+    if (kept.length > 0) documents.set(name, Buffer.concat(kept));
+  }
+  const index = documents.get('index.json');
+  if (index) return { ...fromLayout(JSON.parse(index.toString()) as ImageIndex), members };
+  const manifest = documents.get('manifest.json');
+  if (manifest) return { ...fromDockerSave(JSON.parse(manifest.toString()) as DockerSaveEntry[], digests), members };
+  return { references: new Map(), documents: new Map(), members };
+}
+
+function fromLayout(index: ImageIndex): Pick<ArchiveContents, 'references' | 'documents'> {
+  const references = new Map<string, string>();
+  for (const { digest, annotations = {} } of index.manifests) {
+    const name = annotations['io.containerd.image.name'] ?? annotations['org.opencontainers.image.ref.name'];
+    if (name) references.set(normalizeImageReference(name), digest);
+  }
+  return { references, documents: new Map() };
+}
+
+interface DockerSaveEntry {
+  readonly Config: string;
+  readonly RepoTags: readonly string[] | null;
+  readonly Layers: readonly string[];
+}
+
+function fromDockerSave(
+  entries: readonly DockerSaveEntry[],
+  digests: ReadonlyMap<string, { digest: string; size: number }>,
+): Pick<ArchiveContents, 'references' | 'documents'> {
+  const references = new Map<string, string>();
+  const documents = new Map<string, Uint8Array>();
+  const describe = (member: string, mediaType: string): Descriptor => ({
+    mediaType,
+    ...(digests.get(member) ?? { digest: '', size: 0 }),
+  });
+  for (const entry of entries) {
+    const manifest: ImageManifest = {
+      schemaVersion: 2,
+      mediaType: mediaTypes.ociManifest,
+      config: describe(entry.Config, mediaTypes.ociConfig),
+      layers: entry.Layers.map((layer) => describe(layer, mediaTypes.ociLayer)),
+    };
+    const bytes = Buffer.from(JSON.stringify(manifest));
+    const digest = `sha256:${createHash('sha256').update(bytes).digest('hex')}`;
+    documents.set(digest, bytes);
+    for (const tag of entry.RepoTags ?? []) references.set(normalizeImageReference(tag), digest);
+  }
+  return { references, documents };
+}
