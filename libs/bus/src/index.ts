@@ -1,5 +1,6 @@
 export * from './bus.ts';
 export * from './bus-errors.ts';
+export { type CatchUpBatch, serveCatchUp } from './catch-up/catch-up.ts';
 export * from './matching/subject-matches.ts';
 export * from './matching/subject-tree.ts';
 export { MemoryBroker, type MemoryBrokerOptions } from './memory/memory-broker.ts';
@@ -18,5 +19,5 @@ export { NearFirstBus } from './near-first/near-first-bus.ts';
 export { ProcessBroker } from './near-first/process-broker.ts';
 export * from './payload-limit.ts';
 export * from './protocol-version.ts';
-export { openRegistryLog } from './registry-log.ts';
+export { openRegistryLog, openRegistryLogToWrite } from './registry-log.ts';
 export * from './subjects.ts';

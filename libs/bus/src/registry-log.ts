@@ -3,8 +3,16 @@ import type { Subjects } from './subjects.ts';
 
 /** Bytes of the registry log that are kept where nothing else is configured; whoever falls further behind lists again. */
 const REGISTRY_LOG_BYTES_MAX = 512 * 1024 * 1024;
+/** Longer than JetStream's leader election, which takes up to nine seconds. */
+const STUCK_AFTER_MS = 15_000;
 
 /** The registry log of a cluster. `bytesMax` is the writer's to say; followers leave it out. */
 export function openRegistryLog(bus: Bus, subjects: Subjects, bytesMax = REGISTRY_LOG_BYTES_MAX): Promise<Log> {
   return bus.log(subjects.registryLog(), { subjects: [subjects.registryOfAll()], bytesMax });
+}
+
+/** The registry log as its writer opens it: it is a copy of storage, so a stream that is stuck is deleted and written again. */
+export function openRegistryLogToWrite(bus: Bus, subjects: Subjects, bytesMax = REGISTRY_LOG_BYTES_MAX): Promise<Log> {
+  const options = { subjects: [subjects.registryOfAll()], bytesMax, discardsAfterMs: STUCK_AFTER_MS };
+  return bus.log(subjects.registryLog(), options);
 }

@@ -38,8 +38,9 @@ export async function runService<Settings, Config>(
     (await import('./metrics/metrics-port.driver.ts')).serveMetrics(file.metricsPort, () => running?.metrics());
 
   const { timers, clock, ids, random } = host;
+  const sharesConsumer = 'follows' in definition && definition.follows === 'everything';
   const bus = file.bus
-    ? await NatsBus.connect({ ...file.bus, timers, clock, ids, random, logger })
+    ? await NatsBus.connect({ ...file.bus, timers, clock, ids, random, logger, sharesConsumer })
     : new MemoryBroker({ timers, logger }).connect();
   const service = 'service' in definition ? definition.service : definition;
   const config = await configured(definition, file.settings, host);

@@ -2,7 +2,7 @@ import { spliceResourceVersion } from '@orrery/api';
 import { type Bus, type Log, LogExpiredError, openRegistryLog, type Subjects } from '@orrery/bus';
 import { registryv1 } from '@orrery/proto';
 import { REGISTRY_PREFIX } from '@orrery/registry-log';
-import type { Host } from '@orrery/runtime';
+import { Backoff, type Host, sleepOrStop } from '@orrery/runtime';
 import type { KeyValueStore, StoredValue } from '../storage/key-value-store.ts';
 import { RevisionCompactedError, StorageUnavailableError, ValueTooLargeError } from '../storage/storage-errors.ts';
 import { CachedObject } from './cached-object.ts';
@@ -13,7 +13,7 @@ import { RevisionWaiters } from './revision-waiters.ts';
 const pageMax = 500;
 /** How long a read waits for the cache to catch up: upstream's limit. */
 export const freshnessTimeoutMs = 3_000;
-const restartPauseMs = 200;
+const restartBackoff = { initialMs: 200, maxMs: 2_000 };
 /** The buffer around an object may be this many times its size; a larger one is let go. */
 const restMax = 1.25;
 
@@ -29,6 +29,8 @@ export class ObjectCache {
   private startRevision = 0;
   private filledOnce = false;
   private failure: string | undefined;
+  /** The newest revision of storage that a read has waited for in vain. */
+  private missedRevision = 0;
   private pendingRevision: Promise<number> | undefined;
   private nextRevision: Promise<number> | undefined;
   private following: Promise<void> | undefined;
@@ -51,10 +53,12 @@ export class ObjectCache {
     return this.filledOnce;
   }
 
-  /** Why the cache is not filled; `undefined` when it is. */
+  /** Why the cache cannot serve reads: it is not filled, or lags by more than reads wait. */
   get problem(): string | undefined {
     if (this.failure !== undefined) return `the cache cannot be filled: ${this.failure}`;
-    return this.filledOnce ? undefined : 'the cache is not filled yet';
+    if (!this.filledOnce) return 'the cache is not filled yet';
+    const lag = this.missedRevision - this.revision;
+    return lag > 0 ? `the cache is behind storage by ${lag} revisions` : undefined;
   }
 
   /** Resolves when the cache is filled; it follows the log from then on. */
@@ -95,7 +99,10 @@ export class ObjectCache {
 
   /** Waits until the cache shows every write that was acknowledged before the call. */
   async waitUntilFresh(): Promise<boolean> {
-    return this.waitFor(await this.sharedCurrentRevision());
+    const revision = await this.sharedCurrentRevision();
+    const isFresh = await this.waitFor(revision);
+    if (!isFresh) this.missedRevision = revision;
+    return isFresh;
   }
 
   /**
@@ -166,16 +173,19 @@ export class ObjectCache {
     }
     this.filledOnce = true;
     this.failure = undefined;
+    this.missedRevision = 0;
     this.waiters.advance(revision);
   }
 
   private async followForever(log: Log): Promise<void> {
     const { signal } = this.stopping;
+    const backoff = new Backoff(restartBackoff, this.host.random);
     while (!signal.aborted) {
       let problem: unknown;
       try {
         for await (const entry of log.follow({ after: this.revision, signal })) {
           this.apply(registryv1.Event.decode(entry.data), entry.position);
+          backoff.reset();
         }
       } catch (error) {
         problem = error;
@@ -183,14 +193,14 @@ export class ObjectCache {
       if (signal.aborted) return;
       this.host.logger.warn('registry log interrupted', { error: problem, revision: this.revision });
       await this.recover(problem);
+      await sleepOrStop(this.host.timers, backoff.next(), signal);
     }
   }
 
-  /** Whatever went wrong, a fresh fill is right; a log that merely broke off or ended is followed from where we stand, after a pause. */
+  /** Whatever went wrong, a fresh fill is right; a log that merely broke off or ended is followed from where we stand. */
   private async recover(problem: unknown): Promise<void> {
     try {
       if (problem instanceof LogExpiredError) await this.fill();
-      await this.host.timers.sleep(restartPauseMs, this.stopping.signal);
     } catch (cause) {
       if (!this.stopping.signal.aborted) this.host.logger.error('cache could not be filled', { error: cause });
     }

@@ -2,7 +2,7 @@ import { type ApiObject, CustomResourceDefinition, type ObjectList, resourceType
 import { type Bus, LogExpiredError, openRegistryLog, type Subjects } from '@orrery/bus';
 import { type ApiWatcher, type DynamicClient, type RegistryEvent, readRegistryEvent } from '@orrery/client';
 import { registryv1 } from '@orrery/proto';
-import { AbortedError, type Host, type Milliseconds } from '@orrery/runtime';
+import { AbortedError, Backoff, type Host, type Milliseconds } from '@orrery/runtime';
 import { GraphIndex } from './graph-index.ts';
 import { type GraphNode, graphNode } from './graph-node.ts';
 import {
@@ -35,7 +35,7 @@ export type ObjectGraphContext = { readonly host: Host } & (
   | { readonly api: DynamicClient & ApiWatcher }
 );
 
-const retryDelay: Milliseconds = 500;
+const retryBackoff = { initialMs: 500, maxMs: 5_000 };
 /** Extension servers have no log to follow: what they keep is listed this often, as upstream looks for new resources. */
 const remoteInterval: Milliseconds = 30_000;
 
@@ -143,15 +143,18 @@ export class ObjectGraph {
   private async followLog(place: LogPlace): Promise<void> {
     const { signal } = this.stopping;
     const { timers, logger } = this.context.host;
+    const backoff = new Backoff(retryBackoff, this.context.host.random);
     while (!signal.aborted) {
+      const before = this.revision;
       try {
         if (this.revision === 0) await this.findResources(place);
         await this.follow(place, signal);
       } catch (error) {
         if (signal.aborted) return;
+        if (before > 0 && this.revision > before) backoff.reset();
         if (error instanceof LogExpiredError) this.revision = 0;
         logger.warn('object graph lost the log', { error, after: this.revision });
-        await timers.sleep(retryDelay, signal).catch(ignoreAbort);
+        await timers.sleep(backoff.next(), signal).catch(ignoreAbort);
       }
     }
   }

@@ -1,6 +1,6 @@
-import { type Bus, openRegistryLog, type Subjects } from '@orrery/bus';
+import { type Bus, openRegistryLogToWrite, type Subjects } from '@orrery/bus';
 import { storagev1 } from '@orrery/proto';
-import { RegistryLogPublisher } from '@orrery/registry-log';
+import { RegistryCatchUp, RegistryLogPublisher } from '@orrery/registry-log';
 import type { Host, Logger } from '@orrery/runtime';
 import { COMPACTION_INTERVAL_MS, PeriodicCompaction } from '../compaction/periodic-compaction.ts';
 import type { RaftNode } from '../consensus/raft-node.ts';
@@ -29,12 +29,13 @@ export interface LeaderDutiesParts {
 export class LeaderDuties {
   readonly leases: LeaseExpiry;
   readonly #publisher: RegistryLogPublisher;
+  readonly #catchUp: RegistryCatchUp;
   readonly #compaction: PeriodicCompaction;
   readonly #consistency: ConsistencyCheck;
   #forgetReconnects: (() => void) | undefined;
 
   constructor(private readonly parts: LeaderDutiesParts) {
-    const { host, logger, node, state } = parts;
+    const { host, logger, bus, subjects, node, state } = parts;
     const { clock, timers } = host;
     const leads = (): boolean => node.leadsUpToDate;
     this.leases = new LeaseExpiry({
@@ -46,7 +47,13 @@ export class LeaderDuties {
       term: () => node.term,
       propose: (command) => node.propose(command),
     });
-    this.#publisher = this.#newPublisher(leads);
+    const source = new StoreRevisionSource({
+      store: () => state.store,
+      readBarrier: () => node.readBarrier(),
+      skipRevisions: (revision) => node.propose(encodeSkipRevisions(clock.now(), revision)),
+    });
+    this.#publisher = this.#newPublisher(source, leads);
+    this.#catchUp = new RegistryCatchUp({ bus, subjects, source, logger, leads });
     this.#compaction = new PeriodicCompaction({
       timers,
       intervalMs: COMPACTION_INTERVAL_MS,
@@ -72,6 +79,7 @@ export class LeaderDuties {
     this.#compaction.start();
     this.#consistency.start();
     this.#publisher.start();
+    this.#catchUp.wake();
     this.#forgetReconnects = this.parts.bus.onReconnect(() => this.#publisher.lookAgain());
   }
 
@@ -81,26 +89,25 @@ export class LeaderDuties {
     this.#consistency.stop();
     this.#forgetReconnects?.();
     this.#publisher.stop();
+    this.#catchUp.stop();
   }
 
   /** Something was applied, or the leadership changed. */
   wake(): void {
     this.#publisher.wake();
+    this.#catchUp.wake();
     this.leases.wake();
   }
 
-  #newPublisher(leads: () => boolean): RegistryLogPublisher {
-    const { config, host, logger, bus, subjects, node, state } = this.parts;
-    const { clock, timers } = host;
+  #newPublisher(source: StoreRevisionSource, leads: () => boolean): RegistryLogPublisher {
+    const { config, host, logger, bus, subjects } = this.parts;
+    const { timers, random } = host;
     return new RegistryLogPublisher({
-      openLog: () => openRegistryLog(bus, subjects, config.registryLogBytesMax),
-      source: new StoreRevisionSource({
-        store: () => state.store,
-        readBarrier: () => node.readBarrier(),
-        skipRevisions: (revision) => node.propose(encodeSkipRevisions(clock.now(), revision)),
-      }),
+      openLog: () => openRegistryLogToWrite(bus, subjects, config.registryLogBytesMax),
+      source,
       subjects,
       timers,
+      random,
       logger,
       leads,
     });

@@ -45,7 +45,8 @@ export class Responder {
     const gate = new ConcurrencyGate(options.concurrencyMax ?? CONCURRENCY_MAX, WAITING_MAX);
     const subscription = this.wire.receive(subject, options.queue, (message) => {
       const { reply } = message;
-      if (reply === undefined) return;
+      // Any other reply subject would let a requester publish with the responder's permissions.
+      if (!reply?.startsWith('_INBOX.')) return;
       try {
         gate.run(() => work(message, reply));
       } catch (error) {

@@ -1,3 +1,4 @@
+import { catchUpSubject } from '../catch-up/catch-up.ts';
 import { STREAM_ADVISORY } from '../nats/nats-log-conventions.ts';
 import { type Subjects, subjectToken } from '../subjects.ts';
 
@@ -71,8 +72,8 @@ export function mergedRights(...parts: readonly BusRights[]): BusRights {
 export function writesRegistry(subjects: Subjects): BusRights {
   const calls = ['INFO', 'CREATE', 'UPDATE', 'PURGE', 'DELETE', 'MSG.GET'].map((verb) => `$JS.API.STREAM.${verb}.*`);
   return mergedRights(followsIn(subjects, 'everything'), {
-    publish: [...calls, subjects.registryOfAll()],
-    subscribe: [],
+    publish: [...calls, subjects.registryOfAll(), repliesTo()],
+    subscribe: [catchUpSubject(subjects.registryLog(), '>')],
   });
 }
 
@@ -105,5 +106,9 @@ function followsIn(subjects: Subjects, follows: NonNullable<BusService['follows'
       : follows.map(({ group, resource, ofNode }) => subjects.registryOf(group, resource, ofNode ? node : undefined));
   const creates = filters.map((filter) => `$JS.API.CONSUMER.CREATE.*.*.${filter}`);
   const info = follows === 'everything' ? ['$JS.API.STREAM.INFO.*'] : [];
-  return { publish: ['$JS.API.STREAM.NAMES', ...creates, '$JS.FC.*.>', ...info], subscribe: [STREAM_ADVISORY] };
+  const catchUps = filters.map((filter) => catchUpSubject(subjects.registryLog(), filter));
+  // Only its creator knows a consumer's random name: nobody may list consumers.
+  const deletes = '$JS.API.CONSUMER.DELETE.*.*';
+  const publish = ['$JS.API.STREAM.NAMES', ...creates, deletes, '$JS.FC.*.>', ...info, ...catchUps];
+  return { publish, subscribe: [STREAM_ADVISORY] };
 }

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Bus, Log, LogEntry } from '../bus.ts';
+import { catchUpSubject, requestCatchUp, serveCatchUp } from '../catch-up/catch-up.ts';
 import { Subjects } from '../subjects.ts';
 import { type NatsTestServer, natsTestServer } from '../testing/nats-test-server.ts';
 import { serviceUsers } from './service-users.ts';
@@ -88,6 +89,22 @@ describe('the users of a cluster [needs nats-server]', () => {
         await expect(firstOf(user, filter)).rejects.toMatchObject({ name: 'NotPermittedError' });
       }
     }
+  });
+
+  it('let a node catch up from storage with its own filters only', async () => {
+    const filters: string[] = [];
+    const serving = await serveCatchUp(as('storage'), subjects.registryLog(), (after, filter) => {
+      filters.push(filter);
+      return { entries: [], upTo: after, last: 5 };
+    });
+    const request = (filter: string) =>
+      requestCatchUp(as('kubelet-node-1'), catchUpSubject(subjects.registryLog(), filter), 5, 5_000);
+    const own = subjects.registryOf('', 'pods', 'node-1');
+    expect(await request(own)).toMatchObject({ last: 5 });
+    for (const filter of [subjects.registryOf('', 'pods'), subjects.registryOf('', 'pods', '*'), '>', 'test.*.*.*.*.>'])
+      await expect(request(filter.replace('%2A', '*'))).rejects.toMatchObject({ name: 'NotPermittedError' });
+    expect(filters).toEqual([own]);
+    await serving.stop();
   });
 
   it('hold a node to the filter that it asks for, whatever else its request says', async () => {

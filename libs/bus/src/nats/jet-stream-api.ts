@@ -1,11 +1,11 @@
-import type { Timers } from '@orrery/runtime';
-import { NoResponderError } from '../bus-errors.ts';
+import { Backoff, type Random, type Timers } from '@orrery/runtime';
+import { NoResponderError, RequestTimeoutError } from '../bus-errors.ts';
 import type { Requester } from '../messaging/requester.ts';
 import type { WireHeaders } from '../messaging/wire.ts';
 
-const RETRY_DELAY_MS = 25;
-/** How often a request is repeated that found nobody: JetStream takes a moment after a restart of the broker. */
-const RETRIES_MAX = 200;
+const RETRY_BACKOFF = { initialMs: 20, maxMs: 500 };
+/** How often a request is repeated that found nobody: JetStream takes a moment after a restart of the broker. About five seconds. */
+const RETRIES_MAX = 16;
 /**
  * Servers that are choosing a leader drop requests, and asking again soon finds the new one sooner. A new stream, though, answers only when it has a leader,
  * which takes up to nine seconds while a server is away.
@@ -29,6 +29,15 @@ export const JET_STREAM_ERROR = {
   streamOffline: 10_118,
 } as const;
 
+const TRANSIENT_CODES: readonly number[] = [
+  JET_STREAM_ERROR.noLeader,
+  JET_STREAM_ERROR.noPeers,
+  JET_STREAM_ERROR.insufficientResources,
+  JET_STREAM_ERROR.streamOffline,
+  JET_STREAM_ERROR.streamNotFound,
+  JET_STREAM_ERROR.consumerStreamInvalid,
+];
+
 /** JetStream refused. */
 export class JetStreamError extends Error {
   override readonly name = 'JetStreamError';
@@ -36,6 +45,8 @@ export class JetStreamError extends Error {
     readonly subject: string,
     readonly errorCode: number,
     readonly description: string,
+    /** As in HTTP. */
+    readonly status = 400,
   ) {
     super(`${subject}: ${description} (${errorCode})`);
   }
@@ -76,9 +87,15 @@ export class JetStreamApi {
   constructor(
     private readonly requester: Pick<Requester, 'request'>,
     private readonly timers: Timers,
+    private readonly random: Pick<Random, 'next'>,
     isClustered = false,
   ) {
     this.timeouts = isClustered ? CLUSTERED_TIMEOUTS : {};
+  }
+
+  /** For retries while JetStream starts or another client changes a stream. */
+  backoff(): Backoff {
+    return new Backoff(RETRY_BACKOFF, this.random);
   }
 
   streamInfo(stream: string): Promise<StreamInfo> {
@@ -124,13 +141,21 @@ export class JetStreamApi {
     await this.call(`$JS.API.STREAM.PURGE.${stream}`, { seq: sequence });
   }
 
-  createConsumer(
+  async createConsumer(
     stream: string,
     name: string,
     config: { readonly filter_subject: string } & Record<string, unknown>,
   ): Promise<ConsumerInfo> {
     const subject = `$JS.API.CONSUMER.CREATE.${stream}.${name}.${config.filter_subject}`;
-    return this.call(subject, { stream_name: stream, config: { name, ...config } });
+    const info = await this.call<Partial<ConsumerInfo>>(subject, { stream_name: stream, config: { name, ...config } });
+    if (info.delivered !== undefined) return info as ConsumerInfo;
+    // nats-server responds so for a consumer that was deleted while it was being created.
+    throw new JetStreamError(subject, JET_STREAM_ERROR.consumerStreamInvalid, 'the response has no consumer');
+  }
+
+  /** Deletes a consumer without waiting. Where that fails, the broker deletes it when nobody has listened to it for five seconds. */
+  abandonConsumer(stream: string, name: string): void {
+    this.requester.request(`$JS.API.CONSUMER.DELETE.${stream}.${name}`, NOTHING).catch(() => undefined);
   }
 
   /** Publishes to a stream; the number of the message in it. Throws `NoResponderError` where no stream takes it. */
@@ -144,6 +169,7 @@ export class JetStreamApi {
   }
 
   private async ask<Answer>(subject: string, data: Uint8Array, timeoutMs: number | undefined): Promise<Answer> {
+    const backoff = this.backoff();
     for (let attempt = 1; ; attempt += 1) {
       try {
         const answer = await this.requester.request(subject, data, { timeoutMs });
@@ -151,13 +177,20 @@ export class JetStreamApi {
       } catch (error) {
         if (!(error instanceof NoResponderError) || attempt > RETRIES_MAX) throw error;
       }
-      await this.timers.sleep(RETRY_DELAY_MS);
+      await this.timers.sleep(backoff.next());
     }
   }
 }
 
 export function isJetStreamError(error: unknown, kind: keyof typeof JET_STREAM_ERROR): error is JetStreamError {
   return error instanceof JetStreamError && error.errorCode === JET_STREAM_ERROR[kind];
+}
+
+/** The broker may be about to come back or to elect a leader, or the log's writer to create the stream. A full disk is not among these. */
+export function isTransient(error: unknown): boolean {
+  if (error instanceof RequestTimeoutError || error instanceof NoResponderError) return true;
+  if (!(error instanceof JetStreamError) || error.errorCode === JET_STREAM_ERROR.storeFailed) return false;
+  return error.status >= 500 || TRANSIENT_CODES.includes(error.errorCode);
 }
 
 /** The broker has found files of a stream gone. Of what went wrong with the disk it gives no code, only the system's words. */
@@ -173,5 +206,5 @@ function answerOf<Answer>(subject: string, data: Uint8Array): Answer {
   const answer = JSON.parse(Buffer.from(data).toString('utf8')) as Answer & Refusal;
   if (answer.error === undefined) return answer;
   const { err_code: errorCode, code, description } = answer.error;
-  throw new JetStreamError(subject, errorCode ?? code, description ?? 'no description');
+  throw new JetStreamError(subject, errorCode ?? code, description ?? 'no description', code);
 }

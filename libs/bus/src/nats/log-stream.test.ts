@@ -49,7 +49,7 @@ class LaxJetStream {
 
   /** The log's stream as one client sees it. */
   client(name: string): LogStream {
-    const api = new JetStreamApi(this.#broker.connect(), this.time);
+    const api = new JetStreamApi(this.#broker.connect(), this.time, this.#random);
     return new LogStream(
       LOG,
       { subjects: [SUBJECT], bytesMax: 1_000 },

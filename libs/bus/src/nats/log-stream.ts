@@ -4,9 +4,8 @@ import { isJetStreamError, type JetStreamApi, type StreamConfig } from './jet-st
 
 /** Streams of one log differ in so many characters, which no two of them share. */
 const SUFFIX_LENGTH = 12;
-/** Pause before a stream is looked for again that another writer is making, and how often that is done. */
-const MAKING_PAUSE_MS = 25;
-const MAKING_MAX = 200;
+/** How often a stream is looked for again that another writer is making: for about five seconds. */
+const MAKING_MAX = 16;
 
 /** The broker sets aside what a stream may hold; where its disk has no room for that, the log gets half of it, and so on down to this. */
 const BYTES_MIN = 8 * 1024 * 1024;
@@ -61,6 +60,7 @@ export class LogStream {
 
   /** Makes a stream that begins at 1, unless there is one; its name. */
   async make(): Promise<string> {
+    const backoff = this.jetStream.backoff();
     for (let attempt = 1; ; attempt += 1) {
       try {
         const found = (await this.single()) ?? (await this.makeFirst());
@@ -69,7 +69,7 @@ export class LogStream {
       } catch (error) {
         if (!isTaken(error) || attempt > MAKING_MAX) throw error;
       }
-      await this.timers.sleep(MAKING_PAUSE_MS);
+      await this.timers.sleep(backoff.next());
     }
   }
 

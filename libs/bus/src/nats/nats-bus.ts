@@ -1,5 +1,6 @@
 import type { Clock, Ids, Logger, Random, Timers } from '@orrery/runtime';
 import type { Log, LogOptions } from '../bus.ts';
+import { SharedFeed } from '../messaging/shared-feed.ts';
 import { WireBus, type WireBusParts } from '../messaging/wire-bus.ts';
 import { subjectToken } from '../subjects.ts';
 import { JetStreamApi } from './jet-stream-api.ts';
@@ -21,20 +22,24 @@ export interface NatsBusOptions {
   readonly logger: Logger;
   /** How long `connect` waits for a broker that is not up yet. Default 30,000. Once connected, it reconnects for ever. */
   readonly connectTimeoutMs?: number;
+  /** The user may read whole logs: all its readers with a filter then share one JetStream consumer. Default: each has its own. */
+  readonly sharesConsumer?: boolean;
 }
 
 /** A bus on one NATS server or a cluster of them, 2.9 or later, with JetStream. */
 export class NatsBus extends WireBus {
   private readonly closed = new AbortController();
   private readonly jetStream: JetStreamApi;
+  /** By the name of the log. */
+  private readonly sharedFeeds = new Map<string, SharedFeed>();
 
   private constructor(
     parts: WireBusParts,
     private readonly natsWire: NatsWire,
-    private readonly ids: Ids,
+    private readonly options: NatsBusOptions,
   ) {
     super(parts);
-    this.jetStream = new JetStreamApi(this.requester, parts.timers, natsWire.isClustered);
+    this.jetStream = new JetStreamApi(this.requester, parts.timers, options.random, natsWire.isClustered);
   }
 
   /**
@@ -47,16 +52,20 @@ export class NatsBus extends WireBus {
     const [{ dial }, { NatsWire }] = await Promise.all([import('./nats-dial.ts'), import('./nats-wire.ts')]);
     const connection = await dial(options);
     const inbox = `_INBOX.${subjectToken(user)}.${ids.suffix(12)}`;
-    const wire = new NatsWire(connection, inbox, timers, logger);
-    return new NatsBus({ wire, timers, logger }, wire, ids);
+    const wire = new NatsWire(connection, inbox, options);
+    return new NatsBus({ wire, timers, logger }, wire, options);
   }
 
   /** Makes nothing yet: the first append makes the stream, for which only the log's writer has the permission. */
   async log(name: string, options: LogOptions): Promise<Log> {
     this.mustBeOpen();
-    const { timers, logger } = this.parts;
-    const { natsWire: wire, jetStream, ids, closed, logConsumers: consumers } = this;
-    return new NatsLog({ name, options, wire, jetStream, timers, logger, ids, consumers, closed: closed.signal });
+    const { timers, clock, random, ids, logger, sharesConsumer } = this.options;
+    const { natsWire: wire, requester, jetStream, logConsumers: consumers } = this;
+    const host = { timers, clock, random, ids, logger };
+    const parts = { ...host, name, options, wire, requester, jetStream, consumers, closed: this.closed.signal };
+    if (sharesConsumer && !this.sharedFeeds.has(name))
+      this.sharedFeeds.set(name, new SharedFeed(new NatsLog(parts), timers));
+    return new NatsLog(parts, this.sharedFeeds.get(name));
   }
 
   protected override stopLogs(): void {

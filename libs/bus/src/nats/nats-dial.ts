@@ -1,15 +1,14 @@
 import type { ConnectionOptions, NatsConnection } from '@nats-io/nats-core';
 import { connect } from '@nats-io/transport-node';
-import type { Clock, Milliseconds, Random, Timers } from '@orrery/runtime';
+import { Backoff, type Clock, type Milliseconds, type Random, type Timers } from '@orrery/runtime';
 import { BrokerTlsError, BrokerUnreachableError } from '../bus-errors.ts';
 import { type NatsTls, natsTlsOptions } from './nats-tls.driver.ts';
 
 const CONNECT_TIMEOUT_MS = 30_000;
-const DELAY_MIN_MS = 20;
-const DELAY_MAX_MS = 500;
+const BACKOFF = { initialMs: 40, maxMs: 500 };
 
 /** With several servers, one that is silent is left soon: after three pings, or one attempt to connect. */
-const AMONG_SEVERAL = { noRandomize: true, pingInterval: 1_000, maxPingOut: 3, timeout: 5_000 };
+const AMONG_SEVERAL = { noRandomize: true, pingInterval: 500, maxPingOut: 3, timeout: 5_000 };
 
 export interface DialOptions {
   readonly servers: readonly string[];
@@ -22,7 +21,7 @@ export interface DialOptions {
   readonly connectTimeoutMs?: number;
 }
 
-/** Connects to the first server that answers. From then on the connection renews itself, with any of them, for ever, with a small jittered delay. */
+/** Connects to the first server that answers. From then on the connection renews itself, with any of them, for ever, with backoff. */
 export async function dial(options: DialOptions): Promise<NatsConnection> {
   const { servers, user, password, timers, clock, random } = options;
   // The library itself does not look at schemes.
@@ -30,7 +29,8 @@ export async function dial(options: DialOptions): Promise<NatsConnection> {
   const tls = isTlsWanted && { tls: natsTlsOptions(options.tls ?? {}, servers) };
   const waitMax = options.connectTimeoutMs ?? CONNECT_TIMEOUT_MS;
   const start = clock.monotonic();
-  for (let attempt = 1; ; attempt += 1) {
+  const backoff = new Backoff(BACKOFF, random);
+  for (;;) {
     try {
       const connection = await connect({
         servers: [...servers],
@@ -38,7 +38,7 @@ export async function dial(options: DialOptions): Promise<NatsConnection> {
         pass: password,
         name: user,
         maxReconnectAttempts: -1,
-        reconnectDelayHandler: () => jittered(DELAY_MIN_MS * 4, random),
+        reconnectDelayHandler: reconnectDelays(clock, random),
         ignoreAuthErrorAbort: true,
         noAsyncTraces: true,
         pingInterval: 10_000,
@@ -56,7 +56,7 @@ export async function dial(options: DialOptions): Promise<NatsConnection> {
       const waited = clock.monotonic() - start;
       if (waited >= waitMax) throw new BrokerUnreachableError(servers, Math.round(waited), { cause: error });
     }
-    await timers.sleep(jittered(Math.min(DELAY_MIN_MS * attempt, DELAY_MAX_MS), random));
+    await timers.sleep(backoff.next());
   }
 }
 
@@ -76,6 +76,13 @@ function tlsProblemIn(error: unknown): string | undefined {
   return 'it refuses this client, whose certificate is missing, has expired or is from another authority; its log says which';
 }
 
-function jittered(delay: Milliseconds, random: Random): Milliseconds {
-  return delay * (0.5 + random.next());
+/** The library does not say when an outage begins: the backoff starts over when no delay was needed for a while. */
+function reconnectDelays(clock: Clock, random: Random): () => Milliseconds {
+  const backoff = new Backoff(BACKOFF, random);
+  let lastAt = clock.monotonic();
+  return () => {
+    if (clock.monotonic() - lastAt > 4 * BACKOFF.maxMs) backoff.reset();
+    lastAt = clock.monotonic();
+    return backoff.next();
+  };
 }

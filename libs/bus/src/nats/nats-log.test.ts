@@ -96,6 +96,57 @@ describe('a follower with a filter', () => {
   });
 });
 
+describe('the consumers of a connection', () => {
+  async function untilConsumerCount(wanted: number): Promise<void> {
+    const count = async () =>
+      (await askAboutLog<{ state: { consumer_count: number } }>(bus, name, 'INFO')).state.consumer_count;
+    // The broker would delete an abandoned consumer by itself, but only after five seconds.
+    for (let turn = 0; turn < 200 && (await count()) !== wanted; turn += 1) await other.flush();
+    expect(await count()).toBe(wanted);
+  }
+
+  it('are one for any number of filters where it shares', async () => {
+    const writer = await openLog(bus);
+    const kinds = Array.from({ length: 40 }, (_, index) => `kind${index}`);
+    for (const [index, kind] of kinds.entries()) await writer.append(entry(index + 1, kind), index);
+    await other.close();
+    other = await server.connect('tester', { sharesConsumer: true });
+    const readers = await Promise.all(kinds.map(async (kind) => follow(await openLog(other), 0, `${name}.${kind}.>`)));
+    await until(() => readers.every(({ positions }) => positions.length === 1));
+    expect(readers.map(({ positions }) => positions)).toEqual(kinds.map((_, index) => [index + 1]));
+    await untilConsumerCount(1);
+    for (const { abort } of readers) abort.abort();
+    await untilConsumerCount(0);
+  });
+
+  it('are deleted when their readers leave, with those that checked for removed entries', async () => {
+    const writer = await openLog(bus);
+    for (let position = 1; position <= 9; position += 1) await writer.append(entry(position), position - 1);
+    const readers = [follow(await openLog(other), 0), follow(await openLog(other), 0, `${name}.pods.>`)];
+    await until(() => readers.every(({ positions }) => positions.length === 9));
+    for (const { abort } of readers) abort.abort();
+    await untilConsumerCount(0);
+  });
+});
+
+describe('a stream that takes no entries any more', () => {
+  it('is deleted by a writer that can write it again, and its reader misses nothing', async () => {
+    const writer = await bus.log(name, { subjects: [`${name}.>`], bytesMax: 1024 * 1024, discardsAfterMs: 100 });
+    await writer.append(entry(1), 0);
+    const reader = follow(await openLog(other), 0);
+    await until(() => reader.positions.length === 1);
+    const { config } = await askAboutLog<{ config: object }>(other, name, 'INFO');
+    await askAboutLog(other, name, 'UPDATE', { ...config, sealed: true });
+    await expect(writer.append(entry(2), 1)).rejects.toThrow('sealed');
+    while ((await writer.lastPosition()) > 0) await expect(writer.append(entry(2), 1)).rejects.toThrow();
+    for (let last = 0; last < 3; last = await writer.lastPosition())
+      await writer.append(entry(last + 1), last).catch(() => undefined);
+    await until(() => reader.positions.length === 3);
+    expect([reader.positions, reader.error]).toEqual([[1, 2, 3], undefined]);
+    reader.abort.abort();
+  });
+});
+
 describe('a log into which somebody else has written', () => {
   it('gives no follower a foreign entry, and goes on when its writer has begun it anew', async () => {
     const writer = await openLog(bus);

@@ -1,32 +1,18 @@
-import { type Ids, invariant, type Logger, type Timers } from '@orrery/runtime';
-import type { FollowOptions, Log, LogEntry, LogOptions, LogPosition } from '../bus.ts';
+import { type Backoff, invariant } from '@orrery/runtime';
+import type { FollowOptions, Log, LogEntry, LogPosition } from '../bus.ts';
 import { NoResponderError, PayloadTooLargeError, WrongPredecessorError } from '../bus-errors.ts';
 import { subjectMatches } from '../matching/subject-matches.ts';
 import { BEHIND_PATIENCE_MS, LogBuffer } from '../messaging/log-buffer.ts';
-import type { LogConsumers } from '../messaging/log-consumers.ts';
 import { PENDING_MAX } from '../messaging/message-pump.ts';
-import { isJetStreamError, isMissingFile, type JetStreamApi, type StreamState } from './jet-stream-api.ts';
+import { isJetStreamError, isMissingFile, isTransient, JetStreamError, type StreamState } from './jet-stream-api.ts';
 import { LogStream, LogTakenError } from './log-stream.ts';
 import { POSITION_HEADER } from './nats-log-conventions.ts';
 import { NatsLogFeed } from './nats-log-feed.ts';
-import type { NatsWire } from './nats-wire.ts';
+import type { NatsLogParts } from './nats-log-parts.ts';
+import { StuckStreamDetector } from './stuck-stream-detector.ts';
 
-export interface NatsLogParts {
-  readonly name: string;
-  readonly options: LogOptions;
-  readonly wire: NatsWire;
-  readonly jetStream: JetStreamApi;
-  readonly timers: Timers;
-  readonly logger: Logger;
-  readonly ids: Ids;
-  readonly consumers: LogConsumers;
-  /** Aborts when the bus is closed. */
-  readonly closed: AbortSignal;
-}
-
-/** Pause before an append is repeated that found nobody although its stream is there, and how often that is done. */
-const NOBODY_PAUSE_MS = 25;
-const NOBODY_MAX = 200;
+/** How often an append is repeated that found nobody although its stream is there: for about five seconds. */
+const NOBODY_MAX = 16;
 /** So often the broker may fail to store the same entry before its stream is given up. */
 const STORE_FAILURES_MAX = 3;
 
@@ -66,17 +52,30 @@ export class NatsLog implements Log {
   /** The oldest entry that the broker has failed to store since it last stored one, and how often. */
   private unstored: { readonly position: LogPosition; count: number } | undefined;
 
-  constructor(private readonly parts: NatsLogParts) {
-    const { name, options, jetStream, ids, timers, wire } = parts;
+  /** Only a writer has one. */
+  private readonly stuck: StuckStreamDetector | undefined;
+
+  /** `shared`, where there is one, serves the readers with a filter. */
+  constructor(
+    private readonly parts: NatsLogParts,
+    private readonly shared?: Pick<Log, 'follow'>,
+  ) {
+    const { name, options, jetStream, ids, timers, clock, wire } = parts;
+    const { discardsAfterMs } = options;
+    this.stuck = discardsAfterMs === undefined ? undefined : new StuckStreamDetector(clock, discardsAfterMs);
     this.stream = new LogStream(name, options, jetStream, ids, timers, wire.isClustered ? REPLICAS : 1);
   }
 
   async append(entry: LogEntry, previous: LogPosition): Promise<void> {
     this.mustBeValid(entry, previous);
     this.forgetAfterReconnect();
-    if (this.first === undefined) return this.appendFirst(entry, previous);
-    await this.first;
-    return this.appendNow(entry, previous);
+    try {
+      if (this.first === undefined) await this.appendFirst(entry, previous);
+      else await this.first.then(() => this.appendNow(entry, previous));
+      this.stuck?.reset();
+    } catch (error) {
+      this.noteFailure(error);
+    }
   }
 
   async lastPosition(): Promise<LogPosition> {
@@ -90,7 +89,8 @@ export class NatsLog implements Log {
 
   async entryAt(position: LogPosition): Promise<LogEntry | undefined> {
     const stream = this.streamName ?? (await this.stream.find());
-    const message = stream && (await this.parts.jetStream.messageAt(stream, position));
+    const reading = stream && this.parts.jetStream.messageAt(stream, position);
+    const message = reading && (await reading.catch((error: unknown) => this.noteFailure(error)));
     if (!message) return undefined;
     return { subject: message.subject, position, data: Buffer.from(message.data ?? '', 'base64') };
   }
@@ -98,6 +98,7 @@ export class NatsLog implements Log {
   async *follow(options: FollowOptions): AsyncGenerator<LogEntry> {
     const signal = AbortSignal.any([options.signal, this.parts.closed]);
     if (signal.aborted) return;
+    if (this.shared && (options.filter ?? '>') !== '>') return yield* this.shared.follow({ ...options, signal });
     const filter = this.filterOf(options);
     const buffer = new LogBuffer(filter, options.pendingMax ?? PENDING_MAX);
     const feed = new NatsLogFeed(
@@ -152,6 +153,31 @@ export class NatsLog implements Log {
     const { reconnectCount } = this.parts.wire;
     if (reconnectCount === this.reconnectCount) return;
     this.reconnectCount = reconnectCount;
+    this.stuck?.reset();
+    this.first = undefined;
+    this.moveTo(undefined);
+  }
+
+  private noteFailure(error: unknown): never {
+    this.forgetAfterReconnect();
+    // On a single server with a full disk, a new stream would fare no better.
+    const isFull = isJetStreamError(error, 'storeFailed') && !this.parts.wire.isClustered;
+    const isOfStream = isTransient(error) || (error instanceof JetStreamError && !isFull);
+    if (isOfStream && this.stuck?.noteFailure()) void this.discardStuck(error);
+    throw error;
+  }
+
+  /** Needs only the brokers' metadata leader, not the stream's. The next append creates a new stream. */
+  private async discardStuck(cause: unknown): Promise<void> {
+    const { name, jetStream, logger } = this.parts;
+    try {
+      const streamName = await this.stream.find();
+      if (streamName === undefined) return;
+      logger.warn('the stream of the log is stuck, deleting it', { log: name, streamName, error: cause });
+      await jetStream.deleteStream(streamName);
+    } catch (error) {
+      logger.warn('cannot delete the stuck stream', { log: name, error });
+    }
     this.first = undefined;
     this.moveTo(undefined);
   }
@@ -168,6 +194,7 @@ export class NatsLog implements Log {
   }
 
   private async appendAfter(before: LogPosition, entry: LogEntry, previous: LogPosition): Promise<void> {
+    let backoff: Backoff | undefined;
     for (let nobodyCount = 0; ; ) {
       const outcome = await this.publish(entry, before - this.sequenceOffset);
       if (outcome.kind === 'written') return;
@@ -176,7 +203,8 @@ export class NatsLog implements Log {
         nobodyCount += 1;
         const isStillThere = this.streamName !== undefined && last === before;
         if (!isStillThere || nobodyCount > NOBODY_MAX) throw this.goneElsewhere(previous, last);
-        await this.parts.timers.sleep(NOBODY_PAUSE_MS);
+        backoff ??= this.parts.jetStream.backoff();
+        await this.parts.timers.sleep(backoff.next());
         continue;
       }
       const offset = last - outcome.brokerSequence;
@@ -268,7 +296,7 @@ export class NatsLog implements Log {
       return (await this.parts.jetStream.streamInfo(streamName)).state;
     } catch (error) {
       if (isJetStreamError(error, 'streamNotFound')) return undefined;
-      throw error;
+      return this.noteFailure(error);
     }
   }
 }

@@ -1,5 +1,5 @@
 import { type errors, headers, type Msg, type NatsConnection, type Subscription } from '@nats-io/nats-core';
-import type { Logger, Milliseconds, Timers } from '@orrery/runtime';
+import { Backoff, type Clock, type Logger, type Milliseconds, type Random, type Timers } from '@orrery/runtime';
 import { BusClosedError } from '../bus-errors.ts';
 import { ERROR_HEADER } from '../messaging/reply-headers.ts';
 import type { RefusalListener, Wire, WireHeaders, WireMessage, WireSubscription } from '../messaging/wire.ts';
@@ -13,6 +13,16 @@ const VERSION_ONLY = natsHeaders(NO_HEADERS);
 const NO_RESPONDERS = 503;
 /** How long closing waits for the broker to take the last messages. Where the network is gone, no answer and no error comes. */
 const LAST_FLUSH_MAX: Milliseconds = 2_000;
+
+/** Between moves to another server that do not help, as when the log's writer is down everywhere. */
+const MOVE_BACKOFF = { initialMs: 4_000, maxMs: 30_000 };
+
+interface WireHost {
+  readonly timers: Pick<Timers, 'soon' | 'after'>;
+  readonly clock: Pick<Clock, 'monotonic'>;
+  readonly random: Random;
+  readonly logger: Logger;
+}
 
 interface OutgoingMessage {
   readonly subject: string;
@@ -35,13 +45,19 @@ export class NatsWire implements Wire {
   private messageBytesMax: number;
   /** The broker is several servers. */
   readonly isClustered: boolean;
+  private readonly timers: WireHost['timers'];
+  private readonly logger: Logger;
+  private readonly moveBackoff: Backoff;
+  private nextMoveAt: Milliseconds = Number.NEGATIVE_INFINITY;
 
   constructor(
     readonly connection: NatsConnection,
     readonly inbox: string,
-    private readonly timers: Pick<Timers, 'soon' | 'after'>,
-    private readonly logger: Logger,
+    private readonly host: WireHost,
   ) {
+    this.timers = host.timers;
+    this.logger = host.logger;
+    this.moveBackoff = new Backoff(MOVE_BACKOFF, host.random);
     this.messageBytesMax = connection.info?.max_payload ?? 0;
     this.isClustered = Boolean(connection.info?.cluster);
     void this.watchStatus();
@@ -54,6 +70,16 @@ export class NatsWire implements Wire {
   /** How often the connection has been made anew. */
   get reconnectCount(): number {
     return this.reconnects;
+  }
+
+  /** Connects to the next server of several: ours responds to pings, but may be cut off from the others. */
+  moveOn(): void {
+    const now = this.host.clock.monotonic();
+    if (!this.isClustered || !this.isConnected || this.connection.isClosed() || now < this.nextMoveAt) return;
+    if (now - this.nextMoveAt > MOVE_BACKOFF.maxMs) this.moveBackoff.reset();
+    this.nextMoveAt = now + this.moveBackoff.next();
+    this.logger.warn('moving to another broker', { server: this.connection.getServer() });
+    this.connection.reconnect().catch((error: unknown) => this.logger.warn('broker error', { error }));
   }
 
   send(subject: string, data: Uint8Array, reply?: string, headers?: WireHeaders): void {

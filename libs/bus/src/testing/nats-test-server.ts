@@ -1,6 +1,6 @@
 import { type Host, MemoryLogger, systemHost, systemProcesses } from '@orrery/runtime';
 import type { Bus } from '../bus.ts';
-import { NatsBus } from '../nats/nats-bus.ts';
+import { NatsBus, type NatsBusOptions } from '../nats/nats-bus.ts';
 import { NatsServer } from '../nats-server/nats-server.ts';
 import type { BusUser } from '../nats-server/nats-server-configuration.ts';
 
@@ -10,7 +10,7 @@ export interface NatsTestServer {
   readonly host: Host;
   readonly folder: string;
   readonly logger: MemoryLogger;
-  connect(user: string): Promise<NatsBus>;
+  connect(user: string, options?: Pick<NatsBusOptions, 'sharesConsumer'>): Promise<NatsBus>;
   /** Keeps a copy of all streams as they are on disk; the server has to be stopped. */
   saveStreams(): Promise<void>;
   /** Brings that copy back, as if nothing had reached the disk since; the server has to be stopped. */
@@ -31,9 +31,19 @@ export async function natsTestServer(users: readonly BusUser[]): Promise<NatsTes
     host,
     folder,
     logger,
-    connect: (user) => {
+    connect: (user, options) => {
       const password = users.find(({ name }) => name === user)?.password ?? '';
-      return NatsBus.connect({ servers: [server.address], user, password, timers, clock, ids, random, logger });
+      return NatsBus.connect({
+        servers: [server.address],
+        user,
+        password,
+        timers,
+        clock,
+        ids,
+        random,
+        logger,
+        ...options,
+      });
     },
     saveStreams: async () => {
       await disk.remove('saved');
@@ -51,14 +61,19 @@ export async function natsTestServer(users: readonly BusUser[]): Promise<NatsTes
 }
 
 /** What JetStream answers to `$JS.API.STREAM.<call>.<stream>`, asked about the stream that is `log` now. */
-export async function askAboutLog(bus: Bus, log: string, call: string): Promise<{ readonly success?: boolean }> {
-  const ask = async <Answer>(subject: string): Promise<Answer> => {
-    const answer = await bus.request(subject, new Uint8Array());
+export async function askAboutLog<Result = { readonly success?: boolean }>(
+  bus: Bus,
+  log: string,
+  call: string,
+  body?: object,
+): Promise<Result> {
+  const ask = async <Answer>(subject: string, request?: object): Promise<Answer> => {
+    const answer = await bus.request(subject, Buffer.from(request ? JSON.stringify(request) : ''));
     return JSON.parse(Buffer.from(answer).toString()) as Answer;
   };
   const { streams } = await ask<{ streams: readonly string[] }>('$JS.API.STREAM.NAMES');
   const [stream] = streams.filter((name) => name.startsWith(`${log}-`) && !name.slice(log.length + 1).includes('-'));
-  return ask(`$JS.API.STREAM.${call}.${stream}`);
+  return ask(`$JS.API.STREAM.${call}.${stream}`, body);
 }
 
 async function copy(from: string, to: string): Promise<void> {

@@ -49,11 +49,12 @@ describe('an informer that may list but not follow', () => {
     expect(messages()).toEqual(['informer failed, trying again']);
   });
 
-  it('lists more and more rarely, at last every 30 seconds', async () => {
+  it('lists more and more rarely, at last every 15 to 30 seconds', async () => {
     await host.time.advance('5m');
     const before = feed.listCount;
     await host.time.advance('5m');
-    expect(feed.listCount - before).toBe(10);
+    expect(feed.listCount - before).toBeGreaterThanOrEqual(10);
+    expect(feed.listCount - before).toBeLessThanOrEqual(20);
   });
 
   it('works again when it may follow, also where nothing changes', async () => {

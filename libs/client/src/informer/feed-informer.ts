@@ -1,15 +1,14 @@
 import { type ApiObject, keyOf, type ObjectKey, type ResourceType } from '@orrery/api/objects';
 import type { Subscription } from '@orrery/bus';
-import { AbortedError, type Host, type Logger, type Milliseconds } from '@orrery/runtime';
+import { AbortedError, Backoff, type Host, type Logger, type Milliseconds } from '@orrery/runtime';
 import { ApiUnreachableError } from '../api/api-transport.ts';
 import { type ChangeFeed, FeedExpiredError } from '../change-feed/change-feed.ts';
 import type { ChangeHandler, FailureExplainer, Informer, InformerOptions } from './informer.ts';
 import { ObjectCache } from './object-cache.ts';
 
-const retryDelayMin = 20;
-const retryDelayMax = 2000;
+const retryBackoff = { initialMs: 20, maxMs: 2000 };
 /** Where each attempt lists everything, because only following fails; as upstream's reflector. */
-const relistDelayMax = 30_000;
+const relistBackoff = { initialMs: 20, maxMs: 30_000 };
 /** Following works when it lasts this long: a feed may have nothing to tell. */
 const quietTime: Milliseconds = 5_000;
 
@@ -112,7 +111,8 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
 
   private async run(): Promise<void> {
     const { signal } = this.stopping;
-    let delay = retryDelayMin;
+    const retries = new Backoff(retryBackoff, this.host.random);
+    const relists = new Backoff(relistBackoff, this.host.random);
     let isListed = false;
     while (!signal.aborted) {
       try {
@@ -120,7 +120,8 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
         isListed = true;
         await this.follow(signal, () => {
           this.noteSuccess();
-          delay = retryDelayMin;
+          retries.reset();
+          relists.reset();
         });
       } catch (error) {
         if (signal.aborted) return;
@@ -130,9 +131,8 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
         if (error instanceof FeedExpiredError) this.logger.warn('changes have expired, listing again', { error });
         else this.noteFailure(failedIn, error);
       }
-      await this.host.timers.sleep(delay, signal).catch(ignoreAbort);
       const listsInVain = !isListed && this.failure?.in === 'following';
-      delay = Math.min(delay * 2, listsInVain ? relistDelayMax : retryDelayMax);
+      await this.host.timers.sleep((listsInVain ? relists : retries).next(), signal).catch(ignoreAbort);
     }
   }
 

@@ -6,7 +6,15 @@ import {
   type Subjects,
   WrongPredecessorError,
 } from '@orrery/bus';
-import { type Logger, type Milliseconds, sleepOrStop, type Timer, type Timers } from '@orrery/runtime';
+import {
+  Backoff,
+  type Logger,
+  type Milliseconds,
+  type Random,
+  sleepOrStop,
+  type Timer,
+  type Timers,
+} from '@orrery/runtime';
 import { registryEntry } from '../event/registry-entry.ts';
 import type { RevisionSource } from '../source/revision-source.ts';
 import { findEnd } from './log-end.ts';
@@ -18,6 +26,8 @@ export interface RegistryLogPublisherParts {
   readonly subjects: Subjects;
   readonly timers: Timers;
   readonly logger: Logger;
+  /** For the jitter of retries. Default: none. */
+  readonly random?: Random;
   /** May this publisher write at the moment? Of those that may, one gets through. */
   readonly leads: () => boolean;
   /**
@@ -35,8 +45,7 @@ const WINDOW_BYTES = 4 * 1024 * 1024;
 const FIRST_REVISION = 1;
 /** A longer past in which nothing was told is left out of a new log. */
 const SILENCE_TOLD_MAX = 256;
-/** Pause after a failure. */
-const PAUSE_MS = 200;
+const FAILURE_BACKOFF = { initialMs: 200, maxMs: 2_000 };
 const MOMENT_MS = 20;
 /** How often the end of the log is looked at although nothing seems wrong: somebody may have deleted it. */
 export const LOOK_INTERVAL_MS = 10_000;
@@ -64,7 +73,11 @@ export class RegistryLogPublisher {
   #lookTimer: Timer | undefined;
   readonly #stop = new AbortController();
 
-  constructor(private readonly parts: RegistryLogPublisherParts) {}
+  readonly #backoff: Backoff;
+
+  constructor(private readonly parts: RegistryLogPublisherParts) {
+    this.#backoff = new Backoff(FAILURE_BACKOFF, parts.random ?? { next: () => 1 });
+  }
 
   /** Last revision that the log holds or need not hold, as this publisher knows it. */
   get published(): number {
@@ -111,6 +124,7 @@ export class RegistryLogPublisher {
       try {
         await this.#publishNext();
         this.#failing = undefined;
+        this.#backoff.reset();
       } catch (error) {
         this.#position = undefined;
         if (error instanceof BusClosedError) break;
@@ -278,7 +292,7 @@ export class RegistryLogPublisher {
   async #pauseAfter(error: unknown): Promise<void> {
     if (this.#failing === undefined) this.parts.logger.warn('cannot write to the registry log', { error });
     this.#failing = error instanceof Error ? error : new Error(String(error));
-    await this.#sleep(PAUSE_MS);
+    await this.#sleep(this.#backoff.next());
   }
 
   #sleep(delay: Milliseconds): Promise<void> {

@@ -1,6 +1,6 @@
-import { type Bus, openRegistryLog, type Subjects } from '@orrery/bus';
+import { type Bus, openRegistryLogToWrite, type Subjects } from '@orrery/bus';
 import { etcdserverpb } from '@orrery/proto/etcd';
-import { type EtcdAccess, EtcdRevisionSource, RegistryLogPublisher } from '@orrery/registry-log';
+import { type EtcdAccess, EtcdRevisionSource, RegistryCatchUp, RegistryLogPublisher } from '@orrery/registry-log';
 import type { Host } from '@orrery/runtime';
 import { EtcdCallError } from './etcd-client.driver.ts';
 import { revisionOf } from './etcd-connection.ts';
@@ -14,25 +14,28 @@ const standbyMs = 500;
 export class EtcdRegistryFeed {
   private readonly source: EtcdRevisionSource;
   private readonly publisher: RegistryLogPublisher;
+  private readonly catchUp: RegistryCatchUp;
   private forgetReconnects: (() => void) | undefined;
 
   constructor(
     storage: EtcdStorage,
     private readonly bus: Bus,
     subjects: Subjects,
-    { timers, logger }: Host,
+    { timers, random, logger }: Host,
   ) {
     const access = etcdAccess(storage, new WatchLag(timers));
     this.source = new EtcdRevisionSource({ access, prefix: storage.config.prefix, timers, logger });
     this.publisher = new RegistryLogPublisher({
-      openLog: () => openRegistryLog(bus, subjects),
+      openLog: () => openRegistryLogToWrite(bus, subjects),
       source: this.source,
       subjects,
       timers,
+      random,
       logger,
       leads: () => true,
       standbyMs,
     });
+    this.catchUp = new RegistryCatchUp({ bus, subjects, source: this.source, logger, leads: () => true });
     this.source.onProgress = () => this.publisher.wake();
     this.source.onTakenBack = () => this.publisher.lookAgain();
   }
@@ -46,11 +49,13 @@ export class EtcdRegistryFeed {
   start(): void {
     this.forgetReconnects = this.bus.onReconnect(() => this.publisher.lookAgain());
     this.publisher.start();
+    this.catchUp.wake();
   }
 
   stop(): void {
     this.forgetReconnects?.();
     this.publisher.stop();
+    this.catchUp.stop();
     this.source.rest();
   }
 }

@@ -1,0 +1,153 @@
+import type { Milliseconds, Timer } from '@orrery/runtime';
+import type { LogPosition } from '../bus.ts';
+import { NotPermittedError } from '../bus-errors.ts';
+import { type CatchUpBatch, catchUpSubject, requestCatchUp } from '../catch-up/catch-up.ts';
+import type { NatsLogParts } from './nats-log-parts.ts';
+
+/** Between requests while the consumer works. Consumers with a filter are many: those of each node. */
+const INTERVAL_MS = { all: 500, filtered: 2_000 };
+/** A single server has no elections and no replicas that could stall. */
+const SINGLE_SERVER_FACTOR = 4;
+/** Between requests while the consumer is stalled. */
+const BYPASS_INTERVAL_MS = { all: 20, filtered: 250 };
+/** A broker whose configuration is of an earlier release refuses the request, and logs each refusal. */
+const REFUSED_INTERVAL_MS = 60_000;
+const REQUEST_TIMEOUT_MS = 1_000;
+/** Longer than storage's leader election. Then the server that we are connected to may be cut off from the others. */
+const UNREACHABLE_MAX_MS = 3_000;
+/** A stalled consumer is replaced after this time: the next one may be placed on another replica. */
+const STALLED_MAX_MS = 3_000;
+
+/** The feed that a poller looks after. */
+export interface PolledFeed {
+  /** The feed has all matching entries up to here; `undefined`: its reader takes none now. */
+  position(): LogPosition | undefined;
+  /** Takes what is new of a batch that was requested after `after`. */
+  take(batch: CatchUpBatch, after: LogPosition): void;
+  replaceConsumer(): void;
+}
+
+type State =
+  /** The consumer has delivered all that the writer had at the last request. */
+  | { readonly kind: 'in-step' }
+  /** It has yet to deliver `owed`, as is usual on a busy cluster. */
+  | { readonly kind: 'behind'; readonly owed: LogPosition; readonly delivered: LogPosition }
+  /** It has delivered nothing for an interval although there are entries. They come from the writer until it has caught up. */
+  | { readonly kind: 'bypassed'; readonly owed: LogPosition; readonly stalledSince: Milliseconds }
+  | { readonly kind: 'stopped' };
+
+/** Compares a feed with the log's writer, and supplies what JetStream does not: during its elections, and when a stream or a replica is stuck. */
+export class CatchUpPoller {
+  private state: State = { kind: 'in-step' };
+  private timer: Timer | undefined;
+  /** Last position that JetStream has delivered. */
+  private delivered: LogPosition = 0;
+  /** When the writer last responded or JetStream last delivered; `undefined` while no writer has ever responded. */
+  private reachedAt: Milliseconds | undefined;
+  private readonly breadth: 'all' | 'filtered';
+
+  constructor(
+    private readonly parts: NatsLogParts,
+    private readonly filter: string,
+    takesAll: boolean,
+    private readonly feed: PolledFeed,
+  ) {
+    this.breadth = takesAll ? 'all' : 'filtered';
+  }
+
+  start(): void {
+    this.pollAfter(this.interval());
+  }
+
+  stop(): void {
+    this.state = { kind: 'stopped' };
+    this.timer?.cancel();
+  }
+
+  /** JetStream has delivered this entry, also where the feed has had it already. */
+  noteDelivered(position: LogPosition): void {
+    const { state, parts } = this;
+    this.delivered = position;
+    if (this.reachedAt !== undefined) this.reachedAt = parts.clock.monotonic();
+    if (state.kind === 'bypassed') this.state = { ...state, stalledSince: parts.clock.monotonic() };
+  }
+
+  /** A new consumer has nothing to deliver up to this position. */
+  noteStart(position: LogPosition): void {
+    this.delivered = position;
+  }
+
+  noteReconnect(): void {
+    if (this.reachedAt !== undefined) this.reachedAt = this.parts.clock.monotonic();
+  }
+
+  /** One request. Rejects where no writer responds. */
+  async request(after: LogPosition): Promise<CatchUpBatch> {
+    const { requester, name, clock } = this.parts;
+    const batch = await requestCatchUp(requester, catchUpSubject(name, this.filter), after, REQUEST_TIMEOUT_MS);
+    this.reachedAt = clock.monotonic();
+    return batch;
+  }
+
+  private pollAfter(delay: Milliseconds): void {
+    if (this.state.kind === 'stopped' || this.parts.closed.aborted) return;
+    this.timer = this.parts.timers.after(delay, () => void this.poll().then((next) => this.pollAfter(next)));
+  }
+
+  /** Resolves to the delay before the next poll. */
+  private async poll(): Promise<Milliseconds> {
+    const after = this.feed.position();
+    if (after === undefined) return this.interval();
+    this.judgeConsumer();
+    let batch: CatchUpBatch;
+    try {
+      batch = await this.request(after);
+    } catch (error) {
+      if (error instanceof NotPermittedError) return REFUSED_INTERVAL_MS;
+      this.noteUnreachable();
+      return this.interval();
+    }
+    if (this.state.kind === 'stopped') return 0;
+    this.feed.take(batch, after);
+    const owed = batch.entries.at(-1)?.position;
+    if (owed !== undefined) this.noteOwed(owed);
+    const hasMore = after < batch.upTo && batch.upTo < batch.last;
+    const isBypassed = this.state.kind === 'bypassed';
+    if (hasMore && (isBypassed || owed === undefined)) return 0;
+    return isBypassed ? BYPASS_INTERVAL_MS[this.breadth] : this.interval();
+  }
+
+  private noteOwed(owed: LogPosition): void {
+    const { state, delivered } = this;
+    if (state.kind === 'bypassed') this.state = { ...state, owed };
+    else if (state.kind !== 'stopped') this.state = { kind: 'behind', owed, delivered };
+  }
+
+  private judgeConsumer(): void {
+    const { state, delivered } = this;
+    const { clock, logger, name } = this.parts;
+    if (state.kind === 'in-step' || state.kind === 'stopped') return;
+    const now = clock.monotonic();
+    if (delivered >= state.owed) {
+      if (state.kind === 'bypassed') logger.info('log consumer has caught up', { log: name, position: delivered });
+      this.state = { kind: 'in-step' };
+    } else if (state.kind === 'behind') {
+      const isStalled = delivered === state.delivered;
+      if (isStalled) logger.warn('log consumer stalled, reading from the writer', { log: name, position: delivered });
+      this.state = isStalled ? { kind: 'bypassed', owed: state.owed, stalledSince: now } : { ...state, delivered };
+    } else if (now - state.stalledSince >= STALLED_MAX_MS) {
+      this.state = { ...state, stalledSince: now };
+      this.feed.replaceConsumer();
+    }
+  }
+
+  private noteUnreachable(): void {
+    const { clock, wire } = this.parts;
+    if (this.reachedAt !== undefined && clock.monotonic() - this.reachedAt >= UNREACHABLE_MAX_MS) wire.moveOn();
+  }
+
+  private interval(): Milliseconds {
+    const { wire, random } = this.parts;
+    return INTERVAL_MS[this.breadth] * (wire.isClustered ? 1 : SINGLE_SERVER_FACTOR) * (0.75 + random.next() / 4);
+  }
+}
