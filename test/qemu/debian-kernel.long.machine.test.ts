@@ -32,7 +32,7 @@ function eventually(command: string): string {
 const create = 'kubectl create --validate=false -f - >&2';
 const until = (pod: string, phase: string) =>
   eventually(`[ "$(kubectl get pod ${pod} -o jsonpath={.status.phase})" = ${phase} ]`);
-const rolledOut = 'kubectl rollout status deployment/hello --timeout=300s';
+const rolledOut = 'kubectl rollout status deployment/hello --timeout=300s || { kubectl get events >&2; exit 1; }';
 const limits = `25000 100000 ${32 * 1024 ** 2}`;
 const readLimits = 'echo $(cat cpu.max memory.max)';
 
@@ -116,15 +116,21 @@ describe("the README's first session", () => {
 describe('one node in ipvs mode, in the cgroup namespace of a privileged container', () => {
   const shell = shellOf('nested');
   const pidFile = `${guestFolder}/container.pid`;
-  const startContainer = `echo +cpu +cpuset +memory +pids > /sys/fs/cgroup/cgroup.subtree_control
-    mkdir /sys/fs/cgroup/container; echo $$ > /sys/fs/cgroup/container/cgroup.procs
-    unshare --cgroup --mount sh -ec 'umount /sys/fs/cgroup; mount -t cgroup2 none /sys/fs/cgroup
-      echo $$ > ${pidFile}; exec sleep infinity' > /dev/null 2>&1 &
+  const mountCgroups = 'umount /sys/fs/cgroup; mount -t cgroup2 none /sys/fs/cgroup';
+  /** Delegated, as Docker's containers are: systemd takes controllers away from a cgroup that it does not know. */
+  const startContainer = `systemd-run --quiet --property=Delegate=yes --property=DefaultDependencies=no \\
+      unshare --cgroup --mount sh -ec '${mountCgroups}; cut -d " " -f 4 /proc/self/stat > ${pidFile}; exec sleep infinity'
     ${eventually(`[ -s ${pidFile} ]`)}`;
   /** As `docker exec` does it: in the cgroup where the container's first process is now. */
   const contained = (command: string) => `read pid < ${pidFile}
     echo $$ > /sys/fs/cgroup$(cut -d: -f3 /proc/$pid/cgroup)/cgroup.procs
-    exec nsenter --target $pid --cgroup --mount --wd ${command}`;
+    exec nsenter --target $pid --cgroup --mount --wd="$PWD" ${command}`;
+
+  it('is told by doctor when the cpu controller was not delegated', async () => {
+    const doctor = `mkdir -p /sys/fs/cgroup/outer/inner; echo $$ > /sys/fs/cgroup/outer/inner/cgroup.procs
+      unshare --cgroup --mount sh -ec '${mountCgroups}; ${orrery} doctor' || true`;
+    expect(await shell(doctor)).toContain('cgroup controllers are missing: cpu, memory, pids');
+  });
 
   it('runs pods with limits, which reach a Service and cluster DNS through a closed firewall', async () => {
     await shell(`${closeInput}; ${startContainer}`);

@@ -64,6 +64,7 @@ describe('orrery up without options', () => {
     ['real containers need root', { isRoot: false, cgroups: { version: 2, isWritable: false } }],
     ['root lacks CAP_NET_ADMIN and CAP_SYS_ADMIN here', { missingCapabilities: ['NET_ADMIN', 'SYS_ADMIN'] }],
     ['/sys/fs/cgroup is read-only', { cgroups: { version: 2, isWritable: false } }],
+    ['cgroup controllers are missing: cpu', { cgroups: { version: 2, isWritable: true, missingControllers: ['cpu'] } }],
     ['no cgroups are mounted', { cgroups: undefined }],
     ['the data folder is on overlayfs', { isDataOnOverlay: true }],
     ['busybox was not found: apt-get install busybox-static', without('busybox')],

@@ -86,6 +86,11 @@ function cgroupCheck({ cgroups, isRoot }: HostFacts): HostCheck {
   // Other users can never write there, which says nothing about root.
   if (isRoot && !cgroups.isWritable)
     return failed('cgroups', 'containers', '/sys/fs/cgroup is read-only', 'start the container with --privileged');
+  const missing = cgroups.missingControllers ?? [];
+  if (missing.length > 0) {
+    const fix = 'delegate them to this container (systemd: Delegate=yes), or enable them in the kernel';
+    return failed('cgroups', 'containers', `cgroup controllers are missing: ${missing.join(', ')}`, fix);
+  }
   return passed('cgroups', 'containers', `v${cgroups.version}`);
 }
 

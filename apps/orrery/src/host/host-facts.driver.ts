@@ -1,4 +1,4 @@
-import { accessSync, closeSync, constants, existsSync, openSync, readSync, statfsSync } from 'node:fs';
+import { accessSync, closeSync, constants, existsSync, openSync, readFileSync, readSync, statfsSync } from 'node:fs';
 import { delimiter, dirname } from 'node:path';
 import { cniPluginFolders, findProgram, hasCapability } from '@orrery/runtime';
 import { firewalldBlocksPods, firewalldFix } from '../machine-network/firewalld.driver.ts';
@@ -37,6 +37,12 @@ export function hostFacts(dataFolder: string): HostFacts {
   };
 }
 
+/** runc cannot start a container without these. A container has only the controllers that were delegated to it. */
+function missingControllers(): string[] {
+  const present = readFileSync('/sys/fs/cgroup/cgroup.controllers', 'utf8').split(/\s/);
+  return ['cpu', 'memory', 'pids'].filter((controller) => !present.includes(controller));
+}
+
 function cgroups(): HostFacts['cgroups'] {
   const version = existsSync('/sys/fs/cgroup/cgroup.controllers') ? 2 : 1;
   // With v1, systemd mounts the folder above the controllers read-only.
@@ -44,7 +50,7 @@ function cgroups(): HostFacts['cgroups'] {
   if (!existsSync(folder)) return undefined;
   try {
     accessSync(folder, constants.W_OK);
-    return { version, isWritable: true };
+    return { version, isWritable: true, missingControllers: version === 2 ? missingControllers() : [] };
   } catch {
     return { version, isWritable: false };
   }

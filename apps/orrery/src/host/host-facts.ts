@@ -8,7 +8,12 @@ export interface HostFacts {
   /** Of those that real containers need. */
   readonly missingCapabilities: readonly Capability[];
   /** Absent where no cgroup file system with the memory controller is mounted. */
-  readonly cgroups?: { readonly version: 1 | 2; readonly isWritable: boolean };
+  readonly cgroups?: {
+    readonly version: 1 | 2;
+    readonly isWritable: boolean;
+    /** With cgroup v2, those of `cpu`, `memory` and `pids` that the root of the tree lacks. */
+    readonly missingControllers?: readonly string[];
+  };
   /** overlayfs cannot keep a container's upper layer on another overlayfs. */
   readonly isDataOnOverlay: boolean;
   /** The paths of those that are installed. */
