@@ -1,4 +1,3 @@
-import { askAdmin } from './admin/admin-socket.driver.ts';
 import { chosenCluster } from './clusters/known-clusters.driver.ts';
 import { type Command, command } from './command-line/command.ts';
 import { completionScripts } from './command-line/completion.ts';
@@ -7,12 +6,12 @@ import { followFlags, following } from './command-line/follow-flags.ts';
 import { help } from './command-line/help.ts';
 import { joinFlags, nodeFlags, tokenFlags } from './command-line/join-flags.ts';
 import { restoreChoices, restoreFlags, snapshotFlags } from './command-line/storage-command.ts';
+import { timeoutFlag, timeoutOf } from './command-line/timeout-flag.ts';
 import { runFlags, upFlags } from './command-line/up-flags.ts';
 import { UsageError } from './command-line/usage-error.ts';
-import { statusTable } from './commands/status-table.ts';
+import { statusCommand } from './commands/status-command.ts';
 import { typesCommand } from './crd-types/types-command.ts';
 import { instanceCommands } from './instance-commands.ts';
-import type { UnitStatus } from './launcher/unit.ts';
 
 const images = () => import('./commands/image-command.driver.ts');
 const wholeCluster = () => import('./commands/cluster-backup.driver.ts');
@@ -44,23 +43,18 @@ export const commands: readonly Command[] = [
     name: 'upgrade',
     operands: ['[CLUSTER]'],
     summary: 'have this version run a running cluster, service by service; containers run on',
-    run: async ({ values, operands, terminal }) =>
-      (await import('./commands/upgrade-command.driver.ts')).upgrade(chosenCluster(values, operands[0]), terminal),
+    flags: timeoutFlag('15m'),
+    run: async ({ values, operands, terminal }) => {
+      const { upgrade } = await import('./commands/upgrade-command.driver.ts');
+      await upgrade(chosenCluster(values, operands[0]), timeoutOf(values), terminal);
+    },
   }),
   command({
     name: 'list',
     summary: 'named clusters, ephemeral ones, and the one of this folder',
     run: async (call) => (await import('./commands/list-command.ts')).list(call),
   }),
-  command({
-    name: 'status',
-    operands: ['[CLUSTER]'],
-    summary: 'each service, its process, health and version',
-    run: async ({ values, operands, terminal }) => {
-      const units = await askAdmin<UnitStatus[]>(chosenCluster(values, operands[0]).adminSocket, '/status');
-      terminal.print(values.json ? JSON.stringify(units, undefined, 2) : statusTable(units, terminal.paint));
-    },
-  }),
+  statusCommand,
   command({
     name: 'doctor',
     summary: 'what this machine can run, what is missing, and how to fix it',

@@ -1,7 +1,9 @@
-import { askAdmin } from './admin/admin-socket.driver.ts';
+import { AdminTimeoutError, askAdmin } from './admin/admin-socket.driver.ts';
 import { chaosCommands } from './chaos/chaos-commands.ts';
 import { chosenCluster } from './clusters/known-clusters.driver.ts';
-import type { Call, Command } from './command-line/command.ts';
+import { type Command, command } from './command-line/command.ts';
+import { timeoutFlag, timeoutOf } from './command-line/timeout-flag.ts';
+import { timedOut } from './commands/wait-timeout.ts';
 
 /** The commands that act on instances of services in a running cluster. */
 export const instanceCommands: readonly Command[] = [
@@ -15,9 +17,21 @@ export const instanceCommands: readonly Command[] = [
 
 /** A command that the launcher carries out on one instance of a service. */
 function order(name: string, summary: string, ...more: string[]): Command {
-  const run = async ({ values, operands, terminal }: Call): Promise<void> => {
-    await askAdmin(chosenCluster(values).adminSocket, `/${[name, ...operands].map(encodeURIComponent).join('/')}`);
-    terminal.result({ instance: operands[0], done: name });
-  };
-  return { name, operands: ['INSTANCE', ...more], summary, run };
+  return command({
+    name,
+    operands: ['INSTANCE', ...more],
+    summary,
+    flags: timeoutFlag('2m'),
+    run: async ({ values, operands, terminal }) => {
+      const { adminSocket } = chosenCluster(values);
+      const timeoutMs = timeoutOf(values);
+      try {
+        await askAdmin(adminSocket, `/${[name, ...operands].map(encodeURIComponent).join('/')}`, timeoutMs);
+      } catch (error) {
+        if (!(error instanceof AdminTimeoutError)) throw error;
+        throw await timedOut(`"${name} ${operands[0]}" to complete; the launcher keeps trying`, timeoutMs, adminSocket);
+      }
+      terminal.result({ instance: operands[0], done: name });
+    },
+  });
 }

@@ -63,6 +63,10 @@ class SchedulerRunner implements HealthCheck, Leader, Measured, CertificateHolde
     this.monitoring.renewCertificates(monitoring);
   }
 
+  get isLeader(): boolean {
+    return this.election?.leading ?? true;
+  }
+
   async leaveLeadership(): Promise<void> {
     await this.election?.resign();
   }

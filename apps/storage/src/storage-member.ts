@@ -2,7 +2,7 @@ import type { Bus, Subjects } from '@orrery/bus';
 import type { Watching, WatchRequest, WatchSink } from '@orrery/kv';
 import { decodeMessage, encodedEntry, encodeMessage, Raft, type RaftStatus, votersOnly } from '@orrery/raft';
 import type { Host } from '@orrery/runtime';
-import { type CertificateHolder, type HealthCheck, type Leader, Startup } from '@orrery/service';
+import { type CertificateHolder, type HealthCheck, type Leader, type Replica, Startup } from '@orrery/service';
 import { GradualFreeing } from './compaction/gradual-freeing.ts';
 import { TAKEN_FOR_ANOTHER } from './consensus/mistaken-identity.ts';
 import { RaftNode } from './consensus/raft-node.ts';
@@ -30,6 +30,7 @@ const PATIENCE_MS = 2_500;
 /** What is there while the member runs. */
 interface Running {
   readonly node: RaftNode;
+  readonly state: StateMachine;
   readonly snapshots: SnapshotKeeper;
   readonly faces: MemberFaces;
   readonly duties: LeaderDuties;
@@ -45,7 +46,7 @@ export interface MemberObserver {
 }
 
 /** One member of the storage cluster, from disk to bus. */
-export class StorageMember implements HealthCheck, Leader, CertificateHolder<Pick<StorageConfig, 'etcd'>> {
+export class StorageMember implements HealthCheck, Leader, Replica, CertificateHolder<Pick<StorageConfig, 'etcd'>> {
   readonly checkName = 'storage';
   #startup = new Startup();
   #running: Running | undefined;
@@ -129,6 +130,14 @@ export class StorageMember implements HealthCheck, Leader, CertificateHolder<Pic
     if (node.diskIsFull) return 'the disk is full, writes are refused';
     if (node.leader === '') return node.isTakenForAnother ? TAKEN_FOR_ANOTHER : 'no leader is known';
     return duties.trouble === undefined ? undefined : `registry log: ${duties.trouble.message}`;
+  }
+
+  get isLeader(): boolean {
+    return this.leader === this.config.member;
+  }
+
+  get appliedRevision(): number | undefined {
+    return this.#running?.state.store.revision;
   }
 
   /** Name of the leader as this member knows it; empty where it knows none. */
@@ -231,7 +240,7 @@ export class StorageMember implements HealthCheck, Leader, CertificateHolder<Pic
       freeze: () => state.store.freeze(),
     });
     const freeing = new GradualFreeing(timers, state.store);
-    return { node, snapshots, faces, duties, freeing };
+    return { node, state, snapshots, faces, duties, freeing };
   }
 }
 

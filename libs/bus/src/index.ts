@@ -11,6 +11,7 @@ export { NatsBus, type NatsBusOptions } from './nats/nats-bus.ts';
 export type { NatsTls } from './nats/nats-tls.driver.ts';
 export type { BrokerCertificates } from './nats-server/broker-certificates.ts';
 export * from './nats-server/bus-service.ts';
+export type { JetStreamReport, StreamReplica } from './nats-server/jet-stream-report.ts';
 export * from './nats-server/nats-server.ts';
 export * from './nats-server/nats-server-configuration.ts';
 export * from './nats-server/nats-server-errors.ts';

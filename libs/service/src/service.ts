@@ -62,8 +62,16 @@ export interface Measured {
 
 /** A provider that leads a service of several instances, found as `HealthCheck` is. */
 export interface Leader {
+  /** For `orrery status`. */
+  readonly isLeader?: boolean;
   /** Lets another instance lead, where there is one; resolves when this one has stopped leading, at once where it does not lead. */
   leaveLeadership(): Promise<void>;
+}
+
+/** A provider that holds a copy of the store, found as `HealthCheck` is. */
+export interface Replica {
+  /** `undefined` while it does not run. */
+  readonly appliedRevision: number | undefined;
 }
 
 /** A provider that proves itself with certificates, found as `HealthCheck` is. */

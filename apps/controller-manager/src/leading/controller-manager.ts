@@ -91,6 +91,10 @@ export class ControllerManager implements HealthCheck, Leader, Measured, Certifi
     this.signingAuthority = clusterSigning && CertificateAuthority.load(clusterSigning, this.context.host.clock);
   }
 
+  get isLeader(): boolean {
+    return !this.config.leaderElect || this.election.leading;
+  }
+
   leaveLeadership(): Promise<void> {
     return this.election.resign();
   }

@@ -11,6 +11,14 @@ export class AdminError extends Error {
   override readonly name = 'AdminError';
 }
 
+/** The launcher has not responded within the caller's deadline. It may still carry out the request. */
+export class AdminTimeoutError extends Error {
+  override readonly name = 'AdminTimeoutError';
+  constructor(timeoutMs: number) {
+    super(`timed out after ${timeoutMs / 1000} s waiting for the launcher's process to respond`);
+  }
+}
+
 /** Nobody listens at the socket: the cluster does not run. */
 export class NotRunningError extends Error {
   override readonly name = 'NotRunningError';
@@ -39,9 +47,9 @@ export async function serveAdmin(socketPath: string, handler: AdminHandler): Pro
   return { stop: () => close(server) };
 }
 
-/** Asks the launcher behind the socket. Throws `NotRunningError` and `AdminError`. */
-export async function askAdmin<T>(socketPath: string, path: string): Promise<T> {
-  return (await json(await send(socketPath, path))) as T;
+/** Asks the launcher behind the socket. Throws `NotRunningError`, `AdminError`, and after `timeoutMs` an `AdminTimeoutError`. */
+export async function askAdmin<T>(socketPath: string, path: string, timeoutMs?: number): Promise<T> {
+  return (await json(await send(socketPath, path, timeoutMs))) as T;
 }
 
 /** The lines of an `AdminStream`, until it ends or the cluster stops. Throws `NotRunningError` and `AdminError`. */
@@ -63,9 +71,13 @@ export async function* followAdmin<T>(socketPath: string, path: string): AsyncGe
   }
 }
 
-async function send(socketPath: string, path: string): Promise<IncomingMessage> {
+async function send(socketPath: string, path: string, timeoutMs = 0): Promise<IncomingMessage> {
   const socket = await open(socketPath);
   const incoming = await new Promise<IncomingMessage>((resolve, reject) => {
+    socket.setTimeout(timeoutMs, () => {
+      reject(new AdminTimeoutError(timeoutMs));
+      socket.destroy();
+    });
     request({ createConnection: () => socket, path, method: 'POST' }, resolve)
       .on('error', (cause) => reject(new NotRunningError(`no cluster answers at ${socketPath}`, { cause })))
       .end();

@@ -1,4 +1,5 @@
 import type { Flags, Values } from './command.ts';
+import { timeoutFlag } from './timeout-flag.ts';
 import { UsageError } from './usage-error.ts';
 
 export const nodeFlags = {
@@ -6,6 +7,7 @@ export const nodeFlags = {
 } satisfies Flags;
 
 export const joinFlags = {
+  ...timeoutFlag('5m'),
   token: { value: 'TOKEN', about: 'from orrery token create; needed the first time only' },
   'discovery-token-ca-cert-hash': { value: 'sha256:HEX', about: 'tells the right cluster; needed with --token' },
   'node-name': { value: 'NAME', about: "default: the machine's host name" },

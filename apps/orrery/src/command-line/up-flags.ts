@@ -1,5 +1,6 @@
 import { apiFileOptions } from './api-files.ts';
 import type { Flags } from './command.ts';
+import { timeoutFlag } from './timeout-flag.ts';
 
 /** Flags that shape a cluster: `up` hands them to `run`. */
 export const clusterFlags = {
@@ -69,5 +70,6 @@ export const upFlags = {
   'kubeconfig-merge': { about: 'make it the current context of ~/.kube/config, until orrery down' },
   ephemeral: { about: 'a throwaway cluster, by default with --bus memory; runs until Ctrl-C' },
   detach: { short: 'd', about: 'with --ephemeral: return when it is ready; it ends with the calling process' },
+  ...timeoutFlag('5m'),
   ...ownedFlags,
 } satisfies Flags;

@@ -2,7 +2,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { HostVolumes } from '@orrery/kubelet';
 import { FileDisk } from '@orrery/runtime';
-import { askAdmin, NotRunningError } from '../admin/admin-socket.driver.ts';
+import { AdminTimeoutError, askAdmin, NotRunningError } from '../admin/admin-socket.driver.ts';
 import { type ClusterLayout, clusterLayout } from '../cluster-plan/cluster-layout.ts';
 import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts';
 import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.ts';
@@ -11,6 +11,9 @@ import { hostFacts } from '../host/host-facts.driver.ts';
 import { ProcessRecords } from '../process-records/process-records.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { type LastStart, lastStart, nodesOf } from './last-start.driver.ts';
+import { responseTimeoutMs } from './wait-timeout.ts';
+
+const exitTimeoutMs = 30_000;
 
 /** Names of host checks. */
 const neededToClean = ['linux', 'root', 'capabilities', 'runc', 'iptables', 'ip', 'mount'];
@@ -18,7 +21,7 @@ const neededToClean = ['linux', 'root', 'capabilities', 'runc', 'iptables', 'ip'
 /** Stops a cluster and undoes what `up` did; the data stays unless it is ephemeral or `remove` is set. May be repeated. */
 export async function down(root: string, remove: boolean, terminal: Terminal): Promise<void> {
   const { ephemeral = false, merged } = readStartNote(root);
-  const { stopped, leftovers } = await stopCluster(root).catch(explainingDenial(root));
+  const { stopped, leftovers } = await stopCluster(root, terminal).catch(explainingDenial(root));
   if (leftovers) terminal.warn(leftovers);
   if (merged) {
     await (await import('../kubeconfig/user-kubeconfig.driver.ts')).unmerge(merged);
@@ -33,14 +36,18 @@ export async function down(root: string, remove: boolean, terminal: Terminal): P
 }
 
 /** Takes away everything on the machine but the data folder; also what a killed cluster has left. `stopped` is false where none ever ran. */
-export async function stopCluster(root: string): Promise<{ stopped: boolean; leftovers?: string }> {
+export async function stopCluster(
+  root: string,
+  terminal: Terminal,
+): Promise<{ stopped: boolean; leftovers?: string }> {
   const layout = clusterLayout(root);
   const options = lastStart(root);
   if (!options) return { stopped: false };
   const records = new ProcessRecords(new FileDisk(root));
   await records.checkPermission();
-  if (await askToStop(layout)) {
-    await records.awaitEnd('launcher', 30_000);
+  const timeout = await stopLauncher(layout, records);
+  if (timeout !== undefined) {
+    terminal.warn(`${timeout}; killing the cluster's processes`);
     await records.end('launcher', 'SIGKILL');
   }
   await records.endLeftovers();
@@ -67,12 +74,15 @@ export async function removeNodes(layout: ClusterLayout, last: LastStart): Promi
   return undefined;
 }
 
-async function askToStop(layout: ClusterLayout): Promise<boolean> {
+/** Where the launcher does not exit in time, the result says what was waited for. */
+async function stopLauncher(layout: ClusterLayout, records: ProcessRecords): Promise<string | undefined> {
   try {
-    await askAdmin(layout.adminSocket, '/shutdown');
-    return true;
+    await askAdmin(layout.adminSocket, '/shutdown', responseTimeoutMs);
   } catch (error) {
-    if (error instanceof NotRunningError) return false;
+    if (error instanceof NotRunningError) return undefined;
+    if (error instanceof AdminTimeoutError) return error.message;
     throw error;
   }
+  const hasExited = await records.awaitEnd('launcher', exitTimeoutMs);
+  return hasExited ? undefined : `timed out after ${exitTimeoutMs / 1000} s waiting for the services to stop`;
 }

@@ -5,6 +5,7 @@ import { FileDisk, SystemTimers } from '@orrery/runtime';
 import { chosenCluster } from '../clusters/known-clusters.driver.ts';
 import type { Call, Values } from '../command-line/command.ts';
 import { checkNodeName, invitationOf, type joinFlags, serverUrl } from '../command-line/join-flags.ts';
+import { timeoutOf } from '../command-line/timeout-flag.ts';
 import { UsageError } from '../command-line/usage-error.ts';
 import { keepPrivate } from '../data-folder/private-files.driver.ts';
 import { hostChecks, obstaclesTo, problemAndFix } from '../host/host-checks.ts';
@@ -26,6 +27,7 @@ import { checkVacant } from './up-command.driver.ts';
 /** Makes this machine a node of a cluster elsewhere, in the background, and waits until it is Ready. */
 export async function join({ values, operands: [address = ''], terminal }: Call<typeof joinFlags>): Promise<void> {
   const server = serverUrl(address);
+  const timeoutMs = timeoutOf(values);
   const place = chosenCluster(values);
   const { root } = place;
   const disk = new FileDisk(root);
@@ -49,7 +51,8 @@ export async function join({ values, operands: [address = ''], terminal }: Call<
   mkdirSync(place.logs, { recursive: true, mode: 0o700 });
   await ensureExampleImages(place);
   const chosen = values['node-ip'] === undefined ? [] : [`--node-ip=${values['node-ip']}`];
-  const pid = await launchCommand(place, ['run-node', ...chosen], terminal);
+  const deadline = { timeoutMs, awaited: 'the node to be Ready; its services keep trying until orrery down' };
+  const pid = await launchCommand(place, ['run-node', ...chosen], deadline, terminal);
   terminal.result(
     { node, server, data: root, pid },
     `this machine is the node ${node} of ${server}; its data is in ${root}`,

@@ -7,6 +7,7 @@ import { handOver } from '../data-folder/folder-owner.driver.ts';
 import type { UnitStatus } from '../launcher/unit.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { LauncherMessage, RunOptions } from './run-command.driver.ts';
+import { timedOut } from './wait-timeout.ts';
 
 const progressIntervalMs = 300;
 
@@ -15,20 +16,29 @@ export class StartError extends Error {
   override readonly name = 'StartError';
 }
 
-/** Runs `orrery run` as a process of its own, and answers its id when the cluster is ready. Says what it waits for. */
+/** How long a command waits for a launcher, and for what: `the cluster to be ready`. */
+export interface Deadline {
+  readonly timeoutMs: number;
+  readonly awaited: string;
+}
+
+/** Runs `orrery run` as a process of its own, and answers its id when the cluster is ready. Says what it waits for. After a `WaitTimeoutError` the process still runs. */
 export function launch(
   layout: ClusterLayout,
   options: RunOptions,
   owner: number | undefined,
+  deadline: Deadline,
   terminal: Terminal,
 ): Promise<number | undefined> {
-  return launchCommand(layout, ['run', ...argumentsOf(options), ...(owner ? [`--owner=${owner}`] : [])], terminal);
+  const args = ['run', ...argumentsOf(options), ...(owner ? [`--owner=${owner}`] : [])];
+  return launchCommand(layout, args, deadline, terminal);
 }
 
 /** The same for any command that sends `LauncherMessage`s. */
 export async function launchCommand(
   layout: ClusterLayout,
   args: readonly string[],
+  { timeoutMs, awaited }: Deadline,
   terminal: Terminal,
 ): Promise<number | undefined> {
   const output = layout.logFile('launcher');
@@ -40,7 +50,9 @@ export async function launchCommand(
   });
   const said = new Set<string>();
   const endProgress = terminal.isInteractive ? showProgress(layout, terminal) : undefined;
+  let deadline: NodeJS.Timeout | undefined;
   await new Promise<void>((resolve, reject) => {
+    deadline = setTimeout(() => timedOut(awaited, timeoutMs, layout.adminSocket).then(reject), timeoutMs);
     child.on('message', (message: LauncherMessage) => {
       if (message === 'ready') return resolve();
       if ('upgraded' in message) return terminal.note(`${message.upgraded} runs the new version`);
@@ -51,6 +63,7 @@ export async function launchCommand(
     child.once('error', reject);
     child.once('exit', () => reject(new StartError(reasonFrom(output))));
   }).finally(() => {
+    clearTimeout(deadline);
     endProgress?.();
     handOver(layout.root);
   });

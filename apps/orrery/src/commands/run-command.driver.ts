@@ -263,7 +263,7 @@ export async function serveUntilStopped(
   const launched = launcher.start().then(afterStart);
   const ready = launched.then(() => readiness.reached());
   servicePods?.start(launched, ready);
-  const admin = await serveAdmin(adminSocket, (path) => answer(path, launcher, host, ready, stop));
+  const admin = await serveAdmin(adminSocket, (path) => answer(path, launcher, host, readiness, ready, stop));
   const progress = host.timers.every(progressInterval, () => {
     readiness.obstacles().then(
       (obstacles) => tellParent({ obstacles }),
@@ -290,11 +290,12 @@ function tellParent(message: LauncherMessage): void {
   if (process.connected) process.send?.(message);
 }
 
-/** `/status`, `/protocol-version`, `/ready`, `/shutdown`, `/events/QUERY`, `/backup/FILE`, `/stop/UNIT`, `/start/UNIT`, `/kill/UNIT`, `/step-down/UNIT`, `/log-level/UNIT/LEVEL`, `/chaos/SUBJECT/BASE64`. */
+/** `/status`, `/obstacles`, `/protocol-version`, `/ready`, `/shutdown`, `/events/QUERY`, `/backup/FILE`, `/stop/UNIT`, `/start/UNIT`, `/kill/UNIT`, `/step-down/UNIT`, `/log-level/UNIT/LEVEL`, `/chaos/SUBJECT/BASE64`. */
 async function answer(
   path: string,
   launcher: ClusterLauncher,
   host: Host,
+  readiness: Readiness,
   ready: Promise<void>,
   stop: () => void,
 ): Promise<unknown> {
@@ -302,6 +303,8 @@ async function answer(
   switch (verb) {
     case 'status':
       return launcher.status();
+    case 'obstacles':
+      return readiness.obstacles();
     case 'protocol-version':
       return PROTOCOL_VERSION;
     case 'ready':

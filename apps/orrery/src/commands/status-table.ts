@@ -2,7 +2,7 @@ import type { UnitStatus } from '../launcher/unit.ts';
 import { table } from '../terminal/table.ts';
 import type { Paint } from '../terminal/terminal.ts';
 
-const headings = ['SERVICE', 'INSTANCE', 'STATE', 'PROCESS', 'HEALTH', 'VERSION'] as const;
+const headings = ['SERVICE', 'INSTANCE', 'STATE', 'PROCESS', 'HEALTH', 'VERSION', 'ROLE', 'LAG'] as const;
 
 /** One line for each part of the cluster, in columns. */
 export function statusTable(units: readonly UnitStatus[], paint: Paint): string {
@@ -13,6 +13,8 @@ export function statusTable(units: readonly UnitStatus[], paint: Paint): string 
     unit.processId === 0 ? '-' : String(unit.processId),
     healthText(unit),
     unit.version || '-',
+    unit.leader ? 'leader' : '-',
+    String(unit.lag ?? '-'),
   ]);
   return table(headings, rows, paint, (row) => (units[row]?.healthy ? undefined : 'red'));
 }

@@ -9,6 +9,7 @@ import { ownCommand } from '../clusters/own-program.ts';
 import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import { type UpOptions, UsageError } from '../command-line/command-line.ts';
+import { timeoutOf } from '../command-line/timeout-flag.ts';
 import type { upFlags } from '../command-line/up-flags.ts';
 import { handOver, makeDataFolder } from '../data-folder/folder-owner.driver.ts';
 import { onProcessEnd } from '../ephemeral/process-facts.driver.ts';
@@ -23,6 +24,7 @@ import { launch, StartError } from './launch.driver.ts';
 import { chooseMode, containerWarnings, type Mode } from './mode-choice.ts';
 import type { RunOptions } from './run-command.driver.ts';
 import { optionsOf, ownerOf, withPort } from './up-choices.ts';
+import { WaitTimeoutError } from './wait-timeout.ts';
 
 // Loaded where needed: whatever this process loads delays the cluster's own.
 const userKubeconfig = () => import('../kubeconfig/user-kubeconfig.driver.ts');
@@ -34,6 +36,7 @@ export async function up({ values, operands, terminal }: Call<typeof upFlags>): 
   const chosen = chosenCluster(values, operands[0]);
   const asked = optionsOf(values, chosen.name !== undefined);
   const owner = ownerOf(values);
+  const timeoutMs = timeoutOf(values);
   const isTemporary = ephemeral && chosen.name === undefined && values.data === undefined;
   if (!isTemporary) await checkVacant(chosen, ephemeral);
   if (!isTemporary) checkAgainstLastStart(chosen.root, asked);
@@ -45,7 +48,7 @@ export async function up({ values, operands, terminal }: Call<typeof upFlags>): 
   const begun = performance.now();
   const cluster = isTemporary ? newTemporaryCluster() : chosen;
   const options = { ...(await withPort(asked, cluster)), bus, containers };
-  const pid = await start(cluster, options, { ephemeral, owner }, terminal);
+  const pid = await start(cluster, options, { ephemeral, owner, timeoutMs }, terminal);
   const tookMs = Math.round(performance.now() - begun);
   const context = merges ? await mergeKubeconfig(cluster, terminal) : undefined;
   if (options.cni)
@@ -123,7 +126,7 @@ function pointingToDoctor(error: unknown): unknown {
 async function start(
   cluster: Cluster,
   options: RunOptions,
-  { ephemeral, owner }: { readonly ephemeral: boolean; readonly owner: number | undefined },
+  { ephemeral, owner, timeoutMs }: { ephemeral: boolean; owner: number | undefined; timeoutMs: number },
   terminal: Terminal,
 ): Promise<number | undefined> {
   const { root } = cluster;
@@ -133,12 +136,10 @@ async function start(
   const hadKubeconfig = existsSync(cluster.kubeconfig);
   try {
     if (options.containers === 'runc') await (await import('./example-images.ts')).ensureExampleImages(cluster);
-    return await launch(cluster, options, owner, terminal);
+    return await launch(cluster, options, owner, { timeoutMs, awaited: 'the cluster to be ready' }, terminal);
   } catch (error) {
-    if (ephemeral) {
-      await (await stopping()).stopCluster(root);
-      rmSync(root, { recursive: true, force: true });
-    }
+    if (ephemeral || error instanceof WaitTimeoutError) await (await stopping()).stopCluster(root, terminal);
+    if (ephemeral) rmSync(root, { recursive: true, force: true });
     if (!hadKubeconfig) rmSync(cluster.kubeconfig, { force: true });
     throw pointingToDoctor(error);
   }

@@ -12,9 +12,10 @@ import { UpgradeError } from '../upgrade/take-over.ts';
 import { lastStart } from './last-start.driver.ts';
 import { argumentsOf, launchCommand } from './launch.driver.ts';
 import type { RunOptions } from './run-command.driver.ts';
+import { responseTimeoutMs } from './wait-timeout.ts';
 
 /** Has this version run the cluster that another one runs, with the same options. Containers run on. Throws `UpgradeError` and `VersionSkewError`. */
-export async function upgrade(cluster: Cluster, terminal: Terminal): Promise<void> {
+export async function upgrade(cluster: Cluster, timeoutMs: number, terminal: Terminal): Promise<void> {
   const { root } = cluster;
   const options = lastOptions(cluster) as RunOptions | undefined;
   if (options === undefined || !(await isRunning(cluster.adminSocket))) {
@@ -39,7 +40,7 @@ export async function upgrade(cluster: Cluster, terminal: Terminal): Promise<voi
   const args = isJoined
     ? ['run-node', ...(options.nodeIps ? [`--node-ip=${options.nodeIps.join()}`] : [])]
     : ['run', ...argumentsOf(options), '--take-over'];
-  const pid = await launchCommand(cluster, args, terminal);
+  const pid = await launchCommand(cluster, args, { timeoutMs, awaited: 'the upgrade, which goes on' }, terminal);
   const seconds = ((performance.now() - begun) / 1000).toFixed(1);
   terminal.result(
     { data: root, pid, from, to: PROTOCOL_VERSION },
@@ -49,7 +50,7 @@ export async function upgrade(cluster: Cluster, terminal: Terminal): Promise<voi
 
 async function versionOf({ adminSocket }: Cluster): Promise<number> {
   try {
-    return await askAdmin<number>(adminSocket, '/protocol-version');
+    return await askAdmin<number>(adminSocket, '/protocol-version', responseTimeoutMs);
   } catch (error) {
     // Release 1 does not know the question.
     if (error instanceof AdminError) return 1;

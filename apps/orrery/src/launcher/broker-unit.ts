@@ -1,66 +1,150 @@
-import type { NatsServer } from '@orrery/bus';
-import { exitCodeOf, type Logger, type Milliseconds, type ProcessExit, type Timers } from '@orrery/runtime';
-import type { Unit, UnitStatus } from './unit.ts';
+import { BrokerStartError, type NatsServer } from '@orrery/bus';
+import { DiskFullError, exitCodeOf, type Host, type Milliseconds, type ProcessExit } from '@orrery/runtime';
+import type { BrokerObservation } from './broker-health/broker-diagnoser.ts';
+import { RestartSchedule } from './restart-schedule.ts';
+import type { Unit, UnitHealth, UnitStatus } from './unit.ts';
 
-const restartDelay: Milliseconds = 100;
+const probeTimeout: Milliseconds = 1_000;
+/** With less free space the disk counts as full. */
+const freeBytesMin = 4 * 1024 * 1024;
+/** After so many failed starts in a row the JetStream data counts as damaged. */
+const failedStartsMax = 2;
+
+export interface BrokerUnitParts {
+  readonly instance: string;
+  readonly server: NatsServer;
+  readonly host: Pick<Host, 'timers' | 'random' | 'logger'>;
+  /** Whether the first start uses the JetStream data that it finds. */
+  readonly keepsData: boolean;
+  health(): Promise<UnitHealth>;
+  /** Called with each new process, and with `undefined` when it has ended. */
+  onProcess(processId: number | undefined): Promise<void>;
+}
 
 /** A NATS server; started again when it ends unasked. */
 export class BrokerUnit implements Unit {
   readonly service = 'nats';
+  readonly instance: string;
+  readonly server: NatsServer;
+  private readonly restarts: RestartSchedule;
   private wanted = false;
+  private launching: Promise<void> | undefined;
+  /** Before the next start. */
+  private discardsData: boolean;
+  /** Why the last start has failed. */
+  private failure = '';
+  private failedStarts = 0;
   private starts = 0;
   private lastExitCode = 0;
 
-  constructor(
-    readonly instance: string,
-    readonly server: NatsServer,
-    private readonly timers: Timers,
-    private readonly logger: Logger,
-    private readonly onProcess: (processId: number | undefined) => Promise<void>,
-  ) {}
+  constructor(private readonly parts: BrokerUnitParts) {
+    this.instance = parts.instance;
+    this.server = parts.server;
+    this.restarts = new RestartSchedule(parts.host);
+    this.discardsData = !parts.keepsData;
+  }
+
+  /** It has a process that is not ready yet. */
+  get isStarting(): boolean {
+    return this.launching !== undefined && this.server.processId !== undefined;
+  }
 
   async start(): Promise<void> {
     this.wanted = true;
-    const isNew = this.server.processId === undefined;
-    if (isNew) this.starts++;
-    await this.server.start();
-    if (isNew) this.logger.info('nats-server started', { address: this.server.address, pid: this.server.processId });
-    await this.onProcess(this.server.processId);
+    this.launching ??= this.launch().finally(() => {
+      this.launching = undefined;
+    });
+    await this.launching;
+    await this.parts.onProcess(this.server.processId);
   }
 
   async stop(): Promise<void> {
     this.wanted = false;
+    this.restarts.cancel();
     if (this.server.processId !== undefined) this.lastExitCode = 0;
     await this.server.stop();
-    await this.onProcess(undefined);
+    // A start that had no process yet; its caller gets its error.
+    await this.launching?.catch(() => undefined);
+    await this.server.stop();
+    await this.parts.onProcess(undefined);
   }
 
   async kill(): Promise<void> {
+    if (this.server.processId === undefined) return;
     await this.server.kill();
     await this.ended({ kind: 'signalled', signal: 'SIGKILL' });
+  }
+
+  /** Like `kill`; the next start is without the JetStream data. */
+  async rebuild(): Promise<void> {
+    this.discardsData = true;
+    await this.kill();
   }
 
   /** The server is gone; unless that was wanted, it comes back. */
   async ended(exit: ProcessExit): Promise<void> {
     this.lastExitCode = exitCodeOf(exit);
-    await this.onProcess(undefined);
-    if (this.wanted) this.timers.after(restartDelay, () => this.restart());
+    this.restartLater();
+    await this.parts.onProcess(undefined);
+  }
+
+  /** `undefined` while it is not running or still starting. */
+  async observe(): Promise<BrokerObservation | undefined> {
+    const { server, instance: name } = this;
+    const { processId } = server;
+    if (processId === undefined || this.isStarting) return undefined;
+    const [report, hasRoom] = await Promise.all([server.report(probeTimeout), this.hasRoom()]);
+    return { name, processId, report, hasRoom, storeFailure: server.storeFailure };
   }
 
   async status(): Promise<UnitStatus> {
-    const processId = this.server.processId ?? 0;
-    const up = processId !== 0;
-    const state = up ? 'running' : this.wanted ? 'restarting' : 'stopped';
-    const { service, instance, starts, lastExitCode } = this;
+    const health = this.server.processId === undefined ? undefined : await this.parts.health();
+    const { service, instance, starts, lastExitCode, wanted } = this;
+    const { processId } = this.server;
     const unit = { service, instance, restarts: Math.max(0, starts - 1), lastExitCode };
-    return { ...unit, state, processId, healthy: up, message: '', version: '' };
+    if (health && processId !== undefined) return { ...unit, state: 'running', processId, ...health };
+    const down = { ...unit, processId: 0, healthy: false, version: '' };
+    return wanted
+      ? { ...down, state: 'restarting', message: this.failure }
+      : { ...down, state: 'stopped', message: '' };
   }
 
-  private restart(): void {
+  private async launch(): Promise<void> {
+    const { server, parts } = this;
+    if (server.processId !== undefined) return;
+    try {
+      if (this.discardsData) await server.discardStreams();
+      this.discardsData = false;
+      // nats-server derives its storage limit from the space that is free at its start.
+      if (!(await this.hasRoom())) throw new DiskFullError(`the JetStream data of ${this.instance}`);
+      if (!this.wanted) return;
+      this.starts++;
+      await server.start();
+    } catch (error) {
+      this.noteFailure(error);
+      throw error;
+    }
+    this.failure = '';
+    this.failedStarts = 0;
+    this.restarts.started();
+    parts.host.logger.info('nats-server started', { address: server.address, pid: server.processId });
+  }
+
+  private noteFailure(error: unknown): void {
     if (!this.wanted) return;
-    this.start().catch((error: unknown) => {
-      this.logger.error('broker did not start again', { error });
-      if (this.wanted) this.timers.after(restartDelay * 10, () => this.restart());
-    });
+    const [failure = ''] = error instanceof DiskFullError ? ['the disk is full'] : (error as Error).message.split('\n');
+    if (failure !== this.failure) this.parts.host.logger.error('nats-server did not start', { error });
+    this.failure = failure;
+    if (error instanceof BrokerStartError && ++this.failedStarts >= failedStartsMax) this.discardsData = true;
+    this.restartLater();
+  }
+
+  private restartLater(): void {
+    // `noteFailure` has logged it, and tries again.
+    if (this.wanted) this.restarts.later(() => this.start().catch(() => undefined));
+  }
+
+  private async hasRoom(): Promise<boolean> {
+    return ((await this.server.freeBytes()) ?? freeBytesMin) >= freeBytesMin;
   }
 }

@@ -27,10 +27,12 @@ import { MachineUnit } from './machine-unit.ts';
 import { NatsBroker } from './nats-broker.ts';
 import type { Predecessor } from './predecessor.ts';
 import { ProcessUnit } from './process-unit.ts';
+import { RevisionHistory } from './revision-history.ts';
 import { InProcessLinks, launchInProcess } from './service-catalog.ts';
 import { askStatus, awaitStatus } from './service-status.ts';
 import { SuccessorUnit } from './successor-unit.ts';
 import type { Unit, UnitStatus } from './unit.ts';
+import { withLag } from './unit-lag.ts';
 
 /** First token of all subjects: several clusters could share one broker. */
 export const clusterName = 'orrery';
@@ -64,6 +66,7 @@ export class ClusterLauncher {
   readonly tap: BusTap;
   private readonly startup = new Startup();
   private readonly units: Unit[] = [];
+  private readonly revisions: RevisionHistory;
   private isStarted = false;
   private readonly logger: Logger;
   private connect: (role: ServicePlan['role']) => Promise<Bus> = async () => {
@@ -76,6 +79,7 @@ export class ClusterLauncher {
 
   constructor(private readonly parts: LauncherParts) {
     this.logger = parts.host.logger;
+    this.revisions = new RevisionHistory(parts.host.clock);
     this.tap = new BusTap(this.subjects, parts.processes ? () => this.connect(busObserver.name) : undefined);
     this.plans = new Map(parts.plans.map((plan) => [plan.unit, plan]));
   }
@@ -191,7 +195,7 @@ export class ClusterLauncher {
   }
 
   async status(): Promise<UnitStatus[]> {
-    return Promise.all(this.units.map((unit) => unit.status()));
+    return withLag(await Promise.all(this.units.map((unit) => unit.status())), this.revisions);
   }
 
   /** Throws `UnknownUnitError`, and before everything has started a `StillStartingError`. */
@@ -227,16 +231,7 @@ export class ClusterLauncher {
   }
 
   private async startNats(): Promise<void> {
-    const {
-      layout,
-      host,
-      childProcesses,
-      plans,
-      records,
-      brokerCertificates: certificates,
-      ha,
-      predecessor,
-    } = this.parts;
+    const { layout, host, childProcesses, plans, brokerCertificates: certificates, ha, predecessor } = this.parts;
     const { timers, clock, ids, random, logger } = host;
     const ofNodes = plans.filter((plan) => (plan.definition ?? services[plan.service]).perNode);
     const nodes = [...new Set(ofNodes.map((plan) => plan.instance))];
@@ -249,7 +244,14 @@ export class ClusterLauncher {
         services: [...busServices(plans), busObserver],
       });
     const servers = { folder: layout.broker, routePorts: ha?.routePorts, certificates, users, predecessor };
-    const broker = new NatsBroker({ ...servers, host, childProcesses, records });
+    const broker = new NatsBroker({
+      ...servers,
+      host,
+      childProcesses,
+      revisions: this.revisions,
+      storageRevision: () => this.storageRevision(),
+      onProcess: (unit, processId) => this.noteProcess(unit, processId),
+    });
     this.broker = broker;
     this.units.push(...broker.units);
     await this.startup.run(broker);
@@ -261,6 +263,19 @@ export class ClusterLauncher {
     }
     const near = new ProcessBroker({ timers, logger });
     this.connect = async (role) => new NearFirstBus(near, await connect(role), busUserName(role));
+  }
+
+  private async storageRevision(): Promise<number | undefined> {
+    const members = this.units.filter(({ service }) => service === 'storage');
+    const statuses = await Promise.all(members.map((member) => member.status()));
+    return statuses.find(({ leader }) => leader)?.revision;
+  }
+
+  /** A full disk must not keep a process from being restarted. The next note includes this one. */
+  private async noteProcess(unit: string, processId: number | undefined): Promise<void> {
+    await this.parts.records
+      .note(unit, processId)
+      .catch((error: unknown) => this.logger.warn('process not recorded', { unit, processId, error }));
   }
 
   private async unitOf(plan: ServicePlan, links: InProcessLinks): Promise<Unit> {
@@ -296,13 +311,14 @@ export class ClusterLauncher {
   }
 
   private processUnit(plan: ServicePlan): Unit {
-    const { host, layout, childProcesses, records, serviceCommand } = this.parts;
+    const { host, layout, childProcesses, serviceCommand } = this.parts;
     const subject = this.subjects.status(plan.service, plan.instance);
     return new ProcessUnit({
       service: plan.service,
       instance: plan.unit,
       processes: childProcesses,
       timers: host.timers,
+      random: host.random,
       logger: this.logger,
       command: [...serviceCommand(plan.service), layout.serviceFile(plan.unit)],
       logFile: layout.logFile(plan.unit),
@@ -312,7 +328,7 @@ export class ClusterLauncher {
         return log && lastErrorIn(Buffer.from(log).toString('utf8'));
       },
       health: () => askStatus(this.bus, subject),
-      onProcess: (processId) => records.note(plan.unit, processId),
+      onProcess: (processId) => this.noteProcess(plan.unit, processId),
     });
   }
 

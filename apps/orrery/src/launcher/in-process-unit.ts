@@ -1,6 +1,6 @@
 import type { Bus } from '@orrery/bus';
 import type { RunningService } from '@orrery/service';
-import { CannotKillError, type Unit, type UnitStatus } from './unit.ts';
+import { CannotKillError, type Unit, type UnitHealth, type UnitStatus } from './unit.ts';
 
 /** What an in-process unit needs at each start. */
 export interface InProcessParts {
@@ -12,7 +12,7 @@ export interface InProcessParts {
   /** Starts the service on that connection; gives up when `signal` aborts. */
   launch(bus: Bus, signal: AbortSignal): Promise<RunningService>;
   /** Health as the service itself reports it. */
-  health(): Promise<{ healthy: boolean; message: string; version: string }>;
+  health(): Promise<UnitHealth>;
 }
 
 /** One life of the service, from the first moment of its start. */

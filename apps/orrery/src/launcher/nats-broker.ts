@@ -10,10 +10,11 @@ import {
 } from '@orrery/bus';
 import { FileDisk, type Host, type Processes } from '@orrery/runtime';
 import type { ServiceFile } from '@orrery/service';
-import type { ProcessRecords } from '../process-records/process-records.driver.ts';
+import { BrokerSupervisor } from './broker-health/broker-supervisor.ts';
 import { BrokerUnit } from './broker-unit.ts';
 import type { Predecessor } from './predecessor.ts';
 import { privately } from './private-processes.ts';
+import type { RevisionHistory } from './revision-history.ts';
 
 export interface NatsBrokerParts {
   readonly folder: string;
@@ -25,29 +26,37 @@ export interface NatsBrokerParts {
   readonly predecessor: Predecessor | undefined;
   readonly host: Host;
   readonly childProcesses: Processes;
-  readonly records: ProcessRecords;
+  readonly revisions: RevisionHistory;
+  /** That of storage's leader, where one responds. */
+  storageRevision(): Promise<number | undefined>;
+  /** Called with each new process, and with `undefined` when it has ended. */
+  onProcess(unit: string, processId: number | undefined): Promise<void>;
 }
 
 /** The NATS servers of a cluster, and how each service reaches them. */
 export class NatsBroker {
   readonly units: readonly BrokerUnit[];
   private readonly users: readonly BusUser[];
+  private readonly supervisor: BrokerSupervisor;
 
   constructor(private readonly parts: NatsBrokerParts) {
     const formerUsers = parts.predecessor?.users ?? [];
     this.users = parts.users((user) => formerUsers.find(({ name }) => name === user)?.password ?? this.newPassword());
     const users = withRightsOf(formerUsers, this.users);
     this.units = this.members().map((member, index) => this.unitOf(member, index, users));
+    this.supervisor = new BrokerSupervisor({ ...parts, units: this.units });
   }
 
   async start(): Promise<void> {
     const { predecessor } = this.parts;
     await Promise.all(this.units.map((unit) => unit.start()));
+    this.supervisor.start();
     const server = this.units[0]?.server;
     if (server?.clientTls) await predecessor?.bridgeTo({ port: server.port, tls: server.clientTls });
   }
 
   async stop(): Promise<void> {
+    this.supervisor.stop();
     await Promise.all(this.units.map((unit) => unit.stop()));
   }
 
@@ -81,7 +90,7 @@ export class NatsBroker {
   }
 
   private unitOf(member: BrokerMember | undefined, index: number, users: readonly BusUser[]): BrokerUnit {
-    const { certificates, predecessor, host, childProcesses, records } = this.parts;
+    const { certificates, predecessor, host, childProcesses, onProcess } = this.parts;
     const name = member?.name ?? 'nats';
     const { timers } = host;
     const logger = host.logger.child({ unit: name });
@@ -96,9 +105,19 @@ export class NatsBroker {
       processes: privately(childProcesses),
       timers,
       logger,
+      isMonitored: true,
       onEnded: (exit) => void unit.ended(exit),
+      onStoreFailure: () => this.supervisor.check(),
     });
-    const unit = new BrokerUnit(name, server, timers, logger, (processId) => records.note(name, processId));
+    const unit = new BrokerUnit({
+      instance: name,
+      server,
+      host: { timers, random: host.random, logger },
+      // The log is a copy of storage. Only services that run on through an upgrade have a position in it.
+      keepsData: predecessor !== undefined,
+      health: () => this.supervisor.healthOf(name),
+      onProcess: (processId) => onProcess(name, processId),
+    });
     return unit;
   }
 

@@ -4,10 +4,11 @@ import {
   type Logger,
   type Milliseconds,
   type Processes,
-  type Timer,
+  type Random,
   type Timers,
 } from '@orrery/runtime';
-import type { Unit, UnitStatus } from './unit.ts';
+import { RestartSchedule } from './restart-schedule.ts';
+import type { Unit, UnitHealth, UnitStatus } from './unit.ts';
 
 /** What a process unit needs. */
 export interface ProcessParts {
@@ -15,6 +16,7 @@ export interface ProcessParts {
   readonly instance: string;
   readonly processes: Processes;
   readonly timers: Timers;
+  readonly random: Random;
   readonly logger: Logger;
   /** Program and arguments. */
   readonly command: readonly [string, ...string[]];
@@ -25,7 +27,7 @@ export interface ProcessParts {
   /** Why the process ended, as far as its log tells. */
   lastError(): Promise<string | undefined>;
   /** Health as the process itself reports it. */
-  health(): Promise<{ healthy: boolean; message: string; version: string }>;
+  health(): Promise<UnitHealth>;
   /** Called with each new process, and with `undefined` when it has ended. */
   onProcess(processId: number | undefined): Promise<void>;
 }
@@ -43,10 +45,6 @@ export class EndedWhileStartingError extends Error {
   }
 }
 
-const restartDelayMin: Milliseconds = 100;
-const restartDelayMax: Milliseconds = 10_000;
-/** A process that lived this long starts over with the shortest delay. */
-const stableAfter: Milliseconds = 10_000;
 /** After this a process that was asked to stop is killed. */
 const stopTimeout: Milliseconds = 10_000;
 
@@ -54,12 +52,13 @@ const stopTimeout: Milliseconds = 10_000;
 export class ProcessUnit implements Unit {
   private child: ChildProcess | undefined;
   private wanted = false;
-  private restart: Timer | undefined;
-  private restartDelay = restartDelayMin;
+  private readonly restarts: RestartSchedule;
   private starts = 0;
   private lastExitCode = 0;
 
-  constructor(private readonly parts: ProcessParts) {}
+  constructor(private readonly parts: ProcessParts) {
+    this.restarts = new RestartSchedule(parts);
+  }
 
   get service(): string {
     return this.parts.service;
@@ -72,13 +71,13 @@ export class ProcessUnit implements Unit {
   async start(): Promise<void> {
     this.wanted = true;
     if (this.child) return;
-    this.restart?.cancel();
+    this.restarts.cancel();
     await this.launch();
   }
 
   async stop(): Promise<void> {
     this.wanted = false;
-    this.restart?.cancel();
+    this.restarts.cancel();
     const child = this.child;
     if (!child) return;
     child.kill('SIGTERM');
@@ -106,7 +105,7 @@ export class ProcessUnit implements Unit {
   }
 
   private async launch(): Promise<void> {
-    const { processes, command, logFile, timers, onProcess } = this.parts;
+    const { processes, command, logFile, onProcess } = this.parts;
     const [program, ...args] = command;
     const child = await processes.spawn(program, args, {
       stdout: { file: logFile },
@@ -116,16 +115,13 @@ export class ProcessUnit implements Unit {
     this.child = child;
     this.starts++;
     const gone = new AbortController();
-    const stable = timers.after(stableAfter, () => {
-      this.restartDelay = restartDelayMin;
-    });
+    this.restarts.started();
     void child.exited.then(async (exit) => {
-      stable.cancel();
       gone.abort();
       this.child = undefined;
       this.lastExitCode = exitCodeOf(exit);
-      await onProcess(undefined);
       if (this.wanted) this.restartLater(exit);
+      await onProcess(undefined);
     });
     await onProcess(child.pid);
     await this.untilReady(child, gone.signal);
@@ -142,11 +138,15 @@ export class ProcessUnit implements Unit {
   }
 
   private restartLater(exit: object): void {
-    const { logger, instance, timers } = this.parts;
-    logger.warn('process ended, starting it again', { instance, exit, delayMs: this.restartDelay });
-    this.restart = timers.after(this.restartDelay, () => {
-      this.launch().catch((error: unknown) => logger.error('restarted process is not ready', { instance, error }));
+    const { logger, instance } = this.parts;
+    const delayMs = this.restarts.later(() => {
+      const { starts } = this;
+      this.launch().catch((error: unknown) => {
+        logger.error('restarted process is not ready', { instance, error });
+        // No process was spawned, whose exit would bring the next attempt.
+        if (this.wanted && this.starts === starts) this.restartLater(exit);
+      });
     });
-    this.restartDelay = Math.min(this.restartDelay * 2, restartDelayMax);
+    logger.warn('process ended, starting it again', { instance, exit, delayMs });
   }
 }

@@ -1,21 +1,20 @@
 import { type Bus, NoResponderError, RequestTimeoutError } from '@orrery/bus';
 import { statusv1 } from '@orrery/proto';
 import { AbortedError, type Milliseconds, type Timers } from '@orrery/runtime';
+import type { UnitHealth } from './unit.ts';
 
 const answerTimeout: Milliseconds = 1_000;
 /** Between two questions to a service that does not answer yet. */
 const retryDelay: Milliseconds = 10;
 
 /** What a service says of its health; one that does not answer, or has not started yet, is not healthy. */
-export async function askStatus(
-  bus: Bus,
-  subject: string,
-): Promise<{ healthy: boolean; message: string; version: string }> {
+export async function askStatus(bus: Bus, subject: string): Promise<UnitHealth> {
   const status = await ask(bus, subject);
   if (!status) return { healthy: false, message: 'does not answer', version: '' };
   const problem = status.checks.find((check) => !check.healthy)?.message;
   const message = problem ?? (status.starting ? 'starting' : '');
-  return { healthy: status.healthy, message, version: status.version };
+  const { healthy, version, leader, revision = status.consumedRevision } = status;
+  return { healthy, message, version, leader, revision };
 }
 
 /** Resolves when the process `processId` answers there that it has started; rejects with `AbortedError` when `gone` aborts first. */

@@ -1,6 +1,6 @@
 import { AbortedError, type Milliseconds, type Timers } from '@orrery/runtime';
 import type { Predecessor } from './predecessor.ts';
-import type { Unit, UnitStatus } from './unit.ts';
+import type { Unit, UnitHealth, UnitStatus } from './unit.ts';
 
 const lookInterval: Milliseconds = 50;
 const retryDelay: Milliseconds = 2_000;
@@ -12,7 +12,7 @@ export interface SuccessorParts {
   /** Called between the end of the old process and the start of the new one. */
   prepare(): Promise<void>;
   /** Health as the running process reports it, old or new. */
-  health(): Promise<Pick<UnitStatus, 'healthy' | 'message' | 'version'>>;
+  health(): Promise<UnitHealth>;
 }
 
 /** A unit whose first start takes the place of the earlier version's process, and ends only when the unit is healthy. */

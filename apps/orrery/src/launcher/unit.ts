@@ -13,7 +13,16 @@ export interface UnitStatus {
   readonly restarts?: number;
   /** Of the last process that crashed or was killed, as a shell reports it; 0 or absent after an orderly stop. */
   readonly lastExitCode?: number;
+  /** Whether it leads its service; a NATS server: the registry log. Absent for a service without a leader. */
+  readonly leader?: boolean;
+  /** What a storage member has applied, a NATS server has stored, or a consumer of the registry log has received. */
+  readonly revision?: number;
+  /** Revisions by which it is behind the newest one. */
+  readonly lag?: number;
 }
+
+/** What a running unit reports of itself. */
+export type UnitHealth = Pick<UnitStatus, 'healthy' | 'message' | 'version' | 'leader' | 'revision'>;
 
 /**
  * One part of a running cluster that can be started and stopped by itself: the broker, or a service in this process or in one of its own.

@@ -20,6 +20,8 @@ export class Backend {
   readonly clients = new Set<Socket>();
   isAlive = false;
   isReady = false;
+  /** Consecutive checks at which another server was ready and this one was not. */
+  passedOver = 0;
   /** Paths whose answers are awaited. */
   private readonly asked = new Set<string>();
 

@@ -7,6 +7,8 @@ import { CannotKillError, type Unit, type UnitStatus } from '../launcher/unit.ts
 import { Backend, type BackendOptions } from './backend.driver.ts';
 
 const checkInterval: Milliseconds = 500;
+/** After so many checks an unready server loses its connections. More than one: after an election in storage the servers get ready one by one. */
+const passedOverMax = 4;
 /** How long a server may take to begin the TLS handshake while there is another one to try. */
 const handshakeMax: Milliseconds = 2_000;
 /** A TLS client says less before it waits for the server. */
@@ -38,9 +40,7 @@ export class LoadBalancer implements Unit {
     if (this.checks) return;
     const { addresses, backends, port, timers, logger } = this.options;
     this.starts++;
-    this.checks = timers.every(checkInterval, () => {
-      for (const backend of this.backends) backend.check();
-    });
+    this.checks = timers.every(checkInterval, () => this.check());
     for (const address of addresses) {
       const server = createServer({ noDelay: true }, (client) => this.accept(client));
       this.servers.push(server);
@@ -77,6 +77,16 @@ export class LoadBalancer implements Unit {
       version: ORRERY_VERSION,
       restarts: Math.max(0, this.starts - 1),
     };
+  }
+
+  /** Clients of a server that stays unready reconnect to a ready one: their watches would get no events. */
+  private check(): void {
+    const isOneReady = this.backends.some(({ isReady }) => isReady);
+    for (const backend of this.backends) {
+      backend.passedOver = isOneReady && !backend.isReady ? backend.passedOver + 1 : 0;
+      if (backend.passedOver > passedOverMax) backend.cutOff();
+      backend.check();
+    }
   }
 
   private accept(client: Socket): void {

@@ -28,14 +28,16 @@ export class ProcessRecords {
     if (processId === undefined) this.records.delete(instance);
     else this.records.set(instance, { processId, startedAt: processFacts(processId)?.startedAt ?? '' });
     const content = Buffer.from(JSON.stringify(Object.fromEntries(this.records)));
-    this.writing = this.writing.then(() => this.disk.writeFile(file, content));
+    const write = () => this.disk.writeFile(file, content);
+    this.writing = this.writing.then(write, write);
     await this.writing;
   }
 
-  /** Resolves when the process that an earlier launcher noted for an instance has ended, at the latest after `timeoutMs`. */
-  async awaitEnd(instance: string, timeoutMs: number): Promise<void> {
+  /** Whether the process that an earlier launcher noted for an instance ends within `timeoutMs`. */
+  async awaitEnd(instance: string, timeoutMs: number): Promise<boolean> {
     const record = (await this.read())[instance];
     if (record) await untilEnded(record, timeoutMs);
+    return !record || !isAlive(record);
   }
 
   /** Reads what an earlier launcher has noted, for `processOf`, `end` and `inherit`. Answers the instances. */

@@ -41,6 +41,8 @@ export interface NatsServerConfigurationOptions {
   readonly maxPayloadBytes?: number;
   /** Left out: the server is the whole broker. */
   readonly member?: BrokerMember;
+  /** It serves its monitoring endpoints on a free port of 127.0.0.1. */
+  readonly isMonitored?: boolean;
 }
 
 /** The configuration file of a nats-server, 2.9 or later. */
@@ -50,6 +52,7 @@ export function natsServerConfiguration(options: NatsServerConfigurationOptions)
     `server_name: ${nameOf(member)}`,
     `host: ${quoted(host)}`,
     `port: ${port === 0 ? -1 : port}`,
+    ...(options.isMonitored ? ['http: "127.0.0.1:-1"'] : []),
     `max_payload: ${maxPayloadBytes + HEADER_BYTES_MAX}`,
     `max_pending: ${16 * (maxPayloadBytes + HEADER_BYTES_MAX)}`,
     'jetstream {',

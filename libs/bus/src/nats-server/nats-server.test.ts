@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { MemoryDisk, MemoryLogger, SystemTimers, subDisk, systemProcesses } from '@orrery/runtime';
+import { MemoryDisk, MemoryLogger, SystemTimers, subDisk, systemProcesses, VirtualTime } from '@orrery/runtime';
 import { natsTestServer } from '../testing/nats-test-server.ts';
 import { NatsServer } from './nats-server.ts';
 
@@ -36,6 +36,26 @@ describe('NatsServer', () => {
     });
     await expect(second.start()).rejects.toMatchObject({ name: 'PortTakenError', address: server.address });
     await second.stop();
+    await destroy();
+  });
+
+  it('lets a server take minutes to recover [needs nats-server]', async () => {
+    const { server: first, host, folder, destroy } = await natsTestServer([]);
+    await first.stop();
+    // Stops itself before it is ready, as if it were reading a long log.
+    await host.disk.writeFile('slow', Buffer.from('#!/bin/sh\nkill -STOP $$\nexec nats-server "$@"\n'));
+    await systemProcesses.run('chmod', ['+x', `${folder}/slow`]);
+    const timers = new VirtualTime();
+    const parts = { ...host, folder, port: 0, users: [], processes: systemProcesses, timers };
+    const server = new NatsServer({ ...parts, command: `${folder}/slow`, isMonitored: true });
+    const started = server.start();
+    while (server.processId === undefined) await host.timers.sleep(5);
+    await timers.advance(240_000);
+    const { processId } = server;
+    const resuming = host.timers.every(5, () => process.kill(processId, 'SIGCONT'));
+    await started.finally(() => resuming.cancel());
+    expect(await server.report(5_000)).toEqual({ isEnabled: true, hasMetaLeader: true, replicas: [] });
+    await server.stop();
     await destroy();
   });
 

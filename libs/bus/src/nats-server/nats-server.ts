@@ -4,21 +4,29 @@ import {
   CommandNotFoundError,
   type Disk,
   type Logger,
+  type Milliseconds,
   type ProcessExit,
   type Processes,
   type Timers,
 } from '@orrery/runtime';
 import type { NatsTls } from '../nats/nats-tls.driver.ts';
 import { type BrokerCertificates, clientTls, serverTls, writeCertificates } from './broker-certificates.ts';
+import { type JetStreamReport, jetStreamReport } from './jet-stream-report.ts';
 import { type BrokerMember, type BusUser, natsServerConfiguration } from './nats-server-configuration.ts';
 import { BrokerReloadError, BrokerStartError, NatsServerMissingError, PortTakenError } from './nats-server-errors.ts';
 
-const START_TIMEOUT_MS = 10_000;
+/** Generous: a server that is killed while it recovers its streams begins again from the start. */
+const START_TIMEOUT_MS = 300_000;
 const RELOAD_TIMEOUT_MS = 10_000;
 /** How long a server may take to stop before it is killed. */
 const STOP_TIMEOUT_MS = 5_000;
 /** Last lines of the server's log that go into an error. */
 const LOG_LINES_MAX = 20;
+/** What a server logs when it gives up a stream or JetStream until its next start. */
+const STORE_FAILURE = /\[ERR\] .*?(Critical write error.*|JetStream out of .*will be DISABLED)/;
+
+/** Loaded by those who supervise a server, not by every service. */
+const probes = () => import('./broker-probe.driver.ts');
 
 export interface NatsServerOptions {
   /** Absolute; holds the configuration and the streams. */
@@ -40,6 +48,10 @@ export interface NatsServerOptions {
   readonly logger: Logger;
   /** Called when the server has ended although nobody stopped it. */
   readonly onEnded?: (exit: ProcessExit) => void;
+  /** Needed for `report`. */
+  readonly isMonitored?: boolean;
+  /** Called when `storeFailure` is set. */
+  readonly onStoreFailure?: () => void;
   /** Default `nats-server`, found by PATH. */
   readonly command?: string;
 }
@@ -50,6 +62,8 @@ export class NatsServer {
   private portInUse: number;
   /** As the running server has read it: a reload takes no other. */
   private portAtStart = 0;
+  private monitoringPort: number | undefined;
+  private failedWrite: string | undefined;
   private readonly lastLines: string[] = [];
   private certificates: BrokerCertificates | undefined;
   private users: readonly BusUser[];
@@ -79,6 +93,28 @@ export class NatsServer {
 
   get processId(): number | undefined {
     return this.child?.pid;
+  }
+
+  /** A write error of the running server, from which only a restart recovers. */
+  get storeFailure(): string | undefined {
+    return this.failedWrite;
+  }
+
+  /** `undefined` where the server does not respond in time. */
+  async report(timeoutMs: Milliseconds): Promise<JetStreamReport | undefined> {
+    const port = this.child && this.monitoringPort;
+    const jsz = port === undefined ? undefined : await (await probes()).readJsz(port, timeoutMs);
+    return jsz && jetStreamReport(jsz, this.options.member?.name);
+  }
+
+  /** On the disk of its streams; `undefined` before the first start. */
+  async freeBytes(): Promise<number | undefined> {
+    return (await probes()).freeBytesIn(`${this.options.folder}/jetstream`);
+  }
+
+  /** Removes all streams of a server that does not run. The store folder stays: it may be a mount point. */
+  async discardStreams(): Promise<void> {
+    await this.options.disk.remove('jetstream/jetstream');
   }
 
   /** Resolves when clients can connect. Throws `NatsServerMissingError`, `PortTakenError` or `BrokerStartError`. */
@@ -151,12 +187,12 @@ export class NatsServer {
   }
 
   private async writeConfiguration(port: number): Promise<void> {
-    const { disk, folder, host, maxPayloadBytes, member } = this.options;
+    const { disk, folder, host, maxPayloadBytes, member, isMonitored } = this.options;
     const storeFolder = `${folder}/jetstream`;
     if (this.certificates) await writeCertificates(disk, this.certificates);
     const tls = this.certificates && serverTls(folder);
     const { users } = this;
-    const text = natsServerConfiguration({ port, host, storeFolder, users, tls, maxPayloadBytes, member });
+    const text = natsServerConfiguration({ port, host, storeFolder, users, tls, maxPayloadBytes, member, isMonitored });
     await disk.writeFile('nats-server.conf', Buffer.from(text));
   }
 
@@ -164,6 +200,8 @@ export class NatsServer {
   private async launch(ready: () => void): Promise<void> {
     const { processes, folder, command = 'nats-server' } = this.options;
     this.lastLines.length = 0;
+    this.monitoringPort = undefined;
+    this.failedWrite = undefined;
     let child: ChildProcess;
     try {
       child = await processes.spawn(command, ['-c', `${folder}/nats-server.conf`], {
@@ -190,6 +228,12 @@ export class NatsServer {
     this.lastLines.push(line);
     const [, port] = /Listening for client connections on .*:(\d+)$/.exec(line) ?? [];
     if (port !== undefined) this.portInUse = Number(port);
+    const [, monitoringPort] = /Starting http monitor on .*:(\d+)$/.exec(line) ?? [];
+    if (monitoringPort !== undefined) this.monitoringPort = Number(monitoringPort);
+    if (this.failedWrite === undefined) {
+      this.failedWrite = STORE_FAILURE.exec(line)?.[1];
+      if (this.failedWrite !== undefined) this.options.onStoreFailure?.();
+    }
     if (line.includes('Server is ready')) ready();
     if (line.includes('Reloaded server configuration')) this.reloaded?.();
     const [, problem] = /Failed to reload server configuration: (.*)$/.exec(line) ?? [];

@@ -2,8 +2,8 @@ import type { ModulesContainer } from '@nestjs/core';
 import type { controlv1 } from '@orrery/proto';
 import { isLogLevel, type Logger } from '@orrery/runtime';
 import { OrderRefusedError } from '../order-refused-error.ts';
-import type { CertificateHolder, Leader } from '../service.ts';
-import { providersOf } from './providers-of.ts';
+import type { CertificateHolder } from '../service.ts';
+import { isLeader, providersOf } from './providers-of.ts';
 
 /** Carries out what an operator tells an instance to do. */
 export class InstanceOrders {
@@ -49,8 +49,4 @@ export class InstanceOrders {
 
 function isCertificateHolder(candidate: object): candidate is CertificateHolder<unknown> {
   return 'renewCertificates' in candidate && typeof candidate.renewCertificates === 'function';
-}
-
-function isLeader(candidate: object): candidate is Leader {
-  return 'leaveLeadership' in candidate && typeof candidate.leaveLeadership === 'function';
 }

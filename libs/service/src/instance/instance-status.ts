@@ -1,8 +1,9 @@
 import type { ModulesContainer } from '@nestjs/core';
+import type { Bus } from '@orrery/bus';
 import type { statusv1 } from '@orrery/proto';
 import { MetricsRegistry } from '../metrics/metrics-registry.ts';
-import type { HealthCheck } from '../service.ts';
-import { providersOf } from './providers-of.ts';
+import type { HealthCheck, Replica } from '../service.ts';
+import { isLeader, providersOf } from './providers-of.ts';
 
 /** What an instance is, beside how it is doing. */
 export type InstanceFacts = Pick<
@@ -18,17 +19,23 @@ export class InstanceStatus {
   constructor(
     private readonly facts: InstanceFacts,
     private readonly modules: ModulesContainer,
+    private readonly bus: Pick<Bus, 'consumedPosition'>,
   ) {}
 
   read(): statusv1.StatusResponse {
-    const checks = providersOf(this.modules)
-      .filter(isHealthCheck)
-      .map((part) => {
-        const problem = part.health();
-        return { name: part.checkName, healthy: problem === undefined, message: problem ?? '' };
-      });
+    const providers = providersOf(this.modules);
+    const checks = providers.filter(isHealthCheck).map((part) => {
+      const problem = part.health();
+      return { name: part.checkName, healthy: problem === undefined, message: problem ?? '' };
+    });
     const { starting } = this;
-    return { ...this.facts, starting, healthy: !starting && checks.every(({ healthy }) => healthy), checks };
+    const progress = {
+      leader: providers.find(isLeader)?.isLeader,
+      revision: providers.find(isReplica)?.appliedRevision,
+      consumedRevision: this.bus.consumedPosition?.(),
+    };
+    const healthy = !starting && checks.every((check) => check.healthy);
+    return { ...this.facts, ...progress, starting, healthy, checks };
   }
 
   /** In the Prometheus text format. */
@@ -38,6 +45,10 @@ export class InstanceStatus {
     );
     return registries.map((registry) => registry.text()).join('');
   }
+}
+
+function isReplica(candidate: object): candidate is Replica {
+  return 'appliedRevision' in candidate;
 }
 
 function isHealthCheck(candidate: object): candidate is HealthCheck {

@@ -1,4 +1,5 @@
 import type { ModulesContainer } from '@nestjs/core';
+import type { Leader } from '../service.ts';
 
 /** All providers of an application, each once. */
 export function providersOf(modules: ModulesContainer): object[] {
@@ -9,4 +10,8 @@ export function providersOf(modules: ModulesContainer): object[] {
     }
   }
   return [...found];
+}
+
+export function isLeader(candidate: object): candidate is Leader {
+  return 'leaveLeadership' in candidate && typeof candidate.leaveLeadership === 'function';
 }

@@ -1,0 +1,109 @@
+import type { JetStreamReport, StreamReplica } from '@orrery/bus';
+import type { Clock, Milliseconds } from '@orrery/runtime';
+import type { RevisionHistory } from '../revision-history.ts';
+import type { UnitHealth } from '../unit.ts';
+
+/** A replica that lacks a revision of this age is not healthy. */
+const laggingAfter: Milliseconds = 5_000;
+/** A replica that stays where it is for so long, behind another one, is rebuilt. */
+const replicaStuckAfter: Milliseconds = 20_000;
+/** A server that responds to no probe for so long is restarted. */
+const silentAfter: Milliseconds = 30_000;
+/** A log that stays where it is on every server for so long, behind storage, is rebuilt. Storage's leader tries that itself before. */
+const logStuckAfter: Milliseconds = 45_000;
+
+/** One NATS server that has started. */
+export interface BrokerObservation {
+  readonly name: string;
+  readonly processId: number;
+  /** `undefined`: it does not respond. */
+  readonly report: JetStreamReport | undefined;
+  /** It has logged a write error from which it does not recover. */
+  readonly storeFailure: string | undefined;
+  readonly hasRoom: boolean;
+}
+
+export interface BrokerDiagnosis {
+  readonly health: UnitHealth;
+  readonly hasRoom: boolean;
+  /** `restart` keeps the server's JetStream data, `rebuild` discards it. */
+  readonly remedy: 'restart' | 'rebuild' | undefined;
+}
+
+export interface Diagnosis {
+  /** By name. */
+  readonly brokers: ReadonlyMap<string, BrokerDiagnosis>;
+  readonly isLogStuck: boolean;
+}
+
+/** Derives the health of NATS servers, and what would heal them, from consecutive observations. */
+export class BrokerDiagnoser {
+  /** Since when each condition has held, and with which state. */
+  private stalls = new Map<string, { readonly state: string; readonly since: Milliseconds }>();
+
+  constructor(
+    private readonly clock: Pick<Clock, 'monotonic'>,
+    private readonly revisions: RevisionHistory,
+  ) {}
+
+  /** `storageRevision`: that of storage's leader, where one responds. */
+  diagnose(observations: readonly BrokerObservation[], storageRevision: number | undefined): Diagnosis {
+    const earlier = this.stalls;
+    const now = this.clock.monotonic();
+    this.stalls = new Map();
+    const lasts = (condition: string, state: string, duration: Milliseconds): boolean => {
+      const known = earlier.get(condition);
+      const stall = known?.state === state ? known : { state, since: now };
+      this.stalls.set(condition, stall);
+      return now - stall.since >= duration;
+    };
+    const replicas = observations.flatMap(({ report }) => report?.replicas ?? []);
+    const newest = newestOf(replicas.filter(({ leader }) => leader !== 'none')) ?? newestOf(replicas);
+    const end = newest?.lastSequence ?? 0;
+    this.revisions.record(storageRevision ?? end);
+
+    const diagnosisOf = (observed: BrokerObservation): BrokerDiagnosis => {
+      const { name, processId, report, storeFailure, hasRoom } = observed;
+      const replica = report?.replicas.find(({ stream }) => stream === newest?.stream);
+      // A log that was begun while a server was away has no replica there.
+      const isPeer = replicas.some(({ stream, peers }) => stream === newest?.stream && peers.includes(name));
+      const revision = report && (replica?.lastSequence ?? (isPeer || newest === undefined ? 0 : undefined));
+      const message = this.problemOf(observed, replica, revision);
+      const isStuck =
+        revision !== undefined && revision < end && lasts(name, `${processId} at ${revision}`, replicaStuckAfter);
+      const isSilent = report === undefined && lasts(name, `${processId} silent`, silentAfter);
+      const isBroken = storeFailure !== undefined || report?.isEnabled === false || isStuck;
+      return {
+        health: { healthy: message === '', message, version: '', leader: replica?.leader === 'self', revision },
+        hasRoom,
+        remedy: isBroken ? 'rebuild' : isSilent ? 'restart' : undefined,
+      };
+    };
+    const isBehind = storageRevision !== undefined && end < storageRevision;
+    const processes = observations.map(({ processId }) => processId).join();
+    return {
+      brokers: new Map(observations.map((observed) => [observed.name, diagnosisOf(observed)])),
+      isLogStuck: isBehind && lasts('the log', `${processes} at ${end}`, logStuckAfter),
+    };
+  }
+
+  /** Empty where there is none. */
+  private problemOf(
+    { report, storeFailure, hasRoom }: BrokerObservation,
+    replica: StreamReplica | undefined,
+    revision: number | undefined,
+  ): string {
+    if (!hasRoom) return 'the disk is full';
+    if (storeFailure !== undefined) return storeFailure;
+    if (report === undefined) return 'does not answer';
+    if (!report.isEnabled) return 'JetStream is disabled';
+    if (!report.hasMetaLeader) return 'JetStream has no leader';
+    if (replica?.leader === 'none') return 'the registry log has no leader';
+    if (revision === undefined || revision >= this.revisions.before(laggingAfter)) return '';
+    return `its replica of the registry log is ${this.revisions.latest - revision} revisions behind`;
+  }
+}
+
+function newestOf(replicas: readonly StreamReplica[]): StreamReplica | undefined {
+  return replicas.toSorted((a, b) => b.lastSequence - a.lastSequence)[0];
+}

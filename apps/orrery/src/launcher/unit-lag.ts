@@ -1,0 +1,18 @@
+import type { Milliseconds } from '@orrery/runtime';
+import type { RevisionHistory } from './revision-history.ts';
+import type { UnitStatus } from './unit.ts';
+
+/** A consumer with a filter may need two idle heartbeats to learn that it has missed nothing. */
+const laggingAfter: Milliseconds = 20_000;
+
+/** Adds its lag to each unit that reports a revision. One that stays behind is not healthy, whatever it says itself. */
+export function withLag(units: readonly UnitStatus[], revisions: RevisionHistory): UnitStatus[] {
+  const latest = Math.max(revisions.latest, ...units.map(({ revision = 0 }) => revision));
+  const due = revisions.before(laggingAfter);
+  return units.map((unit) => {
+    if (unit.revision === undefined) return unit;
+    const lag = latest - unit.revision;
+    const isLagging = unit.healthy && unit.revision < due;
+    return { ...unit, lag, ...(isLagging && { healthy: false, message: `${lag} revisions behind storage` }) };
+  });
+}

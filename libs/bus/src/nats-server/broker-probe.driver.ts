@@ -1,0 +1,25 @@
+import { statfs } from 'node:fs/promises';
+import { Agent, get } from 'node:http';
+import { json } from 'node:stream/consumers';
+import type { Milliseconds } from '@orrery/runtime';
+import type { Jsz } from './jet-stream-report.ts';
+
+/** Not the global one, which goes through the environment's proxy under `NODE_USE_ENV_PROXY`. */
+const agent = new Agent({ keepAlive: true });
+
+/** From a server's monitoring port; `undefined` where it does not respond in time. */
+export function readJsz(port: number, timeoutMs: Milliseconds): Promise<Jsz | undefined> {
+  return new Promise((resolve) => {
+    const fail = (): void => resolve(undefined);
+    const options = { host: '127.0.0.1', port, path: '/jsz?streams=true', agent };
+    get({ ...options, signal: AbortSignal.timeout(timeoutMs) }, (response) => {
+      json(response).then((jsz) => resolve(jsz as Jsz), fail);
+    }).on('error', fail);
+  });
+}
+
+/** Of the file system that holds `folder`; `undefined` where the folder does not exist. */
+export async function freeBytesIn(folder: string): Promise<number | undefined> {
+  const stats = await statfs(folder).catch(() => undefined);
+  return stats && stats.bavail * stats.bsize;
+}

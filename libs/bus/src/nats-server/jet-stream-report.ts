@@ -1,0 +1,50 @@
+/** What one server says of its own JetStream. */
+export interface JetStreamReport {
+  /** False after the server has disabled it, as it does when its disk is full. Only a restart enables it again. */
+  readonly isEnabled: boolean;
+  /** Always true for a single server. */
+  readonly hasMetaLeader: boolean;
+  readonly replicas: readonly StreamReplica[];
+}
+
+/** A server's own copy of a stream. */
+export interface StreamReplica {
+  readonly stream: string;
+  readonly lastSequence: number;
+  /** The stream's leader as this server knows it. */
+  readonly leader: 'self' | 'other' | 'none';
+  /** Names of the other servers that are to have a replica. */
+  readonly peers: readonly string[];
+}
+
+/** The fields that we read of `/jsz?streams=true`, nats-server 2.9 or later. */
+export interface Jsz {
+  readonly disabled?: boolean;
+  readonly meta_cluster?: { readonly leader?: string };
+  readonly account_details?: readonly { readonly stream_detail?: readonly JszStream[] }[];
+}
+
+interface JszStream {
+  readonly name: string;
+  readonly state?: { readonly last_seq?: number };
+  readonly cluster?: { readonly leader?: string; readonly replicas?: readonly { readonly name: string }[] };
+}
+
+/** `memberName`: `undefined` for a single server. */
+export function jetStreamReport(jsz: Jsz, memberName: string | undefined): JetStreamReport {
+  const leaderOf = ({ cluster }: JszStream): StreamReplica['leader'] => {
+    if (memberName === undefined || cluster?.leader === memberName) return 'self';
+    return cluster?.leader ? 'other' : 'none';
+  };
+  const streams = (jsz.account_details ?? []).flatMap((account) => account.stream_detail ?? []);
+  return {
+    isEnabled: jsz.disabled !== true,
+    hasMetaLeader: memberName === undefined || Boolean(jsz.meta_cluster?.leader),
+    replicas: streams.map((stream) => ({
+      stream: stream.name,
+      lastSequence: stream.state?.last_seq ?? 0,
+      leader: leaderOf(stream),
+      peers: (stream.cluster?.replicas ?? []).map(({ name }) => name),
+    })),
+  };
+}
