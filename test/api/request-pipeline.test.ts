@@ -345,6 +345,18 @@ describe('the request pipeline', () => {
     expect((await get('/livez/poststarthook/bootstrap-controller')).text).toBe('ok');
   });
 
+  it.each(['healthz', 'livez', 'readyz'])('lists upstream’s checks at /%s', async (endpoint) => {
+    const hooks = `start-apiserver-admission-initializer generic-apiserver-start-informers start-apiextensions-informers
+      start-apiextensions-controllers crd-informer-synced bootstrap-controller start-system-namespaces-controller
+      start-service-ip-repair-controllers scheduling/bootstrap-system-priority-classes rbac/bootstrap-roles
+      start-cluster-authentication-info-controller start-kube-aggregator-informers apiservice-registration-controller
+      apiservice-status-local-available-controller apiservice-status-remote-available-controller
+      kube-apiserver-autoregistration apiservice-openapi-controller`.split(/\s+/);
+    const checks = ['ping', 'log', 'etcd', 'autoregister-completion', ...hooks.map((hook) => `poststarthook/${hook}`)];
+    const lines = (await get(`/${endpoint}?verbose`)).text.split('\n');
+    expect(lines).toEqual(expect.arrayContaining(checks.map((check) => `[+]${check} ok`)));
+  });
+
   it('measures itself under upstream’s names', async () => {
     const { text } = await get('/metrics');
     expect(text).toContain(

@@ -27,6 +27,9 @@ it('an API server that cannot fill its cache says so at /readyz, and answers not
   const ready = await answerOf('/readyz?verbose');
   expect(ready.status).toBe(500);
   expect(ready.text).toContain('[-]informer-sync failed');
+  for (const hook of ['crd-informer-synced', 'start-service-ip-repair-controllers', 'apiservice-openapi-controller'])
+    expect(ready.text).toContain(`[-]poststarthook/${hook} failed`);
+  expect(ready.text).toContain('[-]autoregister-completion failed');
   expect(await answerOf('/api/v1/namespaces')).toMatchObject({
     status: 503,
     body: { reason: 'ServiceUnavailable', message: expect.stringContaining('the cache') },
@@ -36,4 +39,7 @@ it('an API server that cannot fill its cache says so at /readyz, and answers not
   await starting;
   expect((await answerOf('/readyz')).status).toBe(200);
   expect((await answerOf('/api/v1/namespaces')).body.items.length).toBeGreaterThan(0);
+  const results = (await answerOf('/metrics/slis')).text;
+  expect(results).toContain('kubernetes_healthcheck{name="informer-sync",type="readyz"} 1\n');
+  expect(results).toContain('kubernetes_healthchecks_total{name="informer-sync",type="readyz",status="error"} 1\n');
 });

@@ -39,7 +39,10 @@ export class ApiServer
   }
 
   async onApplicationBootstrap(): Promise<void> {
-    for (const part of partsInOrder(this.parts, this.logger)) await this.startup.run(part);
+    for (const part of partsInOrder(this.parts, this.logger)) {
+      await this.startup.run(part);
+      this.parts.phase.started.add(part);
+    }
   }
 
   beforeApplicationShutdown(): Promise<void> {
@@ -76,11 +79,6 @@ function partsInOrder(parts: ApiServerParts, logger: Logger): Part[] {
     flowController,
     bootstrap,
     roles,
-    {
-      start: () => {
-        phase.bootstrapped = true;
-      },
-    },
     keeper,
     addressRepair,
     definitions,

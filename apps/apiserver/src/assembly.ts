@@ -39,7 +39,7 @@ import { HealthRoutes } from './server-info/health-routes.ts';
 import { IssuerDiscovery } from './server-info/issuer-discovery.ts';
 import { OpenApiEndpoints } from './server-info/open-api-endpoints.ts';
 import { PathRoutes } from './server-info/path-routes.ts';
-import { serverChecks } from './server-info/server-checks.ts';
+import { type ServerPhase, serverChecks } from './server-info/server-checks.ts';
 import { addedRanges } from './service-addresses/added-ranges.ts';
 import { AddressAllocator } from './service-addresses/address-allocator.ts';
 import { AddressClaims } from './service-addresses/address-claims.ts';
@@ -86,7 +86,7 @@ export interface ApiServerParts {
   readonly kubelets: NodeConnection | undefined;
   readonly https: HttpsServer | undefined;
   /** Shown by the health endpoints. */
-  readonly phase: { bootstrapped: boolean; stopping: boolean };
+  readonly phase: ServerPhase;
 }
 
 const httpsPortDefault = 6443;
@@ -161,17 +161,8 @@ export function assemble(config: ApiServerConfig, host: Host, bus: Bus, subjects
   let https: HttpsServer | undefined;
   const port = (): number => https?.port || config.https?.port || httpsPortDefault;
   const keeper = new DefaultObjectsKeeper(ResourceTable.builtIn(), cache, writer, host);
-  const phase = { bootstrapped: false, stopping: false };
-  const health = new HealthRoutes(
-    serverChecks({
-      store,
-      encryption,
-      cache,
-      keeper,
-      timers: host.timers,
-      bootstrapped: () => phase.bootstrapped,
-      stopping: () => phase.stopping,
-    }),
+  const health: HealthRoutes = new HealthRoutes(
+    serverChecks({ store, encryption, parts: () => parts, timers: host.timers }),
   );
   const serverAddress = `${config.advertiseAddress}:${config.https?.port ?? httpsPortDefault}`;
   const openApi = new OpenApiEndpoints(catalog, host.clock);
@@ -232,7 +223,7 @@ export function assemble(config: ApiServerConfig, host: Host, bus: Bus, subjects
   const podRules =
     registry.podRules &&
     new PodRuleKeeper({ rules: registry.podRules, table, cache, writer, installsDefinition, host });
-  return {
+  const parts: ApiServerParts = {
     etcd,
     authentication,
     authorization,
@@ -254,6 +245,7 @@ export function assemble(config: ApiServerConfig, host: Host, bus: Bus, subjects
     busFace: new BusFace(bus, subjects, pipeline),
     kubelets,
     https,
-    phase,
+    phase: { started: new Set(), stopping: false },
   };
+  return parts;
 }

@@ -51,6 +51,11 @@ export class ApiAggregation {
     this.aggregatedPaths = new AggregatedPaths(paths, services, this.documents, this.aggregator);
   }
 
+  /** Every built-in group version has its APIService. */
+  get hasRegisteredBuiltIns(): boolean {
+    return this.registration.hasRegisteredBuiltIns;
+  }
+
   /** Everything goes on behind it: the server answers without waiting for any of it. */
   start(): void {
     this.registration.start();

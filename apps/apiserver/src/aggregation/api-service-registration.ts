@@ -44,6 +44,10 @@ export class ApiServiceRegistration {
     this.follower = new CacheFollower(cache, [definitions], () => this.loop.wake());
   }
 
+  get hasRegisteredBuiltIns(): boolean {
+    return this.builtInDone;
+  }
+
   start(): void {
     this.follower.start();
     this.loop.start();

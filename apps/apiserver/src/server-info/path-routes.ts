@@ -17,6 +17,8 @@ import type { HealthRoutes } from './health-routes.ts';
 import { type IssuerDiscovery, issuerDiscoveryPaths } from './issuer-discovery.ts';
 import type { OpenApiEndpoints } from './open-api-endpoints.ts';
 
+const metricsMediaType = 'text/plain; version=0.0.4; charset=utf-8';
+
 /** Everything that is not a resource: discovery, OpenAPI, the issuer of tokens, version, health, metrics. */
 export class PathRoutes {
   /** Aggregated discovery: two parts in two versions. */
@@ -50,7 +52,9 @@ export class PathRoutes {
       case '/version':
         return jsonResponse(kubernetesVersion);
       case '/metrics':
-        return textResponse(this.metricsText(), 200, 'text/plain; version=0.0.4; charset=utf-8');
+        return textResponse(this.metricsText(), 200, metricsMediaType);
+      case '/metrics/slis':
+        return textResponse(this.health.metricsText(), 200, metricsMediaType);
       case '/api':
         return this.aggregated(request, 'core') ?? jsonResponse(apiVersions(this.serverAddress));
       case '/apis':
@@ -108,6 +112,7 @@ export class PathRoutes {
       '/healthz',
       '/livez',
       '/metrics',
+      '/metrics/slis',
       '/openapi/v2',
       '/openapi/v3',
       issuerDiscoveryPaths[1],

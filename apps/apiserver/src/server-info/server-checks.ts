@@ -1,66 +1,91 @@
 import type { Timers } from '@orrery/runtime';
-import type { NamedCheck } from '@orrery/service';
-import type { ObjectCache } from '../cache/object-cache.ts';
+import type { NamedCheck, Part } from '@orrery/service';
 import type { Encryption } from '../encryption/encryption.ts';
-import type { DefaultObjectsKeeper } from '../flow-control/default-objects-keeper.ts';
 import type { KeyValueStore } from '../storage/key-value-store.ts';
 
 /** How long storage may take to answer before it counts as gone: upstream's. */
 const storageTimeoutMs = 2_000;
 
-export interface CheckedParts {
-  readonly store: KeyValueStore;
-  readonly encryption: Encryption | undefined;
-  readonly cache: ObjectCache;
-  readonly keeper: DefaultObjectsKeeper;
-  readonly timers: Timers;
-  /** Is what every cluster begins with there? */
-  readonly bootstrapped: () => boolean;
-  readonly stopping: () => boolean;
+export interface ServerPhase {
+  /** The parts whose start has completed. */
+  readonly started: Set<Part>;
+  stopping: boolean;
 }
 
+/** The parts of the server that the checks look at. */
+export interface CheckedParts {
+  readonly phase: ServerPhase;
+  readonly cache: { readonly filled: boolean; readonly problem: string | undefined };
+  readonly rbac: Part;
+  readonly nodeReferences: Part;
+  readonly webhooks: Part;
+  readonly flowController: Part;
+  readonly bootstrap: Part;
+  readonly roles: Part;
+  readonly keeper: { readonly ready: boolean };
+  readonly addressRepair: Part;
+  /** `undefined` where CRDs are not served. */
+  readonly definitions: Part | undefined;
+  readonly aggregation: Part & { readonly hasRegisteredBuiltIns: boolean };
+}
+
+export interface ServerCheckOptions {
+  readonly store: KeyValueStore;
+  readonly encryption: Encryption | undefined;
+  /** Called only by the checks: the parts are made after them. */
+  readonly parts: () => CheckedParts;
+  readonly timers: Timers;
+}
+
+type IsDone = (parts: CheckedParts, hasStarted: (part: Part | undefined) => boolean) => boolean;
+
+/** Upstream's steps of a start, each with what does that job here. One cache stands for all of upstream's informers. */
+const startSteps: Readonly<Record<string, IsDone>> = {
+  'poststarthook/start-apiserver-admission-initializer': ({ cache, webhooks }, has) => cache.filled && has(webhooks),
+  'poststarthook/generic-apiserver-start-informers': ({ rbac, nodeReferences }, has) =>
+    has(rbac) && has(nodeReferences),
+  'poststarthook/priority-and-fairness-config-consumer': ({ flowController }, has) => has(flowController),
+  'poststarthook/priority-and-fairness-filter': ({ flowController }, has) => has(flowController),
+  'poststarthook/start-apiextensions-informers': ({ cache }) => cache.filled,
+  'poststarthook/start-apiextensions-controllers': ({ definitions }, has) => has(definitions),
+  'poststarthook/crd-informer-synced': ({ cache }) => cache.filled,
+  'poststarthook/start-system-namespaces-controller': ({ bootstrap }, has) => has(bootstrap),
+  'poststarthook/start-cluster-authentication-info-controller': ({ bootstrap }, has) => has(bootstrap),
+  'poststarthook/start-service-ip-repair-controllers': ({ addressRepair }, has) => has(addressRepair),
+  'poststarthook/rbac/bootstrap-roles': ({ roles }, has) => has(roles),
+  'poststarthook/scheduling/bootstrap-system-priority-classes': ({ bootstrap }, has) => has(bootstrap),
+  'poststarthook/priority-and-fairness-config-producer': ({ keeper }) => keeper.ready,
+  'poststarthook/bootstrap-controller': ({ bootstrap }, has) => has(bootstrap),
+  'poststarthook/start-kube-aggregator-informers': ({ cache }) => cache.filled,
+  'poststarthook/apiservice-status-local-available-controller': ({ aggregation }, has) => has(aggregation),
+  'poststarthook/apiservice-status-remote-available-controller': ({ aggregation }, has) => has(aggregation),
+  'poststarthook/apiservice-registration-controller': ({ aggregation }, has) => has(aggregation),
+  'poststarthook/apiservice-discovery-controller': ({ aggregation }, has) => has(aggregation),
+  'poststarthook/kube-apiserver-autoregistration': ({ aggregation }, has) => has(aggregation),
+  'autoregister-completion': ({ aggregation }) => aggregation.hasRegisteredBuiltIns,
+  'poststarthook/apiservice-openapi-controller': ({ aggregation }, has) => has(aggregation),
+  'poststarthook/apiservice-openapiv3-controller': ({ aggregation }, has) => has(aggregation),
+};
+
 /** What the server's health consists of, under upstream's names. */
-export function serverChecks({
-  store,
-  encryption,
-  cache,
-  keeper,
-  timers,
-  bootstrapped,
-  stopping,
-}: CheckedParts): NamedCheck[] {
+export function serverChecks({ store, encryption, parts, timers }: ServerCheckOptions): NamedCheck[] {
   const storage = () => storageProblem(store, timers);
-  const until = (done: boolean): string | undefined => (done ? undefined : 'not finished');
+  const hasStarted = (part: Part | undefined): boolean => part === undefined || parts().phase.started.has(part);
   return [
     { name: 'log', readinessOnly: false, problem: () => undefined },
     { name: 'etcd', readinessOnly: false, problem: storage },
     { name: 'etcd-readiness', readinessOnly: true, problem: storage },
     ...(encryption ? [{ name: 'kms-providers', readinessOnly: true, problem: () => encryption.problem() }] : []),
-    {
-      name: 'informer-sync',
-      readinessOnly: true,
-      problem: () => cache.problem,
-    },
-    {
-      name: 'poststarthook/start-system-namespaces-controller',
+    { name: 'informer-sync', readinessOnly: true, problem: () => parts().cache.problem },
+    ...Object.entries(startSteps).map(([name, isDone]) => ({
+      name,
       readinessOnly: false,
-      problem: () => until(bootstrapped()),
-    },
-    {
-      name: 'poststarthook/scheduling/bootstrap-system-priority-classes',
-      readinessOnly: false,
-      problem: () => until(bootstrapped()),
-    },
-    { name: 'poststarthook/bootstrap-controller', readinessOnly: false, problem: () => until(bootstrapped()) },
-    {
-      name: 'poststarthook/priority-and-fairness-config-producer',
-      readinessOnly: false,
-      problem: () => until(keeper.ready),
-    },
+      problem: () => (isDone(parts(), hasStarted) ? undefined : 'not finished'),
+    })),
     {
       name: 'shutdown',
       readinessOnly: true,
-      problem: () => (stopping() ? 'process is shutting down' : undefined),
+      problem: () => (parts().phase.stopping ? 'process is shutting down' : undefined),
     },
   ];
 }

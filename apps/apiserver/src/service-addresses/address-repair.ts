@@ -23,9 +23,11 @@ export class AddressRepair {
     this.services = table.mustFind(Service);
   }
 
-  start(): void {
+  /** Resolves after the first repair; a failure is logged. */
+  async start(): Promise<void> {
     this.runSafely();
     this.timer = this.host.timers.every(intervalMs, () => this.runSafely());
+    await this.running;
   }
 
   async stop(): Promise<void> {
