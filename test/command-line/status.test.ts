@@ -29,7 +29,6 @@ afterAll(() => cluster.remove());
 describe('orrery status', () => {
   it('names the leaders, and the lag of each replica and consumer', async () => {
     const named = async (has: (row: Row) => unknown) => (await rows()).filter(has).map(({ instance }) => instance);
-    await eventually('all have a leader', async () => (await named(({ leader }) => leader)).length === 4);
     expect(await named(({ leader }) => leader)).toEqual(['nats', 'storage-1', 'controller-manager-1', 'scheduler-1']);
     expect(await named(({ lag }) => lag !== undefined)).toEqual(
       expect.arrayContaining(['nats', 'storage-1', 'apiserver-1', 'scheduler-1', 'kubelet-node-1']),

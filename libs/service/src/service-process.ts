@@ -5,6 +5,7 @@ import { type RunningService, startService } from './running-service.ts';
 import type { Service, Startable } from './service.ts';
 import { serviceFileOfProcess } from './service-file.driver.ts';
 import type { ServiceFile } from './service-file.ts';
+import { onUncaughtError } from './uncaught-errors.driver.ts';
 import { ORRERY_VERSION } from './version.ts';
 
 export type { ServiceFile } from './service-file.ts';
@@ -26,7 +27,7 @@ export async function runService<Settings, Config>(
   const file = serviceFileOfProcess(given);
   const logger = createLogger({ level: file.logLevel ?? 'info' });
   const host = systemHost({ dataFolder: file.folder, logger });
-  process.on('uncaughtException', (error) => {
+  onUncaughtError(logger, (error) => {
     logger.error('service crashed', { error });
     process.exit(1);
   });

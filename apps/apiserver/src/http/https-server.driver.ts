@@ -79,7 +79,7 @@ export class HttpsServer {
     });
     server.on('request', (request, response) => void this.serve(request, response));
     server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
-      void this.upgrade(request, socket, head);
+      this.upgrade(request, socket, head).catch(() => socket.destroy());
     });
     await new Promise<void>((resolve, reject) => {
       server.once('error', (error: NodeJS.ErrnoException) => reject(listenError(error, bindAddress, port)));

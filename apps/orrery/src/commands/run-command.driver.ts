@@ -14,7 +14,7 @@ import {
   systemHost,
   systemProcesses,
 } from '@orrery/runtime';
-import type { ClusterNetwork, MonitoringPorts } from '@orrery/service';
+import { type ClusterNetwork, type MonitoringPorts, onUncaughtError } from '@orrery/service';
 import { serveAdmin } from '../admin/admin-socket.driver.ts';
 import { CertificateKeeper } from '../certificates/certificate-keeper.ts';
 import type { CertificateNames, ClusterCertificates } from '../certificates/cluster-certificates.ts';
@@ -39,6 +39,7 @@ import { keepPrivate } from '../data-folder/private-files.driver.ts';
 import { eventFeed } from '../events/event-feed.ts';
 import { checkNodeAddresses } from '../join/node-addresses.driver.ts';
 import { ClusterLauncher } from '../launcher/cluster-launcher.ts';
+import { CrashScope } from '../launcher/crash-scope.ts';
 import type { Predecessor } from '../launcher/predecessor.ts';
 import { Readiness } from '../launcher/readiness.ts';
 import { prepareMachineNetwork } from '../machine-network/machine-network.driver.ts';
@@ -161,9 +162,10 @@ export async function becomeLauncher(root: string, helper: HelperProcesses | und
   helper?.reportTo(logger);
   const processes = helper ?? systemProcesses;
   const host = systemHost({ dataFolder: root, logger, processes });
-  process.on('uncaughtException', (error) => {
-    logger.error('launcher crashed', { error });
-    process.exit(1);
+  onUncaughtError(logger, (error) => {
+    const scope = CrashScope.current;
+    if (scope) scope.crash(error);
+    else logger.error('uncaught error outside of any service', { error });
   });
   const startedAt = host.clock.now();
   const records = new ProcessRecords(disk);

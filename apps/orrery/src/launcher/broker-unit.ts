@@ -7,6 +7,8 @@ import type { Unit, UnitHealth, UnitStatus } from './unit.ts';
 const probeTimeout: Milliseconds = 1_000;
 /** With less free space the disk counts as full. */
 const freeBytesMin = 4 * 1024 * 1024;
+/** A log that is being replaced reserves this much beside its predecessor. */
+const replacementBytes = 8 * 1024 * 1024;
 /** After so many failed starts in a row the JetStream data counts as damaged. */
 const failedStartsMax = 2;
 
@@ -17,6 +19,8 @@ export interface BrokerUnitParts {
   /** Whether the first start uses the JetStream data that it finds. */
   readonly keepsData: boolean;
   health(): Promise<UnitHealth>;
+  /** What the streams of the running servers may grow to. */
+  reservedBytes(): Promise<number>;
   /** Called with each new process, and with `undefined` when it has ended. */
   onProcess(processId: number | undefined): Promise<void>;
 }
@@ -115,11 +119,11 @@ export class BrokerUnit implements Unit {
     try {
       if (this.discardsData) await server.discardStreams();
       this.discardsData = false;
-      // nats-server derives its storage limit from the space that is free at its start.
       if (!(await this.hasRoom())) throw new DiskFullError(`the JetStream data of ${this.instance}`);
+      const storeBytesMax = await this.storeBytesMax();
       if (!this.wanted) return;
       this.starts++;
-      await server.start();
+      await server.start({ storeBytesMax });
     } catch (error) {
       this.noteFailure(error);
       throw error;
@@ -128,6 +132,16 @@ export class BrokerUnit implements Unit {
     this.failedStarts = 0;
     this.restarts.started();
     parts.host.logger.info('nats-server started', { address: server.address, pid: server.processId });
+  }
+
+  /** By itself nats-server refuses a replica whose limit exceeds three quarters of its free space, however little the stream holds. */
+  private async storeBytesMax(): Promise<number | undefined> {
+    const [reserved, free = Number.POSITIVE_INFINITY] = await Promise.all([
+      this.parts.reservedBytes(),
+      this.server.freeBytes(),
+    ]);
+    const needed = reserved + replacementBytes;
+    return reserved > 0 && needed > 0.75 * free ? needed : undefined;
   }
 
   private noteFailure(error: unknown): void {

@@ -32,7 +32,7 @@ import { InProcessLinks, launchInProcess } from './service-catalog.ts';
 import { askStatus, awaitStatus } from './service-status.ts';
 import { SuccessorUnit } from './successor-unit.ts';
 import type { Unit, UnitStatus } from './unit.ts';
-import { withLag } from './unit-lag.ts';
+import { withLag, withLeaderCheck } from './unit-progress.ts';
 
 /** First token of all subjects: several clusters could share one broker. */
 export const clusterName = 'orrery';
@@ -195,7 +195,8 @@ export class ClusterLauncher {
   }
 
   async status(): Promise<UnitStatus[]> {
-    return withLag(await Promise.all(this.units.map((unit) => unit.status())), this.revisions);
+    const units = await Promise.all(this.units.map((unit) => unit.status()));
+    return withLeaderCheck(withLag(units, this.revisions));
   }
 
   /** Throws `UnknownUnitError`, and before everything has started a `StillStartingError`. */
@@ -300,6 +301,7 @@ export class ClusterLauncher {
       service: plan.service,
       instance: plan.unit,
       processId,
+      host: own,
       connect: async () => this.tap.tapped(await this.connect(plan.role), plan.unit),
       launch: (bus, signal) => {
         const context = { host: own, bus, subjects: this.subjects, instance: plan.instance };

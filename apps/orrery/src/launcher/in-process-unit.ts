@@ -1,5 +1,8 @@
 import type { Bus } from '@orrery/bus';
+import type { Host } from '@orrery/runtime';
 import type { RunningService } from '@orrery/service';
+import { CrashScope } from './crash-scope.ts';
+import { RestartSchedule } from './restart-schedule.ts';
 import { CannotKillError, type Unit, type UnitHealth, type UnitStatus } from './unit.ts';
 
 /** What an in-process unit needs at each start. */
@@ -7,6 +10,7 @@ export interface InProcessParts {
   readonly service: string;
   readonly instance: string;
   readonly processId: number;
+  readonly host: Pick<Host, 'timers' | 'random' | 'logger'>;
   /** A connection of its own, as the service's own user. */
   connect(): Promise<Bus>;
   /** Starts the service on that connection; gives up when `signal` aborts. */
@@ -21,12 +25,19 @@ interface Life {
   stop(): Promise<void>;
 }
 
-/** A service inside the launcher's process. */
+/** A service inside the launcher's process. After an uncaught error it is stopped and started again, as its own process would be. */
 export class InProcessUnit implements Unit {
+  private readonly restarts: RestartSchedule;
   private life: Life | undefined;
+  /** From an uncaught error until the next life begins. Two lives never overlap: they would share ports and files. */
+  private crash: { readonly message: string; readonly stopped: Promise<void> } | undefined;
+  private wanted = false;
   private starts = 0;
+  private lastExitCode = 0;
 
-  constructor(private readonly parts: InProcessParts) {}
+  constructor(private readonly parts: InProcessParts) {
+    this.restarts = new RestartSchedule(parts.host);
+  }
 
   get service(): string {
     return this.parts.service;
@@ -37,6 +48,9 @@ export class InProcessUnit implements Unit {
   }
 
   async start(): Promise<void> {
+    this.wanted = true;
+    if (this.crash) await this.crash.stopped;
+    if (!this.wanted) return;
     const life = this.life ?? this.begin();
     this.life = life;
     try {
@@ -48,9 +62,13 @@ export class InProcessUnit implements Unit {
   }
 
   async stop(): Promise<void> {
-    const { life } = this;
+    const { life, crash } = this;
+    this.wanted = false;
     this.life = undefined;
+    this.lastExitCode = 0;
+    this.restarts.cancel();
     await life?.stop();
+    await crash?.stopped;
   }
 
   async kill(): Promise<void> {
@@ -59,33 +77,70 @@ export class InProcessUnit implements Unit {
 
   async status(): Promise<UnitStatus> {
     const { service, instance, processId, health } = this.parts;
-    const unit = { service, instance, restarts: Math.max(0, this.starts - 1) };
-    if (!this.life) return { ...unit, state: 'stopped', processId: 0, healthy: false, message: '', version: '' };
+    const { life, crash, wanted, lastExitCode } = this;
+    const unit = { service, instance, restarts: Math.max(0, this.starts - 1), ...(lastExitCode && { lastExitCode }) };
+    const down = { ...unit, processId: 0, healthy: false, version: '' };
+    if (crash && wanted) return { ...down, state: 'restarting', message: crash.message };
+    if (!life) return { ...down, state: 'stopped', message: '' };
     return { ...unit, state: 'running', processId, ...(await health()) };
   }
 
   private begin(): Life {
     this.starts++;
+    this.crash = undefined;
+    this.restarts.started();
     const stopping = new AbortController();
-    const running = this.launch(stopping.signal);
-    return {
+    const scope = new CrashScope((error) => this.crashed(life, error));
+    const running = scope.run(() => this.launch(scope, stopping.signal));
+    const life = {
       started: running.then(() => undefined),
       stop: async () => {
         stopping.abort();
         const launched = await running.catch(() => undefined);
-        await launched?.service.stop();
-        await launched?.bus.close();
+        try {
+          await launched?.service.stop();
+        } finally {
+          await launched?.bus.close();
+        }
       },
     };
+    return life;
   }
 
-  private async launch(signal: AbortSignal): Promise<{ service: RunningService; bus: Bus }> {
-    const bus = await this.parts.connect();
+  private async launch(scope: CrashScope, signal: AbortSignal): Promise<{ service: RunningService; bus: Bus }> {
+    const bus = scope.around(await this.parts.connect());
     try {
       return { bus, service: await this.parts.launch(bus, signal) };
     } catch (error) {
       await bus.close();
       throw error;
     }
+  }
+
+  private crashed(life: Life, error: unknown): void {
+    const { logger } = this.parts.host;
+    logger.error('service crashed', { error });
+    if (this.life !== life || this.crash) return;
+    // Not in the middle of its start, which would fail, and with it that of the cluster.
+    const stopped = Promise.allSettled([life.started])
+      .then(() => life.stop())
+      .catch((reason: unknown) => logger.error('crashed service did not stop cleanly', { error: reason }))
+      .then(() => {
+        if (this.life === life) this.life = undefined;
+        this.restartLater();
+      });
+    this.crash = { message: `crashed: ${String(error)}`, stopped };
+    this.lastExitCode = 1;
+  }
+
+  private restartLater(): void {
+    if (!this.wanted) return;
+    this.restarts.later(() =>
+      this.start().catch((error: unknown) => {
+        this.parts.host.logger.error('restarted service is not ready', { error });
+        this.crash ??= { message: `did not start: ${String(error)}`, stopped: Promise.resolve() };
+        this.restartLater();
+      }),
+    );
   }
 }

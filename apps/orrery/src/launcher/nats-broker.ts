@@ -116,9 +116,15 @@ export class NatsBroker {
       // The log is a copy of storage. Only services that run on through an upgrade have a position in it.
       keepsData: predecessor !== undefined,
       health: () => this.supervisor.healthOf(name),
+      reservedBytes: () => this.reservedBytes(),
       onProcess: (processId) => onProcess(name, processId),
     });
     return unit;
+  }
+
+  private async reservedBytes(): Promise<number> {
+    const observations = await Promise.all(this.units.map((unit) => unit.observe()));
+    return Math.max(...observations.map((observed) => observed?.report?.reservedBytes ?? 0));
   }
 
   private newPassword(): string {

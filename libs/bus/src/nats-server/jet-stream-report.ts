@@ -4,6 +4,8 @@ export interface JetStreamReport {
   readonly isEnabled: boolean;
   /** Always true for a single server. */
   readonly hasMetaLeader: boolean;
+  /** What its streams may grow to. */
+  readonly reservedBytes: number;
   readonly replicas: readonly StreamReplica[];
 }
 
@@ -20,6 +22,7 @@ export interface StreamReplica {
 /** The fields that we read of `/jsz?streams=true`, nats-server 2.9 or later. */
 export interface Jsz {
   readonly disabled?: boolean;
+  readonly reserved_storage?: number;
   readonly meta_cluster?: { readonly leader?: string };
   readonly account_details?: readonly { readonly stream_detail?: readonly JszStream[] }[];
 }
@@ -40,6 +43,7 @@ export function jetStreamReport(jsz: Jsz, memberName: string | undefined): JetSt
   return {
     isEnabled: jsz.disabled !== true,
     hasMetaLeader: memberName === undefined || Boolean(jsz.meta_cluster?.leader),
+    reservedBytes: jsz.reserved_storage ?? 0,
     replicas: streams.map((stream) => ({
       stream: stream.name,
       lastSequence: stream.state?.last_seq ?? 0,

@@ -34,6 +34,8 @@ export interface NatsServerConfigurationOptions {
   readonly host?: string;
   /** Where JetStream keeps its streams, absolute. */
   readonly storeFolder: string;
+  /** What its streams may reserve. Left out: three quarters of the space that is free at its start. */
+  readonly storeBytesMax?: number;
   readonly users: readonly BusUser[];
   /** Paths of its authority, and of a file with its certificate and key. Left out: it speaks without TLS. */
   readonly tls?: { readonly caFile: string; readonly certFile: string };
@@ -57,6 +59,7 @@ export function natsServerConfiguration(options: NatsServerConfigurationOptions)
     `max_pending: ${16 * (maxPayloadBytes + HEADER_BYTES_MAX)}`,
     'jetstream {',
     `  store_dir: ${quoted(storeFolder)}`,
+    ...(options.storeBytesMax ? [`  max_file_store: ${options.storeBytesMax}`] : []),
     '}',
     ...(tls ? tlsBlock(tls) : []),
     ...(member ? clusterBlock(member, host, tls) : []),

@@ -54,7 +54,7 @@ describe('NatsServer', () => {
     const { processId } = server;
     const resuming = host.timers.every(5, () => process.kill(processId, 'SIGCONT'));
     await started.finally(() => resuming.cancel());
-    expect(await server.report(5_000)).toEqual({ isEnabled: true, hasMetaLeader: true, replicas: [] });
+    expect(await server.report(5_000)).toMatchObject({ isEnabled: true, hasMetaLeader: true, replicas: [] });
     await server.stop();
     await destroy();
   });

@@ -64,6 +64,7 @@ export class NatsServer {
   private portAtStart = 0;
   private monitoringPort: number | undefined;
   private failedWrite: string | undefined;
+  private storeBytesMax: number | undefined;
   private readonly lastLines: string[] = [];
   private certificates: BrokerCertificates | undefined;
   private users: readonly BusUser[];
@@ -117,9 +118,13 @@ export class NatsServer {
     await this.options.disk.remove('jetstream/jetstream');
   }
 
-  /** Resolves when clients can connect. Throws `NatsServerMissingError`, `PortTakenError` or `BrokerStartError`. */
-  async start(): Promise<void> {
+  /**
+   * Resolves when clients can connect. `storeBytesMax` as in `natsServerConfiguration`. Throws `NatsServerMissingError`, `PortTakenError` or
+   * `BrokerStartError`.
+   */
+  async start({ storeBytesMax }: { readonly storeBytesMax?: number } = {}): Promise<void> {
     if (this.child) return;
+    this.storeBytesMax = storeBytesMax;
     this.portAtStart = this.portInUse;
     await this.writeConfiguration(this.portAtStart);
     await new Promise<void>((resolve, reject) => {
@@ -191,8 +196,18 @@ export class NatsServer {
     const storeFolder = `${folder}/jetstream`;
     if (this.certificates) await writeCertificates(disk, this.certificates);
     const tls = this.certificates && serverTls(folder);
-    const { users } = this;
-    const text = natsServerConfiguration({ port, host, storeFolder, users, tls, maxPayloadBytes, member, isMonitored });
+    const { users, storeBytesMax } = this;
+    const text = natsServerConfiguration({
+      port,
+      host,
+      storeFolder,
+      storeBytesMax,
+      users,
+      tls,
+      maxPayloadBytes,
+      member,
+      isMonitored,
+    });
     await disk.writeFile('nats-server.conf', Buffer.from(text));
   }
 

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import type { StreamReplica } from '@orrery/bus';
 import { RevisionHistory } from '../revision-history.ts';
-import { withLag } from '../unit-lag.ts';
+import { withLag, withLeaderCheck } from '../unit-progress.ts';
 import { BrokerDiagnoser, type BrokerObservation, type Diagnosis } from './broker-diagnoser.ts';
 import { BrokerRepairs, type Repair } from './broker-repairs.ts';
 
@@ -33,7 +33,7 @@ function pass(seconds: number, faults: readonly Fault[] = [], isOneStarting = fa
       const { at = revision, isDown, ...fault } = faults[index] ?? {};
       const peers = names.filter((other) => other !== name);
       const replica: StreamReplica = { stream: 'log', lastSequence: at, leader: index === 2 ? 'self' : 'other', peers };
-      const report = { isEnabled: true, hasMetaLeader: true, replicas: [replica] };
+      const report = { isEnabled: true, hasMetaLeader: true, reservedBytes: 0, replicas: [replica] };
       return isDown ? [] : [{ name, processId: index + 1, report, storeFailure: undefined, hasRoom: true, ...fault }];
     });
     diagnosis = diagnoser.diagnose(observed, revision);
@@ -44,7 +44,7 @@ function pass(seconds: number, faults: readonly Fault[] = [], isOneStarting = fa
 }
 
 const messages = () => names.map((name) => diagnosis.brokers.get(name)?.health.message);
-const disabled = { report: { isEnabled: false, hasMetaLeader: false, replicas: [] } };
+const disabled = { report: { isEnabled: false, hasMetaLeader: false, reservedBytes: 0, replicas: [] } };
 const full = { storeFailure: 'Critical write error: no space left on device', hasRoom: false };
 
 describe('NATS servers', () => {
@@ -107,4 +107,21 @@ it('a consumer that stays behind storage for 20 s is unhealthy, whatever it repo
   pass(100);
   expect(at(80)).toMatchObject({ lag: 20, healthy: true });
   expect(at(79)).toMatchObject({ lag: 21, healthy: false, message: '21 revisions behind storage' });
+});
+
+it('a service whose instances all stand by is unhealthy', () => {
+  const unit = {
+    service: 'scheduler',
+    instance: '',
+    state: 'running',
+    processId: 4,
+    message: '',
+    version: '',
+  } as const;
+  const health = (...leaders: (boolean | undefined)[]) =>
+    withLeaderCheck(leaders.map((leader) => ({ ...unit, healthy: true, leader }))).map(({ healthy }) => healthy);
+  expect(health(false, false)).toEqual([false, false]);
+  expect(health(false, true)).toEqual([true, true]);
+  // An instance of an earlier release does not report its role.
+  expect(health(false, undefined)).toEqual([true, true]);
 });

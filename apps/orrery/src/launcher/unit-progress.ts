@@ -16,3 +16,14 @@ export function withLag(units: readonly UnitStatus[], revisions: RevisionHistory
     return { ...unit, lag, ...(isLagging && { healthy: false, message: `${lag} revisions behind storage` }) };
   });
 }
+
+/** A service whose instances all stand by does no work. */
+export function withLeaderCheck(units: readonly UnitStatus[]): UnitStatus[] {
+  const standsBy = (service: string): boolean =>
+    units.every((unit) => unit.service !== service || unit.state !== 'running' || unit.leader === false);
+  return units.map((unit) =>
+    unit.healthy && unit.leader === false && standsBy(unit.service)
+      ? { ...unit, healthy: false, message: 'no instance leads' }
+      : unit,
+  );
+}
