@@ -21,12 +21,17 @@ it('moves the clients of a server whose /readyz keeps failing to a ready one', a
     }).listen(port, address),
   );
   await Promise.all(servers.map((server) => once(server, 'listening')));
-  const parts = { authority: ca.certificate, timers: new SystemTimers(), logger: new MemoryLogger(), processId: 1 };
+  const parts = {
+    authority: ca.keyPair.certificate,
+    timers: new SystemTimers(),
+    logger: new MemoryLogger(),
+    processId: 1,
+  };
   const balancer = new LoadBalancer({ ...parts, addresses: ['127.0.0.1'], backends, port });
   const watch = () =>
     new Promise<IncomingMessage>((resolve, reject) => {
       const target = { host: '127.0.0.1', port, path: '/watch', servername: 'localhost' };
-      get({ ...target, ca: ca.certificate, agent: false }, resolve).on('error', reject);
+      get({ ...target, ca: ca.keyPair.certificate, agent: false }, resolve).on('error', reject);
     });
   try {
     await balancer.start();
