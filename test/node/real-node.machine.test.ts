@@ -73,6 +73,11 @@ describe('streaming sessions', () => {
   ])('take a long exec command over %s', async (_, webSockets, words) => {
     expect(succeeded(await kubectl(webSockets, ['exec', 'open', '--', 'echo', ...words]))).toBe(`${words.join(' ')}\n`);
   });
+
+  it('refuse an exec command past 1 MiB with the reason', async () => {
+    const { stderr } = await kubectl(true, ['exec', 'open', '--', 'echo', ...Array(12).fill('x'.repeat(100_000))]);
+    expect(stderr.slice(-200)).toContain("the request's URL and headers exceed 1048576 bytes");
+  });
 });
 
 it('keeps a pod pending whose local block volume is a folder', async () => {

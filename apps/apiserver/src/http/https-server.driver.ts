@@ -19,6 +19,7 @@ import { type ApiRequest, bodyBytesMax, type Credentials, type UpgradeRequest } 
 import { type ApiResponse, bodyChunks, bodyLength, wholeBody } from './api-response.ts';
 import { errorResponse } from './error-response.ts';
 import { compressed } from './response-compression.ts';
+import { refuseUnparsed } from './unparsed-request.driver.ts';
 import { isForWebSocket, serveOverWebSocket, webSocketToken } from './web-socket-stream.driver.ts';
 
 type Incoming = IncomingMessage | Http2ServerRequest;
@@ -78,6 +79,9 @@ export class HttpsServer {
       socket.once('close', () => this.connections.delete(socket));
     });
     server.on('request', (request, response) => void this.serve(request, response));
+    server.on('clientError', (error: Error, socket: Duplex) =>
+      refuseUnparsed(error, socket, headerBytesMax, this.timers),
+    );
     server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       this.upgrade(request, socket, head).catch(() => socket.destroy());
     });
