@@ -32,7 +32,7 @@ describe('the default HOME', () => {
   });
 
   it('does not replace that of the image', () => {
-    const image = { rootfs: { type: 'layers', diff_ids: [] }, config: { Env: ['HOME=/srv', 'LANG=C'] } };
+    const image = { rootfs: { type: 'layers' as const, diff_ids: [] }, config: { Env: ['HOME=/srv', 'LANG=C'] } };
     expect(processOn({}, {}, { image }).env.slice(2)).toEqual(['HOME=/srv', 'LANG=C']);
   });
 });
