@@ -134,6 +134,28 @@ describe('three storage members', () => {
     await expectWholeLog();
   });
 
+  it('elects once after its leader has run out of space, and does not send it a large entry again and again', async () => {
+    cluster = new StorageCluster(members);
+    await cluster.start();
+    const full = await cluster.untilLed();
+    const termBefore = cluster.raftStatus(full)?.term ?? 0;
+    let bytesSent = 0;
+    await cluster.client.subscribe(cluster.subjects.raft(full), ({ data }) => {
+      bytesSent += data.length;
+    });
+    cluster.disk(full).fillUp(0);
+    const large = 'x'.repeat(900_000);
+    for (let n = 0; n < 3; n++) expect(await cluster.put(`/large/${n}`, large)).toMatchObject({ $case: 'txn' });
+    await cluster.time.advance('10s');
+    expect(bytesSent).toBeLessThan(3 * large.length);
+    // Nor does it keep in memory what it cannot write.
+    expect(cluster.raftStatus(full)?.lastIndex).toBeLessThan(cluster.raftStatus(await cluster.untilLed())?.commit ?? 0);
+    cluster.disk(full).freeUp();
+    await cluster.time.advance('3s');
+    expect(Object.keys(await cluster.read('/large/', full))).toHaveLength(3);
+    expect(cluster.raftStatus(full)?.term).toBe(termBefore + 1);
+  });
+
   it('takes what comes before the broker has confirmed the subscription to it', async () => {
     cluster = new StorageCluster(members);
     await cluster.start();

@@ -206,6 +206,7 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
       wal: measuredLog(wal, clock, () => faces.metrics.walFsync),
       snapshots,
       timers,
+      random: host.random,
       logger,
       tickMs,
       patienceTicks: Math.ceil(PATIENCE_MS / tickMs),

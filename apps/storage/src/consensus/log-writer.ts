@@ -1,11 +1,12 @@
 import type { DurableWrite, Raft } from '@orrery/raft';
-import { DiskFullError, type Logger, type Timer, type Timers } from '@orrery/runtime';
+import { Backoff, DiskFullError, type Logger, type Random, type Timer, type Timers } from '@orrery/runtime';
 import type { WriteAheadLog } from '../wal/write-ahead-log.ts';
 
 export interface LogWriterParts {
   readonly raft: Raft;
   readonly wal: Pick<WriteAheadLog, 'append' | 'seal'>;
   readonly timers: Timers;
+  readonly random: Random;
   readonly logger: Logger;
   /** The write survives a power cut. */
   onWritten(write: DurableWrite): void;
@@ -17,8 +18,8 @@ export interface LogWriterParts {
   onFailure(error: unknown): void;
 }
 
-/** Pause before a write is tried again that a full disk refused. */
-const DISK_FULL_PAUSE_MS = 200;
+/** Before a write is tried again that a full disk refused. */
+const DISK_FULL_BACKOFF = { initialMs: 100, maxMs: 500 };
 /** A log that had nothing to write for so long is sealed: what was written last can then not be taken for a torn write. */
 const SEAL_AFTER_MS = 250;
 
@@ -28,8 +29,17 @@ export class LogWriter {
   #retryTimer: Timer | undefined;
   #stopped = false;
   #diskIsFull = false;
+  #isRetrying = false;
+  readonly #backoff: Backoff;
 
-  constructor(private readonly parts: LogWriterParts) {}
+  constructor(private readonly parts: LogWriterParts) {
+    this.#backoff = new Backoff(DISK_FULL_BACKOFF, parts.random);
+  }
+
+  /** A refused write waits for space, and all later ones wait behind it. */
+  get isRetrying(): boolean {
+    return this.#isRetrying;
+  }
 
   get diskIsFull(): boolean {
     return this.#diskIsFull;
@@ -52,6 +62,8 @@ export class LogWriter {
     try {
       await wal.append(write);
       this.#diskIsFull = false;
+      this.#isRetrying = false;
+      this.#backoff.reset();
     } catch (error) {
       if (this.#stopped) return;
       if (error instanceof DiskFullError) this.#refuse(write, error);
@@ -82,12 +94,13 @@ export class LogWriter {
     this.#diskIsFull = true;
     if (raft.isAlone) {
       onTakenBack(raft.dropUnwritten());
-      if (!raft.leadsWithCommit) this.#retryTimer = timers.after(DISK_FULL_PAUSE_MS, () => this.#beginTermAgain());
+      if (!raft.leadsWithCommit) this.#retryTimer = timers.after(this.#backoff.next(), () => this.#beginTermAgain());
       return;
     }
+    this.#isRetrying = true;
     raft.stepDown();
     onProgress();
-    this.#retryTimer = timers.after(DISK_FULL_PAUSE_MS, () => void this.write(write));
+    this.#retryTimer = timers.after(this.#backoff.next(), () => void this.write(write));
   }
 
   /** The entry that begins the term was refused by the disk, and without it nothing counts as committed. */

@@ -1,5 +1,5 @@
 import { NoSpaceError } from '@orrery/kv';
-import type { raftv1 } from '@orrery/proto';
+import { raftv1 } from '@orrery/proto';
 import {
   type ConfigurationChange,
   type DurableWrite,
@@ -13,7 +13,7 @@ import {
   TooMuchUncommittedError,
   TransferringError,
 } from '@orrery/raft';
-import type { Logger, Milliseconds, Timer, Timers } from '@orrery/runtime';
+import type { Logger, Milliseconds, Random, Timer, Timers } from '@orrery/runtime';
 import {
   kvErrorResult,
   type StorageResult,
@@ -37,6 +37,7 @@ export interface RaftNodeParts {
   readonly wal: Pick<WriteAheadLog, 'append' | 'seal'>;
   readonly snapshots: SnapshotKeeper;
   readonly timers: Timers;
+  readonly random: Random;
   readonly logger: Logger;
   readonly tickMs: Milliseconds;
   /** Ticks that a proposal or read waits before it counts as lost. */
@@ -63,6 +64,7 @@ const COMMIT_HOLD_MS = 5;
 /** Entries applied, and batches of them, before others get a turn. */
 const APPLY_BATCH = 512;
 const ROUNDS_MAX = 4;
+const CARRY_DATA = new Set([raftv1.Message_Type.TYPE_APPEND, raftv1.Message_Type.TYPE_SNAPSHOT]);
 
 /**
  * Drives the Raft core: time in, messages in and out, writes to disk, entries to the state machine. While one write is on its way to the disk
@@ -152,6 +154,8 @@ export class RaftNode {
 
   receive(message: raftv1.Message): void {
     if (this.#stopped) return;
+    // It would pile up in memory for as long as the disk is full. The leader sends again what was lost.
+    if (this.#writer.isRetrying && CARRY_DATA.has(message.type)) return;
     this.#orFail(() => this.parts.raft.step(message));
     this.#pumpSoon();
   }

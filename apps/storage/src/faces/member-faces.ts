@@ -55,6 +55,7 @@ export class MemberFaces {
       member,
       clock,
       timers,
+      random: host.random,
       quota: this.#quota,
     });
     this.#bus = new KeyValueService({ member, bus, subjects, executor: this.#executor });

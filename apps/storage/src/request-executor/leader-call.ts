@@ -1,6 +1,6 @@
 import { type Bus, isUnanswered, NoResponderError, type Subjects } from '@orrery/bus';
 import { storagev1 } from '@orrery/proto';
-import { type Clock, type Milliseconds, sleepOrStop, type Timers } from '@orrery/runtime';
+import { Backoff, type Clock, type Milliseconds, type Random, sleepOrStop, type Timers } from '@orrery/runtime';
 import { unavailable } from '../state-machine/storage-result.ts';
 import type { Consensus } from './consensus.ts';
 
@@ -9,12 +9,13 @@ export interface LeaderCallParts {
   readonly subjects: Subjects;
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly random: Random;
   readonly node: Consensus;
   /** How long a request waits for a leader to be found. */
   readonly patienceMs: Milliseconds;
 }
 
-const LEADER_PAUSE_MS = 20;
+const LEADER_BACKOFF = { initialMs: 20, maxMs: 100 };
 
 /** Has the leader answer a request: here where this member leads, over the bus where another one does, again while leaders change. */
 export class LeaderCall {
@@ -32,8 +33,9 @@ export class LeaderCall {
     here: () => Promise<storagev1.Response>,
     repeatable: boolean,
   ): Promise<storagev1.Response> {
-    const { node, clock, timers, patienceMs } = this.parts;
+    const { node, clock, timers, random, patienceMs } = this.parts;
     const giveUpAt = clock.monotonic() + patienceMs;
+    const backoff = new Backoff(LEADER_BACKOFF, random);
     for (;;) {
       const outcome = node.isLeader ? await here() : await this.#ask(encoded, giveUpAt);
       if (typeof outcome === 'object' && !isUnavailable(outcome) && !isNotLeader(outcome)) return outcome;
@@ -44,7 +46,7 @@ export class LeaderCall {
         if (typeof outcome === 'object' && !isNotLeader(outcome)) return outcome;
         return { header: undefined, result: unavailable(node.leader === '' ? NO_LEADER : TIMED_OUT) };
       }
-      await sleepOrStop(timers, LEADER_PAUSE_MS, this.stopping);
+      await sleepOrStop(timers, backoff.next(), this.stopping);
     }
   }
 

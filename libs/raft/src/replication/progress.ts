@@ -28,6 +28,8 @@ export class Progress {
   leavingTicks: number | undefined;
   /** Probing: a message is under way. */
   #probeSent = false;
+  /** Probing: the message was not answered, though the follower is alive. */
+  #probeUnanswered = false;
   #sending: SnapshotSending | undefined;
 
   constructor(
@@ -62,6 +64,11 @@ export class Progress {
   /** Nobody knows yet who it is: it is greeted, and gets nothing. */
   get isNewcomer(): boolean {
     return this.incarnation === NEWCOMER;
+  }
+
+  /** Is the next append a probe that was sent before? */
+  get isProbedAgain(): boolean {
+    return this.#probeUnanswered;
   }
 
   /** May nothing be sent until something is heard? */
@@ -100,6 +107,7 @@ export class Progress {
   /** The follower is alive: what was lost on the way may be sent again. */
   heard(): void {
     this.recentActive = true;
+    this.#probeUnanswered ||= this.#probeSent;
     this.#probeSent = false;
     if (this.inflight.isFull) this.inflight.freeFirst();
   }
@@ -118,6 +126,7 @@ export class Progress {
   #become(state: 'probe' | 'replicate' | 'snapshot'): void {
     this.#state = state;
     this.#probeSent = false;
+    this.#probeUnanswered = false;
     this.#sending = undefined;
     this.inflight.clear();
     if (state === 'replicate') this.next = this.match + 1;

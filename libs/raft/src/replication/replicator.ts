@@ -15,6 +15,8 @@ const Type = raftv1.Message_Type;
 
 /** How long a removed member is still told what happened, in election timeouts: enough to learn that it is removed. */
 const FAREWELL_TIMEOUTS = 2;
+/** A probe that is repeated carries its entries only up to this share of a batch: 4 KiB by default. */
+const REPEATED_PROBE_SHARE = 1 / 256;
 
 /** The leader's side of replication (3.5, 10.2.1) and of snapshots (chapter 5): brings every other member's log to where its own is. */
 export class Replicator {
@@ -152,14 +154,14 @@ export class Replicator {
 
   /** Returns whether it was sent: what is not in the log any more comes with a snapshot instead. */
   #sendAppend(to: string, progress: Progress): boolean {
-    const { log, limits } = this.me;
+    const { log } = this.me;
     const logIndex = progress.next - 1;
     const logTerm = log.term(logIndex);
     if (logTerm === undefined) {
       this.#beginSnapshot(to, progress);
       return false;
     }
-    const entries = log.slice(logIndex, limits.batchMax, limits.batchBytesMax);
+    const entries = this.#entriesAfter(logIndex, progress);
     const last = logIndex + entries.length;
     const toIncarnation = progress.incarnation ?? 0;
     this.me.send({ type: Type.TYPE_APPEND, to, toIncarnation, logIndex, logTerm, entries, commit: log.committed });
@@ -167,6 +169,14 @@ export class Replicator {
     this.me.shownTo = Math.max(this.me.shownTo, last);
     progress.sent(last, log.bytesBetween(logIndex, last));
     return true;
+  }
+
+  /** A follower whose disk is slow or full answers heartbeats only, and is probed again after each: that must not cost a whole batch. */
+  #entriesAfter(index: number, { isProbedAgain }: Progress): raftv1.Entry[] {
+    const { log, limits } = this.me;
+    const entries = log.slice(index, limits.batchMax, limits.batchBytesMax);
+    if (!isProbedAgain) return entries;
+    return log.bytesBetween(index, index + entries.length) > limits.batchBytesMax * REPEATED_PROBE_SHARE ? [] : entries;
   }
 
   // Snapshots.
