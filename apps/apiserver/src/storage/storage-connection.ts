@@ -1,6 +1,6 @@
-import { type Bus, isUnanswered, PayloadTooLargeError, type Subjects } from '@orrery/bus';
+import { type Bus, PayloadTooLargeError, type Subjects } from '@orrery/bus';
 import { encodeMessage, storagev1 } from '@orrery/proto';
-import type { Host } from '@orrery/runtime';
+import { Backoff, type Host, type Milliseconds } from '@orrery/runtime';
 import {
   FutureRevisionError,
   LeaseNotFoundError,
@@ -10,6 +10,7 @@ import {
   StorageUnavailableError,
   ValueTooLargeError,
 } from './storage-errors.ts';
+import { StorageRoute } from './storage-route.ts';
 
 type Operation = NonNullable<storagev1.Request['operation']>;
 type Result = NonNullable<storagev1.Response['result']>;
@@ -22,25 +23,32 @@ interface Answer<Case extends Result['$case']> {
 /** How long one attempt may take, how long all together, and the pauses in between. */
 const attemptTimeoutMs = 3_000;
 const patienceMs = 15_000;
-const pauseMinMs = 20;
-const pauseMaxMs = 500;
+const retryBackoff = { initialMs: 20, maxMs: 500 };
+/** A request that a dying broker lost is repeated sooner, unless it is a list, which may rightly take long. */
+const firstAttemptTimeoutMs = 1_500;
 
 /**
  * Requests to storage with patience: a request is repeated with the same id until it is answered, so that a write is carried out at
  * most once while leaders change.
  */
 export class StorageConnection {
+  private readonly route: StorageRoute;
+
   constructor(
-    private readonly bus: Bus,
-    private readonly subjects: Subjects,
+    bus: Bus,
+    subjects: Subjects,
     private readonly host: Host,
-  ) {}
+  ) {
+    this.route = new StorageRoute(bus, subjects, host);
+  }
 
   async call<Case extends Result['$case']>(operation: Operation, expected: Case): Promise<Answer<Case>> {
     const request = encodeMessage(storagev1.Request, { requestId: this.host.ids.uuid(), operation });
     const giveUpAt = this.host.clock.monotonic() + patienceMs;
-    for (let pauseMs = pauseMinMs; ; pauseMs = Math.min(pauseMs * 2, pauseMaxMs)) {
-      const response = await this.attempt(request);
+    const backoff = new Backoff(retryBackoff, this.host.random);
+    const isList = operation.$case === 'range' && operation.value.rangeEnd.length > 0;
+    for (let timeoutMs = isList ? attemptTimeoutMs : firstAttemptTimeoutMs; ; timeoutMs = attemptTimeoutMs) {
+      const response = await this.attempt(request, timeoutMs);
       const result = response?.result;
       if (response !== undefined && result !== undefined && !isUnavailable(result)) {
         if (result.$case === 'error') throw errorOf(result.value);
@@ -50,20 +58,18 @@ export class StorageConnection {
         return { header: response.header, value: result.value as Answer<Case>['value'] };
       }
       if (this.host.clock.monotonic() >= giveUpAt) throw new StorageUnavailableError('storage does not answer');
-      await this.host.timers.sleep(pauseMs);
+      await this.host.timers.sleep(backoff.next());
     }
   }
 
   /** `undefined` where it is worth asking again. */
-  private async attempt(request: Uint8Array): Promise<storagev1.Response | undefined> {
+  private async attempt(request: Uint8Array, timeoutMs: Milliseconds): Promise<storagev1.Response | undefined> {
     try {
-      const answer = await this.bus.request(this.subjects.kv(), request, { timeoutMs: attemptTimeoutMs });
-      return storagev1.Response.decode(answer);
+      return await this.route.request(request, timeoutMs);
     } catch (error) {
       if (error instanceof PayloadTooLargeError)
         throw new ValueTooLargeError('too large for the bus', { cause: error });
-      if (!isUnanswered(error)) throw error;
-      return undefined;
+      throw error;
     }
   }
 }

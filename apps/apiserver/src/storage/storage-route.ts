@@ -1,0 +1,81 @@
+import { type Bus, BusClosedError, isUnanswered, NoResponderError, type Subjects } from '@orrery/bus';
+import { encodeMessage, storagev1 } from '@orrery/proto';
+import { Backoff, type Host, type Milliseconds, type Timer } from '@orrery/runtime';
+
+/** A request without a response after this may be waiting at a member that is frozen, cut off or out of space. */
+const overdueAfterMs = 250;
+const lookupBackoff = { initialMs: 100, maxMs: 400 };
+const lookupTimeoutMs = 1_000;
+
+/**
+ * Chooses the storage member for each request. At first the broker does, but it knows only which members are connected. While a request is overdue,
+ * the members are asked who leads; from then on requests go to the leader, the one member that is known to work.
+ * A storage that is only slow gets these lookups, and no second copy of each request.
+ */
+export class StorageRoute {
+  private leader: { readonly member: string; readonly term: number } | undefined;
+  private readonly pending = new Set<AbortController>();
+  private readonly overdue = new Set<AbortController>();
+  private nextLookup: Timer | undefined;
+
+  constructor(
+    private readonly bus: Bus,
+    private readonly subjects: Subjects,
+    private readonly host: Host,
+  ) {}
+
+  /** `undefined`: no response, or the route has changed; send it again with the same id. Throws the bus's other errors. */
+  async request(data: Uint8Array, timeoutMs: Milliseconds): Promise<storagev1.Response | undefined> {
+    const { leader } = this;
+    const subject = leader === undefined ? this.subjects.kv() : this.subjects.kvMember(leader.member);
+    const attempt = new AbortController();
+    this.pending.add(attempt);
+    const late = this.host.timers.after(overdueAfterMs, () => this.noteOverdue(attempt));
+    try {
+      const answer = await this.bus.request(subject, data, { timeoutMs, signal: attempt.signal });
+      const response = storagev1.Response.decode(answer);
+      if (!isNotLeader(response)) return response;
+    } catch (error) {
+      if (!attempt.signal.aborted && !isUnanswered(error)) throw error;
+      if (!(error instanceof NoResponderError)) return undefined;
+    } finally {
+      late.cancel();
+      this.pending.delete(attempt);
+      this.overdue.delete(attempt);
+      if (this.overdue.size === 0) this.nextLookup?.cancel();
+    }
+    // That member is gone or has stepped down.
+    if (this.leader === leader) this.leader = undefined;
+    return undefined;
+  }
+
+  private noteOverdue(attempt: AbortController): void {
+    this.overdue.add(attempt);
+    if (this.overdue.size === 1) this.keepLookingUp(new Backoff(lookupBackoff, this.host.random));
+  }
+
+  /** No lookup waits for the one before, which may have gone to the silent member too. */
+  private keepLookingUp(backoff: Backoff): void {
+    this.nextLookup = this.host.timers.after(backoff.next(), () => this.keepLookingUp(backoff));
+    this.lookUp().catch((error: unknown) => {
+      if (isUnanswered(error) || error instanceof BusClosedError) return;
+      this.host.logger.warn("cannot look up storage's leader", { error });
+    });
+  }
+
+  private async lookUp(): Promise<void> {
+    const request = encodeMessage(storagev1.Request, { requestId: '', operation: { $case: 'status', value: {} } });
+    const answer = await this.bus.request(this.subjects.kv(), request, { timeoutMs: lookupTimeoutMs });
+    const { result } = storagev1.Response.decode(answer);
+    if (result?.$case !== 'status') return;
+    const { leader: member, raftTerm: term } = result.value;
+    // A member that is cut off still names the leader of an earlier term.
+    if (member === '' || term <= (this.leader?.term ?? 0)) return;
+    this.leader = { member, term };
+    for (const attempt of [...this.pending]) attempt.abort();
+  }
+}
+
+function isNotLeader({ result }: storagev1.Response): boolean {
+  return result?.$case === 'error' && result.value.code === storagev1.Error_Code.CODE_NOT_LEADER;
+}
