@@ -13,6 +13,7 @@ interface UnitLine {
   readonly processId: number;
   readonly healthy: boolean;
   readonly message: string;
+  readonly leader?: boolean;
 }
 
 const timers = new SystemTimers();
@@ -59,6 +60,13 @@ export class ProcessCluster {
 
   async status(): Promise<UnitLine[]> {
     return JSON.parse(succeeded(await this.cluster.orrery('status', '--json'))) as UnitLine[];
+  }
+
+  /** `orrery status --check`: the rows that are not healthy, or `undefined` where it exits with 0. */
+  async check(): Promise<string | undefined> {
+    const { exitCode, stdout, stderr } = await this.cluster.orrery('status', '--check');
+    if (exitCode === 0) return undefined;
+    return [stderr.trim(), ...stdout.split('\n').filter((row) => row.includes('unhealthy'))].join('\n');
   }
 
   async unit(name: string): Promise<UnitLine> {

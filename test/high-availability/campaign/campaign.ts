@@ -17,7 +17,7 @@ const recoveryMaxMs = 90_000;
 const askStatusAfterMs = 4_000;
 const pollMs = 100;
 /** What storage logs when it replaces the registry log. */
-const rebuildMessage = /registry log.*(anew|rebuil)|rebuil.*registry log/;
+const rebuildMessage = /registry log begins anew|log.*(deleting it|is deleted)/;
 
 /** A fault from its injection until the cluster had recovered. */
 interface Episode extends Span {
@@ -103,9 +103,12 @@ class Campaign {
 
   private async recovers(): Promise<boolean> {
     const since = Date.now();
-    const isWell = async () => this.unservedSince(since).length === 0 && (await this.askStatus()).length === 0;
+    const isWell = async () => this.unservedSince(since).length === 0 && (await this.askStatus()) === undefined;
     if (await within(recoveryMaxMs, isWell)) return true;
-    this.fail('no recovery', `no service at [${this.unservedSince(since)}]; status: [${await this.askStatus()}]`);
+    this.fail(
+      'no recovery',
+      `no service at [${this.unservedSince(since)}]; ${(await this.askStatus()) ?? 'status is healthy'}`,
+    );
     return false;
   }
 
@@ -113,10 +116,10 @@ class Campaign {
     return this.endpoints.filter((endpoint) => !this.clients.isServedSince(time, endpoint));
   }
 
-  private async askStatus(): Promise<string[]> {
+  private async askStatus(): Promise<string | undefined> {
     const start = Date.now();
-    const problems = await this.cluster.problems();
-    this.clients.history.probes.push({ source: 'status', start, end: Date.now(), isHealthy: problems.length === 0 });
+    const problems = await this.cluster.processes.check();
+    this.clients.history.probes.push({ source: 'status', start, end: Date.now(), isHealthy: problems === undefined });
     return problems;
   }
 

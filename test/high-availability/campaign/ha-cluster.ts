@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { ProcessCluster } from '../../faults/process-cluster.ts';
 import { LimitedDisk } from '../../storage-faults/limited-disk.ts';
 import type { Service } from './fault-plan.ts';
-import { logLinesOf } from './service-logs.ts';
 
 /** A limit only: a tmpfs takes the memory that its files need. */
 const diskBytes = 2 * 1024 ** 3;
@@ -61,20 +60,9 @@ export class HaCluster {
     }
   }
 
-  /** What `orrery status` finds wrong; nothing if it calls the cluster healthy. */
-  async problems(): Promise<string[]> {
-    try {
-      const units = await this.processes.status();
-      return units.filter(({ healthy }) => !healthy).map(({ instance, message }) => `${instance}: ${message}`);
-    } catch (error) {
-      return [String(error)];
-    }
-  }
-
   async leaderOf(service: Service): Promise<string | undefined> {
-    // `orrery status` does not name the stream's leader yet.
-    if (service === 'nats') return 'nats-1';
-    return logLinesOf(this.processes.data).findLast(({ message }) => message === 'leads the storage cluster')?.unit;
+    const units = await this.processes.status();
+    return units.find(({ instance, leader }) => leader && instancesOf(service).includes(instance))?.instance;
   }
 
   private folderOf(instance: string): string {
