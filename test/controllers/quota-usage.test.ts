@@ -148,3 +148,16 @@ describe('a quota on devices', () => {
     expect([await used('devices'), await recounted('devices')]).toEqual([expected, expected]);
   });
 });
+
+it('counts extended resources where resource.k8s.io is not served', async () => {
+  await cluster.close();
+  cluster = await startCluster({
+    nodes: 0,
+    services: ['storage', 'apiserver', 'controller-manager'],
+    controllers: ['resourcequota-controller', 'serviceaccount-controller'],
+    settings: { apiserver: { runtimeConfig: ['resource.k8s.io/v1=false'] } },
+  });
+  await givenQuotas({ devices: { hard: { 'requests.example.com/gpu': '3' } } });
+  await createPod('p', { 'example.com/gpu': '2' });
+  expect(await recounted('devices')).toEqual({ 'requests.example.com/gpu': '2' });
+});
