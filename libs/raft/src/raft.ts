@@ -169,9 +169,15 @@ export class Raft {
     return this.log.lastIndex + 1;
   }
 
-  /** Gives up the leadership, for instance because the disk is full. */
+  /** Gives up the leadership. */
   stepDown(): void {
     if (this.#leadership !== undefined) this.#becomeFollower(this.term, '');
+  }
+
+  /** Steps down, for instance because the disk is full, and tells a successor to campaign, which saves the election timeout. */
+  resign(): void {
+    this.#leadership?.sayFarewell();
+    this.stepDown();
   }
 
   // In: snapshots, from the shell.
@@ -455,9 +461,7 @@ export class Raft {
 
   /** 4.2.2: a leader that is not in the committed configuration any more has done its duty. */
   #leaveIfRemoved(): void {
-    if (this.#leadership?.isRemoved !== true) return;
-    this.#leadership.sayFarewell();
-    this.#becomeFollower(this.term, '');
+    if (this.#leadership?.isRemoved === true) this.resign();
   }
 
   /** Nobody may whose log is being replaced. */

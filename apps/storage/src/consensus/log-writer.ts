@@ -98,7 +98,7 @@ export class LogWriter {
       return;
     }
     this.#isRetrying = true;
-    raft.stepDown();
+    raft.resign();
     onProgress();
     this.#retryTimer = timers.after(this.#backoff.next(), () => void this.write(write));
   }

@@ -250,7 +250,7 @@ export class Leadership {
     this.me.send({ type: Type.TYPE_TIMEOUT_NOW, to, toIncarnation: this.replicator.incarnationOf(to) ?? 0 });
   }
 
-  /** A leader that is no longer a member tells the others its last commit, and one of them to go on (4.2.2). */
+  /** A leader that leaves tells the others its last commit, and one of them to go on (4.2.2). */
   sayFarewell(): void {
     this.replicator.sendNews();
     const to = this.replicator.mostAdvancedVoter;
