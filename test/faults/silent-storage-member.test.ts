@@ -53,10 +53,19 @@ describe("an API server's connection to three storage members", () => {
     return cluster.time.monotonic() - start;
   }
 
+  it('repeats a request that a restarting broker lost, without waiting for its timeout', async () => {
+    const start = cluster.time.monotonic();
+    const written = connection.call(putOperation('/key', 'value'), 'txn');
+    cluster.broker.stop();
+    cluster.broker.start();
+    await cluster.settled(written);
+    expect(cluster.time.monotonic() - start).toBeLessThan(250);
+  });
+
   describe.each(['killed', 'frozen', 'out of space'] as const)('when one is %s', (fault) => {
     it.each([
       ['follower', 1_000],
-      ['leader', 2_500],
+      ['leader', fault === 'out of space' ? 1_000 : 2_500],
     ])('leaves a %s, and loses less than %d ms in all', async (role, lostMaxMs) => {
       await faults[fault](await memberThatIs(role));
       expect(await work()).toBeLessThan(lostMaxMs);

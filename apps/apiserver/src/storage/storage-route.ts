@@ -30,6 +30,8 @@ export class StorageRoute {
     const subject = leader === undefined ? this.subjects.kv() : this.subjects.kvMember(leader.member);
     const attempt = new AbortController();
     this.pending.add(attempt);
+    // The request or its response may have gone with the old connection.
+    const stopListening = this.bus.onReconnect(() => attempt.abort());
     const late = this.host.timers.after(overdueAfterMs, () => this.noteOverdue(attempt));
     try {
       const answer = await this.bus.request(subject, data, { timeoutMs, signal: attempt.signal });
@@ -40,6 +42,7 @@ export class StorageRoute {
       if (!(error instanceof NoResponderError)) return undefined;
     } finally {
       late.cancel();
+      stopListening();
       this.pending.delete(attempt);
       this.overdue.delete(attempt);
       if (this.overdue.size === 0) this.nextLookup?.cancel();
