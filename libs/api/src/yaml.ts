@@ -7,9 +7,8 @@ export {
   WrongKindFault,
 } from './yaml/decode-configuration.ts';
 export {
-  type LocatedYamlDocument,
-  type RepeatedKey,
   readYaml,
+  readYamlBody,
   readYamlDocuments,
-  type YamlDocument,
 } from './yaml/read-yaml.ts';
+export type { LocatedYamlDocument, RepeatedKey, YamlDocument } from './yaml/yaml-document.ts';

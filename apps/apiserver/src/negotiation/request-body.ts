@@ -2,6 +2,7 @@ import {
   type ApiError,
   badRequest,
   cannotBeHandled,
+  checkJsonValueCount,
   decodeProtobuf,
   ProtobufError,
   parseApiVersion,
@@ -10,7 +11,7 @@ import {
   protobufMediaType,
   unsupportedMediaType,
 } from '@orrery/api';
-import { readYaml } from '@orrery/api/yaml';
+import { readYamlBody } from '@orrery/api/yaml';
 
 const accepted = ['application/json', 'application/yaml', protobufMediaType];
 
@@ -27,7 +28,7 @@ export interface DecodedBody {
 
 /**
  * Reads a JSON, YAML or protobuf body. No content type counts as JSON, as upstream does.
- * `kind`: what the body must hold, for the error. Throws `BadRequest`, `UnsupportedMediaType`.
+ * `kind`: what the body must hold, for the error. Throws `BadRequest`, `UnsupportedMediaType`, `RequestEntityTooLarge`.
  */
 export function decodeBody(body: Uint8Array, contentType: string | undefined, kind: string): DecodedBody {
   const mediaType = mediaTypeOf(contentType);
@@ -84,12 +85,13 @@ function recognized(parse: () => DecodedBody, prefix: string, body: Uint8Array, 
 /** Throws `SyntaxError` in Go's words. What is no UTF-8 in it is replaced, as upstream does in JSON. */
 export function parseJson(body: Uint8Array): DecodedBody {
   const text = Buffer.from(body.buffer, body.byteOffset, body.byteLength).toString('utf8');
+  checkJsonValueCount(text);
   const { value, duplicateFields, inexactIntegers } = parseJsonStrict(text);
   return { value: inexactIntegers.length === 0 ? value : parseExactJson(text), duplicateFields };
 }
 
 /** Throws `SyntaxError`. */
 export function parseYaml(body: Uint8Array): DecodedBody {
-  const { value, repeatedKeys } = readYaml(body);
+  const { value, repeatedKeys } = readYamlBody(body);
   return { value, duplicateFields: repeatedKeys.map(({ key }) => key) };
 }

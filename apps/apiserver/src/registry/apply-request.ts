@@ -12,7 +12,7 @@ import {
   parseApiVersion,
   unknownFailure,
 } from '@orrery/api';
-import { readYaml } from '@orrery/api/yaml';
+import { readYamlBody } from '@orrery/api/yaml';
 import type { FieldTracker } from './field-tracker.ts';
 import type { ObjectDecoder } from './object-decoder.ts';
 import type { PatchRequest } from './patch-request.ts';
@@ -84,7 +84,7 @@ export class ApplyRequest {
     const { request, notes } = this.context;
     const validation = fieldValidationOf(request.query);
     if (this.patch.duplicateFields.length === 0 || validation === 'Ignore') return;
-    const repeated = readYaml(request.body).repeatedKeys.map(
+    const repeated = readYamlBody(request.body).repeatedKeys.map(
       ({ key, line }) => `line ${line}: key ${JSON.stringify(key)} already set in map`,
     );
     if (validation === 'Warn') for (const finding of repeated) notes.warn(finding);

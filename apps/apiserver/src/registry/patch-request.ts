@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import {
+  ApiError,
   type ApiObject,
   applyJsonPatch,
   applyMergePatch,
@@ -98,6 +99,8 @@ function patchFailure({ reason, message }: PatchError): Error {
       return tooLarge(message);
     case 'notApplicable':
       return rejectedRequest();
+    case 'tooMuchCopied':
+      return new ApiError({ ...rejectedRequest().status, message });
     default:
       return reason satisfies never;
   }
@@ -107,6 +110,7 @@ function readJson(body: Uint8Array, prefix: string): DecodedBody {
   try {
     return parseJson(body);
   } catch (cause) {
+    if (cause instanceof ApiError) throw cause;
     throw badRequest(`${prefix}${cause instanceof Error ? cause.message : ''}`);
   }
 }
@@ -118,10 +122,11 @@ function jsonKind(value: unknown): string {
 
 /** An applied object is YAML, and clients mostly send the JSON that YAML contains. */
 function readApplied(body: Uint8Array): DecodedBody {
-  if (!isUtf8(body)) return readYaml(body);
+  if (!isUtf8(body) || !/^\s*\{/.test(Buffer.from(body.subarray(0, 64)).toString())) return readYaml(body);
   try {
     return parseJson(body);
-  } catch {
+  } catch (cause) {
+    if (cause instanceof ApiError) throw cause;
     return readYaml(body);
   }
 }
@@ -130,6 +135,7 @@ function readYaml(body: Uint8Array): DecodedBody {
   try {
     return parseYaml(body);
   } catch (cause) {
+    if (cause instanceof ApiError) throw cause;
     throw badRequest(`error decoding YAML: ${cause instanceof Error ? cause.message : ''}`);
   }
 }

@@ -1,19 +1,17 @@
+import { requestSizeMax, sizeExcess } from '../limits/json-size.ts';
 import { deepEqual } from '../object/deep-equal.ts';
+import { setField } from '../object/set-field.ts';
+import { Draft } from './draft.ts';
 import { isJsonArray, isJsonObject, type JsonArray, type JsonObject, type JsonValue } from './json-value.ts';
 import { PatchError, PatchTestFailedError } from './patch-error.ts';
 
 /** Upstream refuses longer patches. */
 export const jsonPatchOperationsMax = 10_000;
 
-/** A step into a document: what holds the last part of a path, and that part. */
+/** Where a path ends: what holds its last part, the keys that lead there, and that part. */
 interface Place {
-  readonly path: string;
-  readonly parents: readonly Step[];
-  readonly key: string;
-}
-
-interface Step {
-  readonly container: JsonValue;
+  readonly container: JsonObject | JsonArray;
+  readonly parents: readonly string[];
   readonly key: string;
 }
 
@@ -31,7 +29,11 @@ export function applyJsonPatch<T>(document: T, operations: unknown): T {
       `The allowed maximum operations in a JSON patch is ${jsonPatchOperationsMax}, got ${operations.length}`,
     );
   }
-  return operations.reduce<JsonValue>(applyOperation, document as JsonValue) as T;
+  const draft = new Draft(document as JsonValue);
+  for (const operation of operations) applyOperation(draft, operation);
+  const excess = sizeExcess(draft.root, { depth: requestSizeMax.depth });
+  if (excess !== undefined) throw malformed(`the patched object has ${excess}`);
+  return draft.root as T;
 }
 
 const operationFields: ReadonlySet<string> = new Set(['op', 'path', 'from', 'value']);
@@ -46,99 +48,87 @@ export function jsonPatchFindings(operations: unknown): string[] {
   );
 }
 
-function applyOperation(document: JsonValue, operation: JsonValue): JsonValue {
+function applyOperation(draft: Draft, operation: JsonValue): void {
   if (!isJsonObject(operation)) throw malformed('json: cannot unmarshal into Go value of type jsonpatch.Operation');
   const path = operation.path;
   if (typeof path !== 'string')
     throw inapplicable(`${operation.op ?? 'unknown'} operation failed to decode path: missing value`);
-  switch (operation.op) {
-    case 'add':
-      return add(document, path, addedValue(operation));
-    case 'remove':
-      return remove(document, path);
-    case 'replace':
-      return replace(document, path, addedValue(operation));
-    case 'move':
-      return move(document, fromOf(operation, 'move'), path);
-    case 'copy':
-      return copy(document, fromOf(operation, 'copy'), path);
-    case 'test':
-      return test(document, path, operation.value ?? null);
-    default:
-      throw inapplicable(`Unexpected kind: ${operation.op ?? 'unknown'}`);
-  }
+  if (path === '' && (operation.op === 'add' || operation.op === 'replace')) draft.root = addedValue(operation);
+  else if (operation.op === 'add') add(draft, path, addedValue(operation));
+  else if (operation.op === 'remove') remove(draft, path);
+  else if (operation.op === 'replace') replace(draft, path, addedValue(operation));
+  else if (operation.op === 'move') move(draft, fromOf(operation, 'move'), path);
+  else if (operation.op === 'copy') copy(draft, fromOf(operation, 'copy'), path);
+  else if (operation.op === 'test') test(draft.root, path, operation.value ?? null);
+  else throw inapplicable(`Unexpected kind: ${operation.op ?? 'unknown'}`);
 }
 
-function add(document: JsonValue, path: string, value: JsonValue): JsonValue {
-  if (path === '') return value;
-  const place = find(document, path);
+function add(draft: Draft, path: string, value: JsonValue): void {
+  const place = find(draft.root, path);
   if (!place) throw inapplicable(`add operation does not apply: doc is missing path: "${path}": missing value`);
-  return addAt(place, value, `error in add for path: '${path}'`);
+  addAt(draft, place, value, `error in add for path: '${path}'`);
 }
 
-function addAt(place: Place, value: JsonValue, about: string): JsonValue {
-  return rebuild(place, (container, key) => {
-    if (isJsonObject(container)) return withEntry(container, key, value);
-    return container.toSpliced(key === '-' ? container.length : indexOf(key, container.length, about), 0, value);
-  });
+function addAt(draft: Draft, { parents, key }: Place, value: JsonValue, about: string): void {
+  const container = draft.writable(parents);
+  if (!Array.isArray(container)) setField(container, key, value);
+  else draft.splice(container, key === '-' ? container.length : indexOf(key, container.length, about), 0, value);
 }
 
-function remove(document: JsonValue, path: string): JsonValue {
-  const place = find(document, path);
+function remove(draft: Draft, path: string): void {
+  const place = find(draft.root, path);
   if (!place) throw inapplicable(`remove operation does not apply: doc is missing path: "${path}": missing value`);
-  return removeAt(place, `error in remove for path: '${path}'`);
+  removeAt(draft, place, `error in remove for path: '${path}'`);
 }
 
-function removeAt(place: Place, about: string): JsonValue {
-  return rebuild(place, (container, key) => {
-    if (isJsonArray(container)) return container.toSpliced(indexOf(key, container.length - 1, about), 1);
-    if (!Object.hasOwn(container, key)) {
-      throw inapplicable(`${about}: Unable to remove nonexistent key: ${key}: missing value`);
-    }
-    return Object.fromEntries(Object.entries(container).filter(([other]) => other !== key)) as JsonObject;
-  });
+function removeAt(draft: Draft, { parents, key }: Place, about: string): void {
+  const container = draft.writable(parents);
+  if (Array.isArray(container)) draft.splice(container, indexOf(key, container.length - 1, about), 1);
+  else if (Object.hasOwn(container, key)) delete container[key];
+  else throw inapplicable(`${about}: Unable to remove nonexistent key: ${key}: missing value`);
 }
 
 /** A missing member is added: upstream's library is laxer here than the RFC. */
-function replace(document: JsonValue, path: string, value: JsonValue): JsonValue {
-  if (path === '') return value;
-  const place = find(document, path);
+function replace(draft: Draft, path: string, value: JsonValue): void {
+  const place = find(draft.root, path);
   if (!place) throw inapplicable(`replace operation does not apply: doc is missing path: ${path}: missing value`);
-  return rebuild(place, (container, key) => {
-    if (isJsonObject(container)) return withEntry(container, key, value);
-    const index = placeInArray(key, container.length - 1);
-    if (typeof index === 'string') {
-      throw inapplicable(`replace operation does not apply: doc is missing key: ${path}: missing value`);
-    }
-    return container.with(index, value);
-  });
+  const container = draft.writable(place.parents);
+  if (!Array.isArray(container)) {
+    setField(container, place.key, value);
+    return;
+  }
+  const index = placeInArray(place.key, container.length - 1);
+  if (typeof index === 'string') {
+    throw inapplicable(`replace operation does not apply: doc is missing key: ${path}: missing value`);
+  }
+  container[index] = value;
 }
 
-function move(document: JsonValue, from: string, path: string): JsonValue {
-  const place = find(document, from);
+function move(draft: Draft, from: string, path: string): void {
+  const place = find(draft.root, from);
   if (!place) throw inapplicable(`move operation does not apply: doc is missing from path: ${from}: missing value`);
   const about = `error in move for path: '${place.key}'`;
   const value = valueAt(place, about);
-  const rest = removeAt(place, about);
-  const target = find(rest, path);
+  removeAt(draft, place, about);
+  const target = find(draft.root, path);
   if (!target)
     throw inapplicable(`move operation does not apply: doc is missing destination path: ${path}: missing value`);
-  return addAt(target, value ?? null, `error in move for path: '${path}'`);
+  addAt(draft, target, value ?? null, `error in move for path: '${path}'`);
 }
 
 /** A missing member is copied as null, as upstream's library does. */
-function copy(document: JsonValue, from: string, path: string): JsonValue {
-  const place = find(document, from);
+function copy(draft: Draft, from: string, path: string): void {
+  const place = find(draft.root, from);
   if (!place) throw inapplicable(`copy operation does not apply: doc is missing from path: ${from}: missing value`);
   const value = valueAt(place, `error in copy for from: '${from}'`);
-  const target = find(document, path);
+  const target = find(draft.root, path);
   if (!target)
     throw inapplicable(`copy operation does not apply: doc is missing destination path: ${path}: missing value`);
-  return addAt(target, value ?? null, 'error while adding value during copy');
+  addAt(draft, target, draft.copyOf(value ?? null), 'error while adding value during copy');
 }
 
 /** A missing key equals null, as upstream's library has it. */
-function test(document: JsonValue, path: string, expected: JsonValue): JsonValue {
+function test(document: JsonValue, path: string, expected: JsonValue): void {
   const place = path === '' ? undefined : find(document, path);
   if (path !== '' && !place) {
     throw inapplicable(`test operation does not apply: is missing path: ${path}: missing value`);
@@ -147,51 +137,31 @@ function test(document: JsonValue, path: string, expected: JsonValue): JsonValue
   if (!deepEqual(actual ?? null, expected)) {
     throw new PatchTestFailedError('notApplicable', `testing value ${path} failed: test failed`);
   }
-  return document;
 }
 
-function valueAt({ parents, key }: Place, about: string): JsonValue | undefined {
-  const container = parents.at(-1)?.container;
+function valueAt({ container, key }: Place, about: string): JsonValue | undefined {
   if (isJsonArray(container)) return container[indexOf(key, container.length - 1, about)];
-  return isJsonObject(container) && Object.hasOwn(container, key) ? container[key] : undefined;
+  return Object.hasOwn(container, key) ? container[key] : undefined;
 }
 
 /** Walks to the container that holds the last part of the path; `undefined` where there is none. */
 function find(document: JsonValue, path: string): Place | undefined {
-  const [head, ...keys] = path.split('/').map(unescapePart);
-  if (head !== '' || keys.length === 0) return undefined;
-  const parents: Step[] = [];
+  const parts = path.split('/', requestSizeMax.depth + 2);
+  const [head, ...parents] = path.includes('~') ? parts.map(unescapePart) : parts;
+  const key = parents.pop();
+  if (head !== '' || key === undefined || parents.length >= requestSizeMax.depth) return undefined;
   let container: JsonValue | undefined = document;
-  for (const [depth, key] of keys.entries()) {
-    if (!isJsonObject(container) && !isJsonArray(container)) return undefined;
-    parents.push({ container, key });
-    if (depth === keys.length - 1) return { path, parents, key };
-    container = child(container, key);
-  }
-  return undefined;
+  for (const parent of parents) container = isContainer(container) ? child(container, parent) : undefined;
+  return isContainer(container) ? { container, parents, key } : undefined;
+}
+
+function isContainer(value: JsonValue | undefined): value is JsonObject | JsonArray {
+  return typeof value === 'object' && value !== null;
 }
 
 function child(container: JsonObject | JsonArray, key: string): JsonValue | undefined {
   if (isJsonArray(container)) return /^-?\d+$/.test(key) ? container.at(Number(key)) : undefined;
   return Object.hasOwn(container, key) ? container[key] : undefined;
-}
-
-/** Replaces the innermost container and copies the ones around it. */
-function rebuild(place: Place, change: (container: JsonObject | JsonArray, key: string) => JsonValue): JsonValue {
-  const innermost = place.parents.at(-1);
-  if (!innermost) throw inapplicable(`unable to find ${place.path}: missing value`);
-  const changed = change(innermost.container as JsonObject | JsonArray, innermost.key);
-  return place.parents.slice(0, -1).reduceRight<JsonValue>((value, { container, key }) => {
-    if (isJsonArray(container)) return container.with(Number(key), value);
-    return withEntry(container as JsonObject, key, value);
-  }, changed);
-}
-
-/** Keeps the place of a key that exists. */
-function withEntry(object: JsonObject, key: string, value: JsonValue): JsonObject {
-  const entries = Object.entries(object);
-  const index = entries.findIndex(([other]) => other === key);
-  return Object.fromEntries(index < 0 ? [...entries, [key, value]] : entries.with(index, [key, value])) as JsonObject;
 }
 
 /** `about` says in upstream's words what failed. */

@@ -1,13 +1,12 @@
-import { deepEqual } from '../object/deep-equal.ts';
 import { dropDirectives, itemDirective, unknownPatchType } from './directives.ts';
 import { goText } from './go-text.ts';
 import { isJsonArray, isJsonObject, type JsonArray, type JsonObject, type JsonValue } from './json-value.ts';
-import { orderItems } from './order-items.ts';
+import { itemIdentity, orderItems, placesIn } from './order-items.ts';
 import { PatchError } from './patch-error.ts';
 import type { FieldRule } from './patch-rules.ts';
 
-/** Merges an item of the patch into the item of the original with the same key. */
-export type MergeItem = (original: JsonObject, patch: JsonObject) => JsonObject;
+/** Merges an item of the patch into the item of the original with the same key. `isRepeat`: the patch has named that key before. */
+export type MergeItem = (original: JsonObject, patch: JsonObject, isRepeat: boolean) => JsonObject;
 
 /** Merges two lists: scalars as a set, objects by the merge key of the field. */
 export function mergeList(original: JsonArray, patch: JsonArray, rule: FieldRule, mergeItem: MergeItem): JsonArray {
@@ -24,11 +23,14 @@ function mergeObjects(original: JsonArray, patch: JsonArray, rule: FieldRule, me
   if (!mergeKey) throw new PatchError('unmergeable', `cannot merge lists without merge key for ${owner}`);
   const special = applyItemDirectives(original, patch, mergeKey);
   const merged = [...special.original];
+  const places = placesIn(merged, mergeKey);
+  const named = new Set<string>();
   for (const item of special.patch) {
     const identity = identityOf(item, mergeKey);
-    const index = merged.findIndex((other) => isJsonObject(other) && deepEqual(other[mergeKey], identity));
-    if (index < 0) merged.push(dropDirectives(item));
-    else merged[index] = mergeItem(merged[index] as JsonObject, item);
+    const index = places.get(identity);
+    if (index === undefined) places.set(identity, merged.push(dropDirectives(item)) - 1);
+    else merged[index] = mergeItem(merged[index] as JsonObject, item, named.has(identity));
+    named.add(identity);
   }
   return orderItems(merged, special.patch, special.original, mergeKey);
 }
@@ -40,7 +42,7 @@ function applyItemDirectives(
   mergeKey: string,
 ): { original: JsonArray; patch: JsonObject[] } {
   const plain: JsonObject[] = [];
-  let kept = original;
+  const deleted = new Set<string>();
   let replace = false;
   for (const item of patch) {
     if (!isJsonObject(item)) throw new PatchError('unmergeable', `expected a map, but received a ${typeName(item)}`);
@@ -52,11 +54,9 @@ function applyItemDirectives(
       case 'replace':
         replace = true;
         break;
-      case 'delete': {
-        const identity = identityOf(item, mergeKey);
-        kept = kept.filter((other) => !(isJsonObject(other) && deepEqual(other[mergeKey], identity)));
+      case 'delete':
+        deleted.add(identityOf(item, mergeKey));
         break;
-      }
       case 'merge':
         throw new PatchError('unmergeable', 'merging lists cannot yet be specified in the patch');
       default:
@@ -65,15 +65,14 @@ function applyItemDirectives(
   }
   return replace
     ? { original: plain.map((item) => dropDirectives(item)), patch: [] }
-    : { original: kept, patch: plain };
+    : { original: original.filter((item) => !deleted.has(itemIdentity(item, mergeKey))), patch: plain };
 }
 
-function identityOf(item: JsonObject, mergeKey: string): JsonValue {
-  const identity = item[mergeKey];
-  if (identity === undefined) {
+function identityOf(item: JsonObject, mergeKey: string): string {
+  if (item[mergeKey] === undefined) {
     throw new PatchError('unmergeable', `map: ${goText(item)} does not contain declared merge key: ${mergeKey}`);
   }
-  return identity;
+  return itemIdentity(item, mergeKey);
 }
 
 function typeName(value: JsonValue): string {

@@ -1,4 +1,4 @@
-import { deepEqual } from '../object/deep-equal.ts';
+import { canonicalJson } from '../object/canonical-json.ts';
 import { isJsonObject, type JsonArray, type JsonValue } from './json-value.ts';
 
 /**
@@ -11,25 +11,22 @@ export function orderItems(
   live: JsonArray,
   mergeKey: string | undefined,
 ): JsonArray {
-  const placeIn = (list: JsonArray, item: JsonValue) => list.findIndex((other) => same(other, item, mergeKey));
-  const byPlaceIn = (list: JsonArray) => (a: JsonValue, b: JsonValue) => placeIn(list, a) - placeIn(list, b);
-  const named = merged.filter((item) => placeIn(wanted, item) >= 0).sort(byPlaceIn(wanted));
-  const others = merged.filter((item) => placeIn(wanted, item) < 0).sort(byPlaceIn(live));
-
+  const [inWanted, inLive] = [placesIn(wanted, mergeKey), placesIn(live, mergeKey)];
+  const placed = merged.map((item) => {
+    const identity = itemIdentity(item, mergeKey);
+    return { item, wanted: inWanted.get(identity) ?? -1, live: inLive.get(identity) ?? -1 };
+  });
+  const named = placed.filter((one) => one.wanted >= 0).sort((a, b) => a.wanted - b.wanted);
+  const others = placed.filter((one) => one.wanted < 0).sort((a, b) => a.live - b.live);
   const ordered: JsonValue[] = [];
   let next = 0;
-  for (const item of named) {
-    const place = placeIn(live, item);
-    while (place >= 0 && next < others.length) {
-      const other = others[next] as JsonValue;
-      const otherPlace = placeIn(live, other);
-      if (otherPlace < 0 || otherPlace > place) break;
-      ordered.push(other);
-      next++;
+  for (const { item, live: place } of named) {
+    for (let other = others[next]; other && other.live >= 0 && other.live <= place; other = others[++next]) {
+      ordered.push(other.item);
     }
     ordered.push(item);
   }
-  return [...ordered, ...others.slice(next)];
+  return [...ordered, ...others.slice(next).map(({ item }) => item)];
 }
 
 /**
@@ -37,13 +34,20 @@ export function orderItems(
  * end. Upstream does so (its lists share memory), and the order of what it answers depends on it.
  */
 export function placesAfter(live: JsonArray, merged: JsonArray, mergeKey: string | undefined): JsonArray {
-  const has = (list: JsonArray, item: JsonValue) => list.some((other) => same(other, item, mergeKey));
-  const kept = live.filter((item) => has(merged, item));
-  const added = merged.filter((item) => !has(live, item));
+  const [inMerged, inLive] = [placesIn(merged, mergeKey), placesIn(live, mergeKey)];
+  const kept = live.filter((item) => inMerged.has(itemIdentity(item, mergeKey)));
+  const added = merged.filter((item) => !inLive.has(itemIdentity(item, mergeKey)));
   return [...kept, ...added.slice(0, live.length - kept.length)];
 }
 
-function same(a: JsonValue, b: JsonValue, mergeKey: string | undefined): boolean {
-  if (mergeKey && isJsonObject(a) && isJsonObject(b)) return deepEqual(a[mergeKey], b[mergeKey]);
-  return deepEqual(a, b);
+/** The first index of each `itemIdentity`. */
+export function placesIn(list: JsonArray, mergeKey: string | undefined): Map<string, number> {
+  const places = new Map<string, number>();
+  for (let index = list.length - 1; index >= 0; index -= 1) places.set(itemIdentity(list[index], mergeKey), index);
+  return places;
+}
+
+/** Equal for objects with the same value of the merge key, and for other items that are equal. */
+export function itemIdentity(item: JsonValue | undefined, mergeKey: string | undefined): string {
+  return mergeKey && isJsonObject(item) ? `k${canonicalJson(item[mergeKey])}` : canonicalJson(item);
 }

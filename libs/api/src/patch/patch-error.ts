@@ -2,8 +2,10 @@
 export type PatchErrorReason =
   /** The patch is not of its format: 400. */
   | 'malformed'
-  /** The patch has more operations than the API takes: 413. */
+  /** The patch has more operations, or makes more work, than the API takes: 413. */
   | 'tooLarge'
+  /** Its `copy` operations add more than a request may hold: 422. */
+  | 'tooMuchCopied'
   /** The patch is well formed but does not fit the object: 422. */
   | 'notApplicable'
   /** A list or map lacks what merging needs: 400. Upstream answers 500, but it is the client's mistake. */

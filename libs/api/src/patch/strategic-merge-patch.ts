@@ -1,3 +1,4 @@
+import { JsonTally } from '../limits/json-size.ts';
 import { type ObjectSchema, TypeSchemas } from '../schema/type-schemas.ts';
 import { dropDirectives, itemDirective, readDirectives } from './directives.ts';
 import { goText } from './go-text.ts';
@@ -15,11 +16,14 @@ import { childSchema, type FieldRule, fieldRule, type PatchSchema } from './patc
 export function applyStrategicMergePatch<T>(typeName: string, document: T, patch: unknown): T {
   if (!isJsonObject(patch) || !isJsonObject(document)) throw new PatchError('malformed', 'invalid JSON document');
   const schema: ObjectSchema = TypeSchemas.builtIn().get(typeName);
-  return mergeObject(document, patch, schema) as T;
+  return mergeObject(document, patch, schema, new JsonTally()) as T;
 }
 
-/** Merges one object. `schema` is absent below free JSON and maps, where nothing but plain merging is known. */
-function mergeObject(original: JsonObject, patch: JsonObject, schema: PatchSchema): JsonObject {
+/**
+ * Merges one object. `schema` is absent below free JSON and maps, where nothing but plain merging is known. `repeats`: the list items that
+ * were merged anew because the patch names their key more than once.
+ */
+function mergeObject(original: JsonObject, patch: JsonObject, schema: PatchSchema, repeats: JsonTally): JsonObject {
   const directives = readDirectives(patch);
   if (directives.patch === 'replace') return dropDirectives(directives.rest) as JsonObject;
   if (directives.patch === 'delete') return {};
@@ -30,39 +34,51 @@ function mergeObject(original: JsonObject, patch: JsonObject, schema: PatchSchem
   const pending = new Map(Object.entries(directives.rest));
 
   for (const [key, order] of directives.elementOrders) {
-    const list = orderedList(key, merged.get(key), pending.get(key), order, schema);
+    const list = orderedList(key, merged.get(key), pending.get(key), order, schema, repeats);
     if (list) merged.set(key, list);
     if (list || isJsonArray(pending.get(key))) pending.delete(key);
   }
   for (const [key, values] of directives.deletedPrimitives) {
     const list = merged.get(key);
+    const deleted = new Set(values);
     if (isJsonArray(list))
       merged.set(
         key,
-        list.filter((item) => !values.includes(item)),
+        list.filter((item) => !deleted.has(item)),
       );
   }
   for (const [key, value] of pending) {
     if (value === null || value === undefined) merged.delete(key);
-    else merged.set(key, mergeValue(key, merged.get(key), value, schema));
+    else merged.set(key, mergeValue(key, merged.get(key), value, schema, repeats));
   }
   return Object.fromEntries(merged) as JsonObject;
 }
 
-function mergeValue(key: string, original: JsonValue | undefined, patch: JsonValue, schema: PatchSchema): JsonValue {
+function mergeValue(
+  key: string,
+  original: JsonValue | undefined,
+  patch: JsonValue,
+  schema: PatchSchema,
+  repeats: JsonTally,
+): JsonValue {
   if (isJsonObject(original) && isJsonObject(patch)) {
     const rule = fieldRule(schema, key);
-    return rule.replace ? patch : mergeObject(original, patch, childSchema(rule));
+    return rule.replace ? patch : mergeObject(original, patch, childSchema(rule), repeats);
   }
   if (isJsonArray(original) && isJsonArray(patch)) {
     const rule = fieldRule(schema, key);
-    return rule.merge ? mergeLists(original, patch, rule) : patch;
+    return rule.merge ? mergeLists(original, patch, rule, repeats) : patch;
   }
   return dropDirectives(patch);
 }
 
-function mergeLists(original: JsonArray, patch: JsonArray, rule: FieldRule): JsonArray {
-  return mergeList(original, patch, rule, (item, change) => mergeObject(item, change, childSchema(rule)));
+function mergeLists(original: JsonArray, patch: JsonArray, rule: FieldRule, repeats: JsonTally): JsonArray {
+  return mergeList(original, patch, rule, (item, change, isRepeat) => {
+    if (isRepeat && !repeats.add(item)) {
+      throw new PatchError('tooLarge', `list items whose merge key the patch repeats add up to ${repeats.excess}`);
+    }
+    return mergeObject(item, change, childSchema(rule), repeats);
+  });
 }
 
 /** The list of a field that the patch gives an order for; `undefined` where neither side has the field. */
@@ -72,6 +88,7 @@ function orderedList(
   patch: JsonValue | undefined,
   order: JsonArray,
   schema: PatchSchema,
+  repeats: JsonTally,
 ): JsonArray | undefined {
   const originalList = isJsonArray(original) ? original : undefined;
   const patchList = isJsonArray(patch) ? patch : undefined;
@@ -80,7 +97,7 @@ function orderedList(
   if (patchList) checkOrder(patchList, order, rule.mergeKey);
   const merged =
     originalList && patchList
-      ? mergeLists(originalList, patchList, rule)
+      ? mergeLists(originalList, patchList, rule, repeats)
       : (originalList ?? (dropDirectives(patchList ?? []) as JsonArray));
   return orderItems(merged, order, placesAfter(originalList ?? [], merged, rule.mergeKey), rule.mergeKey);
 }

@@ -1,13 +1,16 @@
+import { Findings } from '../limits/findings.ts';
+import { requestSizeMax } from '../limits/json-size.ts';
+import { closingQuote } from '../limits/too-many-values.ts';
 import { type InexactInteger, isInexactInteger, mayHoldInexactIntegers } from './inexact-integers.ts';
 import { jsonSyntaxFault } from './json-syntax-fault.ts';
 
-/** Objects and lists inside of each other. Go's decoder takes 10,000; here, what comes after walks objects by recursion. */
-export const nestingMax = 1_000;
+/** Objects and lists inside of each other. */
+export const nestingMax = requestSizeMax.depth;
 
 /** A parsed text, with the fields that it gives more than once. */
 export interface StrictJson {
   readonly value: unknown;
-  /** Paths like `spec.containers[0].image`, each once, in the order of the text. */
+  /** Paths like `spec.containers[0].image`, each once, in the order of the text; as many as `Findings` keeps. */
   readonly duplicateFields: readonly string[];
   /** Integers that `value` does not hold as the text gives them. */
   readonly inexactIntegers: readonly InexactInteger[];
@@ -31,7 +34,7 @@ function parsed(text: string): unknown {
 /** Keys of all objects in a value: as many as in its text, unless some stand there twice. Throws `SyntaxError` for what is too deep. */
 function keysOf(value: unknown, depth = 1): number {
   if (typeof value !== 'object' || value === null) return 0;
-  if (depth > nestingMax) throw new SyntaxError('exceeded max depth');
+  if (depth > nestingMax) throw new SyntaxError(`exceeded max depth of ${nestingMax}`);
   let count = 0;
   if (Array.isArray(value)) for (const item of value) count += keysOf(item, depth + 1);
   else for (const key in value) count += 1 + keysOf((value as Readonly<Record<string, unknown>>)[key], depth + 1);
@@ -39,7 +42,7 @@ function keysOf(value: unknown, depth = 1): number {
 }
 
 const quote = 0x22;
-const backslash = 0x5c;
+
 const colon = 0x3a;
 const blank = 0x20;
 
@@ -47,8 +50,7 @@ const blank = 0x20;
 function keysOfText(text: string): number {
   let count = 0;
   for (let start = text.indexOf('"'); start >= 0; ) {
-    let end = text.indexOf('"', start + 1);
-    while (isEscaped(text, end)) end = text.indexOf('"', end + 1);
+    const end = closingQuote(text, start);
     let behind = end + 1;
     while (text.charCodeAt(behind) <= blank) behind += 1;
     if (text.charCodeAt(behind) === colon) count += 1;
@@ -57,16 +59,10 @@ function keysOfText(text: string): number {
   return count;
 }
 
-function isEscaped(text: string, at: number): boolean {
-  let first = at;
-  while (text.charCodeAt(first - 1) === backslash) first -= 1;
-  return (at - first) % 2 === 1;
-}
-
 /** An object or list that the scan stands in. */
 interface Frame {
-  /** `undefined` for a list. */
-  readonly keys: Set<string> | undefined;
+  /** How often each has come; `undefined` for a list. */
+  readonly keys: Map<string, number> | undefined;
   readonly path: string;
   key: string;
   index: number;
@@ -74,14 +70,14 @@ interface Frame {
 
 /** One pass over the tokens of a text that is known to be JSON. */
 function findingsIn(text: string): Omit<StrictJson, 'value'> {
-  const duplicates = new Set<string>();
+  const duplicates = new Findings();
   const inexactIntegers: InexactInteger[] = [];
   const frames: Frame[] = [];
   let awaitsKey = false;
-  for (const [token] of text.matchAll(/"(?:[^"\\]|\\.)*"|[{}[\],]|-?\d[\d.eE+-]*/g)) {
+  for (const token of tokensOf(text)) {
     const frame = frames.at(-1);
     if (token === '{' || token === '[') {
-      const keys = token === '{' ? new Set<string>() : undefined;
+      const keys = token === '{' ? new Map<string, number>() : undefined;
       frames.push({ keys, path: frame ? placeOf(frame) : '', key: '', index: 0 });
       awaitsKey = token === '{';
     } else if (token === '}' || token === ']') {
@@ -94,12 +90,22 @@ function findingsIn(text: string): Omit<StrictJson, 'value'> {
       inexactIntegers.push({ path: frame ? placeOf(frame) : '', text: token });
     } else if (awaitsKey && frame?.keys) {
       frame.key = JSON.parse(token) as string;
-      if (frame.keys.has(frame.key)) duplicates.add(placeOf(frame));
-      frame.keys.add(frame.key);
+      const before = frame.keys.get(frame.key) ?? 0;
+      if (before === 1) duplicates.add(placeOf(frame));
+      frame.keys.set(frame.key, before + 1);
       awaitsKey = false;
     }
   }
-  return { duplicateFields: [...duplicates], inexactIntegers };
+  return { duplicateFields: [...new Set(duplicates.items)], inexactIntegers };
+}
+
+/** Strings, numbers, brackets and commas. A pattern for whole strings would overflow the stack on a long one. */
+function* tokensOf(text: string): Iterable<string> {
+  const start = /["{}[\],]|-?\d[\d.eE+-]*/g;
+  for (let found = start.exec(text); found !== null; found = start.exec(text)) {
+    if (found[0] === '"') start.lastIndex = closingQuote(text, found.index) + 1;
+    yield text.slice(found.index, start.lastIndex);
+  }
 }
 
 function placeOf({ keys, path, key, index }: Frame): string {

@@ -1,7 +1,8 @@
 import { checkShape } from '../schema/check-shape.ts';
 import { isRecord } from '../schema/json-object.ts';
 import type { TypeSchemas } from '../schema/type-schemas.ts';
-import { readYaml, type YamlDocument } from './read-yaml.ts';
+import { readYaml } from './read-yaml.ts';
+import type { YamlDocument } from './yaml-document.ts';
 
 /** One kind of configuration, in all versions that files may have it in: their fields are the same. */
 export interface ConfigurationKind {

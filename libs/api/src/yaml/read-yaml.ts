@@ -1,41 +1,61 @@
 import { Composer, type CST, type Document, isScalar, Lexer, LineCounter, Parser, visit } from 'yaml';
+import { tooLarge } from '../errors/api-errors.ts';
+import { requestSizeMax, sizeExcess } from '../limits/json-size.ts';
+import { tooManyValues } from '../limits/too-many-values.ts';
 import { nestingMax } from '../schema/parse-json-strict.ts';
+import { readCommonYaml } from './common-yaml.ts';
+import { keyAt, UncommonYaml } from './yaml-cursor.ts';
+import type { LocatedYamlDocument, YamlDocument } from './yaml-document.ts';
 import { asGoReads } from './yaml-schema.ts';
 import { yamlText } from './yaml-text.ts';
-
-/** A document of a YAML text, as JSON values. Integers that a number would round are bigint. */
-export interface YamlDocument {
-  readonly value: unknown;
-  /** Keys that a map names twice; the last one counts. */
-  readonly repeatedKeys: readonly RepeatedKey[];
-}
-
-export interface LocatedYamlDocument extends YamlDocument {
-  /** Where its value begins in the text, from 1. */
-  readonly line: number;
-}
-
-export interface RepeatedKey {
-  readonly key: string;
-  readonly line: number;
-}
 
 /**
  * Reads YAML as Kubernetes does (`sigs.k8s.io/yaml`): booleans and octal numbers of YAML 1.1, `<<`, UTF-8 or UTF-16; what stands behind the
  * first document is ignored. JSON is YAML too. Throws `SyntaxError` with the line and the cause.
  */
 export function readYaml(source: Uint8Array | string): YamlDocument {
-  const [first] = documentsOf(source);
+  return firstDocument(yamlText(source), false);
+}
+
+/** Tokens of a request body that the library may read: each costs it about 10 µs and 500 bytes. */
+const libraryTokensMax = 20_000;
+
+/** `readYaml` within the limits of a request. Also throws `RequestEntityTooLarge`. */
+export function readYamlBody(body: Uint8Array): YamlDocument {
+  return firstDocument(yamlText(body), true);
+}
+
+/** The library reads what `readCommonYaml` does not know, and words all syntax errors. */
+function firstDocument(text: string, isBody: boolean): YamlDocument {
+  const common = readCommonYaml(text, isBody ? requestSizeMax.values : Infinity);
+  if (common === 'tooManyValues') throw tooManyValues();
+  if (!(common instanceof UncommonYaml)) return common;
+  if (isBody && hasMoreTokens(text, libraryTokensMax)) {
+    const cause = `line ${common.line} has a syntax error, a tag, a directive or a complex key`;
+    throw tooLarge(`yaml: ${cause}; limit for such YAML is ${libraryTokensMax} tokens`);
+  }
+  const [first] = documentsOf(text);
+  const excess = isBody ? sizeExcess(first?.value, requestSizeMax) : undefined;
+  if (excess !== undefined) throw new SyntaxError(`yaml: document contains excessive aliasing: ${excess}`);
   return { value: first?.value ?? null, repeatedKeys: first?.repeatedKeys ?? [] };
+}
+
+/** The lines of a scalar count too: the library makes several objects for each. */
+function hasMoreTokens(text: string, countMax: number): boolean {
+  let count = text.split('\n', countMax + 1).length;
+  for (const lexeme of new Lexer().lex(text)) {
+    count += 1 + Math.floor(lexeme.length / 100);
+    if (count > countMax) return true;
+  }
+  return false;
 }
 
 /** Reads every document as `readYaml` reads the first. Empty ones, such as a comment between two `---`, are left out, as kubectl does. */
 export function readYamlDocuments(source: Uint8Array | string): LocatedYamlDocument[] {
-  return [...documentsOf(source)].filter(({ value }) => value !== null);
+  return [...documentsOf(yamlText(source))].filter(({ value }) => value !== null);
 }
 
-function* documentsOf(source: Uint8Array | string): Generator<LocatedYamlDocument> {
-  const text = yamlText(source);
+function* documentsOf(text: string): Generator<LocatedYamlDocument> {
   const lines = new LineCounter();
   const lineAt = (at: number): number => lines.linePos(at).line;
   // The library's own search for repeated keys compares each key of a map with all others.
@@ -90,9 +110,4 @@ function jsonOf(document: Document): unknown {
   } catch (cause) {
     throw new SyntaxError(`yaml: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
   }
-}
-
-/** The key that begins at `at`. */
-function keyAt(text: string, at: number): string {
-  return /^["']?([^:"'\s]*)/.exec(text.slice(at, at + 256))?.[1] ?? '';
 }

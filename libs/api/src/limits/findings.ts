@@ -1,0 +1,20 @@
+/** What one response reports. A request may have a mistake in each of its values, and each message may repeat a long path. */
+export const findingsMax = 1_000;
+const charactersMax = 256 * 1024;
+
+/** The first findings about a request; those that come when it is full are dropped. */
+export class Findings<T = string> {
+  readonly items: T[] = [];
+  private characters = 0;
+
+  get isFull(): boolean {
+    return this.items.length >= findingsMax || this.characters >= charactersMax;
+  }
+
+  /** `characters`: of its text. */
+  add(finding: T, characters = typeof finding === 'string' ? finding.length : 0): void {
+    if (this.isFull) return;
+    this.items.push(finding);
+    this.characters += characters;
+  }
+}
