@@ -86,6 +86,7 @@ export {
   validateMetaUpdate,
 } from './strategy/object-meta/object-meta-validation.ts';
 export * from './strategy/pod/pod-references.ts';
+export { repeatsIn } from './strategy/repeats.ts';
 export { isExtendedResource } from './strategy/resource-amounts/resource-names.ts';
 export { validateClusterIps } from './strategy/service/cluster-ips-validation.ts';
 export { isIpv4, isIpv6 } from './strategy/service/ip-format.ts';

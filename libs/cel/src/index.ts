@@ -25,6 +25,7 @@ export {
   type ResourceQuestion,
   resourceCheckType,
 } from './library/authorizer-functions.ts';
+export { boundedRegex, regexSizeOf } from './library/bounded-regex.ts';
 export type { CelLibrary } from './library/cel-function.ts';
 export { jsonPatchLibrary } from './library/json-patch-functions.ts';
 export { quantityValue } from './library/quantity-functions.ts';

@@ -13,6 +13,8 @@ export interface ApiResponse {
   readonly warnings?: readonly string[];
   /** Set where the encoding has been chosen by `Accept`. With `protobuf`, that is what the client gets, and `body` is the same in JSON. */
   readonly negotiated?: { readonly protobuf?: (timers: Timers) => Promise<ResponseBody> };
+  /** Aborts when the server has given up on the client of a stream: one that does not take what is written is disconnected. */
+  readonly cutOff?: AbortSignal;
   /** The connection was taken over (exec, port-forward): nothing is left to send. */
   readonly hijacked?: boolean;
 }

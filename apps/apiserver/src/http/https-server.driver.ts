@@ -287,22 +287,27 @@ async function send(response: ApiResponse, outgoing: Outgoing, gone: AbortSignal
   if (streams) output.flushHeaders?.();
   for await (const chunk of bodyChunks(response.body)) {
     if (gone.aborted) return;
-    if (!output.write(chunk)) await drained(output, gone);
+    if (!output.write(chunk)) await drained(output, gone, response.cutOff);
   }
   output.end();
 }
 
-/** Resolves when the client has taken what was written, or has left. */
-async function drained(output: Writable, gone: AbortSignal): Promise<void> {
+/** Resolves when the client has taken what was written, or has left. Disconnects it when `cutOff` aborts before that. */
+async function drained(output: Writable, gone: AbortSignal, cutOff?: AbortSignal): Promise<void> {
   if (gone.aborted) return;
   await new Promise<void>((resolve) => {
+    // With an error, HTTP/2 resets the stream at once instead of queueing its end behind the data.
+    const disconnect = (): void => void output.destroy(new Error('the client does not read'));
     const done = (): void => {
       output.off('drain', done);
       gone.removeEventListener('abort', done);
+      cutOff?.removeEventListener('abort', disconnect);
       resolve();
     };
     output.on('drain', done);
     gone.addEventListener('abort', done);
+    if (cutOff?.aborted) disconnect();
+    else cutOff?.addEventListener('abort', disconnect);
   });
 }
 
@@ -311,7 +316,7 @@ async function writeRaw(response: ApiResponse, socket: Duplex, gone: AbortSignal
   socket.write(`HTTP/1.1 ${response.status} \r\nContent-Type: ${response.contentType}\r\nConnection: close\r\n\r\n`);
   for await (const chunk of bodyChunks(response.body)) {
     if (gone.aborted) return;
-    if (!socket.write(chunk)) await drained(socket, gone);
+    if (!socket.write(chunk)) await drained(socket, gone, response.cutOff);
   }
   socket.end();
 }

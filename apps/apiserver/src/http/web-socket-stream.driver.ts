@@ -51,6 +51,7 @@ export async function serveOverWebSocket(
     return;
   }
   const client = await accept(incoming, protocol, socket, head);
+  response.cutOff?.addEventListener('abort', () => client.terminate());
   try {
     if (!isWatch) await send(client, new Uint8Array(0));
     const chunks = bodyChunks(response.body);

@@ -10,11 +10,11 @@ import {
   spliceResourceVersion,
 } from '@orrery/api';
 import type { Clock } from '@orrery/runtime';
-import { stringify } from 'yaml';
 import type { CachedObject } from '../cache/cached-object.ts';
 import type { ApiResponse, ResponseBody } from '../http/api-response.ts';
 import type { OutputForm } from './accept.ts';
 import { ProtobufRepresentation, type ProtobufShape } from './protobuf-representation.ts';
+import { prettyJson, yamlResponse } from './response-text.ts';
 
 export interface ListMetadata {
   readonly resourceVersion: string;
@@ -232,9 +232,9 @@ class Rendered implements Representation {
 
   private respond(value: unknown, status: number): ApiResponse {
     if (this.options.form.encoding === 'yaml') {
-      return { status, contentType: 'application/yaml', body: encoder.encode(stringify(value)) };
+      return { status, contentType: 'application/yaml', body: encoder.encode(yamlResponse(value)) };
     }
-    const text = this.options.pretty ? JSON.stringify(value, undefined, 2) : JSON.stringify(value);
+    const text = this.options.pretty ? prettyJson(value) : JSON.stringify(value);
     const body: ResponseBody = encoder.encode(`${text}\n`);
     return { status, contentType: 'application/json', body, negotiated: {} };
   }

@@ -18,6 +18,7 @@ import { dedupOwnerReferences } from './owner-references.ts';
 import { createOptionsOf, type ResourceContext, writeOptionsOf } from './resource-context.ts';
 import { strategyContext } from './strategy-context.ts';
 import { takeBack, type Undo, type WriteHook } from './write-hook.ts';
+import { yieldIfBusy } from './yield-if-busy.ts';
 
 /** Tries of a generated name before the client is asked to repeat. */
 const generateNameAttemptsMax = 8;
@@ -33,6 +34,7 @@ export class ObjectCreator {
   ) {}
 
   async create(context: ResourceContext, object: ApiObject): Promise<CachedObject> {
+    await yieldIfBusy(context.notes, this.host);
     await this.fields.track(context, undefined, object);
     return this.createTracked(context, object);
   }
@@ -67,6 +69,7 @@ export class ObjectCreator {
       old: undefined,
       options: createOptionsOf(context),
     };
+    await yieldIfBusy(context.notes, this.host);
     await this.fields.guard(object, () => this.admission.admit(attributes), attributes.warn);
     dedupOwnerReferences(object, context.notes, 'afterAdmission');
     strategy.prepareForCreate(object, strategyContext(this.host, attributes.namespace, context.user));
@@ -75,6 +78,7 @@ export class ObjectCreator {
       for (const hook of this.hooks) undo.push(...(await hook.beforeCreate(stored, object)));
       const errors = strategy.validate(object, context.info);
       if (errors.length > 0) throw invalid(stored, object.metadata.name ?? '', errors);
+      await yieldIfBusy(context.notes, this.host);
       await this.admission.validate(attributes);
       strategy.warnings?.(object, undefined).forEach(attributes.warn);
       if (context.target.verb === 'create' && !options.dryRun && isRevision(resourceVersion))

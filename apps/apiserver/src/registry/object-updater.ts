@@ -23,6 +23,7 @@ import { type ResourceContext, updateOptionsOf, writeOptionsOf } from './resourc
 import { strategyContext } from './strategy-context.ts';
 import { overlayOf } from './subresource-overlay.ts';
 import { takeBack, type Undo, type WriteHook } from './write-hook.ts';
+import { yieldIfBusy } from './yield-if-busy.ts';
 
 /** Makes the wanted object of the current one. Called again when the object has moved meanwhile. */
 export type Desired = (current: CurrentObject) => ApiObject | Promise<ApiObject>;
@@ -87,6 +88,7 @@ export class ObjectUpdater {
   private tracked(context: ResourceContext, desired: Desired): Desired {
     return async (current) => {
       const object = await desired(current);
+      await yieldIfBusy(context.notes, this.host);
       await this.fields.track(context, current.object, object);
       return object;
     };
@@ -103,7 +105,9 @@ export class ObjectUpdater {
         await takeBack(undo);
         undo = [];
         if (current === undefined) throw new MissingObject(context);
+        await yieldIfBusy(context.notes, this.host);
         const object = await desired(current);
+        await yieldIfBusy(context.notes, this.host);
         checkUid(object, current.object, context);
         const unconditional = strategyOf(stored).allowsUnconditionalUpdate;
         checkResourceVersion(object, context, current.revision, unconditional);
@@ -132,11 +136,13 @@ export class ObjectUpdater {
       old,
       options: updateOptionsOf(context),
     };
+    await yieldIfBusy(context.notes, this.host);
     await this.fields.guard(object, () => this.admission.admit(attributes), attributes.warn);
     adoptNamespace(object, context);
     dedupOwnerReferences(object, context.notes, 'afterAdmission');
     const errors = await this.checked(context, object, old, undo);
     if (errors.length > 0) throw invalid(stored, target.name, errors);
+    await yieldIfBusy(context.notes, this.host);
     await this.admission.validate(attributes);
     if (target.subresource === '') strategyOf(stored).warnings?.(object, old).forEach(attributes.warn);
     if (isReleased(stored, object)) return { kind: 'delete' };

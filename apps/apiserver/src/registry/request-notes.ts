@@ -1,22 +1,38 @@
 import type { Milliseconds } from '@orrery/runtime';
 
+/** Characters of all warnings of a response, and of each once they are more than that: upstream's limits. */
+const warningsLengthMax = 4 * 1024;
+const cutWarningLengthMax = 256;
+
 /** What the steps of one request leave for its answer and for its audit event. */
 export class RequestNotes {
   readonly warnings: string[] = [];
   readonly annotations = new Map<string, string>();
   /** Spent in the queue of flow control and in admission webhooks: not the server's own latency. */
   waitedMs: Milliseconds = 0;
+  /** When the request last began to compute; `undefined` for a write of the server itself. */
+  resumedAt: Milliseconds | undefined;
   private waitedUntil: Milliseconds = 0;
+  private cutsWarnings = false;
   private take: ((content: unknown) => void) | undefined;
 
+  /** Past the limit, warnings are cut, and further ones are dropped. */
   warn(text: string): void {
-    if (!this.warnings.includes(text)) this.warnings.push(text);
+    const length = this.warnings.reduce((sum, warning) => sum + warning.length, 0);
+    if (!this.cutsWarnings && length + text.length > warningsLengthMax) {
+      this.cutsWarnings = true;
+      for (const warning of [...this.warnings.splice(0), text]) this.warn(warning);
+    } else if (!this.cutsWarnings || length < warningsLengthMax) {
+      const shown = this.cutsWarnings ? text.slice(0, cutWarningLengthMax) : text;
+      if (!this.warnings.includes(shown)) this.warnings.push(shown);
+    }
   }
 
   /** Call it at the end of a wait. Webhooks that are called in parallel count once. */
   waited(from: Milliseconds, until: Milliseconds): void {
     this.waitedMs += Math.max(0, until - Math.max(from, this.waitedUntil));
     this.waitedUntil = until;
+    this.resumedAt = until;
   }
 
   /** `take` gets the decoded content of the request, once, and copies what it keeps: admission changes the content afterwards. */

@@ -73,7 +73,7 @@ export class WatchHandler {
       this.host,
       request.signal,
     );
-    return { status: 200, contentType: representation.watchMediaType, body: stream.lines() };
+    return { status: 200, contentType: representation.watchMediaType, body: stream.lines(), cutOff: stream.cutOff };
   }
 
   private timeoutMs({ timeoutSeconds = 0 }: ListOptions): number {

@@ -16,6 +16,9 @@ const bookmarkIntervalMs = 60_000;
 /** A last bookmark this long before the end, so that the next watch begins close to where this one was. */
 const lastBookmarkBeforeEndMs = 2_000;
 
+/** How long a client has after its timeout to take the last events. */
+const lastReadMs = 30_000;
+
 export interface WatchOptions {
   readonly resource: ResourceCache;
   readonly filter: ObjectFilter;
@@ -60,10 +63,14 @@ export class WatchStream implements CacheListener {
   private wake: (() => void) | undefined;
   private ended = false;
   private readonly timers: Timer[] = [];
+  private lastRead: Timer | undefined;
+  private readonly givenUp = new AbortController();
+  /** See `ApiResponse`. */
+  readonly cutOff: AbortSignal = this.givenUp.signal;
 
   constructor(
     private readonly options: WatchOptions,
-    host: Pick<Host, 'timers'>,
+    private readonly host: Pick<Host, 'timers'>,
     private readonly signal: AbortSignal,
   ) {
     const history = options.resource.eventsAfter(options.after);
@@ -76,7 +83,7 @@ export class WatchStream implements CacheListener {
     options.resource.listen(this);
     this.startTimers(host.timers);
     signal.addEventListener('abort', this.onAbort);
-    if (signal.aborted) this.end();
+    if (signal.aborted) this.close();
   }
 
   async *lines(): AsyncIterable<Uint8Array> {
@@ -92,7 +99,7 @@ export class WatchStream implements CacheListener {
         });
       }
     } finally {
-      this.end();
+      this.close();
     }
   }
 
@@ -102,10 +109,10 @@ export class WatchStream implements CacheListener {
   }
 
   onReset(): void {
-    this.end();
+    this.endInTime();
   }
 
-  private readonly onAbort = (): void => this.end();
+  private readonly onAbort = (): void => this.close();
 
   /** Everything that waits, in chunks of a bounded size. */
   private async *takePending(): AsyncIterable<Uint8Array> {
@@ -178,7 +185,7 @@ export class WatchStream implements CacheListener {
 
   private startTimers(timers: Host['timers']): void {
     const { timeoutMs, bookmarks } = this.options;
-    this.timers.push(timers.after(timeoutMs, () => this.end()));
+    this.timers.push(timers.after(timeoutMs, () => this.endInTime()));
     if (!bookmarks) return;
     this.timers.push(timers.every(bookmarkIntervalMs, () => this.sendBookmark(false)));
     if (timeoutMs <= lastBookmarkBeforeEndMs) return;
@@ -198,7 +205,8 @@ export class WatchStream implements CacheListener {
     if (this.ended) return;
     this.pendingBytes += bytes;
     if (this.started && (this.pending.length >= this.pendingMax || this.pendingBytes > pendingBytesMax)) {
-      this.end();
+      this.endInTime();
+      this.givenUp.abort();
       return;
     }
     this.pending.push(event);
@@ -210,8 +218,20 @@ export class WatchStream implements CacheListener {
     this.ended = true;
     this.options.resource.unlisten(this);
     for (const timer of this.timers) timer.cancel();
-    this.signal.removeEventListener('abort', this.onAbort);
     this.wakeUp();
+  }
+
+  /** Ends, and gives up on a client that does not take the rest. */
+  private endInTime(): void {
+    if (!this.ended) this.lastRead = this.host.timers.after(lastReadMs, () => this.givenUp.abort());
+    this.end();
+  }
+
+  /** Nothing more will be read. */
+  private close(): void {
+    this.end();
+    this.lastRead?.cancel();
+    this.signal.removeEventListener('abort', this.onAbort);
   }
 
   private readonly wakeUp = (): void => {

@@ -1,6 +1,6 @@
 import type { Status, StatusCause } from '../generated/kinds.ts';
 import { ApiError } from './api-error.ts';
-import { causeReason, type FieldError, fieldErrorBody, fieldErrorsText } from './field-error.ts';
+import { causeReason, type FieldError, fieldErrorBody, fieldErrorsText, shownErrors } from './field-error.ts';
 
 /** The resource that an error speaks of. */
 export interface ErrorResource {
@@ -84,7 +84,7 @@ export function unknownFailure(message: string): ApiError {
 /** Validation failed. One finding alone is `invalidValue` and its siblings. */
 export function invalid(kind: ErrorKind, name: string, errors: readonly FieldError[]): ApiError {
   const head = `${qualifiedKind(kind)} ${quote(name)} is invalid`;
-  const causes = errors.map((error) => ({
+  const causes = shownErrors(errors).map((error) => ({
     reason: causeReason(error),
     message: fieldErrorBody(error),
     field: error.field,

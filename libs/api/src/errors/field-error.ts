@@ -1,3 +1,4 @@
+import { Findings } from '../limits/findings.ts';
 import { goJson } from './go-json.ts';
 
 /** What is wrong with a field's value. */
@@ -118,9 +119,21 @@ export function fieldErrorText(error: FieldError): string {
   return `${error.field}: ${fieldErrorBody(error)}`;
 }
 
+/** The findings that a response has room for. */
+export function shownErrors(errors: readonly FieldError[]): FieldError[] {
+  const shown = new Findings<FieldError>();
+  for (const error of errors) {
+    if (shown.isFull) break;
+    shown.add(error, fieldErrorText(error).length);
+  }
+  return shown.items;
+}
+
 /** One finding as it is, several as `[a, b]` with each text once. */
 export function fieldErrorsText(errors: readonly FieldError[]): string {
-  const texts = [...new Set(errors.map(fieldErrorText))];
+  const shown = shownErrors(errors);
+  const texts = [...new Set(shown.map(fieldErrorText))];
+  if (shown.length < errors.length) texts.push(`and ${errors.length - shown.length} more`);
   return texts.length === 1 ? (texts[0] ?? '') : `[${texts.join(', ')}]`;
 }
 

@@ -1,4 +1,4 @@
-import type { FieldSet } from './field-set.ts';
+import { FieldSet } from './field-set.ts';
 import { type Manager, type Managers, managerKey, secondsOf } from './managers.ts';
 
 /** Managers of updates that one object may have, as upstream limits them. */
@@ -13,6 +13,7 @@ export function ancientChanges(managers: Managers): Map<string, Manager> {
   let count = updaters.length;
   if (count > updateManagersMax) updaters.sort(byAge);
   const firsts = new Map<string, string>();
+  const parts = new Map<string, FieldSet[]>();
   for (const [key, manager] of updaters) {
     if (count <= updateManagersMax) break;
     const { apiVersion } = manager;
@@ -24,15 +25,18 @@ export function ancientChanges(managers: Managers): Map<string, Manager> {
     const identity = { manager: ancientManager, operation: 'Update', apiVersion, subresource: '' } as const;
     const bucket = managerKey(identity);
     const before = result.get(bucket) ?? take(result, first);
+    const joined = parts.get(bucket) ?? (before === undefined ? [] : [before.fields]);
+    joined.push(manager.fields);
+    parts.set(bucket, joined);
     result.delete(key);
-    result.set(bucket, { ...identity, fields: joined(manager, before), time: manager.time });
+    result.set(bucket, { ...identity, fields: manager.fields, time: manager.time });
     count -= 1;
   }
+  for (const [bucket, sets] of parts) {
+    const manager = result.get(bucket);
+    if (manager !== undefined) result.set(bucket, { ...manager, fields: FieldSet.unionOf(sets) });
+  }
   return result;
-}
-
-function joined(manager: Manager, bucket: Manager | undefined): FieldSet {
-  return bucket === undefined ? manager.fields : manager.fields.union(bucket.fields);
 }
 
 function take(managers: Map<string, Manager>, key: string): Manager | undefined {

@@ -1,5 +1,6 @@
 import type { ApiError } from '../errors/api-error.ts';
 import { applyConflict } from '../errors/api-errors.ts';
+import { Findings } from '../limits/findings.ts';
 import { FieldSet } from './field-set.ts';
 import type { ManagerIdentity } from './managers.ts';
 import { type FieldPath, pathText } from './path-element.ts';
@@ -10,44 +11,65 @@ export interface ApplyConflict {
   readonly path: FieldPath;
 }
 
+/** The fields that the applied object would take from one manager. */
+export interface TakenFields {
+  readonly manager: ManagerIdentity;
+  readonly fields: FieldSet;
+}
+
 /** An apply without `force` would take fields from other managers. */
 export class ApplyConflictsError extends Error {
   override readonly name = 'ApplyConflictsError';
 
-  /** Grouped by manager. */
-  constructor(readonly conflicts: readonly ApplyConflict[]) {
+  constructor(private readonly taken: readonly TakenFields[]) {
     super('the applied fields belong to other managers');
   }
 
+  /** Grouped by manager; as many as a response has room for. */
+  get conflicts(): readonly ApplyConflict[] {
+    const conflicts = new Findings<ApplyConflict>();
+    for (const { manager, fields } of this.taken) {
+      for (const path of fields.paths()) {
+        if (conflicts.isFull) return conflicts.items;
+        conflicts.add({ manager, path }, path.join('').length);
+      }
+    }
+    return conflicts.items;
+  }
+
   get fields(): FieldSet {
-    return FieldSet.of(...this.conflicts.map(({ path }) => path));
+    return FieldSet.unionOf(this.taken.map(({ fields }) => fields));
   }
 
   /** The error without the conflicts about these fields. */
-  without(fields: FieldSet): ApplyConflictsError {
-    return new ApplyConflictsError(this.conflicts.filter(({ path }) => !fields.has(path)));
+  without(allowed: FieldSet): ApplyConflictsError {
+    return new ApplyConflictsError(
+      this.taken.map(({ manager, fields }) => ({ manager, fields: fields.difference(allowed) })),
+    );
   }
 
   toApiError(): ApiError {
-    const causes = this.conflicts.map(({ manager, path }) => ({
+    const { conflicts } = this;
+    const causes = conflicts.map(({ manager, path }) => ({
       reason: 'FieldManagerConflict',
       message: `conflict with ${managerText(manager)}`,
       field: pathText(path),
     }));
-    return applyConflict(causes, this.summary());
+    return applyConflict(causes, this.summary(conflicts));
   }
 
-  private summary(): string {
-    const [first, ...more] = this.conflicts;
-    if (first !== undefined && more.length === 0) {
+  private summary(conflicts: readonly ApplyConflict[]): string {
+    const count = this.taken.reduce((sum, { fields }) => sum + fields.size, 0);
+    const [first] = conflicts;
+    if (first !== undefined && count === 1) {
       return `Apply failed with 1 conflict: conflict with ${managerText(first.manager)}: ${pathText(first.path)}`;
     }
     const lines = new Map<ManagerIdentity, string[]>();
-    for (const { manager, path } of this.conflicts) {
+    for (const { manager, path } of conflicts) {
       const known = lines.get(manager) ?? [`conflicts with ${managerText(manager)}:`];
       lines.set(manager, [...known, `- ${pathText(path)}`]);
     }
-    return `Apply failed with ${this.conflicts.length} conflicts: ${[...lines.values()].flat().join('\n')}`;
+    return `Apply failed with ${count} conflicts: ${[...lines.values()].flat().join('\n')}`;
   }
 }
 

@@ -1,3 +1,4 @@
+import { Findings } from '../limits/findings.ts';
 import { goText } from '../patch/go-text.ts';
 import { isJsonArray, isJsonObject, type JsonValue } from '../patch/json-value.ts';
 import { itemElement } from './list-items.ts';
@@ -10,32 +11,26 @@ import {
   resolveSchema,
   type ScalarMergeSchema,
 } from './merge-schema.ts';
-import { elementText, fieldElement, type PathElement } from './path-element.ts';
+import { elementText, type PathElement } from './path-element.ts';
 
 /** Throws `ManagedFieldsError` with all that keeps a value from being merged by its schema, as upstream words it. */
 export function checkAppliedValue(schema: MergeSchema, value: unknown): void {
-  const [first, ...more] = findingsOf(schema, value, '');
+  const findings = new Findings();
+  check(schema, value, '', findings);
+  const [first, ...more] = findings.items;
   if (first === undefined) return;
   throw new ManagedFieldsError(more.length === 0 ? first : ['errors:', first, ...more].join('\n  '));
 }
 
-function findingsOf(schema: MergeSchema, value: unknown, path: string): string[] {
-  if (value === null || value === undefined) return [];
+function check(schema: MergeSchema, value: unknown, path: string, findings: Findings): void {
+  if (value === null || value === undefined || findings.isFull) return;
   const resolved = resolveSchema(schema, value);
-  switch (resolved.kind) {
-    case 'scalar': {
-      const finding = scalarFinding(resolved, value);
-      return finding === undefined ? [] : [at(path, finding)];
-    }
-    case 'list':
-      if (isJsonArray(value)) return listFindings(resolved, value, path);
-      return [at(path, `expected list, got &{${goText(value as JsonValue)}}`)];
-    case 'map':
-      if (isJsonObject(value)) return mapFindings(resolved, value, path);
-      return [at(path, `expected map, got &{${goText(value as JsonValue)}}`)];
-    default:
-      return resolved satisfies never;
-  }
+  if (resolved.kind === 'scalar') {
+    const finding = scalarFinding(resolved, value);
+    if (finding !== undefined) findings.add(at(path, finding));
+  } else if (resolved.kind === 'list' && isJsonArray(value)) checkList(resolved, value, path, findings);
+  else if (resolved.kind === 'map' && isJsonObject(value)) checkMap(resolved, value, path, findings);
+  else findings.add(at(path, `expected ${resolved.kind}, got &{${goText(value as JsonValue)}}`));
 }
 
 function scalarFinding({ scalar }: ScalarMergeSchema, value: unknown): string | undefined {
@@ -57,17 +52,18 @@ function scalarFinding({ scalar }: ScalarMergeSchema, value: unknown): string | 
 }
 
 /** Ends at an item that nothing tells apart: what is below it has no path. */
-function listFindings(schema: ListMergeSchema, list: readonly unknown[], path: string): string[] {
-  const findings: string[] = [];
+function checkList(schema: ListMergeSchema, list: readonly unknown[], path: string, findings: Findings): void {
   const seen = new Set<PathElement>();
   for (const [index, item] of list.entries()) {
     const { element, problem } = stepTo(schema, item, index);
-    if (problem !== undefined) return [...findings, at(path, `element ${index}: ${problem}`)];
-    if (seen.has(element)) findings.push(at(path, `duplicate entries for key ${elementText(element)}`));
-    seen.add(element);
-    findings.push(...findingsOf(schema.items, item, path + elementText(element)));
+    if (problem !== undefined) {
+      findings.add(at(path, `element ${index}: ${problem}`));
+      return;
+    }
+    if (seen.has(element)) findings.add(at(path, `duplicate entries for key ${elementText(element)}`));
+    if (schema.listType !== 'atomic') seen.add(element);
+    check(schema.items, item, path + elementText(element), findings);
   }
-  return findings;
 }
 
 function stepTo(schema: ListMergeSchema, item: unknown, index: number): { element: PathElement; problem?: string } {
@@ -81,16 +77,20 @@ function stepTo(schema: ListMergeSchema, item: unknown, index: number): { elemen
 }
 
 /** Ends at a field that is not declared, as upstream does. */
-function mapFindings(schema: MapMergeSchema, map: Readonly<Record<string, unknown>>, path: string): string[] {
-  const findings: string[] = [];
-  for (const [key, child] of Object.entries(map)) {
-    const childPath = path + elementText(fieldElement(key));
+function checkMap(
+  schema: MapMergeSchema,
+  map: Readonly<Record<string, unknown>>,
+  path: string,
+  findings: Findings,
+): void {
+  for (const key of Object.keys(map)) {
+    const childPath = `${path}.${key}`;
     if (schema.field(key) === undefined && schema.values === undefined) {
-      return [...findings, at(childPath, 'field not declared in schema')];
+      findings.add(at(childPath, 'field not declared in schema'));
+      return;
     }
-    findings.push(...findingsOf(childSchema(schema, key), child, childPath));
+    check(childSchema(schema, key), map[key], childPath, findings);
   }
-  return findings;
 }
 
 function at(path: string, text: string): string {

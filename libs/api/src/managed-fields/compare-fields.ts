@@ -21,8 +21,8 @@ export interface Comparison {
 
 /** `undefined` is absence; null is a value that the object has. */
 export function compareFields(schema: MergeSchema, old: unknown, value: unknown): Comparison {
-  const comparison = emptyComparison();
-  compareBelow(schema, old, value, comparison);
+  const { depth, ...comparison } = emptyLevel(0);
+  compareBelow(schema, old, value, { ...comparison, depth });
   return comparison;
 }
 
@@ -38,32 +38,42 @@ export function filterComparison(
   return { added: filter(added), modified: filter(modified), removed: filter(removed) };
 }
 
-function emptyComparison(): Comparison {
-  return { added: new FieldSet(), modified: new FieldSet(), removed: new FieldSet() };
+/** The comparison of the parts of one object or list. */
+interface Level extends Comparison {
+  readonly depth: number;
+}
+
+/** Further down, a search for equal parts would walk the same values again for each level above them. */
+const shortcutDepthMax = 8;
+
+function emptyLevel(depth: number): Level {
+  return { added: new FieldSet(), modified: new FieldSet(), removed: new FieldSet(), depth };
 }
 
 /** Compares what stands at one element, and notes it there. Most parts are equal, which is seen much faster than where they differ. */
-function compareAt(element: PathElement, schema: MergeSchema, old: unknown, value: unknown, into: Comparison): void {
-  if (deepEqual(old, value)) return;
-  const isLeaf = hasNoParts(schema) || comparePartsAt(element, schema, old, value, into);
+function compareAt(element: PathElement, schema: MergeSchema, old: unknown, value: unknown, into: Level): void {
+  const takesShortcut = into.depth <= shortcutDepthMax;
+  if (old === value || (takesShortcut && deepEqual(old, value))) return;
+  const isLeaf =
+    (!isComposite(old) && !isComposite(value)) ||
+    hasNoParts(schema) ||
+    comparePartsAt(element, schema, old, value, into);
   if (old === undefined) into.added.add(element);
   else if (value === undefined) into.removed.add(element);
-  else if (isLeaf) into.modified.add(element);
+  else if (isLeaf && (takesShortcut || !deepEqual(old, value))) into.modified.add(element);
 }
 
-function comparePartsAt(
-  element: PathElement,
-  schema: MergeSchema,
-  old: unknown,
-  value: unknown,
-  into: Comparison,
-): boolean {
-  const below = emptyComparison();
+function comparePartsAt(element: PathElement, schema: MergeSchema, old: unknown, value: unknown, into: Level): boolean {
+  const below = emptyLevel(into.depth + 1);
   const isLeaf = compareBelow(schema, old, value, below);
   into.added.attach(element, below.added);
   into.modified.attach(element, below.modified);
   into.removed.attach(element, below.removed);
   return isLeaf;
+}
+
+function isComposite(value: unknown): boolean {
+  return typeof value === 'object' && value !== null;
 }
 
 /** Most places are such. */
@@ -72,7 +82,7 @@ function hasNoParts(schema: MergeSchema): boolean {
 }
 
 /** True where the place has no parts with owners of their own. */
-function compareBelow(schema: MergeSchema, old: unknown, value: unknown, into: Comparison): boolean {
+function compareBelow(schema: MergeSchema, old: unknown, value: unknown, into: Level): boolean {
   const before = resolveSchema(schema, old ?? value);
   const after = resolveSchema(schema, value ?? old);
   if (before.kind === after.kind) return compareParts(after, old, value, into);
@@ -81,7 +91,7 @@ function compareBelow(schema: MergeSchema, old: unknown, value: unknown, into: C
   return compareParts(after, undefined, value, into) || oldIsLeaf;
 }
 
-function compareParts(schema: ResolvedSchema, old: unknown, value: unknown, into: Comparison): boolean {
+function compareParts(schema: ResolvedSchema, old: unknown, value: unknown, into: Level): boolean {
   switch (schema.kind) {
     case 'scalar':
       return true;
@@ -109,12 +119,13 @@ function isEmptyMap(map: Fields): boolean {
   return true;
 }
 
-function compareKeys(schema: MapMergeSchema, old: Fields, value: Fields, into: Comparison): void {
-  for (const [key, child] of Object.entries(value)) {
-    compareAt(fieldElement(key), childSchema(schema, key), ownOf(old, key), child, into);
+function compareKeys(schema: MapMergeSchema, old: Fields, value: Fields, into: Level): void {
+  for (const key of Object.keys(value)) {
+    const [before, after] = [ownOf(old, key), value[key]];
+    if (before !== after) compareAt(fieldElement(key), childSchema(schema, key), before, after, into);
   }
-  for (const [key, child] of Object.entries(old)) {
-    if (!Object.hasOwn(value, key)) compareAt(fieldElement(key), childSchema(schema, key), child, undefined, into);
+  for (const key of Object.keys(old)) {
+    if (!Object.hasOwn(value, key)) compareAt(fieldElement(key), childSchema(schema, key), old[key], undefined, into);
   }
 }
 
@@ -123,12 +134,7 @@ function ownOf(map: Fields, key: string): unknown {
 }
 
 /** Items that nothing tells apart count as one part: changed when any of them is, and marked by their element alone. */
-function compareItems(
-  schema: ListMergeSchema,
-  old: readonly unknown[],
-  value: readonly unknown[],
-  into: Comparison,
-): void {
+function compareItems(schema: ListMergeSchema, old: readonly unknown[], value: readonly unknown[], into: Level): void {
   const [before, after] = [groupItems(schema, old), groupItems(schema, value)];
   for (const element of new Set([...before.keys(), ...after.keys()])) {
     const [left, right] = [before.get(element) ?? [], after.get(element) ?? []];

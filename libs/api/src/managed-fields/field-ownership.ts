@@ -1,6 +1,6 @@
 import { deepEqual } from '../object/deep-equal.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
-import { type ApplyConflict, ApplyConflictsError } from './apply-conflicts.ts';
+import { ApplyConflictsError, type TakenFields } from './apply-conflicts.ts';
 import { type Comparison, compareFields, filterComparison } from './compare-fields.ts';
 import { extractFields } from './extract-fields.ts';
 import { FieldSet } from './field-set.ts';
@@ -93,7 +93,7 @@ export class FieldOwnership {
   ): Promise<Map<string, Manager>> {
     const comparisons = new Map([[this.apiVersion, comparison]]);
     const owners = new Map<string, Manager>();
-    const conflicts: ApplyConflict[] = [];
+    const conflicts: TakenFields[] = [];
     for (const [key, manager] of managers) {
       if (key === except) {
         owners.set(key, manager);
@@ -101,8 +101,8 @@ export class FieldOwnership {
       }
       const theirs = await this.compareIn(manager.apiVersion, live, object, comparisons);
       if (theirs === undefined) continue;
-      const taken = manager.fields.intersection(theirs.modified.union(theirs.added));
-      if (!force) for (const path of taken.paths()) conflicts.push({ manager, path });
+      const taken = manager.fields.intersection(theirs.modified).union(manager.fields.intersection(theirs.added));
+      if (!force && !taken.isEmpty) conflicts.push({ manager, fields: taken });
       owners.set(key, { ...manager, fields: manager.fields.difference(taken).difference(theirs.removed) });
     }
     if (conflicts.length > 0) throw new ApplyConflictsError(conflicts.sort(byManager));
@@ -148,12 +148,13 @@ export class FieldOwnership {
     prunedVersion: string,
     managers: Managers,
   ): Promise<ApiObject> {
-    const owned = new Map<string, FieldSet>([[prunedVersion, new FieldSet()]]);
-    for (const { apiVersion, fields } of managers.values()) {
-      owned.set(apiVersion, (owned.get(apiVersion) ?? new FieldSet()).union(fields));
-    }
+    const owners = new Map<string, Manager[]>([
+      [prunedVersion, []],
+      ...Map.groupBy(managers.values(), ({ apiVersion }) => apiVersion),
+    ]);
     let result = asVersion(pruned, merged);
-    for (const [apiVersion, fields] of owned) {
+    for (const [apiVersion, ofVersion] of owners) {
+      const fields = FieldSet.unionOf(ofVersion.map((manager) => manager.fields));
       const schema = this.versions.schemaOf(apiVersion);
       if (schema === undefined || fields.isEmpty) continue;
       const all = await this.versions.convert(merged, apiVersion);
@@ -189,7 +190,7 @@ function asVersion(object: unknown, { kind, apiVersion }: ApiObject): ApiObject 
   return { ...(object as ApiObject | null), kind, apiVersion } as ApiObject;
 }
 
-function byManager(a: ApplyConflict, b: ApplyConflict): number {
+function byManager(a: TakenFields, b: TakenFields): number {
   const [left, right] = [managerKey(a.manager), managerKey(b.manager)];
   return left === right ? 0 : left < right ? -1 : 1;
 }

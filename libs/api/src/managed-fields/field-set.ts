@@ -1,4 +1,4 @@
-import { compareElements, type FieldPath, type PathElement } from './path-element.ts';
+import { type FieldPath, type PathElement, sortElements } from './path-element.ts';
 
 /**
  * A set of paths into an object, as a tree. A path in the set says nothing about the paths above or below it. Operations give new
@@ -15,6 +15,19 @@ export class FieldSet {
     return set;
   }
 
+  /** In time linear in all of them, where one `union` after another would copy the first ones again and again. */
+  static unionOf(sets: readonly FieldSet[]): FieldSet {
+    if (sets.length <= 1) return sets[0] ?? new FieldSet();
+    const result = new FieldSet();
+    for (const set of sets) for (const element of set.members) result.add(element);
+    const branches = Map.groupBy(
+      sets.flatMap((set) => [...set.children]),
+      ([element]) => element,
+    );
+    for (const [element, below] of branches) result.attach(element, FieldSet.unionOf(below.map(([, set]) => set)));
+    return result;
+  }
+
   /** Last elements of the paths that end here. */
   get members(): ReadonlySet<PathElement> {
     return this.ownMembers ?? noMembers;
@@ -28,6 +41,13 @@ export class FieldSet {
   /** Nothing is ever taken out of a set. */
   get isEmpty(): boolean {
     return this.ownMembers === undefined && this.ownChildren === undefined;
+  }
+
+  /** How many paths there are. */
+  get size(): number {
+    let size = this.members.size;
+    for (const branch of this.children.values()) size += branch.size;
+    return size;
   }
 
   /** The empty path, the object itself, is never a member. */
@@ -126,8 +146,8 @@ export class FieldSet {
 
   /** All paths: of each branch first those that end there, in the order of FieldsV1. */
   *paths(prefix: FieldPath = []): Generator<FieldPath> {
-    for (const element of [...this.members].sort(compareElements)) yield [...prefix, element];
-    for (const element of [...this.children.keys()].sort(compareElements)) {
+    for (const element of sortElements([...this.members])) yield [...prefix, element];
+    for (const element of sortElements([...this.children.keys()])) {
       yield* this.children.get(element)?.paths([...prefix, element]) ?? [];
     }
   }

@@ -1,6 +1,6 @@
 import { FieldSet } from './field-set.ts';
 import { ManagedFieldsError } from './managed-fields-error.ts';
-import { compareElements, parseElement } from './path-element.ts';
+import { parseElement, sortElements } from './path-element.ts';
 
 /** A set of fields as `managedFields` holds it: a tree of path elements, where `.` says that the element itself is in the set. */
 export interface FieldsV1 {
@@ -33,7 +33,7 @@ export function formatFieldsV1(set: FieldSet): FieldsV1 {
 function format(set: FieldSet, fields: Record<string, FieldsV1>): FieldsV1 {
   const elements = [...set.members];
   for (const element of set.children.keys()) if (!set.members.has(element)) elements.push(element);
-  for (const element of elements.sort(compareElements)) {
+  for (const element of sortElements(elements)) {
     const branch = set.children.get(element);
     if (branch === undefined) fields[element] = leaf;
     else fields[element] = format(branch, set.members.has(element) ? { [self]: leaf } : {});

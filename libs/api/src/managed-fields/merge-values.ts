@@ -64,15 +64,16 @@ function mergeLists(
   const liveItems = live.map((value): Item => ({ element: maybeElement(schema, value), value }));
 
   const merge = ({ element, value }: Item): unknown => {
-    const [first, ...more] = liveGroups.get(element ?? '') ?? [];
-    return mergeValues(schema.items, more.length === 0 ? first : undefined, value);
+    const group = liveGroups.get(element ?? '');
+    return mergeValues(schema.items, group?.length === 1 ? group[0] : undefined, value);
   };
   const merged: unknown[] = [];
+  let sharedTaken = 0;
   const done = new Set<PathElement | undefined>();
   const take = (item: Item): void => {
     merged.push(merge(item));
     done.add(item.element);
-    if (shared[0]?.element === item.element) shared.shift();
+    if (shared[sharedTaken]?.element === item.element) sharedTaken += 1;
   };
   let [l, r] = [0, 0];
   while (l < liveItems.length || r < appliedItems.length) {
@@ -84,7 +85,8 @@ function mergeLists(
         r += 1;
         continue;
       }
-      if (appliedElements.has(left.element) && shared[0] !== undefined && shared[0].element !== left.element) {
+      const next = shared[sharedTaken];
+      if (appliedElements.has(left.element) && next !== undefined && next.element !== left.element) {
         l += 1;
         continue;
       }

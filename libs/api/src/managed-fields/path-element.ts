@@ -65,16 +65,28 @@ export function parseElement(text: string): PathElement | undefined {
   }
 }
 
+/** Sorts by `compareElements` in place, and reads the JSON of each step once. */
+export function sortElements(elements: PathElement[]): PathElement[] {
+  if (elements.length < 2) return elements;
+  if (elements.every((element) => element[0] === 'f' || plainKey.test(element))) return elements.sort();
+  const read = new Map<PathElement, unknown>();
+  const readOnce = (element: PathElement): unknown => {
+    if (!read.has(element)) read.set(element, jsonOf(element));
+    return read.get(element);
+  };
+  return elements.sort((a, b) => compareElements(a, b, readOnce));
+}
+
 /** Orders steps as FieldsV1 does: field names, keys, values, indexes. */
-export function compareElements(a: PathElement, b: PathElement): number {
+export function compareElements(a: PathElement, b: PathElement, read = jsonOf): number {
   if (a === b) return 0;
   if (a[0] !== b[0]) return kinds.indexOf(a[0] ?? '') - kinds.indexOf(b[0] ?? '');
   switch (a[0]) {
     case 'k':
       if (plainKey.test(a) && plainKey.test(b)) return a < b ? -1 : 1;
-      return compareKeys(jsonOf(a) as object, jsonOf(b) as object);
+      return compareKeys(read(a) as object, read(b) as object);
     case 'v':
-      return compareValues(jsonOf(a), jsonOf(b));
+      return compareValues(read(a), read(b));
     case 'i':
       return Number(a.slice(2)) - Number(b.slice(2));
     default:

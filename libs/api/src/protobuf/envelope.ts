@@ -1,5 +1,8 @@
 import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { invariant } from '@orrery/runtime';
+import { ApiError } from '../errors/api-error.ts';
+import { JsonTally, requestSizeMax } from '../limits/json-size.ts';
+import { checkJsonValueCount, tooManyValues } from '../limits/too-many-values.ts';
 import { MessageDecoder } from './message-decoder.ts';
 import { MessageEncoder } from './message-encoder.ts';
 import { type ClaimedKind, ProtobufError } from './protobuf-error.ts';
@@ -77,13 +80,16 @@ export function encodeWatchFrame(type: string, object: KindedObject): Uint8Array
 
 /**
  * The JSON form of an object that came as `application/vnd.kubernetes.protobuf`: what the same client would have sent as JSON. Fields that this
- * version does not know are dropped. Throws `ProtobufError`: `malformed`, `unknownKind`.
+ * version does not know are dropped. Throws `ProtobufError` (`malformed`, `unknownKind`), `RequestEntityTooLarge`.
  */
 export function decodeProtobuf(bytes: Uint8Array): Record<string, unknown> {
-  return decodeAt(bytes, 0);
+  const object = decodeAt(bytes, 0, { values: 0 });
+  const size = new JsonTally({ ...requestSizeMax, bytes: Infinity });
+  if (size.add(object)) return object;
+  throw size.values > requestSizeMax.values ? tooManyValues() : new ProtobufError('malformed', `${size.excess}`);
 }
 
-function decodeAt(bytes: Uint8Array, depth: number): Record<string, unknown> {
+function decodeAt(bytes: Uint8Array, depth: number, count: { values: number }): Record<string, unknown> {
   if (bytes.length === 0) throw new ProtobufError('malformed', 'empty data');
   if (!beginsWithMagic(bytes)) {
     const prefix = [...magic].join(' ');
@@ -98,14 +104,16 @@ function decodeAt(bytes: Uint8Array, depth: number): Record<string, unknown> {
   const schemas = WireSchemas.builtIn();
   const message = schemas.messageOf(apiVersion, kind);
   if (message === undefined) throw unknownKind(claimed);
-  const decoder = new MessageDecoder(schemas, readRaw);
+  const decoder = new MessageDecoder(schemas, (inner, below) => readRaw(inner, below, count), count);
   return { kind, apiVersion, ...reading(claimed, () => decoder.decode(raw, message, depth)) };
 }
 
 /** A `RawExtension` holds JSON, or an object in an envelope of its own. */
-function readRaw(bytes: Uint8Array, depth: number): unknown {
-  if (beginsWithMagic(bytes)) return decodeAt(bytes, depth);
-  return JSON.parse(new TextDecoder().decode(bytes)) as unknown;
+function readRaw(bytes: Uint8Array, depth: number, count: { values: number }): unknown {
+  if (beginsWithMagic(bytes)) return decodeAt(bytes, depth, count);
+  const text = new TextDecoder().decode(bytes);
+  checkJsonValueCount(text);
+  return JSON.parse(text) as unknown;
 }
 
 /** Message `runtime.Unknown`. */
@@ -142,7 +150,7 @@ function reading<T>(claimed: ClaimedKind | undefined, read: () => T): T {
   try {
     return read();
   } catch (cause) {
-    if (cause instanceof ProtobufError) throw cause;
+    if (cause instanceof ProtobufError || cause instanceof ApiError) throw cause;
     throw new ProtobufError('malformed', cause instanceof Error ? cause.message : String(cause), claimed, { cause });
   }
 }

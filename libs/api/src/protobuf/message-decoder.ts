@@ -1,4 +1,6 @@
 import { BinaryReader, base64Encode, WireType } from '@bufbuild/protobuf/wire';
+import { requestSizeMax } from '../limits/json-size.ts';
+import { tooManyValues } from '../limits/too-many-values.ts';
 import { isRecord } from '../schema/json-object.ts';
 import { rawExtensionName, type SpecialForm, specialFormOf } from './special-form.ts';
 import type { WireField, WireMessage, WireScalar, WireSchemas } from './wire-schema.ts';
@@ -14,6 +16,8 @@ export class MessageDecoder {
     private readonly schemas: WireSchemas,
     /** Reads what a `RawExtension` holds. */
     private readonly readRaw: (bytes: Uint8Array, depth: number) => unknown,
+    /** Shared with the objects inside. */
+    private readonly count: { values: number } = { values: 0 },
   ) {}
 
   decode(bytes: Uint8Array, message: WireMessage, depth = 0): Fields {
@@ -28,6 +32,7 @@ export class MessageDecoder {
     while (reader.pos < reader.len) {
       const [number, wireType] = reader.tag();
       const field = message.byNumber.get(number);
+      if (field?.cardinality === 'map') this.countValue();
       if (field === undefined) reader.skip(wireType, number);
       else if (field.cardinality === 'map') this.readEntry(maps, reader, wireType, field, depth);
       else this.readField(target, reader, wireType, field, depth, special);
@@ -49,7 +54,10 @@ export class MessageDecoder {
     if (field.cardinality === 'list') {
       const list = Array.isArray(target[name]) ? (target[name] as unknown[]) : [];
       target[name] = list;
-      for (const item of this.items(reader, wireType, field, depth)) list.push(item);
+      for (const item of this.items(reader, wireType, field, depth)) {
+        this.countValue();
+        list.push(item);
+      }
     } else if (value.kind === 'scalar') {
       const read = special ? readPlain(reader, wireType, field) : readScalar(reader, wireType, field);
       if (special || field.zeroShown || !isZero(read)) target[name] = read;
@@ -60,6 +68,12 @@ export class MessageDecoder {
       const read = this.message(bytes, value.name, depth + 1, isRecord(known) ? known : undefined);
       if (name !== '' && read !== undefined) target[name] = read;
     }
+  }
+
+  /** Only items and entries count: Go writes the other fields even where they are empty. Throws `RequestEntityTooLarge`. */
+  private countValue(): void {
+    this.count.values += 1;
+    if (this.count.values > requestSizeMax.values) throw tooManyValues();
   }
 
   private *items(reader: BinaryReader, wireType: WireType, field: WireField, depth: number): Iterable<unknown> {

@@ -33,6 +33,9 @@ const nanosMax = (2n ** 63n - 1n) * nanosPerUnit;
 /** An exponent beyond this can only give zero steps or the maximum; keeps a hostile `1e999999999` cheap. */
 const exponentMax = 60;
 
+/** The pattern above and big integers take more than linear time. */
+const textLengthMax = 256;
+
 /** Quantities by their text. A cluster has few different ones, and each pod makes validation, quota and scheduler read its own many times. */
 const knownQuantities = new Map<string, Quantity>();
 const knownQuantitiesMax = 1_024;
@@ -74,6 +77,7 @@ export class Quantity {
   }
 
   private static readAnew(text: string): Quantity | string {
+    if (text.length > textLengthMax) return `quantities must have at most ${textLengthMax} characters`;
     const match = shape.exec(text);
     if (!match) return shapeText;
     const [, sign, whole = '', fraction = '', suffix = ''] = match;

@@ -1,4 +1,5 @@
 import { formatTime, parseTime } from '@orrery/runtime';
+import { Findings } from '../limits/findings.ts';
 import { Quantity, QuantityError } from '../quantity/quantity.ts';
 import { isRecord } from './json-object.ts';
 import type { FieldSchema, FieldType, ScalarType } from './type-schemas.ts';
@@ -27,7 +28,7 @@ export function checkShape(
 ): ShapeReport {
   const check = new ShapeCheck(schemas);
   const pruned = check.value(schemas.typeOf(typeName), value, { parent: undefined, step: path, struct: undefined });
-  return { unknownFields: check.unknownFields, typeErrors: check.typeErrors, pruned };
+  return { unknownFields: check.unknownFields.items, typeErrors: check.typeErrors.items, pruned };
 }
 
 /** Where a value stands. Only messages need paths as text, and most values give no reason for one. */
@@ -52,8 +53,8 @@ const goScalars: Record<ScalarType, string> = {
 const integerRanges = { int32: 2 ** 31, int64: 2 ** 63 } as const;
 
 class ShapeCheck {
-  readonly unknownFields: string[] = [];
-  readonly typeErrors: string[] = [];
+  readonly unknownFields = new Findings();
+  readonly typeErrors = new Findings();
 
   constructor(private readonly schemas: TypeSchemas) {}
 
@@ -99,7 +100,7 @@ class ShapeCheck {
 
   /** `undefined` where the object is to have no such field. */
   private field(field: FieldSchema | undefined, value: unknown, place: Place): unknown {
-    if (!field) this.unknownFields.push(pathTo(place));
+    if (!field && !this.unknownFields.isFull) this.unknownFields.add(pathTo(place));
     if (!field || value === null) return undefined;
     const held = this.value(field.type, value, place);
     return isSameAsNone(field, held) ? undefined : held;
@@ -156,7 +157,8 @@ class ShapeCheck {
 
   /** Fields of built-in kinds are numbers to everybody who reads them. */
   private tooManyBits(value: bigint, place: Place): unknown {
-    this.typeErrors.push(
+    if (this.typeErrors.isFull) return value;
+    this.typeErrors.add(
       `json: cannot keep number ${value} of ${pathTo(place)} exactly: integers may have at most 53 bits here`,
     );
     return value;
@@ -166,7 +168,7 @@ class ShapeCheck {
     if (typeof value !== 'string') return this.wrongType(value, goScalars.bytes, place);
     const compact = value.replace(/[\r\n]/g, '');
     const at = illegalBase64At(compact);
-    if (at >= 0) this.typeErrors.push(`illegal base64 data at input byte ${at}`);
+    if (at >= 0) this.typeErrors.add(`illegal base64 data at input byte ${at}`);
     return compact;
   }
 
@@ -174,11 +176,12 @@ class ShapeCheck {
     if (typeof value === 'string') return value;
     if (typeof value === 'number' && Number.isInteger(value)) return value;
     const got = typeof value === 'number' ? `number ${value}` : jsonKind(value);
-    this.typeErrors.push(`json: cannot unmarshal ${got} into Go value of type int32`);
+    this.typeErrors.add(`json: cannot unmarshal ${got} into Go value of type int32`);
     return value;
   }
 
   private quantity(value: unknown): unknown {
+    if (this.typeErrors.isFull) return value;
     try {
       return Quantity.parse(
         typeof value === 'number'
@@ -189,7 +192,7 @@ class ShapeCheck {
       ).toString();
     } catch (error) {
       if (!(error instanceof QuantityError)) throw error;
-      this.typeErrors.push(error.message);
+      this.typeErrors.add(error.message);
       return value;
     }
   }
@@ -200,7 +203,7 @@ class ShapeCheck {
     if (typeof canonical === 'string') return canonical;
     const layout = micro ? '2006-01-02T15:04:05.000000Z07:00' : '2006-01-02T15:04:05Z07:00';
     const { unread, as } = canonical;
-    this.typeErrors.push(
+    this.typeErrors.add(
       `parsing time ${JSON.stringify(value)} as "${layout}": cannot parse ${JSON.stringify(unread)} as "${as}"`,
     );
     return value;
@@ -208,7 +211,8 @@ class ShapeCheck {
 
   /** Without a place for types that decode themselves: they do not know where they stand. */
   private wrongType(value: unknown, wanted: string, place?: Place, got: string = jsonKind(value)): unknown {
-    this.typeErrors.push(`json: cannot unmarshal ${got} into ${goPlace(place)} of type ${wanted}`);
+    if (this.typeErrors.isFull) return value;
+    this.typeErrors.add(`json: cannot unmarshal ${got} into ${goPlace(place)} of type ${wanted}`);
     return value;
   }
 }

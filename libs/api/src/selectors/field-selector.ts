@@ -1,4 +1,5 @@
 import { SelectorError } from './selector-error.ts';
+import { boundedRequirements } from './selector-limits.ts';
 
 /** One condition of a field selector. */
 export interface FieldRequirement {
@@ -20,10 +21,8 @@ export interface FieldMatcher {
 
 /** Parses `metadata.name=x,spec.nodeName!=y`; `\` escapes `,`, `=` and itself. Throws `SelectorError` with upstream's text. */
 export function parseFieldSelector(text: string): FieldMatcher {
-  const requirements = splitTerms(text)
-    .filter((term) => term !== '')
-    .map((term) => parseTerm(term, text));
-  return new FieldRequirements(requirements);
+  const terms = boundedRequirements(text, () => splitTerms(text).filter((term) => term !== ''));
+  return new FieldRequirements(terms.map((term) => parseTerm(term, text)));
 }
 
 class FieldRequirements implements FieldMatcher {

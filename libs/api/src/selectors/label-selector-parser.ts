@@ -153,7 +153,7 @@ function found(token: Token, expectation: string): SelectorError {
 function scan(text: string): Token[] {
   const tokens: Token[] = [];
   for (const [part] of text.matchAll(/[=!(),<>]+|[^=!(),<>\s]+/g)) {
-    if (/^[=!(),<>]/.test(part)) tokens.push(...scanSymbols(part));
+    if (/^[=!(),<>]/.test(part)) for (const token of scanSymbols(part)) tokens.push(token);
     else if (part === 'in' || part === 'notin') tokens.push({ kind: part, text: part });
     else tokens.push({ kind: 'identifier', text: part });
   }

@@ -2,6 +2,7 @@ import type { LabelSelector } from '../generated/kinds.ts';
 import { type LabelOperator, LabelRequirement } from './label-requirement.ts';
 import { LabelSelectorParser } from './label-selector-parser.ts';
 import { SelectorError } from './selector-error.ts';
+import { boundedRequirements } from './selector-limits.ts';
 
 /** Chooses objects by their labels. */
 export interface LabelMatcher {
@@ -39,7 +40,9 @@ const nothing: LabelMatcher = { matches: () => false, empty: false, requirements
 
 /** Parses `a=b,c in (d,e),!f`. Throws `SelectorError` with upstream's text. */
 export function parseLabelSelector(text: string): LabelMatcher {
-  return text === '' ? everything : new Requirements(new LabelSelectorParser(text).parse());
+  return text === ''
+    ? everything
+    : new Requirements(boundedRequirements(text, () => new LabelSelectorParser(text).parse()));
 }
 
 /** The selector of an object's spec: `undefined` selects nothing, `{}` everything. Throws `SelectorError`. */

@@ -1,4 +1,6 @@
 import type { FieldError } from '../errors/field-error.ts';
+import { shownErrors } from '../errors/field-error.ts';
+import { canonicalJson } from '../object/canonical-json.ts';
 import { deepEqual } from '../object/deep-equal.ts';
 import type { GroupVersion } from '../resource/group-version.ts';
 import type { ResourceInfo } from '../resource/resource-table.ts';
@@ -9,6 +11,7 @@ import { dnsSubdomainErrors } from '../selectors/label-format.ts';
 import type { KindRules } from './kind-rules.ts';
 import { prepareMetaForCreate, prepareMetaForUpdate } from './object-meta/object-meta-preparation.ts';
 import { validateMeta, validateMetaUpdate, validateStandardFinalizer } from './object-meta/object-meta-validation.ts';
+import { repeatsIn } from './repeats.ts';
 import type { Strategy, StrategyContext } from './strategy.ts';
 
 type SpecAndStatus = ApiObject & { spec?: unknown; status?: unknown };
@@ -175,9 +178,8 @@ const setElsewhere: ReadonlySet<string> = new Set(['metadata', 'kind', 'apiVersi
 const keptByStatusUpdate: ReadonlySet<string> = new Set(['metadata', 'status', 'kind', 'apiVersion']);
 
 function withoutRepeats(findings: readonly FieldError[]): FieldError[] {
-  const kept: FieldError[] = [];
-  for (const finding of findings) if (!kept.some((other) => deepEqual(other, finding))) kept.push(finding);
-  return kept;
+  const repeats = repeatsIn(shownErrors(findings), canonicalJson);
+  return findings.filter((_, index) => !repeats.has(index));
 }
 
 /** Required fields of the kind and of its spec that are absent or, for texts, empty. */

@@ -34,7 +34,7 @@ export const servicePrinter = columnPrinter<Service>(
 export const endpointsPrinter = columnPrinter<Endpoints>(
   nameColumn,
   textColumn('Endpoints', described['api.core.v1.Endpoints.subsets'], ({ subsets = [] }) =>
-    joinFirst(subsets.flatMap(subsetAddresses), shownMax, none),
+    joinFirst(subsets.flatMap(subsetAddresses), shownMax, none, addressCount(subsets)),
   ),
   ageColumn,
 );
@@ -147,11 +147,18 @@ function ingressPoints(points: readonly { ip?: string; hostname?: string }[] | u
   return [...new Set(addresses)].sort();
 }
 
+function addressCount(subsets: NonNullable<Endpoints['subsets']>): number {
+  return subsets.reduce((sum, { addresses = [], ports = [] }) => sum + addresses.length * Math.max(1, ports.length), 0);
+}
+
+/** At least those that are shown: all would be the product of two lists. */
 function subsetAddresses({ addresses = [], ports = [] }: NonNullable<Endpoints['subsets']>[number]): string[] {
   if (ports.length === 0) return addresses.map(({ ip }) => ip);
-  return ports.flatMap(({ port }) =>
-    addresses.map(({ ip }) => (ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`)),
-  );
+  return ports
+    .slice(0, shownMax)
+    .flatMap(({ port }) =>
+      addresses.slice(0, shownMax).map(({ ip }) => (ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`)),
+    );
 }
 
 function hostsOf({ spec: { rules = [] } }: Ingress): string {

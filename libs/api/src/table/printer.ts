@@ -99,8 +99,8 @@ export function wide<T>(column: Column<T>): Column<T> {
 }
 
 /** Joins up to `max` items and says how many more there are; nothing at all is `<unset>`. */
-export function joinFirst(items: readonly string[], max: number, otherwise: string): string {
-  if (items.length === 0) return otherwise;
+export function joinFirst(items: readonly string[], max: number, otherwise: string, count = items.length): string {
+  if (count === 0) return otherwise;
   const shown = items.slice(0, max).join(',');
-  return items.length > max ? `${shown} + ${items.length - max} more...` : shown;
+  return count > max ? `${shown} + ${count - max} more...` : shown;
 }

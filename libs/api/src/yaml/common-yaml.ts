@@ -231,7 +231,7 @@ class CommonYamlReader {
       const hasColon = cursor.character === ':';
       if (hasColon) cursor.at += 1;
       cursor.skip();
-      const hasValue = hasColon && cursor.character !== ',' && cursor.character !== '}';
+      const hasValue = hasColon && !',}'.includes(cursor.character);
       if (!hasValue) this.count();
       this.put(map, key, hasValue ? this.flowNode() : null);
     });

@@ -18,6 +18,11 @@ const copyFactor = 0.1;
 /** A step of work that cel-go does not count at all; little enough not to be seen in expressions that mean no harm. */
 export const meteredStepCost = 0.5;
 
+/** A failure that a loop or `||` passes over. cel-go does not count it; here it is an exception. */
+export const failureCost = 20;
+/** Characters of a string argument for one more unit: functions that cel-go counts as 1 still read all of it. */
+const longTextLength = 1_024;
+
 type CostRule = (args: readonly CelValue[]) => number;
 
 const traverseFirst: CostRule = ([first]) => traversal(first, 1);
@@ -111,7 +116,9 @@ const byOverload: Readonly<Record<string, CostRule>> = {
 /** cel-go's and Kubernetes' costs of a call, known before it is made. */
 export function callCost({ name, id }: CelOverload, args: readonly CelValue[]): number {
   const rule = byName[name] ?? byOverload[id];
-  return rule === undefined ? 1 : rule(args);
+  let cost = rule === undefined ? 1 : rule(args);
+  for (const arg of args) if (typeof arg === 'string') cost += Math.floor(arg.length / longTextLength);
+  return cost;
 }
 
 /** Going through the text and making the new one. */
@@ -132,7 +139,7 @@ function joined(list: CelValue | undefined, separator: CelValue | undefined): nu
   if (!(list instanceof ListValue)) return 1;
   let size = separator === undefined ? 0 : sizeOf(separator) * Math.max(0, list.length - 1);
   for (const element of list) size += sizeOf(element);
-  return Math.ceil(size * 2 * stringTraversalFactor);
+  return Math.max(Math.ceil(size * 2 * stringTraversalFactor), Math.floor(list.length * copyFactor));
 }
 
 function traversal(value: CelValue | undefined, times: number): number {
@@ -150,7 +157,8 @@ function elementTraversal(value: CelValue | undefined): number {
   if (!(value instanceof ListValue)) return 1;
   let cost = 0;
   for (const element of value) cost += element instanceof ListValue ? element.length : elementTraversal(element);
-  return cost;
+  // Short strings cost nothing upstream, however many they are.
+  return Math.max(cost, Math.floor(value.length * copyFactor));
 }
 
 /** Comparing addresses, and reading the second one where it is a text. */

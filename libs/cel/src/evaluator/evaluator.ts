@@ -1,6 +1,6 @@
 import type { CheckedExpression } from '../checker/checked-expression.ts';
 import { CostBudget } from '../cost/cost-budget.ts';
-import { callCost, constructionCost, meteredStepCost } from '../cost/runtime-cost.ts';
+import { callCost, constructionCost, failureCost, meteredStepCost } from '../cost/runtime-cost.ts';
 import type { CelOverload } from '../library/cel-function.ts';
 import { optionalEntry } from '../library/optional-functions.ts';
 import type {
@@ -47,7 +47,7 @@ class Lazy {
 export class Evaluator {
   /** Variables by their names. */
   private readonly known = new Map<string, CelValue>();
-  private readonly meter = (): void => this.budget.spend(meteredStepCost);
+  private readonly meter = (steps = 1): void => this.budget.spend(steps * meteredStepCost);
 
   constructor(
     private readonly checked: CheckedExpression,
@@ -266,8 +266,9 @@ export class Evaluator {
     try {
       return this.evaluate(node, scope);
     } catch (error) {
-      if (error instanceof CelRuntimeError && !(error instanceof CostExceededError)) return new Failure(error);
-      throw error;
+      if (!(error instanceof CelRuntimeError) || error instanceof CostExceededError) throw error;
+      this.budget.spend(failureCost);
+      return new Failure(error);
     }
   }
 }

@@ -152,6 +152,7 @@ function sizes(name: string): CelLibrary {
 
 /** Code points of a string: CEL's length. */
 export function lengthOf(text: string): number {
+  if (!/[\ud800-\udbff]/.test(text)) return text.length;
   let length = text.length;
   for (let index = 0; index < text.length - 1; index += 1) {
     const unit = text.charCodeAt(index);

@@ -11,8 +11,10 @@ import { ObjectValue } from '../values/object-value.ts';
 export function joinLists(left: ListValue, right: ListValue, meter: Meter = unmetered): ListValue {
   const { semantics } = left;
   if (semantics.type === 'atomic') return concatenated(left, right);
+  meter(Math.floor(left.length / 10));
   const items = [...left];
   for (const item of right) {
+    meter(Math.floor(items.length / 10));
     const same = items.findIndex((other) =>
       semantics.type === 'set' ? celEquals(item, other, meter) : sameKeys(item, other, semantics.keys),
     );

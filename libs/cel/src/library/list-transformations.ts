@@ -44,7 +44,9 @@ function slice(values: ListValue, start: bigint, end: bigint): ListValue {
   if (start < 0n || end < 0n) throw refused('negative indexes not supported');
   if (start > end) throw refused('start index must be less than or equal to end index');
   if (BigInt(values.length) < end) throw refused(`list is length ${values.length}`);
-  return ListValue.of([...values].slice(Number(start), Number(end)));
+  return ListValue.of(
+    Array.from({ length: Number(end - start) }, (_, index) => values.at(Number(start) + index) as CelValue),
+  );
 }
 
 function* flatten(values: ListValue, depth: bigint, meter: Meter): Iterable<CelValue> {

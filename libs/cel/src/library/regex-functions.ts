@@ -1,24 +1,26 @@
-import { RE2JS } from 're2js';
+import type { RE2JS } from 're2js';
 import { types } from '../types/cel-type.ts';
 import { ListValue } from '../values/list-value.ts';
+import type { Meter } from '../values/meter.ts';
 import { CelRuntimeError } from '../values/runtime-errors.ts';
+import { boundedRegex } from './bounded-regex.ts';
 import { type CelLibrary, fn, method } from './cel-function.ts';
 
 const { bool, int, string } = types;
-/** Compiled patterns that are kept. */
-const cachedMax = 256;
-const compiled = new Map<string, RE2JS>();
-
 /** RE2 throughout: a hostile pattern takes linear time. */
 export const regexFunctions: CelLibrary = [
   fn('matches', 'matches', [string, string], bool, matches),
   method('matches', 'matches_string', [string, string], bool, matches),
-  method('find', 'string_find_string', [string, string], string, (text: string, pattern: string) => {
-    const matcher = regexOf(pattern).matcher(text);
+  method('find', 'string_find_string', [string, string], string, (text: string, pattern: string, meter: Meter) => {
+    const matcher = paidRegex(pattern, text, meter).matcher(text);
     return matcher.find() ? (matcher.group() ?? '') : '';
   }),
-  method('findAll', 'string_find_all_string', [string, string], types.list(string), (text: string, pattern: string) =>
-    findAll(text, pattern, -1n),
+  method(
+    'findAll',
+    'string_find_all_string',
+    [string, string],
+    types.list(string),
+    (text: string, pattern: string, meter: Meter) => findAll(text, pattern, -1n, meter),
   ),
   method('findAll', 'string_find_all_string_int', [string, string, int], types.list(string), findAll),
 ];
@@ -33,28 +35,28 @@ export function regexProblem(pattern: string): string | undefined {
   }
 }
 
-function matches(text: string, pattern: string): boolean {
-  return regexOf(pattern).matcher(text).find();
+function matches(text: string, pattern: string, meter: Meter): boolean {
+  return paidRegex(pattern, text, meter).matcher(text).find();
 }
 
-function findAll(text: string, pattern: string, countMax: bigint): ListValue {
+function findAll(text: string, pattern: string, countMax: bigint, meter: Meter): ListValue {
   const found: string[] = [];
-  const matcher = regexOf(pattern).matcher(text);
+  const matcher = paidRegex(pattern, text, meter).matcher(text);
   while ((countMax < 0n || BigInt(found.length) < countMax) && matcher.find()) found.push(matcher.group() ?? '');
   return ListValue.of(found);
 }
 
+/** Upstream's cost goes by the length of a pattern; counted repetitions can make it a thousand times the work. */
+function paidRegex(pattern: string, text: string, meter: Meter): RE2JS {
+  const regex = regexOf(pattern);
+  meter((Math.max(0, regex.programSize() - 10 * pattern.length - 10) * (text.length + 20)) / 50);
+  return regex;
+}
+
 function regexOf(pattern: string): RE2JS {
-  const known = compiled.get(pattern);
-  if (known !== undefined) return known;
-  let regex: RE2JS;
   try {
-    regex = RE2JS.compile(pattern);
+    return boundedRegex(pattern);
   } catch (error) {
     throw new CelRuntimeError(`error parsing regexp: ${error instanceof Error ? error.message : String(error)}`);
   }
-  const [oldest] = compiled.keys();
-  if (compiled.size >= cachedMax && oldest !== undefined) compiled.delete(oldest);
-  compiled.set(pattern, regex);
-  return regex;
 }

@@ -1,8 +1,10 @@
 import { types } from '../types/cel-type.ts';
 import type { CelValue } from '../values/cel-value.ts';
 import { ListValue } from '../values/list-value.ts';
+import type { Meter } from '../values/meter.ts';
 import { CelRuntimeError } from '../values/runtime-errors.ts';
 import { type CelLibrary, fn, method } from './cel-function.ts';
+import { lengthOf } from './conversions.ts';
 import { formatText } from './format-text.ts';
 
 const { bool, int, string } = types;
@@ -21,7 +23,7 @@ export const stringFunctions: CelLibrary = [
   ),
   method('indexOf', 'string_index_of_string_int', [string, string, int], int, indexOf),
   method('lastIndexOf', 'string_last_index_of_string', [string, string], int, (text: string, part: string) =>
-    lastIndexOf([...text], [...part], [...text].length - [...part].length),
+    lastIndexOf(text, part, text.length),
   ),
   method('lastIndexOf', 'string_last_index_of_string_int', [string, string, int], int, lastIndexUpTo),
   method('lowerAscii', 'string_lower_ascii', [string], string, (text: string) =>
@@ -43,11 +45,11 @@ export const stringFunctions: CelLibrary = [
   ),
   method('split', 'string_split_string_int', [string, string, int], strings, split),
   method('substring', 'string_substring_int', [string, int], string, (text: string, start: bigint) =>
-    substring(text, start, BigInt([...text].length)),
+    substring(text, start, BigInt(lengthOf(text))),
   ),
   method('substring', 'string_substring_int_int', [string, int, int], string, substring),
   method('trim', 'string_trim', [string], string, (text: string) =>
-    text.replace(/^[\p{White_Space}]+|[\p{White_Space}]+$/gu, ''),
+    text.replace(/^\p{White_Space}+|(?<!\p{White_Space})\p{White_Space}+$/gu, ''),
   ),
   method('join', 'list_join', [strings], string, (list: ListValue) => join(list, '')),
   method('join', 'list_join_string', [strings, string], string, join),
@@ -55,8 +57,9 @@ export const stringFunctions: CelLibrary = [
   fn('strings.quote', 'strings_quote', [string], string, quote),
 ];
 
-function charAt(text: string, index: bigint): string {
-  const characters = [...text];
+function charAt(text: string, index: bigint, meter: Meter): string {
+  const characters = lengthOf(text) === text.length ? text : [...text];
+  if (characters !== text) meter(Math.floor(text.length / 10));
   if (index < 0n || index > BigInt(characters.length)) throw new CelRuntimeError(`index out of range: ${index}`);
   return characters[Number(index)] ?? '';
 }
@@ -75,17 +78,17 @@ function indexOf(text: string, part: string, from: bigint): bigint {
 
 function lastIndexUpTo(text: string, part: string, from: bigint): bigint {
   const characters = [...text];
-  const wanted = [...part];
   if (part !== '' && (from < 0n || from >= BigInt(characters.length)))
     throw new CelRuntimeError(`index out of range: ${from}`);
-  return lastIndexOf(characters, wanted, Math.min(Number(from), characters.length - wanted.length));
+  return from < 0n ? -1n : lastIndexOf(text, part, characters.slice(0, Number(from)).join('').length);
 }
 
-function lastIndexOf(characters: readonly string[], part: readonly string[], from: number): bigint {
-  for (let index = from; index >= 0; index -= 1) {
-    if (part.every((character, offset) => characters[index + offset] === character)) return BigInt(index);
-  }
-  return -1n;
+/** `from` counts UTF-16 units. Searches the reversed text, since JavaScript's own `lastIndexOf` may take quadratic time. */
+function lastIndexOf(text: string, part: string, from: number): bigint {
+  const searched = text.slice(0, from + part.length);
+  const reversed = (one: string) => Buffer.from(one, 'utf16le').reverse().swap16().toString('utf16le');
+  const found = reversed(searched).indexOf(reversed(part));
+  return found < 0 ? -1n : BigInt(lengthOf(searched.slice(0, searched.length - found - part.length)));
 }
 
 function replace(text: string, from: string, to: string, count: bigint): string {

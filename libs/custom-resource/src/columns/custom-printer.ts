@@ -6,6 +6,7 @@ import {
   columnPrinter,
   nameColumn,
   type Printer,
+  sizeExcess,
 } from '@orrery/api';
 import { parseTime } from '@orrery/runtime';
 import { JsonPath, JsonPathError } from './json-path.ts';
@@ -18,9 +19,13 @@ const defaultColumn: CustomResourceColumnDefinition = {
   jsonPath: '.metadata.creationTimestamp',
 };
 
+const columnsMax = 100;
+/** Of one row; its columns have equal shares. A cell that needs more is empty. */
+const rowMax = { values: 100_000, bytes: 1024 * 1024 };
+
 /** The columns of a custom resource: its name and what its definition asks for; the age where it asks for nothing. */
 export function customPrinter(columns: readonly CustomResourceColumnDefinition[] = []): Printer {
-  const wanted = columns.length === 0 ? [defaultColumn] : columns;
+  const wanted = columns.length === 0 ? [defaultColumn] : columns.slice(0, columnsMax);
   return columnPrinter(nameColumn, ...readable(wanted));
 }
 
@@ -29,7 +34,7 @@ function readable(definitions: readonly CustomResourceColumnDefinition[]): Colum
   const columns: Column<ApiObject>[] = [];
   for (const definition of definitions) {
     try {
-      columns.push(columnOf(definition, JsonPath.parse(definition.jsonPath)));
+      columns.push(columnOf(definition, JsonPath.parse(definition.jsonPath), 1 / definitions.length));
     } catch (error) {
       if (!(error instanceof JsonPathError)) throw error;
       return columns;
@@ -38,7 +43,7 @@ function readable(definitions: readonly CustomResourceColumnDefinition[]): Colum
   return columns;
 }
 
-function columnOf(definition: CustomResourceColumnDefinition, path: JsonPath): Column<ApiObject> {
+function columnOf(definition: CustomResourceColumnDefinition, path: JsonPath, share: number): Column<ApiObject> {
   const { name, type, format, priority, jsonPath } = definition;
   const description = definition.description || `Custom resource definition column (in JSONPath format): ${jsonPath}`;
   return {
@@ -47,7 +52,11 @@ function columnOf(definition: CustomResourceColumnDefinition, path: JsonPath): C
     ...(format && { format: format as 'name' }),
     description,
     ...(priority !== undefined && { priority }),
-    cell: (object, nowMs) => cellOf(type, path.find(object)[0], nowMs),
+    cell: (object, nowMs) => {
+      const [values, bytes] = [rowMax.values * share, rowMax.bytes * share];
+      const [value] = path.find(object, { values });
+      return sizeExcess(value, { values, bytes }) === undefined ? cellOf(type, value, nowMs) : null;
+    },
   };
 }
 

@@ -24,21 +24,36 @@ type Operand = { readonly path: JsonPath } | { readonly literal: unknown };
 const operators = ['==', '!=', '<=', '>=', '<', '>'] as const;
 type Operator = (typeof operators)[number];
 
+const lengthMax = 1_024;
+
+/** The values that a search may still look at: each `..` multiplies them. */
+export interface SearchBudget {
+  values: number;
+}
+
 /** A JSON path as kubectl and printer columns write it, without the braces: `.status.conditions[?(@.type=="Ready")].status`. */
 export class JsonPath {
   private constructor(private readonly steps: readonly Step[]) {}
 
   /** Throws `JsonPathError`. */
   static parse(text: string): JsonPath {
+    if (text.length > lengthMax) throw new JsonPathError(`a JSON path may have at most ${lengthMax} characters`);
     return new JsonPath(new StepParser(text).all());
   }
 
-  /** All values that the path leads to; what is not there is not found. */
-  find(value: unknown): unknown[] {
+  /** All values that the path leads to; what is not there is not found. Finds nothing where the budget does not suffice. */
+  find(value: unknown, budget: SearchBudget = { values: Infinity }): unknown[] {
     let found: unknown[] = [value];
-    for (const step of this.steps) found = found.flatMap((at) => take(step, at));
-    return found;
+    for (const step of this.steps) {
+      found = found.flatMap((at) => (budget.values < 0 ? [] : paid(take(step, at, budget), budget)));
+    }
+    return budget.values < 0 ? [] : found;
   }
+}
+
+function paid(values: unknown[], budget: SearchBudget): unknown[] {
+  budget.values -= 1 + values.length;
+  return values;
 }
 
 class StepParser {
@@ -81,7 +96,8 @@ class StepParser {
   private bracket(): Step {
     if (this.take('?(')) return this.filter();
     const rest = this.text.slice(this.at);
-    const match = /^\s*(?:'((?:\\.|[^'\\])*)'|"((?:\\.|[^"\\])*)"|(\*)|(-?\d*)\s*(:)?\s*(-?\d*))\s*\]/.exec(rest);
+    const match =
+      /^\s*(?:'((?:\\.|[^'\\])*)'|"((?:\\.|[^"\\])*)"|(\*)|(?!\s)(-?\d+)?(?:\s*(:)(?:\s*(-?\d+))?)?)\s*\]/.exec(rest);
     if (!match) throw this.unreadable();
     this.at += match[0].length;
     const [, single, double, star, from = '', colon, to = ''] = match;
@@ -124,7 +140,7 @@ function operandOf(text: string): Operand {
   throw new JsonPathError(`unrecognized operand ${JSON.stringify(trimmed)}`);
 }
 
-function take(step: Step, value: unknown): unknown[] {
+function take(step: Step, value: unknown, budget: SearchBudget): unknown[] {
   switch (step.kind) {
     case 'field':
       return isJsonObject(value) && Object.hasOwn(value, step.name) ? [value[step.name]] : [];
@@ -135,9 +151,9 @@ function take(step: Step, value: unknown): unknown[] {
     case 'all':
       return childrenOf(value);
     case 'descend':
-      return descendantsOf(value);
+      return descendantsOf(value, budget);
     case 'filter':
-      return Array.isArray(value) ? value.filter((item) => holds(step, item)) : [];
+      return Array.isArray(value) ? value.filter((item) => budget.values >= 0 && holds(step, item, budget)) : [];
     default:
       return step satisfies never;
   }
@@ -148,14 +164,17 @@ function childrenOf(value: unknown): unknown[] {
   return isJsonObject(value) ? Object.values(value) : [];
 }
 
-function descendantsOf(value: unknown): unknown[] {
-  return [value, ...childrenOf(value).flatMap(descendantsOf)];
+function descendantsOf(value: unknown, budget: SearchBudget, found: unknown[] = []): unknown[] {
+  found.push(value);
+  for (const child of childrenOf(value)) if (found.length <= budget.values) descendantsOf(child, budget, found);
+  return found;
 }
 
-function holds({ left, operator, right }: Step & { kind: 'filter' }, item: unknown): boolean {
-  const [a, ...others] = valuesOf(left, item);
+function holds({ left, operator, right }: Step & { kind: 'filter' }, item: unknown, budget: SearchBudget): boolean {
+  budget.values -= 1;
+  const [a, ...others] = valuesOf(left, item, budget);
   if (operator === undefined || right === undefined) return a !== undefined;
-  const [b] = valuesOf(right, item);
+  const [b] = valuesOf(right, item, budget);
   if (a === undefined || b === undefined || others.length > 0) return false;
   if (operator === '==') return deepEqual(a, b);
   if (operator === '!=') return !deepEqual(a, b);
@@ -166,6 +185,6 @@ function holds({ left, operator, right }: Step & { kind: 'filter' }, item: unkno
   return operator === '>' ? low > high : low >= high;
 }
 
-function valuesOf(operand: Operand, item: unknown): unknown[] {
-  return 'path' in operand ? operand.path.find(item) : [operand.literal];
+function valuesOf(operand: Operand, item: unknown, budget: SearchBudget): unknown[] {
+  return 'path' in operand ? operand.path.find(item, budget) : [operand.literal];
 }

@@ -1,3 +1,4 @@
+import { copyJson, JsonTally } from '@orrery/api';
 import {
   isForbiddenNull,
   isJsonObject,
@@ -9,33 +10,51 @@ import {
 
 /**
  * Fills in the schema's defaults, in place. A `null` that the schema does not allow counts as absent: it becomes the default, or goes
- * where there is none. Idempotent.
+ * where there is none. Idempotent. Stops where the defaults add up to more than a request may hold, and gives the limit that they pass.
  */
-export function applySchemaDefaults(value: unknown, schema: Schema | undefined): void {
-  if (!schema) return;
-  if (Array.isArray(value)) defaultItems(value, itemsOf(schema));
-  else if (isJsonObject(value)) defaultFields(value, schema);
+export function applySchemaDefaults(value: unknown, schema: Schema | undefined): string | undefined {
+  const added = new JsonTally();
+  fill(value, schema, added);
+  return added.excess;
 }
 
-function defaultItems(list: unknown[], schema: Schema | undefined): void {
+function fill(value: unknown, schema: Schema | undefined, added: JsonTally): void {
+  if (!schema || typeof value !== 'object' || added.excess !== undefined) return;
+  if (Array.isArray(value)) defaultItems(value, itemsOf(schema), added);
+  else if (isJsonObject(value)) defaultFields(value, schema, added);
+}
+
+function defaultItems(list: unknown[], schema: Schema | undefined, added: JsonTally): void {
   for (const [i, item] of list.entries()) {
-    if (schema?.default !== undefined && isForbiddenNull(item, schema)) list[i] = structuredClone(schema.default);
-    applySchemaDefaults(list[i], schema);
+    const isAbsent = schema?.default !== undefined && isForbiddenNull(item, schema);
+    if (isAbsent && added.add(schema.default)) list[i] = copyJson(schema.default);
+    fill(list[i], schema, added);
   }
 }
 
-function defaultFields(object: Record<string, unknown>, schema: Schema): void {
-  for (const [name, property] of Object.entries(schema.properties ?? {})) {
-    if (property.default === undefined) continue;
+function defaultFields(object: Record<string, unknown>, schema: Schema, added: JsonTally): void {
+  for (const [name, property] of defaultedProperties(schema)) {
     if (Object.hasOwn(object, name) && !isForbiddenNull(object[name], property)) continue;
-    object[name] = structuredClone(property.default);
+    added.bytes += name.length;
+    if (added.add(property.default)) object[name] = copyJson(property.default);
   }
-  for (const [name, field] of Object.entries(object)) {
+  for (const name of Object.keys(object)) {
     const known = propertyOf(schema, name) ?? valueSchemaOf(schema);
-    if (isForbiddenNull(field, known)) {
-      if (known?.default === undefined) delete object[name];
-      else object[name] = structuredClone(known.default);
+    if (isForbiddenNull(object[name], known)) {
+      if (known?.default !== undefined && added.add(known.default)) object[name] = copyJson(known.default);
+      else delete object[name];
     }
-    applySchemaDefaults(object[name], known);
+    fill(object[name], known, added);
   }
+}
+
+/** Found once for each schema: a list may have many items, and their schema many properties. */
+const defaulted = new WeakMap<Schema, readonly (readonly [string, Schema])[]>();
+
+function defaultedProperties(schema: Schema): readonly (readonly [string, Schema])[] {
+  const known =
+    defaulted.get(schema) ??
+    Object.entries(schema.properties ?? {}).filter(([, property]) => property.default !== undefined);
+  defaulted.set(schema, known);
+  return known;
 }

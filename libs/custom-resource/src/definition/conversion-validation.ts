@@ -5,6 +5,7 @@ import {
   forbiddenField,
   invalidValue,
   notSupported,
+  repeatsIn,
   required,
   type WebhookConversion,
 } from '@orrery/api';
@@ -95,8 +96,9 @@ function validateUrlPath(urlPath: string, path: string): FieldError[] {
 
 function validateReviewVersions(versions: readonly string[], path: string): FieldError[] {
   if (versions.length === 0) return [required(path)];
+  const repeats = repeatsIn(versions);
   const findings = versions.flatMap((version, i) => {
-    if (versions.indexOf(version) < i) return [invalidValue(`${path}[${i}]`, version, 'duplicate version')];
+    if (repeats.has(i)) return [invalidValue(`${path}[${i}]`, version, 'duplicate version')];
     return dns1035LabelErrors(version).map((text) => invalidValue(`${path}[${i}]`, version, text));
   });
   if (versions.some((version) => reviewVersions.includes(version))) return findings;

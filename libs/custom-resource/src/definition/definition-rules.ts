@@ -84,12 +84,13 @@ function validateStoredVersions({ spec, status }: CustomResourceDefinition): Fie
     return [invalidValue(path, status.storedVersions ?? null, 'must have at least one stored version')];
   }
   const versions = spec.versions ?? [];
+  const names = new Set(versions.map(({ name }) => name));
   return [
     ...versions
       .filter(({ name, storage }) => storage && !stored.includes(name))
       .map(({ name }) => invalidValue(path, stored, `must have the storage version ${name}`)),
     ...stored.flatMap((name, i) => {
-      if (versions.some((version) => version.name === name)) return [];
+      if (names.has(name)) return [];
       const detail = `missing from spec.versions; ${name} was previously a storage version, and must remain in spec.versions until a storage migration ensures no data remains persisted in ${name} and removes ${name} from status.storedVersions`;
       return [invalidValue(`${path}[${i}]`, name, detail)];
     }),

@@ -1,4 +1,4 @@
-import { type FieldError, forbiddenField, invalidValue, notSupported, required } from '@orrery/api';
+import { type FieldError, forbiddenField, invalidValue, notSupported, repeatsIn, required } from '@orrery/api';
 import { childPath, itemsOf, keyPath, propertyOf, type Schema } from '../schema/schema-node.ts';
 
 const listTypes = ['atomic', 'set', 'map'];
@@ -58,6 +58,7 @@ function validateMapKeys(schema: Schema, path: string): FieldError[] {
     const detail = "must be object if parent array's x-kubernetes-list-type is map";
     return [...findings, invalidValue(`${itemsPath}.type`, items.type ?? '', detail)];
   }
+  const repeats = repeatsIn(keys);
   for (const [i, key] of keys.entries()) {
     const property = propertyOf(items, key);
     if (!property) findings.push(invalidValue(keysPath, keys, 'entries must all be names of item properties'));
@@ -66,7 +67,7 @@ function validateMapKeys(schema: Schema, path: string): FieldError[] {
       const detail = "must be a scalar type if parent array's x-kubernetes-list-type is map";
       findings.push(invalidValue(at, items.type, detail));
     }
-    if (keys.indexOf(key) < i) findings.push(invalidValue(keysPath, keys, 'must not contain duplicate entries'));
+    if (repeats.has(i)) findings.push(invalidValue(keysPath, keys, 'must not contain duplicate entries'));
   }
   return findings;
 }

@@ -9,6 +9,8 @@ import {
   notSupported,
   required,
 } from '@orrery/api';
+import { ValidationBudget } from '../validation/validation-budget.ts';
+import { validateCompiledSize } from './compiled-size.ts';
 import { validateConversion } from './conversion-validation.ts';
 import { validateWantedNames } from './names-validation.ts';
 import {
@@ -21,6 +23,8 @@ import {
 
 /** A definition's spec, with the findings where upstream reports them. */
 export function validateSpec(spec: CustomResourceDefinitionSpec, path: string): FieldError[] {
+  const excess = validateCompiledSize(spec.versions ?? [], `${path}.versions`);
+  if (excess.length > 0) return excess;
   const { versions = [] } = spec;
   const versionsPath = `${path}.versions`;
   const names = versions.map(({ name }) => name);
@@ -72,11 +76,14 @@ type PartName = 'schema' | 'subresources' | 'additionalPrinterColumns' | 'select
  * definition with one version are under `spec.validation`.
  */
 class SharedParts {
+  private readonly budget = new ValidationBudget();
+  private readonly shared = new Map<PartName, boolean>();
+
   constructor(private readonly spec: CustomResourceDefinitionSpec) {}
 
   validatePerVersion(path: string): FieldError[] {
     return (this.spec.versions ?? []).flatMap((version, i) => [
-      ...(this.isShared('schema') ? [] : validateSchemaOf(version, `${path}[${i}].schema`)),
+      ...(this.isShared('schema') ? [] : validateSchemaOf(version, `${path}[${i}].schema`, this.budget)),
       ...(this.isShared('subresources') ? [] : validateScaleOf(version, `${path}[${i}].subresources`)),
       ...(this.isShared('additionalPrinterColumns')
         ? []
@@ -89,7 +96,9 @@ class SharedParts {
     const [first] = this.spec.versions ?? [];
     if (!first) return [];
     return [
-      ...(this.isShared('schema') ? validateSchemaOf(this.withAnyStatus(first), `${path}.validation`) : []),
+      ...(this.isShared('schema')
+        ? validateSchemaOf(this.withAnyStatus(first), `${path}.validation`, this.budget)
+        : []),
       ...(this.isShared('subresources') ? validateScaleOf(first, `${path}.subresources`) : []),
       ...(this.isShared('additionalPrinterColumns')
         ? validateColumnsOf(first, `${path}.additionalPrinterColumns`)
@@ -99,8 +108,10 @@ class SharedParts {
   }
 
   private isShared(part: PartName): boolean {
-    const [first, ...others] = this.spec.versions ?? [];
-    return first !== undefined && others.every((other) => deepEqual(other[part], first[part]));
+    const { versions = [] } = this.spec;
+    const isShared = this.shared.get(part) ?? versions.every((other) => deepEqual(other[part], versions[0]?.[part]));
+    this.shared.set(part, isShared);
+    return isShared;
   }
 
   private withAnyStatus(first: CustomResourceDefinitionVersion): CustomResourceDefinitionVersion {
@@ -113,9 +124,13 @@ function hasStatus({ subresources }: CustomResourceDefinitionVersion): boolean {
   return subresources?.status !== undefined;
 }
 
-function validateSchemaOf(version: CustomResourceDefinitionVersion, path: string): FieldError[] {
+function validateSchemaOf(
+  version: CustomResourceDefinitionVersion,
+  path: string,
+  budget: ValidationBudget,
+): FieldError[] {
   const schema = version.schema?.openAPIV3Schema;
-  return schema ? validateVersionSchema(schema, hasStatus(version), path) : [];
+  return schema ? validateVersionSchema(schema, hasStatus(version), path, budget) : [];
 }
 
 function validateScaleOf({ subresources }: CustomResourceDefinitionVersion, path: string): FieldError[] {

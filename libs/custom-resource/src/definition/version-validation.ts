@@ -14,6 +14,7 @@ import { validateRules } from '../rules/rule-validation.ts';
 import { resolveFieldPath } from '../schema/resolve-field-path.ts';
 import type { Schema } from '../schema/schema-node.ts';
 import { validateStructural } from '../schema/structural-validation.ts';
+import { ValidationBudget } from '../validation/validation-budget.ts';
 import { validateDefaults } from './defaults-validation.ts';
 import { validateSchema } from './schema-validation.ts';
 
@@ -57,12 +58,17 @@ function jsonName(goName: string): string {
 }
 
 /** A schema that is right also says nothing at its root that the status would escape. */
-export function validateVersionSchema(schema: Schema, hasStatus: boolean, path: string): FieldError[] {
+export function validateVersionSchema(
+  schema: Schema,
+  hasStatus: boolean,
+  path: string,
+  budget = new ValidationBudget(),
+): FieldError[] {
   const at = `${path}.openAPIV3Schema`;
   const findings = hasStatus ? validateRoot(schema, at) : [];
   if (schema.nullable) findings.push(forbiddenField(`${at}.nullable`, 'nullable cannot be true at the root'));
   const structural = validateStructural(schema, at);
-  const faults = structural.length > 0 ? structural : validateDefaults(schema, at);
+  const faults = structural.length > 0 ? structural : validateDefaults(schema, at, budget);
   const schemaFindings = validateSchema(schema, at);
   const ruleFindings = faults.length > 0 ? [] : validateRules(schema, at, schemaFindings);
   return [...findings, ...faults, ...schemaFindings, ...ruleFindings];

@@ -110,8 +110,8 @@ export class CustomResourceStrategy implements Strategy {
   }
 
   warnings(object: ApiObject, old: ApiObject | undefined): string[] {
-    const { finalizers: before = [] } = old?.metadata ?? {};
-    const added = (object.metadata.finalizers ?? []).filter((name) => !before.includes(name));
+    const before = new Set(old?.metadata.finalizers);
+    const added = (object.metadata.finalizers ?? []).filter((name) => !before.has(name));
     return added.sort().flatMap(finalizerWarning);
   }
 

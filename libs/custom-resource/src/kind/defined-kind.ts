@@ -10,6 +10,7 @@ import type {
   Printer,
   ScalePaths,
 } from '@orrery/api';
+import { tooLarge } from '@orrery/api';
 import { customPrinter } from '../columns/custom-printer.ts';
 import { readSimplePath } from '../columns/simple-path.ts';
 import { applySchemaDefaults } from '../defaulting/apply-schema-defaults.ts';
@@ -69,12 +70,14 @@ export class DefinedKind implements CustomKind {
     const fields = object as unknown as JsonObject;
     coerceMetadata(fields, this.schema, true);
     prune(fields, this.schema, true);
-    this.applyDefaults(object);
+    // A stored object stays readable whatever defaults its CRD gets later.
+    applySchemaDefaults(object, this.schema);
     object.metadata.generation ||= 1;
   }
 
   applyDefaults(object: ApiObject): void {
-    applySchemaDefaults(object, this.schema);
+    const excess = applySchemaDefaults(object, this.schema);
+    if (excess !== undefined) throw tooLarge(`the defaults of the schema add ${excess}`);
   }
 
   openApiSchema(version: 2 | 3, refPrefix: string): JsonSchema {

@@ -2,6 +2,7 @@ import {
   checkShape,
   dns1035LabelErrors,
   type FieldError,
+  Findings,
   invalidValue,
   type ObjectMeta,
   pathSegmentErrors,
@@ -35,12 +36,12 @@ export function coerceMetadata(object: JsonObject, schema: Schema, dropMalformed
   const coercion = new Coercion(dropMalformed);
   coercion.resource(object, '');
   coercion.fields(object, schema, '');
-  return coercion;
+  return { unknownFields: coercion.unknownFields.items, typeErrors: coercion.typeErrors.items };
 }
 
-class Coercion implements MetadataReport {
-  readonly unknownFields: string[] = [];
-  readonly typeErrors: string[] = [];
+class Coercion {
+  readonly unknownFields = new Findings();
+  readonly typeErrors = new Findings();
 
   constructor(private readonly dropMalformed: boolean) {}
 
@@ -52,9 +53,9 @@ class Coercion implements MetadataReport {
     const { pruned, unknownFields, typeErrors } = checkShape(objectMetaType, metadata ?? {}, at);
     if (typeErrors.length === 0) {
       object.metadata = pruned;
-      this.unknownFields.push(...unknownFields);
+      for (const field of unknownFields) this.unknownFields.add(field);
     } else if (!this.dropMalformed) {
-      this.typeErrors.push(...typeErrors);
+      for (const error of typeErrors) this.typeErrors.add(error);
     } else if (isJsonObject(metadata)) {
       object.metadata = wellFormed(metadata);
     } else {
@@ -82,7 +83,7 @@ class Coercion implements MetadataReport {
   private text(object: JsonObject, name: string, path: string): void {
     if (!Object.hasOwn(object, name) || typeof object[name] === 'string') return;
     if (this.dropMalformed) delete object[name];
-    else this.typeErrors.push(`${childPath(path, name)}: Invalid value: "string": must be string`);
+    else this.typeErrors.add(`${childPath(path, name)}: Invalid value: "string": must be string`);
   }
 }
 
@@ -121,8 +122,7 @@ function validateResource(object: JsonObject, path: string): FieldError[] {
   const { apiVersion, kind, metadata } = object;
   if (apiVersion !== undefined) findings.push(...validateText(apiVersion, versionProblem, `${path}.apiVersion`));
   if (kind !== undefined) findings.push(...validateText(kind, kindProblem, `${path}.kind`));
-  if (isJsonObject(metadata)) findings.push(...validateEmbeddedMeta(metadata, `${path}.metadata`));
-  return findings;
+  return isJsonObject(metadata) ? [...findings, ...validateEmbeddedMeta(metadata, `${path}.metadata`)] : findings;
 }
 
 function validateText(value: unknown, problemOf: (text: string) => string | undefined, path: string): FieldError[] {

@@ -1,3 +1,4 @@
+import { Findings } from '@orrery/api';
 import {
   childPath,
   isEmbedded,
@@ -21,11 +22,11 @@ export function prune(value: unknown, schema: Schema, isResource: boolean): stri
   const pruning = new Pruning();
   const root = isResource ? { ...schema, 'x-kubernetes-embedded-resource': true } : schema;
   pruning.value(value, root, '');
-  return pruning.dropped.sort();
+  return pruning.dropped.items.sort();
 }
 
 class Pruning {
-  readonly dropped: string[] = [];
+  readonly dropped = new Findings();
 
   /** No schema: nothing is known of what is inside. */
   value(value: unknown, schema: Schema | undefined, path: string): void {
@@ -47,7 +48,7 @@ class Pruning {
       else if (schema && valuesOf(schema) !== undefined) this.value(value, valueSchemaOf(schema), at);
       else {
         delete object[name];
-        this.dropped.push(at);
+        this.dropped.add(at);
       }
     }
   }

@@ -1,5 +1,5 @@
 import { deepEqual, type FieldError, fieldErrorText, forbiddenField, invalidValue, required } from '@orrery/api';
-import { patternProblem } from './compiled-pattern.ts';
+import { patternProblem } from './pattern-problem.ts';
 import {
   childPath,
   isEmbedded,

@@ -10,6 +10,7 @@ const hostname =
 const durationUnits = 'ns|us|µs|ms|s|m|h|d|w|nanosecs?|microsecs?|millisecs?|secs?|mins?|hours?|days?|weeks?';
 const goDuration = /^[-+]?(0|(\d+(\.\d*)?|\.\d+)(ns|us|µs|μs|ms|s|m|h))+$/;
 const wordDuration = new RegExp(`^\\s*(\\d+(\\.\\d*)?\\s*(${durationUnits})\\s*)+$`, 'i');
+const durationLengthMax = 256;
 const dnsLabel = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 
 /** The formats that upstream checks in texts; all others are ignored. A `-` in a name does not count: `datetime` is `date-time`. */
@@ -17,7 +18,7 @@ const checks: Readonly<Record<string, (text: string) => boolean>> = {
   bsonobjectid: (text) => /^[0-9a-f]{24}$/i.test(text),
   uri: isRequestUri,
   email: (text) => /^[^\s@<>"]+@[^\s@<>"]+$/.test(text) || /<[^\s@<>"]+@[^\s@<>"]+>$/.test(text),
-  hostname: (text) => hostname.test(text) && text.length <= 255 && text.split('.').every((part) => part.length <= 63),
+  hostname: (text) => text.length <= 255 && hostname.test(text) && text.split('.').every((part) => part.length <= 63),
   ipv4: isIpv4,
   ipv6: isIpv6,
   cidr: isCidr,
@@ -34,10 +35,10 @@ const checks: Readonly<Record<string, (text: string) => boolean>> = {
   ssn: (text) => /^\d{3}[- ]?\d{2}[- ]?\d{4}$/.test(text),
   hexcolor: (text) => /^#?([0-9a-f]{3}|[0-9a-f]{6})$/i.test(text),
   rgbcolor: isRgbColor,
-  byte: (text) => /^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=|[A-Za-z0-9+/]{4})$/.test(text),
+  byte: (text) => text.length % 4 === 0 && /^[A-Za-z0-9+/]+={0,2}$/.test(text),
   password: () => true,
   date: isDate,
-  duration: (text) => goDuration.test(text) || wordDuration.test(text),
+  duration: (text) => text.length <= durationLengthMax && (goDuration.test(text) || wordDuration.test(text)),
   datetime: isDateTime,
   k8sshortname: (text) => dnsLabel.test(text),
   k8slongname: (text) =>

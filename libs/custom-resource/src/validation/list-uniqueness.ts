@@ -1,4 +1,4 @@
-import { duplicateValue, type FieldError, invalidValue } from '@orrery/api';
+import { canonicalJson, duplicateValue, type FieldError, invalidValue } from '@orrery/api';
 import {
   childPath,
   isJsonObject,
@@ -29,7 +29,7 @@ export function validateListUniqueness(value: unknown, schema: Schema | undefine
 
 /** Text by which items of a list of type `map` are told apart; what is no object has no keys. */
 export function listItemKey(item: unknown, keys: readonly string[]): string {
-  return canonical(keyFields(item, keys));
+  return canonicalJson(keyFields(item, keys));
 }
 
 function ownErrors(list: readonly unknown[], schema: Schema, path: string): FieldError[] {
@@ -61,17 +61,9 @@ function keyFields(item: unknown, keys: readonly string[]): Record<string, unkno
 function duplicates(values: readonly unknown[], path: string): FieldError[] {
   const counts = new Map<string, number>();
   return values.flatMap((value, i) => {
-    const text = canonical(value);
+    const text = canonicalJson(value);
     const before = counts.get(text) ?? 0;
     counts.set(text, before + 1);
     return before === 1 ? [duplicateValue(`${path}[${i}]`, value)] : [];
-  });
-}
-
-/** JSON with the fields in order: equal values have equal texts. */
-function canonical(value: unknown): string {
-  return JSON.stringify(value, (_, field: unknown) => {
-    if (!isJsonObject(field)) return field;
-    return Object.fromEntries(Object.entries(field).sort(([a], [b]) => (a < b ? -1 : 1)));
   });
 }

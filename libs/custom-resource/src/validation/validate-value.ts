@@ -1,5 +1,5 @@
-import { deepEqual, type FieldError, fieldErrorText } from '@orrery/api';
-import { compiledPattern } from '../schema/compiled-pattern.ts';
+import { canonicalJson, type FieldError, fieldErrorText, findingsMax, forbiddenField, shownErrors } from '@orrery/api';
+import { boundedRegex } from '@orrery/cel';
 import {
   childPath,
   isIntOrString,
@@ -13,6 +13,7 @@ import {
 } from '../schema/schema-node.ts';
 import { formatCheck } from './formats.ts';
 import { type OldValue, oldField, oldItems, UnchangedValues } from './unchanged-values.ts';
+import { smallStepsPerStep, ValidationBudget, ValidationTooCostlyError } from './validation-budget.ts';
 import {
   compositeFailure,
   forbiddenProperty,
@@ -26,10 +27,21 @@ import {
 } from './value-errors.ts';
 
 /** What a schema finds wrong with a value, in upstream's order and words. `path` is where the value stands in its object; `old`: before an update. */
-export function validateValue(value: unknown, schema: Schema, path = '', old?: OldValue): FieldError[] {
-  const { errors } = new ValueValidation().node(value, schema, path, old);
-  const byText = new Map(errors.map((error) => [fieldErrorText(error), error]));
-  return [...byText.values()];
+export function validateValue(
+  value: unknown,
+  schema: Schema,
+  path = '',
+  old?: OldValue,
+  budget = new ValidationBudget(),
+): FieldError[] {
+  try {
+    const { errors } = new ValueValidation(budget).node(value, schema, path, old);
+    const byText = new Map(shownErrors(errors).map((error) => [fieldErrorText(error), error]));
+    return [...byText.values()];
+  } catch (error) {
+    if (error instanceof ValidationTooCostlyError) return [forbiddenField(path || '<nil>', error.message)];
+    throw error;
+  }
 }
 
 /** `matched` counts the checks that held, as upstream does: of several schemas that failed, the one that came closest is shown. */
@@ -41,6 +53,8 @@ interface Verdict {
 class ValueValidation {
   private readonly unchanged = new UnchangedValues();
 
+  constructor(private readonly budget: ValidationBudget) {}
+
   node(value: unknown, schema: Schema, path: string, old: OldValue | undefined): Verdict {
     const verdict = this.part(value, schema, path, old);
     const isForgiven = !isValid(verdict) && old !== undefined && this.unchanged.has(value, old);
@@ -49,8 +63,9 @@ class ValueValidation {
 
   /** By one of the schemas for the value: `allOf` and its like have several. */
   private part(value: unknown, schema: Schema, path: string, old: OldValue | undefined): Verdict {
+    this.budget.spend(stepsOf(value, schema));
     const type = typeVerdict(value, schema, path);
-    const common = { errors: enumErrors(value, schema, path), matched: 0 };
+    const common = { errors: enumErrors(value, schema, path, this.budget), matched: 0 };
     if (value === null) return merged([type, common]);
     const verdicts = [
       type,
@@ -80,7 +95,7 @@ class ValueValidation {
   private list(list: readonly unknown[], schema: Schema, path: string, old: OldValue | undefined): Verdict {
     const { minItems, maxItems } = schema;
     const items = itemsOf(schema);
-    const before = oldItems(old);
+    const before = oldItems(items && old);
     const { errors, matched } = merged(
       items ? list.map((item, i) => this.node(item, items, `${path}[${i}]`, before(item))) : [],
     );
@@ -93,9 +108,11 @@ class ValueValidation {
 
   private object(object: JsonObject, schema: Schema, path: string, old: OldValue | undefined): Verdict {
     const verdicts: Verdict[] = [{ errors: countErrors(object, schema, path), matched: 0 }];
-    for (const [name, field] of Object.entries(object)) {
+    const names = Object.keys(object);
+    this.budget.spend((names.length + (schema.required?.length ?? 0)) / 2);
+    for (const name of names) {
       const known = propertyOf(schema, name) ?? valueSchemaOf(schema);
-      if (known) verdicts.push(this.node(field, known, childPath(path, name), oldField(old, name)));
+      if (known) verdicts.push(this.node(object[name], known, childPath(path, name), oldField(old, name)));
       else if (valuesOf(schema) === false) verdicts.push({ errors: [forbiddenProperty(path, name)], matched: 0 });
     }
     const absent = (schema.required ?? []).filter((name) => !Object.hasOwn(object, name));
@@ -103,7 +120,8 @@ class ValueValidation {
   }
 
   private junctors(value: unknown, schema: Schema, path: string, old: OldValue | undefined): Verdict {
-    const verdicts: Verdict[] = [{ errors: [], matched: 1 }];
+    if (!schema.anyOf && !schema.oneOf && !schema.allOf && !schema.not) return oneMatch;
+    const verdicts: Verdict[] = [oneMatch];
     const failure = (text: string) => verdicts.push({ errors: [compositeFailure(path, text)], matched: 0 });
     const alternatives = (schemas: readonly Schema[]) => schemas.map((other) => this.part(value, other, path, old));
     if (schema.anyOf?.length) {
@@ -122,7 +140,7 @@ class ValueValidation {
     }
     if (schema.allOf?.length) {
       const found = alternatives(schema.allOf);
-      verdicts.push(...found);
+      verdicts.push(merged(found));
       const isNone = !found.some(isValid);
       if (!found.every(isValid)) failure(`must validate all the schemas (allOf)${isNone ? '. None validated' : ''}`);
     }
@@ -131,15 +149,28 @@ class ValueValidation {
   }
 }
 
+const oneMatch: Verdict = { errors: [], matched: 1 };
+
+/** Of the checks of one value itself, without its parts and its enum. */
+function stepsOf(value: unknown, { pattern, format, minLength, maxLength }: Schema): number {
+  if (typeof value !== 'string') return 1;
+  const reads = format === undefined && minLength === undefined && maxLength === undefined ? 0 : 1;
+  return 1 + (value.length * (reads + (pattern ? boundedRegex(pattern).programSize() : 0))) / smallStepsPerStep;
+}
+
 function isValid({ errors }: Verdict): boolean {
   return errors.length === 0;
 }
 
+/** Keeps as many errors as a response can show. */
 function merged(verdicts: readonly Verdict[]): { errors: FieldError[]; matched: number } {
-  return {
-    errors: verdicts.flatMap(({ errors }) => errors),
-    matched: verdicts.reduce((sum, { matched }) => sum + matched, 0),
-  };
+  const errors: FieldError[] = [];
+  let matched = 0;
+  for (const verdict of verdicts) {
+    matched += verdict.matched;
+    if (verdict.errors.length > 0 && errors.length < findingsMax) errors.push(...verdict.errors.slice(0, findingsMax));
+  }
+  return { errors, matched };
 }
 
 function closest(verdicts: readonly Verdict[]): Verdict {
@@ -166,9 +197,9 @@ function typeErrors(value: unknown, schema: Schema, path: string): FieldError[] 
   const { format = '' } = schema;
   if (wanted.length === 0 && format === '') return [];
   const found = typeNameOf(value);
+  if (wanted.includes(found) || (found === 'integer' && wanted.includes('number'))) return [];
   const wrong = [wrongType(path, wanted.join(','), found)];
   if (found === 'null') return wanted.length === 0 || schema.nullable === true ? [] : wrong;
-  if (wanted.includes(found) || (found === 'integer' && wanted.includes('number'))) return [];
   if (format === '') return wrong;
   if (found === 'string' || found === 'array') return wanted.some((type) => numericTypes.has(type)) ? wrong : [];
   const foundFormat = formatsOfNumbers[found] ?? '';
@@ -186,7 +217,7 @@ function textErrors(text: string, schema: Schema, path: string): FieldError[] {
   if (minLength !== undefined && length < minLength) {
     return [outOfBounds(path, text, `should be at least ${minLength} chars long`)];
   }
-  if (pattern && !compiledPattern(pattern).matcher(text).find()) {
+  if (pattern && !boundedRegex(pattern).test(text)) {
     return [outOfBounds(path, text, `should match '${pattern}'`)];
   }
   return [];
@@ -239,12 +270,23 @@ function isMultiple(value: number, factor: number): boolean {
 }
 
 /** Upstream wants `null` among the values also where the field is nullable. */
-function enumErrors(value: unknown, { enum: allowed }: Schema, path: string): FieldError[] {
+function enumErrors(value: unknown, { enum: allowed }: Schema, path: string, budget: ValidationBudget): FieldError[] {
   if (!allowed) return [];
-  return allowed.some((item) => deepEqual(item, value)) ? [] : [notInEnum(path, value, allowed)];
+  const known = enums.get(allowed) ?? {
+    texts: new Set(allowed.map(canonicalJson)),
+    error: notInEnum('', null, allowed),
+  };
+  enums.set(allowed, known);
+  const text = canonicalJson(value);
+  budget.spend(text.length / (typeof value === 'object' ? 5 : smallStepsPerStep));
+  return known.texts.has(text) ? [] : [{ ...known.error, field: path || '<nil>', badValue: value }];
 }
 
+/** Made once for each enum: both it and the list of values to check may be long. */
+const enums = new WeakMap<readonly unknown[], { readonly texts: ReadonlySet<string>; readonly error: FieldError }>();
+
 function countErrors(object: JsonObject, { minProperties, maxProperties }: Schema, path: string): FieldError[] {
+  if (minProperties === undefined && maxProperties === undefined) return [];
   const count = Object.keys(object).length;
   const errors: FieldError[] = [];
   if (minProperties !== undefined && count < minProperties) {

@@ -1,6 +1,6 @@
 import { type ApiObject, applyJsonPatch, PatchError, PatchTestFailedError } from '@orrery/api';
 import { type CelValue, ListValue, ObjectValue } from '@orrery/cel';
-import { jsonOfConstructed } from './constructed-object.ts';
+import { checkValueCount, jsonOfConstructed } from './constructed-object.ts';
 import { MutationError } from './mutation-error.ts';
 
 /** Applies the operations that a `jsonPatch` expression gives. An operation `test` that fails leaves the object as it is. */
@@ -8,6 +8,7 @@ export function applyPatchValue(object: ApiObject, value: CelValue): ApiObject {
   if (!(value instanceof ListValue)) {
     throw new MutationError('type mismatch: JSONPatchType.expression should evaluate to array');
   }
+  checkValueCount(value);
   try {
     return structuredClone(applyJsonPatch(object, [...value].map(operationOf)));
   } catch (error) {

@@ -2,6 +2,7 @@ import {
   type ApiObject,
   ClusterRole,
   ClusterRoleBinding,
+  Findings,
   notFound,
   Role,
   RoleBinding,
@@ -10,7 +11,7 @@ import {
 import type { Authorizer } from '../../authorization/authorizer.ts';
 import { everything, type PolicyRule } from '../../authorization/rbac/policy-rule.ts';
 import { type RbacPolicy, rbacGroup } from '../../authorization/rbac/rbac-policy.ts';
-import { joinedByResource, uncoveredRules } from '../../authorization/rbac/rule-coverage.ts';
+import { joinedByResource, permissionCount, uncoveredRules } from '../../authorization/rbac/rule-coverage.ts';
 import { resourceAttributes } from '../../request-info/resource-attributes.ts';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
@@ -22,6 +23,9 @@ const fullAuthority: readonly PolicyRule[] = [
   { verbs: [everything], apiGroups: [everything], resources: [everything] },
   { verbs: [everything], nonResourceURLs: [everything] },
 ];
+
+/** Combinations of API group, resource, name and verb that are checked one by one for a user without `escalate` or `bind`. */
+const permissionsMax = 50_000;
 
 /** Nobody hands out more rights than he has, unless he may `escalate` the role or `bind` it. */
 export class EscalationGuard implements AdmissionPlugin {
@@ -70,11 +74,19 @@ export class EscalationGuard implements AdmissionPlugin {
   }
 
   private confirmHeld(attributes: AdmissionAttributes, rules: readonly PolicyRule[]): void {
-    const missing = this.missing(attributes, rules);
-    if (missing.length === 0) return;
+    const count = permissionCount(rules);
+    if (count > permissionsMax) {
+      const limit = `limit is ${permissionsMax} without the verb escalate or bind`;
+      throw admissionForbidden(attributes, `the role grants ${count} permissions: ${limit}`);
+    }
+    const missing = new Findings<PolicyRule>();
+    for (const right of this.missing(attributes, rules)) {
+      if (!missing.isFull) missing.add(right, JSON.stringify(right).length);
+    }
+    if (missing.items.length === 0) return;
     const { name, groups } = attributes.user;
     const subject = `user ${JSON.stringify(name)} (groups=${quoted(groups)})`;
-    const lines = [...new Set(joinedByResource(missing).map(ruleText))].sort();
+    const lines = [...new Set(joinedByResource(missing.items).map(ruleText))].sort();
     const head = `${subject} is attempting to grant RBAC permissions not currently held:`;
     throw admissionForbidden(attributes, [head, ...lines].join('\n'));
   }

@@ -7,6 +7,8 @@ import {
   deepEqual,
   internal,
   PatchError,
+  requestSizeMax,
+  sizeExcess,
   TypeSchemas,
 } from '@orrery/api';
 import type { ObjectVersions } from '../../custom-resources/object-versions.ts';
@@ -42,8 +44,13 @@ export async function changeObject(
   return changed;
 }
 
+/** An object with its managed fields. Each of many webhooks and policies could double it. */
+const admittedSizeMax = { values: 4 * requestSizeMax.values, bytes: 4 * requestSizeMax.bytes };
+
 /** What a changed object becomes: what its kind does not know is dropped, and defaults are filled in again. */
 function completed({ attributes, row, kind }: Invocation, before: ApiObject, result: ApiObject) {
+  const excess = sizeExcess(result, admittedSizeMax);
+  if (excess !== undefined) throw internal(new Error(`the mutated object has ${excess}`));
   // A result shares what it leaves alone with the object, which is about to change.
   const after = structuredClone(decoded(result, kind));
   const changed = !deepEqual(before, after);

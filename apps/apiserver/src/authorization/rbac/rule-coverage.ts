@@ -5,14 +5,25 @@ export function uncoveredRules(held: readonly PolicyRule[], wanted: readonly Pol
   return wanted.flatMap(singleRights).filter((right) => !held.some((rule) => covers(rule, right)));
 }
 
+/** How many single permissions `uncoveredRules` has to check: a rule stands for the product of its lists. */
+export function permissionCount(rules: readonly PolicyRule[]): number {
+  let count = 0;
+  for (const { apiGroups = [], resources = [], resourceNames = [], nonResourceURLs = [], verbs = [] } of rules) {
+    count +=
+      verbs.length * (apiGroups.length * resources.length * Math.max(1, resourceNames.length) + nonResourceURLs.length);
+  }
+  return count;
+}
+
 /** Rules for reading: the rights to one resource become one rule with all its verbs. */
 export function joinedByResource(rights: readonly PolicyRule[]): PolicyRule[] {
-  const joined = new Map<string, PolicyRule>();
+  const joined = new Map<string, PolicyRule & { verbs: string[] }>();
   for (const right of rights) {
     const { verbs, ...what } = right;
     const key = right.nonResourceURLs === undefined ? JSON.stringify(what) : JSON.stringify(right);
-    const known = joined.get(key);
-    joined.set(key, known === undefined ? right : { ...known, verbs: [...known.verbs, ...verbs] });
+    const known = joined.get(key) ?? { ...right, verbs: [] };
+    known.verbs.push(...verbs);
+    joined.set(key, known);
   }
   return [...joined.values()];
 }
@@ -20,6 +31,7 @@ export function joinedByResource(rights: readonly PolicyRule[]): PolicyRule[] {
 function singleRights({ apiGroups = [], resources = [], resourceNames = [], nonResourceURLs = [], verbs }: PolicyRule) {
   const names = resourceNames.length === 0 ? [undefined] : resourceNames;
   const rights: PolicyRule[] = [];
+  if (verbs.length === 0) return rights;
   for (const group of apiGroups) {
     for (const resource of resources) {
       for (const verb of verbs) {

@@ -7,6 +7,7 @@ import type { MutatingAdmissionPolicyBinding, ValidatingAdmissionPolicyBinding }
 import { dnsSubdomainErrors } from '../../selectors/label-format.ts';
 import { validateRequiredFormat } from '../field-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
+import { repeatsIn } from '../repeats.ts';
 import { validateMatchResources } from './match-resources-validation.ts';
 import { validateParamRef } from './param-validation.ts';
 
@@ -40,9 +41,10 @@ function validateBinding(
 }
 
 function validateActions(asked: readonly string[], path: string): FieldError[] {
+  const repeats = repeatsIn(asked);
   const findings = asked.flatMap((action, i) => [
     ...(actions.includes(action) ? [] : [notSupported(`${path}[${i}]`, action, actions)]),
-    ...(asked.indexOf(action) < i ? [duplicateValue(`${path}[${i}]`, action)] : []),
+    ...(repeats.has(i) ? [duplicateValue(`${path}[${i}]`, action)] : []),
   ]);
   if (asked.includes('Deny') && asked.includes('Warn')) {
     const text =

@@ -20,6 +20,7 @@ import { qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { validateChoice, validateGivenChoice } from '../choice-validation.ts';
 import { validateConditions } from '../condition/condition-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
+import { repeatsIn } from '../repeats.ts';
 import { validateMatchConditions } from './match-condition-validation.ts';
 import { validateMatchResources } from './match-resources-validation.ts';
 import { validateParamKind } from './param-validation.ts';
@@ -134,6 +135,7 @@ function validateAuditAnnotations(policy: string, annotations: readonly AuditAnn
     const text = `must not have more than ${auditAnnotationCountMax} auditAnnotations`;
     findings.push(invalidValue(path, annotations, text));
   }
+  const repeats = repeatsIn(annotations, ({ key }) => key);
   for (const [i, { key = '', valueExpression = '' }] of annotations.entries()) {
     const at = `${path}[${i}]`;
     const name = `${policy}/${key}`;
@@ -147,7 +149,7 @@ function validateAuditAnnotations(policy: string, annotations: readonly AuditAnn
     } else if (valueExpression.trim().length > valueExpressionLengthMax) {
       findings.push(required(`${at}.valueExpression`, `must not exceed ${valueExpressionLengthMax} bytes in length`));
     }
-    if (annotations.findIndex((other) => other.key === key) < i) findings.push(duplicateValue(`${at}.key`, key));
+    if (repeats.has(i)) findings.push(duplicateValue(`${at}.key`, key));
   }
   return findings;
 }

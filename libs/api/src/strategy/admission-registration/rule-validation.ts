@@ -9,6 +9,7 @@ import {
 import type { NamedRuleWithOperations, RuleWithOperations } from '../../generated/admissionregistration-v1.ts';
 import { pathSegmentErrors } from '../../selectors/label-format.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
+import { repeatsIn } from '../repeats.ts';
 
 const operations = ['*', 'CONNECT', 'CREATE', 'DELETE', 'UPDATE'];
 const scopes = ['*', 'Cluster', 'Namespaced'];
@@ -32,10 +33,11 @@ export function validateRule(rule: RuleWithOperations, at: string): FieldError[]
 /** A rule of a policy, which may be about objects of certain names. */
 export function validateNamedRule(rule: NamedRuleWithOperations, at: string): FieldError[] {
   const names = rule.resourceNames ?? [];
+  const repeats = repeatsIn(names);
   return [
     ...names.flatMap((name, i) => {
       const field = `${at}.resourceNames[${i}]`;
-      const repeated = names.indexOf(name) < i ? [duplicateValue(field, name)] : [];
+      const repeated = repeats.has(i) ? [duplicateValue(field, name)] : [];
       return [...invalidTexts(field, name, pathSegmentErrors(name)), ...repeated];
     }),
     ...validateRule(rule as RuleWithOperations, at),

@@ -14,6 +14,7 @@ import { validateGivenChoice } from '../choice-validation.ts';
 import { validateFullyQualifiedName } from '../domain-name/domain-name-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateLabelSelector } from '../object-meta/label-selector-validation.ts';
+import { repeatsIn } from '../repeats.ts';
 import { validateMatchConditions } from './match-condition-validation.ts';
 import { validateRule } from './rule-validation.ts';
 import { validateWebhookClient } from './webhook-client-validation.ts';
@@ -41,12 +42,14 @@ interface Tolerance {
 export const webhookConfigurationRules: KindRules<Configuration> = {
   countsGenerations: true,
   allowsUnconditionalUpdate: false,
+
   validate: ({ webhooks }, old) => {
     const hooks = (webhooks ?? []) as Webhook[];
+    const repeats = repeatsIn(hooks, ({ name }) => name);
     const tolerance = toleranceOf(hooks, old && ((old.webhooks ?? []) as Webhook[]));
     return hooks.flatMap((hook, i) => {
       const at = `webhooks[${i}]`;
-      const repeated = hooks.findIndex(({ name }) => name === hook.name) < i && hook.name;
+      const repeated = repeats.has(i) && hook.name;
       return [
         ...validateWebhook(hook, tolerance, at),
         ...validateReviewVersions(hook.admissionReviewVersions ?? [], tolerance, `${at}.admissionReviewVersions`),
@@ -106,8 +109,9 @@ function validateSideEffects(sideEffects: string | undefined, tolerant: boolean,
 
 function validateReviewVersions(versions: readonly string[], tolerance: Tolerance, path: string): FieldError[] {
   if (versions.length === 0) return [required(path, `must specify one of ${reviewVersions.join(', ')}`)];
+  const repeated = repeatsIn(versions);
   const findings = versions.flatMap((version, i) =>
-    versions.indexOf(version) < i
+    repeated.has(i)
       ? [invalidValue(`${path}[${i}]`, version, 'duplicate version')]
       : invalidTexts(`${path}[${i}]`, version, dns1035LabelErrors(version)),
   );

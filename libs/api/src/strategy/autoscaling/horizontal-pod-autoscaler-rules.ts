@@ -26,9 +26,7 @@ export const horizontalPodAutoscalerRules: KindRules<HorizontalPodAutoscaler> = 
   validate: ({ spec }, old) => [
     ...validateReplicas(spec, old?.spec.minReplicas === 0 ? 0 : 1),
     ...validateObjectReference(spec.scaleTargetRef, 'spec.scaleTargetRef', targetVersion(spec, old?.spec)),
-    ...(spec.metrics ?? []).flatMap((metric, i) =>
-      validateMetric(metric, `spec.metrics[${i}]`, describedVersion(old?.spec)),
-    ),
+    ...validateMetrics(spec, describedVersion(old?.spec)),
     ...validateScalingToZero(spec),
     ...validateScalingRules(spec.behavior?.scaleUp, 'spec.behavior.scaleUp'),
     ...validateScalingRules(spec.behavior?.scaleDown, 'spec.behavior.scaleDown'),
@@ -41,6 +39,10 @@ function targetVersion({ scaleTargetRef: target }: Spec, old: Spec | undefined):
   const before = old?.scaleTargetRef;
   if (before && before.kind === target?.kind && before.apiVersion === target.apiVersion) return 'anything';
   return target?.kind === 'ReplicationController' ? 'version' : 'group';
+}
+
+function validateMetrics({ metrics = [] }: Spec, described: ReferencedVersion): FieldError[] {
+  return metrics.flatMap((metric, i) => validateMetric(metric, `spec.metrics[${i}]`, described));
 }
 
 function describedVersion(old: Spec | undefined): ReferencedVersion {

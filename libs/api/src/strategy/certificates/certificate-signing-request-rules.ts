@@ -10,6 +10,7 @@ import type { CertificateSigningRequest } from '../../generated/kinds.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
 import { validateSignerName } from '../domain-name/domain-name-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
+import { repeatsIn } from '../repeats.ts';
 import type { RequestUser } from '../strategy.ts';
 import { certificateListError } from './certificate-list.ts';
 import { signingRequestError } from './signing-request.ts';
@@ -138,9 +139,10 @@ function validateSpec(
 }
 
 function validateUsages(asked: readonly string[], path: string): FieldError[] {
+  const repeats = repeatsIn(asked);
   return [
     ...asked.flatMap((usage, i) => (usages.includes(usage) ? [] : [notSupported(`${path}[${i}]`, usage, usages)])),
-    ...asked.flatMap((usage, i) => (asked.indexOf(usage) < i ? [duplicateValue(`${path}[${i}]`, usage)] : [])),
+    ...asked.flatMap((usage, i) => (repeats.has(i) ? [duplicateValue(`${path}[${i}]`, usage)] : [])),
   ];
 }
 
@@ -150,11 +152,13 @@ function validateConditions(conditions: Conditions, old: Conditions | undefined)
   const oldTypes = (old ?? []).map(({ type }) => type);
   const hadBoth = decisions.every((type) => oldTypes.includes(type));
   const hadRepeated = new Set(oldTypes).size < oldTypes.length;
+  const repeated = repeatsIn(types);
+  const firstOf = new Map(decisions.map((decision) => [decision, types.indexOf(decision)]));
   return conditions.flatMap(({ type = '', status = '' }, i) => {
     const at = `${path}[${i}]`;
     const allowed = finalConditions.includes(type) ? ['True'] : statuses;
     const other = decisions.find((decision) => decision !== type);
-    const contradicts = decisions.includes(type) && types.slice(0, i).includes(other ?? '');
+    const contradicts = decisions.includes(type) && isBefore(firstOf.get(other ?? ''), i);
     return [
       ...(type === '' && !oldTypes.includes('') ? [required(`${at}.type`)] : []),
       ...(status === '' ? [required(`${at}.status`)] : []),
@@ -162,7 +166,7 @@ function validateConditions(conditions: Conditions, old: Conditions | undefined)
       ...(contradicts && !hadBoth
         ? [invalidValue(path, type, 'Approved and Denied conditions are mutually exclusive')]
         : []),
-      ...(types.indexOf(type) < i && !hadRepeated ? [duplicateValue(`${at}.type`, type)] : []),
+      ...(repeated.has(i) && !hadRepeated ? [duplicateValue(`${at}.type`, type)] : []),
     ];
   });
 }
@@ -197,4 +201,8 @@ function validateKeptCertificate({ status }: CertificateSigningRequest, old: Cer
   const before = old.status.certificate;
   if (!before || status.certificate === before) return [];
   return [forbiddenField('status.certificate', 'updates may not modify existing certificate content')];
+}
+
+function isBefore(found: number | undefined, index: number): boolean {
+  return found !== undefined && found >= 0 && found < index;
 }

@@ -15,6 +15,7 @@ import type {
 import { dnsLabelErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { validateConditions } from '../condition/condition-validation.ts';
 import { canonicalAddressErrors } from '../networking/canonical-ip-validation.ts';
+import { repeatsIn } from '../repeats.ts';
 import { validateList, validateSet } from './bounded-list-validation.ts';
 import { validateRawObject } from './device-claim-validation.ts';
 import { validateDriverName, validatePoolName } from './device-format.ts';
@@ -87,11 +88,12 @@ export function validateBindingConditions(
 }
 
 function validateNames(names: readonly string[], path: string): FieldError[] {
+  const repeats = repeatsIn(names);
   return [
     ...validateList(names, bindingConditionCountMax, path, (name, at) =>
       invalidTexts(at, name, qualifiedNameErrors(name)),
     ),
-    ...names.flatMap((name, i) => (names.indexOf(name) < i ? [duplicateValue(`${path}[${i}]`, name)] : [])),
+    ...names.flatMap((name, i) => (repeats.has(i) ? [duplicateValue(`${path}[${i}]`, name)] : [])),
   ];
 }
 

@@ -23,12 +23,14 @@ export function countIndexes(text: string, completions: number): number {
   return total;
 }
 
-/** The first index that both texts name; `undefined` without one. Malformed fragments are reported elsewhere. */
+/** The first index that both texts name; `undefined` without one. Malformed and unordered fragments are reported elsewhere. */
 export function firstCommonIndex(a: string, b: string, completions: number): number | undefined {
   const others = wellFormed(b, completions);
+  let next = 0;
   for (const one of wellFormed(a, completions)) {
-    const other = others.find(({ first, last }) => one.first <= last && first <= one.last);
-    if (other) return Math.max(one.first, other.first);
+    while ((others[next]?.last ?? Infinity) < one.first) next += 1;
+    const other = others[next];
+    if (other && other.first <= one.last) return Math.max(one.first, other.first);
   }
   return undefined;
 }

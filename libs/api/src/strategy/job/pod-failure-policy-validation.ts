@@ -16,6 +16,7 @@ import type {
   PodFailurePolicyRule,
 } from '../../generated/kinds.ts';
 import { qualifiedNameErrors } from '../../selectors/label-format.ts';
+import { repeatsIn } from '../repeats.ts';
 
 const ruleCountMax = 20;
 const exitCodeCountMax = 255;
@@ -88,11 +89,12 @@ function validateExitCodes(
   const at = `${path}.values`;
   if (values.length === 0) findings.push(invalidValue(at, values, 'at least one value is required'));
   if (values.length > exitCodeCountMax) findings.push(tooMany(at, values.length, exitCodeCountMax));
+  const repeats = repeatsIn(values);
   for (const [i, code] of values.entries()) {
     if (operator === 'In' && code === 0) {
       findings.push(invalidValue(`${at}[${i}]`, code, 'must not be 0 for the In operator'));
     }
-    if (values.indexOf(code) < i) findings.push(duplicateValue(`${at}[${i}]`, code));
+    if (repeats.has(i)) findings.push(duplicateValue(`${at}[${i}]`, code));
   }
   const ordered = values.every((code, i) => i === 0 || (values[i - 1] ?? code) <= code);
   if (!ordered) findings.push(invalidValue(at, values, 'must be ordered'));

@@ -11,6 +11,7 @@ import type { Node, Taint } from '../../generated/kinds.ts';
 import { labelValueErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { taintEffects } from '../pod/toleration-validation.ts';
+import { repeatsIn } from '../repeats.ts';
 import { validateAmount } from '../resource-amounts/resource-amounts-validation.ts';
 import { isDualStack, validateCidr } from '../service/ip-validation.ts';
 import { validateConfigSource, validateConfigStatus } from './node-config-validation.ts';
@@ -81,7 +82,8 @@ function validatePodCidrs(cidrs: readonly string[]): FieldError[] {
   if (!isDualStack(cidrs) || cidrs.length > 2) {
     findings.push(invalidValue(field, cidrs, 'may specify no more than one CIDR for each IP family'));
   }
-  const repeated = [...cidrs.entries()].filter(([i, cidr]) => cidrs.indexOf(cidr) < i);
+  const repeats = repeatsIn(cidrs);
+  const repeated = [...cidrs.entries()].filter(([i]) => repeats.has(i));
   return [...findings, ...repeated.map(([i, cidr]) => duplicateValue(`${field}[${i}]`, cidr))];
 }
 

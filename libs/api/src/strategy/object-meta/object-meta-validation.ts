@@ -160,7 +160,8 @@ export function validateStandardFinalizer(name: string, field: string): FieldErr
 }
 
 function validateNewFinalizers(finalizers: readonly string[] = [], old: readonly string[] = []): FieldError[] {
-  const added = finalizers.filter((name) => !old.includes(name)).sort();
+  const before = new Set(old);
+  const added = finalizers.filter((name) => !before.has(name)).sort();
   if (added.length === 0) return [];
   const names = added.map((name) => JSON.stringify(name)).join(', ');
   return [

@@ -2,6 +2,9 @@ import type { Container, ContainerPort, EnvVar, EphemeralContainer, PodSpec } fr
 import { fractionWarnings } from '../storage/claim-warnings.ts';
 import { containersOf } from './containers-of.ts';
 
+/** Earlier ports of the same number that each one is compared with. */
+const comparedPortsMax = 4;
+
 /** Amounts that cannot be, and variables that hide others. */
 export function warningsOfContainers(spec: PodSpec, path: string): string[] {
   return containersOf(spec, path).flatMap(({ container, path: at }) => [
@@ -38,7 +41,7 @@ export function warningsOfPorts(spec: PodSpec, path: string): string[] {
       const field = `${at}.ports[${i}]`;
       const key = `${port.containerPort}/${port.protocol}`;
       const others = known.get(key) ?? [];
-      known.set(key, [...others, { field, port }]);
+      if (others.length < comparedPortsMax) known.set(key, [...others, { field, port }]);
       const clashes = others.flatMap((other) => {
         const kind = clashOf(port, other.port);
         return kind === undefined ? [] : [`${field}: ${kind} port definition with ${other.field}`];

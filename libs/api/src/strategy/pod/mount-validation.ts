@@ -18,7 +18,8 @@ type Volumes = ReadonlyMap<string, Volume>;
 /** Where a container mounts the volumes of its pod. */
 export function validateMounts(container: AnyContainer, volumes: Volumes, path: string): FieldError[] {
   const places = new Set<string>();
-  const devices = container.volumeDevices ?? [];
+  const deviceNames = new Set(container.volumeDevices?.map(({ name }) => name));
+  const devicePaths = new Set(container.volumeDevices?.map(({ devicePath }) => devicePath));
   return (container.volumeMounts ?? []).flatMap((mount, i) => {
     const at = `${path}[${i}]`;
     const findings: FieldError[] = [];
@@ -27,10 +28,10 @@ export function validateMounts(container: AnyContainer, volumes: Volumes, path: 
     if (!mount.mountPath) findings.push(required(`${at}.mountPath`));
     if (places.has(mount.mountPath)) findings.push(invalidValue(`${at}.mountPath`, mount.mountPath, 'must be unique'));
     places.add(mount.mountPath);
-    if (devices.some(({ name }) => name === mount.name)) {
+    if (deviceNames.has(mount.name)) {
       findings.push(invalidValue(`${at}.name`, mount.name, 'must not already exist in volumeDevices'));
     }
-    if (devices.some(({ devicePath }) => devicePath === mount.mountPath)) {
+    if (devicePaths.has(mount.mountPath)) {
       const text = 'must not already exist as a path in volumeDevices';
       findings.push(invalidValue(`${at}.mountPath`, mount.mountPath, text));
     }
@@ -80,17 +81,19 @@ function validateRecursiveReadOnly(mount: VolumeMount, field: string): FieldErro
 export function validateDevices(container: AnyContainer, volumes: Volumes, path: string): FieldError[] {
   const names = new Set<string>();
   const places = new Set<string>();
+  const mountNames = new Set(container.volumeMounts?.map(({ name }) => name));
+  const mountPaths = new Set(container.volumeMounts?.map(({ mountPath }) => mountPath));
   return (container.volumeDevices ?? []).flatMap((device, i) => {
     const at = `${path}[${i}]`;
     const findings = [
       ...validateDeviceName(device, volumes.get(device.name), names, `${at}.name`),
       ...validateDevicePath(device, places, `${at}.devicePath`),
     ];
-    const mounts = container.volumeMounts ?? [];
-    if (mounts.some(({ name }) => name === device.name)) {
+
+    if (mountNames.has(device.name)) {
       findings.push(invalidValue(`${at}.name`, device.name, 'must not already exist in volumeMounts'));
     }
-    if (mounts.some(({ mountPath }) => mountPath === device.devicePath)) {
+    if (mountPaths.has(device.devicePath)) {
       const text = 'must not already exist as a path in volumeMounts';
       findings.push(invalidValue(`${at}.devicePath`, device.devicePath, text));
     }

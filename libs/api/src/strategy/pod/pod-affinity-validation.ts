@@ -40,17 +40,18 @@ function validateLabelKeys(term: PodAffinityTerm, path: string): FieldError[] {
     ...validateKeys(matchLabelKeys, labelSelector, `${path}.matchLabelKeys`),
     ...validateKeys(mismatchLabelKeys, labelSelector, `${path}.mismatchLabelKeys`),
   ];
+  const [matched, mismatched] = [new Map(matchLabelKeys.map((key, i) => [key, i])), new Set(mismatchLabelKeys)];
   const selected = new Set(Object.keys(labelSelector?.matchLabels ?? {}));
   for (const { key } of labelSelector?.matchExpressions ?? []) {
     // The pod's own value has been added to the selector as one expression: a second one is the client's.
-    if (matchLabelKeys.includes(key) && selected.has(key)) {
+    if (matched.has(key) && selected.has(key)) {
       const text = 'exists in both matchLabelKeys and labelSelector';
-      findings.push(invalidValue(`${path}[${matchLabelKeys.lastIndexOf(key)}]`, key, text));
+      findings.push(invalidValue(`${path}[${matched.get(key)}]`, key, text));
     }
     selected.add(key);
   }
   for (const [i, key] of matchLabelKeys.entries()) {
-    if (!mismatchLabelKeys.includes(key)) continue;
+    if (!mismatched.has(key)) continue;
     const text = 'exists in both matchLabelKeys and mismatchLabelKeys';
     findings.push(invalidValue(`${path}.matchLabelKeys[${i}]`, key, text));
   }

@@ -23,8 +23,9 @@ export const podEphemeralContainersRules: SubresourceRules<Pod> = {
 
 function validateKept({ spec }: Pod, { spec: old }: Pod): FieldError[] {
   const field = 'spec.ephemeralContainers';
+  const named = Map.groupBy(spec.ephemeralContainers ?? [], ({ name }) => name);
   return (old.ephemeralContainers ?? []).flatMap((before) => {
-    const now = spec.ephemeralContainers?.find(({ name }) => name === before.name);
+    const now = named.get(before.name)?.[0];
     const subject = `existing ephemeral containers ${JSON.stringify(before.name)}`;
     if (!now) return [forbiddenField(field, `${subject} may not be removed\n`)];
     if (semanticEqual(now, before)) return [];

@@ -11,6 +11,7 @@ import {
 import type { Container, ContainerStatus, Pod, PodSpec } from '../../generated/kinds.ts';
 import { dnsSubdomainErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { validateImmutable } from '../object-meta/object-meta-validation.ts';
+import { repeatsIn } from '../repeats.ts';
 import { isDualStack, validateIp } from '../service/ip-validation.ts';
 import { isRestartable } from './container-validation.ts';
 import { validatePodAnnotations, validatePodAnnotationsUpdate } from './pod-annotations-validation.ts';
@@ -53,11 +54,13 @@ function validateTransitions({ status }: Pod, { status: old, spec }: Pod): Field
     if (mayRestartAll && list !== 'ephemeralContainerStatuses') return [];
     const podPolicy = list === 'ephemeralContainerStatuses' ? 'Never' : spec.restartPolicy;
     const containers = list === 'initContainerStatuses' ? spec.initContainers : spec.containers;
+    const named = Map.groupBy(containers ?? [], ({ name }) => name);
+    const running = new Set(status[list]?.filter(({ state }) => !state?.terminated).map(({ name }) => name));
     return (old[list] ?? []).flatMap((before, i) => {
-      const container = containers?.find(({ name }) => name === before.name);
+      const container = named.get(before.name)?.[0];
       const ended = before.state?.terminated;
       if (!ended || mayRestart(container, podPolicy, ended.exitCode)) return [];
-      const revived = (status[list] ?? []).some(({ name, state }) => name === before.name && !state?.terminated);
+      const revived = running.has(before.name);
       const field = `status.${list}[${i}].state`;
       return revived ? [forbiddenField(field, 'may not be transitioned to non-terminated state')] : [];
     });
@@ -75,10 +78,11 @@ function validateClaimStatuses(
   { resourceClaims = [] }: PodSpec,
 ): FieldError[] {
   const seen = new Set<string>();
+  const claimNames = new Set(resourceClaims.map(({ name }) => name));
   return statuses.flatMap(({ name, resourceClaimName }, i) => {
     const field = `status.resourceClaimStatuses[${i}].name`;
     const findings: FieldError[] = [];
-    if (!resourceClaims.some((claim) => claim.name === name)) {
+    if (!claimNames.has(name)) {
       findings.push(invalidValue(field, name, 'must match the name of an entry in `spec.resourceClaims`'));
     }
     if (seen.has(name)) findings.push(duplicateValue(field, name));
@@ -106,7 +110,8 @@ function validateIps(addresses: readonly { ip: string }[], field: string): Field
   if (!isDualStack(ips) || ips.length > 2) {
     findings.push(invalidValue(field, addresses, 'may specify no more than one IP for each IP family'));
   }
-  const repeated = [...ips.entries()].filter(([i, ip]) => ips.indexOf(ip) < i);
+  const repeats = repeatsIn(ips);
+  const repeated = [...ips.entries()].filter(([i]) => repeats.has(i));
   return [...findings, ...repeated.map(([i]) => duplicateValue(`${field}[${i}]`, addresses[i]))];
 }
 
@@ -152,18 +157,20 @@ function validateDevices(
   containers: readonly Container[] | undefined,
   path: string,
 ): FieldError[] {
+  const named = Map.groupBy(containers ?? [], ({ name }) => name);
   return statuses.flatMap(({ name, allocatedResourcesStatus = [] }, i) => {
-    const container = containers?.find((one) => one.name === name);
+    const container = named.get(name)?.[0];
     return allocatedResourcesStatus.flatMap(({ name: resource, resources = [] }, j) => {
       const at = `${path}[${i}].allocatedResourcesStatus[${j}]`;
       const problem = container && deviceProblem(container, resource);
       const ids = resources.map(({ resourceID }) => resourceID);
+      const repeatedIds = repeatsIn(ids);
       return [
         ...(problem ? [invalidValue(`${at}.name`, resource, problem)] : []),
         ...resources.flatMap(({ health = '', resourceID, message }, k) => [
           ...(healths.includes(health) ? [] : [notSupported(`${at}.resources[${k}].health`, health, healths)]),
           ...validateHealthMessage(message, `${at}.resources[${k}].message`),
-          ...(ids.indexOf(resourceID) < k ? [duplicateValue(`${at}.resources[${k}].resourceID`, resourceID)] : []),
+          ...(repeatedIds.has(k) ? [duplicateValue(`${at}.resources[${k}].resourceID`, resourceID)] : []),
         ]),
       ];
     });

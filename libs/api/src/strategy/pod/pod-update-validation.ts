@@ -1,5 +1,6 @@
 import { type FieldError, forbiddenField, invalidValue } from '../../errors/field-error.ts';
 import type { Container, NodeAffinity, NodeSelectorTerm, Pod, PodSpec, Toleration } from '../../generated/kinds.ts';
+import { canonicalJson } from '../../object/canonical-json.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
 import { semanticEqual } from '../../object/semantic-equal.ts';
 import { differenceText } from '../difference-text.ts';
@@ -47,10 +48,9 @@ function validateDeadlineChange(seconds: number | undefined, old: number | undef
 }
 
 function validateTolerationChange(tolerations: readonly Toleration[], old: readonly Toleration[]): FieldError[] {
-  const withoutSeconds = ({ tolerationSeconds: _, ...rest }: Toleration) => rest;
-  const kept = old.every((before) =>
-    tolerations.some((after) => deepEqual(withoutSeconds(after), withoutSeconds(before))),
-  );
+  const withoutSeconds = ({ tolerationSeconds: _, ...rest }: Toleration) => canonicalJson(rest);
+  const now = new Set(tolerations.map(withoutSeconds));
+  const kept = old.every((before) => now.has(withoutSeconds(before)));
   return kept
     ? []
     : [forbiddenField('spec.tolerations', 'existing toleration can not be modified except its tolerationSeconds')];

@@ -69,12 +69,14 @@ function validateAgainstLimit(name: string, text: string, limits: Amounts, path:
 /** Each claim, or each request of one, is named once, and is one of the pod's. */
 function validateClaims(claims: readonly ResourceClaim[], claimNames: ReadonlySet<string>, path: string): FieldError[] {
   const seen = new Set<string>();
+  const withRequest = new Set<string>();
   return claims.flatMap(({ name, request }, i) => {
     const at = `${path}[${i}]`;
     if (!name) return [required(at)];
     const findings = request ? invalidTexts(`${at}.request`, request, dnsLabelErrors(request)) : [];
     const key = request ? `${name}/${request}` : name;
-    const overlaps = !request && [...seen].some((other) => other.startsWith(`${name}/`));
+    const overlaps = !request && withRequest.has(name);
+    if (request && !seen.has(name)) withRequest.add(name);
     if (seen.has(name)) findings.push(duplicateValue(at, name));
     else if (seen.has(key) || overlaps) findings.push(duplicateValue(at, key));
     else seen.add(key);
@@ -83,7 +85,10 @@ function validateClaims(claims: readonly ResourceClaim[], claimNames: ReadonlySe
   });
 }
 
+const shownClaimsMax = 100;
+
 function missingClaimText(claimNames: ReadonlySet<string>): string {
   const text = 'must be one of the names in pod.spec.resourceClaims';
+  if (claimNames.size > shownClaimsMax) return text;
   return claimNames.size === 0 ? `${text} which is empty` : `${text}: ${[...claimNames].sort().join(', ')}`;
 }

@@ -17,6 +17,8 @@ const nodePolicies = ['Honor', 'Ignore'];
 const positiveText = 'must be greater than zero';
 
 export function validateTopologySpread(constraints: readonly TopologySpreadConstraint[], path: string): FieldError[] {
+  const pairOf = ({ topologyKey = '', whenUnsatisfiable = '' }) => JSON.stringify([topologyKey, whenUnsatisfiable]);
+  const lastIndexes = new Map(constraints.map((constraint, i) => [pairOf(constraint), i]));
   return constraints.flatMap((constraint, i) => {
     const at = `${path}[${i}]`;
     const { maxSkew = 0, topologyKey = '', whenUnsatisfiable = '' } = constraint;
@@ -25,9 +27,7 @@ export function validateTopologySpread(constraints: readonly TopologySpreadConst
     if (!actions.includes(whenUnsatisfiable)) {
       findings.push(notSupported(`${at}.whenUnsatisfiable`, whenUnsatisfiable, actions));
     }
-    const repeated = constraints
-      .slice(i + 1)
-      .some((other) => other.topologyKey === topologyKey && other.whenUnsatisfiable === whenUnsatisfiable);
+    const repeated = (lastIndexes.get(pairOf(constraint)) ?? i) > i;
     if (repeated) {
       const field = `${at}.{topologyKey, whenUnsatisfiable}`;
       findings.push(duplicateValue(field, `{${topologyKey}, ${whenUnsatisfiable}}`));
@@ -58,10 +58,10 @@ function validateMatchLabelKeys(
 ): FieldError[] {
   if (matchLabelKeys.length === 0) return [];
   if (!labelSelector) return [forbiddenField(path, 'must not be specified when labelSelector is not set')];
-  const expressions = (labelSelector.matchExpressions ?? []).map(({ key }) => key);
+  const expressions = Map.groupBy(labelSelector.matchExpressions ?? [], ({ key }) => key);
   return matchLabelKeys.flatMap((key, i) => {
     const at = `${path}[${i}]`;
-    const times = expressions.filter((other) => other === key).length;
+    const times = expressions.get(key)?.length ?? 0;
     const isSelected = key in (labelSelector.matchLabels ?? {}) || times > 1;
     const findings = invalidTexts(at, key, qualifiedNameErrors(key));
     return isSelected

@@ -81,9 +81,10 @@ function validateAmounts(amounts: Amounts = {}, path: string): FieldError[] {
 
 function validateScopes({ scopes: given = [], hard }: ResourceQuotaSpec): FieldError[] {
   const field = 'spec.scopes';
+  const unfit = unfitOnce(hard);
   const findings = given.flatMap((scope) => [
     ...(scope in scopes ? [] : [invalidValue(field, given, 'unsupported scope')]),
-    ...unfitResources(scope, hard).map(() => invalidValue(field, given, unfitText)),
+    ...unfit(scope).map(() => invalidValue(field, given, unfitText)),
   ]);
   return [...findings, ...conflicts(given).map(() => invalidValue(field, given, 'conflicting scopes'))];
 }
@@ -92,9 +93,10 @@ function validateScopeSelector({ scopeSelector, scopes: given = [], hard }: Reso
   if (!scopeSelector) return [];
   const field = 'spec.scopeSelector.matchExpressions';
   const requirements = scopeSelector.matchExpressions ?? [];
+  const unfit = unfitOnce(hard);
   const findings = requirements.flatMap(({ scopeName, operator, values = [] }) => [
     ...(scopeName in scopes ? [] : [invalidValue(`${field}.scopeName`, scopeName, 'unsupported scope')]),
-    ...unfitResources(scopeName, hard).map(() => invalidValue(field, scopeSelector, unfitText)),
+    ...unfit(scopeName).map(() => invalidValue(field, scopeSelector, unfitText)),
     ...(scopes[scopeName] === 'exists' && operator !== 'Exists'
       ? [invalidValue(`${field}.operator`, operator, existsOnlyText)]
       : []),
@@ -122,6 +124,17 @@ function validateOperator(operator: string, values: readonly string[], path: str
     default:
       return [invalidValue(`${path}.operator`, operator ?? '', 'not a valid selector operator')];
   }
+}
+
+/** `unfitResources`, reported once for each scope: a quota may repeat scopes and have many resources. */
+function unfitOnce(hard: Amounts | undefined): (scope: string) => string[] {
+  const seen = new Set<string>();
+  return (scope) => {
+    const kind = scope in scopes ? scope : '';
+    if (seen.has(kind)) return [];
+    seen.add(kind);
+    return unfitResources(scope, hard);
+  };
 }
 
 /** The resources of a quota that a scope says nothing about. */

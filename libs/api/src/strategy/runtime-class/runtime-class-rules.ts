@@ -1,11 +1,12 @@
 import { duplicateValue, type FieldError, invalidTexts } from '../../errors/field-error.ts';
 import type { Toleration } from '../../generated/core-v1.ts';
 import type { RuntimeClass } from '../../generated/kinds.ts';
-import { deepEqual } from '../../object/deep-equal.ts';
+import { canonicalJson } from '../../object/canonical-json.ts';
 import { dnsLabelErrors } from '../../selectors/label-format.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateImmutable, validateLabels } from '../object-meta/object-meta-validation.ts';
 import { validateTolerations } from '../pod/toleration-validation.ts';
+import { repeatsIn } from '../repeats.ts';
 import { validateAmount, validateContainerResourceName } from '../resource-amounts/resource-amounts-validation.ts';
 
 export const runtimeClassRules: KindRules<RuntimeClass> = {
@@ -27,12 +28,9 @@ export const runtimeClassRules: KindRules<RuntimeClass> = {
 
 function validateUniqueTolerations(tolerations: readonly Toleration[], path: string): FieldError[] {
   const keyOf = ({ key, operator, value, effect }: Toleration) => ({ key, operator, value, effect });
+  const repeats = repeatsIn(tolerations, (toleration) => canonicalJson(keyOf(toleration)));
   return [
     ...validateTolerations(tolerations, path),
-    ...tolerations.flatMap((toleration, i) =>
-      tolerations.findIndex((other) => deepEqual(keyOf(other), keyOf(toleration))) < i
-        ? [duplicateValue(`${path}[${i}]`, toleration)]
-        : [],
-    ),
+    ...tolerations.flatMap((toleration, i) => (repeats.has(i) ? [duplicateValue(`${path}[${i}]`, toleration)] : [])),
   ];
 }

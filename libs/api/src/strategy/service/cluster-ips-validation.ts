@@ -1,6 +1,7 @@
 import { duplicateValue, type FieldError, invalidValue, notSupported, required } from '../../errors/field-error.ts';
 import type { ServiceSpec } from '../../generated/kinds.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
+import { repeatsIn } from '../repeats.ts';
 import { ipFamilyOf, isDualStack, validateIp } from './ip-validation.ts';
 import { isHeadless } from './service-needs.ts';
 
@@ -38,9 +39,10 @@ function validateFirst({ clusterIP, clusterIPs = [] }: ServiceSpec): FieldError[
 }
 
 function validateFamilies(given: readonly string[]): FieldError[] {
+  const repeats = repeatsIn(given);
   return given.flatMap((family, i) => [
     ...(families.includes(family) ? [] : [notSupported(`spec.ipFamilies[${i}]`, family, families)]),
-    ...(given.indexOf(family) < i ? [duplicateValue(`spec.ipFamilies[${i}]`, family)] : []),
+    ...(repeats.has(i) ? [duplicateValue(`spec.ipFamilies[${i}]`, family)] : []),
   ]);
 }
 

@@ -7,6 +7,7 @@ import type {
 import type { StorageVersion } from '../../generated/kinds.ts';
 import { dns1035LabelErrors, dnsSubdomainErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 import type { KindRules } from '../kind-rules.ts';
+import { repeatsIn } from '../repeats.ts';
 
 const emptyText = 'must be non-empty';
 const versionText =
@@ -27,10 +28,11 @@ export const storageVersionRules: KindRules<StorageVersion> = {
 
 function validateStatus(status: StorageVersionStatus): FieldError[] {
   const servers = status.storageVersions ?? [];
+  const repeats = repeatsIn(servers, ({ apiServerID }) => apiServerID);
   return [
     ...servers.flatMap((server, i) => {
       const at = `status.storageVersions[${i}]`;
-      const repeated = servers.findIndex(({ apiServerID }) => apiServerID === server.apiServerID) < i;
+      const repeated = repeats.has(i);
       return [
         ...(repeated ? [duplicateValue(`${at}.apiServerID`, server.apiServerID ?? '')] : []),
         ...validateServer(server, at),
@@ -52,11 +54,12 @@ function validateServer(server: ServerStorageVersion, at: string): FieldError[] 
     const text = `decodableVersions must include encodingVersion ${encodingVersion}`;
     findings.push(invalidValue(`${at}.decodableVersions`, decodableVersions, text));
   }
+  const [decodable, listed] = [new Set(decodableVersions), decodableVersions.join(' ')];
   for (const [i, version] of servedVersions.entries()) {
     const field = `${at}.servedVersions[${i}]`;
     findings.push(...validateApiVersion(version, field));
-    if (decodableVersions.includes(version)) continue;
-    const text = `individual served version : ${version} must be included in decodableVersions : [${decodableVersions.join(' ')}]`;
+    if (decodable.has(version)) continue;
+    const text = `individual served version : ${version} must be included in decodableVersions : [${listed}]`;
     findings.push(invalidValue(field, version, text));
   }
   return findings;
@@ -80,9 +83,10 @@ function validateCommonVersion({
 }
 
 function validateConditions(conditions: readonly StorageVersionCondition[], path: string): FieldError[] {
+  const firsts = new Map(conditions.map(({ type = '' }, i) => [type, i] as const).reverse());
   return conditions.flatMap(({ type = '', status = '', reason, message }, i) => {
     const at = `${path}[${i}]`;
-    const first = conditions.findIndex((other) => other.type === type);
+    const first = firsts.get(type) ?? i;
     const text = `the type of the condition is not unique, it also appears in conditions[${first}]`;
     return [
       ...(first < i ? [invalidValue(`${at}.type`, type, text)] : []),

@@ -4,6 +4,7 @@ import type { CSINodeDriver } from '../../generated/storage-v1.ts';
 import { qualifiedNameErrors } from '../../selectors/label-format.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateImmutable, validateNonNegative } from '../object-meta/object-meta-validation.ts';
+import { repeatsIn } from '../repeats.ts';
 import { validateCsiDriverName } from './volume-source-validators.ts';
 
 const nodeIdLengthMax = 192;
@@ -12,21 +13,25 @@ const oldNodeIdLengthMax = 256;
 
 export const csiNodeRules: KindRules<CSINode> = {
   allowsUnconditionalUpdate: false,
+
   validate: ({ spec }, old) => {
     const drivers = spec.drivers ?? [];
+    const repeats = repeatsIn(drivers, ({ name }) => name);
+    const known = Map.groupBy(old?.spec.drivers ?? [], ({ name }) => name);
     return drivers.flatMap((driver, i) => {
-      const before = old?.spec.drivers?.find(({ name }) => name === driver.name);
+      const before = known.get(driver.name)?.[0];
       const lengthMax = before && before.nodeID === driver.nodeID ? oldNodeIdLengthMax : nodeIdLengthMax;
-      const repeated = drivers.findIndex(({ name }) => name === driver.name) < i;
+      const repeated = repeats.has(i);
       return validateDriver(driver, lengthMax, repeated, `spec.drivers[${i}]`);
     });
   },
-  validateUpdate: ({ spec }, old) =>
-    (old.spec.drivers ?? []).flatMap((before) =>
-      (spec.drivers ?? [])
-        .filter(({ name }) => name === before.name)
-        .flatMap((driver) => validateImmutable(withoutLimits(driver), withoutLimits(before), 'spec.drivers')),
-    ),
+  validateUpdate: ({ spec }, old) => {
+    const known = new Map((old.spec.drivers ?? []).map((driver) => [driver.name, driver]));
+    return (spec.drivers ?? []).flatMap((driver) => {
+      const before = known.get(driver.name);
+      return before ? validateImmutable(withoutLimits(driver), withoutLimits(before), 'spec.drivers') : [];
+    });
+  },
 };
 
 /** How many volumes a driver can attach changes with what else is attached to the node. */
@@ -44,9 +49,10 @@ function validateDriver(driver: CSINodeDriver, nodeIdLength: number, repeated: b
   }
   findings.push(...validateNonNegative(allocatable?.count ?? 0, `${at}.allocatable.count`));
   if (repeated) findings.push(duplicateValue(`${at}.name`, name));
+  const repeatedKeys = repeatsIn(topologyKeys);
   for (const [i, key] of topologyKeys.entries()) {
     if (key === '') findings.push(required(at));
-    if (topologyKeys.indexOf(key) < i) findings.push(duplicateValue(at, key));
+    if (repeatedKeys.has(i)) findings.push(duplicateValue(at, key));
     findings.push(...invalidTexts(at, key, qualifiedNameErrors(key)));
   }
   return findings;

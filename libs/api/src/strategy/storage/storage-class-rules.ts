@@ -1,11 +1,13 @@
 import { duplicateValue, type FieldError, forbiddenField, invalidTexts, required } from '../../errors/field-error.ts';
 import type { TopologySelectorTerm } from '../../generated/core-v1.ts';
 import type { StorageClass } from '../../generated/kinds.ts';
+import { canonicalJson } from '../../object/canonical-json.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
 import { labelValueErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { validateChoice, validateGivenChoice } from '../choice-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateImmutable } from '../object-meta/object-meta-validation.ts';
+import { repeatsIn } from '../repeats.ts';
 import { validateDriver, validateParameters } from './class-parameters-validation.ts';
 
 const reclaimPolicies = ['Delete', 'Retain'];
@@ -33,9 +35,10 @@ function validateStorageClass(storageClass: StorageClass): FieldError[] {
 }
 
 function validateTopologies(terms: readonly TopologySelectorTerm[], path: string): FieldError[] {
+  const repeats = repeatsIn(terms, (term) => canonicalJson(valuesByKey(term)));
   return terms.flatMap((term, i) => {
     const at = `${path}[${i}].matchLabelExpressions`;
-    const repeated = terms.slice(0, i).some((other) => deepEqual(valuesByKey(other), valuesByKey(term)));
+    const repeated = repeats.has(i);
     return [...validateTopology(term, at), ...(repeated ? [duplicateValue(at, '')] : [])];
   });
 }
@@ -46,8 +49,9 @@ function validateTopology({ matchLabelExpressions = [] }: TopologySelectorTerm, 
     const at = `${path}[${i}]`;
     const findings: FieldError[] = [];
     if (values.length === 0) findings.push(required(`${at}.values`));
+    const repeatedValues = repeatsIn(values);
     for (const [j, value] of values.entries()) {
-      if (values.indexOf(value) < j) findings.push(duplicateValue(`${at}.values[${j}]`, value));
+      if (repeatedValues.has(j)) findings.push(duplicateValue(`${at}.values[${j}]`, value));
       findings.push(...invalidTexts(`${at}.values[${j}]`, value, labelValueErrors(value)));
     }
     findings.push(...invalidTexts(`${at}.key`, key, qualifiedNameErrors(key)));

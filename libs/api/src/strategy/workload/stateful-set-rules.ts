@@ -124,9 +124,10 @@ function validateClaimTemplates({ volumeClaimTemplates = [] }: StatefulSetSpec):
 function templateOfPods({ template, volumeClaimTemplates = [] }: StatefulSetSpec): PodTemplateSpec | undefined {
   if (!template?.spec) return template;
   const own = template.spec.volumes ?? [];
+  const ownNames = new Set(own.map(({ name }) => name));
   const claimed = volumeClaimTemplates
     .map(({ metadata }) => metadata?.name ?? '')
-    .filter((name) => name !== '' && !own.some((volume) => volume.name === name))
+    .filter((name) => name !== '' && !ownNames.has(name))
     .map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
   const { hostname: _, subdomain: __, ...spec } = template.spec;
   return { ...template, spec: { ...spec, volumes: [...own, ...claimed] } };
