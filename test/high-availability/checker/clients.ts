@@ -107,7 +107,9 @@ export class Clients {
   private async keepReading(endpoint: Endpoint): Promise<void> {
     const pending = new Set<Promise<unknown>>();
     while (!this.observing.signal.aborted) {
-      const round = Promise.all([this.read(endpoint), this.probe(endpoint)]).then(() => pending.delete(round));
+      const round: Promise<unknown> = Promise.all([this.read(endpoint), this.probe(endpoint)]).then(() =>
+        pending.delete(round),
+      );
       pending.add(round);
       await sleep(readIntervalMs);
     }
