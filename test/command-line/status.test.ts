@@ -13,6 +13,7 @@ interface Row {
   readonly healthy: boolean;
   readonly message: string;
   readonly leader?: boolean;
+  readonly revision?: number;
   readonly lag?: number;
 }
 
@@ -79,6 +80,22 @@ describe('a wait that reaches its deadline', () => {
       await stuck.remove();
     }
   });
+});
+
+it('down and up keep a healthy registry log, by which a restored storage skips the revisions that were used', async () => {
+  const revision = async () => (await rows()).find(({ instance }) => instance === 'storage-1')?.revision ?? 0;
+  const backup = join(cluster.data, 'backup.db');
+  succeeded(await cluster.orrery('storage', 'backup', backup));
+  const restore = async (...options: string[]) => {
+    await cluster.down();
+    rmSync(join(cluster.data, 'services/storage-1'), { recursive: true });
+    succeeded(await cluster.orrery('storage', 'restore', backup, ...options));
+    await up();
+  };
+  await restore('--bump-revision', '1000000');
+  await eventually('the log is there', async () => ((await broker()).revision ?? 0) > 1_000_000);
+  await restore();
+  await eventually('the revisions are skipped', async () => (await revision()) > 1_000_000);
 });
 
 it('down and up bring back a cluster whose broker cannot start on its data', async () => {

@@ -16,8 +16,6 @@ export interface BrokerUnitParts {
   readonly instance: string;
   readonly server: NatsServer;
   readonly host: Pick<Host, 'timers' | 'random' | 'logger'>;
-  /** Whether the first start uses the JetStream data that it finds. */
-  readonly keepsData: boolean;
   health(): Promise<UnitHealth>;
   /** What the streams of the running servers may grow to. */
   reservedBytes(): Promise<number>;
@@ -34,7 +32,7 @@ export class BrokerUnit implements Unit {
   private wanted = false;
   private launching: Promise<void> | undefined;
   /** Before the next start. */
-  private discardsData: boolean;
+  private discardsData = false;
   /** Why the last start has failed. */
   private failure = '';
   private failedStarts = 0;
@@ -45,7 +43,11 @@ export class BrokerUnit implements Unit {
     this.instance = parts.instance;
     this.server = parts.server;
     this.restarts = new RestartSchedule(parts.host);
-    this.discardsData = !parts.keepsData;
+  }
+
+  /** Nobody has stopped it. */
+  get isWanted(): boolean {
+    return this.wanted;
   }
 
   /** It has a process that is not ready yet. */

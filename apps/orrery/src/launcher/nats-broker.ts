@@ -2,19 +2,23 @@ import { join } from 'node:path';
 import {
   type BrokerCertificates,
   type BrokerMember,
+  BrokerStartError,
   type BusRole,
   type BusUser,
   busUserName,
   mergedRights,
   NatsServer,
 } from '@orrery/bus';
-import { FileDisk, type Host, type Processes } from '@orrery/runtime';
+import { FileDisk, type Host, type Milliseconds, type Processes } from '@orrery/runtime';
 import type { ServiceFile } from '@orrery/service';
 import { BrokerSupervisor } from './broker-health/broker-supervisor.ts';
 import { BrokerUnit } from './broker-unit.ts';
 import type { Predecessor } from './predecessor.ts';
 import { privately } from './private-processes.ts';
 import type { RevisionHistory } from './revision-history.ts';
+
+/** A cluster's start does not wait longer for JetStream data of its last run: writing the log again is quicker. */
+const recoveryTimeout: Milliseconds = 30_000;
 
 export interface NatsBrokerParts {
   readonly folder: string;
@@ -38,6 +42,7 @@ export class NatsBroker {
   readonly units: readonly BrokerUnit[];
   private readonly users: readonly BusUser[];
   private readonly supervisor: BrokerSupervisor;
+  private isStopped = false;
 
   constructor(private readonly parts: NatsBrokerParts) {
     const formerUsers = parts.predecessor?.users ?? [];
@@ -49,15 +54,25 @@ export class NatsBroker {
 
   async start(): Promise<void> {
     const { predecessor } = this.parts;
-    await Promise.all(this.units.map((unit) => unit.start()));
-    this.supervisor.start();
+    try {
+      await this.startOnEarlierData();
+    } catch (error) {
+      if (!(error instanceof BrokerStartError) || this.isStopped) throw error;
+      await this.discardData();
+      if (this.isStopped) throw error;
+      await Promise.all(this.units.map((unit) => unit.start()));
+    }
+    if (!this.isStopped) this.supervisor.start();
     const server = this.units[0]?.server;
     if (server?.clientTls) await predecessor?.bridgeTo({ port: server.port, tls: server.clientTls });
   }
 
+  /** Servers in trouble leave no data, so that the next start does not inherit it. */
   async stop(): Promise<void> {
+    this.isStopped = true;
     this.supervisor.stop();
-    await Promise.all(this.units.map((unit) => unit.stop()));
+    if (this.supervisor.isTroubled) await this.discardData();
+    else await Promise.all(this.units.map((unit) => unit.stop()));
   }
 
   /** Takes away the rights that only the services of the earlier version needed. */
@@ -80,6 +95,21 @@ export class NatsBroker {
       password: this.users.find(({ name }) => name === user)?.password ?? '',
       tls: servers[0]?.clientTls,
     };
+  }
+
+  /** Worth a try: after a restore of storage, only the old log knows which revisions clients have seen. */
+  private async startOnEarlierData(): Promise<void> {
+    const timer = this.parts.host.timers.after(recoveryTimeout, () => {
+      for (const unit of this.units) if (unit.isStarting) void unit.kill();
+    });
+    await Promise.all(this.units.map((unit) => unit.start())).finally(() => timer.cancel());
+  }
+
+  /** Stops the servers. Storage's leader writes the log again. */
+  private async discardData(): Promise<void> {
+    await Promise.all(this.units.map((unit) => unit.stop()));
+    this.parts.host.logger.warn('discarding the JetStream data');
+    await Promise.all(this.units.map(({ server }) => server.discardStreams()));
   }
 
   private members(): (BrokerMember | undefined)[] {
@@ -113,8 +143,6 @@ export class NatsBroker {
       instance: name,
       server,
       host: { timers, random: host.random, logger },
-      // The log is a copy of storage. Only services that run on through an upgrade have a position in it.
-      keepsData: predecessor !== undefined,
       health: () => this.supervisor.healthOf(name),
       reservedBytes: () => this.reservedBytes(),
       onProcess: (processId) => onProcess(name, processId),

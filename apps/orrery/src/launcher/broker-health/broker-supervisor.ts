@@ -6,6 +6,8 @@ import { BrokerDiagnoser, type Diagnosis } from './broker-diagnoser.ts';
 import { BrokerRepairs } from './broker-repairs.ts';
 
 const probeInterval: Milliseconds = 1_000;
+/** Longer than an election. */
+const troubledAfter: Milliseconds = 10_000;
 
 export interface BrokerSupervisorParts {
   readonly units: readonly BrokerUnit[];
@@ -22,6 +24,7 @@ export class BrokerSupervisor {
   private probing: Promise<Diagnosis> | undefined;
   private probes: Timer | undefined;
   private isChecking = false;
+  private unhealthySince: Milliseconds | undefined;
 
   constructor(private readonly parts: BrokerSupervisorParts) {
     const { units, host, revisions } = parts;
@@ -37,6 +40,12 @@ export class BrokerSupervisor {
   stop(): void {
     this.probes?.cancel();
     this.probes = undefined;
+  }
+
+  /** The servers have not all been healthy for a while. */
+  get isTroubled(): boolean {
+    const { unhealthySince } = this;
+    return unhealthySince !== undefined && this.parts.host.clock.monotonic() - unhealthySince >= troubledAfter;
   }
 
   /** From a fresh probe. */
@@ -59,6 +68,8 @@ export class BrokerSupervisor {
   private async repair(): Promise<void> {
     const { units, host } = this.parts;
     const diagnosis = await this.diagnose();
+    const isHealthy = units.every((unit) => !unit.isWanted || diagnosis.brokers.get(unit.instance)?.health.healthy);
+    this.unhealthySince = isHealthy ? undefined : (this.unhealthySince ?? host.clock.monotonic());
     const isOneStarting = units.some(({ isStarting }) => isStarting);
     const repair = this.probes && this.repairs.next(diagnosis, isOneStarting);
     if (!repair) return;
