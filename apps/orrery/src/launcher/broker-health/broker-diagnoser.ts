@@ -40,6 +40,8 @@ export interface Diagnosis {
 export class BrokerDiagnoser {
   /** Since when each condition has held, and with which state. */
   private stalls = new Map<string, { readonly state: string; readonly since: Milliseconds }>();
+  /** Servers whose disk has been full since they were last healthy. */
+  private readonly hadFullDisk = new Set<string>();
 
   constructor(
     private readonly clock: Pick<Clock, 'monotonic'>,
@@ -72,7 +74,11 @@ export class BrokerDiagnoser {
       const isStuck =
         revision !== undefined && revision < end && lasts(name, `${processId} at ${revision}`, replicaStuckAfter);
       const isSilent = report === undefined && lasts(name, `${processId} silent`, silentAfter);
-      const isBroken = storeFailure !== undefined || report?.isEnabled === false || isStuck;
+      if (!hasRoom) this.hadFullDisk.add(name);
+      else if (message === '') this.hadFullDisk.delete(name);
+      // nats-server 2.9 can deadlock on a write error before it logs it.
+      const isDeadlocked = report === undefined && this.hadFullDisk.has(name);
+      const isBroken = storeFailure !== undefined || report?.isEnabled === false || isStuck || isDeadlocked;
       return {
         health: { healthy: message === '', message, version: '', leader: replica?.leader === 'self', revision },
         hasRoom,

@@ -80,6 +80,11 @@ describe('NATS servers', () => {
     expect(messages()).toEqual(['the disk is full', '', '']);
   });
 
+  it('one that falls silent on a full disk is ended at once too', () => {
+    expect(pass(5, [{ hasRoom: false }]).size).toBe(0);
+    expect([...pass(1, [{ report: undefined }])]).toMatchObject([[1, { brokers: ['nats-1'], discards: true }]]);
+  });
+
   it('keep running while all disks are full, and are rebuilt in turn once there is room', () => {
     expect(pass(60, [full, full, full]).size).toBe(0);
     expect([...pass(3, [disabled, disabled, disabled]).values()]).toMatchObject([{ brokers: ['nats-1'] }]);
