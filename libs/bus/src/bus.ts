@@ -105,6 +105,8 @@ export interface LogOptions {
   readonly subjects: readonly string[];
   /** Bytes kept; the oldest entries go first. */
   readonly bytesMax: number;
+  /** Older entries may be removed. A `MemoryBroker` does so only in `expireLogs`. Default: no limit. */
+  readonly ageMaxMs?: number;
   /**
    * For a writer that can write every entry again: when the broker has failed its requests for so long, the log is deleted, and the next append begins it
    * anew. Default: never.

@@ -20,5 +20,5 @@ export { NearFirstBus } from './near-first/near-first-bus.ts';
 export { ProcessBroker } from './near-first/process-broker.ts';
 export * from './payload-limit.ts';
 export * from './protocol-version.ts';
-export { openRegistryLog, openRegistryLogToWrite } from './registry-log.ts';
+export { openRegistryLog, openRegistryLogToWrite, REGISTRY_LOG_AGE_MAX_MS } from './registry-log.ts';
 export * from './subjects.ts';

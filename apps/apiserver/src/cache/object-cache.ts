@@ -2,7 +2,7 @@ import { spliceResourceVersion } from '@orrery/api';
 import { type Bus, type Log, LogExpiredError, openRegistryLog, type Subjects } from '@orrery/bus';
 import { registryv1 } from '@orrery/proto';
 import { REGISTRY_PREFIX } from '@orrery/registry-log';
-import { Backoff, type Host, sleepOrStop } from '@orrery/runtime';
+import { Backoff, type Host, sleepOrStop, type Timer } from '@orrery/runtime';
 import type { KeyValueStore, StoredValue } from '../storage/key-value-store.ts';
 import { RevisionCompactedError, StorageUnavailableError, ValueTooLargeError } from '../storage/storage-errors.ts';
 import { CachedObject } from './cached-object.ts';
@@ -14,6 +14,8 @@ const pageMax = 500;
 /** How long a read waits for the cache to catch up: upstream's limit. */
 export const freshnessTimeoutMs = 3_000;
 const restartBackoff = { initialMs: 200, maxMs: 2_000 };
+/** Events are kept for watches at least this long, and at most twice as long, as in storage. */
+const historyIntervalMs = 5 * 60_000;
 /** The buffer around an object may be this many times its size; a larger one is let go. */
 const restMax = 1.25;
 
@@ -33,6 +35,7 @@ export class ObjectCache {
   private missedRevision = 0;
   private pendingRevision: Promise<number> | undefined;
   private nextRevision: Promise<number> | undefined;
+  private historyExpiry: Timer | undefined;
   private following: Promise<void> | undefined;
 
   constructor(
@@ -66,10 +69,12 @@ export class ObjectCache {
     const log = await openRegistryLog(this.bus, this.subjects);
     await this.fill();
     this.following = this.followForever(log);
+    if (!this.stopping.signal.aborted) this.expireHistories();
   }
 
   async stop(): Promise<void> {
     this.stopping.abort();
+    this.historyExpiry?.cancel();
     this.waiters.stop();
     for (const { part } of this.parts()) part.reset(this.revision);
     await this.following;
@@ -120,6 +125,15 @@ export class ObjectCache {
     this.pendingRevision = this.nextRevision;
     this.nextRevision = undefined;
     return this.store.currentRevision();
+  }
+
+  /** Otherwise a resource would keep its last thousands of objects, deleted ones too, for as long as it stays quiet. */
+  private expireHistories(): void {
+    let due = this.revision;
+    this.historyExpiry = this.host.timers.every(historyIntervalMs, () => {
+      for (const { part } of this.parts()) part.expireHistory(due);
+      due = this.revision;
+    });
   }
 
   private async fill(): Promise<void> {

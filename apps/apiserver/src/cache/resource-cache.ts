@@ -102,6 +102,11 @@ export class ResourceCache {
     return this.history.slice(firstAfter(this.history, revision));
   }
 
+  /** Forgets the events up to and including `revision`. */
+  expireHistory(revision: number): void {
+    this.forgetOldest(firstAfter(this.history, revision));
+  }
+
   listen(listener: CacheListener): void {
     this.listeners.add(listener);
   }
@@ -133,7 +138,11 @@ export class ResourceCache {
     this.historyBytes += event.current.bytes.length;
     // Cut in halves, so that the cost of moving is spread over many events.
     if (this.history.length < historyMax * 2 && this.historyBytes < historyBytesMax) return;
-    const gone = this.history.splice(0, Math.ceil(this.history.length / 2));
+    this.forgetOldest(Math.ceil(this.history.length / 2));
+  }
+
+  private forgetOldest(count: number): void {
+    const gone = this.history.splice(0, count);
     this.historyBytes = this.history.reduce((sum, { current }) => sum + current.bytes.length, 0);
     this.historyStart = gone[gone.length - 1]?.revision ?? this.historyStart;
   }

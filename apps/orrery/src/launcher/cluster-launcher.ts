@@ -7,6 +7,7 @@ import {
   NatsBus,
   NearFirstBus,
   ProcessBroker,
+  REGISTRY_LOG_AGE_MAX_MS,
   RemoteError,
   Subjects,
   serviceUsers,
@@ -221,14 +222,18 @@ export class ClusterLauncher {
   }
 
   private async startBroker(): Promise<void> {
-    if (this.parts.bus === 'memory') this.useMemoryBroker();
+    if (this.parts.bus === 'memory') await this.startMemoryBroker();
     else await this.startNats();
   }
 
-  private useMemoryBroker(): void {
+  private async startMemoryBroker(): Promise<void> {
     const { timers, logger } = this.parts.host;
     const broker = new MemoryBroker({ timers, logger });
     this.connect = async (role) => broker.connect({ user: busUserName(role) });
+    await this.startup.open(
+      async () => timers.every(REGISTRY_LOG_AGE_MAX_MS, () => broker.expireLogs()),
+      (timer) => timer.cancel(),
+    );
   }
 
   private async startNats(): Promise<void> {

@@ -82,6 +82,11 @@ export class MemoryBroker {
     this.logs.get(name)?.purge();
   }
 
+  /** Removes the entries that each log had at the previous call. Test clusters never call it: they keep their whole history. */
+  expireLogs(): void {
+    for (const log of this.logs.values()) log.expire();
+  }
+
   /** The broker is back; subscriptions are in force again. */
   start(): void {
     if (this.isUp) return;

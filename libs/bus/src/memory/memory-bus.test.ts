@@ -90,6 +90,17 @@ describe('MemoryBus', () => {
   });
 });
 
+it('expireLogs removes what a log held at the previous call, except its newest entry', async () => {
+  const broker = new MemoryBroker({ timers: new VirtualTime() });
+  const log = await broker.connect().log('l', { subjects: ['l.>'], bytesMax: 1_000 });
+  const firstAfter = async (...appended: number[]) => {
+    for (const position of appended) await log.append({ subject: 'l.x', position, data: new Uint8Array() }, position - 1);
+    broker.expireLogs();
+    return log.firstPosition();
+  };
+  expect([await firstAfter(1, 2), await firstAfter(3, 4), await firstAfter()]).toEqual([1, 3, 4]);
+});
+
 describe('a log whose broker has lost the newest entries', () => {
   const world = async () => {
     const time = new VirtualTime();

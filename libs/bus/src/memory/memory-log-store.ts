@@ -17,10 +17,12 @@ export interface LiveReader {
 
 /** The entries of one log. Positions are dense, so an entry is found by counting. */
 export class MemoryLogStore {
-  private entries: LogEntry[] = [];
-  /** Entries at the head of `entries` that are no longer kept. */
+  private entries: (LogEntry | undefined)[] = [];
+  /** Emptied places at the head of `entries`. */
   private droppedCount = 0;
   private bytes = 0;
+  /** The end of the log at the last `expire`. */
+  private expiresUpTo: LogPosition = 0;
   private readonly liveReaders = new Set<LiveReader>();
   private readonly readersBySubject = new SubjectTree<LiveReader>();
 
@@ -43,7 +45,7 @@ export class MemoryLogStore {
     this.entries.push(entry);
     this.bytes += sizeOf(entry);
     this.last = position;
-    this.dropOldest();
+    this.dropOldestWhile(() => this.bytes > this.options.bytesMax);
     for (const reader of this.readersBySubject.match(subject)) {
       // An entry that was lost and written again is known to those who had it before.
       if (position > reader.reached) reader.push(entry);
@@ -54,7 +56,7 @@ export class MemoryLogStore {
   loseLast(count: number): void {
     const lastBefore = this.last;
     const kept = Math.max(this.droppedCount, this.entries.length - count);
-    for (const lost of this.entries.splice(kept)) this.bytes -= sizeOf(lost);
+    for (const lost of this.entries.splice(kept)) this.bytes -= lost ? sizeOf(lost) : 0;
     this.last = this.entries.length > this.droppedCount ? (this.entries.at(-1)?.position ?? 0) : 0;
     this.tellLoss(lastBefore);
   }
@@ -70,6 +72,12 @@ export class MemoryLogStore {
   /** All entries are removed; the log goes on behind them. Readers at its end miss nothing. */
   purge(): void {
     this.clear();
+  }
+
+  /** Removes the entries that were there at the previous call. */
+  expire(): void {
+    this.dropOldestWhile(() => this.firstPosition <= this.expiresUpTo);
+    this.expiresUpTo = this.last;
   }
 
   /** As if the log had never been. */
@@ -124,10 +132,12 @@ export class MemoryLogStore {
     this.bytes = 0;
   }
 
-  private dropOldest(): void {
-    while (this.bytes > this.options.bytesMax && this.droppedCount < this.entries.length - 1) {
+  /** The newest entry stays. */
+  private dropOldestWhile(isDue: () => boolean): void {
+    while (isDue() && this.droppedCount < this.entries.length - 1) {
       const oldest = this.entries[this.droppedCount];
       if (oldest) this.bytes -= sizeOf(oldest);
+      this.entries[this.droppedCount] = undefined;
       this.droppedCount += 1;
     }
     if (this.droppedCount < 1_024 || this.droppedCount < this.entries.length / 2) return;

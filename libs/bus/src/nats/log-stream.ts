@@ -153,6 +153,8 @@ export class LogStream {
       storage: 'file',
       num_replicas: replicas,
       max_bytes: bytesMax,
+      // In nanoseconds; 0 is no limit.
+      max_age: (this.options.ageMaxMs ?? 0) * 1_000_000,
     };
   }
 }

@@ -195,3 +195,15 @@ describe('a log whose files are gone', () => {
     }
   }
 });
+
+it('a log drops entries beyond their age, and keeps its end across a restart of the broker', async () => {
+  const log = await bus.log(name, { subjects: [`${name}.>`], bytesMax: 1024 * 1024, ageMaxMs: 200 });
+  for (const position of [1, 2, 3]) await log.append(entry(position), position - 1);
+  while ((await log.firstPosition()) !== 0) await server.host.timers.sleep(20);
+  const reconnected = new Promise<void>((resolve) => bus.onReconnect(resolve));
+  await server.server.stop();
+  await server.server.start();
+  await reconnected;
+  expect(await log.lastPosition()).toBe(3);
+  await log.append(entry(4), 3);
+}, 20_000);

@@ -4,8 +4,8 @@ export interface HeapEntry {
   readonly at: Milliseconds;
   /** Breaks ties: what was scheduled first fires first. */
   readonly order: number;
-  readonly fire: () => void;
-  cancelled: boolean;
+  /** `undefined` once it is cancelled, so that what the callback holds is released at once. */
+  fire: (() => void) | undefined;
 }
 
 /** Pending virtual timers, the next one on top. Cancelled entries leave when they surface. */
@@ -19,7 +19,7 @@ export class TimerHeap {
 
   /** The next entry that is not cancelled, without removing it. */
   peek(): HeapEntry | undefined {
-    while (this.entries[0]?.cancelled) this.removeTop();
+    while (this.entries[0] && !this.entries[0].fire) this.removeTop();
     return this.entries[0];
   }
 
@@ -31,7 +31,7 @@ export class TimerHeap {
 
   /** How many timers are pending. */
   get size(): number {
-    return this.entries.reduce((count, entry) => (entry.cancelled ? count : count + 1), 0);
+    return this.entries.reduce((count, entry) => (entry.fire ? count + 1 : count), 0);
   }
 
   private removeTop(): void {

@@ -44,7 +44,7 @@ export class VirtualTime implements Clock, Timers {
     const entry = this.schedule(delay, callback);
     return {
       cancel: () => {
-        entry.cancelled = true;
+        entry.fire = undefined;
       },
     };
   }
@@ -63,7 +63,7 @@ export class VirtualTime implements Clock, Timers {
     let entry = this.schedule(interval, fire);
     return {
       cancel: () => {
-        entry.cancelled = true;
+        entry.fire = undefined;
       },
     };
   }
@@ -125,7 +125,7 @@ export class VirtualTime implements Clock, Timers {
 
   private schedule(delay: Milliseconds, fire: () => void): HeapEntry {
     this.order += 1;
-    const entry: HeapEntry = { at: this.elapsed + Math.max(0, delay), order: this.order, fire, cancelled: false };
+    const entry: HeapEntry = { at: this.elapsed + Math.max(0, delay), order: this.order, fire };
     this.pending.push(entry);
     return entry;
   }
@@ -135,7 +135,7 @@ export class VirtualTime implements Clock, Timers {
     if (next === undefined || next.at > target) return false;
     this.pending.pop();
     this.elapsed = next.at;
-    next.fire();
+    next.fire?.();
     return true;
   }
 
