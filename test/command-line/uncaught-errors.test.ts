@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -70,7 +70,10 @@ async function runPod(name: string): Promise<void> {
   await eventually(`${name} runs`, async () => (await api.get(Pod, key))?.status.phase === 'Running');
 }
 
-it('broken connections end nothing but themselves', async () => {
+it('broken connections end nothing but themselves, and leave no descriptor [needs linux]', async () => {
+  const [{ processId }] = JSON.parse(succeeded(await cluster.orrery('status', '--json')));
+  const descriptors = () => readdirSync(`/proc/${processId}/fd`).length;
+  const idle = descriptors();
   const upgrade = 'HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n';
   const requests = [
     'no HTTP\r\n\r\n',
@@ -99,6 +102,7 @@ it('broken connections end nothing but themselves', async () => {
       }
     }
   }
+  await eventually('the descriptors are closed', async () => descriptors() <= idle);
   await runPod('after-resets');
   expect(await restarts()).toEqual({});
   expect(log()).not.toMatch(/crashed|uncaught|unhandled/);

@@ -39,6 +39,7 @@ export class CachedObjects implements ObjectSource {
     const known = cache.get(key);
     if (known && this.clock.now() - known.fetchedAt < this.maxAge) return known.object;
     cache.delete(key);
+    this.dropExpired(cache);
     const object = get().then(
       (found) => {
         if (found === undefined) cache.delete(key);
@@ -53,5 +54,13 @@ export class CachedObjects implements ObjectSource {
     const oldest = cache.size > this.entriesMax ? cache.keys().next().value : undefined;
     if (oldest !== undefined) cache.delete(oldest);
     return object;
+  }
+
+  /** Entries are in the order of their fetch. */
+  private dropExpired<T>(cache: Map<string, Entry<T>>): void {
+    for (const [key, { fetchedAt }] of cache) {
+      if (this.clock.now() - fetchedAt < this.maxAge) return;
+      cache.delete(key);
+    }
   }
 }

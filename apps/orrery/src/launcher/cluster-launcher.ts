@@ -230,8 +230,12 @@ export class ClusterLauncher {
     const { timers, logger } = this.parts.host;
     const broker = new MemoryBroker({ timers, logger });
     this.connect = async (role) => broker.connect({ user: busUserName(role) });
+    await this.expireLogsOf(broker);
+  }
+
+  private async expireLogsOf(broker: MemoryBroker): Promise<void> {
     await this.startup.open(
-      async () => timers.every(REGISTRY_LOG_AGE_MAX_MS, () => broker.expireLogs()),
+      async () => this.parts.host.timers.every(REGISTRY_LOG_AGE_MAX_MS, () => broker.expireLogs()),
       (timer) => timer.cancel(),
     );
   }
@@ -269,6 +273,7 @@ export class ClusterLauncher {
     }
     const near = new ProcessBroker({ timers, logger });
     this.connect = async (role) => new NearFirstBus(near, await connect(role), busUserName(role));
+    await this.expireLogsOf(near);
   }
 
   private async storageRevision(): Promise<number | undefined> {

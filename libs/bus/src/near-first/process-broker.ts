@@ -13,4 +13,8 @@ export class ProcessBroker extends MemoryBroker {
     this.logEnds.set(name, end);
     return end;
   }
+
+  override expireLogs(): void {
+    for (const end of this.logEnds.values()) end.expire();
+  }
 }

@@ -26,6 +26,10 @@ export class SharedLogEnd {
     if (store && entry.position > store.lastPosition) store.append(entry, store.lastPosition);
   }
 
+  expire(): void {
+    this.store?.expire();
+  }
+
   /** Where everything after `after` is to be had; `undefined` where only the broker has it. */
   storeBehind(after: LogPosition): MemoryLogStore | undefined {
     return this.store?.hasExpired(after) === false ? this.store : undefined;

@@ -20,7 +20,10 @@ export class MemoryPluginSockets implements PluginSockets {
     if (handle === undefined) throw new GrpcError(GrpcCode.unimplemented, `unknown method ${method}`);
     const left = new AbortController();
     const over = AbortSignal.any([signal, listener.gone.signal, left.signal]);
-    const ended = new Promise<undefined>((resolve) => over.addEventListener('abort', () => resolve(undefined)));
+    // `once`: Node keeps a signal of `any` that has a listener, aborted or not, for as long as one of its sources lives.
+    const ended = new Promise<undefined>((resolve) =>
+      over.addEventListener('abort', () => resolve(undefined), { once: true }),
+    );
     const answers = handle(request, over)[Symbol.asyncIterator]();
     try {
       while (!over.aborted) {
