@@ -15,7 +15,11 @@ export interface ServerPhase {
 /** The parts of the server that the checks look at. */
 export interface CheckedParts {
   readonly phase: ServerPhase;
-  readonly cache: { readonly filled: boolean; readonly problem: string | undefined };
+  readonly cache: {
+    readonly filled: boolean;
+    readonly problem: string | undefined;
+    waitUntilFresh(): Promise<boolean>;
+  };
   readonly rbac: Part;
   readonly nodeReferences: Part;
   readonly webhooks: Part;
@@ -69,12 +73,14 @@ const startSteps: Readonly<Record<string, IsDone>> = {
 
 /** What the server's health consists of, under upstream's names. */
 export function serverChecks({ store, encryption, parts, timers }: ServerCheckOptions): NamedCheck[] {
-  const storage = () => storageProblem(store, timers);
+  const storage = () => storageProblem(store.currentRevision(), timers);
+  // The way that reads take, so that the server is not ready while they would hang.
+  const reads = () => (parts().cache.filled ? storageProblem(parts().cache.waitUntilFresh(), timers) : storage());
   const hasStarted = (part: Part | undefined): boolean => part === undefined || parts().phase.started.has(part);
   return [
     { name: 'log', readinessOnly: false, problem: () => undefined },
     { name: 'etcd', readinessOnly: false, problem: storage },
-    { name: 'etcd-readiness', readinessOnly: true, problem: storage },
+    { name: 'etcd-readiness', readinessOnly: true, problem: reads },
     ...(encryption ? [{ name: 'kms-providers', readinessOnly: true, problem: () => encryption.problem() }] : []),
     { name: 'informer-sync', readinessOnly: true, problem: () => parts().cache.problem },
     ...Object.entries(startSteps).map(([name, isDone]) => ({
@@ -90,8 +96,8 @@ export function serverChecks({ store, encryption, parts, timers }: ServerCheckOp
   ];
 }
 
-/** Asks storage for something that only a leader can answer. */
-function storageProblem(store: KeyValueStore, timers: Timers): Promise<string | undefined> {
+/** `request` is one that only storage's leader can serve. */
+function storageProblem(request: Promise<unknown>, timers: Timers): Promise<string | undefined> {
   return new Promise((resolve) => {
     const timer = timers.after(storageTimeoutMs, () =>
       resolve('error getting data from etcd: context deadline exceeded'),
@@ -100,7 +106,7 @@ function storageProblem(store: KeyValueStore, timers: Timers): Promise<string | 
       timer.cancel();
       resolve(problem);
     };
-    store.currentRevision().then(
+    request.then(
       () => done(undefined),
       (error: unknown) =>
         done(`error getting data from etcd: ${error instanceof Error ? error.message : String(error)}`),

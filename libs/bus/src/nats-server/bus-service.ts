@@ -109,6 +109,8 @@ function followsIn(subjects: Subjects, follows: NonNullable<BusService['follows'
   const catchUps = filters.map((filter) => catchUpSubject(subjects.registryLog(), filter));
   // Only its creator knows a consumer's random name: nobody may list consumers.
   const deletes = '$JS.API.CONSUMER.DELETE.*.*';
-  const publish = ['$JS.API.STREAM.NAMES', ...creates, deletes, '$JS.FC.*.>', ...info, ...catchUps];
+  // A long reply of the writer comes in parts, which are acknowledged.
+  const acks = [endsStreamsOf('storage'), endsStreamsOf('apiserver')];
+  const publish = ['$JS.API.STREAM.NAMES', ...creates, deletes, '$JS.FC.*.>', ...info, ...catchUps, ...acks];
   return { publish, subscribe: [STREAM_ADVISORY] };
 }

@@ -95,14 +95,14 @@ describe('the users of a cluster [needs nats-server]', () => {
     const filters: string[] = [];
     const serving = await serveCatchUp(as('storage'), subjects.registryLog(), (after, filter) => {
       filters.push(filter);
-      return { entries: [], upTo: after, last: 5 };
+      return { entries: [{ subject: 's', position: 6, data: new Uint8Array(3_000_000) }], upTo: after + 1, last: 6 };
     });
     const request = (filter: string) =>
       requestCatchUp(as('kubelet-node-1'), catchUpSubject(subjects.registryLog(), filter), 5, 5_000);
     const own = subjects.registryOf('', 'pods', 'node-1');
-    expect(await request(own)).toMatchObject({ last: 5 });
-    for (const filter of [subjects.registryOf('', 'pods'), subjects.registryOf('', 'pods', '*'), '>', 'test.*.*.*.*.>'])
-      await expect(request(filter.replace('%2A', '*'))).rejects.toMatchObject({ name: 'NotPermittedError' });
+    expect(await request(own)).toMatchObject({ last: 6 });
+    for (const filter of [subjects.registryOf('', 'pods'), 'test.registry.core.pods.*.>', '>', 'test.*.*.*.*.>'])
+      await expect(request(filter)).rejects.toMatchObject({ name: 'NotPermittedError' });
     expect(filters).toEqual([own]);
     await serving.stop();
   });

@@ -13,8 +13,8 @@ const BYPASS_INTERVAL_MS = { all: 20, filtered: 250 };
 /** A broker whose configuration is of an earlier release refuses the request, and logs each refusal. */
 const REFUSED_INTERVAL_MS = 60_000;
 const REQUEST_TIMEOUT_MS = 1_000;
-/** Longer than storage's leader election. Then the server that we are connected to may be cut off from the others. */
-const UNREACHABLE_MAX_MS = 3_000;
+/** Longer than a reconnect and storage's leader election together. Then the server that we are connected to may be cut off from the others. */
+const UNREACHABLE_MAX_MS = 6_000;
 /** A stalled consumer is replaced after this time: the next one may be placed on another replica. */
 const STALLED_MAX_MS = 3_000;
 

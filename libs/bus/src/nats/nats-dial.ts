@@ -10,6 +10,9 @@ const BACKOFF = { initialMs: 40, maxMs: 500 };
 /** With several servers, one that is silent is left soon: after three pings, or one attempt to connect. */
 const AMONG_SEVERAL = { noRandomize: true, pingInterval: 500, maxPingOut: 3, timeout: 5_000 };
 
+/** A frozen server accepts the connection and then says nothing, while the client's requests wait. */
+const RECONNECT_TIMEOUT_MS = 2_000;
+
 export interface DialOptions {
   readonly servers: readonly string[];
   readonly user: string;
@@ -47,7 +50,9 @@ export async function dial(options: DialOptions): Promise<NatsConnection> {
         reconnect: false,
       });
       // Not before: while the library may connect again, it keeps to itself for 20 seconds that the broker has refused a certificate.
-      (connection as NatsConnection & { options: ConnectionOptions }).options.reconnect = true;
+      const { options: inForce } = connection as NatsConnection & { options: ConnectionOptions };
+      inForce.reconnect = true;
+      if (servers.length > 1) inForce.timeout = RECONNECT_TIMEOUT_MS;
       return connection;
     } catch (error) {
       if (isRefusal(error)) throw error;
