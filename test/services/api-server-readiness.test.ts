@@ -43,3 +43,26 @@ it('an API server that cannot fill its cache says so at /readyz, and answers not
   expect(results).toContain('kubernetes_healthcheck{name="informer-sync",type="readyz"} 1\n');
   expect(results).toContain('kubernetes_healthchecks_total{name="informer-sync",type="readyz",status="error"} 1\n');
 });
+
+it('an API server whose cache lags is live but not ready, until the cache has caught up', async () => {
+  cluster = await startCluster({ time: 'real', https: true, nodes: 0, services: ['storage', 'apiserver'] });
+  const lag = await cluster.chaos.inject({ kind: 'watch-lag', service: 'apiserver', delay: '12s' });
+  const access = { port: cluster.apiPort ?? 0, certificates: cluster.certificates };
+  const body = JSON.stringify({ metadata: { name: 'late' } });
+  const written = exchange(access, '/api/v1/namespaces/default/configmaps', { method: 'POST', body });
+
+  let read: Exchange;
+  do read = await answerOf('/api/v1/namespaces/default/configmaps/late');
+  while (read.status === 404);
+  expect(read.status).toBe(504);
+  const ready = await answerOf('/readyz?verbose');
+  expect(ready.text).toContain('[-]etcd-readiness failed');
+  expect(ready.text).toContain('[-]informer-sync failed');
+  expect((await answerOf('/livez')).status).toBe(200);
+
+  await lag.end();
+  await written;
+  while (read.status === 504) read = await answerOf('/api/v1/namespaces/default/configmaps/late');
+  expect(read.status).toBe(200);
+  expect((await answerOf('/readyz')).status).toBe(200);
+}, 30_000);

@@ -36,10 +36,7 @@ export async function down(root: string, remove: boolean, terminal: Terminal): P
 }
 
 /** Takes away everything on the machine but the data folder; also what a killed cluster has left. `stopped` is false where none ever ran. */
-export async function stopCluster(
-  root: string,
-  terminal: Terminal,
-): Promise<{ stopped: boolean; leftovers?: string }> {
+export async function stopCluster(root: string, terminal: Terminal): Promise<{ stopped: boolean; leftovers?: string }> {
   const layout = clusterLayout(root);
   const options = lastStart(root);
   if (!options) return { stopped: false };

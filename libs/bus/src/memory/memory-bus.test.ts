@@ -94,7 +94,8 @@ it('expireLogs removes what a log held at the previous call, except its newest e
   const broker = new MemoryBroker({ timers: new VirtualTime() });
   const log = await broker.connect().log('l', { subjects: ['l.>'], bytesMax: 1_000 });
   const firstAfter = async (...appended: number[]) => {
-    for (const position of appended) await log.append({ subject: 'l.x', position, data: new Uint8Array() }, position - 1);
+    for (const position of appended)
+      await log.append({ subject: 'l.x', position, data: new Uint8Array() }, position - 1);
     broker.expireLogs();
     return log.firstPosition();
   };
