@@ -152,15 +152,29 @@ export class NatsLogFeed {
       return;
     }
     if (startsAfter < after && (this.writerPosition ?? 0) < after) {
-      // The broker has lost entries, which the writer will write again; or we have had more than there ever will be.
-      this.retry();
-      this.noteStranded(startsAfter + 1);
+      this.retryBehind(startsAfter);
       return;
     }
-    if (!this.takesAll || (this.writerPosition ?? 0) <= this.position) this.strandedSince = undefined;
+    if (pendingCount > 0 || (!this.takesAll && this.writerPosition === undefined)) this.strandedSince = undefined;
     this.poller.noteStart(startsAfter);
+    if (this.takesAll && pendingCount === 0 && (this.writerPosition ?? 0) < after) void this.checkStreamEnd(after);
     if (pendingCount > 0) this.removals?.noteBacklog(this.position);
     this.buffer.announceEmpty();
+  }
+
+  /** Current releases of nats-server start a consumer beyond the stream's end without saying so. Only a reader of everything may ask for that end. */
+  private async checkStreamEnd(after: LogPosition): Promise<void> {
+    const { consumer } = this;
+    const info = await this.parts.jetStream.streamInfo(consumer?.stream ?? '').catch(() => undefined);
+    if (info === undefined || consumer !== this.consumer) return;
+    if (info.state.last_seq >= after) this.strandedSince = undefined;
+    else if ((this.writerPosition ?? 0) < after) this.retryBehind(info.state.last_seq);
+  }
+
+  /** The broker has lost entries, which the writer will write again; or we have had more than there ever will be. */
+  private retryBehind(last: LogPosition): void {
+    this.retry();
+    this.noteStranded(last + 1);
   }
 
   /** The stream begins behind our position. The writer's history may reach further back. */
@@ -229,6 +243,7 @@ export class NatsLogFeed {
       return;
     }
     if (last >= after) this.strandedSince = undefined;
+    else if (this.position === after) this.noteStranded(last + 1);
     for (const entry of entries) {
       if (entry.position > this.position && !this.take(entry)) return;
     }

@@ -164,7 +164,8 @@ describe('a log into which somebody else has written', () => {
 
 describe('a log whose files are gone', () => {
   it('is given up, and its writer writes it again', async () => {
-    const writer = await openLog(bus);
+    // nats-server 2.9 names the missing file; current releases stop responding.
+    const writer = await bus.log(name, { subjects: [`${name}.>`], bytesMax: 256 * 1024 * 1024, discardsAfterMs: 100 });
     for (let position = 1; position <= 5; position += 1) await writer.append(entry(position), position - 1);
     const reader = follow(await openLog(other), 0);
     await until(() => reader.positions.length === 5);
@@ -176,7 +177,7 @@ describe('a log whose files are gone', () => {
     for (let position = 1; position <= 7; position += 1) await writer.append(entry(position), position - 1);
     expect(await streamFolder()).not.toBe(folder);
     reader.abort.abort();
-  });
+  }, 60_000);
 
   async function streamFolder(): Promise<string> {
     const streams = `${server.folder}/jetstream/jetstream/$G/streams`;

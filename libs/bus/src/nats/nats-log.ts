@@ -111,11 +111,17 @@ export class NatsLog implements Log {
     );
     feed.start();
     const forget = this.parts.consumers.add(() => feed.consumedPosition);
+    // Also for a reader that never asks for its next entry.
+    const stop = (): void => {
+      forget();
+      feed.stop();
+    };
+    signal.addEventListener('abort', stop, { once: true });
     try {
       yield* buffer.read(signal);
     } finally {
-      forget();
-      feed.stop();
+      signal.removeEventListener('abort', stop);
+      stop();
     }
   }
 

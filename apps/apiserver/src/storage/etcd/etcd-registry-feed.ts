@@ -35,7 +35,15 @@ export class EtcdRegistryFeed {
       leads: () => true,
       standbyMs,
     });
-    this.catchUp = new RegistryCatchUp({ bus, subjects, source: this.source, logger, leads: () => true });
+    const { source, publisher } = this;
+    const known = {
+      // The source of a server that stands by is at rest, but it sees the log grow.
+      get revision() {
+        return Math.max(source.revision, publisher.published);
+      },
+      changesAt: (revision: number) => source.changesAt(revision),
+    };
+    this.catchUp = new RegistryCatchUp({ bus, subjects, source: known, logger, leads: () => true });
     this.source.onProgress = () => this.publisher.wake();
     this.source.onTakenBack = () => this.publisher.lookAgain();
   }
