@@ -347,7 +347,7 @@ describe('the request pipeline', () => {
 
   it.each(['healthz', 'livez', 'readyz'])('lists upstream’s checks at /%s', async (endpoint) => {
     const hooks = `start-apiserver-admission-initializer generic-apiserver-start-informers start-apiextensions-informers
-      start-apiextensions-controllers crd-informer-synced bootstrap-controller start-system-namespaces-controller
+      start-apiextensions-controllers crd-informer-synced storage-readiness bootstrap-controller start-system-namespaces-controller
       start-service-ip-repair-controllers scheduling/bootstrap-system-priority-classes rbac/bootstrap-roles
       start-cluster-authentication-info-controller start-kube-aggregator-informers apiservice-registration-controller
       apiservice-status-local-available-controller apiservice-status-remote-available-controller

@@ -50,6 +50,7 @@ const startSteps: Readonly<Record<string, IsDone>> = {
     has(rbac) && has(nodeReferences),
   'poststarthook/priority-and-fairness-config-consumer': ({ flowController }, has) => has(flowController),
   'poststarthook/priority-and-fairness-filter': ({ flowController }, has) => has(flowController),
+  'poststarthook/storage-readiness': ({ cache }) => cache.filled,
   'poststarthook/start-apiextensions-informers': ({ cache }) => cache.filled,
   'poststarthook/start-apiextensions-controllers': ({ definitions }, has) => has(definitions),
   'poststarthook/crd-informer-synced': ({ cache }) => cache.filled,
