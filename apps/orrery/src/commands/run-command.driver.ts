@@ -11,6 +11,7 @@ import {
   type Host,
   type Logger,
   type Milliseconds,
+  releaseMemoryWhenIdle,
   systemHost,
   systemProcesses,
 } from '@orrery/runtime';
@@ -132,7 +133,9 @@ export async function runCluster(
     };
     await admitMachines({ bus: launcher.bus, subjects: launcher.subjects, host }, cluster);
   };
+  const releasing = releaseMemoryWhenIdle(host.timers, host.logger);
   await serveUntilStopped(launcher, readiness, layout, host, afterStart, servicePods);
+  releasing.cancel();
   certificates.stop();
   await exit();
 }
