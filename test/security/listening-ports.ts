@@ -4,8 +4,8 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 const listening = '0A';
 
 /** TCP ports that a process listens on, as Linux has them. Default: this one. */
-export function listeningPorts(processId: number | 'self' = 'self'): number[] {
-  const folder = `/proc/${processId}/fd`;
+export function listeningPorts(): number[] {
+  const folder = '/proc/self/fd';
   const sockets = new Set(readdirSync(folder).map((descriptor) => socketOf(`${folder}/${descriptor}`)));
   const lines = ['tcp', 'tcp6'].flatMap((table) =>
     readFileSync(`/proc/self/net/${table}`, 'utf8').split('\n').slice(1),

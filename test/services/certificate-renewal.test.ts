@@ -19,7 +19,6 @@ import { ClusterLauncher } from '../../apps/orrery/src/launcher/cluster-launcher
 import { ProcessRecords } from '../../apps/orrery/src/process-records/process-records.driver.ts';
 import { eventually } from '../faults/process-cluster.ts';
 import { securedWithBroker } from '../security/broker-handshake.ts';
-import { listeningPorts } from '../security/listening-ports.ts';
 
 const day = 86_400_000;
 
@@ -55,13 +54,14 @@ describe('the certificates of a cluster that runs for three years', () => {
       apiPort: ports.api,
     });
     const certificates = await keeper.ensure();
+    const logger = new MemoryLogger();
     launcher = new ClusterLauncher({
       plans: planWith(certificates),
       layout,
       bus: 'nats',
       brokerCertificates: certificates.broker,
       processes: false,
-      host: systemHost({ dataFolder: folder, logger: new MemoryLogger() }),
+      host: systemHost({ dataFolder: folder, logger }),
       childProcesses: systemProcesses,
       records: new ProcessRecords(new FileDisk(folder)),
       processId: process.pid,
@@ -69,7 +69,8 @@ describe('the certificates of a cluster that runs for three years', () => {
     });
     await launcher.start();
     keeper.start((renewed) => launcher.renewCertificates(planWith(renewed), renewed.broker));
-    ports.broker = listeningPorts((await launcher.unit('nats').status()).processId)[0] ?? 0;
+    const started = logger.lines.find(({ message }) => message === 'nats-server started');
+    ports.broker = Number(String(started?.fields.address).split(':').at(-1));
     watcher = await startWatcher(certificates);
   });
   afterAll(async () => {

@@ -12,8 +12,8 @@ export {
 export * from './errors/api-error.ts';
 export * from './errors/api-errors.ts';
 export * from './errors/field-error.ts';
+export * from './errors/findings.ts';
 export * from './generated/kinds.ts';
-export * from './limits/findings.ts';
 export * from './limits/json-size.ts';
 export { checkJsonValueCount } from './limits/too-many-values.ts';
 export * from './managed-fields/apply-conflicts.ts';

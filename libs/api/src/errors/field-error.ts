@@ -1,4 +1,4 @@
-import { Findings } from '../limits/findings.ts';
+import { Findings } from './findings.ts';
 import { goJson } from './go-json.ts';
 
 /** What is wrong with a field's value. */

@@ -1,6 +1,6 @@
 import type { ApiError } from '../errors/api-error.ts';
 import { applyConflict } from '../errors/api-errors.ts';
-import { Findings } from '../limits/findings.ts';
+import { Findings } from '../errors/findings.ts';
 import { FieldSet } from './field-set.ts';
 import type { ManagerIdentity } from './managers.ts';
 import { type FieldPath, pathText } from './path-element.ts';

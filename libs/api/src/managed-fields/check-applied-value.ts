@@ -1,4 +1,4 @@
-import { Findings } from '../limits/findings.ts';
+import { Findings } from '../errors/findings.ts';
 import { goText } from '../patch/go-text.ts';
 import { isJsonArray, isJsonObject, type JsonValue } from '../patch/json-value.ts';
 import { itemElement } from './list-items.ts';

@@ -1,5 +1,5 @@
 import { formatTime, parseTime } from '@orrery/runtime';
-import { Findings } from '../limits/findings.ts';
+import { Findings } from '../errors/findings.ts';
 import { Quantity, QuantityError } from '../quantity/quantity.ts';
 import { isRecord } from './json-object.ts';
 import type { FieldSchema, FieldType, ScalarType } from './type-schemas.ts';

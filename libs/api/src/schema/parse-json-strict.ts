@@ -1,4 +1,4 @@
-import { Findings } from '../limits/findings.ts';
+import { Findings } from '../errors/findings.ts';
 import { requestSizeMax } from '../limits/json-size.ts';
 import { closingQuote } from '../limits/too-many-values.ts';
 import { type InexactInteger, isInexactInteger, mayHoldInexactIntegers } from './inexact-integers.ts';

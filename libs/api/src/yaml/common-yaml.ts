@@ -1,4 +1,4 @@
-import { Findings } from '../limits/findings.ts';
+import { Findings } from '../errors/findings.ts';
 import { JsonTally, requestSizeMax } from '../limits/json-size.ts';
 import { copyJson } from '../object/copy-json.ts';
 import { setField } from '../object/set-field.ts';

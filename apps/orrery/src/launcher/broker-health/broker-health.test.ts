@@ -6,7 +6,7 @@ import { BrokerDiagnoser, type BrokerObservation, type Diagnosis } from './broke
 import { BrokerRepairs, type Repair } from './broker-repairs.ts';
 
 const names = ['nats-1', 'nats-2', 'nats-3'];
-let now: number;
+let now = 0;
 const clock = { now: () => now, monotonic: () => now };
 let revisions: RevisionHistory;
 let diagnoser: BrokerDiagnoser;
@@ -18,7 +18,7 @@ beforeEach(() => {
   revisions = new RevisionHistory(clock);
   diagnoser = new BrokerDiagnoser(clock, revisions);
   // The longest delays that jitter allows.
-  repairs = new BrokerRepairs(names, { clock, random: { next: () => 1 } });
+  repairs = new BrokerRepairs(names, { clock, random: { next: () => 1, integer: () => 0 } });
 });
 
 type Fault = Partial<BrokerObservation> & { readonly at?: number; readonly isDown?: boolean };
