@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 /** The kernel's number for a socket that listens. */
 const listening = '0A';
 
-/** TCP ports that a process listens on, as Linux has them. Default: this one. */
+/** TCP ports that this process listens on, as Linux has them. */
 export function listeningPorts(): number[] {
   const folder = '/proc/self/fd';
   const sockets = new Set(readdirSync(folder).map((descriptor) => socketOf(`${folder}/${descriptor}`)));
