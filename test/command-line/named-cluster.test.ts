@@ -45,7 +45,7 @@ describe('a cluster with a name', () => {
     await user.run('kubectl', 'create', 'deployment', 'web', '--image=web');
     await events.prints(/#\d+ ADDED +secrets default\/key/);
     await events.prints(/scheduler-1 → api.system:kube-scheduler method=POST path=\S+binding/);
-    await events.prints(/apiserver-1 ← kv .*txn.succeeded=true/);
+    await events.prints(/apiserver-1 ← kv(\.storage-1)? .*txn.succeeded=true/);
     await events.prints(/MODIFIED pods default\/web-\S+ .*spec.nodeName/);
     expect((await events.stop()).stdout).not.toContain(btoa('sesame'));
   });
