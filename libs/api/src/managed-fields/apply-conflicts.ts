@@ -21,8 +21,12 @@ export interface TakenFields {
 export class ApplyConflictsError extends Error {
   override readonly name = 'ApplyConflictsError';
 
-  constructor(private readonly taken: readonly TakenFields[]) {
+  private readonly taken: readonly TakenFields[];
+
+  /** Grouped by manager: single fields, or all of a manager as one set. */
+  constructor(taken: readonly (ApplyConflict | TakenFields)[]) {
     super('the applied fields belong to other managers');
+    this.taken = taken.map((one) => ('path' in one ? { manager: one.manager, fields: FieldSet.of(one.path) } : one));
   }
 
   /** Grouped by manager; as many as a response has room for. */
