@@ -2,8 +2,8 @@ import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { ResourceTable } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import fc from 'fast-check';
-import { pathOf } from '../contract/faces/face.ts';
-import { sampleOf } from '../contract/samples.ts';
+import { pathOf } from './contract/faces/face.ts';
+import { sampleOf } from './contract/samples.ts';
 import {
   costlyRequests,
   custom,

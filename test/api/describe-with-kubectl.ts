@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { describe } from '@jest/globals';
-import { kubectlPath } from '../e2e/kubectl-versions.ts';
+import { kubectlPath } from '../support/kubectl-versions.ts';
 
 /** `describe` where kubectl is installed. Elsewhere its tests are skipped, which is said aloud, so that nobody takes that for success. */
 export function describeWithKubectl(name: string, tests: () => void): void {

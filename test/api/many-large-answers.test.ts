@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { HttpsCluster } from './https-cluster.ts';
+import { HttpsCluster } from '../support/https-cluster.ts';
 
 const path = '/api/v1/namespaces/default/configmaps';
 const dataBytes = 900_000;

@@ -5,7 +5,7 @@ import { networkInterfaces } from 'node:os';
 import type { Duplex } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { HttpsCluster } from './https-cluster.ts';
+import { HttpsCluster } from '../support/https-cluster.ts';
 
 /** A kubelet that answers logs with its path and echoes upgraded connections. */
 async function startKubelet(cluster: HttpsCluster): Promise<{ server: Server; seen: string[] }> {

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { decodeProtobuf, encodeWatchFrame, protobufMediaType as protobuf, protobufWatchMediaType } from '@orrery/api';
 import { WebSocket } from 'ws';
-import { HttpsCluster } from './https-cluster.ts';
-import { type ExchangeOptions, exchange } from './https-exchange.ts';
+import { HttpsCluster } from '../support/https-cluster.ts';
+import { type ExchangeOptions, exchange } from '../support/https-exchange.ts';
 
 jest.setTimeout(30_000);
 

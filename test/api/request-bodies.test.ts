@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { CustomResourceDefinition } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { cronTabDefinition } from './cron-tab-definition.ts';
+import { cronTabDefinition } from '../support/cron-tab-definition.ts';
 
 const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const cronTabs = '/apis/stable.example.com/v1/namespaces/default/crontabs';

@@ -4,7 +4,7 @@ import { get } from 'node:https';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { SystemClock } from '@orrery/runtime';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { WebhookServer } from './webhook-server.ts';
+import { WebhookServer } from '../support/webhook-server.ts';
 
 describe("the API server's metrics", () => {
   let cluster: TestCluster;

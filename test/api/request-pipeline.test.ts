@@ -1,8 +1,8 @@
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { encodeProtobuf, protobufMediaType } from '@orrery/api';
-import { HttpsCluster } from './https-cluster.ts';
-import { type ExchangeOptions, exchange } from './https-exchange.ts';
+import { HttpsCluster } from '../support/https-cluster.ts';
+import { type ExchangeOptions, exchange } from '../support/https-exchange.ts';
 
 jest.setTimeout(30_000);
 

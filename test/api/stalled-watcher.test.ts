@@ -4,7 +4,7 @@ import { connect } from 'node:http2';
 import { get } from 'node:https';
 import type { Readable } from 'node:stream';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { HttpsCluster } from './https-cluster.ts';
+import { HttpsCluster } from '../support/https-cluster.ts';
 
 const path = '/api/v1/namespaces/default/configmaps';
 const mebibyte = 1024 * 1024;

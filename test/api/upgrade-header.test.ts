@@ -6,7 +6,7 @@ import { virtualHost } from '@orrery/runtime';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import type { RuntimeDriver } from '../../apps/container-runtime/src/cri-service/runtime-driver.ts';
 import { HttpStreamingServer } from '../../apps/container-runtime/src/streaming/http-streaming-server.driver.ts';
-import { exchange } from './https-exchange.ts';
+import { exchange } from '../support/https-exchange.ts';
 
 let cluster: TestCluster;
 beforeAll(async () => {

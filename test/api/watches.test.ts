@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { WebSocket } from 'ws';
-import { HttpsCluster } from './https-cluster.ts';
-import { exchange, OpenWatch, type WatchEvent } from './https-exchange.ts';
+import { HttpsCluster } from '../support/https-cluster.ts';
+import { exchange, OpenWatch, type WatchEvent } from '../support/https-exchange.ts';
 
 jest.setTimeout(30_000);
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Deployment, EndpointSlice, Namespace, Node, Pod, ReplicaSet, Service } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { deployment } from './deployment.fixture.ts';
+import { deployment } from '../support/deployment.fixture.ts';
 
 /** What a cluster does must not depend on the bus below it. The tests of a bus share one cluster, and work on names of their own. */
 describe.each([

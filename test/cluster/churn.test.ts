@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { run, succeeded } from '../e2e/orrery-command.ts';
+import { run, succeeded } from '../support/orrery-command.ts';
 
 const rounds = 3;
 

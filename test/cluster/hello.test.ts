@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Deployment, Pod, ReplicaSet } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { deployment } from './deployment.fixture.ts';
+import { deployment } from '../support/deployment.fixture.ts';
 
 const key = { namespace: 'default', name: 'hello' };
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { Deployment } from '@orrery/api/objects';
 import { startCluster } from '@orrery/testing';
-import { deployment } from './deployment.fixture.ts';
+import { deployment } from '../support/deployment.fixture.ts';
 
 /** A day in the life of a cluster: what happens, when, and in which order. */
 async function live(seed: number): Promise<string[]> {

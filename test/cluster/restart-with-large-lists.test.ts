@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { ConfigMap, Deployment, Namespace, Pod, ReplicaSet } from '@orrery/api';
 import { PAYLOAD_BYTES_MAX } from '@orrery/bus';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { deployment } from './deployment.fixture.ts';
+import { deployment } from '../support/deployment.fixture.ts';
 
 jest.setTimeout(120_000);
 

@@ -8,7 +8,7 @@ import { controllerManagerService } from '@orrery/controller-manager';
 import { schedulerService } from '@orrery/scheduler';
 import { type RunningService, type Startable, startService } from '@orrery/service';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { deployment } from '../cluster/deployment.fixture.ts';
+import { deployment } from '../support/deployment.fixture.ts';
 
 jest.setTimeout(60_000);
 

@@ -4,7 +4,7 @@ import { type ApiObject, applyMergePatch, Event, isNotFound, keyOf, Namespace, r
 import { controllerReference, type Discovery, type DynamicClient } from '@orrery/client';
 import { formatTime, parseDuration } from '@orrery/runtime';
 import { parse } from 'yaml';
-import { nodeRequest } from '../api/certificate-requests.fixture.ts';
+import { nodeRequest } from '../support/certificate-requests.fixture.ts';
 
 /** The cluster that cases run in. */
 export interface CaseWorld {

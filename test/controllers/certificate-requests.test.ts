@@ -7,7 +7,7 @@ import { controlv1 } from '@orrery/proto';
 import { SystemTimers } from '@orrery/runtime';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { newSigningRequest } from '../../libs/certificates/src/signing-request.fixture.ts';
-import { nodeRequest } from '../api/certificate-requests.fixture.ts';
+import { nodeRequest } from '../support/certificate-requests.fixture.ts';
 
 jest.setTimeout(60_000);
 

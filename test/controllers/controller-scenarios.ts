@@ -25,8 +25,8 @@ import {
 } from '@orrery/api';
 import type { ApiClient } from '@orrery/client';
 import type { TestClusterOptions } from '@orrery/testing';
-import { nodeRequest } from '../api/certificate-requests.fixture.ts';
-import { deployment } from '../cluster/deployment.fixture.ts';
+import { nodeRequest } from '../support/certificate-requests.fixture.ts';
+import { deployment } from '../support/deployment.fixture.ts';
 import { type ControllerScenario, key, labels, runningPod, spec } from './controller-scenario.ts';
 import { optionalScenarios } from './optional-scenarios.ts';
 import { volumeScenarios } from './volume-scenarios.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type ApiObject, ConfigMap, CustomResourceDefinition, Namespace, resourceType } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { cronTabDefinition } from '../api/cron-tab-definition.ts';
+import { cronTabDefinition } from '../support/cron-tab-definition.ts';
 
 const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const cronTabs = (namespace: string) => `/apis/stable.example.com/v1/namespaces/${namespace}/crontabs`;

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { APIService, type ApiObject, ConfigMap, Namespace, resourceType, Service } from '@orrery/api';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { SampleApiServer } from '../conformance/api-machinery/sample-api-server.ts';
+import { SampleApiServer } from '../support/sample-api-server.ts';
 
 jest.setTimeout(60_000);
 

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
 import { Deployment, Lease } from '@orrery/api';
 import { startCluster } from '@orrery/testing';
-import { deployment } from '../cluster/deployment.fixture.ts';
-import { repository, run } from '../e2e/orrery-command.ts';
+import { deployment } from '../support/deployment.fixture.ts';
+import { repository, run } from '../support/orrery-command.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'orrery-flags-'));
 const kubeconfig = join(folder, 'config');

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { APIService, Deployment, Event, HorizontalPodAutoscaler, Pod, Service } from '@orrery/api';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { deployment } from '../cluster/deployment.fixture.ts';
+import { deployment } from '../support/deployment.fixture.ts';
 import { MetricsApiServer } from './metrics-api-server.ts';
 
 jest.setTimeout(60_000);

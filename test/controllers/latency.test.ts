@@ -1,7 +1,7 @@
 import { expect, it, jest } from '@jest/globals';
 import { Deployment } from '@orrery/api/objects';
 import { startCluster } from '@orrery/testing';
-import { deployment } from '../cluster/deployment.fixture.ts';
+import { deployment } from '../support/deployment.fixture.ts';
 
 jest.setTimeout(60_000);
 

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { HttpsListener } from '../api/https-listener.ts';
+import { HttpsListener } from '../support/https-listener.ts';
 
 /** What is measured, in the texts of quantities. */
 export interface Measurements {

@@ -1,5 +1,5 @@
 import { ClusterTrustBundle, Pod, PodGroup, Secret, StorageVersion, StorageVersionMigration } from '@orrery/api';
-import { secretCreator, secretUser } from '../simulated-workloads/secrets.fixture.ts';
+import { secretCreator, secretUser } from '../support/secrets.fixture.ts';
 import { type ControllerScenario, key } from './controller-scenario.ts';
 
 const cluster = { settings: { apiserver: { runtimeConfig: ['api/all=true'] } } };

@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parse } from 'yaml';
-import { kubectlPath } from '../e2e/kubectl-versions.ts';
-import { repository, run, succeeded } from '../e2e/orrery-command.ts';
-import type { TestMachine } from '../network/test-machine.ts';
+import { kubectlPath } from '../support/kubectl-versions.ts';
+import { repository, run, succeeded } from '../support/orrery-command.ts';
+import type { TestMachine } from '../support/test-machine.ts';
 
 /** A cluster whose services run in containers on a test's machine, made and used by the commands of docs/deploy.md. */
 export class DeployedCluster {

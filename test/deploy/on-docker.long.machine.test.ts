@@ -10,7 +10,7 @@ import {
 } from 'testcontainers';
 import { parse } from 'yaml';
 import { components, imageOf } from '../../tools/deploy/components.ts';
-import { eventually, TestMachine } from '../network/test-machine.ts';
+import { eventually, TestMachine } from '../support/test-machine.ts';
 import { DeployedCluster, pagesOfNewPod } from './deployed-cluster.ts';
 
 jest.setTimeout(600_000);

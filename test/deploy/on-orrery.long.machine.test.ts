@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { components } from '../../tools/deploy/components.ts';
-import { repository, succeeded } from '../e2e/orrery-command.ts';
-import { eventually, TestMachine } from '../network/test-machine.ts';
+import { repository, succeeded } from '../support/orrery-command.ts';
+import { eventually, TestMachine } from '../support/test-machine.ts';
 import { DeployedCluster, pagesOfNewPod } from './deployed-cluster.ts';
 
 jest.setTimeout(600_000);

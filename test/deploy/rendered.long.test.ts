@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { parse, parseAllDocuments } from 'yaml';
-import { kubectlPath } from '../e2e/kubectl-versions.ts';
+import { kubectlPath } from '../support/kubectl-versions.ts';
 
 jest.setTimeout(120_000);
 

@@ -8,7 +8,7 @@ import { ConfigMap, EndpointSlice, Service } from '@orrery/api/objects';
 import { BusApiClient } from '@orrery/client';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import packet from 'dns-packet';
-import { loopbackDns } from '../services/obedient-machine.ts';
+import { loopbackDns } from '../support/obedient-machine.ts';
 
 const kubeDns = { namespace: 'kube-system', name: 'kube-dns' };
 const svc = 'default.svc.cluster.local';

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { succeeded } from '../e2e/orrery-command.ts';
-import { eventually, TestMachine } from './test-machine.ts';
-import { webPod, webService } from './web.fixture.ts';
+import { succeeded } from '../support/orrery-command.ts';
+import { eventually, TestMachine } from '../support/test-machine.ts';
+import { webPod, webService } from '../support/web.fixture.ts';
 
 jest.setTimeout(240_000);
 

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { kubectlPath } from '../e2e/kubectl-versions.ts';
-import { succeeded } from '../e2e/orrery-command.ts';
-import { checkBuiltInPolicies } from './built-in-policies.fixture.ts';
-import { closeInput, eventually, TestMachine, unanswered } from './test-machine.ts';
-import { webPod, webService } from './web.fixture.ts';
+import { kubectlPath } from '../support/kubectl-versions.ts';
+import { succeeded } from '../support/orrery-command.ts';
+import { checkBuiltInPolicies } from '../support/built-in-policies.fixture.ts';
+import { closeInput, eventually, TestMachine, unanswered } from '../support/test-machine.ts';
+import { webPod, webService } from '../support/web.fixture.ts';
 
 jest.setTimeout(120_000);
 

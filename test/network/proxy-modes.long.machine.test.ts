@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { succeeded } from '../e2e/orrery-command.ts';
-import { eventually, TestMachine } from './test-machine.ts';
-import { webPod, webService } from './web.fixture.ts';
+import { succeeded } from '../support/orrery-command.ts';
+import { eventually, TestMachine } from '../support/test-machine.ts';
+import { webPod, webService } from '../support/web.fixture.ts';
 
 jest.setTimeout(120_000);
 

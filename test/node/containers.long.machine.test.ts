@@ -2,8 +2,8 @@ import { mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { buildImage, busyboxFiles } from '@orrery/container-runtime';
-import { kubectlPath } from '../e2e/kubectl-versions.ts';
-import { eventually, TestMachine } from '../network/test-machine.ts';
+import { kubectlPath } from '../support/kubectl-versions.ts';
+import { eventually, TestMachine } from '../support/test-machine.ts';
 
 jest.setTimeout(240_000);
 

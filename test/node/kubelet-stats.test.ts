@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { TestCluster } from '@orrery/testing';
-import { kubectlPath } from '../e2e/kubectl-versions.ts';
+import { kubectlPath } from '../support/kubectl-versions.ts';
 import { MetricsServer } from './metrics-server.ts';
 import { NodePods, startNode } from './node-pods.fixture.ts';
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { SeededRandom } from '@orrery/runtime';
-import { eventually, TestMachine } from '../network/test-machine.ts';
+import { eventually, TestMachine } from '../support/test-machine.ts';
 
 const podCount = Number(process.env.ORRERY_TEST_PODS ?? 500);
 const seed = Number(process.env.ORRERY_TEST_SEED ?? 1);

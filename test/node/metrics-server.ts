@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { HttpsListener } from '../api/https-listener.ts';
+import { HttpsListener } from '../support/https-listener.ts';
 
 const group = 'metrics.k8s.io';
 const base = `/apis/${group}/v1beta1`;

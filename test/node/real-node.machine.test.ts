@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { kubectlPath } from '../e2e/kubectl-versions.ts';
-import { repository, succeeded } from '../e2e/orrery-command.ts';
-import { checkBuiltInPolicies, closedPolicy } from '../network/built-in-policies.fixture.ts';
-import { eventually, TestMachine } from '../network/test-machine.ts';
-import { webPod } from '../network/web.fixture.ts';
-import { claim, claimed, podWith } from '../volumes/volume-objects.ts';
+import { kubectlPath } from '../support/kubectl-versions.ts';
+import { repository, succeeded } from '../support/orrery-command.ts';
+import { checkBuiltInPolicies, closedPolicy } from '../support/built-in-policies.fixture.ts';
+import { eventually, TestMachine } from '../support/test-machine.ts';
+import { webPod } from '../support/web.fixture.ts';
+import { claim, claimed, podWith } from './volumes/volume-objects.ts';
 
 jest.setTimeout(120_000);
 

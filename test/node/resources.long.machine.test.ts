@@ -2,8 +2,8 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { unixPluginSockets } from '@orrery/grpc/plugins';
 import { clusterLayout } from '@orrery/orrery';
-import { kubectlPath } from '../e2e/kubectl-versions.ts';
-import { eventually, TestMachine } from '../network/test-machine.ts';
+import { kubectlPath } from '../support/kubectl-versions.ts';
+import { eventually, TestMachine } from '../support/test-machine.ts';
 import { DonglePlugin, dongle } from './device-plugin.fixture.ts';
 
 jest.setTimeout(180_000);

@@ -2,10 +2,10 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { buildImage, busyboxFiles } from '@orrery/container-runtime';
-import { kubectlPath } from '../e2e/kubectl-versions.ts';
-import { succeeded } from '../e2e/orrery-command.ts';
-import { closeInput, eventually, TestMachine } from '../network/test-machine.ts';
-import { webPod, webService } from '../network/web.fixture.ts';
+import { kubectlPath } from '../support/kubectl-versions.ts';
+import { succeeded } from '../support/orrery-command.ts';
+import { closeInput, eventually, TestMachine } from '../support/test-machine.ts';
+import { webPod, webService } from '../support/web.fixture.ts';
 
 jest.setTimeout(180_000);
 

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type BrokerCertificates, NatsBus, NatsServer, type NatsTls } from '@orrery/bus';
 import { CertificateAuthority } from '@orrery/orrery';
 import { FileDisk, MemoryLogger, systemHost, systemProcesses, VirtualTime } from '@orrery/runtime';
-import { greetedByBroker, securedWithBroker } from './broker-handshake.ts';
+import { greetedByBroker, securedWithBroker } from '../support/broker-handshake.ts';
 
 const year = 365 * 86_400_000;
 const names = ['127.0.0.1'];

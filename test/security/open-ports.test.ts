@@ -5,8 +5,8 @@ import { type ConnectionOptions, connect, getCiphers, type TLSSocket } from 'nod
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Node } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { exchange } from '../api/https-exchange.ts';
-import { nodeNetworkServices } from '../services/obedient-machine.ts';
+import { exchange } from '../support/https-exchange.ts';
+import { nodeNetworkServices } from '../support/obedient-machine.ts';
 import { listeningPorts } from './listening-ports.ts';
 
 let cluster: TestCluster;

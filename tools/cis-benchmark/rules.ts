@@ -28,13 +28,13 @@ const admission: TestReference = [
   'test/security/default-admission.test.ts',
   'the admission plugins that guard accounts, namespaces and nodes run by default, and none that lets everything pass',
 ];
-const configured = 'test/api/configured-admission.test.ts';
-const roles = 'test/api/rbac.test.ts';
+const configured = 'test/api/admission/configured-admission.test.ts';
+const roles = 'test/security/access/rbac.test.ts';
 const accountTokens = 'apps/apiserver/src/authentication/service-account/service-account-authenticator.test.ts';
-const etcdTls = 'test/etcd/tls.test.ts';
+const etcdTls = 'test/storage/etcd/tls.test.ts';
 const kubeletAccess = 'test/node/kubelet-access.test.ts';
 const privateFiles: TestReference = [
-  'test/e2e/private-files.machine.test.ts',
+  'test/cli/private-files.machine.test.ts',
   'lets nobody but its owner read keys, passwords and Secrets',
 ];
 
@@ -117,7 +117,7 @@ export const rules: readonly Rule[] = [
     name: 'rights of nodes by their pods',
     holds: 'yes',
     how: 'Always on.',
-    test: ['test/api/node-authorization.test.ts', 'loses access with the pod'],
+    test: ['test/security/access/node-authorization.test.ts', 'loses access with the pod'],
   },
   {
     ids: ['1.2.9'],
@@ -145,7 +145,7 @@ export const rules: readonly Rule[] = [
     name: 'admission: nodes write only what is theirs',
     holds: 'yes',
     how: 'NodeRestriction is on by default.',
-    test: ['test/api/node-restriction.test.ts', 'evicts and deletes its own pods only'],
+    test: ['test/security/access/node-restriction.test.ts', 'evicts and deletes its own pods only'],
   },
   { ids: ['1.2.15'], name: 'no profiling', holds: 'yes', how: 'There are no such paths.', test: profiles },
   {
@@ -196,7 +196,7 @@ export const rules: readonly Rule[] = [
     name: 'client certificates',
     holds: 'yes',
     how: 'Of the cluster’s authority.',
-    test: ['test/api/authentication.test.ts', 'is known by its certificate, and by which one'],
+    test: ['test/security/access/authentication.test.ts', 'is known by its certificate, and by which one'],
   },
   {
     ids: ['1.2.27', '1.2.28'],
@@ -204,7 +204,7 @@ export const rules: readonly Rule[] = [
     holds: 'no',
     how: 'Off until `--encryption-provider-config` says how.',
     test: [
-      'test/encryption/encrypted-storage.test.ts',
+      'test/security/encryption/encrypted-storage.test.ts',
       'are ciphertext in the store, on its disk and in the registry log, and plain text for the API server',
     ],
   },
@@ -234,14 +234,14 @@ export const rules: readonly Rule[] = [
     name: 'controller manager and scheduler: no profiling',
     holds: 'yes',
     how: 'Their ports show health, metrics and configuration.',
-    test: ['test/services/monitoring.test.ts', 'shows metrics and configuration to the administrator, and no profile'],
+    test: ['test/cluster/services/monitoring.test.ts', 'shows metrics and configuration to the administrator, and no profile'],
   },
   {
     ids: ['1.3.7', '1.4.2'],
     name: 'controller manager and scheduler: ports not open to others',
     holds: 'partly',
     how: 'With real containers they listen on all addresses, for a Prometheus in a pod: by TLS, and for clients with the right to read metrics. `--controller-manager-port 0` and `--scheduler-port 0` close them.',
-    test: ['test/services/monitoring.test.ts', 'shows them to no client that is unknown or has no right'],
+    test: ['test/cluster/services/monitoring.test.ts', 'shows them to no client that is unknown or has no right'],
   },
   {
     ids: ['1.3.3'],
@@ -258,7 +258,7 @@ export const rules: readonly Rule[] = [
     name: 'tokens signed with the cluster’s key',
     holds: 'yes',
     how: 'The API server signs them.',
-    test: ['test/api/authentication.test.ts', 'is a service account with a token that kubectl has asked for'],
+    test: ['test/security/access/authentication.test.ts', 'is a service account with a token that kubectl has asked for'],
   },
   {
     ids: ['1.3.5'],
@@ -266,7 +266,7 @@ export const rules: readonly Rule[] = [
     holds: 'yes',
     how: 'Next to the token.',
     test: [
-      'test/conformance/api-parts/service-accounts.test.ts',
+      'test/controllers/workloads/service-accounts.test.ts',
       '[sig-auth] ServiceAccounts should mount an API token into pods',
     ],
   },
@@ -275,7 +275,7 @@ export const rules: readonly Rule[] = [
     name: 'kubelets’ certificates renewed',
     holds: 'yes',
     how: 'The launcher makes new ones in time, and hands them to running services.',
-    test: ['test/services/certificate-renewal.test.ts', 'are renewed in time, and nothing is refused'],
+    test: ['test/cluster/services/certificate-renewal.test.ts', 'are renewed in time, and nothing is refused'],
   },
   {
     ids: ['2.1', '2.2', '2.3'],

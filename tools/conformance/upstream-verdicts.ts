@@ -7,7 +7,7 @@ export interface Verdict {
 
 export type Verdicts = ReadonlyMap<string, Verdict>;
 
-/** Of the lines in `test/conformance/upstream-verdicts.tsv`: name, verdict, reason. */
+/** Of the lines in `tools/conformance/upstream-verdicts.tsv`: name, verdict, reason. */
 export function readVerdicts(text: string): Verdicts {
   const lines = text.split('\n').filter((line) => line !== '');
   return new Map(

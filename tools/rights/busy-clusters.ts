@@ -10,9 +10,9 @@ import {
   ServiceAccount,
 } from '@orrery/api';
 import type { TestCluster, TestClusterOptions } from '@orrery/testing';
-import { deployment } from '../../test/cluster/deployment.fixture.ts';
+import { deployment } from '../../test/support/deployment.fixture.ts';
 import { scenarios } from '../../test/controllers/controller-scenarios.ts';
-import { loopbackDns, nodeNetworkServices } from '../../test/services/obedient-machine.ts';
+import { loopbackDns, nodeNetworkServices } from '../../test/support/obedient-machine.ts';
 import { busyVolumes } from './busy-volumes.ts';
 import { busyWaysIn } from './busy-ways-in.ts';
 

@@ -9,7 +9,7 @@ import {
   ingress,
   keyFor,
   waysIn,
-} from '../../test/ways-in/ways-in.fixture.ts';
+} from '../../test/support/ingress.fixture.ts';
 
 const cloud: Cloud = {
   instance: async ({ providerID }) =>

@@ -27,13 +27,13 @@ const machine = ['--selectProjects=machine', '--runInBand'];
 const simulation = ['--selectProjects=simulation', '--runInBand', '--verbose'];
 const plantedBugs = 'mutations.simulation';
 /** Storage among faults, each campaign with this many; for each run there is `killed-members` with fewer. */
-const campaigns = 'test/storage-faults/(killed-members|mixed-faults|partitions)';
+const campaigns = 'test/resilience/storage/(killed-members|mixed-faults|partitions)';
 const faultsOfCampaign = '20';
-const longCampaigns = 'test/storage-faults/(mixed-faults|partitions)';
+const longCampaigns = 'test/resilience/storage/(mixed-faults|partitions)';
 const longTests = '\\.long\\.';
 /** Tests that do more where `ORRERY_TEST_LONG` is set. */
-const thorough = ['test/faults/', 'test/conformance/cli/', 'test/api/every-kind', 'libs/raft/src/raft.property'];
-const firstSession = 'test/e2e/first-session';
+const thorough = ['test/resilience/faults/', 'test/api/kubectl/', 'test/api/every-kind', 'libs/raft/src/raft.property'];
+const firstSession = 'test/cli/first-session';
 const etcd = { ORRERY_TEST_STORAGE: 'etcd' };
 
 /**
@@ -91,7 +91,7 @@ async function runLong(): Promise<StepOutcome[]> {
   const rows = await Promise.all([
     inTurn(
       () => runJest('long', [...parallel, longTests, ...thorough], { ORRERY_TEST_LONG: '1' }),
-      () => runJest('on etcd', [...parallel, 'test/api/', 'test/contract/'], etcd),
+      () => runJest('on etcd', [...parallel, 'test/api/', 'test/security/access/'], etcd),
       () => runJest('planted bugs', [...simulation, plantedBugs]),
       () => runJest('simulation', [...simulation, 'storage.simulation'], { SIM_SEEDS: '200' }),
     ),

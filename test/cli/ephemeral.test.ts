@@ -1,0 +1,19 @@
+import { afterAll, expect, it, jest } from '@jest/globals';
+import { User, untilRemoved } from '../support/command-user.ts';
+
+jest.setTimeout(60_000);
+
+const user = new User();
+afterAll(() => user.leave());
+
+it('an ephemeral cluster outlives the subshell that starts it, and goes when the script is killed [needs ps]', async () => {
+  const script = user.start('sh', '-c', 'echo "$("$ORRERY" up --detach --ephemeral --port 0 --json | cat)"; read line');
+  const { owner, kubeconfig, data } = JSON.parse(await script.prints(/.*\n/));
+  const getNodes = () => user.run('kubectl', '--kubeconfig', kubeconfig, 'get', 'nodes');
+  expect(owner).toBe(script.child.pid);
+  expect(await getNodes()).toMatch(/node-1 +Ready/);
+
+  await script.stop('SIGKILL');
+  await untilRemoved(data);
+  expect(await user.run('ps', '-eo', 'args')).not.toContain(`run --data ${data}`);
+});

@@ -1,0 +1,49 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, expect, it, jest } from '@jest/globals';
+import { checkout, UserProject } from '../../tools/pack/user-project.ts';
+import { untilRemoved } from '../support/command-user.ts';
+
+jest.setTimeout(1_200_000);
+
+const folder = mkdtempSync(join(tmpdir(), 'orrery-languages-'));
+// HOME stays, for the caches of the package managers; Orrery writes only into the folder.
+const project = new UserProject(folder);
+project.env.TMPDIR = folder;
+const where = (program: string, ...args: string[]) => (spawnSync(program, args).status === 0 ? it : it.skip);
+
+beforeAll(async () => project.install(await project.pack()));
+afterEach(async () => {
+  const clusters = readdirSync(folder).filter((name) => name.startsWith('orrery-tmp-'));
+  for (const name of clusters) await untilRemoved(join(folder, name));
+}, 60_000);
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+where('go', 'version')('the envtest suite of examples/controller-runtime passes', async () => {
+  // In the checkout, where Go's cache knows the packages from the last run.
+  const script =
+    'KUBEBUILDER_ASSETS=$(npx --no-install orrery envtest assets) go -C "$0" test -count=1 -vet=off -v ./...';
+  expect(await project.run('sh', ['-c', script, join(checkout, 'examples/controller-runtime')])).toMatch(
+    /Ran ([1-9]\d*) of \1 Specs/,
+  );
+});
+
+where(
+  'python3',
+  '-c',
+  'import ensurepip',
+)('the test of examples/kopf passes', async () => {
+  project.copyExample('kopf');
+  await project.run('python3', ['-m', 'venv', 'venv']);
+  await project.run('venv/bin/pip', ['install', '--no-compile', '-r', 'kopf/requirements.txt']);
+  expect(await project.run('../venv/bin/pytest', [], 'kopf')).toContain('1 passed');
+});
+
+where('mvn', '--version')('the test of examples/fabric8 passes', async () => {
+  project.copyExample('fabric8');
+  expect(await project.run('mvn', ['--batch-mode', '--no-transfer-progress', 'test'], 'fabric8')).toContain(
+    'Tests run: 1, Failures: 0',
+  );
+});

@@ -1,0 +1,109 @@
+/** @needs nats-server */
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { CommandLineCluster, succeeded } from '../support/orrery-command.ts';
+import { eventually } from '../support/process-cluster.ts';
+
+jest.setTimeout(120_000);
+
+interface Row {
+  readonly instance: string;
+  readonly processId: number;
+  readonly healthy: boolean;
+  readonly message: string;
+  readonly leader?: boolean;
+  readonly revision?: number;
+  readonly lag?: number;
+}
+
+const cluster = new CommandLineCluster();
+const up = () => cluster.up('--containers', 'simulated', '--bus', 'nats');
+const rows = async () => JSON.parse(succeeded(await cluster.orrery('status', '--json'))) as Row[];
+const broker = async () => (await rows()).find(({ instance }) => instance === 'nats') as Row;
+const untilHealthy = () =>
+  eventually('all is healthy', async () => (await cluster.orrery('status', '--check')).exitCode === 0);
+
+beforeAll(up);
+afterAll(() => cluster.remove());
+
+describe('orrery status', () => {
+  it('names the leaders, and the lag of each replica and consumer', async () => {
+    const named = async (has: (row: Row) => unknown) => (await rows()).filter(has).map(({ instance }) => instance);
+    expect(await named(({ leader }) => leader)).toEqual(['nats', 'storage-1', 'controller-manager-1', 'scheduler-1']);
+    expect(await named(({ lag }) => lag !== undefined)).toEqual(
+      expect.arrayContaining(['nats', 'storage-1', 'apiserver-1', 'scheduler-1', 'kubelet-node-1']),
+    );
+    expect(succeeded(await cluster.orrery('status', '--check'))).toMatch(/^storage .* healthy .* leader +\d+$/m);
+  });
+
+  it('reports a frozen broker, and exits with 1 only under --check', async () => {
+    const { processId } = await broker();
+    // A signal to process 0 would reach the test itself.
+    expect(processId).toBeGreaterThan(0);
+    process.kill(processId, 'SIGSTOP');
+    try {
+      await eventually('the broker is unhealthy', async () => (await broker()).message === 'does not answer');
+      expect(await cluster.orrery('status', '--check')).toMatchObject({
+        exitCode: 1,
+        stdout: expect.stringMatching(/^nats .* unhealthy: does not answer/m),
+        stderr: expect.stringContaining('not healthy: nats'),
+      });
+    } finally {
+      process.kill(processId, 'SIGCONT');
+    }
+    await untilHealthy();
+  });
+});
+
+describe('a wait that reaches its deadline', () => {
+  it('orrery start says what the service waits for', async () => {
+    for (const instance of ['apiserver-1', 'storage-1']) succeeded(await cluster.orrery('stop', instance));
+    const { exitCode, stderr } = await cluster.orrery('start', 'apiserver-1', '--timeout', '1s');
+    expect(exitCode).toBe(1);
+    expect(stderr).toMatch(/timed out after 1 s waiting for "start apiserver-1".*\n( .*\n)* +apiserver-1: /);
+    succeeded(await cluster.orrery('start', 'storage-1'));
+    await untilHealthy();
+  });
+
+  it('orrery up says what it waited for, and leaves nothing running', async () => {
+    const stuck = new CommandLineCluster();
+    try {
+      const plugin = join(stuck.data, '..', `${basename(stuck.data)}.mjs`);
+      writeFileSync(plugin, 'await new Promise(() => {});');
+      const failure = stuck
+        .up('--bus', 'memory', '--scheduler-plugin', `Stuck=${plugin}`, '--timeout', '3s')
+        .finally(() => rmSync(plugin));
+      await expect(failure).rejects.toThrow(/timed out after 3 s waiting for the cluster to be ready\n +\S+/);
+      expect((await stuck.orrery('status')).stderr).toContain('no cluster answers');
+    } finally {
+      await stuck.remove();
+    }
+  });
+});
+
+it('down and up keep a healthy registry log, by which a restored storage skips the revisions that were used', async () => {
+  const revision = async () => (await rows()).find(({ instance }) => instance === 'storage-1')?.revision ?? 0;
+  const backup = join(cluster.data, 'backup.db');
+  succeeded(await cluster.orrery('storage', 'backup', backup));
+  const restore = async (...options: string[]) => {
+    await cluster.down();
+    rmSync(join(cluster.data, 'services/storage-1'), { recursive: true });
+    succeeded(await cluster.orrery('storage', 'restore', backup, ...options));
+    await up();
+  };
+  await restore('--bump-revision', '1000000');
+  await eventually('the log is there', async () => ((await broker()).revision ?? 0) > 1_000_000);
+  await restore();
+  await eventually('the revisions are skipped', async () => (await revision()) > 1_000_000);
+});
+
+it('down and up bring back a cluster whose broker cannot start on its data', async () => {
+  await cluster.down();
+  const store = join(cluster.data, 'nats/jetstream');
+  rmSync(store, { recursive: true });
+  mkdirSync(store);
+  writeFileSync(join(store, 'jetstream'), 'no folder');
+  await up();
+  await untilHealthy();
+});

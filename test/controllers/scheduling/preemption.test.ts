@@ -1,0 +1,139 @@
+import { afterAll, beforeAll, describe, expect, jest, it } from '@jest/globals';
+import { startCluster, type TestCluster } from '@orrery/testing';
+import type { ReadObject } from '../../support/test-namespace.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ResourceRequests } from '../../support/resource-requests.ts';
+import { podTemplate, WorkloadRequests } from '../../support/workload-requests.ts';
+
+jest.setTimeout(30_000);
+
+const foo = 'example.com/foo';
+
+describe('preemption', () => {
+  let cluster: TestCluster;
+  let nodes: ResourceRequests;
+  beforeAll(async () => {
+    cluster = await startCluster({ nodes: 2 });
+    nodes = new ResourceRequests(cluster, '/api/v1/nodes');
+    const classes = new ResourceRequests(cluster, '/apis/scheduling.k8s.io/v1/priorityclasses');
+    for (const [name, value] of Object.entries({ low: 1, medium: 100, high: 1000 })) {
+      await classes.create({ metadata: { name }, value });
+    }
+    for (const name of ['node-1', 'node-2']) {
+      const resources = { allocatable: { [foo]: '5' }, capacity: { [foo]: '5' } };
+      await nodes.strategicPatch(`${name}/status`, { status: resources });
+    }
+  });
+  afterAll(() => cluster.close());
+
+  const asking = (count: string) => ({ requests: { [foo]: count }, limits: { [foo]: count } });
+  const pod = (name: string, priorityClassName: string, count: string, spec: object = {}) => {
+    const template = podTemplate(name, { name });
+    const containers = template.spec.containers.map((container) => ({ ...container, resources: asking(count) }));
+    return { metadata: { name, labels: { name } }, spec: { ...template.spec, priorityClassName, containers, ...spec } };
+  };
+  const on = (node: string) => ({ nodeSelector: { 'kubernetes.io/hostname': node } });
+  const isRunning = ({ status }: ReadObject) => status.phase === 'Running';
+
+  /** Two pods on each node that leave too little for a third; only `victim` is of low priority. */
+  async function fill(work: WorkloadRequests): Promise<void> {
+    const fillers = { victim: 'node-1', 'medium-1': 'node-1', 'medium-2': 'node-2', 'medium-3': 'node-2' };
+    for (const [name, node] of Object.entries(fillers)) {
+      await work.pods.create(pod(name, name === 'victim' ? 'low' : 'medium', '2', on(node)));
+      await work.until(work.pods, name, isRunning);
+    }
+  }
+
+  async function expectOnlyVictimGone(work: WorkloadRequests): Promise<void> {
+    expect(await work.pods.isGone('victim')).toBe(true);
+    const { items } = await work.pods.list('labelSelector=name in (medium-1,medium-2,medium-3)');
+    expect(items.filter(({ metadata }: ReadObject) => metadata.deletionTimestamp === undefined)).toHaveLength(3);
+  }
+
+  it('[sig-scheduling] SchedulerPreemption [Serial] validates basic preemption works', async () => {
+    const work = await WorkloadRequests.in(cluster, 'basic-preemption');
+    await fill(work);
+    await work.pods.create(pod('urgent', 'high', '2'));
+    await work.until(work.pods, 'urgent', isRunning);
+    expect((await work.pods.get('urgent')).status.nominatedNodeName).toBeUndefined();
+    await expectOnlyVictimGone(work);
+    const events = new ResourceRequests(cluster, work.namespace.path('events'));
+    await eventually(cluster, async () => {
+      const { items } = await events.list('fieldSelector=involvedObject.name=victim,reason=Preempted');
+      return items.length === 1 && /^Preempted by pod .* on node node-1$/.test(items[0].message);
+    });
+    await work.pods.deleteCollection('');
+  });
+
+  it(
+    '[sig-scheduling] SchedulerPreemption [Serial] validates lower priority pod preemption by critical pod',
+    async () => {
+      const work = await WorkloadRequests.in(cluster, 'critical-preemption');
+      await fill(work);
+      const system = new ResourceRequests(cluster, '/api/v1/namespaces/kube-system/pods');
+      await system.create(pod('critical-pod', 'system-cluster-critical', '2'));
+      await work.until(system, 'critical-pod', isRunning);
+      await expectOnlyVictimGone(work);
+      await system.delete('critical-pod');
+      await work.pods.deleteCollection('');
+    },
+  );
+
+  it(
+    '[sig-scheduling] SchedulerPreemption [Serial] validates pod disruption condition is added to the preempted pod',
+    async () => {
+      const work = await WorkloadRequests.in(cluster, 'disruption-condition');
+      const held = pod('held', 'low', '3', on('node-1'));
+      await work.pods.create({ ...held, metadata: { ...held.metadata, finalizers: ['example.com/test-finalizer'] } });
+      await work.until(work.pods, 'held', isRunning);
+      await work.pods.create(pod('urgent', 'high', '4', on('node-1')));
+      await work.until(work.pods, 'held', ({ metadata }) => metadata.deletionTimestamp !== undefined);
+      const { status } = await work.pods.get('held');
+      expect(status.conditions).toContainEqual(
+        expect.objectContaining({
+          type: 'DisruptionTarget',
+          status: 'True',
+          reason: 'PreemptionByScheduler',
+          message: 'default-scheduler: preempting to accommodate a higher priority pod',
+        }),
+      );
+      await work.pods.patch('held', { metadata: { finalizers: null } });
+      await work.until(work.pods, 'urgent', isRunning);
+      await work.pods.deleteCollection('');
+    },
+  );
+
+  it(
+    '[sig-scheduling] SchedulerPreemption [Serial] PreemptionExecutionPath runs ReplicaSets to verify preemption running path',
+    async () => {
+      const work = await WorkloadRequests.in(cluster, 'preemption-path');
+      const replicaSet = (name: string, priorityClassName: string, count: string) => {
+        const { metadata, spec } = pod(name, priorityClassName, count, on('node-1'));
+        const { labels } = metadata;
+        return {
+          metadata: { name },
+          spec: { replicas: 1, selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
+        };
+      };
+      for (const [name, priority, count] of [
+        ['rs1', 'low', '1'],
+        ['rs2', 'low', '1'],
+        ['rs3', 'medium', '2'],
+      ] as const) {
+        await work.replicaSets.create(replicaSet(name, priority, count));
+        await work.readyPods({ name }, 1);
+      }
+      const { items: before } = await work.pods.list();
+      await work.pods.create(pod('urgent', 'high', '3', on('node-1')));
+      await work.until(work.pods, 'urgent', isRunning);
+      // Those of low priority had to go and come back to wait; the other one stays.
+      await eventually(cluster, async () => (await work.pods.list()).items.length === 4);
+      const { items: after } = await work.pods.list();
+      const kept = before.filter((old: ReadObject) =>
+        after.some(({ metadata }: ReadObject) => metadata.uid === old.metadata.uid),
+      );
+      expect(kept.map(({ metadata }: ReadObject) => metadata.labels.name)).toEqual(['rs3']);
+      await work.pods.deleteCollection('');
+    },
+  );
+});

@@ -1,0 +1,93 @@
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { startCluster, type TestCluster } from '@orrery/testing';
+import type { ReadObject } from '../../support/test-namespace.ts';
+import { exerciseApiOperations, exerciseStatus } from '../../support/api-operations.ts';
+import { eventually } from '../../support/eventually.ts';
+import { WorkloadRequests } from '../../support/workload-requests.ts';
+
+/** Each minute a job that takes five. */
+function cronJob(concurrencyPolicy: string, spec: object = {}) {
+  const containers = [{ name: 'c', image: 'busybox', command: ['sleep', '300'] }];
+  const template = { spec: { restartPolicy: 'OnFailure', terminationGracePeriodSeconds: 0, containers } };
+  return {
+    metadata: { name: 'e2e' },
+    spec: { schedule: '*/1 * * * ?', concurrencyPolicy, jobTemplate: { spec: { template } }, ...spec },
+  };
+}
+
+describe('cron jobs', () => {
+  let cluster: TestCluster;
+  beforeAll(async () => {
+    cluster = await startCluster({ https: true });
+  });
+  afterAll(() => cluster.close());
+
+  const jobsOf = async (work: WorkloadRequests): Promise<string[]> => {
+    const { items } = await work.jobs.list();
+    const isStaying = ({ metadata }: ReadObject) => metadata.deletionTimestamp === undefined;
+    return items.filter(isStaying).map(({ metadata }: ReadObject) => metadata.name);
+  };
+  const activeOf = async (work: WorkloadRequests): Promise<string[]> =>
+    ((await work.cronJobs.get('e2e')).status.active ?? []).map(({ name }: ReadObject) => name);
+  const untilActive = (work: WorkloadRequests, count: number) =>
+    eventually(cluster, async () => (await activeOf(work)).length === count);
+
+  it('[sig-apps] CronJob should schedule multiple jobs concurrently', async () => {
+    const work = await WorkloadRequests.in(cluster, 'allow-concurrent');
+    await work.cronJobs.create(cronJob('Allow'));
+    await untilActive(work, 2);
+    expect((await jobsOf(work)).sort()).toEqual((await activeOf(work)).sort());
+    await work.cronJobs.delete('e2e');
+  });
+
+  it('[sig-apps] CronJob should not schedule jobs when suspended [Slow]', async () => {
+    const work = await WorkloadRequests.in(cluster, 'suspended');
+    await work.cronJobs.create(cronJob('Allow', { suspend: true }));
+    await cluster.time.advance('5m');
+    expect(await activeOf(work)).toEqual([]);
+    expect(await jobsOf(work)).toEqual([]);
+    await work.cronJobs.delete('e2e');
+  });
+
+  it('[sig-apps] CronJob should not schedule new jobs when ForbidConcurrent [Slow]', async () => {
+    const work = await WorkloadRequests.in(cluster, 'forbid-concurrent');
+    await work.cronJobs.create(cronJob('Forbid'));
+    await untilActive(work, 1);
+    const [first] = await activeOf(work);
+    await cluster.time.advance('4m');
+    expect(await activeOf(work)).toEqual([first]);
+    expect(await jobsOf(work)).toEqual([first]);
+    await work.cronJobs.delete('e2e');
+  });
+
+  it('[sig-apps] CronJob should replace jobs when ReplaceConcurrent', async () => {
+    const work = await WorkloadRequests.in(cluster, 'replace-concurrent');
+    await work.cronJobs.create(cronJob('Replace'));
+    await untilActive(work, 1);
+    const [first] = await jobsOf(work);
+    await eventually(cluster, async () => {
+      const jobs = await jobsOf(work);
+      expect(jobs.length).toBeLessThanOrEqual(1);
+      return jobs.length === 1 && jobs[0] !== first;
+    });
+    await work.cronJobs.delete('e2e');
+  });
+
+  it('[sig-apps] CronJob should support CronJob API operations', async () => {
+    const { namespace } = await WorkloadRequests.in(cluster, 'cron-jobs');
+    await exerciseApiOperations(cluster, {
+      group: 'batch',
+      version: 'v1',
+      resource: 'cronjobs',
+      subresources: ['status'],
+      namespace,
+      // Suspended, so that nobody but the test writes to them.
+      template: { spec: cronJob('Allow', { suspend: true }).spec },
+      beforeDelete: (cronJobs, { metadata }) =>
+        exerciseStatus(cronJobs, metadata.name, {
+          patched: { lastScheduleTime: '2026-01-01T00:00:00Z' },
+          updated: { lastScheduleTime: '2026-01-02T00:00:00Z' },
+        }),
+    });
+  });
+});

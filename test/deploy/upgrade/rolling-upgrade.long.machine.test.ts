@@ -1,0 +1,130 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { repository, succeeded } from '../../support/orrery-command.ts';
+import { noLosses } from '../../support/writers.ts';
+import { eventually, TestMachine } from '../../support/test-machine.ts';
+import type { LoadReport } from './load.fixture.ts';
+import { buildReleasedVersion } from './released-version.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'orrery-released-'));
+let released: string;
+let machine: TestMachine;
+let untouched: string;
+let stopFile: string;
+
+beforeAll(async () => {
+  released = await buildReleasedVersion(folder);
+}, 420_000);
+afterAll(() => rmSync(folder, { recursive: true }));
+
+beforeEach(async () => {
+  machine = new TestMachine();
+  stopFile = join(dirname(machine.data), 'stop');
+  await machine.start();
+  untouched = await machine.state();
+});
+afterEach(async () => {
+  writeFileSync(stopFile, '');
+  await machine.remove();
+}, 60_000);
+
+/** The last release runs its own example. Answers the URL of the example's Service. */
+async function releasedCluster(...flags: string[]): Promise<string> {
+  succeeded(
+    await machine.run([process.execPath, released, 'up', '--data', machine.data, '--containers=runc', ...flags]),
+  );
+  await machine.kubectl('apply', '-f', join(dirname(released), '../../../k8s-manifests/examples/hello.yaml'));
+  await machine.kubectl('rollout', 'status', 'deployment/hello');
+  const url = await machine.kubectl(
+    'get',
+    'service/hello',
+    '-o=jsonpath=http://{.spec.clusterIP}:{.spec.ports[0].port}',
+  );
+  await machine.fetch(url);
+  return url;
+}
+
+/** Each container of the example: its id, its restarts, and when its first process began. */
+async function containers(): Promise<string[]> {
+  const fields =
+    '{.metadata.name} {.status.containerStatuses[0].containerID} {.status.containerStatuses[0].restartCount}';
+  const lines = await machine.kubectl(
+    'get',
+    'pods',
+    '-l=app=hello',
+    `-o=jsonpath={range .items[*]}${fields}{"\\n"}{end}`,
+  );
+  const begun = (line: string) => machine.inPod(line.split(' ')[0] ?? '', 'cut -d" " -f22 /proc/1/stat');
+  return Promise.all(lines.split('\n').map(async (line) => `${line} ${await begun(line)}`));
+}
+
+async function underLoad(url: string, during: () => Promise<void>): Promise<LoadReport> {
+  const program = [
+    process.execPath,
+    '--experimental-transform-types',
+    join(repository, 'test/deploy/upgrade/load.fixture.ts'),
+  ];
+  const load = machine.run([...program, join(machine.data, 'kubeconfig'), url, stopFile]);
+  await machine.shell(eventually('[ -e "$1.begun" ]'), stopFile);
+  await during();
+  writeFileSync(stopFile, '');
+  return JSON.parse(succeeded(await load));
+}
+
+/** The services that run programs of the last release. */
+async function releasedInstances(): Promise<string[]> {
+  const units: { instance: string; processId: number }[] = JSON.parse(
+    succeeded(await machine.orrery('status', '--json')),
+  );
+  const isReleased = (id: number) => id > 0 && readFileSync(`/proc/${id}/cmdline`, 'utf8').includes('/dist/main.js');
+  return units.filter(({ processId }) => isReleased(processId)).map(({ instance }) => instance);
+}
+
+async function expectNothingLost(report: LoadReport, before: readonly string[]): Promise<void> {
+  expect(report).toMatchObject({ losses: noLosses, pages: { failed: 0 } });
+  expect(Math.min(report.acknowledged, report.pages.fetched)).toBeGreaterThan(0);
+  expect(before).toHaveLength(3);
+  expect(await containers()).toEqual(before);
+  expect(await releasedInstances()).toEqual([]);
+  // The new version can also end what the old one has begun.
+  await machine.kubectl('delete', 'pods', '-l=app=hello', '--grace-period=1');
+  await machine.kubectl('rollout', 'status', 'deployment/hello');
+  succeeded(await machine.orrery('down'));
+  expect(await machine.state()).toBe(untouched);
+}
+
+describe('orrery upgrade, from the last release', () => {
+  it('replaces service by service, waits at one that does not start, and loses no write and no container', async () => {
+    const url = await releasedCluster('--processes', '--storage-replicas=3');
+    const before = await containers();
+    // The name server, which is new, cannot open its log. Meanwhile the old node works for the new control plane.
+    const obstacle = join(machine.data, 'logs/dns-1.log');
+    mkdirSync(obstacle);
+
+    const report = await underLoad(url, async () => {
+      const upgrading = machine.orrery('upgrade');
+      await machine.shell(eventually('"$@" status --json | grep -q "logs/dns-1.log"'), ...machine.orreryCommand);
+      expect(await releasedInstances()).toEqual(
+        ['container-runtime', 'pod-network', 'kubelet', 'kube-proxy'].map((service) => `${service}-node-1`),
+      );
+      await machine.kubectl('run', 'between', '--image=orrery.local/hello:1');
+      await machine.kubectl('wait', '--for=condition=Ready', 'pod/between');
+      rmSync(obstacle, { recursive: true });
+      const printed = succeeded(await upgrading);
+      expect(printed).toMatch(/storage-1 .*storage-3 .*apiserver-1 .*scheduler-1 .*kubelet-node-1 .*version 1 to 2/s);
+    });
+
+    const { bus } = JSON.parse(readFileSync(join(machine.data, 'run/kubelet-node-1.json'), 'utf8'));
+    expect(bus.tls).toBeDefined();
+    await expectNothingLost(report, before);
+  }, 240_000);
+
+  it('replaces the one process of a default cluster, and loses no write and no container', async () => {
+    const url = await releasedCluster();
+    const before = await containers();
+    const report = await underLoad(url, async () => void succeeded(await machine.orrery('upgrade')));
+    await expectNothingLost(report, before);
+  }, 180_000);
+});

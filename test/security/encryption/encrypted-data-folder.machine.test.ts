@@ -1,0 +1,75 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, relative } from 'node:path';
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { Deployment, EndpointSlice, Pod, Service } from '@orrery/api/objects';
+import { eventually, ProcessCluster } from '../../support/process-cluster.ts';
+
+jest.setTimeout(120_000);
+
+const inPods = 'nobody-else-may-read-this';
+const key = { namespace: 'default', name: 'web' };
+const labels = { app: 'web' };
+
+const cluster = new ProcessCluster();
+const folder = mkdtempSync(join(tmpdir(), 'encryption-'));
+
+beforeAll(async () => {
+  const path = join(folder, 'enc.yaml');
+  const secret = Buffer.alloc(32, 'k').toString('base64');
+  writeFileSync(
+    path,
+    `kind: EncryptionConfiguration
+apiVersion: apiserver.config.k8s.io/v1
+resources: [{resources: ['*.*'], providers: [{aesgcm: {keys: [{name: a, secret: "${secret}"}]}}]}]
+`,
+  );
+  await cluster.up('--encryption-provider-config', path);
+});
+afterAll(async () => {
+  await cluster.remove();
+  rmSync(folder, { recursive: true });
+});
+
+/** Files that hold the text, relative to the data folder. */
+function filesWith(text: string): string[] {
+  return readdirSync(cluster.data, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => join(parentPath, name))
+    .filter((path) => readFileSync(path).includes(text))
+    .map((path) => relative(cluster.data, path));
+}
+
+it('pods run, are reached and go, and no file of storage, broker or kubelet holds their text', async () => {
+  const { api } = cluster;
+  const env = [{ name: 'TOLD', value: inPods }];
+  await api.create(Service, { metadata: key, spec: { selector: labels, ports: [{ port: 80 }] } });
+  await api.create(Deployment, {
+    metadata: key,
+    spec: {
+      replicas: 2,
+      selector: { matchLabels: labels },
+      template: { metadata: { labels }, spec: { containers: [{ name: 'web', image: 'web', env }] } },
+    },
+  });
+  await eventually('both pods are endpoints', async () => {
+    const { items } = await api.list(EndpointSlice, { labelSelector: 'kubernetes.io/service-name=web' });
+    const endpoints = items.flatMap((slice) => slice.endpoints ?? []);
+    return endpoints.filter(({ conditions }) => conditions?.ready).length === 2;
+  });
+  const [pod] = (await api.list(Pod, { labelSelector: 'app=web' })).items;
+  expect(pod?.spec.containers[0]?.env).toEqual(env);
+  await api.delete(Deployment, key, { propagationPolicy: 'Background' });
+  await eventually(
+    'the pods are gone',
+    async () => (await api.list(Pod, { labelSelector: 'app=web' })).items.length === 0,
+  );
+
+  expect(filesWith(inPods)).toEqual([]);
+  expect(filesWith(pod?.metadata.name ?? '')).toEqual(
+    expect.arrayContaining([
+      expect.stringMatching(/^nats\/jetstream\/.*blk$/),
+      expect.stringMatching(/^services\/storage-1\//),
+    ]),
+  );
+});

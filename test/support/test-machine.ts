@@ -1,0 +1,109 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { kubectlPath } from './kubectl-versions.ts';
+import { type Outcome, repository, run, succeeded } from './orrery-command.ts';
+
+/** Forwarding is off and forbidden, as on a machine with a firewall. `cat` holds the namespaces until the test's process closes its input. */
+const setUp = `ip link set lo up
+mount --bind "$0" /etc/resolv.conf
+echo 0 > /proc/sys/net/ipv4/ip_forward
+iptables -P FORWARD DROP
+ip6tables -P FORWARD DROP
+echo ready
+exec cat`;
+
+/** A firewall as ufw sets it up: nothing comes in unasked. */
+export const closeInput = `iptables -P INPUT DROP; iptables -A INPUT -i lo -j ACCEPT
+iptables -A INPUT -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT`;
+
+/** A network and mount namespace without a way out, in which a test types commands as a user does on a machine. */
+export class TestMachine {
+  private readonly folder = mkdtempSync(join(tmpdir(), 'orrery-net-'));
+  /** The cluster's data folder. */
+  readonly data = join(this.folder, 'the data');
+  readonly orreryCommand = [process.execPath, join(repository, 'apps/orrery/bin/orrery.js'), '--data', this.data];
+  private holder: ChildProcess | undefined;
+
+  async start(): Promise<void> {
+    const resolvConf = join(this.folder, 'resolv.conf');
+    writeFileSync(resolvConf, 'nameserver 127.0.0.1\n');
+    const holder = spawn('unshare', ['--net', '--mount', 'sh', '-ec', setUp, resolvConf], {
+      stdio: ['pipe', 'pipe', 'inherit'],
+    });
+    this.holder = holder;
+    await once(holder.stdout, 'data');
+  }
+
+  async remove(): Promise<void> {
+    const outcome = await this.orrery('down');
+    this.holder?.stdin?.end();
+    succeeded(outcome);
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+
+  /** Lays a cable from this machine's `eth0` to a new link of another one. */
+  async plugInto(other: TestMachine, port: string, mtu: number): Promise<void> {
+    await this.shell(
+      `ip link add eth0 mtu ${mtu} type veth peer name ${port} mtu ${mtu} netns ${other.holder?.pid}; ip link set eth0 up`,
+    );
+    await other.shell(`ip link set ${port} up`);
+  }
+
+  run(command: readonly string[], input = ''): Promise<Outcome> {
+    const env = { PATH: process.env.PATH, KUBECONFIG: join(this.data, 'kubeconfig'), HOME: this.folder };
+    return run('nsenter', ['--target', String(this.holder?.pid), '--net', '--mount', ...command], { env, input });
+  }
+
+  /** The output of a script that must succeed. */
+  async shell(script: string, ...args: string[]): Promise<string> {
+    return succeeded(await this.run(['bash', '-ec', script, 'bash', ...args])).trim();
+  }
+
+  orrery(...args: string[]): Promise<Outcome> {
+    return this.run([...this.orreryCommand, ...args]);
+  }
+
+  async up(...args: string[]): Promise<void> {
+    succeeded(await this.orrery('up', '--containers', 'runc', ...args));
+  }
+
+  async kubectl(...args: string[]): Promise<string> {
+    return succeeded(await this.run([kubectlPath(), ...args])).trim();
+  }
+
+  async apply(...items: object[]): Promise<void> {
+    const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
+    succeeded(await this.run([kubectlPath(), 'apply', '--validate=false', '-f', '-'], list));
+  }
+
+  inPod(pod: string, script: string): Promise<string> {
+    return this.kubectl('exec', pod, '--', 'sh', '-ec', script);
+  }
+
+  /** Fetches a page from the machine, as soon as rules lead there. */
+  fetch(url: string): Promise<string> {
+    return this.shell(eventually('curl -fs --max-time 1 "$1"'), url);
+  }
+
+  /** All that a cluster may change on the machine, as text to compare. */
+  state(): Promise<string> {
+    return this.shell(
+      `ip -brief address; ip route; ip -6 route; { iptables-save; ip6tables-save; } | grep -E '^-A|KUBE|ORRERY' || true
+      cat /proc/sys/net/{ipv4/ip_forward,ipv6/conf/all/forwarding}; grep -F "$HOME" /proc/mounts || true
+      ps -eo args | grep "$HOME/[t]he data" || true`,
+    );
+  }
+}
+
+/** A script that repeats a command until it succeeds: nothing tells a client when a node has written its rules. */
+export function eventually(command: string): string {
+  return `end=$(($(date +%s) + 40)); until ${command}; do [ $(date +%s) -lt $end ] || exit 1; sleep 0.1; done`;
+}
+
+/** A command that succeeds where the packets for a page are dropped. */
+export function unanswered(address: string): string {
+  return `{ timeout 1 wget -qO /dev/null ${address}; [ $? -gt 100 ]; }`;
+}
