@@ -14,9 +14,10 @@ const layers = [
     'libs/packet-filter',
   ],
   ['libs/service', 'libs/client', 'libs/controller', 'libs/operator', 'libs/registry-log', 'libs/chaos'],
-  // Every app is a service but the launcher.
+  // Every app is a service but the command line.
   ['apps/(?!orrery/)[^/]+'],
-  ['apps/orrery', 'libs/testing', 'libs/sim'],
+  ['libs/cluster', 'libs/testing', 'libs/sim'],
+  ['apps/orrery'],
 ];
 
 const folders = (from) => `^(${layers.slice(from).flat().join('|')})/`;

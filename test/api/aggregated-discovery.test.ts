@@ -1,9 +1,9 @@
-import { afterAll, beforeAll, describe, expect, jest, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { HttpsCluster } from '../support/https-cluster.ts';
 import { exchange } from '../support/https-exchange.ts';
+import type { ReadObject } from '../support/test-namespace.ts';
 import { HttpsRequests } from './https-requests.ts';
 import { coreResource, type NamedResource, namedResources } from './named-resources.ts';
-import type { ReadObject } from '../support/test-namespace.ts';
 
 jest.setTimeout(30_000);
 
@@ -56,33 +56,24 @@ describe('aggregated discovery', () => {
     return false;
   };
 
-  it(
-    '[sig-api-machinery] AggregatedDiscovery should support raw aggregated discovery endpoint Accept headers',
-    async () => {
-      const groups = (await raw('/apis')).items;
-      expect(namedResources.filter((resource) => !shows(groups, resource))).toEqual([]);
-      expect(shows((await raw('/api')).items, coreResource)).toBe(true);
-    },
-  );
+  it('[sig-api-machinery] AggregatedDiscovery should support raw aggregated discovery endpoint Accept headers', async () => {
+    const groups = (await raw('/apis')).items;
+    expect(namedResources.filter((resource) => !shows(groups, resource))).toEqual([]);
+    expect(shows((await raw('/api')).items, coreResource)).toBe(true);
+  });
 
-  it(
-    '[sig-api-machinery] AggregatedDiscovery should support raw aggregated discovery request for CRDs',
-    async () => {
-      const resource = await define('group-raw.example.com');
-      expect(await eventuallyShown(async () => (await raw('/apis')).items, resource)).toBe(true);
-    },
-  );
+  it('[sig-api-machinery] AggregatedDiscovery should support raw aggregated discovery request for CRDs', async () => {
+    const resource = await define('group-raw.example.com');
+    expect(await eventuallyShown(async () => (await raw('/apis')).items, resource)).toBe(true);
+  });
 
   it('[sig-api-machinery] AggregatedDiscovery should support aggregated discovery interface', async () => {
     const groups = await groupsAndResources();
     expect([coreResource, ...namedResources].filter((resource) => !shows(groups, resource))).toEqual([]);
   });
 
-  it(
-    '[sig-api-machinery] AggregatedDiscovery should support aggregated discovery interface for CRDs',
-    async () => {
-      const resource = await define('group-interface.example.com');
-      expect(await eventuallyShown(groupsAndResources, resource)).toBe(true);
-    },
-  );
+  it('[sig-api-machinery] AggregatedDiscovery should support aggregated discovery interface for CRDs', async () => {
+    const resource = await define('group-interface.example.com');
+    expect(await eventuallyShown(groupsAndResources, resource)).toBe(true);
+  });
 });

@@ -2,8 +2,6 @@ import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { ResourceTable } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import fc from 'fast-check';
-import { pathOf } from './contract/faces/face.ts';
-import { sampleOf } from './contract/samples.ts';
 import {
   costlyRequests,
   custom,
@@ -17,6 +15,8 @@ import {
 } from './bounded-work/costly-requests.ts';
 import { prepareCluster, send, sendLeading } from './bounded-work/send.ts';
 import { WorkCounter } from './bounded-work/work-counter.ts';
+import { pathOf } from './contract/faces/face.ts';
+import { sampleOf } from './contract/samples.ts';
 
 jest.setTimeout(60_000);
 

@@ -1,7 +1,7 @@
-import { afterAll, beforeAll, describe, expect, jest, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { coreResource, namedResources } from './named-resources.ts';
 import { type ReadObject, succeeded } from '../support/test-namespace.ts';
+import { coreResource, namedResources } from './named-resources.ts';
 
 jest.setTimeout(30_000);
 
@@ -24,17 +24,14 @@ describe('discovery', () => {
     }
   });
 
-  it(
-    '[sig-api-machinery] Discovery should locate the groupVersion and a resource within each APIGroup',
-    async () => {
-      for (const { group, version, resource } of [coreResource, ...namedResources]) {
-        const path = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
-        const list = await get(path);
-        expect(list.groupVersion).toBe(group === '' ? version : `${group}/${version}`);
-        expect(list.resources.map(({ name }: ReadObject) => name)).toContain(resource);
-      }
-    },
-  );
+  it('[sig-api-machinery] Discovery should locate the groupVersion and a resource within each APIGroup', async () => {
+    for (const { group, version, resource } of [coreResource, ...namedResources]) {
+      const path = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
+      const list = await get(path);
+      expect(list.groupVersion).toBe(group === '' ? version : `${group}/${version}`);
+      expect(list.resources.map(({ name }: ReadObject) => name)).toContain(resource);
+    }
+  });
 
   it('[sig-api-machinery] server version should find the server version', async () => {
     const { major, minor } = await get('/version');
@@ -42,18 +39,15 @@ describe('discovery', () => {
     expect(minor).toMatch(/^[0-9]+$/);
   });
 
-  it(
-    '[sig-api-machinery] Servers with support for Table transformation should return a 406 for a backend which does not implement metadata',
-    async () => {
-      const review = {
-        apiVersion: 'authorization.k8s.io/v1',
-        kind: 'SelfSubjectAccessReview',
-        spec: { nonResourceAttributes: { path: '/', verb: 'get' } },
-      };
-      const path = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
-      const accept = 'application/json;as=Table;v=v1;g=meta.k8s.io';
-      const { status, body } = await cluster.raw.post(path, review, { accept });
-      expect([status, body]).toMatchObject([406, { kind: 'Status', code: 406, reason: 'NotAcceptable' }]);
-    },
-  );
+  it('[sig-api-machinery] Servers with support for Table transformation should return a 406 for a backend which does not implement metadata', async () => {
+    const review = {
+      apiVersion: 'authorization.k8s.io/v1',
+      kind: 'SelfSubjectAccessReview',
+      spec: { nonResourceAttributes: { path: '/', verb: 'get' } },
+    };
+    const path = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
+    const accept = 'application/json;as=Table;v=v1;g=meta.k8s.io';
+    const { status, body } = await cluster.raw.post(path, review, { accept });
+    expect([status, body]).toMatchObject([406, { kind: 'Status', code: 406, reason: 'NotAcceptable' }]);
+  });
 });

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, jest, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { type ReadObject, TestNamespace } from '../support/test-namespace.ts';
 
@@ -35,50 +35,44 @@ describe('a list in chunks', () => {
     return all;
   }
 
-  it(
-    '[sig-api-machinery] Servers with support for API chunking should return chunks of results for list calls',
-    async () => {
-      const namespace = await withTemplates('chunks');
-      for (let time = 0; time < 3; time += 1) {
-        let found = 0;
-        let list: ReadObject;
-        for (let index = time; list === undefined || list.metadata.continue; index += 1) {
-          const limit = limits[index % limits.length] ?? 1;
-          const next = await namespace.get(page(limit, list?.metadata.continue));
-          expect(next.metadata.resourceVersion).toBe((list ?? next).metadata.resourceVersion);
-          found = expectPage(next, found, limit);
-          list = next;
-        }
-        expect(found).toBe(total);
-      }
-      expect((await namespace.get(page(total + 1))).items).toHaveLength(total);
-    },
-  );
-
-  it(
-    '[sig-api-machinery] Servers with support for API chunking should support continue listing from the last key if the original version has been compacted away, though the list is inconsistent [Slow]',
-    async () => {
-      const namespace = await withTemplates('compacted');
-      const limit = total / 10;
-      const first = await namespace.get(page(limit));
-      let found = expectPage(first, 0, limit);
-
-      const expired = await untilExpired(namespace, page(limit, first.metadata.continue));
-      expect(expired).toMatchObject({ code: 410, reason: 'Expired', metadata: { continue: expect.any(String) } });
-
-      let list = await namespace.get(page(limit, expired.metadata.continue));
-      expect(list.metadata.resourceVersion).not.toBe(first.metadata.resourceVersion);
-      expect(list.items).toHaveLength(limit);
-      found = expectPage(list, found, limit);
-      const { resourceVersion } = list.metadata;
-      while (list.metadata.continue) {
-        list = await namespace.get(page(limit, list.metadata.continue));
-        expect(list.metadata.resourceVersion).toBe(resourceVersion);
-        found = expectPage(list, found, limit);
+  it('[sig-api-machinery] Servers with support for API chunking should return chunks of results for list calls', async () => {
+    const namespace = await withTemplates('chunks');
+    for (let time = 0; time < 3; time += 1) {
+      let found = 0;
+      let list: ReadObject;
+      for (let index = time; list === undefined || list.metadata.continue; index += 1) {
+        const limit = limits[index % limits.length] ?? 1;
+        const next = await namespace.get(page(limit, list?.metadata.continue));
+        expect(next.metadata.resourceVersion).toBe((list ?? next).metadata.resourceVersion);
+        found = expectPage(next, found, limit);
+        list = next;
       }
       expect(found).toBe(total);
-    },
-  );
+    }
+    expect((await namespace.get(page(total + 1))).items).toHaveLength(total);
+  });
+
+  it('[sig-api-machinery] Servers with support for API chunking should support continue listing from the last key if the original version has been compacted away, though the list is inconsistent [Slow]', async () => {
+    const namespace = await withTemplates('compacted');
+    const limit = total / 10;
+    const first = await namespace.get(page(limit));
+    let found = expectPage(first, 0, limit);
+
+    const expired = await untilExpired(namespace, page(limit, first.metadata.continue));
+    expect(expired).toMatchObject({ code: 410, reason: 'Expired', metadata: { continue: expect.any(String) } });
+
+    let list = await namespace.get(page(limit, expired.metadata.continue));
+    expect(list.metadata.resourceVersion).not.toBe(first.metadata.resourceVersion);
+    expect(list.items).toHaveLength(limit);
+    found = expectPage(list, found, limit);
+    const { resourceVersion } = list.metadata;
+    while (list.metadata.continue) {
+      list = await namespace.get(page(limit, list.metadata.continue));
+      expect(list.metadata.resourceVersion).toBe(resourceVersion);
+      found = expectPage(list, found, limit);
+    }
+    expect(found).toBe(total);
+  });
 
   /** Asks every 20 seconds, for two of the intervals in which storage compacts. */
   async function untilExpired(namespace: TestNamespace, path: string): Promise<ReadObject> {

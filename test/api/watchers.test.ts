@@ -1,8 +1,8 @@
-import { afterAll, beforeAll, describe, expect, jest, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { HttpsCluster } from '../support/https-cluster.ts';
 import { OpenWatch, type WatchEvent } from '../support/https-exchange.ts';
-import { HttpsRequests } from './https-requests.ts';
 import type { ReadObject } from '../support/test-namespace.ts';
+import { HttpsRequests } from './https-requests.ts';
 
 jest.setTimeout(30_000);
 
@@ -46,85 +46,73 @@ describe('a watch of config maps', () => {
     return event;
   };
 
-  it(
-    '[sig-api-machinery] Watchers should observe add, update, and delete watch notifications on configmaps',
-    async () => {
-      const path = await configMapsOf('several-watchers');
-      const [a, b, both] = await Promise.all([watch(path, ['A']), watch(path, ['B']), watch(path, ['A', 'B'])]);
-      const expectBoth = async (one: OpenWatch, type: string, object?: ReadObject) => {
-        await expectNext(one, type, object);
-        await expectNext(both, type, object);
-      };
-      await expectBoth(a, 'ADDED', await create(path, 'configmap-a', 'A'));
-      await expectBoth(a, 'MODIFIED', await mutate(path, 'configmap-a', '1'));
-      await expectBoth(a, 'MODIFIED', await mutate(path, 'configmap-a', '2'));
-      await remove(path, 'configmap-a');
-      await expectBoth(a, 'DELETED');
-      await expectBoth(b, 'ADDED', await create(path, 'configmap-b', 'B'));
-      await remove(path, 'configmap-b');
-      await expectBoth(b, 'DELETED');
-      // Had one of them been told of the other's config map, this would not be its next event.
-      await expectBoth(a, 'ADDED', await create(path, 'configmap-a', 'A'));
-      for (const open of [a, b, both]) open.close();
-    },
-  );
+  it('[sig-api-machinery] Watchers should observe add, update, and delete watch notifications on configmaps', async () => {
+    const path = await configMapsOf('several-watchers');
+    const [a, b, both] = await Promise.all([watch(path, ['A']), watch(path, ['B']), watch(path, ['A', 'B'])]);
+    const expectBoth = async (one: OpenWatch, type: string, object?: ReadObject) => {
+      await expectNext(one, type, object);
+      await expectNext(both, type, object);
+    };
+    await expectBoth(a, 'ADDED', await create(path, 'configmap-a', 'A'));
+    await expectBoth(a, 'MODIFIED', await mutate(path, 'configmap-a', '1'));
+    await expectBoth(a, 'MODIFIED', await mutate(path, 'configmap-a', '2'));
+    await remove(path, 'configmap-a');
+    await expectBoth(a, 'DELETED');
+    await expectBoth(b, 'ADDED', await create(path, 'configmap-b', 'B'));
+    await remove(path, 'configmap-b');
+    await expectBoth(b, 'DELETED');
+    // Had one of them been told of the other's config map, this would not be its next event.
+    await expectBoth(a, 'ADDED', await create(path, 'configmap-a', 'A'));
+    for (const open of [a, b, both]) open.close();
+  });
 
-  it(
-    '[sig-api-machinery] Watchers should be able to start watching from a specific resource version',
-    async () => {
-      const path = await configMapsOf('from-a-version');
-      await create(path, 'configmap', 'from-resource-version');
-      const first = await mutate(path, 'configmap', '1');
-      const second = await mutate(path, 'configmap', '2');
-      await remove(path, 'configmap');
-      const open = await watch(path, ['from-resource-version'], first.metadata.resourceVersion);
-      await expectNext(open, 'MODIFIED', second);
-      await expectNext(open, 'DELETED');
-      open.close();
-    },
-  );
+  it('[sig-api-machinery] Watchers should be able to start watching from a specific resource version', async () => {
+    const path = await configMapsOf('from-a-version');
+    await create(path, 'configmap', 'from-resource-version');
+    const first = await mutate(path, 'configmap', '1');
+    const second = await mutate(path, 'configmap', '2');
+    await remove(path, 'configmap');
+    const open = await watch(path, ['from-resource-version'], first.metadata.resourceVersion);
+    await expectNext(open, 'MODIFIED', second);
+    await expectNext(open, 'DELETED');
+    open.close();
+  });
 
-  it(
-    '[sig-api-machinery] Watchers should be able to restart watching from the last resource version observed by the previous watch',
-    async () => {
-      const path = await configMapsOf('restarted');
-      const values = ['watch-closed-and-restarted'];
-      const broken = await watch(path, values);
-      const created = await create(path, 'configmap', 'watch-closed-and-restarted');
-      await mutate(path, 'configmap', '1');
-      await expectNext(broken, 'ADDED', created);
-      const last = await expectNext(broken, 'MODIFIED');
-      broken.close();
-      const second = await mutate(path, 'configmap', '2');
-      const restarted = await watch(path, values, last?.object.metadata.resourceVersion);
-      await remove(path, 'configmap');
-      await expectNext(restarted, 'MODIFIED', second);
-      await expectNext(restarted, 'DELETED');
-      restarted.close();
-    },
-  );
+  it('[sig-api-machinery] Watchers should be able to restart watching from the last resource version observed by the previous watch', async () => {
+    const path = await configMapsOf('restarted');
+    const values = ['watch-closed-and-restarted'];
+    const broken = await watch(path, values);
+    const created = await create(path, 'configmap', 'watch-closed-and-restarted');
+    await mutate(path, 'configmap', '1');
+    await expectNext(broken, 'ADDED', created);
+    const last = await expectNext(broken, 'MODIFIED');
+    broken.close();
+    const second = await mutate(path, 'configmap', '2');
+    const restarted = await watch(path, values, last?.object.metadata.resourceVersion);
+    await remove(path, 'configmap');
+    await expectNext(restarted, 'MODIFIED', second);
+    await expectNext(restarted, 'DELETED');
+    restarted.close();
+  });
 
-  it(
-    '[sig-api-machinery] Watchers should observe an object deletion if it stops meeting the requirements of the selector',
-    async () => {
-      const path = await configMapsOf('label-changed');
-      const open = await watch(path, ['label-changed-and-restored']);
-      const created = await create(path, 'configmap', 'label-changed-and-restored');
-      const first = await mutate(path, 'configmap', '1');
-      await relabel(path, 'configmap', 'wrong-value');
-      await expectNext(open, 'ADDED', created);
-      await expectNext(open, 'MODIFIED', first);
-      await expectNext(open, 'DELETED');
-      await mutate(path, 'configmap', '2');
-      const restored = await relabel(path, 'configmap', 'label-changed-and-restored');
-      const third = await mutate(path, 'configmap', '3');
-      await remove(path, 'configmap');
-      await expectNext(open, 'ADDED', restored);
-      await expectNext(open, 'MODIFIED', third);
-      await expectNext(open, 'DELETED');
-      open.close();
-    },
-  );
+  it('[sig-api-machinery] Watchers should observe an object deletion if it stops meeting the requirements of the selector', async () => {
+    const path = await configMapsOf('label-changed');
+    const open = await watch(path, ['label-changed-and-restored']);
+    const created = await create(path, 'configmap', 'label-changed-and-restored');
+    const first = await mutate(path, 'configmap', '1');
+    await relabel(path, 'configmap', 'wrong-value');
+    await expectNext(open, 'ADDED', created);
+    await expectNext(open, 'MODIFIED', first);
+    await expectNext(open, 'DELETED');
+    await mutate(path, 'configmap', '2');
+    const restored = await relabel(path, 'configmap', 'label-changed-and-restored');
+    const third = await mutate(path, 'configmap', '3');
+    await remove(path, 'configmap');
+    await expectNext(open, 'ADDED', restored);
+    await expectNext(open, 'MODIFIED', third);
+    await expectNext(open, 'DELETED');
+    open.close();
+  });
 
   it('[sig-api-machinery] Watchers should receive events on concurrent watches in same order', async () => {
     const path = await configMapsOf('same-order');

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CertificateAuthority, createSigningKey } from '@orrery/orrery';
+import { CertificateAuthority, createSigningKey } from '@orrery/certificates';
 import { freePort } from '@orrery/testing';
 import type { Running, User } from '../support/command-user.ts';
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { EnvtestControlPlane } from './envtest-control-plane.ts';
 import { orreryScript, User } from '../support/command-user.ts';
+import { EnvtestControlPlane } from './envtest-control-plane.ts';
 
 jest.setTimeout(90_000);
 

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { EnvtestControlPlane } from './envtest-control-plane.ts';
 import { User } from '../support/command-user.ts';
+import { EnvtestControlPlane } from './envtest-control-plane.ts';
 
 jest.setTimeout(60_000);
 

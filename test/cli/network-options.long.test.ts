@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, jest } from '@jest/globals';
-import { kubectlPath } from '../support/kubectl-versions.ts';
 import { User } from '../support/command-user.ts';
+import { kubectlPath } from '../support/kubectl-versions.ts';
 
 jest.setTimeout(120_000);
 

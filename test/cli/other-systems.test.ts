@@ -3,9 +3,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { processFacts } from '../../apps/orrery/src/ephemeral/process-facts.driver.ts';
-import { repository } from '../support/orrery-command.ts';
+import { processFacts } from '../../libs/cluster/src/process-records/process-facts.driver.ts';
 import { orreryScript, User, untilRemoved } from '../support/command-user.ts';
+import { repository } from '../support/orrery-command.ts';
 
 jest.setTimeout(120_000);
 

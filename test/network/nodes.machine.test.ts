@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { checkBuiltInPolicies } from '../support/built-in-policies.fixture.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { succeeded } from '../support/orrery-command.ts';
-import { checkBuiltInPolicies } from '../support/built-in-policies.fixture.ts';
 import { closeInput, eventually, TestMachine, unanswered } from '../support/test-machine.ts';
 import { webPod, webService } from '../support/web.fixture.ts';
 

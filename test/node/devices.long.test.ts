@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { Node, Pod, ResourceClaim, ResourceSlice } from '@orrery/api/objects';
-import { clusterLayout } from '@orrery/orrery';
+import { clusterLayout } from '@orrery/cluster';
 import type { TestCluster } from '@orrery/testing';
 import { DonglePlugin, dongle } from './device-plugin.fixture.ts';
 import { GpuDriver } from './dra-driver.fixture.ts';

@@ -1,7 +1,7 @@
 import { EventEmitter, on } from 'node:events';
 import { DeviceClass, ResourceSlice } from '@orrery/api/objects';
+import { clusterLayout } from '@orrery/cluster';
 import { serviceMethods } from '@orrery/grpc/plugins';
-import { clusterLayout } from '@orrery/orrery';
 import { type Claim, type DeviceHealth, DRAPluginDefinition, DRAResourceHealthDefinition } from '@orrery/proto/dra';
 import { RegistrationDefinition } from '@orrery/proto/plugin-registration';
 import type { TestCluster } from '@orrery/testing';

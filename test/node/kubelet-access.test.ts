@@ -2,7 +2,7 @@ import { Agent, request } from 'node:https';
 import type { TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Node } from '@orrery/api/objects';
-import { CertificateAuthority } from '@orrery/orrery';
+import { CertificateAuthority } from '@orrery/certificates';
 import type { KeyPair } from '@orrery/service';
 import type { TestCluster } from '@orrery/testing';
 import { startNode } from './node-pods.fixture.ts';

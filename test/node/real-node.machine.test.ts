@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { checkBuiltInPolicies, closedPolicy } from '../support/built-in-policies.fixture.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { repository, succeeded } from '../support/orrery-command.ts';
-import { checkBuiltInPolicies, closedPolicy } from '../support/built-in-policies.fixture.ts';
 import { eventually, TestMachine } from '../support/test-machine.ts';
 import { webPod } from '../support/web.fixture.ts';
 import { claim, claimed, podWith } from './volumes/volume-objects.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { clusterLayout } from '@orrery/cluster';
 import { unixPluginSockets } from '@orrery/grpc/plugins';
-import { clusterLayout } from '@orrery/orrery';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { eventually, TestMachine } from '../support/test-machine.ts';
 import { DonglePlugin, dongle } from './device-plugin.fixture.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { getCiphers } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type BrokerCertificates, NatsBus, NatsServer, type NatsTls } from '@orrery/bus';
-import { CertificateAuthority } from '@orrery/orrery';
+import { CertificateAuthority } from '@orrery/certificates';
 import { FileDisk, MemoryLogger, systemHost, systemProcesses, VirtualTime } from '@orrery/runtime';
 import { greetedByBroker, securedWithBroker } from '../support/broker-handshake.ts';
 

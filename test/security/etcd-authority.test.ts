@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { expect, it } from '@jest/globals';
-import { ensureClusterCertificates } from '@orrery/orrery';
+import { ensureClusterCertificates } from '@orrery/cluster';
 import { MemoryDisk } from '@orrery/runtime';
 
 it('clients of storage’s etcd API have an authority of their own: no certificate of the cluster opens it', async () => {

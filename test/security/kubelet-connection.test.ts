@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { CertificateAuthority } from '@orrery/orrery';
+import { CertificateAuthority } from '@orrery/certificates';
 import type { KeyPair } from '@orrery/service';
 import { startCluster, type TestCluster } from '@orrery/testing';
 

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { apiServerNames, clusterLayout, ensureClusterCertificates, planCluster } from '@orrery/orrery';
+import { apiServerNames, clusterLayout, ensureClusterCertificates, planCluster } from '@orrery/cluster';
 import { MemoryDisk } from '@orrery/runtime';
 
 it('only the controller manager has the key that makes users and nodes', async () => {

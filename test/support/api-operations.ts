@@ -1,7 +1,7 @@
 import { expect } from '@jest/globals';
 import type { TestCluster } from '@orrery/testing';
-import type { ReadObject, TestNamespace } from './test-namespace.ts';
 import { ResourceRequests } from './resource-requests.ts';
+import type { ReadObject, TestNamespace } from './test-namespace.ts';
 
 export interface ApiOperations {
   /** `''` for the core group. */

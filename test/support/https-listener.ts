@@ -1,6 +1,6 @@
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { CertificateAuthority } from '@orrery/orrery';
+import { CertificateAuthority } from '@orrery/certificates';
 
 /** A server that listens already, and the authority of its certificate in base64, as registrations have it. */
 interface Listening {

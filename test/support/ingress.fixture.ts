@@ -1,7 +1,7 @@
 import { type ApiObject, type Draft, type Ingress, resourceType, type Service } from '@orrery/api';
 import { type CloudConfig, cloudControllerManagerService } from '@orrery/cloud-controller-manager';
+import type { AnyService } from '@orrery/cluster';
 import { ingressControllerService } from '@orrery/ingress-controller';
-import type { AnyService } from '@orrery/orrery';
 import type { TestCluster, TestClusterOptions } from '@orrery/testing';
 
 export const machineCloud = { cidr: '10.243.1.0/24', nodes: ['node-1'] };

@@ -1,6 +1,6 @@
+import type { AnyService } from '@orrery/cluster';
 import { type DnsConfig, dnsService } from '@orrery/dns';
 import { kubeProxyService } from '@orrery/kube-proxy';
-import type { AnyService } from '@orrery/orrery';
 import type { PacketFilter } from '@orrery/packet-filter';
 import { type PodNetworkConfig, podNetworkService } from '@orrery/pod-network';
 import { MemoryDisk } from '@orrery/runtime';

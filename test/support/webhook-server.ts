@@ -1,6 +1,6 @@
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { CertificateAuthority } from '@orrery/orrery';
+import { CertificateAuthority } from '@orrery/certificates';
 
 /** What a webhook answers: the `response` of the review but for its uid, or a whole HTTP answer. */
 export type WebhookAnswer =

@@ -1,8 +1,8 @@
 import { Pod } from '@orrery/api/objects';
 import type { TestCluster } from '@orrery/testing';
-import { type ReadObject, TestNamespace } from './test-namespace.ts';
 import { eventually } from './eventually.ts';
 import { ResourceRequests } from './resource-requests.ts';
+import { type ReadObject, TestNamespace } from './test-namespace.ts';
 
 export const workloadImage = 'registry.k8s.io/e2e-test-images/httpd:2.4.38-4';
 

@@ -234,7 +234,10 @@ export const rules: readonly Rule[] = [
     name: 'controller manager and scheduler: no profiling',
     holds: 'yes',
     how: 'Their ports show health, metrics and configuration.',
-    test: ['test/cluster/services/monitoring.test.ts', 'shows metrics and configuration to the administrator, and no profile'],
+    test: [
+      'test/cluster/services/monitoring.test.ts',
+      'shows metrics and configuration to the administrator, and no profile',
+    ],
   },
   {
     ids: ['1.3.7', '1.4.2'],
@@ -258,7 +261,10 @@ export const rules: readonly Rule[] = [
     name: 'tokens signed with the cluster’s key',
     holds: 'yes',
     how: 'The API server signs them.',
-    test: ['test/security/access/authentication.test.ts', 'is a service account with a token that kubectl has asked for'],
+    test: [
+      'test/security/access/authentication.test.ts',
+      'is a service account with a token that kubectl has asked for',
+    ],
   },
   {
     ids: ['1.3.5'],

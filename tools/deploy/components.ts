@@ -1,4 +1,4 @@
-import { type AnyService, services } from '@orrery/orrery';
+import { type AnyService, services } from '@orrery/cluster';
 import { ORRERY_VERSION } from '@orrery/service';
 
 /** A part of a deployed cluster: one workload on Kubernetes. Images, manifests, chart and Compose file are made from this table. */

@@ -8,7 +8,7 @@ import {
   planCluster,
   type ServicePlan,
   services,
-} from '@orrery/orrery';
+} from '@orrery/cluster';
 import type { ClusterNetwork, ServiceFile } from '@orrery/service';
 import {
   brokerHostsOf,

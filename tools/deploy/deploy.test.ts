@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import { ensureClusterCertificates } from '@orrery/orrery';
+import { ensureClusterCertificates } from '@orrery/cluster';
 import { invariant, MemoryDisk } from '@orrery/runtime';
 import { choicesOf, defaultFlags } from './choices.ts';
 import { partsOf } from './configuration.ts';

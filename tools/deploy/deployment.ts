@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { apiServerNames, ensureClusterCertificates, kubeconfig } from '@orrery/orrery';
+import { apiServerNames, ensureClusterCertificates, kubeconfig } from '@orrery/cluster';
 import { FileDisk, invariant } from '@orrery/runtime';
 import { chartFiles, chartValues } from './chart.ts';
 import { choicesOf, defaultFlags, type Flags, parseCommand, usage } from './choices.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { services } from '@orrery/orrery';
+import { services } from '@orrery/cluster';
 import { SettingsTypes } from './settings-types.ts';
 
 const root = join(import.meta.dirname, '../..');

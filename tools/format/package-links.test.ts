@@ -11,8 +11,9 @@ beforeEach(() => {
   write('package-lock.json', { packages: {} });
   addPackage('libs/service', '');
   addPackage('apps/orrery', "import { service } from '@orrery/service';\nimport { dns } from '@orrery/dns';\n");
+  addPackage('libs/cluster', '');
   addPackage('apps/dns', "export type { Service } from '@orrery/service';\n");
-  addPackage('libs/testing', "import { planCluster } from '@orrery/orrery';\n");
+  addPackage('libs/testing', "import { planCluster } from '@orrery/cluster';\n");
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
@@ -31,9 +32,9 @@ it('has packages name what their files import, and who builds on the launcher ev
   linkPackages(root);
   expect(read('apps/orrery/package.json').dependencies).toEqual({ '@orrery/dns': '0.1.0', '@orrery/service': '0.1.0' });
   expect(read('apps/orrery/tsconfig.json').references).toEqual([{ path: '../../libs/service' }, { path: '../dns' }]);
-  expect(Object.keys(read('libs/testing/package.json').dependencies)).toEqual(['@orrery/dns', '@orrery/orrery']);
+  expect(Object.keys(read('libs/testing/package.json').dependencies)).toEqual(['@orrery/cluster', '@orrery/dns']);
   expect(read('package-lock.json').packages['apps/dns'].dependencies).toEqual({ '@orrery/service': '0.1.0' });
-  expect(read('tsconfig.json').references).toHaveLength(4);
+  expect(read('tsconfig.json').references).toHaveLength(5);
 });
 
 it('changes nothing where nothing is missing', () => {

@@ -20,7 +20,7 @@ interface Workspace {
   readonly imports: ReadonlySet<string>;
 }
 
-const launcher = '@orrery/orrery';
+const launcher = '@orrery/cluster';
 
 /** Adds the links that are missing below `root`, and answers the files that it has changed. */
 export function linkPackages(root: string): string[] {
@@ -58,7 +58,9 @@ export function linkPackages(root: string): string[] {
 /** The types of the launcher speak of every service. */
 function linked(imports: ReadonlySet<string>, workspaces: readonly Workspace[]): Set<string> {
   if (!imports.has(launcher)) return new Set(imports);
-  const services = workspaces.filter(({ folder }) => folder.startsWith('apps/')).map(({ manifest }) => manifest.name);
+  const services = workspaces
+    .filter(({ folder }) => /^apps\/(?!orrery$)/.test(folder))
+    .map(({ manifest }) => manifest.name);
   return new Set([...imports, ...services]);
 }
 

@@ -10,8 +10,8 @@ import {
   ServiceAccount,
 } from '@orrery/api';
 import type { TestCluster, TestClusterOptions } from '@orrery/testing';
-import { deployment } from '../../test/support/deployment.fixture.ts';
 import { scenarios } from '../../test/controllers/controller-scenarios.ts';
+import { deployment } from '../../test/support/deployment.fixture.ts';
 import { loopbackDns, nodeNetworkServices } from '../../test/support/obedient-machine.ts';
 import { busyVolumes } from './busy-volumes.ts';
 import { busyWaysIn } from './busy-ways-in.ts';

@@ -2,7 +2,15 @@ import { readFileSync } from 'node:fs';
 import { type ApiObject, PersistentVolume, PersistentVolumeClaim, Pod, resourceType, StorageClass } from '@orrery/api';
 import type { TestCluster } from '@orrery/testing';
 import { parseAllDocuments } from 'yaml';
-import { claim, claimed, localClass, named, ofSize, podWith, snapshot } from '../../test/node/volumes/volume-objects.ts';
+import {
+  claim,
+  claimed,
+  localClass,
+  named,
+  ofSize,
+  podWith,
+  snapshot,
+} from '../../test/node/volumes/volume-objects.ts';
 
 const kind = (resource: string) => resourceType<ApiObject>('snapshot.storage.k8s.io', 'v1', resource);
 

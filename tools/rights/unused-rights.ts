@@ -1,4 +1,4 @@
-import { type AnyService, services } from '@orrery/orrery';
+import { type AnyService, services } from '@orrery/cluster';
 import type { AskedRequest } from './asked-requests.ts';
 import { resourceName } from './rights-page.ts';
 

@@ -1,21 +1,21 @@
+import { UsageError } from '@orrery/cluster';
+import { runFlags, upFlags } from './cluster-options/up-flags.ts';
 import { chosenCluster } from './clusters/known-clusters.driver.ts';
 import { type Command, command } from './command-line/command.ts';
 import { completionScripts } from './command-line/completion.ts';
-import { envtestFlags } from './command-line/envtest-flags.ts';
 import { followFlags, following } from './command-line/follow-flags.ts';
 import { help } from './command-line/help.ts';
-import { joinFlags, nodeFlags, tokenFlags } from './command-line/join-flags.ts';
-import { restoreChoices, restoreFlags, snapshotFlags } from './command-line/storage-command.ts';
 import { timeoutFlag, timeoutOf } from './command-line/timeout-flag.ts';
-import { runFlags, upFlags } from './command-line/up-flags.ts';
-import { UsageError } from './command-line/usage-error.ts';
-import { statusCommand } from './commands/status-command.ts';
 import { typesCommand } from './crd-types/types-command.ts';
+import { envtestFlags } from './envtest/envtest-flags.ts';
 import { instanceCommands } from './instance-commands.ts';
+import { joinFlags, nodeFlags, tokenFlags } from './node-bootstrap/join-flags.ts';
+import { statusCommand } from './status/status-command.ts';
+import { restoreChoices, restoreFlags, snapshotFlags } from './storage/storage-flags.ts';
 
-const images = () => import('./commands/image-command.driver.ts');
-const wholeCluster = () => import('./commands/cluster-backup.driver.ts');
-const storage = () => import('./commands/storage-command.driver.ts');
+const images = () => import('./image/image-command.driver.ts');
+const wholeCluster = () => import('./backup/cluster-backup.driver.ts');
+const storage = () => import('./storage/storage-command.driver.ts');
 
 /** All commands, in the order of the help. Each loads its code when it runs, so that `orrery status` answers at once. */
 export const commands: readonly Command[] = [
@@ -25,7 +25,7 @@ export const commands: readonly Command[] = [
     summary: 'start a cluster and wait until it is ready; it finds its earlier data',
     examples: ['orrery up dev --bus memory --kubeconfig-merge', 'orrery up --detach --ephemeral --port 0 --json'],
     flags: upFlags,
-    run: async (call) => (await import('./commands/up-command.driver.ts')).up(call),
+    run: async (call) => (await import('./up/up-command.driver.ts')).up(call),
   }),
   command({
     name: 'down',
@@ -36,7 +36,7 @@ export const commands: readonly Command[] = [
       const { root, name } = chosenCluster(values, operands[0]);
       // A folder that a person has chosen may hold other files.
       if (values.remove && name === undefined) throw new UsageError('--remove needs the name of a cluster');
-      await (await import('./commands/down-command.driver.ts')).down(root, values.remove, terminal);
+      await (await import('./down/down-command.driver.ts')).down(root, values.remove, terminal);
     },
   }),
   command({
@@ -45,20 +45,20 @@ export const commands: readonly Command[] = [
     summary: 'have this version run a running cluster, service by service; containers run on',
     flags: timeoutFlag('15m'),
     run: async ({ values, operands, terminal }) => {
-      const { upgrade } = await import('./commands/upgrade-command.driver.ts');
+      const { upgrade } = await import('./upgrade/upgrade-command.driver.ts');
       await upgrade(chosenCluster(values, operands[0]), timeoutOf(values), terminal);
     },
   }),
   command({
     name: 'list',
     summary: 'named clusters, ephemeral ones, and the one of this folder',
-    run: async (call) => (await import('./commands/list-command.ts')).list(call),
+    run: async (call) => (await import('./list/list-command.ts')).list(call),
   }),
   statusCommand,
   command({
     name: 'doctor',
     summary: 'what this machine can run, what is missing, and how to fix it',
-    run: async (call) => (await import('./commands/doctor-command.driver.ts')).doctor(call),
+    run: async (call) => (await import('./doctor/doctor-command.driver.ts')).doctor(call),
   }),
   command({
     name: 'logs',
@@ -92,14 +92,14 @@ export const commands: readonly Command[] = [
     name: 'token create',
     summary: 'print the command with which another machine joins; needs up --node-ip',
     flags: tokenFlags,
-    run: async (call) => (await import('./commands/token-command.ts')).createToken(call),
+    run: async (call) => (await import('./token/token-command.ts')).createToken(call),
   }),
   command({
     name: 'join',
     operands: ['HOST:PORT'],
     summary: 'make this machine a node of the cluster there, until orrery down',
     flags: joinFlags,
-    run: async (call) => (await import('./commands/join-command.driver.ts')).join(call),
+    run: async (call) => (await import('./join/join-command.driver.ts')).join(call),
   }),
   command({
     name: 'new controller',
@@ -210,21 +210,21 @@ export const commands: readonly Command[] = [
     summary: 'be the process of a cluster; orrery up starts it',
     internal: true,
     flags: runFlags,
-    run: async (call) => (await import('./commands/cluster-process.ts')).run(call),
+    run: async (call) => (await import('./run/cluster-process.ts')).run(call),
   }),
   command({
     name: 'run-node',
     summary: 'be the process of a joined machine; orrery join starts it',
     internal: true,
     flags: nodeFlags,
-    run: async (call) => (await import('./commands/cluster-process.ts')).runJoined(call),
+    run: async (call) => (await import('./run/cluster-process.ts')).runJoined(call),
   }),
   command({
     name: 'complete',
     operands: ['[WORD...]'],
     summary: 'the ways to finish the last word; completion scripts ask it',
     internal: true,
-    run: async (call) => (await import('./commands/complete-command.ts')).complete(call, commands),
+    run: async (call) => (await import('./completion/complete-command.ts')).complete(call, commands),
   }),
   command({
     name: 'as-kube-apiserver',

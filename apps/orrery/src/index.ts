@@ -1,15 +1,27 @@
-/** For `@orrery/testing` and the tools, which assemble clusters as well. */
+/** What the image build needs of the command line; the rest has moved and stays for programs written against it. */
+/** @deprecated Import from `@orrery/certificates`. */
 export { CertificateAuthority, createSigningKey } from '@orrery/certificates';
-export { type ClusterCertificates, ensureClusterCertificates } from './certificates/cluster-certificates.ts';
-export { clusterLayout } from './cluster-plan/cluster-layout.ts';
-export { apiServerNames, type ClusterShape, planCluster, type ServicePlan } from './cluster-plan/cluster-plan.ts';
-export type { AnyService } from './cluster-plan/service-plan.ts';
-export { registryEventText } from './events/event-text.ts';
-export { beginsWith as subjectBeginsWith } from './events/topics.ts';
+/** @deprecated Import from `@orrery/cluster`. */
+export {
+  type AnyService,
+  apiServerNames,
+  beginsWith as subjectBeginsWith,
+  busServices,
+  type ClusterCertificates,
+  type ClusterShape,
+  clusterLayout,
+  ensureClusterCertificates,
+  InProcessLinks,
+  kubeconfig,
+  launchInProcess,
+  type ManifestDocument,
+  ManifestError,
+  manifestsIn,
+  parseManifests,
+  planCluster,
+  readManifestPath,
+  registryEventText,
+  type ServicePlan,
+  services,
+} from '@orrery/cluster';
 export { machineProgramFiles } from './example-images/machine-program.driver.ts';
-export { kubeconfig } from './kubeconfig/kubeconfig.ts';
-export { busServices } from './launcher/bus-services.ts';
-export { InProcessLinks, launchInProcess } from './launcher/service-catalog.ts';
-export { readManifestPath } from './manifests/manifest-files.driver.ts';
-export { type ManifestDocument, ManifestError, manifestsIn, parseManifests } from './manifests/parse-manifests.ts';
-export { services } from './services.ts';

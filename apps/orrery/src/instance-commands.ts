@@ -1,9 +1,9 @@
 import { AdminTimeoutError, askAdmin } from './admin/admin-socket.driver.ts';
+import { timedOut } from './admin/wait-timeout.ts';
 import { chaosCommands } from './chaos/chaos-commands.ts';
 import { chosenCluster } from './clusters/known-clusters.driver.ts';
 import { type Command, command } from './command-line/command.ts';
 import { timeoutFlag, timeoutOf } from './command-line/timeout-flag.ts';
-import { timedOut } from './commands/wait-timeout.ts';
 
 /** The commands that act on instances of services in a running cluster. */
 export const instanceCommands: readonly Command[] = [

@@ -1,7 +1,7 @@
+import { plainLines } from '@orrery/runtime';
 import { parseCommandLine, UsageError } from './command-line/command-line.ts';
 import { commands } from './command-table.ts';
 import { addSystemFoldersToPath } from './host/host-facts.driver.ts';
-import { plainLines } from './terminal/plain.ts';
 import { systemTerminal } from './terminal/system-terminal.driver.ts';
 
 /** What a person can do something about is told in one line; anything else is a bug and shows where. */

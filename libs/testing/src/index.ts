@@ -1,4 +1,4 @@
-export { ManifestError } from '@orrery/orrery';
+export { ManifestError } from '@orrery/cluster';
 export { ConditionNotMetError } from '@orrery/runtime';
 export type { ApplyOptions, Manifests } from './apply-manifests.ts';
 export type { LogsOptions } from './container-logs.ts';

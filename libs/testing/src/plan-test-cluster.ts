@@ -1,5 +1,5 @@
 import type { EtcdConfig } from '@orrery/apiserver';
-import { type ClusterCertificates, clusterLayout, planCluster, type ServicePlan } from '@orrery/orrery';
+import { type ClusterCertificates, clusterLayout, planCluster, type ServicePlan } from '@orrery/cluster';
 import type { TestClusterOptions } from './test-cluster-options.ts';
 
 export interface TestClusterFacts {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Bus, LogEntry, Subjects } from '@orrery/bus';
 import type { RegistryEvent } from '@orrery/client';
 import { readRegistryEvent } from '@orrery/client';
-import { registryEventText, subjectBeginsWith } from '@orrery/orrery';
+import { registryEventText, beginsWith as subjectBeginsWith } from '@orrery/cluster';
 
 /** Reads a test cluster's past from its registry log. It needs no API server, and no time passes. */
 export class RegistryHistory {

@@ -1,4 +1,5 @@
-import { type ClusterCertificates, createSigningKey } from '@orrery/orrery';
+import { createSigningKey } from '@orrery/certificates';
+import type { ClusterCertificates } from '@orrery/cluster';
 
 /**
  * One authority for all tests: objects show it, and controllers sign requests with it. Its key is known to everybody, but nobody listens who would trust it.

@@ -6,7 +6,7 @@ import {
   type ClusterCertificates,
   ensureClusterCertificates,
   kubeconfig,
-} from '@orrery/orrery';
+} from '@orrery/cluster';
 import { MemoryDisk, SystemClock, SystemTimers, VirtualTime, virtualHost } from '@orrery/runtime';
 import { checkOptions } from './check-options.ts';
 import { type KeepMode, keepMode } from './cluster-keeper.driver.ts';

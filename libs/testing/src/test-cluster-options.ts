@@ -1,4 +1,4 @@
-import type { AnyService, ServicePlan } from '@orrery/orrery';
+import type { AnyService, ServicePlan } from '@orrery/cluster';
 import type { MemoryDisk } from '@orrery/runtime';
 import type { SimulatedBackendMode } from '@orrery/service';
 

@@ -9,9 +9,9 @@ import {
 } from '@orrery/api/objects';
 import { type Bus, busUserName, Subjects } from '@orrery/bus';
 import { type ApiWatcher, BusApiClient, createInformers, type Informer, type Informers } from '@orrery/client';
+import { type ClusterCertificates, InProcessLinks, launchInProcess, type ServicePlan, services } from '@orrery/cluster';
 import type { PluginSockets } from '@orrery/grpc/plugins';
 import type { Kind, Operator, RunningOperator } from '@orrery/operator';
-import { type ClusterCertificates, InProcessLinks, launchInProcess, type ServicePlan, services } from '@orrery/orrery';
 import {
   type Disk,
   type Host,

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, jest, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { ResourceQuota } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { OpenWatch } from '../../support/https-exchange.ts';

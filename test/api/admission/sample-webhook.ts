@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { TestCluster } from '@orrery/testing';
-import { patchAnswer, type ReceivedReview, type WebhookAnswer, WebhookServer } from '../../support/webhook-server.ts';
 import { succeeded } from '../../support/test-namespace.ts';
+import { patchAnswer, type ReceivedReview, type WebhookAnswer, WebhookServer } from '../../support/webhook-server.ts';
 import { convertHostPort } from '../extensions/host-port.ts';
 
 const namespace = 'sample-webhook';

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, jest, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { type ReadObject, TestNamespace } from '../../support/test-namespace.ts';
 import { refusal } from '../extensions/refusal.ts';
@@ -47,22 +47,17 @@ describe('webhook configurations', () => {
   const judge = (sort: Sort, scope: string): object =>
     sort === 'validating' ? denyConfigMaps(sample, scope) : mutateConfigMaps(sample, scope, 1);
 
-  it(
-    '[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should include webhook resources in discovery documents',
-    async () => {
-      const group = 'admissionregistration.k8s.io';
-      const v1 = expect.objectContaining({ groupVersion: `${group}/v1`, version: 'v1' });
-      const hasV1 = expect.objectContaining({ name: group, versions: expect.arrayContaining([v1]) });
-      expect((await cluster.raw.get('/apis')).body.groups).toContainEqual(hasV1);
-      expect((await cluster.raw.get(`/apis/${group}`)).body).toEqual(hasV1);
-      const { body } = await cluster.raw.get(`/apis/${group}/v1`);
-      expect(body.groupVersion).toBe(`${group}/v1`);
-      const names = body.resources.map(({ name }: ReadObject) => name);
-      expect(names).toEqual(
-        expect.arrayContaining(['mutatingwebhookconfigurations', 'validatingwebhookconfigurations']),
-      );
-    },
-  );
+  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should include webhook resources in discovery documents', async () => {
+    const group = 'admissionregistration.k8s.io';
+    const v1 = expect.objectContaining({ groupVersion: `${group}/v1`, version: 'v1' });
+    const hasV1 = expect.objectContaining({ name: group, versions: expect.arrayContaining([v1]) });
+    expect((await cluster.raw.get('/apis')).body.groups).toContainEqual(hasV1);
+    expect((await cluster.raw.get(`/apis/${group}`)).body).toEqual(hasV1);
+    const { body } = await cluster.raw.get(`/apis/${group}/v1`);
+    expect(body.groupVersion).toBe(`${group}/v1`);
+    const names = body.resources.map(({ name }: ReadObject) => name);
+    expect(names).toEqual(expect.arrayContaining(['mutatingwebhookconfigurations', 'validatingwebhookconfigurations']));
+  });
 
   async function exerciseChanges(sort: Sort): Promise<void> {
     const scope = `changed-${sort}`;
@@ -81,15 +76,11 @@ describe('webhook configurations', () => {
     expect(await isJudged[sort](namespace)).toBe(true);
   }
 
-  it(
-    '[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] patching/updating a validating webhook should work',
-    () => exerciseChanges('validating'),
-  );
+  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] patching/updating a validating webhook should work', () =>
+    exerciseChanges('validating'));
 
-  it(
-    '[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] patching/updating a mutating webhook should work',
-    () => exerciseChanges('mutating'),
-  );
+  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] patching/updating a mutating webhook should work', () =>
+    exerciseChanges('mutating'));
 
   async function exerciseList(sort: Sort): Promise<void> {
     const scope = `listed-${sort}`;
@@ -108,15 +99,11 @@ describe('webhook configurations', () => {
     expect(await isJudged[sort](namespace)).toBe(false);
   }
 
-  it(
-    '[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] listing validating webhooks should work',
-    () => exerciseList('validating'),
-  );
+  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] listing validating webhooks should work', () =>
+    exerciseList('validating'));
 
-  it(
-    '[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] listing mutating webhooks should work',
-    () => exerciseList('mutating'),
-  );
+  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] listing mutating webhooks should work', () =>
+    exerciseList('mutating'));
 
   const condition = (number: number, namespace: string) => ({
     name: `expression-${number}`,
@@ -137,15 +124,11 @@ describe('webhook configurations', () => {
     expect(await conditionsOf()).toEqual(more);
   }
 
-  it(
-    '[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should be able to create and update validating webhook configurations with match conditions',
-    () => exerciseConditions('validating'),
-  );
+  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should be able to create and update validating webhook configurations with match conditions', () =>
+    exerciseConditions('validating'));
 
-  it(
-    '[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should be able to create and update mutating webhook configurations with match conditions',
-    () => exerciseConditions('mutating'),
-  );
+  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should be able to create and update mutating webhook configurations with match conditions', () =>
+    exerciseConditions('mutating'));
 
   async function exerciseInvalidCondition(sort: Sort): Promise<void> {
     const name = `invalid-${sort}`;
@@ -157,50 +140,43 @@ describe('webhook configurations', () => {
     expect(message).toContain('compilation failed');
   }
 
-  it(
-    '[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should reject validating webhook configurations with invalid match conditions',
-    () => exerciseInvalidCondition('validating'),
-  );
+  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should reject validating webhook configurations with invalid match conditions', () =>
+    exerciseInvalidCondition('validating'));
 
-  it(
-    '[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should reject mutating webhook configurations with invalid match conditions',
-    () => exerciseInvalidCondition('mutating'),
-  );
+  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should reject mutating webhook configurations with invalid match conditions', () =>
+    exerciseInvalidCondition('mutating'));
 
-  it(
-    '[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should not be able to mutate or prevent deletion of webhook configuration objects',
-    async () => {
-      const scope = 'blocking';
-      const aboutConfigurations = (name: string, path: string, operation: string) =>
-        webhook(
-          sample,
-          {
-            name,
-            operations: [operation],
-            group: 'admissionregistration.k8s.io',
-            versions: ['*'],
-            resources: ['validatingwebhookconfigurations', 'mutatingwebhookconfigurations'],
-            path,
-            scope,
-          },
-          { failurePolicy: 'Fail' },
-        );
-      const deny = aboutConfigurations('deny-webhook-configuration-deletions.k8s.io', '/always-deny', 'DELETE');
-      const label = aboutConfigurations('add-label-to-webhook-configurations.k8s.io', '/add-label', 'CREATE');
-      await configurations(cluster, 'validating').create({ metadata: { name: scope }, webhooks: [deny] });
-      await configurations(cluster, 'mutating').create({ metadata: { name: scope }, webhooks: [label] });
+  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should not be able to mutate or prevent deletion of webhook configuration objects', async () => {
+    const scope = 'blocking';
+    const aboutConfigurations = (name: string, path: string, operation: string) =>
+      webhook(
+        sample,
+        {
+          name,
+          operations: [operation],
+          group: 'admissionregistration.k8s.io',
+          versions: ['*'],
+          resources: ['validatingwebhookconfigurations', 'mutatingwebhookconfigurations'],
+          path,
+          scope,
+        },
+        { failurePolicy: 'Fail' },
+      );
+    const deny = aboutConfigurations('deny-webhook-configuration-deletions.k8s.io', '/always-deny', 'DELETE');
+    const label = aboutConfigurations('add-label-to-webhook-configurations.k8s.io', '/add-label', 'CREATE');
+    await configurations(cluster, 'validating').create({ metadata: { name: scope }, webhooks: [deny] });
+    await configurations(cluster, 'mutating').create({ metadata: { name: scope }, webhooks: [label] });
 
-      for (const sort of ['validating', 'mutating'] as const) {
-        const dummy = webhook(
-          sample,
-          { name: `dummy-${sort}-webhook.k8s.io`, operations: ['CREATE'], resources: ['invalid'], path: '', scope },
-          { clientConfig: sample.failingClientConfig(''), failurePolicy: 'Ignore' },
-        );
-        const requests = configurations(cluster, sort);
-        const created = await requests.create({ metadata: { name: 'dummy' }, webhooks: [dummy] });
-        expect(created.metadata.labels).toBeUndefined();
-        await requests.delete('dummy');
-      }
-    },
-  );
+    for (const sort of ['validating', 'mutating'] as const) {
+      const dummy = webhook(
+        sample,
+        { name: `dummy-${sort}-webhook.k8s.io`, operations: ['CREATE'], resources: ['invalid'], path: '', scope },
+        { clientConfig: sample.failingClientConfig(''), failurePolicy: 'Ignore' },
+      );
+      const requests = configurations(cluster, sort);
+      const created = await requests.create({ metadata: { name: 'dummy' }, webhooks: [dummy] });
+      expect(created.metadata.labels).toBeUndefined();
+      await requests.delete('dummy');
+    }
+  });
 });

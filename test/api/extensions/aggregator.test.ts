@@ -1,8 +1,8 @@
-import { afterAll, beforeAll, describe, expect, jest, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { HttpsCluster } from '../../support/https-cluster.ts';
-import { HttpsRequests } from '../https-requests.ts';
 import { SampleApiServer } from '../../support/sample-api-server.ts';
 import { type ReadObject, strategicMergePatch } from '../../support/test-namespace.ts';
+import { HttpsRequests } from '../https-requests.ts';
 
 jest.setTimeout(30_000);
 
@@ -56,59 +56,56 @@ describe('the aggregator', () => {
     throw new Error(`not so after ${attemptsMax} requests`);
   };
 
-  it(
-    '[sig-api-machinery] Aggregator Should be able to support the 1.17 Sample API Server using the current Aggregator [LinuxOnly]',
-    async () => {
-      await register();
-      const inDefault = `${group}/namespaces/default/flunders`;
-      await eventually(async () => (await api.answer('GET', inDefault)).status === 200);
+  it('[sig-api-machinery] Aggregator Should be able to support the 1.17 Sample API Server using the current Aggregator [LinuxOnly]', async () => {
+    await register();
+    const inDefault = `${group}/namespaces/default/flunders`;
+    await eventually(async () => (await api.answer('GET', inDefault)).status === 200);
 
-      const created = await api.answer('POST', inDefault, flunder('rest-flunder'));
-      expect(created).toMatchObject({ status: 201, body: flunder('rest-flunder') });
-      expect((await api.get(inDefault)).items).toHaveLength(1);
-      await api.delete(`${inDefault}/rest-flunder`);
-      expect((await api.get(inDefault)).items).toEqual([]);
+    const created = await api.answer('POST', inDefault, flunder('rest-flunder'));
+    expect(created).toMatchObject({ status: 201, body: flunder('rest-flunder') });
+    expect((await api.get(inDefault)).items).toHaveLength(1);
+    await api.delete(`${inDefault}/rest-flunder`);
+    expect((await api.get(inDefault)).items).toEqual([]);
 
-      // A dynamic client finds the resource by discovery.
-      const { groups } = await api.get('/apis');
-      expect(groups).toContainEqual(expect.objectContaining({ name: 'wardle.example.com' }));
-      expect((await api.get(group)).resources).toMatchObject([{ name: 'flunders', namespaced: true, kind: 'Flunder' }]);
-      const flunders = `${group}/namespaces/sample-system/flunders`;
-      await api.create(flunders, flunder('dynamic-flunder'));
-      expect((await api.get(flunders)).items).toHaveLength(1);
+    // A dynamic client finds the resource by discovery.
+    const { groups } = await api.get('/apis');
+    expect(groups).toContainEqual(expect.objectContaining({ name: 'wardle.example.com' }));
+    expect((await api.get(group)).resources).toMatchObject([{ name: 'flunders', namespaced: true, kind: 'Flunder' }]);
+    const flunders = `${group}/namespaces/sample-system/flunders`;
+    await api.create(flunders, flunder('dynamic-flunder'));
+    expect((await api.get(flunders)).items).toHaveLength(1);
 
-      expect((await api.get(`${registration}/status`)).status.conditions[0].message).toBe('all checks passed');
-      expect((await api.patch(registration, { spec: { versionPriority: 400 } })).spec.versionPriority).toBe(400);
-      const { items } = await api.get(registrations);
-      expect(items.map(({ metadata }: ReadObject) => metadata.name)).toContain(name);
-      await api.patch(registration, { metadata: { labels: { 'e2e-apiservice': 'patched' } } }, strategicMergePatch);
-      expect((await api.get(registration)).metadata.labels).toEqual({ 'e2e-apiservice': 'patched' });
+    expect((await api.get(`${registration}/status`)).status.conditions[0].message).toBe('all checks passed');
+    expect((await api.patch(registration, { spec: { versionPriority: 400 } })).spec.versionPriority).toBe(400);
+    const { items } = await api.get(registrations);
+    expect(items.map(({ metadata }: ReadObject) => metadata.name)).toContain(name);
+    await api.patch(registration, { metadata: { labels: { 'e2e-apiservice': 'patched' } } }, strategicMergePatch);
+    expect((await api.get(registration)).metadata.labels).toEqual({ 'e2e-apiservice': 'patched' });
 
-      const updated = { type: 'StatusUpdated', status: 'True', reason: 'E2E', message: 'Set from e2e test' };
-      await api.update(`${registration}/status`, ({ status }) => status.conditions.push(updated));
-      expect((await api.get(`${registration}/status`)).status.conditions).toContainEqual(
-        expect.objectContaining(updated),
-      );
-      const replaced = await api.update(registration, ({ metadata }) => {
-        metadata.labels = { [name]: 'updated' };
-      });
-      expect(replaced.metadata.labels).toEqual({ [name]: 'updated' });
+    const updated = { type: 'StatusUpdated', status: 'True', reason: 'E2E', message: 'Set from e2e test' };
+    await api.update(`${registration}/status`, ({ status }) => status.conditions.push(updated));
+    expect((await api.get(`${registration}/status`)).status.conditions).toContainEqual(
+      expect.objectContaining(updated),
+    );
+    const replaced = await api.update(registration, ({ metadata }) => {
+      metadata.labels = { [name]: 'updated' };
+    });
+    expect(replaced.metadata.labels).toEqual({ [name]: 'updated' });
 
-      await api.delete(`${flunders}/dynamic-flunder`);
-      expect((await api.get(flunders)).items).toEqual([]);
-      await api.create(flunders, flunder('dynamic-flunder'));
-      expect((await api.get(flunders)).items).toHaveLength(1);
+    await api.delete(`${flunders}/dynamic-flunder`);
+    expect((await api.get(flunders)).items).toEqual([]);
+    await api.create(flunders, flunder('dynamic-flunder'));
+    expect((await api.get(flunders)).items).toHaveLength(1);
 
-      const { conditions } = (await api.get(`${registration}/status`)).status;
-      const patched = { type: 'StatusPatched', status: 'True', reason: 'E2E', message: 'Set by e2e test' };
-      await api.patch(`${registration}/status`, { status: { conditions: [...conditions, patched] } });
-      expect((await api.get(`${registration}/status`)).status.conditions).toContainEqual(
-        expect.objectContaining(patched),
-      );
+    const { conditions } = (await api.get(`${registration}/status`)).status;
+    const patched = { type: 'StatusPatched', status: 'True', reason: 'E2E', message: 'Set by e2e test' };
+    await api.patch(`${registration}/status`, { status: { conditions: [...conditions, patched] } });
+    expect((await api.get(`${registration}/status`)).status.conditions).toContainEqual(
+      expect.objectContaining(patched),
+    );
 
-      const chosen = `${registrations}?labelSelector=${encodeURIComponent(`${name}=updated`)}`;
-      await api.delete(chosen);
-      await eventually(async () => (await api.get(chosen)).items.length === 0);
-    },
-  );
+    const chosen = `${registrations}?labelSelector=${encodeURIComponent(`${name}=updated`)}`;
+    await api.delete(chosen);
+    await eventually(async () => (await api.get(chosen)).items.length === 0);
+  });
 });

@@ -1,11 +1,11 @@
-import { afterAll, beforeAll, describe, expect, jest, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { CustomObjectsApi, KubeConfig, type KubernetesObject, ListWatch, Watch } from '@kubernetes/client-node';
 import type { TestCluster } from '@orrery/testing';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { OpenWatch } from '../../support/https-exchange.ts';
 import { type ReadObject, TestNamespace } from '../../support/test-namespace.ts';
-import { hostPortVersions } from './host-port.ts';
 import { SampleWebhook } from '../admission/sample-webhook.ts';
+import { hostPortVersions } from './host-port.ts';
 import { TestDefinition } from './test-definition.ts';
 
 jest.setTimeout(30_000);
@@ -42,40 +42,34 @@ describe('a conversion webhook', () => {
   const fieldsOf = ({ apiVersion, hostPort, host, port }: ReadObject) =>
     JSON.parse(JSON.stringify({ apiVersion, hostPort, host, port }));
 
-  it(
-    '[sig-api-machinery] CustomResourceConversionWebhook [Privileged:ClusterAdmin] should be able to convert from CR v1 to CR v2',
-    async () => {
-      const scope = 'convert-object';
-      const definition = await define(scope, hostPortVersions('v1'));
-      const object = definition.object('cr-instance-1', { hostPort: 'localhost:8080' }, 'v1');
-      await definition.requests('v1', scope).create(object);
-      expect(fieldsOf(await definition.requests('v2', scope).get('cr-instance-1'))).toEqual(asV2);
-    },
-  );
+  it('[sig-api-machinery] CustomResourceConversionWebhook [Privileged:ClusterAdmin] should be able to convert from CR v1 to CR v2', async () => {
+    const scope = 'convert-object';
+    const definition = await define(scope, hostPortVersions('v1'));
+    const object = definition.object('cr-instance-1', { hostPort: 'localhost:8080' }, 'v1');
+    await definition.requests('v1', scope).create(object);
+    expect(fieldsOf(await definition.requests('v2', scope).get('cr-instance-1'))).toEqual(asV2);
+  });
 
-  it(
-    '[sig-api-machinery] CustomResourceConversionWebhook [Privileged:ClusterAdmin] should be able to convert a non homogeneous list of CRs',
-    async () => {
-      const scope = 'convert-list';
-      const definition = await define(scope, hostPortVersions('v1'));
-      const [v1, v2] = [definition.requests('v1', scope), definition.requests('v2', scope)];
-      const object = (name: string) => definition.object(name, { hostPort: 'localhost:8080' }, 'v1');
-      await v1.create(object('cr-instance-1'));
-      await definition.update(({ spec }) => {
-        spec.versions = hostPortVersions('v2');
-      });
-      await v1.create(object('cr-instance-2'));
+  it('[sig-api-machinery] CustomResourceConversionWebhook [Privileged:ClusterAdmin] should be able to convert a non homogeneous list of CRs', async () => {
+    const scope = 'convert-list';
+    const definition = await define(scope, hostPortVersions('v1'));
+    const [v1, v2] = [definition.requests('v1', scope), definition.requests('v2', scope)];
+    const object = (name: string) => definition.object(name, { hostPort: 'localhost:8080' }, 'v1');
+    await v1.create(object('cr-instance-1'));
+    await definition.update(({ spec }) => {
+      spec.versions = hostPortVersions('v2');
+    });
+    await v1.create(object('cr-instance-2'));
 
-      for (const [requests, fields] of [
-        [v1, asV1],
-        [v2, asV2],
-      ] as const) {
-        const { items } = await requests.list();
-        expect(items.map(({ metadata }: ReadObject) => metadata.name)).toEqual(['cr-instance-1', 'cr-instance-2']);
-        expect(items.map(fieldsOf)).toEqual([fields, fields]);
-      }
-    },
-  );
+    for (const [requests, fields] of [
+      [v1, asV1],
+      [v2, asV2],
+    ] as const) {
+      const { items } = await requests.list();
+      expect(items.map(({ metadata }: ReadObject) => metadata.name)).toEqual(['cr-instance-1', 'cr-instance-2']);
+      expect(items.map(fieldsOf)).toEqual([fields, fields]);
+    }
+  });
 
   /** The changes that a client's informer sees, until it is stopped. */
   class SeenChanges {
@@ -111,75 +105,72 @@ describe('a conversion webhook', () => {
     }
   }
 
-  it(
-    '[sig-api-machinery] CustomResourceFieldSelectors [Privileged:ClusterAdmin] CustomResourceFieldSelectors MUST list and watch custom resources matching the field selector',
-    async () => {
-      const scope = 'select-fields';
-      const v2Fields = [{ jsonPath: '.host' }, { jsonPath: '.port' }];
-      const definition = await define(
-        scope,
-        hostPortVersions('v1', { selectableFields: [{ jsonPath: '.hostPort' }] }, { selectableFields: v2Fields }),
-      );
-      const [v1, v2] = [definition.requests('v1', scope), definition.requests('v2', scope)];
-      const byHost = 'host=host1';
-      const byHostAndPort = 'host=host1,port=80';
-      const query = (selector: string) => `fieldSelector=${encodeURIComponent(selector)}`;
-      const watch = ({ path }: { path: string }, selector: string) =>
-        OpenWatch.open(https, `${path}?watch=true&${query(selector)}`);
-      const watches = {
-        host: await watch(v2, byHost),
-        hostAndPort: await watch(v2, byHostAndPort),
-        v1: await watch(v1, 'hostPort=host1:80'),
-      };
-      const informers = {
-        host: new SeenChanges(v2.path, `${scope}s`, scope, byHost),
-        hostAndPort: new SeenChanges(v2.path, `${scope}s`, scope, byHostAndPort),
-      };
-      for (const informer of Object.values(informers)) await informer.start();
-      const eventsOf = async (open: OpenWatch, count: number) =>
-        (await open.next(count)).map(({ type, object }) => `${type} ${object.metadata.name} of ${object.apiVersion}`);
-      const listed = async (requests: typeof v2, selector: string) =>
-        (await requests.list(query(selector))).items.map(({ metadata }: ReadObject) => metadata.name);
+  it('[sig-api-machinery] CustomResourceFieldSelectors [Privileged:ClusterAdmin] CustomResourceFieldSelectors MUST list and watch custom resources matching the field selector', async () => {
+    const scope = 'select-fields';
+    const v2Fields = [{ jsonPath: '.host' }, { jsonPath: '.port' }];
+    const definition = await define(
+      scope,
+      hostPortVersions('v1', { selectableFields: [{ jsonPath: '.hostPort' }] }, { selectableFields: v2Fields }),
+    );
+    const [v1, v2] = [definition.requests('v1', scope), definition.requests('v2', scope)];
+    const byHost = 'host=host1';
+    const byHostAndPort = 'host=host1,port=80';
+    const query = (selector: string) => `fieldSelector=${encodeURIComponent(selector)}`;
+    const watch = ({ path }: { path: string }, selector: string) =>
+      OpenWatch.open(https, `${path}?watch=true&${query(selector)}`);
+    const watches = {
+      host: await watch(v2, byHost),
+      hostAndPort: await watch(v2, byHostAndPort),
+      v1: await watch(v1, 'hostPort=host1:80'),
+    };
+    const informers = {
+      host: new SeenChanges(v2.path, `${scope}s`, scope, byHost),
+      hostAndPort: new SeenChanges(v2.path, `${scope}s`, scope, byHostAndPort),
+    };
+    for (const informer of Object.values(informers)) await informer.start();
+    const eventsOf = async (open: OpenWatch, count: number) =>
+      (await open.next(count)).map(({ type, object }) => `${type} ${object.metadata.name} of ${object.apiVersion}`);
+    const listed = async (requests: typeof v2, selector: string) =>
+      (await requests.list(query(selector))).items.map(({ metadata }: ReadObject) => metadata.name);
 
-      await v2.create(definition.object('one', { host: 'host1', port: '80' }, 'v2'));
-      await v2.create(definition.object('two', { host: 'host1', port: '8080' }, 'v2'));
-      await v2.create(definition.object('three', { host: 'host2' }, 'v2'));
-      expect(await listed(v2, byHost)).toEqual(['one', 'two']);
-      expect(await listed(v2, byHostAndPort)).toEqual(['one']);
-      expect(await listed(v1, 'hostPort=host1:80')).toEqual(['one']);
-      expect(await listed(v1, 'hostPort=host1:8080')).toEqual(['two']);
+    await v2.create(definition.object('one', { host: 'host1', port: '80' }, 'v2'));
+    await v2.create(definition.object('two', { host: 'host1', port: '8080' }, 'v2'));
+    await v2.create(definition.object('three', { host: 'host2' }, 'v2'));
+    expect(await listed(v2, byHost)).toEqual(['one', 'two']);
+    expect(await listed(v2, byHostAndPort)).toEqual(['one']);
+    expect(await listed(v1, 'hostPort=host1:80')).toEqual(['one']);
+    expect(await listed(v1, 'hostPort=host1:8080')).toEqual(['two']);
 
-      await v2.deleteCollection(query(byHostAndPort));
-      await v2.update('two', (object) => {
-        object.host = 'host2';
-      });
-      expect(await listed(v2, byHost)).toEqual([]);
-      expect(await listed(v2, byHostAndPort)).toEqual([]);
-      // The last of what each of them sees: nothing else came before.
-      await v2.create(definition.object('last', { host: 'host1', port: '80' }, 'v2'));
+    await v2.deleteCollection(query(byHostAndPort));
+    await v2.update('two', (object) => {
+      object.host = 'host2';
+    });
+    expect(await listed(v2, byHost)).toEqual([]);
+    expect(await listed(v2, byHostAndPort)).toEqual([]);
+    // The last of what each of them sees: nothing else came before.
+    await v2.create(definition.object('last', { host: 'host1', port: '80' }, 'v2'));
 
-      const inV2 = `of ${group}/v2`;
-      expect(await eventsOf(watches.host, 5)).toEqual([
-        `ADDED one ${inV2}`,
-        `ADDED two ${inV2}`,
-        `DELETED one ${inV2}`,
-        `DELETED two ${inV2}`,
-        `ADDED last ${inV2}`,
-      ]);
-      expect(await eventsOf(watches.hostAndPort, 3)).toEqual([
-        `ADDED one ${inV2}`,
-        `DELETED one ${inV2}`,
-        `ADDED last ${inV2}`,
-      ]);
-      expect(await eventsOf(watches.v1, 3)).toEqual([
-        `ADDED one of ${group}/v1`,
-        `DELETED one of ${group}/v1`,
-        `ADDED last of ${group}/v1`,
-      ]);
-      expect(await informers.host.next(5)).toEqual(['add one', 'add two', 'delete one', 'delete two', 'add last']);
-      expect(await informers.hostAndPort.next(3)).toEqual(['add one', 'delete one', 'add last']);
-      for (const informer of Object.values(informers)) await informer.stop();
-      for (const open of Object.values(watches)) open.close();
-    },
-  );
+    const inV2 = `of ${group}/v2`;
+    expect(await eventsOf(watches.host, 5)).toEqual([
+      `ADDED one ${inV2}`,
+      `ADDED two ${inV2}`,
+      `DELETED one ${inV2}`,
+      `DELETED two ${inV2}`,
+      `ADDED last ${inV2}`,
+    ]);
+    expect(await eventsOf(watches.hostAndPort, 3)).toEqual([
+      `ADDED one ${inV2}`,
+      `DELETED one ${inV2}`,
+      `ADDED last ${inV2}`,
+    ]);
+    expect(await eventsOf(watches.v1, 3)).toEqual([
+      `ADDED one of ${group}/v1`,
+      `DELETED one of ${group}/v1`,
+      `ADDED last of ${group}/v1`,
+    ]);
+    expect(await informers.host.next(5)).toEqual(['add one', 'add two', 'delete one', 'delete two', 'add last']);
+    expect(await informers.hostAndPort.next(3)).toEqual(['add one', 'delete one', 'add last']);
+    for (const informer of Object.values(informers)) await informer.stop();
+    for (const open of Object.values(watches)) open.close();
+  });
 });

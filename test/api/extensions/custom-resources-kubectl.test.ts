@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { cronTabDefinition } from '../../support/cron-tab-definition.ts';
-import { describeWithKubectl } from '../describe-with-kubectl.ts';
 import { HttpsCluster } from '../../support/https-cluster.ts';
+import { describeWithKubectl } from '../describe-with-kubectl.ts';
 
 jest.setTimeout(90_000);
 

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, jest, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { fooSchema, publishedSchema, waldoSchema } from './published-schema.ts';
 import { TestDefinition } from './test-definition.ts';
@@ -42,56 +42,43 @@ describe('the published schemas', () => {
     await remove(crdWaldo, waldo[1]);
   }
 
-  it(
-    '[sig-api-machinery] CustomResourcePublishOpenAPI [Privileged:ClusterAdmin] works for multiple CRDs of different groups',
-    () => exercisePair(['foo', 'v1'], ['waldo', 'v1beta1']),
-  );
+  it('[sig-api-machinery] CustomResourcePublishOpenAPI [Privileged:ClusterAdmin] works for multiple CRDs of different groups', () =>
+    exercisePair(['foo', 'v1'], ['waldo', 'v1beta1']));
 
-  it(
-    '[sig-api-machinery] CustomResourcePublishOpenAPI [Privileged:ClusterAdmin] works for multiple CRDs of same group but different versions',
-    async () => {
-      const multiVersion = await define('multi', 'multi-ver', fooSchema, 'v2', 'v3');
-      expect(await published(multiVersion, 'v3')).toEqual(fooSchema);
-      expect(await published(multiVersion, 'v2')).toEqual(fooSchema);
-      await remove(multiVersion, 'v2', 'v3');
-      await exercisePair(['common-group', 'v4'], ['common-group', 'v5']);
-    },
-  );
+  it('[sig-api-machinery] CustomResourcePublishOpenAPI [Privileged:ClusterAdmin] works for multiple CRDs of same group but different versions', async () => {
+    const multiVersion = await define('multi', 'multi-ver', fooSchema, 'v2', 'v3');
+    expect(await published(multiVersion, 'v3')).toEqual(fooSchema);
+    expect(await published(multiVersion, 'v2')).toEqual(fooSchema);
+    await remove(multiVersion, 'v2', 'v3');
+    await exercisePair(['common-group', 'v4'], ['common-group', 'v5']);
+  });
 
-  it(
-    '[sig-api-machinery] CustomResourcePublishOpenAPI [Privileged:ClusterAdmin] works for multiple CRDs of same group and version but different kinds',
-    () => exercisePair(['common-group', 'v6'], ['common-group', 'v6']),
-  );
+  it('[sig-api-machinery] CustomResourcePublishOpenAPI [Privileged:ClusterAdmin] works for multiple CRDs of same group and version but different kinds', () =>
+    exercisePair(['common-group', 'v6'], ['common-group', 'v6']));
 
-  it(
-    '[sig-api-machinery] CustomResourcePublishOpenAPI [Privileged:ClusterAdmin] updates the published spec when one version gets renamed',
-    async () => {
-      const definition = await define('renamed', 'multi-ver', fooSchema, 'v2', 'v3');
-      expect(await published(definition, 'v3')).toEqual(fooSchema);
-      expect(await published(definition, 'v2')).toEqual(fooSchema);
-      await definition.patch([
-        { op: 'test', path: '/spec/versions/1/name', value: 'v3' },
-        { op: 'replace', path: '/spec/versions/1/name', value: 'v4' },
-      ]);
-      expect(await published(definition, 'v4')).toEqual(fooSchema);
-      expect(await published(definition, 'v3')).toBeUndefined();
-      expect(await published(definition, 'v2')).toEqual(fooSchema);
-      await remove(definition, 'v2', 'v4');
-    },
-  );
+  it('[sig-api-machinery] CustomResourcePublishOpenAPI [Privileged:ClusterAdmin] updates the published spec when one version gets renamed', async () => {
+    const definition = await define('renamed', 'multi-ver', fooSchema, 'v2', 'v3');
+    expect(await published(definition, 'v3')).toEqual(fooSchema);
+    expect(await published(definition, 'v2')).toEqual(fooSchema);
+    await definition.patch([
+      { op: 'test', path: '/spec/versions/1/name', value: 'v3' },
+      { op: 'replace', path: '/spec/versions/1/name', value: 'v4' },
+    ]);
+    expect(await published(definition, 'v4')).toEqual(fooSchema);
+    expect(await published(definition, 'v3')).toBeUndefined();
+    expect(await published(definition, 'v2')).toEqual(fooSchema);
+    await remove(definition, 'v2', 'v4');
+  });
 
-  it(
-    '[sig-api-machinery] CustomResourcePublishOpenAPI [Privileged:ClusterAdmin] removes definition from spec when one version gets changed to not be served',
-    async () => {
-      const definition = await define('unserved', 'multi-to-single-ver', fooSchema, 'v5', 'v6alpha1');
-      expect(await published(definition, 'v6alpha1')).toEqual(fooSchema);
-      expect(await published(definition, 'v5')).toEqual(fooSchema);
-      await definition.update(({ spec }) => {
-        spec.versions[1].served = false;
-      });
-      expect(await published(definition, 'v6alpha1')).toBeUndefined();
-      expect(await published(definition, 'v5')).toEqual(fooSchema);
-      await remove(definition, 'v5');
-    },
-  );
+  it('[sig-api-machinery] CustomResourcePublishOpenAPI [Privileged:ClusterAdmin] removes definition from spec when one version gets changed to not be served', async () => {
+    const definition = await define('unserved', 'multi-to-single-ver', fooSchema, 'v5', 'v6alpha1');
+    expect(await published(definition, 'v6alpha1')).toEqual(fooSchema);
+    expect(await published(definition, 'v5')).toEqual(fooSchema);
+    await definition.update(({ spec }) => {
+      spec.versions[1].served = false;
+    });
+    expect(await published(definition, 'v6alpha1')).toBeUndefined();
+    expect(await published(definition, 'v5')).toEqual(fooSchema);
+    await remove(definition, 'v5');
+  });
 });

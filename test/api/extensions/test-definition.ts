@@ -1,7 +1,7 @@
 import { CustomResourceDefinition } from '@orrery/api/objects';
 import type { TestCluster } from '@orrery/testing';
-import { type ReadObject, succeeded } from '../../support/test-namespace.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
+import { type ReadObject, succeeded } from '../../support/test-namespace.ts';
 
 const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, jest, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, it, jest } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { expectOperations } from './operated-resource.ts';
 
@@ -43,107 +43,91 @@ describe('all operations', () => {
         spec: { matchingPrecedence: 9_000 },
       },
       condition,
-    }),
-  );
+    }));
 
-  it(
-    '[sig-api-machinery] API priority and fairness should support PriorityLevelConfiguration API operations',
-    () =>
-      expectOperations(cluster, {
-        ...flowControl,
-        resource: 'prioritylevelconfigurations',
-        kind: 'PriorityLevelConfiguration',
-        spec: { type: 'Limited', limited: { nominalConcurrencyShares: 2, limitResponse: { type: 'Reject' } } },
-        patch: { spec: { limited: { nominalConcurrencyShares: 4 } } },
-        update: {
-          change: ({ spec }) => {
-            spec.limited.nominalConcurrencyShares = 6;
+  it('[sig-api-machinery] API priority and fairness should support PriorityLevelConfiguration API operations', () =>
+    expectOperations(cluster, {
+      ...flowControl,
+      resource: 'prioritylevelconfigurations',
+      kind: 'PriorityLevelConfiguration',
+      spec: { type: 'Limited', limited: { nominalConcurrencyShares: 2, limitResponse: { type: 'Reject' } } },
+      patch: { spec: { limited: { nominalConcurrencyShares: 4 } } },
+      update: {
+        change: ({ spec }) => {
+          spec.limited.nominalConcurrencyShares = 6;
+        },
+        spec: { limited: { nominalConcurrencyShares: 6 } },
+      },
+      condition,
+    }));
+
+  it('[sig-api-machinery] ValidatingAdmissionPolicy [Privileged:ClusterAdmin] should support ValidatingAdmissionPolicy API operations', () =>
+    expectOperations(cluster, {
+      ...admission,
+      resource: 'validatingadmissionpolicies',
+      kind: 'ValidatingAdmissionPolicy',
+      spec: { matchConstraints, validations: [{ expression: 'object.spec.replicas <= 100' }] },
+      patch: { spec: { failurePolicy: 'Ignore' } },
+      update: {
+        change: ({ spec }) => {
+          spec.failurePolicy = 'Fail';
+        },
+        spec: { failurePolicy: 'Fail' },
+      },
+      condition: { ...condition, lastTransitionTime },
+    }));
+
+  it('[sig-api-machinery] ValidatingAdmissionPolicy [Privileged:ClusterAdmin] should support ValidatingAdmissionPolicyBinding API operations', () =>
+    expectOperations(cluster, {
+      ...admission,
+      resource: 'validatingadmissionpolicybindings',
+      kind: 'ValidatingAdmissionPolicyBinding',
+      spec: { policyName: 'replicalimit-policy.example.com', validationActions: ['Deny'] },
+      patch: { spec: { validationActions: ['Warn'] } },
+      update: {
+        change: ({ spec }) => {
+          spec.validationActions = ['Deny'];
+        },
+        spec: { validationActions: ['Deny'] },
+      },
+    }));
+
+  it('[sig-api-machinery] MutatingAdmissionPolicy [Privileged:ClusterAdmin] should support MutatingAdmissionPolicy API operations', () =>
+    expectOperations(cluster, {
+      ...admission,
+      resource: 'mutatingadmissionpolicies',
+      kind: 'MutatingAdmissionPolicy',
+      spec: {
+        reinvocationPolicy: 'Never',
+        matchConstraints,
+        mutations: [
+          {
+            patchType: 'ApplyConfiguration',
+            applyConfiguration: { expression: 'Object{spec: Object.spec{replicas: 100}}' },
           },
-          spec: { limited: { nominalConcurrencyShares: 6 } },
+        ],
+      },
+      patch: { spec: { reinvocationPolicy: 'IfNeeded' } },
+      update: {
+        change: ({ spec }) => {
+          spec.reinvocationPolicy = 'Never';
         },
-        condition,
-      }),
-  );
+        spec: { reinvocationPolicy: 'Never' },
+      },
+    }));
 
-  it(
-    '[sig-api-machinery] ValidatingAdmissionPolicy [Privileged:ClusterAdmin] should support ValidatingAdmissionPolicy API operations',
-    () =>
-      expectOperations(cluster, {
-        ...admission,
-        resource: 'validatingadmissionpolicies',
-        kind: 'ValidatingAdmissionPolicy',
-        spec: { matchConstraints, validations: [{ expression: 'object.spec.replicas <= 100' }] },
-        patch: { spec: { failurePolicy: 'Ignore' } },
-        update: {
-          change: ({ spec }) => {
-            spec.failurePolicy = 'Fail';
-          },
-          spec: { failurePolicy: 'Fail' },
+  it('[sig-api-machinery] MutatingAdmissionPolicy [Privileged:ClusterAdmin] should support MutatingAdmissionPolicyBinding API operations', () =>
+    expectOperations(cluster, {
+      ...admission,
+      resource: 'mutatingadmissionpolicybindings',
+      kind: 'MutatingAdmissionPolicyBinding',
+      spec: { policyName: 'replicalimit-policy.example.com' },
+      patch: { spec: { policyName: 'new-policy.example.com' } },
+      update: {
+        change: ({ spec }) => {
+          spec.policyName = 'replicalimit-policy.example.com';
         },
-        condition: { ...condition, lastTransitionTime },
-      }),
-  );
-
-  it(
-    '[sig-api-machinery] ValidatingAdmissionPolicy [Privileged:ClusterAdmin] should support ValidatingAdmissionPolicyBinding API operations',
-    () =>
-      expectOperations(cluster, {
-        ...admission,
-        resource: 'validatingadmissionpolicybindings',
-        kind: 'ValidatingAdmissionPolicyBinding',
-        spec: { policyName: 'replicalimit-policy.example.com', validationActions: ['Deny'] },
-        patch: { spec: { validationActions: ['Warn'] } },
-        update: {
-          change: ({ spec }) => {
-            spec.validationActions = ['Deny'];
-          },
-          spec: { validationActions: ['Deny'] },
-        },
-      }),
-  );
-
-  it(
-    '[sig-api-machinery] MutatingAdmissionPolicy [Privileged:ClusterAdmin] should support MutatingAdmissionPolicy API operations',
-    () =>
-      expectOperations(cluster, {
-        ...admission,
-        resource: 'mutatingadmissionpolicies',
-        kind: 'MutatingAdmissionPolicy',
-        spec: {
-          reinvocationPolicy: 'Never',
-          matchConstraints,
-          mutations: [
-            {
-              patchType: 'ApplyConfiguration',
-              applyConfiguration: { expression: 'Object{spec: Object.spec{replicas: 100}}' },
-            },
-          ],
-        },
-        patch: { spec: { reinvocationPolicy: 'IfNeeded' } },
-        update: {
-          change: ({ spec }) => {
-            spec.reinvocationPolicy = 'Never';
-          },
-          spec: { reinvocationPolicy: 'Never' },
-        },
-      }),
-  );
-
-  it(
-    '[sig-api-machinery] MutatingAdmissionPolicy [Privileged:ClusterAdmin] should support MutatingAdmissionPolicyBinding API operations',
-    () =>
-      expectOperations(cluster, {
-        ...admission,
-        resource: 'mutatingadmissionpolicybindings',
-        kind: 'MutatingAdmissionPolicyBinding',
         spec: { policyName: 'replicalimit-policy.example.com' },
-        patch: { spec: { policyName: 'new-policy.example.com' } },
-        update: {
-          change: ({ spec }) => {
-            spec.policyName = 'replicalimit-policy.example.com';
-          },
-          spec: { policyName: 'replicalimit-policy.example.com' },
-        },
-      }),
-  );
+      },
+    }));
 });

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { exchange } from '../../support/https-exchange.ts';
-import { type ReadObject, TestNamespace } from '../../support/test-namespace.ts';
 import { exerciseApiOperations } from '../../support/api-operations.ts';
+import { exchange } from '../../support/https-exchange.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
+import { type ReadObject, TestNamespace } from '../../support/test-namespace.ts';
 
 /** PEM in base64, for `CN=somebody` with a P-256 key. */
 const certificateRequest =

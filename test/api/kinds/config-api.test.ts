@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { TestNamespace } from '../../support/test-namespace.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
+import { TestNamespace } from '../../support/test-namespace.ts';
 
 describe('the APIs of config maps and secrets', () => {
   let cluster: TestCluster;
@@ -109,10 +109,8 @@ describe('the APIs of config maps and secrets', () => {
   };
 
   it('[sig-storage] ConfigMap should be immutable if `immutable` field is set', () =>
-    exerciseImmutability('configmaps', (text) => text),
-  );
+    exerciseImmutability('configmaps', (text) => text));
 
   it('[sig-storage] Secrets should be immutable if `immutable` field is set', () =>
-    exerciseImmutability('secrets', (text) => Buffer.from(text).toString('base64')),
-  );
+    exerciseImmutability('secrets', (text) => Buffer.from(text).toString('base64')));
 });

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { type ReadObject, TestNamespace } from '../../support/test-namespace.ts';
 import { exerciseApiOperations, exerciseStatus } from '../../support/api-operations.ts';
 import type { ResourceRequests } from '../../support/resource-requests.ts';
+import { type ReadObject, TestNamespace } from '../../support/test-namespace.ts';
 
 const api = { group: 'resource.k8s.io', version: 'v1' };
 
@@ -34,8 +34,7 @@ describe('the API of devices', () => {
       resource: 'deviceclasses',
       template: { spec: { selectors: [{ cel: { expression: 'device.driver == "dra.example.com"' } }] } },
       beforeDelete: applyAnnotation,
-    }),
-  );
+    }));
 
   it('[sig-node] [DRA] CRUD Tests resource.k8s.io/v1 ResourceSlice', () =>
     exerciseApiOperations(cluster, {
@@ -50,8 +49,7 @@ describe('the API of devices', () => {
         },
       },
       beforeDelete: applyAnnotation,
-    }),
-  );
+    }));
 
   it('[sig-node] [DRA] CRUD Tests resource.k8s.io/v1 ResourceClaim', async () => {
     await exerciseApiOperations(cluster, {

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { type ReadObject, TestNamespace } from '../../support/test-namespace.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
+import { type ReadObject, TestNamespace } from '../../support/test-namespace.ts';
 
 describe('the APIs of events', () => {
   let cluster: TestCluster;
@@ -66,35 +66,32 @@ describe('the APIs of events', () => {
     expect(namesIn(await events.list(label))).toEqual([]);
   });
 
-  it(
-    '[sig-instrumentation] Events API should ensure that an event can be fetched, patched, deleted, and listed',
-    async () => {
-      const namespace = await namespaceOf('new-event');
-      const events = requestsTo(namespace.path('events.k8s.io/v1/events'));
-      const coreEvents = requestsTo(namespace.path('events'));
-      const everywhere = requestsTo('/apis/events.k8s.io/v1/events');
-      const name = 'event-test';
-      await events.create(newEvent(namespace.name, name));
-      expect(namesIn(await everywhere.list())).toContain(name);
-      expect(namesIn(await events.list())).toEqual([name]);
-      expect(namesIn(await coreEvents.list('fieldSelector=source=test-controller'))).toEqual([name]);
-      expect(namesIn(await events.list('fieldSelector=reportingController=test-controller'))).toEqual([name]);
-      expect((await events.get(name)).note).toBe('This is event-test');
+  it('[sig-instrumentation] Events API should ensure that an event can be fetched, patched, deleted, and listed', async () => {
+    const namespace = await namespaceOf('new-event');
+    const events = requestsTo(namespace.path('events.k8s.io/v1/events'));
+    const coreEvents = requestsTo(namespace.path('events'));
+    const everywhere = requestsTo('/apis/events.k8s.io/v1/events');
+    const name = 'event-test';
+    await events.create(newEvent(namespace.name, name));
+    expect(namesIn(await everywhere.list())).toContain(name);
+    expect(namesIn(await events.list())).toEqual([name]);
+    expect(namesIn(await coreEvents.list('fieldSelector=source=test-controller'))).toEqual([name]);
+    expect(namesIn(await events.list('fieldSelector=reportingController=test-controller'))).toEqual([name]);
+    expect((await events.get(name)).note).toBe('This is event-test');
 
-      const first = { count: 2, lastObservedTime: '2014-09-19T13:49:16.000000Z' };
-      await events.strategicPatch(name, { series: first });
-      expect((await events.get(name)).series).toEqual(first);
-      const second = { count: 100, lastObservedTime: '2014-09-19T13:49:16.000000Z' };
-      await events.update(name, (event) => {
-        event.series = second;
-      });
-      expect((await events.get(name)).series).toEqual(second);
+    const first = { count: 2, lastObservedTime: '2014-09-19T13:49:16.000000Z' };
+    await events.strategicPatch(name, { series: first });
+    expect((await events.get(name)).series).toEqual(first);
+    const second = { count: 100, lastObservedTime: '2014-09-19T13:49:16.000000Z' };
+    await events.update(name, (event) => {
+      event.series = second;
+    });
+    expect((await events.get(name)).series).toEqual(second);
 
-      await events.delete(name);
-      expect(namesIn(await everywhere.list())).not.toContain(name);
-      expect(namesIn(await events.list())).toEqual([]);
-    },
-  );
+    await events.delete(name);
+    expect(namesIn(await everywhere.list())).not.toContain(name);
+    expect(namesIn(await events.list())).toEqual([]);
+  });
 
   it('[sig-instrumentation] Events API should delete a collection of events', async () => {
     const namespace = await namespaceOf('new-event-collection');

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { TestNamespace } from '../../support/test-namespace.ts';
 import { exerciseApiOperations, exerciseStatus } from '../../support/api-operations.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
+import { TestNamespace } from '../../support/test-namespace.ts';
 
 const group = 'networking.k8s.io';
 const version = 'v1';
@@ -47,8 +47,7 @@ describe('the APIs of networking', () => {
       version,
       resource: 'ingressclasses',
       template: { spec: { controller: 'example.com/controller' } },
-    }),
-  );
+    }));
 
   it('[sig-network] EndpointSlice should support creating EndpointSlice API operations', async () => {
     await exerciseApiOperations(cluster, {

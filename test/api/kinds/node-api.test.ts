@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { TestNamespace } from '../../support/test-namespace.ts';
 import { exerciseApiOperations } from '../../support/api-operations.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
+import { TestNamespace } from '../../support/test-namespace.ts';
 
 describe('the APIs of nodes', () => {
   let cluster: TestCluster;
@@ -34,26 +34,20 @@ describe('the APIs of nodes', () => {
     });
   });
 
-  it(
-    '[sig-node] RuntimeClass should reject a Pod requesting a non-existent RuntimeClass [NodeConformance]',
-    async () => {
-      const pods = requestsIn(await namespaceOf('no-class'), 'pods');
-      const { status, body } = await pods.answer('POST', '', podOf('no-class-nonexistent'));
-      expect([status, body.reason]).toEqual([403, 'Forbidden']);
-    },
-  );
+  it('[sig-node] RuntimeClass should reject a Pod requesting a non-existent RuntimeClass [NodeConformance]', async () => {
+    const pods = requestsIn(await namespaceOf('no-class'), 'pods');
+    const { status, body } = await pods.answer('POST', '', podOf('no-class-nonexistent'));
+    expect([status, body.reason]).toEqual([403, 'Forbidden']);
+  });
 
-  it(
-    '[sig-node] RuntimeClass should reject a Pod requesting a deleted RuntimeClass [NodeConformance]',
-    async () => {
-      const pods = requestsIn(await namespaceOf('deleted-class'), 'pods');
-      await runtimeClasses().create({ metadata: { name: 'delete-me' }, handler: 'runc' });
-      await runtimeClasses().delete('delete-me');
-      expect(await runtimeClasses().isGone('delete-me')).toBe(true);
-      const { status, body } = await pods.answer('POST', '', podOf('delete-me'));
-      expect([status, body.reason]).toEqual([403, 'Forbidden']);
-    },
-  );
+  it('[sig-node] RuntimeClass should reject a Pod requesting a deleted RuntimeClass [NodeConformance]', async () => {
+    const pods = requestsIn(await namespaceOf('deleted-class'), 'pods');
+    await runtimeClasses().create({ metadata: { name: 'delete-me' }, handler: 'runc' });
+    await runtimeClasses().delete('delete-me');
+    expect(await runtimeClasses().isGone('delete-me')).toBe(true);
+    const { status, body } = await pods.answer('POST', '', podOf('delete-me'));
+    expect([status, body.reason]).toEqual([403, 'Forbidden']);
+  });
 
   /** The overhead of a pod of the class, once it is scheduled. */
   const scheduledOverhead = async (namespaceName: string, overhead?: object): Promise<unknown> => {
@@ -68,18 +62,13 @@ describe('the APIs of nodes', () => {
     return (await pods.get(metadata.name)).spec.overhead;
   };
 
-  it(
-    '[sig-node] RuntimeClass should schedule a Pod requesting a RuntimeClass without PodOverhead [NodeConformance]',
-    async () => expect(await scheduledOverhead('without-overhead')).toBeUndefined(),
-  );
+  it('[sig-node] RuntimeClass should schedule a Pod requesting a RuntimeClass without PodOverhead [NodeConformance]', async () =>
+    expect(await scheduledOverhead('without-overhead')).toBeUndefined());
 
-  it(
-    '[sig-node] RuntimeClass should schedule a Pod requesting a RuntimeClass and initialize its Overhead [NodeConformance]',
-    async () => {
-      const podFixed = { cpu: '10m', memory: '1Mi' };
-      expect(await scheduledOverhead('with-overhead', { podFixed })).toEqual(podFixed);
-    },
-  );
+  it('[sig-node] RuntimeClass should schedule a Pod requesting a RuntimeClass and initialize its Overhead [NodeConformance]', async () => {
+    const podFixed = { cpu: '10m', memory: '1Mi' };
+    expect(await scheduledOverhead('with-overhead', { podFixed })).toEqual(podFixed);
+  });
 
   it('[sig-node] PodTemplates should run the lifecycle of PodTemplates', async () => {
     const templates = requestsIn(await namespaceOf('template-lifecycle'), 'podtemplates');

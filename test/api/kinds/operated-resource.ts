@@ -1,7 +1,7 @@
 import { expect } from '@jest/globals';
 import type { TestCluster } from '@orrery/testing';
-import { OpenWatch } from '../../support/https-exchange.ts';
 import { expectDiscovered } from '../../support/api-operations.ts';
+import { OpenWatch } from '../../support/https-exchange.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
 import type { ReadObject } from '../../support/test-namespace.ts';
 

@@ -1,8 +1,8 @@
 import { expect } from '@jest/globals';
 import type { TestCluster } from '@orrery/testing';
-import type { ReadObject } from '../../support/test-namespace.ts';
 import { eventually } from '../../support/eventually.ts';
 import type { ResourceRequests } from '../../support/resource-requests.ts';
+import type { ReadObject } from '../../support/test-namespace.ts';
 
 /**
  * What most upstream tests called "should run through the lifecycle of a …" do: one object is created, read, patched, found by its new label and deleted; a

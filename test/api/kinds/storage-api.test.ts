@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { TestNamespace } from '../../support/test-namespace.ts';
 import { exerciseApiOperations } from '../../support/api-operations.ts';
-import { exerciseLifecycle } from './resource-lifecycle.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
+import { TestNamespace } from '../../support/test-namespace.ts';
+import { exerciseLifecycle } from './resource-lifecycle.ts';
 
 const group = 'storage.k8s.io';
 
@@ -34,69 +34,57 @@ describe('the APIs of storage', () => {
   it('[sig-storage] CSIInlineVolumes should run through the lifecycle of a CSIDriver', () =>
     exerciseLifecycle(cluster, storage('csidrivers'), {
       spec: { podInfoOnMount: true, attachRequired: false, volumeLifecycleModes: ['Ephemeral'] },
-    }),
-  );
+    }));
 
   it('[sig-storage] CSINodes CSI Conformance should run through the lifecycle of a csinode', () =>
-    exerciseLifecycle(cluster, storage('csinodes'), { spec: { drivers: [] } }),
-  );
+    exerciseLifecycle(cluster, storage('csinodes'), { spec: { drivers: [] } }));
 
   it('[sig-storage] StorageClasses CSI Conformance should run through the lifecycle of a StorageClass', () =>
     exerciseLifecycle(cluster, storage('storageclasses'), {
       provisioner: 'e2e-fake-provisioner',
       volumeBindingMode: 'WaitForFirstConsumer',
-    }),
-  );
+    }));
 
-  it(
-    '[sig-storage] VolumeAttributesClass [FeatureGate:VolumeAttributesClass] should run through the lifecycle of a VolumeAttributesClass',
-    () =>
-      exerciseLifecycle(cluster, storage('volumeattributesclasses'), {
-        driverName: 'e2e-fake-csi-driver',
-        parameters: { foo: 'bar' },
-      }),
-  );
+  it('[sig-storage] VolumeAttributesClass [FeatureGate:VolumeAttributesClass] should run through the lifecycle of a VolumeAttributesClass', () =>
+    exerciseLifecycle(cluster, storage('volumeattributesclasses'), {
+      driverName: 'e2e-fake-csi-driver',
+      parameters: { foo: 'bar' },
+    }));
 
-  it(
-    '[sig-storage] VolumeAttachment Conformance should run through the lifecycle of a VolumeAttachment',
-    async () => {
-      const attachments = storage('volumeattachments');
-      await attachments.create(volumeAttachment('va-first'));
-      expect((await attachments.get('va-first')).metadata.name).toBe('va-first');
-      await attachments.patch('va-first', { metadata: { labels: { 'va-first': 'patched' } } });
-      expect((await attachments.list('labelSelector=va-first=patched')).items).toHaveLength(1);
-      await attachments.delete('va-first');
-      expect((await attachments.list('labelSelector=va-first=patched')).items).toEqual([]);
+  it('[sig-storage] VolumeAttachment Conformance should run through the lifecycle of a VolumeAttachment', async () => {
+    const attachments = storage('volumeattachments');
+    await attachments.create(volumeAttachment('va-first'));
+    expect((await attachments.get('va-first')).metadata.name).toBe('va-first');
+    await attachments.patch('va-first', { metadata: { labels: { 'va-first': 'patched' } } });
+    expect((await attachments.list('labelSelector=va-first=patched')).items).toHaveLength(1);
+    await attachments.delete('va-first');
+    expect((await attachments.list('labelSelector=va-first=patched')).items).toEqual([]);
 
-      for (const name of ['va-second', 'va-third']) {
-        await attachments.create(volumeAttachment(name));
-        const updated = await attachments.update(name, ({ metadata }) => {
-          metadata.labels = { 'va-e2e': 'updated' };
-        });
-        expect(updated.metadata.labels).toEqual({ 'va-e2e': 'updated' });
-      }
-      await attachments.deleteCollection('labelSelector=va-e2e=updated');
-      expect((await attachments.list('labelSelector=va-e2e=updated')).items).toEqual([]);
-    },
-  );
-
-  it(
-    '[sig-storage] VolumeAttachment Conformance should apply changes to a volumeattachment status',
-    async () => {
-      const attachments = storage('volumeattachments');
-      const name = 'va-status';
+    for (const name of ['va-second', 'va-third']) {
       await attachments.create(volumeAttachment(name));
-      await attachments.patch(name, { metadata: { labels: { [name]: 'patched' } } });
-      expect((await attachments.get(`${name}/status`)).status.attached).toBe(false);
-      expect((await attachments.patch(`${name}/status`, { status: { attached: true } })).status.attached).toBe(true);
-      const updated = await attachments.update(`${name}/status`, ({ status }) => {
-        status.attached = false;
+      const updated = await attachments.update(name, ({ metadata }) => {
+        metadata.labels = { 'va-e2e': 'updated' };
       });
-      expect(updated.status.attached).toBe(false);
-      await attachments.delete(name);
-      expect((await attachments.list(`labelSelector=${name}=patched`)).items).toEqual([]);
-    },
-  );
+      expect(updated.metadata.labels).toEqual({ 'va-e2e': 'updated' });
+    }
+    await attachments.deleteCollection('labelSelector=va-e2e=updated');
+    expect((await attachments.list('labelSelector=va-e2e=updated')).items).toEqual([]);
+  });
+
+  it('[sig-storage] VolumeAttachment Conformance should apply changes to a volumeattachment status', async () => {
+    const attachments = storage('volumeattachments');
+    const name = 'va-status';
+    await attachments.create(volumeAttachment(name));
+    await attachments.patch(name, { metadata: { labels: { [name]: 'patched' } } });
+    expect((await attachments.get(`${name}/status`)).status.attached).toBe(false);
+    expect((await attachments.patch(`${name}/status`, { status: { attached: true } })).status.attached).toBe(true);
+    const updated = await attachments.update(`${name}/status`, ({ status }) => {
+      status.attached = false;
+    });
+    expect(updated.status.attached).toBe(false);
+    await attachments.delete(name);
+    expect((await attachments.list(`labelSelector=${name}=patched`)).items).toEqual([]);
+  });
 
   it('[sig-storage] CSIInlineVolumes should support CSIVolumeSource in Pod API', async () => {
     const namespace = await TestNamespace.create(cluster, 'inline');

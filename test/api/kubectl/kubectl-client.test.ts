@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, jest, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { HttpsCluster } from '../../support/https-cluster.ts';
 import { KubectlSession } from './kubectl-session.ts';
 import { agnhostController, agnhostLabels, agnhostService, httpdDeployment, pausePod } from './manifests.ts';

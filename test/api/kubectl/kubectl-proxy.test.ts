@@ -38,8 +38,7 @@ describe('kubectl proxy', () => {
         return { host: '127.0.0.1', port };
       });
       expect(versions).toMatchObject(expected);
-    }),
-  );
+    }));
 
   it('[sig-cli] Kubectl client Proxy server should support --unix-socket=/path', () =>
     KubectlSession.forEach(cluster, 'proxy-socket', async (kubectl) => {
@@ -47,8 +46,7 @@ describe('kubectl proxy', () => {
       expect(await versionsThrough(kubectl, [`--unix-socket=${socketPath}`], () => ({ socketPath }))).toMatchObject(
         expected,
       );
-    }),
-  );
+    }));
 });
 
 function textOf(options: RequestOptions): Promise<string> {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
-import { describeWithKubectl } from '../describe-with-kubectl.ts';
 import { HttpsCluster } from '../../support/https-cluster.ts';
+import { describeWithKubectl } from '../describe-with-kubectl.ts';
 
 jest.setTimeout(60_000);
 

@@ -12,13 +12,13 @@ import { readKubeconfig } from '@orrery/client';
 import { FileDisk, MemoryLogger, systemHost, systemProcesses, VirtualTime, virtualHost } from '@orrery/runtime';
 import type { ClusterCertificates } from '@orrery/service';
 import { freePort } from '@orrery/testing';
-import { CertificateKeeper } from '../../../apps/orrery/src/certificates/certificate-keeper.ts';
-import { clusterLayout } from '../../../apps/orrery/src/cluster-plan/cluster-layout.ts';
-import { apiServerNames, etcdServerNames, planCluster } from '../../../apps/orrery/src/cluster-plan/cluster-plan.ts';
-import { ClusterLauncher } from '../../../apps/orrery/src/launcher/cluster-launcher.ts';
-import { ProcessRecords } from '../../../apps/orrery/src/process-records/process-records.driver.ts';
-import { eventually } from '../../support/process-cluster.ts';
+import { CertificateKeeper } from '../../../libs/cluster/src/certificates/certificate-keeper.ts';
+import { clusterLayout } from '../../../libs/cluster/src/cluster-plan/cluster-layout.ts';
+import { apiServerNames, etcdServerNames, planCluster } from '../../../libs/cluster/src/cluster-plan/cluster-plan.ts';
+import { ClusterLauncher } from '../../../libs/cluster/src/launcher/cluster-launcher.ts';
+import { ProcessRecords } from '../../../libs/cluster/src/process-records/process-records.driver.ts';
 import { securedWithBroker } from '../../support/broker-handshake.ts';
+import { eventually } from '../../support/process-cluster.ts';
 
 const day = 86_400_000;
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import { type AnyService, services } from '@orrery/orrery';
+import { type AnyService, services } from '@orrery/cluster';
 
 const path = new URL('../../../docs/architecture.md', import.meta.url);
 

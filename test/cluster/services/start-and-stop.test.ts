@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Subjects } from '@orrery/bus';
+import { clusterLayout, InProcessLinks, launchInProcess, planCluster, services } from '@orrery/cluster';
 import { kubeProxyService } from '@orrery/kube-proxy';
-import { clusterLayout, InProcessLinks, launchInProcess, planCluster, services } from '@orrery/orrery';
 import { podNetworkService } from '@orrery/pod-network';
 import { type RunningService, type ServiceContext, startService } from '@orrery/service';
 import { storageService } from '@orrery/storage';

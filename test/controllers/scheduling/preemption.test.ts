@@ -1,8 +1,8 @@
-import { afterAll, beforeAll, describe, expect, jest, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import type { ReadObject } from '../../support/test-namespace.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
+import type { ReadObject } from '../../support/test-namespace.ts';
 import { podTemplate, WorkloadRequests } from '../../support/workload-requests.ts';
 
 jest.setTimeout(30_000);
@@ -65,75 +65,66 @@ describe('preemption', () => {
     await work.pods.deleteCollection('');
   });
 
-  it(
-    '[sig-scheduling] SchedulerPreemption [Serial] validates lower priority pod preemption by critical pod',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'critical-preemption');
-      await fill(work);
-      const system = new ResourceRequests(cluster, '/api/v1/namespaces/kube-system/pods');
-      await system.create(pod('critical-pod', 'system-cluster-critical', '2'));
-      await work.until(system, 'critical-pod', isRunning);
-      await expectOnlyVictimGone(work);
-      await system.delete('critical-pod');
-      await work.pods.deleteCollection('');
-    },
-  );
+  it('[sig-scheduling] SchedulerPreemption [Serial] validates lower priority pod preemption by critical pod', async () => {
+    const work = await WorkloadRequests.in(cluster, 'critical-preemption');
+    await fill(work);
+    const system = new ResourceRequests(cluster, '/api/v1/namespaces/kube-system/pods');
+    await system.create(pod('critical-pod', 'system-cluster-critical', '2'));
+    await work.until(system, 'critical-pod', isRunning);
+    await expectOnlyVictimGone(work);
+    await system.delete('critical-pod');
+    await work.pods.deleteCollection('');
+  });
 
-  it(
-    '[sig-scheduling] SchedulerPreemption [Serial] validates pod disruption condition is added to the preempted pod',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'disruption-condition');
-      const held = pod('held', 'low', '3', on('node-1'));
-      await work.pods.create({ ...held, metadata: { ...held.metadata, finalizers: ['example.com/test-finalizer'] } });
-      await work.until(work.pods, 'held', isRunning);
-      await work.pods.create(pod('urgent', 'high', '4', on('node-1')));
-      await work.until(work.pods, 'held', ({ metadata }) => metadata.deletionTimestamp !== undefined);
-      const { status } = await work.pods.get('held');
-      expect(status.conditions).toContainEqual(
-        expect.objectContaining({
-          type: 'DisruptionTarget',
-          status: 'True',
-          reason: 'PreemptionByScheduler',
-          message: 'default-scheduler: preempting to accommodate a higher priority pod',
-        }),
-      );
-      await work.pods.patch('held', { metadata: { finalizers: null } });
-      await work.until(work.pods, 'urgent', isRunning);
-      await work.pods.deleteCollection('');
-    },
-  );
+  it('[sig-scheduling] SchedulerPreemption [Serial] validates pod disruption condition is added to the preempted pod', async () => {
+    const work = await WorkloadRequests.in(cluster, 'disruption-condition');
+    const held = pod('held', 'low', '3', on('node-1'));
+    await work.pods.create({ ...held, metadata: { ...held.metadata, finalizers: ['example.com/test-finalizer'] } });
+    await work.until(work.pods, 'held', isRunning);
+    await work.pods.create(pod('urgent', 'high', '4', on('node-1')));
+    await work.until(work.pods, 'held', ({ metadata }) => metadata.deletionTimestamp !== undefined);
+    const { status } = await work.pods.get('held');
+    expect(status.conditions).toContainEqual(
+      expect.objectContaining({
+        type: 'DisruptionTarget',
+        status: 'True',
+        reason: 'PreemptionByScheduler',
+        message: 'default-scheduler: preempting to accommodate a higher priority pod',
+      }),
+    );
+    await work.pods.patch('held', { metadata: { finalizers: null } });
+    await work.until(work.pods, 'urgent', isRunning);
+    await work.pods.deleteCollection('');
+  });
 
-  it(
-    '[sig-scheduling] SchedulerPreemption [Serial] PreemptionExecutionPath runs ReplicaSets to verify preemption running path',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'preemption-path');
-      const replicaSet = (name: string, priorityClassName: string, count: string) => {
-        const { metadata, spec } = pod(name, priorityClassName, count, on('node-1'));
-        const { labels } = metadata;
-        return {
-          metadata: { name },
-          spec: { replicas: 1, selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
-        };
+  it('[sig-scheduling] SchedulerPreemption [Serial] PreemptionExecutionPath runs ReplicaSets to verify preemption running path', async () => {
+    const work = await WorkloadRequests.in(cluster, 'preemption-path');
+    const replicaSet = (name: string, priorityClassName: string, count: string) => {
+      const { metadata, spec } = pod(name, priorityClassName, count, on('node-1'));
+      const { labels } = metadata;
+      return {
+        metadata: { name },
+        spec: { replicas: 1, selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
       };
-      for (const [name, priority, count] of [
-        ['rs1', 'low', '1'],
-        ['rs2', 'low', '1'],
-        ['rs3', 'medium', '2'],
-      ] as const) {
-        await work.replicaSets.create(replicaSet(name, priority, count));
-        await work.readyPods({ name }, 1);
-      }
-      const { items: before } = await work.pods.list();
-      await work.pods.create(pod('urgent', 'high', '3', on('node-1')));
-      await work.until(work.pods, 'urgent', isRunning);
-      // Those of low priority had to go and come back to wait; the other one stays.
-      await eventually(cluster, async () => (await work.pods.list()).items.length === 4);
-      const { items: after } = await work.pods.list();
-      const kept = before.filter((old: ReadObject) =>
-        after.some(({ metadata }: ReadObject) => metadata.uid === old.metadata.uid),
-      );
-      expect(kept.map(({ metadata }: ReadObject) => metadata.labels.name)).toEqual(['rs3']);
-      await work.pods.deleteCollection('');
-    },
-  );
+    };
+    for (const [name, priority, count] of [
+      ['rs1', 'low', '1'],
+      ['rs2', 'low', '1'],
+      ['rs3', 'medium', '2'],
+    ] as const) {
+      await work.replicaSets.create(replicaSet(name, priority, count));
+      await work.readyPods({ name }, 1);
+    }
+    const { items: before } = await work.pods.list();
+    await work.pods.create(pod('urgent', 'high', '3', on('node-1')));
+    await work.until(work.pods, 'urgent', isRunning);
+    // Those of low priority had to go and come back to wait; the other one stays.
+    await eventually(cluster, async () => (await work.pods.list()).items.length === 4);
+    const { items: after } = await work.pods.list();
+    const kept = before.filter((old: ReadObject) =>
+      after.some(({ metadata }: ReadObject) => metadata.uid === old.metadata.uid),
+    );
+    expect(kept.map(({ metadata }: ReadObject) => metadata.labels.name)).toEqual(['rs3']);
+    await work.pods.deleteCollection('');
+  });
 });

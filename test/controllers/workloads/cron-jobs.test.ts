@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import type { ReadObject } from '../../support/test-namespace.ts';
 import { exerciseApiOperations, exerciseStatus } from '../../support/api-operations.ts';
 import { eventually } from '../../support/eventually.ts';
+import type { ReadObject } from '../../support/test-namespace.ts';
 import { WorkloadRequests } from '../../support/workload-requests.ts';
 
 /** Each minute a job that takes five. */

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import type { ReadObject } from '../../support/test-namespace.ts';
 import { exerciseStatusConditions } from '../../support/api-operations.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
+import type { ReadObject } from '../../support/test-namespace.ts';
 import { podTemplate, WorkloadRequests, workloadImage } from '../../support/workload-requests.ts';
 
 const otherImage = 'registry.k8s.io/e2e-test-images/agnhost:2.53';
@@ -86,18 +86,15 @@ describe('daemon sets', () => {
     await runsOn(work, allNodes);
   });
 
-  it(
-    '[sig-apps] Daemon set [Serial] should update pod when spec was updated and update strategy is RollingUpdate',
-    async () => {
-      const { work } = await createIn('updated-daemon');
-      await runsOn(work, allNodes);
-      expect(await currentRevision(work)).toBe(1);
-      await setImage(work, otherImage);
-      await runsOn(work, allNodes);
-      expect(imagesOf(await podsOf(work))).toEqual([otherImage, otherImage]);
-      expect(await currentRevision(work)).toBe(2);
-    },
-  );
+  it('[sig-apps] Daemon set [Serial] should update pod when spec was updated and update strategy is RollingUpdate', async () => {
+    const { work } = await createIn('updated-daemon');
+    await runsOn(work, allNodes);
+    expect(await currentRevision(work)).toBe(1);
+    await setImage(work, otherImage);
+    await runsOn(work, allNodes);
+    expect(imagesOf(await podsOf(work))).toEqual([otherImage, otherImage]);
+    expect(await currentRevision(work)).toBe(2);
+  });
 
   it('[sig-apps] Daemon set [Serial] should rollback without unnecessary restarts', async () => {
     const { work } = await createIn('daemon-rollback');
@@ -130,37 +127,34 @@ describe('daemon sets', () => {
     await exerciseStatusConditions(work.daemonSets, name, 'labelSelector=daemonset-name=daemon-status');
   });
 
-  it(
-    '[sig-apps] ControllerRevision [Serial] should manage the lifecycle of a ControllerRevision',
-    async () => {
-      const { work, labels, set } = await createIn('revisions');
-      const everywhere = new ResourceRequests(cluster, '/apis/apps/v1/controllerrevisions');
-      const list = async (): Promise<ReadObject[]> =>
-        (await everywhere.list('labelSelector=daemonset-name=revisions')).items;
-      await runsOn(work, allNodes);
-      const [initial] = await list();
-      const { metadata, data } = initial;
-      expect([metadata.ownerReferences[0].uid, initial.revision]).toEqual([set.metadata.uid, 1]);
-      const patched = await work.revisions.strategicPatch(metadata.name, { metadata: { labels: { e2e: 'patched' } } });
-      expect(patched.metadata.labels.e2e).toBe('patched');
+  it('[sig-apps] ControllerRevision [Serial] should manage the lifecycle of a ControllerRevision', async () => {
+    const { work, labels, set } = await createIn('revisions');
+    const everywhere = new ResourceRequests(cluster, '/apis/apps/v1/controllerrevisions');
+    const list = async (): Promise<ReadObject[]> =>
+      (await everywhere.list('labelSelector=daemonset-name=revisions')).items;
+    await runsOn(work, allNodes);
+    const [initial] = await list();
+    const { metadata, data } = initial;
+    expect([metadata.ownerReferences[0].uid, initial.revision]).toEqual([set.metadata.uid, 1]);
+    const patched = await work.revisions.strategicPatch(metadata.name, { metadata: { labels: { e2e: 'patched' } } });
+    expect(patched.metadata.labels.e2e).toBe('patched');
 
-      const { ownerReferences } = metadata;
-      await work.revisions.create({ metadata: { name: 'second', labels, ownerReferences }, data, revision: 2 });
-      expect(await list()).toHaveLength(2);
-      await work.revisions.delete(metadata.name);
-      await eventually(cluster, async () => (await list()).length === 1);
-      const updated = await work.revisions.update('second', (revision) => {
-        revision.metadata.labels.e2e = 'updated';
-      });
-      expect(updated.metadata.labels.e2e).toBe('updated');
+    const { ownerReferences } = metadata;
+    await work.revisions.create({ metadata: { name: 'second', labels, ownerReferences }, data, revision: 2 });
+    expect(await list()).toHaveLength(2);
+    await work.revisions.delete(metadata.name);
+    await eventually(cluster, async () => (await list()).length === 1);
+    const updated = await work.revisions.update('second', (revision) => {
+      revision.metadata.labels.e2e = 'updated';
+    });
+    expect(updated.metadata.labels.e2e).toBe('updated');
 
-      await work.daemonSets.strategicPatch(name, {
-        spec: { template: { spec: { terminationGracePeriodSeconds: 1 } } },
-      });
-      await eventually(cluster, async () => (await list()).length === 2);
-      await work.revisions.deleteCollection('labelSelector=e2e=updated');
-      await eventually(cluster, async () => (await list()).length === 1);
-      expect((await list())[0]?.revision).toBe(3);
-    },
-  );
+    await work.daemonSets.strategicPatch(name, {
+      spec: { template: { spec: { terminationGracePeriodSeconds: 1 } } },
+    });
+    await eventually(cluster, async () => (await list()).length === 2);
+    await work.revisions.deleteCollection('labelSelector=e2e=updated');
+    await eventually(cluster, async () => (await list()).length === 1);
+    expect((await list())[0]?.revision).toBe(3);
+  });
 });

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Pod } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import type { WatchEvent } from '../../support/https-exchange.ts';
-import type { ReadObject } from '../../support/test-namespace.ts';
 import { eventually } from '../../support/eventually.ts';
+import type { WatchEvent } from '../../support/https-exchange.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
+import type { ReadObject } from '../../support/test-namespace.ts';
 import { podTemplate, WorkloadRequests, workload, workloadImage } from '../../support/workload-requests.ts';
 
 const otherImage = 'registry.k8s.io/e2e-test-images/agnhost:2.53';

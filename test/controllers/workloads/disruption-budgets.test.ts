@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import type { ReadObject } from '../../support/test-namespace.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
+import type { ReadObject } from '../../support/test-namespace.ts';
 import { podTemplate, WorkloadRequests, workload } from '../../support/workload-requests.ts';
 
 const labels = { foo: 'bar' };
@@ -71,50 +71,44 @@ describe('disruption budgets', () => {
     expect(patched.status.disruptedPods?.['pod-0']).toBeUndefined();
   });
 
-  it(
-    '[sig-apps] DisruptionController Listing PodDisruptionBudgets for all namespaces should list and delete a collection of PodDisruptionBudgets',
-    async () => {
-      const first = await WorkloadRequests.in(cluster, 'pdb-first');
-      const second = await WorkloadRequests.in(cluster, 'pdb-second');
-      const special = { 'e2e-pdb': 'listed' };
-      await budgetsOf(first).create(budget(1, 'foo', special));
-      await budgetsOf(first).create(budget('50%', 'foo2', special));
-      await budgetsOf(second).create(budget('1%', 'foo', special));
-      const everywhere = new ResourceRequests(cluster, '/apis/policy/v1/poddisruptionbudgets');
-      const label = 'labelSelector=e2e-pdb=listed';
-      const addresses = async (requests: ResourceRequests) =>
-        (await requests.list(label)).items.map(({ metadata }: ReadObject) => `${metadata.namespace}/${metadata.name}`);
-      expect(await addresses(everywhere)).toEqual(['pdb-first/foo', 'pdb-first/foo2', 'pdb-second/foo']);
-      expect(await addresses(budgetsOf(first))).toEqual(['pdb-first/foo', 'pdb-first/foo2']);
-      await budgetsOf(first).deleteCollection(label);
-      expect(await addresses(everywhere)).toEqual(['pdb-second/foo']);
-    },
-  );
+  it('[sig-apps] DisruptionController Listing PodDisruptionBudgets for all namespaces should list and delete a collection of PodDisruptionBudgets', async () => {
+    const first = await WorkloadRequests.in(cluster, 'pdb-first');
+    const second = await WorkloadRequests.in(cluster, 'pdb-second');
+    const special = { 'e2e-pdb': 'listed' };
+    await budgetsOf(first).create(budget(1, 'foo', special));
+    await budgetsOf(first).create(budget('50%', 'foo2', special));
+    await budgetsOf(second).create(budget('1%', 'foo', special));
+    const everywhere = new ResourceRequests(cluster, '/apis/policy/v1/poddisruptionbudgets');
+    const label = 'labelSelector=e2e-pdb=listed';
+    const addresses = async (requests: ResourceRequests) =>
+      (await requests.list(label)).items.map(({ metadata }: ReadObject) => `${metadata.namespace}/${metadata.name}`);
+    expect(await addresses(everywhere)).toEqual(['pdb-first/foo', 'pdb-first/foo2', 'pdb-second/foo']);
+    expect(await addresses(budgetsOf(first))).toEqual(['pdb-first/foo', 'pdb-first/foo2']);
+    await budgetsOf(first).deleteCollection(label);
+    expect(await addresses(everywhere)).toEqual(['pdb-second/foo']);
+  });
 
-  it(
-    '[sig-apps] DisruptionController should block an eviction until the PDB is updated to allow it',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'pdb-evict');
-      const budgets = budgetsOf(work);
-      await work.replicaSets.create(workload('rs', 3, labels));
-      const [first, second] = await work.readyPods(labels, 3);
-      await budgets.create(budget(3));
-      await observed(work);
-      expect(await evict(work, first.metadata.name)).toBe(429);
+  it('[sig-apps] DisruptionController should block an eviction until the PDB is updated to allow it', async () => {
+    const work = await WorkloadRequests.in(cluster, 'pdb-evict');
+    const budgets = budgetsOf(work);
+    await work.replicaSets.create(workload('rs', 3, labels));
+    const [first, second] = await work.readyPods(labels, 3);
+    await budgets.create(budget(3));
+    await observed(work);
+    expect(await evict(work, first.metadata.name)).toBe(429);
 
-      await budgets.update('foo', ({ spec }) => {
-        spec.minAvailable = 2;
-      });
-      await work.until(budgets, 'foo', ({ status }) => status.disruptionsAllowed > 0);
-      expect(await evict(work, first.metadata.name)).toBe(201);
-      await eventually(cluster, () => work.pods.isGone(first.metadata.name));
-      await work.readyPods(labels, 3);
+    await budgets.update('foo', ({ spec }) => {
+      spec.minAvailable = 2;
+    });
+    await work.until(budgets, 'foo', ({ status }) => status.disruptionsAllowed > 0);
+    expect(await evict(work, first.metadata.name)).toBe(201);
+    await eventually(cluster, () => work.pods.isGone(first.metadata.name));
+    await work.readyPods(labels, 3);
 
-      await budgets.strategicPatch('foo', { spec: { minAvailable: 3 } });
-      await work.until(budgets, 'foo', (one) => isProcessed(one) && one.status.disruptionsAllowed === 0);
-      expect(await evict(work, second.metadata.name)).toBe(429);
-      await budgets.delete('foo');
-      expect(await evict(work, second.metadata.name)).toBe(201);
-    },
-  );
+    await budgets.strategicPatch('foo', { spec: { minAvailable: 3 } });
+    await work.until(budgets, 'foo', (one) => isProcessed(one) && one.status.disruptionsAllowed === 0);
+    expect(await evict(work, second.metadata.name)).toBe(429);
+    await budgets.delete('foo');
+    expect(await evict(work, second.metadata.name)).toBe(201);
+  });
 });

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import type { WatchEvent } from '../../support/https-exchange.ts';
-import type { ReadObject } from '../../support/test-namespace.ts';
 import { eventually } from '../../support/eventually.ts';
+import type { WatchEvent } from '../../support/https-exchange.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
+import type { ReadObject } from '../../support/test-namespace.ts';
 import { marks, WorkloadRequests } from '../../support/workload-requests.ts';
 
 const succeed = 'exit 0';
@@ -49,50 +49,41 @@ describe('jobs', () => {
     return { ...found.status, reason: conditionOf(found).reason };
   };
 
-  it(
-    '[sig-apps] Job should allow to use the pod failure policy on exit code to fail the job early',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'fail-job');
-      const rules = [{ action: 'FailJob', onExitCodes: { operator: 'In', values: [1] } }];
-      await work.jobs.create(job(fail, { podFailurePolicy: { rules } }));
-      expect((await ended(work, 'Failed')).reason).toBe('PodFailurePolicy');
-    },
-  );
+  it('[sig-apps] Job should allow to use the pod failure policy on exit code to fail the job early', async () => {
+    const work = await WorkloadRequests.in(cluster, 'fail-job');
+    const rules = [{ action: 'FailJob', onExitCodes: { operator: 'In', values: [1] } }];
+    await work.jobs.create(job(fail, { podFailurePolicy: { rules } }));
+    expect((await ended(work, 'Failed')).reason).toBe('PodFailurePolicy');
+  });
 
-  it(
-    '[sig-apps] Job should allow to use a pod failure policy to ignore failure matching on DisruptionTarget condition',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'ignore-disruption');
-      const rules = [{ action: 'Ignore', onPodConditions: [{ type: 'DisruptionTarget', status: 'True' }] }];
-      const spec = { ...indexed, parallelism: 3, completions: 3, backoffLimit: 2, podFailurePolicy: { rules } };
-      await work.jobs.create(job(`test -f /marks/evicted && exit 0; ${notTerminate}`, spec));
-      await untilReady(work, 3);
-      const evicted = await podsOf(work);
-      await work.mark('evicted');
-      for (const { metadata } of evicted)
-        await new ResourceRequests(cluster, `${work.pods.path}/${metadata.name}/eviction`).create({
-          apiVersion: 'policy/v1',
-          kind: 'Eviction',
-          metadata: { name: metadata.name },
-        });
-      const { reason, succeeded, failed } = await ended(work, 'Complete');
-      expect({ reason, succeeded, failed }).toEqual({ reason: 'CompletionsReached', succeeded: 3 });
-    },
-  );
+  it('[sig-apps] Job should allow to use a pod failure policy to ignore failure matching on DisruptionTarget condition', async () => {
+    const work = await WorkloadRequests.in(cluster, 'ignore-disruption');
+    const rules = [{ action: 'Ignore', onPodConditions: [{ type: 'DisruptionTarget', status: 'True' }] }];
+    const spec = { ...indexed, parallelism: 3, completions: 3, backoffLimit: 2, podFailurePolicy: { rules } };
+    await work.jobs.create(job(`test -f /marks/evicted && exit 0; ${notTerminate}`, spec));
+    await untilReady(work, 3);
+    const evicted = await podsOf(work);
+    await work.mark('evicted');
+    for (const { metadata } of evicted)
+      await new ResourceRequests(cluster, `${work.pods.path}/${metadata.name}/eviction`).create({
+        apiVersion: 'policy/v1',
+        kind: 'Eviction',
+        metadata: { name: metadata.name },
+      });
+    const { reason, succeeded, failed } = await ended(work, 'Complete');
+    expect({ reason, succeeded, failed }).toEqual({ reason: 'CompletionsReached', succeeded: 3 });
+  });
 
-  it(
-    '[sig-apps] Job should create pods for an Indexed job with completion indexes and specified hostname',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'indexed');
-      await work.jobs.create(job(succeed, indexed));
-      expect(await ended(work, 'Complete')).toMatchObject({ reason: 'CompletionsReached', succeeded: 4 });
-      const indexes = (await podsOf(work)).map(({ metadata, spec }) => [
-        metadata.annotations['batch.kubernetes.io/job-completion-index'],
-        spec.hostname,
-      ]);
-      expect(indexes.sort()).toEqual(['0', '1', '2', '3'].map((index) => [index, `e2e-${index}`]));
-    },
-  );
+  it('[sig-apps] Job should create pods for an Indexed job with completion indexes and specified hostname', async () => {
+    const work = await WorkloadRequests.in(cluster, 'indexed');
+    await work.jobs.create(job(succeed, indexed));
+    expect(await ended(work, 'Complete')).toMatchObject({ reason: 'CompletionsReached', succeeded: 4 });
+    const indexes = (await podsOf(work)).map(({ metadata, spec }) => [
+      metadata.annotations['batch.kubernetes.io/job-completion-index'],
+      spec.hostname,
+    ]);
+    expect(indexes.sort()).toEqual(['0', '1', '2', '3'].map((index) => [index, `e2e-${index}`]));
+  });
 
   const bySuccessPolicy = async (namespace: string, rule: object, spec: object, marked: readonly string[]) => {
     const work = await WorkloadRequests.in(cluster, namespace);
@@ -112,77 +103,59 @@ describe('jobs', () => {
     expect([succeeded, failed]).toEqual([2, undefined]);
   });
 
-  it(
-    '[sig-apps] Job with successPolicy succeededIndexes rule should succeeded even when some indexes remain pending',
-    async () => {
-      const rule = { succeededIndexes: '0' };
-      const status = await bySuccessPolicy('succeeded-indexes', rule, { completions: 5 }, ['1', '3']);
-      expect(status).toMatchObject({ completedIndexes: '0', succeeded: 1 });
-    },
-  );
+  it('[sig-apps] Job with successPolicy succeededIndexes rule should succeeded even when some indexes remain pending', async () => {
+    const rule = { succeededIndexes: '0' };
+    const status = await bySuccessPolicy('succeeded-indexes', rule, { completions: 5 }, ['1', '3']);
+    expect(status).toMatchObject({ completedIndexes: '0', succeeded: 1 });
+  });
 
-  it(
-    '[sig-apps] Job with successPolicy succeededCount rule should succeeded even when some indexes remain pending',
-    async () => {
-      const spec = { completions: 5, backoffLimit: 2 ** 31 - 1 };
-      const status = await bySuccessPolicy('succeeded-count', { succeededCount: 1 }, spec, ['1', '3']);
-      expect(status).toMatchObject({ completedIndexes: '0', succeeded: 1 });
-    },
-  );
+  it('[sig-apps] Job with successPolicy succeededCount rule should succeeded even when some indexes remain pending', async () => {
+    const spec = { completions: 5, backoffLimit: 2 ** 31 - 1 };
+    const status = await bySuccessPolicy('succeeded-count', { succeededCount: 1 }, spec, ['1', '3']);
+    expect(status).toMatchObject({ completedIndexes: '0', succeeded: 1 });
+  });
 
-  it(
-    '[sig-apps] Job should execute all indexes despite some failing when using backoffLimitPerIndex',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'limit-per-index');
-      await work.mark('1', '3');
-      await work.jobs.create(job(failMarked, { ...indexed, backoffLimitPerIndex: 1 }));
-      expect(await ended(work, 'Failed')).toMatchObject({
-        failedIndexes: '1,3',
-        completedIndexes: '0,2',
-        failed: 4,
-        succeeded: 2,
-      });
-    },
-  );
+  it('[sig-apps] Job should execute all indexes despite some failing when using backoffLimitPerIndex', async () => {
+    const work = await WorkloadRequests.in(cluster, 'limit-per-index');
+    await work.mark('1', '3');
+    await work.jobs.create(job(failMarked, { ...indexed, backoffLimitPerIndex: 1 }));
+    expect(await ended(work, 'Failed')).toMatchObject({
+      failedIndexes: '1,3',
+      completedIndexes: '0,2',
+      failed: 4,
+      succeeded: 2,
+    });
+  });
 
-  it(
-    '[sig-apps] Job should terminate job execution when the number of failed indexes exceeds maxFailedIndexes',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'max-failed-indexes');
-      const spec = { ...indexed, parallelism: 1, backoffLimitPerIndex: 0, maxFailedIndexes: 0 };
-      await work.jobs.create(job(fail, spec));
-      expect(await ended(work, 'Failed')).toMatchObject({ failedIndexes: '0', failed: 1 });
-    },
-  );
+  it('[sig-apps] Job should terminate job execution when the number of failed indexes exceeds maxFailedIndexes', async () => {
+    const work = await WorkloadRequests.in(cluster, 'max-failed-indexes');
+    const spec = { ...indexed, parallelism: 1, backoffLimitPerIndex: 0, maxFailedIndexes: 0 };
+    await work.jobs.create(job(fail, spec));
+    expect(await ended(work, 'Failed')).toMatchObject({ failedIndexes: '0', failed: 1 });
+  });
 
-  it(
-    '[sig-apps] Job should mark indexes as failed when the FailIndex action is matched in podFailurePolicy',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'fail-index');
-      await work.mark('1');
-      const rules = [{ action: 'FailIndex', onExitCodes: { operator: 'In', values: [1] } }];
-      const spec = { ...indexed, completions: 2, backoffLimitPerIndex: 1, podFailurePolicy: { rules } };
-      await work.jobs.create(job(failMarked, spec));
-      expect(await ended(work, 'Failed')).toMatchObject({
-        failedIndexes: '1',
-        completedIndexes: '0',
-        failed: 1,
-        succeeded: 1,
-      });
-    },
-  );
+  it('[sig-apps] Job should mark indexes as failed when the FailIndex action is matched in podFailurePolicy', async () => {
+    const work = await WorkloadRequests.in(cluster, 'fail-index');
+    await work.mark('1');
+    const rules = [{ action: 'FailIndex', onExitCodes: { operator: 'In', values: [1] } }];
+    const spec = { ...indexed, completions: 2, backoffLimitPerIndex: 1, podFailurePolicy: { rules } };
+    await work.jobs.create(job(failMarked, spec));
+    expect(await ended(work, 'Failed')).toMatchObject({
+      failedIndexes: '1',
+      completedIndexes: '0',
+      failed: 1,
+      succeeded: 1,
+    });
+  });
 
-  it(
-    '[sig-apps] Job should run a job to completion when tasks sometimes fail and are locally restarted',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'local-restarts');
-      const failOnce = { 'simulation.orrery.dev/c.crashes': '1' };
-      await work.jobs.create(job(succeed, {}, { restartPolicy: 'OnFailure' }, failOnce));
-      expect(await ended(work, 'Complete')).toMatchObject({ reason: 'CompletionsReached', succeeded: 4 });
-      const restarts = (await podsOf(work)).map(({ status }) => status.containerStatuses[0].restartCount);
-      expect(restarts).toEqual([1, 1, 1, 1]);
-    },
-  );
+  it('[sig-apps] Job should run a job to completion when tasks sometimes fail and are locally restarted', async () => {
+    const work = await WorkloadRequests.in(cluster, 'local-restarts');
+    const failOnce = { 'simulation.orrery.dev/c.crashes': '1' };
+    await work.jobs.create(job(succeed, {}, { restartPolicy: 'OnFailure' }, failOnce));
+    expect(await ended(work, 'Complete')).toMatchObject({ reason: 'CompletionsReached', succeeded: 4 });
+    const restarts = (await podsOf(work)).map(({ status }) => status.containerStatuses[0].restartCount);
+    expect(restarts).toEqual([1, 1, 1, 1]);
+  });
 
   it('[sig-apps] Job should delete a job', async () => {
     const work = await WorkloadRequests.in(cluster, 'delete-job');

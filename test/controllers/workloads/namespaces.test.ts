@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, jest, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { Namespace, Pod } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { mergePatch, strategicMergePatch, succeeded, TestNamespace } from '../../support/test-namespace.ts';
@@ -21,33 +21,27 @@ describe('a namespace', () => {
   const untilRunning = (namespace: string, name: string) =>
     cluster.waitFor(Pod, { namespace, name }, (pod) => pod?.status?.phase === 'Running');
 
-  it(
-    '[sig-api-machinery] Namespaces [Serial] should ensure that all pods are removed when a namespace is deleted',
-    async () => {
-      const namespace = await TestNamespace.create(cluster, 'nsdeletetest-pods');
-      await namespace.create('pods', podWith('test-pod'));
-      await untilRunning(namespace.name, 'test-pod');
-      await remove(namespace.name);
-      await untilGone(namespace.name);
-      await TestNamespace.create(cluster, namespace.name);
-      expect((await namespace.request('GET', 'pods/test-pod')).status).toBe(404);
-    },
-  );
+  it('[sig-api-machinery] Namespaces [Serial] should ensure that all pods are removed when a namespace is deleted', async () => {
+    const namespace = await TestNamespace.create(cluster, 'nsdeletetest-pods');
+    await namespace.create('pods', podWith('test-pod'));
+    await untilRunning(namespace.name, 'test-pod');
+    await remove(namespace.name);
+    await untilGone(namespace.name);
+    await TestNamespace.create(cluster, namespace.name);
+    expect((await namespace.request('GET', 'pods/test-pod')).status).toBe(404);
+  });
 
-  it(
-    '[sig-api-machinery] Namespaces [Serial] should ensure that all services are removed when a namespace is deleted',
-    async () => {
-      const namespace = await TestNamespace.create(cluster, 'nsdeletetest-services');
-      await namespace.create('services', {
-        metadata: { name: 'test-service' },
-        spec: { selector: { foo: 'bar', baz: 'blah' }, ports: [{ port: 80, targetPort: 80 }] },
-      });
-      await remove(namespace.name);
-      await untilGone(namespace.name);
-      await TestNamespace.create(cluster, namespace.name);
-      expect((await namespace.request('GET', 'services/test-service')).status).toBe(404);
-    },
-  );
+  it('[sig-api-machinery] Namespaces [Serial] should ensure that all services are removed when a namespace is deleted', async () => {
+    const namespace = await TestNamespace.create(cluster, 'nsdeletetest-services');
+    await namespace.create('services', {
+      metadata: { name: 'test-service' },
+      spec: { selector: { foo: 'bar', baz: 'blah' }, ports: [{ port: 80, targetPort: 80 }] },
+    });
+    await remove(namespace.name);
+    await untilGone(namespace.name);
+    await TestNamespace.create(cluster, namespace.name);
+    expect((await namespace.request('GET', 'services/test-service')).status).toBe(404);
+  });
 
   it('[sig-api-machinery] Namespaces [Serial] should patch a Namespace', async () => {
     const { name } = await TestNamespace.create(cluster, 'nspatchtest');

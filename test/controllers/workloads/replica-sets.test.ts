@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { exchange } from '../../support/https-exchange.ts';
-import type { ReadObject } from '../../support/test-namespace.ts';
 import { eventually } from '../../support/eventually.ts';
+import { exchange } from '../../support/https-exchange.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
+import type { ReadObject } from '../../support/test-namespace.ts';
 import { podTemplate, WorkloadRequests, workload } from '../../support/workload-requests.ts';
 
 describe('replica sets', () => {
@@ -25,20 +25,17 @@ describe('replica sets', () => {
     expect(status).toBe(200);
   });
 
-  it(
-    '[sig-apps] ReplicaSet should adopt matching pods on creation and release no longer matching pods',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'rs-adopt');
-      const name = 'pod-adoption-release';
-      await work.pods.create({ ...podTemplate(name, {}), metadata: { name, labels: { name } } });
-      const owner = await work.replicaSets.create(workload(name, 1, { name }));
-      const owners = async () => (await work.pods.get(name)).metadata.ownerReferences ?? [];
-      await eventually(cluster, async () => (await owners())[0]?.uid === owner.metadata.uid);
-      expect(await owners()).toMatchObject([{ controller: true }]);
-      await work.pods.strategicPatch(name, { metadata: { labels: { name: 'not-matching-name' } } });
-      await eventually(cluster, async () => (await owners()).length === 0);
-    },
-  );
+  it('[sig-apps] ReplicaSet should adopt matching pods on creation and release no longer matching pods', async () => {
+    const work = await WorkloadRequests.in(cluster, 'rs-adopt');
+    const name = 'pod-adoption-release';
+    await work.pods.create({ ...podTemplate(name, {}), metadata: { name, labels: { name } } });
+    const owner = await work.replicaSets.create(workload(name, 1, { name }));
+    const owners = async () => (await work.pods.get(name)).metadata.ownerReferences ?? [];
+    await eventually(cluster, async () => (await owners())[0]?.uid === owner.metadata.uid);
+    expect(await owners()).toMatchObject([{ controller: true }]);
+    await work.pods.strategicPatch(name, { metadata: { labels: { name: 'not-matching-name' } } });
+    await eventually(cluster, async () => (await owners()).length === 0);
+  });
 
   it('[sig-apps] ReplicaSet Replicaset should have a working scale subresource', async () => {
     const work = await WorkloadRequests.in(cluster, 'rs-scale');

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import type { ReadObject } from '../../support/test-namespace.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
+import type { ReadObject } from '../../support/test-namespace.ts';
 import { podTemplate, replicationController, WorkloadRequests } from '../../support/workload-requests.ts';
 
 describe('replication controllers', () => {
@@ -12,15 +12,12 @@ describe('replication controllers', () => {
   });
   afterAll(() => cluster.close());
 
-  it(
-    '[sig-apps] ReplicationController should serve a basic image on each replica with a public image',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'rc-basic');
-      await work.controllers.create(replicationController('my-hostname-basic', 1, { name: 'my-hostname-basic' }));
-      const [pod] = await work.readyPods({ name: 'my-hostname-basic' }, 1);
-      expect(pod.metadata.ownerReferences).toMatchObject([{ kind: 'ReplicationController' }]);
-    },
-  );
+  it('[sig-apps] ReplicationController should serve a basic image on each replica with a public image', async () => {
+    const work = await WorkloadRequests.in(cluster, 'rc-basic');
+    await work.controllers.create(replicationController('my-hostname-basic', 1, { name: 'my-hostname-basic' }));
+    const [pod] = await work.readyPods({ name: 'my-hostname-basic' }, 1);
+    expect(pod.metadata.ownerReferences).toMatchObject([{ kind: 'ReplicationController' }]);
+  });
 
   it('[sig-apps] ReplicationController should adopt matching pods on creation', async () => {
     const work = await WorkloadRequests.in(cluster, 'rc-adopt');
@@ -45,24 +42,21 @@ describe('replication controllers', () => {
     await work.until(work.pods, pod.metadata.name, ({ metadata }) => metadata.ownerReferences === undefined);
   });
 
-  it(
-    '[sig-apps] ReplicationController should surface a failure condition on a common issue like exceeded quota',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'rc-quota');
-      const name = 'condition-test';
-      const failure = ({ status }: ReadObject) =>
-        status.conditions?.find(({ type }: ReadObject) => type === 'ReplicaFailure');
-      const quotas = new ResourceRequests(cluster, work.namespace.path('resourcequotas'));
-      await quotas.create({ metadata: { name }, spec: { hard: { pods: '2' } } });
-      await work.until(quotas, name, ({ status }) => status.hard?.pods === '2');
-      await work.controllers.create(replicationController(name, 3, { name }));
-      await work.until(work.controllers, name, (controller) => failure(controller) !== undefined);
-      await work.controllers.update(name, ({ spec }) => {
-        spec.replicas = 2;
-      });
-      await work.until(work.controllers, name, (controller) => failure(controller) === undefined);
-    },
-  );
+  it('[sig-apps] ReplicationController should surface a failure condition on a common issue like exceeded quota', async () => {
+    const work = await WorkloadRequests.in(cluster, 'rc-quota');
+    const name = 'condition-test';
+    const failure = ({ status }: ReadObject) =>
+      status.conditions?.find(({ type }: ReadObject) => type === 'ReplicaFailure');
+    const quotas = new ResourceRequests(cluster, work.namespace.path('resourcequotas'));
+    await quotas.create({ metadata: { name }, spec: { hard: { pods: '2' } } });
+    await work.until(quotas, name, ({ status }) => status.hard?.pods === '2');
+    await work.controllers.create(replicationController(name, 3, { name }));
+    await work.until(work.controllers, name, (controller) => failure(controller) !== undefined);
+    await work.controllers.update(name, ({ spec }) => {
+      spec.replicas = 2;
+    });
+    await work.until(work.controllers, name, (controller) => failure(controller) === undefined);
+  });
 
   it('[sig-apps] ReplicationController should get and update a ReplicationController scale', async () => {
     const work = await WorkloadRequests.in(cluster, 'rc-scale');

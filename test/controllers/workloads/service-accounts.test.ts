@@ -2,10 +2,10 @@ import { createPublicKey, type JsonWebKey, verify } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ConfigMap } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { exchange } from '../../support/https-exchange.ts';
-import { type ReadObject, TestNamespace } from '../../support/test-namespace.ts';
 import { eventually } from '../../support/eventually.ts';
+import { exchange } from '../../support/https-exchange.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
+import { type ReadObject, TestNamespace } from '../../support/test-namespace.ts';
 
 const mountPath = '/var/run/secrets/kubernetes.io/serviceaccount';
 
@@ -96,21 +96,18 @@ describe('service accounts', () => {
     }
   });
 
-  it(
-    '[sig-auth] ServiceAccounts should create a serviceAccountToken and ensure a successful TokenReview',
-    async () => {
-      const namespace = await TestNamespace.create(cluster, 'token-review');
-      const accounts = requestsIn(namespace, 'serviceaccounts');
-      await accounts.create({ metadata: { name: 'e2e' }, automountServiceAccountToken: false });
-      const { status } = await requestsIn(namespace, 'serviceaccounts/e2e/token').create({
-        spec: { audiences: [], expirationSeconds: 3600 },
-      });
-      expect(await review(status.token)).toMatchObject({
-        authenticated: true,
-        user: { username: `system:serviceaccount:${namespace.name}:e2e` },
-      });
-    },
-  );
+  it('[sig-auth] ServiceAccounts should create a serviceAccountToken and ensure a successful TokenReview', async () => {
+    const namespace = await TestNamespace.create(cluster, 'token-review');
+    const accounts = requestsIn(namespace, 'serviceaccounts');
+    await accounts.create({ metadata: { name: 'e2e' }, automountServiceAccountToken: false });
+    const { status } = await requestsIn(namespace, 'serviceaccounts/e2e/token').create({
+      spec: { audiences: [], expirationSeconds: 3600 },
+    });
+    expect(await review(status.token)).toMatchObject({
+      authenticated: true,
+      user: { username: `system:serviceaccount:${namespace.name}:e2e` },
+    });
+  });
 
   it('[sig-auth] ServiceAccounts should mount an API token into pods', async () => {
     const namespace = await TestNamespace.create(cluster, 'mounted-token');
@@ -144,27 +141,24 @@ describe('service accounts', () => {
     expect(output).toMatch(/^[\w\-=]+\.[\w\-=]+\.?[\w\-.+/=]*$/);
   });
 
-  it(
-    '[sig-auth] ServiceAccounts ServiceAccountIssuerDiscovery should support OIDC discovery of service account issuer',
-    async () => {
-      const namespace = await TestNamespace.create(cluster, 'oidc');
-      const spec = projectedToken({ path: 'token', expirationSeconds: 600, audience: 'oidc-discovery-test' });
-      const token = await outputOf(namespace, 'validator', spec, ['cat', '/test-volume/token'], tokenMount);
-      const { body: configuration } = await https('/.well-known/openid-configuration');
-      const keys = await https(new URL(configuration.jwks_uri).pathname);
-      expect(keys.headers['content-type']).toBe('application/jwk-set+json');
+  it('[sig-auth] ServiceAccounts ServiceAccountIssuerDiscovery should support OIDC discovery of service account issuer', async () => {
+    const namespace = await TestNamespace.create(cluster, 'oidc');
+    const spec = projectedToken({ path: 'token', expirationSeconds: 600, audience: 'oidc-discovery-test' });
+    const token = await outputOf(namespace, 'validator', spec, ['cat', '/test-volume/token'], tokenMount);
+    const { body: configuration } = await https('/.well-known/openid-configuration');
+    const keys = await https(new URL(configuration.jwks_uri).pathname);
+    expect(keys.headers['content-type']).toBe('application/jwk-set+json');
 
-      const [head = '', body = '', signature = ''] = token.split('.');
-      const [header, claims] = [head, body].map((part) => JSON.parse(Buffer.from(part, 'base64url').toString('utf8')));
-      expect(claims).toMatchObject({ iss: configuration.issuer, aud: ['oidc-discovery-test'] });
-      expect(configuration.id_token_signing_alg_values_supported).toContain(header.alg);
-      const published = (JSON.parse(keys.text).keys as (JsonWebKey & { kid: string })[]).find(
-        ({ kid }) => kid === header.kid,
-      );
-      const key = createPublicKey({ key: published ?? {}, format: 'jwk' });
-      const signed = Buffer.from(`${head}.${body}`);
-      const check = { key, dsaEncoding: 'ieee-p1363' as const };
-      expect(verify('sha256', signed, check, Buffer.from(signature, 'base64url'))).toBe(true);
-    },
-  );
+    const [head = '', body = '', signature = ''] = token.split('.');
+    const [header, claims] = [head, body].map((part) => JSON.parse(Buffer.from(part, 'base64url').toString('utf8')));
+    expect(claims).toMatchObject({ iss: configuration.issuer, aud: ['oidc-discovery-test'] });
+    expect(configuration.id_token_signing_alg_values_supported).toContain(header.alg);
+    const published = (JSON.parse(keys.text).keys as (JsonWebKey & { kid: string })[]).find(
+      ({ kid }) => kid === header.kid,
+    );
+    const key = createPublicKey({ key: published ?? {}, format: 'jwk' });
+    const signed = Buffer.from(`${head}.${body}`);
+    const check = { key, dsaEncoding: 'ieee-p1363' as const };
+    expect(verify('sha256', signed, check, Buffer.from(signature, 'base64url'))).toBe(true);
+  });
 });

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import type { WatchEvent } from '../../support/https-exchange.ts';
-import type { ReadObject } from '../../support/test-namespace.ts';
 import { exerciseStatusConditions } from '../../support/api-operations.ts';
 import { eventually } from '../../support/eventually.ts';
+import type { WatchEvent } from '../../support/https-exchange.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
+import type { ReadObject } from '../../support/test-namespace.ts';
 import { marks, podTemplate, WorkloadRequests, workload, workloadImage } from '../../support/workload-requests.ts';
 
 const otherImage = 'registry.k8s.io/e2e-test-images/agnhost:2.53';
@@ -73,178 +73,154 @@ describe('stateful sets', () => {
     return events.filter(isMeant).map(({ object }) => object.metadata.name);
   };
 
-  it(
-    '[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] should perform rolling updates and roll backs of template modifications',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'stateful-rollback');
-      await work.statefulSets.create(statefulSet(3));
-      await work.readyPods(labels, 3);
-      const { currentRevision: first, updateRevision } = await observed(work);
-      expect(updateRevision).toBe(first);
-      const before = Array(3).fill([workloadImage, first]);
-      expect(await versions(work)).toEqual(before);
+  it('[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] should perform rolling updates and roll backs of template modifications', async () => {
+    const work = await WorkloadRequests.in(cluster, 'stateful-rollback');
+    await work.statefulSets.create(statefulSet(3));
+    await work.readyPods(labels, 3);
+    const { currentRevision: first, updateRevision } = await observed(work);
+    expect(updateRevision).toBe(first);
+    const before = Array(3).fill([workloadImage, first]);
+    expect(await versions(work)).toEqual(before);
 
-      await breakPods(work, 'ss-1');
-      await setImage(work, otherImage);
-      const { currentRevision, updateRevision: second } = await observed(work);
-      expect(currentRevision).toBe(first);
-      expect(second).not.toBe(first);
-      await breakPods(work);
-      const after = Array(3).fill([otherImage, second]);
-      await untilVersions(work, after);
-      await until(work, ({ status }) => status.currentRevision === second);
+    await breakPods(work, 'ss-1');
+    await setImage(work, otherImage);
+    const { currentRevision, updateRevision: second } = await observed(work);
+    expect(currentRevision).toBe(first);
+    expect(second).not.toBe(first);
+    await breakPods(work);
+    const after = Array(3).fill([otherImage, second]);
+    await untilVersions(work, after);
+    await until(work, ({ status }) => status.currentRevision === second);
 
-      await breakPods(work, 'ss-1');
-      await setImage(work, workloadImage);
-      expect(await observed(work)).toMatchObject({ currentRevision: second, updateRevision: first });
-      await breakPods(work);
-      await untilVersions(work, before);
-      await until(work, ({ status }) => status.currentRevision === first);
-    },
-  );
+    await breakPods(work, 'ss-1');
+    await setImage(work, workloadImage);
+    expect(await observed(work)).toMatchObject({ currentRevision: second, updateRevision: first });
+    await breakPods(work);
+    await untilVersions(work, before);
+    await until(work, ({ status }) => status.currentRevision === first);
+  });
 
-  it(
-    '[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] should perform canary updates and phased rolling updates of template modifications',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'stateful-canary');
-      const partitioned = (partition: number) => ({
-        updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition } },
-      });
-      await work.statefulSets.create(statefulSet(3, partitioned(3)));
-      await work.readyPods(labels, 3);
-      await setImage(work, otherImage);
-      const { currentRevision, updateRevision } = await observed(work);
-      expect(updateRevision).not.toBe(currentRevision);
-      const old = [workloadImage, currentRevision];
-      const updated = [otherImage, updateRevision];
-      await cluster.time.advance('10s');
-      expect(await versions(work)).toEqual([old, old, old]);
+  it('[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] should perform canary updates and phased rolling updates of template modifications', async () => {
+    const work = await WorkloadRequests.in(cluster, 'stateful-canary');
+    const partitioned = (partition: number) => ({
+      updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition } },
+    });
+    await work.statefulSets.create(statefulSet(3, partitioned(3)));
+    await work.readyPods(labels, 3);
+    await setImage(work, otherImage);
+    const { currentRevision, updateRevision } = await observed(work);
+    expect(updateRevision).not.toBe(currentRevision);
+    const old = [workloadImage, currentRevision];
+    const updated = [otherImage, updateRevision];
+    await cluster.time.advance('10s');
+    expect(await versions(work)).toEqual([old, old, old]);
 
-      await work.statefulSets.strategicPatch(name, { spec: partitioned(2) });
-      await untilVersions(work, [old, old, updated]);
-      await work.readyPods(labels, 3);
-      // Pods come back as the partition has them.
-      for (const pod of ['ss-0', 'ss-2']) await work.pods.delete(pod);
-      await work.readyPods(labels, 3);
-      expect(await versions(work)).toEqual([old, old, updated]);
+    await work.statefulSets.strategicPatch(name, { spec: partitioned(2) });
+    await untilVersions(work, [old, old, updated]);
+    await work.readyPods(labels, 3);
+    // Pods come back as the partition has them.
+    for (const pod of ['ss-0', 'ss-2']) await work.pods.delete(pod);
+    await work.readyPods(labels, 3);
+    expect(await versions(work)).toEqual([old, old, updated]);
 
-      await work.statefulSets.strategicPatch(name, { spec: partitioned(1) });
-      await untilVersions(work, [old, updated, updated]);
-      await work.statefulSets.strategicPatch(name, { spec: partitioned(0) });
-      await untilVersions(work, [updated, updated, updated]);
-      await until(work, ({ status }) => status.currentRevision === updateRevision);
-    },
-  );
+    await work.statefulSets.strategicPatch(name, { spec: partitioned(1) });
+    await untilVersions(work, [old, updated, updated]);
+    await work.statefulSets.strategicPatch(name, { spec: partitioned(0) });
+    await untilVersions(work, [updated, updated, updated]);
+    await until(work, ({ status }) => status.currentRevision === updateRevision);
+  });
 
-  it(
-    '[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] Scaling should happen in predictable order and halt if any stateful pod is unhealthy [Slow]',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'stateful-order');
-      const { metadata: atFirst } = await work.pods.list();
-      await work.statefulSets.create(statefulSet(1));
-      await work.readyPods(labels, 1);
-      await breakPods(work, 'ss-0');
-      await scale(work, 3);
-      await cluster.time.advance('10s');
-      expect(await podNames(work)).toEqual(['ss-0']);
-      await breakPods(work);
-      await work.readyPods(labels, 3);
-      expect(await order(work, atFirst.resourceVersion, 'ADDED', 3)).toEqual(['ss-0', 'ss-1', 'ss-2']);
+  it('[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] Scaling should happen in predictable order and halt if any stateful pod is unhealthy [Slow]', async () => {
+    const work = await WorkloadRequests.in(cluster, 'stateful-order');
+    const { metadata: atFirst } = await work.pods.list();
+    await work.statefulSets.create(statefulSet(1));
+    await work.readyPods(labels, 1);
+    await breakPods(work, 'ss-0');
+    await scale(work, 3);
+    await cluster.time.advance('10s');
+    expect(await podNames(work)).toEqual(['ss-0']);
+    await breakPods(work);
+    await work.readyPods(labels, 3);
+    expect(await order(work, atFirst.resourceVersion, 'ADDED', 3)).toEqual(['ss-0', 'ss-1', 'ss-2']);
 
-      const { metadata: atLast } = await work.pods.list();
-      await breakPods(work, 'ss-0', 'ss-1', 'ss-2');
-      await scale(work, 0);
-      await cluster.time.advance('10s');
-      expect(await podNames(work)).toEqual(['ss-0', 'ss-1', 'ss-2']);
-      await breakPods(work);
-      await work.readyPods(labels, 0);
-      expect(await order(work, atLast.resourceVersion, 'DELETED', 3)).toEqual(['ss-2', 'ss-1', 'ss-0']);
-    },
-  );
+    const { metadata: atLast } = await work.pods.list();
+    await breakPods(work, 'ss-0', 'ss-1', 'ss-2');
+    await scale(work, 0);
+    await cluster.time.advance('10s');
+    expect(await podNames(work)).toEqual(['ss-0', 'ss-1', 'ss-2']);
+    await breakPods(work);
+    await work.readyPods(labels, 0);
+    expect(await order(work, atLast.resourceVersion, 'DELETED', 3)).toEqual(['ss-2', 'ss-1', 'ss-0']);
+  });
 
-  it(
-    '[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] Burst scaling should run to completion even with unhealthy pods [Slow]',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'stateful-burst');
-      await work.statefulSets.create(statefulSet(1, { podManagementPolicy: 'Parallel' }));
-      await work.readyPods(labels, 1);
-      await breakPods(work, 'ss-0');
-      await scale(work, 3);
-      await eventually(cluster, async () => (await podNames(work)).length === 3);
-      await breakPods(work);
-      await work.readyPods(labels, 3);
-      await breakPods(work, 'ss-0', 'ss-1', 'ss-2');
-      await scale(work, 0);
-      await eventually(cluster, async () => (await podNames(work)).length === 0);
-      await until(work, ({ status }) => status.replicas === 0);
-    },
-  );
+  it('[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] Burst scaling should run to completion even with unhealthy pods [Slow]', async () => {
+    const work = await WorkloadRequests.in(cluster, 'stateful-burst');
+    await work.statefulSets.create(statefulSet(1, { podManagementPolicy: 'Parallel' }));
+    await work.readyPods(labels, 1);
+    await breakPods(work, 'ss-0');
+    await scale(work, 3);
+    await eventually(cluster, async () => (await podNames(work)).length === 3);
+    await breakPods(work);
+    await work.readyPods(labels, 3);
+    await breakPods(work, 'ss-0', 'ss-1', 'ss-2');
+    await scale(work, 0);
+    await eventually(cluster, async () => (await podNames(work)).length === 0);
+    await until(work, ({ status }) => status.replicas === 0);
+  });
 
-  it(
-    '[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] Should recreate evicted statefulset',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'stateful-evicted');
-      const ports = [{ name: 'conflict', hostPort: 21017, containerPort: 21017 }];
-      const spec = { nodeName: 'node-1', containers: [{ name: 'agnhost', image: otherImage, ports }] };
-      await work.pods.create({ metadata: { name: 'test-pod' }, spec });
-      await work.until(work.pods, 'test-pod', ({ status }) => status.phase === 'Running');
-      // The node rejects a pod whose port is taken.
-      await work.statefulSets.create(workload(name, 1, labels, { template: { metadata: { labels }, spec } }));
-      const uid = async () => (await podsOf(work)).find(({ metadata }) => metadata.name === 'ss-0')?.metadata.uid;
-      await eventually(cluster, async () => (await uid()) !== undefined);
-      const rejected = await uid();
-      await eventually(cluster, async () => ![undefined, rejected].includes(await uid()));
-      await work.pods.delete('test-pod', { gracePeriodSeconds: 0 });
-      await work.readyPods(labels, 1);
-    },
-  );
+  it('[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] Should recreate evicted statefulset', async () => {
+    const work = await WorkloadRequests.in(cluster, 'stateful-evicted');
+    const ports = [{ name: 'conflict', hostPort: 21017, containerPort: 21017 }];
+    const spec = { nodeName: 'node-1', containers: [{ name: 'agnhost', image: otherImage, ports }] };
+    await work.pods.create({ metadata: { name: 'test-pod' }, spec });
+    await work.until(work.pods, 'test-pod', ({ status }) => status.phase === 'Running');
+    // The node rejects a pod whose port is taken.
+    await work.statefulSets.create(workload(name, 1, labels, { template: { metadata: { labels }, spec } }));
+    const uid = async () => (await podsOf(work)).find(({ metadata }) => metadata.name === 'ss-0')?.metadata.uid;
+    await eventually(cluster, async () => (await uid()) !== undefined);
+    const rejected = await uid();
+    await eventually(cluster, async () => ![undefined, rejected].includes(await uid()));
+    await work.pods.delete('test-pod', { gracePeriodSeconds: 0 });
+    await work.readyPods(labels, 1);
+  });
 
-  it(
-    '[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] should have a working scale subresource',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'stateful-scale');
-      await work.statefulSets.create(statefulSet(1));
-      await work.readyPods(labels, 1);
-      await until(work, ({ status }) => status.replicas === 1);
-      const found = await work.statefulSets.get('ss/scale');
-      expect([found.spec.replicas, found.status.replicas]).toEqual([1, 1]);
-      const wanted = { ...found, metadata: { ...found.metadata, resourceVersion: '' }, spec: { replicas: 2 } };
-      expect((await work.statefulSets.replace('ss/scale', wanted)).spec.replicas).toBe(2);
-      expect((await work.statefulSets.get(name)).spec.replicas).toBe(2);
-      await work.statefulSets.strategicPatch('ss/scale', { spec: { replicas: 4 } });
-      expect((await work.statefulSets.get(name)).spec.replicas).toBe(4);
-      await work.readyPods(labels, 4);
-    },
-  );
+  it('[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] should have a working scale subresource', async () => {
+    const work = await WorkloadRequests.in(cluster, 'stateful-scale');
+    await work.statefulSets.create(statefulSet(1));
+    await work.readyPods(labels, 1);
+    await until(work, ({ status }) => status.replicas === 1);
+    const found = await work.statefulSets.get('ss/scale');
+    expect([found.spec.replicas, found.status.replicas]).toEqual([1, 1]);
+    const wanted = { ...found, metadata: { ...found.metadata, resourceVersion: '' }, spec: { replicas: 2 } };
+    expect((await work.statefulSets.replace('ss/scale', wanted)).spec.replicas).toBe(2);
+    expect((await work.statefulSets.get(name)).spec.replicas).toBe(2);
+    await work.statefulSets.strategicPatch('ss/scale', { spec: { replicas: 4 } });
+    expect((await work.statefulSets.get(name)).spec.replicas).toBe(4);
+    await work.readyPods(labels, 4);
+  });
 
-  it(
-    '[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] should list, patch and delete a collection of StatefulSets',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'stateful-collection');
-      const everywhere = new ResourceRequests(cluster, '/apis/apps/v1/statefulsets');
-      await work.statefulSets.create(statefulSet(1));
-      await work.readyPods(labels, 1);
-      const image = 'registry.k8s.io/pause:3.10';
-      await work.statefulSets.strategicPatch(name, {
-        metadata: { labels: { 'test-ss': 'patched' } },
-        spec: { replicas: 2, template: { spec: { containers: [{ name: 'test-ss', image }] } } },
-      });
-      await until(work, ({ status }) => status.updatedReplicas === 2 && status.readyReplicas === 2);
-      expect((await podsOf(work)).map(({ spec }) => spec.containers[0].image)).toEqual([image, image]);
-      expect((await everywhere.list('labelSelector=test-ss=patched')).items).toHaveLength(1);
-      await work.statefulSets.deleteCollection('labelSelector=test-ss=patched');
-      expect((await everywhere.list('labelSelector=test-ss=patched')).items).toEqual([]);
-    },
-  );
+  it('[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] should list, patch and delete a collection of StatefulSets', async () => {
+    const work = await WorkloadRequests.in(cluster, 'stateful-collection');
+    const everywhere = new ResourceRequests(cluster, '/apis/apps/v1/statefulsets');
+    await work.statefulSets.create(statefulSet(1));
+    await work.readyPods(labels, 1);
+    const image = 'registry.k8s.io/pause:3.10';
+    await work.statefulSets.strategicPatch(name, {
+      metadata: { labels: { 'test-ss': 'patched' } },
+      spec: { replicas: 2, template: { spec: { containers: [{ name: 'test-ss', image }] } } },
+    });
+    await until(work, ({ status }) => status.updatedReplicas === 2 && status.readyReplicas === 2);
+    expect((await podsOf(work)).map(({ spec }) => spec.containers[0].image)).toEqual([image, image]);
+    expect((await everywhere.list('labelSelector=test-ss=patched')).items).toHaveLength(1);
+    await work.statefulSets.deleteCollection('labelSelector=test-ss=patched');
+    expect((await everywhere.list('labelSelector=test-ss=patched')).items).toEqual([]);
+  });
 
-  it(
-    '[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] should validate Statefulset Status endpoints',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'stateful-status');
-      await work.statefulSets.create(statefulSet(1, {}, { e2e: 'testing' }));
-      await work.readyPods({ e2e: 'testing' }, 1);
-      await until(work, ({ status }) => status.availableReplicas === 1);
-      await exerciseStatusConditions(work.statefulSets, name, 'labelSelector=e2e=testing');
-    },
-  );
+  it('[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] should validate Statefulset Status endpoints', async () => {
+    const work = await WorkloadRequests.in(cluster, 'stateful-status');
+    await work.statefulSets.create(statefulSet(1, {}, { e2e: 'testing' }));
+    await work.readyPods({ e2e: 'testing' }, 1);
+    await until(work, ({ status }) => status.availableReplicas === 1);
+    await exerciseStatusConditions(work.statefulSets, name, 'labelSelector=e2e=testing');
+  });
 });

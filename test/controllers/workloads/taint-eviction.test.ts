@@ -33,33 +33,27 @@ describe('taints that evict', () => {
     await work.until(work.pods, name, ({ status }) => status.phase === 'Running');
   };
 
-  it(
-    '[sig-node] NoExecuteTaintManager Single Pod [Serial] removing taint cancels eviction [Disruptive]',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'taint-removed');
-      await createPod(work, 'taint-eviction', 65);
-      await taintNode(true);
-      await cluster.time.advance('60s');
-      expect((await work.pods.get('taint-eviction')).metadata.deletionTimestamp).toBeUndefined();
-      await taintNode(false);
-      await cluster.time.advance('65s');
-      expect((await work.pods.get('taint-eviction')).metadata.deletionTimestamp).toBeUndefined();
-    },
-  );
+  it('[sig-node] NoExecuteTaintManager Single Pod [Serial] removing taint cancels eviction [Disruptive]', async () => {
+    const work = await WorkloadRequests.in(cluster, 'taint-removed');
+    await createPod(work, 'taint-eviction', 65);
+    await taintNode(true);
+    await cluster.time.advance('60s');
+    expect((await work.pods.get('taint-eviction')).metadata.deletionTimestamp).toBeUndefined();
+    await taintNode(false);
+    await cluster.time.advance('65s');
+    expect((await work.pods.get('taint-eviction')).metadata.deletionTimestamp).toBeUndefined();
+  });
 
-  it(
-    '[sig-node] NoExecuteTaintManager Multiple Pods [Serial] evicts pods with minTolerationSeconds [Disruptive]',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'taint-evicts');
-      await createPod(work, 'taint-eviction-1', 5);
-      await createPod(work, 'taint-eviction-2', 30);
-      const untilEvicted = (name: string) =>
-        cluster.waitFor(Pod, { namespace: work.namespace.name, name }, (pod) => pod === undefined);
-      await taintNode(true);
-      await untilEvicted('taint-eviction-1');
-      expect((await work.pods.get('taint-eviction-2')).metadata.deletionTimestamp).toBeUndefined();
-      await untilEvicted('taint-eviction-2');
-      await taintNode(false);
-    },
-  );
+  it('[sig-node] NoExecuteTaintManager Multiple Pods [Serial] evicts pods with minTolerationSeconds [Disruptive]', async () => {
+    const work = await WorkloadRequests.in(cluster, 'taint-evicts');
+    await createPod(work, 'taint-eviction-1', 5);
+    await createPod(work, 'taint-eviction-2', 30);
+    const untilEvicted = (name: string) =>
+      cluster.waitFor(Pod, { namespace: work.namespace.name, name }, (pod) => pod === undefined);
+    await taintNode(true);
+    await untilEvicted('taint-eviction-1');
+    expect((await work.pods.get('taint-eviction-2')).metadata.deletionTimestamp).toBeUndefined();
+    await untilEvicted('taint-eviction-2');
+    await taintNode(false);
+  });
 });

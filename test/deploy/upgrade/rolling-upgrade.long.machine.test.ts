@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { repository, succeeded } from '../../support/orrery-command.ts';
-import { noLosses } from '../../support/writers.ts';
 import { eventually, TestMachine } from '../../support/test-machine.ts';
+import { noLosses } from '../../support/writers.ts';
 import type { LoadReport } from './load.fixture.ts';
 import { buildReleasedVersion } from './released-version.ts';
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
-import { createSigningKey } from '@orrery/orrery';
+import { createSigningKey } from '@orrery/certificates';
 import { freePort } from '@orrery/testing';
 import { orreryScript, User } from '../../support/command-user.ts';
 import { LoopbackServers, type RecordingProxy } from './loopback-servers.ts';

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import type { ReadObject } from '../../support/test-namespace.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
+import type { ReadObject } from '../../support/test-namespace.ts';
 import { WorkloadRequests } from '../../support/workload-requests.ts';
 
 interface Backend {
@@ -103,22 +103,19 @@ describe('endpoints of services', () => {
     return { work, pods, expected };
   };
 
-  it(
-    '[sig-network] EndpointSlice should create Endpoints and EndpointSlices for Pods matching a Service',
-    async () => {
-      const { work, pods, expected } = await twoPods('slices-of-pods');
-      for (const [service, addresses] of Object.entries(expected)) {
-        const wanted = String(addresses);
-        await eventually(cluster, async () => String(await inSlices(work, service, pods)) === wanted);
-        await eventually(cluster, async () => String(await inEndpoints(work, service, pods)) === wanted);
-        expect((await slicesOf(work, service)).length).toBeGreaterThan(0);
-      }
-      const slices = requestsOf(work, 'discovery.k8s.io/v1/endpointslices');
-      for (const { metadata } of await slicesOf(work, 'example-named-port')) await slices.delete(metadata.name);
-      const recreated = String(expected['example-named-port']);
-      await eventually(cluster, async () => String(await inSlices(work, 'example-named-port', pods)) === recreated);
-    },
-  );
+  it('[sig-network] EndpointSlice should create Endpoints and EndpointSlices for Pods matching a Service', async () => {
+    const { work, pods, expected } = await twoPods('slices-of-pods');
+    for (const [service, addresses] of Object.entries(expected)) {
+      const wanted = String(addresses);
+      await eventually(cluster, async () => String(await inSlices(work, service, pods)) === wanted);
+      await eventually(cluster, async () => String(await inEndpoints(work, service, pods)) === wanted);
+      expect((await slicesOf(work, service)).length).toBeGreaterThan(0);
+    }
+    const slices = requestsOf(work, 'discovery.k8s.io/v1/endpointslices');
+    for (const { metadata } of await slicesOf(work, 'example-named-port')) await slices.delete(metadata.name);
+    const recreated = String(expected['example-named-port']);
+    await eventually(cluster, async () => String(await inSlices(work, 'example-named-port', pods)) === recreated);
+  });
 
   it('[sig-network] EndpointsController should create Endpoints for Pods matching a Service', async () => {
     const { work, pods, expected } = await twoPods('endpoints-of-pods');
@@ -132,56 +129,47 @@ describe('endpoints of services', () => {
     spec: { selector: { 'does-not-match-anything': 'yet' }, ports: [{ name: 'example', port: 80, protocol: 'TCP' }] },
   };
 
-  it(
-    '[sig-network] EndpointSlice should create and delete EndpointSlices for a Service with a selector that matches no pods',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'no-pods-slices');
-      const { name } = unmatched.metadata;
-      await servicesOf(work).create(unmatched);
-      await eventually(cluster, async () => (await slicesOf(work, name)).length > 0);
-      const [slice] = await slicesOf(work, name);
-      expect(slice.metadata.labels['endpointslice.kubernetes.io/managed-by']).toBe('endpointslice-controller.k8s.io');
-      expect(slice.endpoints ?? []).toEqual([]);
-      await servicesOf(work).delete(name);
-      await eventually(cluster, async () => (await slicesOf(work, name)).length === 0);
-    },
-  );
+  it('[sig-network] EndpointSlice should create and delete EndpointSlices for a Service with a selector that matches no pods', async () => {
+    const work = await WorkloadRequests.in(cluster, 'no-pods-slices');
+    const { name } = unmatched.metadata;
+    await servicesOf(work).create(unmatched);
+    await eventually(cluster, async () => (await slicesOf(work, name)).length > 0);
+    const [slice] = await slicesOf(work, name);
+    expect(slice.metadata.labels['endpointslice.kubernetes.io/managed-by']).toBe('endpointslice-controller.k8s.io');
+    expect(slice.endpoints ?? []).toEqual([]);
+    await servicesOf(work).delete(name);
+    await eventually(cluster, async () => (await slicesOf(work, name)).length === 0);
+  });
 
-  it(
-    '[sig-network] EndpointsController should create and delete Endpoints for a Service with a selector that matches no pods',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'no-pods-endpoints');
-      const { name } = unmatched.metadata;
-      await servicesOf(work).create(unmatched);
-      await eventually(cluster, async () => !(await endpointsOf(work).isGone(name)));
-      await servicesOf(work).delete(name);
-      await eventually(cluster, () => endpointsOf(work).isGone(name));
-    },
-  );
+  it('[sig-network] EndpointsController should create and delete Endpoints for a Service with a selector that matches no pods', async () => {
+    const work = await WorkloadRequests.in(cluster, 'no-pods-endpoints');
+    const { name } = unmatched.metadata;
+    await servicesOf(work).create(unmatched);
+    await eventually(cluster, async () => !(await endpointsOf(work).isGone(name)));
+    await servicesOf(work).delete(name);
+    await eventually(cluster, () => endpointsOf(work).isGone(name));
+  });
 
-  it(
-    '[sig-network] EndpointSliceMirroring should mirror a custom Endpoints resource through create update and delete',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'mirrored');
-      const name = 'example-custom-endpoints';
-      const ports = [{ name: 'example', port: 80, protocol: 'TCP' }];
-      await servicesOf(work).create({ metadata: { name }, spec: { ports } });
-      const mirrors = (expected: string) => async () => {
-        const slices = await slicesOf(work, name);
-        const addresses = slices.flatMap(({ endpoints, ports: [port] }: ReadObject) =>
-          endpoints.map((endpoint: ReadObject) => `${endpoint.addresses}:${port.port}`),
-        );
-        return String(addresses) === expected;
-      };
-      const subset = (ip: string) => ({ ports: [{ port: 80 }], addresses: [{ ip }] });
-      await endpointsOf(work).create({ metadata: { name }, subsets: [subset('10.1.2.3')] });
-      await eventually(cluster, mirrors('10.1.2.3:80'));
-      await endpointsOf(work).patch(name, { subsets: [subset('10.2.3.4')] });
-      await eventually(cluster, mirrors('10.2.3.4:80'));
-      await endpointsOf(work).delete(name);
-      await eventually(cluster, async () => (await slicesOf(work, name)).length === 0);
-    },
-  );
+  it('[sig-network] EndpointSliceMirroring should mirror a custom Endpoints resource through create update and delete', async () => {
+    const work = await WorkloadRequests.in(cluster, 'mirrored');
+    const name = 'example-custom-endpoints';
+    const ports = [{ name: 'example', port: 80, protocol: 'TCP' }];
+    await servicesOf(work).create({ metadata: { name }, spec: { ports } });
+    const mirrors = (expected: string) => async () => {
+      const slices = await slicesOf(work, name);
+      const addresses = slices.flatMap(({ endpoints, ports: [port] }: ReadObject) =>
+        endpoints.map((endpoint: ReadObject) => `${endpoint.addresses}:${port.port}`),
+      );
+      return String(addresses) === expected;
+    };
+    const subset = (ip: string) => ({ ports: [{ port: 80 }], addresses: [{ ip }] });
+    await endpointsOf(work).create({ metadata: { name }, subsets: [subset('10.1.2.3')] });
+    await eventually(cluster, mirrors('10.1.2.3:80'));
+    await endpointsOf(work).patch(name, { subsets: [subset('10.2.3.4')] });
+    await eventually(cluster, mirrors('10.2.3.4:80'));
+    await endpointsOf(work).delete(name);
+    await eventually(cluster, async () => (await slicesOf(work, name)).length === 0);
+  });
 
   /** Pods come and go; the service's endpoints are always theirs. */
   const follow = async (work: WorkloadRequests, service: string, expected: () => readonly string[]) => {

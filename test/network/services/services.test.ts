@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { type ReadObject, TestNamespace } from '../../support/test-namespace.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
+import { type ReadObject, TestNamespace } from '../../support/test-namespace.ts';
 
 describe('services', () => {
   let cluster: TestCluster;

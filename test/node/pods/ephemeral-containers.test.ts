@@ -45,18 +45,13 @@ describe('ephemeral containers', () => {
     return body.spec.ephemeralContainers;
   };
 
-  it(
-    '[sig-node] Ephemeral Containers [NodeConformance] will start an ephemeral container in an existing pod',
-    () => debuggedPod('started'),
-  );
+  it('[sig-node] Ephemeral Containers [NodeConformance] will start an ephemeral container in an existing pod', () =>
+    debuggedPod('started'));
 
-  it(
-    '[sig-node] Ephemeral Containers [NodeConformance] should update the ephemeral containers in an existing pod',
-    async () => {
-      await debuggedPod('updated');
-      expect(await ephemeralContainersOf('updated')).toHaveLength(1);
-      await add('updated', { name: 'debugger2', image, imagePullPolicy: 'IfNotPresent' });
-      expect(await ephemeralContainersOf('updated')).toHaveLength(2);
-    },
-  );
+  it('[sig-node] Ephemeral Containers [NodeConformance] should update the ephemeral containers in an existing pod', async () => {
+    await debuggedPod('updated');
+    expect(await ephemeralContainersOf('updated')).toHaveLength(1);
+    await add('updated', { name: 'debugger2', image, imagePullPolicy: 'IfNotPresent' });
+    expect(await ephemeralContainersOf('updated')).toHaveLength(2);
+  });
 });

@@ -21,13 +21,10 @@ describe('pods over websockets', () => {
     expect(Buffer.concat(messages.map((message) => message.subarray(1))).toString()).toBe('remote execution test\n');
   });
 
-  it(
-    '[sig-node] Pods should support retrieving logs from the container over websockets [NodeConformance]',
-    async () => {
-      await pods.create('log', { command: ['sh', '-c', 'echo container is alive; sleep 600'] });
-      await cluster.time.advance('3s');
-      const messages = await podMessages(cluster, 'log/log?container=web', 'binary.k8s.io');
-      expect(Buffer.concat(messages).toString()).toBe('container is alive\n');
-    },
-  );
+  it('[sig-node] Pods should support retrieving logs from the container over websockets [NodeConformance]', async () => {
+    await pods.create('log', { command: ['sh', '-c', 'echo container is alive; sleep 600'] });
+    await cluster.time.advance('3s');
+    const messages = await podMessages(cluster, 'log/log?container=web', 'binary.k8s.io');
+    expect(Buffer.concat(messages).toString()).toBe('container is alive\n');
+  });
 });

@@ -1,8 +1,8 @@
-import { afterAll, beforeAll, describe, expect, jest, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import type { ReadObject } from '../../support/test-namespace.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
+import type { ReadObject } from '../../support/test-namespace.ts';
 import { WorkloadRequests } from '../../support/workload-requests.ts';
 
 jest.setTimeout(30_000);
@@ -115,72 +115,59 @@ describe('pods', () => {
     expect([seen[0], seen.at(-1)]).toEqual(['ADDED', 'DELETED']);
   });
 
-  it(
-    '[sig-node] Pods Extended Pods Set QOS Class should be set on Pods with matching resource requests and limits for memory and cpu',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'qos');
-      const amounts = { cpu: '100m', memory: '100Mi' };
-      const resources = { requests: amounts, limits: amounts };
-      const created = await work.pods.create(pod('pod', {}, { containers: [{ name: 'main', image, resources }] }));
-      expect(created.status.qosClass).toBe('Guaranteed');
-    },
-  );
+  it('[sig-node] Pods Extended Pods Set QOS Class should be set on Pods with matching resource requests and limits for memory and cpu', async () => {
+    const work = await WorkloadRequests.in(cluster, 'qos');
+    const amounts = { cpu: '100m', memory: '100Mi' };
+    const resources = { requests: amounts, limits: amounts };
+    const created = await work.pods.create(pod('pod', {}, { containers: [{ name: 'main', image, resources }] }));
+    expect(created.status.qosClass).toBe('Guaranteed');
+  });
 
-  it(
-    '[sig-node] Pods Extended (pod generation) Pod Generation pod generation should start at 1 and increment per update [MinimumKubeletVersion:1.34]',
-    async () => {
-      const work = await runningPod('generation');
-      const expectGeneration = async (generation: number) => {
-        expect((await work.pods.get('pod')).metadata.generation).toBe(generation);
-        await work.until(work.pods, 'pod', ({ status }) => status.observedGeneration === generation);
-      };
-      await expectGeneration(1);
-      await work.pods.patch('pod', { spec: { activeDeadlineSeconds: 5000 } });
-      await expectGeneration(2);
-      await work.pods.strategicPatch('pod', {
-        spec: { containers: [{ name: 'main', image: 'registry.k8s.io/pause:3.10' }] },
-      });
-      await expectGeneration(3);
-      await work.pods.update('pod', ({ spec }) => {
-        spec.tolerations = [...(spec.tolerations ?? []), { key: 'foo', operator: 'Exists' }];
-      });
-      await expectGeneration(4);
-      await work.pods.patch('pod', { metadata: { annotations: { key1: 'value1' } } });
-      await expectGeneration(4);
-    },
-  );
+  it('[sig-node] Pods Extended (pod generation) Pod Generation pod generation should start at 1 and increment per update [MinimumKubeletVersion:1.34]', async () => {
+    const work = await runningPod('generation');
+    const expectGeneration = async (generation: number) => {
+      expect((await work.pods.get('pod')).metadata.generation).toBe(generation);
+      await work.until(work.pods, 'pod', ({ status }) => status.observedGeneration === generation);
+    };
+    await expectGeneration(1);
+    await work.pods.patch('pod', { spec: { activeDeadlineSeconds: 5000 } });
+    await expectGeneration(2);
+    await work.pods.strategicPatch('pod', {
+      spec: { containers: [{ name: 'main', image: 'registry.k8s.io/pause:3.10' }] },
+    });
+    await expectGeneration(3);
+    await work.pods.update('pod', ({ spec }) => {
+      spec.tolerations = [...(spec.tolerations ?? []), { key: 'foo', operator: 'Exists' }];
+    });
+    await expectGeneration(4);
+    await work.pods.patch('pod', { metadata: { annotations: { key1: 'value1' } } });
+    await expectGeneration(4);
+  });
 
-  it(
-    '[sig-node] Pods Extended (pod generation) Pod Generation custom-set generation on new pods and graceful delete',
-    async () => {
-      const work = await WorkloadRequests.in(cluster, 'custom-generation');
-      const { metadata, spec } = pod('pod', {}, { terminationGracePeriodSeconds: 10 });
-      const created = await work.pods.create({
-        metadata: { ...metadata, generation: 100, finalizers: ['example.com/kept'] },
-        spec,
-      });
-      expect(created.metadata.generation).toBe(1);
-      await work.until(work.pods, 'pod', isRunning);
-      await work.pods.delete('pod');
-      expect((await work.pods.get('pod')).metadata.generation).toBe(2);
-      await work.pods.patch('pod', { metadata: { finalizers: null } });
-      await eventually(cluster, () => work.pods.isGone('pod'));
-    },
-  );
+  it('[sig-node] Pods Extended (pod generation) Pod Generation custom-set generation on new pods and graceful delete', async () => {
+    const work = await WorkloadRequests.in(cluster, 'custom-generation');
+    const { metadata, spec } = pod('pod', {}, { terminationGracePeriodSeconds: 10 });
+    const created = await work.pods.create({
+      metadata: { ...metadata, generation: 100, finalizers: ['example.com/kept'] },
+      spec,
+    });
+    expect(created.metadata.generation).toBe(1);
+    await work.until(work.pods, 'pod', isRunning);
+    await work.pods.delete('pod');
+    expect((await work.pods.get('pod')).metadata.generation).toBe(2);
+    await work.pods.patch('pod', { metadata: { finalizers: null } });
+    await eventually(cluster, () => work.pods.isGone('pod'));
+  });
 
-  it(
-    '[sig-node] Pods Extended (pod generation) Pod Generation issue 500 podspec updates and verify generation and observedGeneration eventually converge [MinimumKubeletVersion:1.34]',
-    async () => {
-      const work = await runningPod('many-generations');
-      for (let index = 0; index < 500; index += 1) {
-        await work.pods.patch('pod', { spec: { activeDeadlineSeconds: 5000 - index } });
-      }
-      const { metadata } = await work.pods.get('pod');
-      expect(metadata.generation).toBe(501);
-      await work.until(work.pods, 'pod', ({ status }) => status.observedGeneration === 501);
-    },
-    60_000,
-  );
+  it('[sig-node] Pods Extended (pod generation) Pod Generation issue 500 podspec updates and verify generation and observedGeneration eventually converge [MinimumKubeletVersion:1.34]', async () => {
+    const work = await runningPod('many-generations');
+    for (let index = 0; index < 500; index += 1) {
+      await work.pods.patch('pod', { spec: { activeDeadlineSeconds: 5000 - index } });
+    }
+    const { metadata } = await work.pods.get('pod');
+    expect(metadata.generation).toBe(501);
+    await work.until(work.pods, 'pod', ({ status }) => status.observedGeneration === 501);
+  }, 60_000);
 });
 
 /** All events until the object is deleted. */

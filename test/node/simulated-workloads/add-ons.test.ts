@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { Ingress, Node, PersistentVolume, PersistentVolumeClaim, Pod, Service, StorageClass } from '@orrery/api';
 import { startCluster, type TestCluster, type TestClusterOptions } from '@orrery/testing';
-import { NodePods, startNode } from '../node-pods.fixture.ts';
 import { balanced, ingress, keyFor } from '../../support/ingress.fixture.ts';
+import { NodePods, startNode } from '../node-pods.fixture.ts';
 
 let cluster: TestCluster;
 afterEach(() => cluster.close());

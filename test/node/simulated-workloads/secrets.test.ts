@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type ApiObject, type Draft, Event, Job, Pod, RoleBinding, resourceType, Secret } from '@orrery/api';
 import type { TestCluster } from '@orrery/testing';
-import { NodePods, startNode } from '../node-pods.fixture.ts';
 import { createSecrets, secretCreator, secretUser } from '../../support/secrets.fixture.ts';
+import { NodePods, startNode } from '../node-pods.fixture.ts';
 
 const namespace = 'default';
 const keyFor = (name: string) => ({ namespace, name });

@@ -1,5 +1,5 @@
 import type { Bus, LogEntry } from '@orrery/bus';
-import { type AnyService, services } from '@orrery/orrery';
+import { type AnyService, services } from '@orrery/cluster';
 import { apiv1 } from '@orrery/proto';
 import type { ServiceContext } from '@orrery/service';
 import type { TestClusterOptions, TestServiceName } from '@orrery/testing';

@@ -2,10 +2,10 @@ import { describe, expect, it, jest } from '@jest/globals';
 import { HttpApiClient, readKubeconfig } from '@orrery/client';
 import { SystemTimers, virtualHost } from '@orrery/runtime';
 import { startCluster, type TestCluster } from '@orrery/testing';
+import { eventually } from '../../support/process-cluster.ts';
 import { faultSeeds } from './fault-seeds.ts';
 import { areUpToDate, breaksOfAll, followersOf } from './followers.ts';
 import { contradictionsOf, ObjectLives } from './object-lives.ts';
-import { eventually } from '../../support/process-cluster.ts';
 import { registryRecord } from './registry-record.ts';
 import { shuffled } from './shuffled.ts';
 

@@ -2,8 +2,8 @@ import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals
 import { Deployment } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { deployment } from '../../support/deployment.fixture.ts';
-import { untilSettled } from './until-settled.ts';
 import { lossesOf, noLosses, Writers } from '../../support/writers.ts';
+import { untilSettled } from './until-settled.ts';
 
 jest.setTimeout(60_000);
 

@@ -10,7 +10,7 @@ import {
   launchInProcess,
   planCluster,
   type ServicePlan,
-} from '@orrery/orrery';
+} from '@orrery/cluster';
 import { Life, MemoryDisk, MemoryLogger, SeededRandom, VirtualTime } from '@orrery/runtime';
 import type { RunningService } from '@orrery/service';
 import { CALM, Machine, type Program, SimulatedNetwork } from '@orrery/sim';

@@ -2,9 +2,9 @@ import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { Deployment } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { deployment } from '../../support/deployment.fixture.ts';
+import { lossesOf, noLosses, Writers } from '../../support/writers.ts';
 import { faultSeeds } from './fault-seeds.ts';
 import { untilSettled } from './until-settled.ts';
-import { lossesOf, noLosses, Writers } from '../../support/writers.ts';
 
 jest.setTimeout(60_000);
 

@@ -1,7 +1,7 @@
 import type { RequestListener } from 'node:http';
 import { createServer, request, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { CertificateAuthority } from '@orrery/orrery';
+import { CertificateAuthority } from '@orrery/certificates';
 import { exportJWK, generateKeyPair } from 'jose';
 
 type Claims = Readonly<Record<string, unknown>>;

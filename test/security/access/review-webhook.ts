@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { CertificateAuthority } from '@orrery/orrery';
+import { CertificateAuthority } from '@orrery/certificates';
 
 /** What the webhook answers: the `status` of the review, an HTTP status, any other text, or nothing at all. */
 export type ReviewAnswer = Readonly<Record<string, unknown>> | number | string | 'silence';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { CertificateAuthority } from '@orrery/orrery';
+import { CertificateAuthority } from '@orrery/certificates';
 import { MemoryLogger, VirtualTime } from '@orrery/runtime';
 import { EtcdCluster, freePort } from '@orrery/testing';
 import { EtcdCompaction } from '../../../apps/apiserver/src/storage/etcd/etcd-compaction.ts';

@@ -15,10 +15,10 @@ import {
   readyExperiments,
   reportPage,
 } from '@orrery/chaos';
+import { UsageError } from '@orrery/cluster';
+import { plain } from '@orrery/runtime';
 import { stringify } from 'yaml';
 import type { Call } from '../command-line/command.ts';
-import { UsageError } from '../command-line/usage-error.ts';
-import { plain } from '../terminal/plain.ts';
 import { table } from '../terminal/table.ts';
 import { documentsOf } from '../user-files/user-files.driver.ts';
 import { asUsage, seedOf } from './as-usage.ts';

@@ -1,7 +1,6 @@
 import { faultOfWords } from '@orrery/chaos';
-import { formatDuration } from '@orrery/runtime';
+import { formatDuration, plain } from '@orrery/runtime';
 import type { Call } from '../command-line/command.ts';
-import { plain } from '../terminal/plain.ts';
 import { table } from '../terminal/table.ts';
 import { asUsage, seedOf } from './as-usage.ts';
 import type { reachFlags, seedFlags } from './chaos-flags.ts';

@@ -1,15 +1,13 @@
 import { type BusService, NatsBus, Subjects, subjectToken } from '@orrery/bus';
 import { Chaos, type ChaosCluster, clusterOnBus, type ServiceInstance, serviceInstance } from '@orrery/chaos';
 import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
-import { type Host, type LogFields, type Logger, systemHost } from '@orrery/runtime';
+import type { UnitStatus } from '@orrery/cluster';
+import { services, UsageError } from '@orrery/cluster';
+import { type Host, type LogFields, type Logger, plain, systemHost } from '@orrery/runtime';
 import type { ServiceFile } from '@orrery/service';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { type Cluster, chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
-import { UsageError } from '../command-line/usage-error.ts';
-import type { UnitStatus } from '../launcher/unit.ts';
-import { services } from '../services.ts';
-import { plain } from '../terminal/plain.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { firstDocumentOf } from '../user-files/user-files.driver.ts';
 import type { reachFlags } from './chaos-flags.ts';

@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
+import { upOptions } from '../cluster-options/up-options.ts';
 import { commands } from '../command-table.ts';
-import { argumentsOf } from '../commands/launch.driver.ts';
-import type { RunOptions } from '../commands/run-command.driver.ts';
+import { argumentsOf } from '../run/launch.driver.ts';
+import type { RunOptions } from '../run/run-command.driver.ts';
+import { restoreChoices } from '../storage/storage-flags.ts';
 import { parseCommandLine, UsageError } from './command-line.ts';
 import { completions } from './completion.ts';
 import { help } from './help.ts';
-import { restoreChoices } from './storage-command.ts';
-import { upOptions } from './up-options.ts';
 
 /** A command line with its options as the command reads them. */
 function understood(args: readonly string[]) {

@@ -1,9 +1,9 @@
 import { parseArgs } from 'node:util';
+import { UsageError } from '@orrery/cluster';
 import { type Call, type Command, commonFlags, type Flags } from './command.ts';
-import { UsageError } from './usage-error.ts';
 
+export type { UpOptions } from '../cluster-options/up-options.ts';
 export { dataFolderDefault } from './command.ts';
-export type { UpOptions } from './up-options.ts';
 export { UsageError };
 
 export interface CommandLine extends Omit<Call, 'terminal'> {

@@ -1,4 +1,4 @@
-import { UsageError } from './usage-error.ts';
+import { UsageError } from '@orrery/cluster';
 
 export function listed(value: string): string[] {
   return value.split(',').filter((item) => item !== '');

@@ -1,5 +1,5 @@
+import { UsageError } from '@orrery/cluster';
 import type { Flags } from './command.ts';
-import { UsageError } from './usage-error.ts';
 
 const unitMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000 };
 const timeoutMsMax = 24 * 3_600_000;

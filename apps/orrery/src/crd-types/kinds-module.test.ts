@@ -1,8 +1,8 @@
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from '@jest/globals';
+import { manifestsIn } from '@orrery/cluster';
 import { transformSync } from 'esbuild';
 import fc from 'fast-check';
-import { manifestsIn } from '../manifests/parse-manifests.ts';
 import { kindsModule } from './kinds-module.ts';
 import { schemaType } from './schema-type.ts';
 import { servedKinds } from './served-kinds.ts';

@@ -1,4 +1,4 @@
-import { plain } from '../terminal/plain.ts';
+import { plain } from '@orrery/runtime';
 
 /** Text from a CRD enters generated code only through these functions, so that it cannot become code. */
 

@@ -1,9 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { UsageError } from '../command-line/usage-error.ts';
-import { readManifestPath } from '../manifests/manifest-files.driver.ts';
-import { type ManifestDocument, ManifestError, parseManifests } from '../manifests/parse-manifests.ts';
+import { type ManifestDocument, ManifestError, parseManifests, readManifestPath, UsageError } from '@orrery/cluster';
 import type { Terminal } from '../terminal/terminal.ts';
 import { kindsModule } from './kinds-module.ts';
 import { servedKinds } from './served-kinds.ts';

@@ -1,9 +1,8 @@
 import { resolve } from 'node:path';
+import { endWithParent, UsageError } from '@orrery/cluster';
 import { runService } from '@orrery/service';
 import { storageService } from '@orrery/storage';
 import type { Call } from '../command-line/command.ts';
-import { UsageError } from '../command-line/usage-error.ts';
-import { endWithParent } from '../ephemeral/process-facts.driver.ts';
 import { etcdFlags, UpstreamFlags } from './upstream-flags.ts';
 
 /** Nobody follows this member's registry log: the API server publishes its own. */

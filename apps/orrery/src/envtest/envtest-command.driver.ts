@@ -2,11 +2,11 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
+import { UsageError } from '@orrery/cluster';
 import { findProgram } from '@orrery/runtime';
 import { ownCommand } from '../clusters/own-program.ts';
 import type { Call } from '../command-line/command.ts';
-import type { envtestFlags } from '../command-line/envtest-flags.ts';
-import { UsageError } from '../command-line/usage-error.ts';
+import type { envtestFlags } from './envtest-flags.ts';
 import { envtestPrograms, scriptHead } from './envtest-programs.ts';
 import { choiceFlags, chosenComponents, environmentChoice } from './presets.ts';
 

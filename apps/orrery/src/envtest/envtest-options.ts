@@ -1,6 +1,6 @@
-import { apiFileFlags } from '../command-line/api-files.ts';
+import { apiFileFlags } from '../cluster-options/api-files.ts';
 import { oneOf, wholeNumber } from '../command-line/option-values.ts';
-import type { RunOptions } from '../commands/run-command.driver.ts';
+import type { RunOptions } from '../run/run-command.driver.ts';
 import type { Components } from './presets.ts';
 import type { ApiServerFlags } from './upstream-flags.ts';
 

@@ -1,7 +1,7 @@
 import type { ApiServerConfig } from '@orrery/apiserver';
+import type { ServicePlan } from '@orrery/cluster';
+import { UsageError } from '@orrery/cluster';
 import type { KeyPair } from '@orrery/service';
-import type { ServicePlan } from '../cluster-plan/service-plan.ts';
-import { UsageError } from '../command-line/usage-error.ts';
 import type { ApiServerFlags } from './upstream-flags.ts';
 
 /** The contents of the files that the flags name, as PEM. */

@@ -1,8 +1,8 @@
+import { UsageError } from '@orrery/cluster';
 import { enabledControllers, UnknownControllerError } from '@orrery/controller-manager';
 import type { Values } from '../command-line/command.ts';
-import type { envtestFlags } from '../command-line/envtest-flags.ts';
 import { listed, oneOf, wholeNumber } from '../command-line/option-values.ts';
-import { UsageError } from '../command-line/usage-error.ts';
+import type { envtestFlags } from './envtest-flags.ts';
 import type { ApiServerFlags } from './upstream-flags.ts';
 
 /** What runs beside the API server. */

@@ -1,5 +1,5 @@
-import { apiFileFlags } from '../command-line/api-files.ts';
-import { UsageError } from '../command-line/usage-error.ts';
+import { UsageError } from '@orrery/cluster';
+import { apiFileFlags } from '../cluster-options/api-files.ts';
 
 /** Flags of upstream's API server that take effect, and our own `--orrery-*`. */
 export const apiServerFlags = [

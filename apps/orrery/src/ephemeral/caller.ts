@@ -1,10 +1,4 @@
-export interface ProcessFacts {
-  readonly parent: number;
-  /** Program and arguments, with spaces between them. */
-  readonly command: string;
-  /** Tells it from a later process with the same id. Empty on Windows, where nothing but its existence is known. */
-  readonly startedAt: string;
-}
+import type { ProcessFacts } from '@orrery/cluster';
 
 const npx = /^npm (exec|x)\b/;
 const packageRunner = /^(\S*node )?\S*\b(pnpm|yarn|bunx)(\.c?js)? (exec )?orrery\b/;

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
+import { onProcessEnd, terminateSelf } from '@orrery/cluster';
 import { ownProgram } from '../clusters/own-program.ts';
 import { wholeNumber } from '../command-line/option-values.ts';
-import { onProcessEnd, terminateSelf } from './process-facts.driver.ts';
 
 /** The process id in `--owner`. Throws `UsageError`. */
 export function ownerId(typed: string): number {

@@ -1,12 +1,10 @@
+import { beginsWith, eventText, topicOf, topics, UsageError } from '@orrery/cluster';
 import { followAdmin } from '../admin/admin-socket.driver.ts';
 import type { Cluster } from '../clusters/known-clusters.driver.ts';
 import type { Following } from '../command-line/follow-flags.ts';
-import { UsageError } from '../command-line/usage-error.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { EventQuery, FeedLine } from './event-feed.ts';
-import { eventText } from './event-text.ts';
 import { messageDecoder } from './message-decoder.driver.ts';
-import { beginsWith, topicOf, topics } from './topics.ts';
 
 /** Prints the registry log of a running cluster and, while following, its bus. Ends when the cluster does. */
 export async function events(

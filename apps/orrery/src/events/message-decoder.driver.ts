@@ -2,21 +2,10 @@ import { isUtf8 } from 'node:buffer';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { DecodedEvent } from '@orrery/cluster';
+import { topicOf, topics } from '@orrery/cluster';
 import protobuf from 'protobufjs';
 import type { RawEvent } from './event-feed.ts';
-import { topicOf, topics } from './topics.ts';
-
-export interface DecodedEvent {
-  /** RFC 3339. */
-  readonly time: string;
-  readonly subject: string;
-  readonly user?: string;
-  readonly isReply: boolean;
-  /** Absent where the bytes are no message that `proto/` defines. */
-  readonly type?: string;
-  /** Fields of bytes hold the JSON or the text that they are, else `{ base64 }`. */
-  readonly message: Readonly<Record<string, unknown>>;
-}
 
 const definitions = fileURLToPath(new URL('../../../../proto/orrery', import.meta.url));
 

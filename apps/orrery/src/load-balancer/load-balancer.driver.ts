@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { PortTakenError } from '@orrery/bus';
+import { CannotKillError, type Unit, type UnitStatus } from '@orrery/cluster';
 import type { Milliseconds, Timer } from '@orrery/runtime';
 import { ORRERY_VERSION } from '@orrery/service';
-import { CannotKillError, type Unit, type UnitStatus } from '../launcher/unit.ts';
 import { Backend, type BackendOptions } from './backend.driver.ts';
 
 const checkInterval: Milliseconds = 500;

@@ -1,4 +1,4 @@
-import { plain, plainFields } from '../terminal/plain.ts';
+import { plain, plainFields } from '@orrery/runtime';
 import type { Paint, Style } from '../terminal/terminal.ts';
 
 export interface LogLine {

@@ -1,8 +1,8 @@
+import type { UnitStatus } from '@orrery/cluster';
+import { UsageError } from '@orrery/cluster';
 import { askAdmin, isRunning, NotRunningError } from '../admin/admin-socket.driver.ts';
 import type { Cluster } from '../clusters/known-clusters.driver.ts';
 import type { Following } from '../command-line/follow-flags.ts';
-import { UsageError } from '../command-line/usage-error.ts';
-import type { UnitStatus } from '../launcher/unit.ts';
 import { lastOf } from '../terminal/last-of.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { LogFolder } from './log-folder.driver.ts';

@@ -1,9 +1,8 @@
 import { existsSync } from 'node:fs';
+import { loadBalancerCidr, nodeCidr, nodeCidrIpv6 } from '@orrery/cluster';
 import { IpNodeNetwork, routeProtocol, sinkDevice } from '@orrery/pod-network';
 import { CommandNotFoundError, FileDisk, forEachBounded, type Processes } from '@orrery/runtime';
 import { type ClusterNetwork, inEachFamily } from '@orrery/service';
-import { loadBalancerCidr } from '../cluster-plan/cluster-plan.ts';
-import { nodeCidr, nodeCidrIpv6 } from '../cluster-plan/node-hosts.ts';
 import { claimMachine, machineBridge } from './machine-claim.driver.ts';
 import { ipBatch, MachineNetworkError, mustRun } from './network-commands.ts';
 import { connectNode, ensureNamespaces } from './node-namespaces.driver.ts';

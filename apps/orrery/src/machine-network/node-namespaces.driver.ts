@@ -1,8 +1,8 @@
 import { mkdir, rm, statfs, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { machineIp, machineIpv6 } from '@orrery/cluster';
 import { inNetwork, type Processes } from '@orrery/runtime';
 import type { NodeHost } from '@orrery/service';
-import { machineIp, machineIpv6 } from '../cluster-plan/node-hosts.ts';
 import { machineBridge } from './machine-claim.driver.ts';
 import { ipBatch, mustRun } from './network-commands.ts';
 

@@ -1,3 +1,4 @@
+import { nodeCidr, nodeCidrIpv6 } from '@orrery/cluster';
 import {
   ensureJumps,
   type IpFamily,
@@ -9,7 +10,6 @@ import {
 import { forwarding, IpNodeNetwork, KernelParameters } from '@orrery/pod-network';
 import type { Disk, Processes } from '@orrery/runtime';
 import type { ClusterNetwork } from '@orrery/service';
-import { nodeCidr, nodeCidrIpv6 } from '../cluster-plan/node-hosts.ts';
 import { machineBridge } from './machine-claim.driver.ts';
 
 const chain = 'ORRERY-NODES';

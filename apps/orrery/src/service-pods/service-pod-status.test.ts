@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Pod } from '@orrery/api/objects';
-import type { UnitStatus } from '../launcher/unit.ts';
+import type { UnitStatus } from '@orrery/cluster';
 import { servicePodStatus } from './service-pod-status.ts';
 
 const running: UnitStatus = {

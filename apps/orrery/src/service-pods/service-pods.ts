@@ -9,8 +9,8 @@ import {
   servicePodNamespace,
 } from '@orrery/api/objects';
 import { type ApiClient, clusterSource, createInformers, type Lister } from '@orrery/client';
+import type { ClusterLauncher } from '@orrery/cluster';
 import { formatTime, type Host, type Milliseconds, sleepOrStop } from '@orrery/runtime';
-import type { ClusterLauncher } from '../launcher/cluster-launcher.ts';
 import { isOfLaunch, servicePod } from './service-pod.ts';
 import { servicePodStatus } from './service-pod-status.ts';
 import { type PlannedServices, type ShownService, shownServices } from './shown-services.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { nodeNames } from '../cluster-plan/node-hosts.ts';
+import { nodeNames } from '@orrery/cluster';
 import { type PlannedServices, shownServices } from './shown-services.ts';
 
 function shown(nodes: number, { without = '', processes = false } = {}): string[] {

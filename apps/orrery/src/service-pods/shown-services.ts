@@ -1,5 +1,4 @@
-import type { ServicePlan } from '../cluster-plan/service-plan.ts';
-import type { Unit } from '../launcher/unit.ts';
+import type { ServicePlan, Unit } from '@orrery/cluster';
 
 /** A service that gets a mirror pod. */
 export interface ShownService {

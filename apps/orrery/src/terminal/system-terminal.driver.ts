@@ -1,5 +1,5 @@
 import { styleText } from 'node:util';
-import { plain, plainLines } from './plain.ts';
+import { plain, plainLines } from '@orrery/runtime';
 import type { Terminal } from './terminal.ts';
 
 /** Standard output and standard error of this process. */

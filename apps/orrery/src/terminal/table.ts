@@ -1,4 +1,4 @@
-import { plain } from './plain.ts';
+import { plain } from '@orrery/runtime';
 import type { Paint, Style } from './terminal.ts';
 
 /** Rows in columns, under their headings. */

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { readYaml, readYamlDocuments, type YamlDocument } from '@orrery/api/yaml';
+import { UsageError } from '@orrery/cluster';
 import { decodeText } from '@orrery/runtime';
-import { UsageError } from '../command-line/usage-error.ts';
 
 /** Reads a file that the command line names. Throws `UsageError`, as all functions here do. */
 export function bytesOf(file: string): Buffer {

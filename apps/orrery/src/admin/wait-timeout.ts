@@ -1,0 +1,24 @@
+import { askAdmin } from './admin-socket.driver.ts';
+
+/** For requests that a launcher responds to at once, unless it is frozen. */
+export const responseTimeoutMs = 15_000;
+
+/** A command has given up waiting. */
+export class WaitTimeoutError extends Error {
+  override readonly name = 'WaitTimeoutError';
+  constructor(
+    awaited: string,
+    timeoutMs: number,
+    readonly obstacles: readonly string[],
+  ) {
+    super([`timed out after ${timeoutMs / 1000} s waiting for ${awaited}`, ...obstacles].join('\n  '));
+  }
+}
+
+/** The error for a wait that has reached its deadline, with what the launcher says is not ready. */
+export async function timedOut(awaited: string, timeoutMs: number, adminSocket: string): Promise<WaitTimeoutError> {
+  const obstacles = await askAdmin<string[]>(adminSocket, '/obstacles', responseTimeoutMs).catch((error: Error) => [
+    `the launcher: ${error.message}`,
+  ]);
+  return new WaitTimeoutError(awaited, timeoutMs, obstacles);
+}

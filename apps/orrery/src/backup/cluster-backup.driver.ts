@@ -1,0 +1,147 @@
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { FileDisk } from '@orrery/runtime';
+import { askAdmin } from '../admin/admin-socket.driver.ts';
+import type { UpOptions } from '../cluster-options/up-options.ts';
+import { type Cluster, entriesOf, lastOptions } from '../clusters/known-clusters.driver.ts';
+import { oneOf } from '../command-line/option-values.ts';
+import { launcherFolder } from '../data-folder/launcher-folder.driver.ts';
+import { FolderNotEmptyError, restoreMembers, statusOf } from '../storage/storage-command.driver.ts';
+import { quoted } from '../terminal/quoted.ts';
+import type { Terminal } from '../terminal/terminal.ts';
+
+const FORMAT = 1;
+const files = {
+  manifest: 'backup.json',
+  storage: 'storage.db',
+  keys: 'certificates.json',
+  encryption: 'encryption.yaml',
+};
+/** Clients keep their certificates, and with them come back with resource versions from after the backup. */
+const bumpRevision = 1_000_000_000;
+
+/** Written last: a folder without it is no backup. */
+interface Manifest {
+  readonly format: number;
+  /** As the cluster was started. */
+  readonly options: UpOptions;
+  /** SHA-256 of each file beside the storage file, which has its own. */
+  readonly checksums: Readonly<Record<string, string>>;
+}
+
+/** A backup cannot be made, or what is to be restored is none. Nothing was changed. */
+export class ClusterBackupError extends Error {
+  override readonly name = 'ClusterBackupError';
+}
+
+/** Saves all that a running cluster cannot make anew into a new folder: its objects, its authorities and keys, and the keys of what it stores encrypted. */
+export async function backUp(cluster: Cluster, target: string, terminal: Terminal): Promise<void> {
+  await askAdmin(cluster.adminSocket, '/status');
+  const options = lastOptions(cluster);
+  if (!options?.storageReplicas || options.storage !== undefined) {
+    throw new ClusterBackupError('no storage service runs here; back up where the objects are kept');
+  }
+  const folder = resolve(target);
+  if (existsSync(folder)) throw new ClusterBackupError(`${folder} exists already; a backup never replaces anything`);
+  mkdirSync(dirname(folder), { recursive: true });
+  mkdirSync(folder, { mode: 0o700 });
+  try {
+    await askAdmin(cluster.adminSocket, `/backup/${encodeURIComponent(join(folder, files.storage))}`);
+    const { revision } = await statusOf(join(folder, files.storage), false);
+    const keys = await keysOf(cluster, options);
+    const checksums = Object.fromEntries([...keys].map(([name, content]) => [name, checksumOf(content)]));
+    const manifest: Manifest = { format: FORMAT, options, checksums };
+    await writeAll(folder, [...keys, [files.manifest, Buffer.from(`${JSON.stringify(manifest, undefined, 2)}\n`)]]);
+    terminal.result(
+      { folder, revision },
+      `saved revision ${revision} and the cluster's keys in ${target}; keep it secret`,
+    );
+  } catch (error) {
+    rmSync(folder, { recursive: true });
+    throw error;
+  }
+}
+
+/** Makes a data folder from a backup, whole or not at all. `topology`: another one than the cluster had. */
+export async function restore(
+  { root, name }: Cluster,
+  source: string,
+  topology: string | undefined,
+  terminal: Terminal,
+): Promise<void> {
+  const { options, checksums } = manifestIn(source);
+  const keys = [files.keys, ...(files.encryption in checksums ? [files.encryption] : [])].map(
+    (file) => [file, checked(join(source, file), checksums[file])] as const,
+  );
+  const isHa =
+    topology === undefined ? options.topology === 'ha' : oneOf('topology', topology, ['single', 'ha']) === 'ha';
+  const count = isHa ? 3 : topology === undefined ? options.storageReplicas : 1;
+  const members = Array.from({ length: count }, (_, index) => `storage-${index + 1}`);
+  if (entriesOf(root).length > 0) throw new FolderNotEmptyError(root);
+  mkdirSync(root, { recursive: true, mode: 0o700 });
+  try {
+    const { revision } = await restoreMembers(root, join(source, files.storage), {
+      members,
+      bumpRevision,
+      skipHashCheck: false,
+    });
+    await writeAll(root, keys);
+    const start = [
+      ...['orrery', 'up', ...(name === undefined ? ['--data', root] : [name]), '--port', String(options.port)],
+      ...(isHa ? ['--topology', 'ha'] : count > 1 ? ['--storage-replicas', String(count)] : []),
+      ...['--containers', options.containers, ...(options.nodes > 1 ? ['--nodes', String(options.nodes)] : [])],
+      ...(options.dualStack ? ['--dual-stack'] : []),
+      ...(files.encryption in checksums ? ['--encryption-provider-config', join(root, files.encryption)] : []),
+    ];
+    terminal.result(
+      { data: root, revision, start },
+      `restored into ${root}; start it with`,
+      `  ${start.map(quoted).join(' ')}`,
+    );
+  } catch (error) {
+    for (const entry of entriesOf(root)) rmSync(join(root, entry), { recursive: true });
+    throw error;
+  }
+}
+
+async function keysOf({ root }: Cluster, { apiFiles }: UpOptions): Promise<Map<string, Buffer>> {
+  const keys = new Map([[files.keys, readFileSync(join(root, files.keys))]]);
+  const encryption = apiFiles?.['encryption-provider-config'];
+  if (encryption) keys.set(files.encryption, readFileSync(resolve(await launcherFolder(root), encryption)));
+  return keys;
+}
+
+async function writeAll(folder: string, contents: readonly (readonly [string, Buffer])[]): Promise<void> {
+  for (const [name, content] of contents) await new FileDisk(folder).writeFile(name, content);
+}
+
+function manifestIn(folder: string): Manifest {
+  let manifest: Partial<Manifest> | null;
+  try {
+    // The decoder drops a byte order mark, which an editor may have added.
+    manifest = JSON.parse(new TextDecoder().decode(readFileSync(join(folder, files.manifest))));
+  } catch (cause) {
+    const remedy = 'for a single file of storage there is orrery storage restore';
+    throw new ClusterBackupError(`${folder} has no ${files.manifest} that is JSON in UTF-8; ${remedy}`, { cause });
+  }
+  if (manifest?.format !== FORMAT) {
+    throw new ClusterBackupError(
+      `the backup ${folder} has format ${manifest?.format}; this version reads format ${FORMAT}`,
+    );
+  }
+  if (!manifest.options?.storageReplicas || !manifest.checksums) {
+    throw new ClusterBackupError(`${join(folder, files.manifest)} lacks the cluster's options or the checksums`);
+  }
+  return manifest as Manifest;
+}
+
+function checked(path: string, checksum: string | undefined): Buffer {
+  const content = existsSync(path) ? readFileSync(path) : undefined;
+  if (content && checksumOf(content) === checksum) return content;
+  throw new ClusterBackupError(`${path} is ${content ? 'not as it was saved' : 'missing'}`);
+}
+
+function checksumOf(content: Buffer): string {
+  return createHash('sha256').update(content).digest('hex');
+}

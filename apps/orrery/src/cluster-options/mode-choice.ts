@@ -1,0 +1,74 @@
+import type { LastStart } from '../clusters/last-start.driver.ts';
+import { type UpOptions, UsageError } from '../command-line/command-line.ts';
+import { type HostCheck, obstaclesTo, problemAndFix } from '../host/host-checks.ts';
+
+/** More nodes are simulated unless real ones are asked for: each has its own images and rules. */
+const realNodesByDefaultMax = 5;
+
+/** Failed optional checks that break ordinary pods, so `up` reports them too. */
+const seriousChecks = ['static-busybox', 'firewalld'];
+
+/** `--bus auto` and `--containers auto`, resolved. */
+export interface Mode {
+  readonly bus: 'nats' | 'memory';
+  readonly containers: 'runc' | 'simulated';
+  /** Why it is less than the full cluster, and how to get more. Absent where the options asked for just this. */
+  readonly note?: string;
+}
+
+export type ModeOptions = Pick<
+  UpOptions,
+  'bus' | 'containers' | 'nodes' | 'processes' | 'topology' | 'nodeIps' | 'cni'
+>;
+
+/** The best that the host can run within the options. `last` is the data folder's last start. Throws `UsageError` where the host lacks what an option needs. */
+export function chooseMode(options: ModeOptions, checks: readonly HostCheck[], last?: LastStart): Mode {
+  const isSimulated = options.bus === 'memory' || options.containers === 'simulated';
+  if (isSimulated && needsRealNetwork(options)) throw new UsageError('--node-ip and --cni none need real containers');
+  if (options.bus === 'memory') return { bus: 'memory', containers: 'simulated' };
+  const obstacles = obstaclesTo('containers', checks).map(problemAndFix);
+  const [noNats] = obstaclesTo('nats', checks).map(problemAndFix);
+  if (options.containers === 'runc' || needsRealNetwork(options)) {
+    if (noNats) obstacles.push(`real containers need NATS, but ${noNats}`);
+    if (obstacles.length > 0) throw new UsageError(obstacles.join('\n'));
+    return { bus: 'nats', containers: 'runc' };
+  }
+  if (noNats) return withoutNats(options, noNats);
+  if (isSimulated) return { bus: 'nats', containers: 'simulated' };
+  const reasons = obstacles.length > 0 ? obstacles : reasonsToSimulate(options.nodes, last);
+  if (reasons.length === 0) return { bus: 'nats', containers: 'runc' };
+  return { bus: 'nats', containers: 'simulated', note: ['pods will be simulated:', ...reasons].join('\n  ') };
+}
+
+/** What will not work although real containers run, each with its fix. */
+export function containerWarnings(checks: readonly HostCheck[]): string[] {
+  return checks.filter(({ name, ok }) => !ok && seriousChecks.includes(name)).map(problemAndFix);
+}
+
+/** The option that rules out the in-memory bus, if there is one. */
+export function optionThatNeedsNats(options: ModeOptions): string | undefined {
+  if (options.topology) return '--topology ha';
+  if (options.processes) return '--processes';
+  if (options.containers === 'runc') return '--containers runc';
+  if (needsRealNetwork(options)) return options.cni ? '--cni none' : '--node-ip';
+  return undefined;
+}
+
+function withoutNats(options: ModeOptions, reason: string): Mode {
+  const option = optionThatNeedsNats(options);
+  if (option) throw new UsageError(`${option} needs NATS, but ${reason}`);
+  if (options.bus === 'nats') throw new UsageError(`${reason}, or use --bus memory`);
+  return { bus: 'memory', containers: 'simulated', note: `using the in-memory bus and simulated pods; ${reason}` };
+}
+
+function needsRealNetwork({ nodeIps, cni }: ModeOptions): boolean {
+  return nodeIps !== undefined || cni !== undefined;
+}
+
+function reasonsToSimulate(nodes: number, last: LastStart | undefined): string[] {
+  const remedy = '--containers runc makes them real';
+  if (nodes > realNodesByDefaultMax) return [`there are more than ${realNodesByDefaultMax} nodes; ${remedy}`];
+  // The pods of such a folder may name images that do not exist, or commands that nobody meant to run.
+  const wasSimulated = nodes > 1 && last?.containers === 'simulated';
+  return wasSimulated ? [`the nodes of this data folder were simulated; ${remedy}`] : [];
+}

@@ -1,0 +1,37 @@
+import { plainLines } from '@orrery/runtime';
+import { chooseMode } from '../cluster-options/mode-choice.ts';
+import { chosenCluster } from '../clusters/known-clusters.driver.ts';
+import type { Call } from '../command-line/command.ts';
+import { type HostCheck, hostChecks } from '../host/host-checks.ts';
+import { hostFacts } from '../host/host-facts.driver.ts';
+import type { Paint } from '../terminal/terminal.ts';
+
+const headings: Record<HostCheck['neededFor'], string> = {
+  nats: 'NATS, for --processes, --topology ha and real containers',
+  containers: 'Real containers',
+  optional: 'Optional',
+};
+
+/** Prints what the host can do, what is missing and how to fix it. Changes nothing, and succeeds: the smallest cluster runs wherever this does. */
+export function doctor({ values, terminal }: Call): void {
+  const checks = hostChecks(hostFacts(chosenCluster(values).root));
+  const { bus, containers } = chooseMode({ bus: 'auto', containers: 'auto', nodes: 1, processes: false }, checks);
+  const { platform, arch } = process;
+  const { node } = process.versions;
+  const pods = containers === 'runc' ? 'real containers' : 'simulated pods';
+  terminal.result(
+    { platform, arch, node, up: { bus, containers }, checks },
+    `${platform} ${arch}, Node ${node}`,
+    ...Object.entries(headings).flatMap(([feature, heading]) => [
+      `\n${terminal.paint('bold', heading)}`,
+      ...checks.filter(({ neededFor }) => neededFor === feature).map((check) => line(check, terminal.paint)),
+    ]),
+    `\norrery up would use ${bus === 'nats' ? 'NATS' : 'the in-memory bus'} and ${pods}.`,
+    'startCluster(), orrery envtest and orrery up --bus memory need only Node.',
+  );
+}
+
+function line({ name, ok, detail, fix, neededFor }: HostCheck, paint: Paint): string {
+  if (ok) return `  ${paint('green', 'ok')}       ${name}: ${plainLines(detail)}`;
+  return `  ${paint(neededFor === 'optional' ? 'yellow' : 'red', 'missing')}  ${plainLines(detail)}\n           fix: ${fix}`;
+}

@@ -1,0 +1,91 @@
+import { MemoryBroker, Subjects } from '@orrery/bus';
+import { type ClusterLayout, layoutIn, networkOf } from '@orrery/cluster';
+import {
+  type ContainerRuntimeSettings,
+  containerRuntimeService,
+  containerRuntimeSettings,
+  type RuncDriverConfig,
+} from '@orrery/container-runtime';
+import { InProcessCriEndpoint } from '@orrery/cri';
+import { removeServiceRules } from '@orrery/kube-proxy';
+import { IptablesPacketFilter } from '@orrery/packet-filter';
+import { cleanupPodNetwork, cniFile, IpNodeNetwork, podNetworkSettings } from '@orrery/pod-network';
+import { createLogger, FileDisk, forEachBounded, type Host, systemHost, systemProcesses } from '@orrery/runtime';
+import { type ClusterNetwork, ORRERY_VERSION, startService } from '@orrery/service';
+import { lastStart, nodesOf } from '../clusters/last-start.driver.ts';
+import { isClaimedByOther, machineBridge } from '../machine-network/machine-claim.driver.ts';
+import { ensureNamespaces, removeNamespaces } from '../machine-network/node-namespaces.driver.ts';
+import { closeUplink } from '../machine-network/node-uplink.ts';
+import { withOwnCgroup } from '../node-bootstrap/plan-node.ts';
+
+/** Pods that are removed at once: each mostly waits for programs of its own. */
+const removalsMax = 16;
+const nodesAtOnceMax = 4;
+
+/** Containers, mounts and namespaces; then service rules and the network, unless they are another cluster's. */
+export async function cleanMachine(layout: ClusterLayout): Promise<void> {
+  const logger = createLogger({ level: 'info', file: layout.logFile('down') });
+  const last = lastStart(layout.root) ?? { containers: 'runc', nodes: 1 };
+  const nodes = nodesOf(last);
+  const network = networkOf({ ...last, nodes }, layout);
+  const host = (unit: string): Host => systemHost({ dataFolder: layout.service(unit), logger });
+  await forEachBounded(nodes, nodesAtOnceMax, async (node) => {
+    const own = network.hosts?.[node];
+    // Network plugins need a namespace to give addresses back in, also after the machine has restarted.
+    if (own) await ensureNamespaces(systemProcesses, node, own);
+    const settings = containerRuntimeSettings({ containers: 'runc', layout: layoutIn(network, layout), network }, node);
+    await removeContainers(last.joined ? withOwnCgroup(settings) : settings, host(`container-runtime-${node}`));
+    if (own) await removeNamespaces(systemProcesses, own);
+    // With its configuration the node would be Ready at the next start before it has a network.
+    await new FileDisk(layout.node(node).cniConfig).remove(cniFile);
+  });
+  if (await isClaimedByOther(systemProcesses, layout.root)) return;
+  const [node = ''] = nodes;
+  if (!network.hosts) return cleanSingleNode(layout, network, node, host(`pod-network-${node}`));
+  await closeUplink(systemProcesses, new FileDisk(layout.root), network);
+  await new IpNodeNetwork(systemProcesses).removeLink(machineBridge);
+}
+
+/** The rules and devices of a node that is the machine itself. */
+async function cleanSingleNode(
+  layout: ClusterLayout,
+  network: ClusterNetwork,
+  node: string,
+  host: Host,
+): Promise<void> {
+  const packetFilter = new IptablesPacketFilter(systemProcesses);
+  await removeServiceRules(systemProcesses);
+  const ipv6Filter = network.ipv6 && new IptablesPacketFilter(systemProcesses, [], 'IPv6');
+  const { cniConfigFolder, ...settings } = podNetworkSettings({ layout, network }, node);
+  await cleanupPodNetwork(
+    { ...settings, cniConfig: new FileDisk(cniConfigFolder) },
+    { network: new IpNodeNetwork(systemProcesses), packetFilter, ipv6Filter, host },
+  );
+}
+
+/** Asks a runtime, started for this only, to remove every pod sandbox with its containers. */
+async function removeContainers({ nodeName: node, driver }: ContainerRuntimeSettings, host: Host): Promise<void> {
+  const endpoint = new InProcessCriEndpoint();
+  const broker = new MemoryBroker({ timers: host.timers, logger: host.logger });
+  const bus = broker.connect();
+  const running = await startService(
+    containerRuntimeService,
+    {
+      nodeName: node,
+      endpoint,
+      streaming: undefined,
+      driver: driver as RuncDriverConfig,
+    },
+    { host, bus, subjects: new Subjects('down'), instance: node },
+    { processId: process.pid, version: ORRERY_VERSION },
+  );
+  const cri = await endpoint.connect();
+  const { items } = await cri.listPodSandbox({ filter: undefined });
+  await forEachBounded(items, removalsMax, async ({ id }) => {
+    await cri.stopPodSandbox({ podSandboxId: id });
+    await cri.removePodSandbox({ podSandboxId: id });
+  });
+  cri.close();
+  await running.stop();
+  await bus.close();
+}

@@ -1,0 +1,84 @@
+import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { type ClusterLayout, clusterLayout, ProcessRecords } from '@orrery/cluster';
+import { HostVolumes } from '@orrery/kubelet';
+import { FileDisk } from '@orrery/runtime';
+import { AdminTimeoutError, askAdmin, NotRunningError } from '../admin/admin-socket.driver.ts';
+import { responseTimeoutMs } from '../admin/wait-timeout.ts';
+import { type LastStart, lastStart, nodesOf } from '../clusters/last-start.driver.ts';
+import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts';
+import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.ts';
+import { hostChecks } from '../host/host-checks.ts';
+import { hostFacts } from '../host/host-facts.driver.ts';
+import type { Terminal } from '../terminal/terminal.ts';
+
+const exitTimeoutMs = 30_000;
+
+/** Names of host checks. */
+const neededToClean = ['linux', 'root', 'capabilities', 'runc', 'iptables', 'ip', 'mount'];
+
+/** Stops a cluster and undoes what `up` did; the data stays unless it is ephemeral or `remove` is set. May be repeated. */
+export async function down(root: string, remove: boolean, terminal: Terminal): Promise<void> {
+  const { ephemeral = false, merged } = readStartNote(root);
+  const { stopped, leftovers } = await stopCluster(root, terminal).catch(explainingDenial(root));
+  if (leftovers) terminal.warn(leftovers);
+  if (merged) {
+    await (await import('../kubeconfig/user-kubeconfig.driver.ts')).unmerge(merged);
+    writeStartNote(root, { ephemeral });
+  }
+  // Removing a folder with mounts in it would empty what is mounted there.
+  const removed = (ephemeral || remove) && !leftovers && existsSync(root);
+  if (removed) rmSync(root, { recursive: true, force: true, maxRetries: 5 });
+  else if (stopped) handOver(root);
+  const kept = stopped ? `stopped; the data stays in ${root}` : `nothing runs from ${root}`;
+  terminal.result({ data: root, stopped, removed, leftovers }, removed ? `stopped; ${root} is removed` : kept);
+}
+
+/** Takes away everything on the machine but the data folder; also what a killed cluster has left. `stopped` is false where none ever ran. */
+export async function stopCluster(root: string, terminal: Terminal): Promise<{ stopped: boolean; leftovers?: string }> {
+  const layout = clusterLayout(root);
+  const options = lastStart(root);
+  if (!options) return { stopped: false };
+  const records = new ProcessRecords(new FileDisk(root));
+  await records.checkPermission();
+  const timeout = await stopLauncher(layout, records);
+  if (timeout !== undefined) {
+    terminal.warn(`${timeout}; killing the cluster's processes`);
+    await records.end('launcher', 'SIGKILL');
+  }
+  await records.endLeftovers();
+  const leftovers = await removeNodes(layout, options);
+  if (!leftovers) rmSync(join(root, 'run'), { recursive: true, force: true });
+  return { stopped: true, leftovers };
+}
+
+/** Removes the containers, mounts and network of stopped nodes. Where this process cannot, the result says what may be left and how to remove it. */
+export async function removeNodes(layout: ClusterLayout, last: LastStart): Promise<string | undefined> {
+  const { root } = layout;
+  if (last.containers === 'runc') {
+    const obstacle = hostChecks(hostFacts(root)).find(({ name, ok }) => !ok && neededToClean.includes(name));
+    if (obstacle) {
+      // A start that failed before its nodes made no containers, and a complete `down` removes `run`.
+      const mayBeLeft = ['nodes', 'run'].every((name) => existsSync(join(root, name)));
+      const fix = obstacle.name === 'root' ? 'run it with sudo' : obstacle.fix;
+      return mayBeLeft ? `containers and network rules may be left, because ${obstacle.detail}: ${fix}` : undefined;
+    }
+    // Loaded where it is needed: it brings whole services along.
+    await (await import('./clean-machine.driver.ts')).cleanMachine(layout);
+  }
+  for (const node of nodesOf(last)) await new HostVolumes().unmount(layout.node(node).pods);
+  return undefined;
+}
+
+/** Where the launcher does not exit in time, the result says what was waited for. */
+async function stopLauncher(layout: ClusterLayout, records: ProcessRecords): Promise<string | undefined> {
+  try {
+    await askAdmin(layout.adminSocket, '/shutdown', responseTimeoutMs);
+  } catch (error) {
+    if (error instanceof NotRunningError) return undefined;
+    if (error instanceof AdminTimeoutError) return error.message;
+    throw error;
+  }
+  const hasExited = await records.awaitEnd('launcher', exitTimeoutMs);
+  return hasExited ? undefined : `timed out after ${exitTimeoutMs / 1000} s waiting for the services to stop`;
+}

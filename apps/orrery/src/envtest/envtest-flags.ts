@@ -1,0 +1,15 @@
+import type { Flags } from '../command-line/command.ts';
+
+export const envtestFlags = {
+  preset: {
+    value: 'bare|cleanup|full',
+    about: [
+      'bare: only the API server, as in envtest',
+      'cleanup: also garbage collection, namespace deletion and service accounts',
+      'full: all controllers, a node, volumes and the other add-ons of orrery up',
+      '(default: all controllers and a node, no add-ons)',
+    ].join('\n'),
+  },
+  nodes: { value: 'N', about: 'simulated nodes; 0: no scheduler either (default 1; bare and cleanup have none)' },
+  controllers: { value: 'LIST', about: "as upstream's: NAME adds one to the preset, -NAME leaves one out, * adds all" },
+} satisfies Flags;

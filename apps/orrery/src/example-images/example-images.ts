@@ -1,0 +1,27 @@
+import { crc32 } from 'node:zlib';
+import type { ClusterLayout } from '@orrery/cluster';
+import { buildImage, busyboxFiles, storeArchive } from '@orrery/container-runtime';
+import { FileDisk, findProgram } from '@orrery/runtime';
+import { helloImages } from './hello-images.ts';
+import { machineProgramFiles } from './machine-program.driver.ts';
+
+/** Beside the archives: what they were built from. */
+const stampFile = 'hello.stamp';
+
+/** The images of the example, from the machine's own busybox and curl, so that the first session needs no registry. */
+export async function ensureExampleImages(layout: ClusterLayout): Promise<void> {
+  const [busybox, curl] = await Promise.all([
+    busyboxFiles(findProgram('busybox')),
+    machineProgramFiles('/usr/bin/curl'),
+  ]);
+  const programs = { ...busybox, ...curl };
+  const sums = Object.values(programs).flatMap((file) => ('content' in file ? crc32(file.content) : []));
+  const stamp = Buffer.from(JSON.stringify([sums, helloImages({})]));
+  const folder = new FileDisk(layout.archives);
+  const before = await folder.readFile(stampFile);
+  if (before && stamp.equals(before)) return;
+  await Promise.all(
+    helloImages(programs).map((recipe) => storeArchive(buildImage(recipe), recipe.reference, layout.archives)),
+  );
+  await folder.writeFile(stampFile, stamp);
+}

@@ -1,0 +1,80 @@
+import { mkdirSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { Node } from '@orrery/api/objects';
+import { UsageError } from '@orrery/cluster';
+import { FileDisk, SystemTimers } from '@orrery/runtime';
+import { chosenCluster } from '../clusters/known-clusters.driver.ts';
+import { lastStart } from '../clusters/last-start.driver.ts';
+import type { Call, Values } from '../command-line/command.ts';
+import { timeoutOf } from '../command-line/timeout-flag.ts';
+import { keepPrivate } from '../data-folder/private-files.driver.ts';
+import { ensureExampleImages } from '../example-images/example-images.ts';
+import { hostChecks, obstaclesTo, problemAndFix } from '../host/host-checks.ts';
+import { hostFacts } from '../host/host-facts.driver.ts';
+import { discoverAuthority, withApi } from '../node-bootstrap/cluster-discovery.ts';
+import { JoinError } from '../node-bootstrap/join-error.ts';
+import { checkNodeName, invitationOf, type joinFlags, serverUrl } from '../node-bootstrap/join-flags.ts';
+import {
+  accessOf,
+  type NodeCredentials,
+  readCredentials,
+  requestCertificate,
+  writeCredentials,
+} from '../node-bootstrap/node-credentials.ts';
+import { launchCommand } from '../run/launch.driver.ts';
+import { checkVacant } from '../up/up-command.driver.ts';
+
+/** Makes this machine a node of a cluster elsewhere, in the background, and waits until it is Ready. */
+export async function join({ values, operands: [address = ''], terminal }: Call<typeof joinFlags>): Promise<void> {
+  const server = serverUrl(address);
+  const timeoutMs = timeoutOf(values);
+  const place = chosenCluster(values);
+  const { root } = place;
+  const disk = new FileDisk(root);
+  const known = await readCredentials(disk);
+  const node = values['node-name'] ?? known?.node ?? hostname().toLowerCase().replace(/\..*/, '');
+  checkNodeName(node);
+  await checkVacant(place, false);
+  if (known ? known.node !== node : lastStart(root)) {
+    throw new UsageError(
+      `${root} holds ${known ? `the node ${known.node}` : 'a cluster'}; choose another folder with --data`,
+    );
+  }
+  const obstacles = obstaclesTo('containers', hostChecks(hostFacts(root))).map(problemAndFix);
+  if (obstacles.length > 0) throw new UsageError(obstacles.join('\n'));
+
+  const credentials =
+    known && values.token === undefined ? { ...known, server } : await bootstrap(server, node, values);
+  if (known?.authority !== credentials.authority) await checkNameIsFree(credentials);
+  await keepPrivate(root);
+  await writeCredentials(disk, credentials);
+  mkdirSync(place.logs, { recursive: true, mode: 0o700 });
+  await ensureExampleImages(place);
+  const chosen = values['node-ip'] === undefined ? [] : [`--node-ip=${values['node-ip']}`];
+  const deadline = { timeoutMs, awaited: 'the node to be Ready; its services keep trying until orrery down' };
+  const pid = await launchCommand(place, ['run-node', ...chosen], deadline, terminal);
+  terminal.result(
+    { node, server, data: root, pid },
+    `this machine is the node ${node} of ${server}; its data is in ${root}`,
+  );
+}
+
+/** Trades the token for the node's own certificate. */
+async function bootstrap(server: string, node: string, values: Values<typeof joinFlags>): Promise<NodeCredentials> {
+  const { token, hash } = invitationOf(values);
+  const timers = new SystemTimers();
+  const authority = await discoverAuthority(server, hash, timers);
+  const client = await requestCertificate(
+    { server, certificateAuthority: authority, bearerToken: token },
+    timers,
+    node,
+  );
+  return { server, authority, node, client };
+}
+
+async function checkNameIsFree(credentials: NodeCredentials): Promise<void> {
+  const { node: name } = credentials;
+  if (await withApi(accessOf(credentials), new SystemTimers(), (api) => api.get(Node, { namespace: '', name }))) {
+    throw new JoinError(`the cluster has a node ${name} already; delete it, or choose another with --node-name`);
+  }
+}

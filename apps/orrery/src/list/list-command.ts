@@ -1,0 +1,31 @@
+import { isRunning } from '../admin/admin-socket.driver.ts';
+import {
+  type Cluster,
+  chosenCluster,
+  lastOptions,
+  namedClusters,
+  temporaryClusters,
+} from '../clusters/known-clusters.driver.ts';
+import { lastStart } from '../clusters/last-start.driver.ts';
+import type { Call } from '../command-line/command.ts';
+import { table } from '../terminal/table.ts';
+
+export async function list({ values, terminal }: Call): Promise<void> {
+  const all = [chosenCluster(values), ...namedClusters(), ...temporaryClusters()];
+  const distinct = new Map(all.map((cluster) => [cluster.root, cluster]));
+  const found = (await Promise.all([...distinct.values()].map(describe))).filter((one) => one !== undefined);
+  const rows = found.map(({ name = '-', state, nodes, server, data }) => [name, state, String(nodes), server, data]);
+  const text = table(['NAME', 'STATE', 'NODES', 'SERVER', 'DATA'], rows, terminal.paint, (row) =>
+    found[row]?.state === 'running' ? undefined : 'dim',
+  );
+  terminal.result(found, found.length > 0 ? text : 'no clusters; orrery up NAME starts one');
+}
+
+async function describe(cluster: Cluster) {
+  const options = lastOptions(cluster);
+  if (options === undefined) return undefined;
+  const { name, root: data, kubeconfig, adminSocket } = cluster;
+  const state = (await isRunning(adminSocket)) ? 'running' : 'stopped';
+  const server = lastStart(data)?.joined?.server ?? `https://127.0.0.1:${options.port}`;
+  return { name, state, nodes: options.nodes, server, kubeconfig, data };
+}

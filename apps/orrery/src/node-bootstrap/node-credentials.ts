@@ -1,0 +1,92 @@
+import { X509Certificate } from 'node:crypto';
+import { CertificateSigningRequest, keyOf } from '@orrery/api/objects';
+import { createSigningRequest, holdsFor, type KeyPair } from '@orrery/certificates';
+import type { ClusterAccess } from '@orrery/client';
+import { kubeconfig } from '@orrery/cluster';
+import type { Disk, Host, Milliseconds, Timers } from '@orrery/runtime';
+import { withApi } from './cluster-discovery.ts';
+import { JoinError } from './join-error.ts';
+import { joinLabel, servingSigner } from './serving-approval.ts';
+
+/** Who a joined machine is, and in which cluster. Its keys never leave it. */
+export interface NodeCredentials {
+  readonly server: string;
+  readonly authority: string;
+  readonly node: string;
+  readonly client: KeyPair;
+  readonly serving?: KeyPair;
+}
+
+const file = 'node-credentials.json';
+const lookInterval: Milliseconds = 200;
+const signingTimeMax: Milliseconds = 60_000;
+
+export async function readCredentials(dataFolder: Disk): Promise<NodeCredentials | undefined> {
+  const content = await dataFolder.readFile(file);
+  return content && JSON.parse(Buffer.from(content).toString('utf8'));
+}
+
+/** Also writes the kubeconfig of the node's services. */
+export async function writeCredentials(dataFolder: Disk, credentials: NodeCredentials): Promise<void> {
+  const { server, authority: certificateAuthority, client } = credentials;
+  await dataFolder.writeFile(file, Buffer.from(JSON.stringify(credentials)));
+  await dataFolder.writeFile(
+    'kubeconfig',
+    Buffer.from(kubeconfig({ cluster: 'orrery', server, certificateAuthority, user: 'node', ...client })),
+  );
+}
+
+export function accessOf({ server, authority, client }: NodeCredentials): ClusterAccess {
+  return { server, certificateAuthority: authority, clientCertificate: client.certificate, clientKey: client.key };
+}
+
+/** The credentials with new certificates for those that are missing, due, or made for other addresses. Throws `JoinError`. */
+export async function renewedCredentials(
+  known: NodeCredentials,
+  addresses: readonly string[],
+  { clock, timers }: Pick<Host, 'clock' | 'timers'>,
+): Promise<Required<NodeCredentials>> {
+  const { node } = known;
+  const ensure = (pair: KeyPair | undefined, names?: readonly string[]) =>
+    pair && !isDue(pair, clock.now()) && holdsFor(pair, subjectOf(node, names))
+      ? pair
+      : requestCertificate(accessOf(known), timers, node, names);
+  return { ...known, serving: await ensure(known.serving, addresses), client: await ensure(known.client) };
+}
+
+/** Has the cluster sign a new key: the node's as a client, or with `addresses` its kubelet's as a server. Throws `JoinError`. */
+export async function requestCertificate(
+  access: ClusterAccess,
+  timers: Timers,
+  node: string,
+  addresses?: readonly string[],
+): Promise<KeyPair> {
+  const { key, request } = await createSigningRequest(subjectOf(node, addresses));
+  const [signerName, usage] = addresses
+    ? [servingSigner, 'server auth']
+    : ['kubernetes.io/kube-apiserver-client-kubelet', 'client auth'];
+  return withApi(access, timers, async (api) => {
+    const made = await api.create(CertificateSigningRequest, {
+      metadata: { generateName: 'csr-', labels: { [joinLabel]: node } },
+      spec: { request, signerName, usages: ['digital signature', usage] },
+    });
+    for (let waited = 0; waited < signingTimeMax; waited += lookInterval) {
+      await timers.sleep(lookInterval);
+      const { certificate, conditions } = (await api.get(CertificateSigningRequest, keyOf(made)))?.status ?? {};
+      if (certificate) return { key, certificate: Buffer.from(certificate, 'base64').toString('utf8') };
+      const refusal = conditions?.find(({ type }) => type === 'Denied' || type === 'Failed');
+      if (refusal) throw new JoinError(`the cluster has refused the node's certificate: ${refusal.message}`);
+    }
+    throw new JoinError(`the CertificateSigningRequest ${made.metadata.name} was not signed in time`);
+  });
+}
+
+function subjectOf(node: string, names: readonly string[] | undefined) {
+  return { commonName: `system:node:${node}`, organizations: ['system:nodes'], names };
+}
+
+/** In the last third of its life, however long the signer has made that. */
+function isDue({ certificate }: KeyPair, now: Milliseconds): boolean {
+  const { validFromDate: from, validToDate: to } = new X509Certificate(certificate);
+  return to.getTime() - now < (to.getTime() - from.getTime()) / 3;
+}

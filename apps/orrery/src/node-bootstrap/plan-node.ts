@@ -1,0 +1,64 @@
+import type { AnyService } from '@orrery/cluster';
+import { type ClusterLayout, layoutIn, planOnNode, type ServicePlan, seenFrom, services } from '@orrery/cluster';
+import type { ContainerRuntimeSettings } from '@orrery/container-runtime';
+import type { ClusterCertificates, PlannedCluster } from '@orrery/service';
+import type { NodeFacts } from './join-objects.ts';
+import type { NodeCredentials } from './node-credentials.ts';
+
+const nodeServices = ['container-runtime', 'pod-network', 'kubelet', 'kube-proxy'] as const;
+
+/** The services of a joined machine: those of a single node, but they follow the API over HTTPS. */
+export function planNode(
+  facts: NodeFacts,
+  { node, authority, serving, server }: Required<NodeCredentials>,
+  addresses: readonly string[],
+  layout: ClusterLayout,
+): ServicePlan[] {
+  const cluster: PlannedCluster = {
+    ...facts,
+    containers: 'runc',
+    nodes: [node],
+    storageReplicas: 0,
+    apiPort: Number(new URL(server).port || 443),
+    // The cluster's cloud does not know this machine.
+    cloudProvider: 'none',
+    network: seenFrom(facts.network, addresses),
+    layout: layoutIn(facts.network, layout),
+    // The services of a node read no other keys.
+    certificates: { authority: { certificate: authority }, kubelets: { [node]: serving } } as ClusterCertificates,
+    apiRights: {},
+  };
+  return nodeServices
+    .filter((name) => !facts.without?.includes(name))
+    .flatMap((name) => planOnNode(services[name] as AnyService, cluster, node))
+    .map((plan) => fromAfar(plan, facts, layout));
+}
+
+function fromAfar(plan: ServicePlan, { network }: NodeFacts, { kubeconfig }: ClusterLayout): ServicePlan {
+  const { gatewayIp: address, dnsServiceIp: serviceIp } = network;
+  switch (plan.service) {
+    case 'container-runtime':
+      return { ...plan, settings: withOwnCgroup(plan.settings) };
+    case 'kubelet':
+      return { ...plan, settings: { ...plan.settings, kubeconfig, cgroupRoot: cgroupOf(plan.instance) } };
+    case 'pod-network':
+      return {
+        ...plan,
+        settings: { ...plan.settings, kubeconfig, ...(serviceIp && { nameServer: { address, serviceIp } }) },
+      };
+    case 'kube-proxy':
+      return { ...plan, settings: { ...plan.settings, kubeconfig } };
+    default:
+      return plan;
+  }
+}
+
+export function withOwnCgroup(settings: ContainerRuntimeSettings): ContainerRuntimeSettings {
+  const { driver, nodeName } = settings;
+  return driver.kind === 'runc' ? { ...settings, driver: { ...driver, cgroupParent: cgroupOf(nodeName) } } : settings;
+}
+
+/** Machines that are containers or namespaces may share one tree of cgroups. */
+function cgroupOf(node: string): string {
+  return `/orrery/${node}`;
+}

@@ -1,0 +1,33 @@
+import { UsageError } from '@orrery/cluster';
+import { HelperProcesses } from '@orrery/runtime';
+import type { runFlags } from '../cluster-options/up-flags.ts';
+import { upOptions } from '../cluster-options/up-options.ts';
+import { chosenCluster } from '../clusters/known-clusters.driver.ts';
+import type { Call } from '../command-line/command.ts';
+import { endWithOwner, ownerId } from '../ephemeral/owner.driver.ts';
+import type { nodeFlags } from '../node-bootstrap/join-flags.ts';
+
+/** The umask reaches containers through their root, /etc/hosts, volumes and `exec`. Private files have modes of their own. */
+const containerUmask = 0o022;
+
+/** Makes this process that of a cluster, whose choices `up` has resolved. */
+export async function run({ values }: Call<typeof runFlags>): Promise<void> {
+  const { root } = chosenCluster(values);
+  const { containers, ...options } = upOptions(values);
+  if (containers === 'auto') throw new UsageError('orrery run needs --containers runc or simulated');
+  if (options.port === 0) throw new UsageError('orrery run needs a --port other than 0');
+  if (values.owner !== undefined) endWithOwner(ownerId(values.owner), root);
+  if (containers === 'runc') process.umask(containerUmask);
+  // Before all else is loaded: this process is forked once, while it is small.
+  const helper = containers === 'runc' && !options.processes ? new HelperProcesses() : undefined;
+  const { runCluster } = await import('./run-command.driver.ts');
+  const bus = options.bus === 'memory' ? 'memory' : 'nats';
+  await runCluster(root, { ...options, bus, containers, takesOver: values['take-over'] }, helper);
+}
+
+/** Makes this process that of a joined machine. */
+export async function runJoined({ values }: Call<typeof nodeFlags>): Promise<void> {
+  process.umask(containerUmask);
+  const helper = new HelperProcesses();
+  await (await import('./run-node.ts')).runNode(chosenCluster(values).root, values['node-ip']?.split(','), helper);
+}

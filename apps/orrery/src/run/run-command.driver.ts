@@ -1,0 +1,344 @@
+import { mkdirSync, rmSync } from 'node:fs';
+import { flushCompileCache } from 'node:module';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { PROTOCOL_VERSION } from '@orrery/bus';
+import type { CertificateNames, ClusterCertificates, Predecessor } from '@orrery/cluster';
+import {
+  apiServerNames,
+  CertificateKeeper,
+  ClusterLauncher,
+  type ClusterLayout,
+  CrashScope,
+  clusterLayout,
+  completeNodes,
+  etcdServerNames,
+  machineNames,
+  nameServersOf,
+  networkOf,
+  nodeAddress,
+  nodeNames,
+  ProcessRecords,
+  planCluster,
+  Readiness,
+  type ServicePlan,
+} from '@orrery/cluster';
+import {
+  createLogger,
+  type Disk,
+  FileDisk,
+  type HelperProcesses,
+  type Host,
+  type Logger,
+  type Milliseconds,
+  releaseMemoryWhenIdle,
+  systemHost,
+  systemProcesses,
+} from '@orrery/runtime';
+import { type ClusterNetwork, type MonitoringPorts, onUncaughtError } from '@orrery/service';
+import { serveAdmin } from '../admin/admin-socket.driver.ts';
+import type { Mode } from '../cluster-options/mode-choice.ts';
+import { lastStart } from '../clusters/last-start.driver.ts';
+import { readStartNote } from '../clusters/start-note.driver.ts';
+import type { UpOptions } from '../command-line/command-line.ts';
+import { claimDataFolder } from '../data-folder/data-folder.ts';
+import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.ts';
+import { keepPrivate } from '../data-folder/private-files.driver.ts';
+import { eventFeed } from '../events/event-feed.ts';
+import { prepareMachineNetwork } from '../machine-network/machine-network.driver.ts';
+import { checkNodeAddresses } from '../node-bootstrap/node-addresses.driver.ts';
+import { ServicePods } from '../service-pods/service-pods.ts';
+import { writeNewFile } from '../storage/backup-file.driver.ts';
+import { apiChoices } from './api-choices.driver.ts';
+import { etcdChoice } from './etcd-choice.driver.ts';
+import { kubeletChoice } from './kubelet-choice.ts';
+import { checkProxyMode } from './proxy-choice.ts';
+import { schedulerChoices } from './scheduler-choices.driver.ts';
+
+/** How a cluster runs, after `auto` has been resolved. */
+export type RunOptions = UpOptions & Pick<Mode, 'bus' | 'containers'>;
+
+/** What the process of a cluster tells the one that has started it. */
+export type LauncherMessage = 'ready' | { readonly obstacles: readonly string[] } | { readonly upgraded: string };
+
+/** How often a cluster that is not ready says why. */
+const progressInterval: Milliseconds = 10_000;
+
+/** Short buffers share a piece of memory of so many bytes. Node's 8 KiB are full after two objects of the API, and a new piece costs more than filling it. */
+const bufferPoolBytes = 64 * 1024;
+
+/**
+ * Runs a cluster inside this process (and its children) until it is asked to stop: over the admin socket, or by SIGTERM or SIGINT. `helper`
+ * starts the programs that real containers need, so that the services here need not wait for that. `adapt` changes settings that no option reaches.
+ * `takesOver`: another launcher runs the cluster, and is replaced once the options have proved good.
+ */
+export async function runCluster(
+  root: string,
+  { takesOver = false, ...options }: RunOptions & { readonly takesOver?: boolean },
+  helper?: HelperProcesses,
+  adapt = (plans: ServicePlan[]) => plans,
+): Promise<void> {
+  const { parts, disk, startedAt, wasLeft, exit } = await becomeLauncher(root, helper, takesOver).catch(
+    explainingDenial(root),
+  );
+  const { layout, host, childProcesses: processes } = parts;
+  const nodes = nodeNames(options.nodes);
+  const network = networkOf({ ...options, nodes }, layout);
+  if (options.nodeIps) checkNodeAddresses(options.nodeIps, network);
+  if (options.containers === 'runc') await checkProxyMode(options.proxyMode, processes);
+  const planWith = planner(layout, options, nodes, host.logger);
+  const names = () => certificateNames(options, nodes, network);
+  const certificates = new CertificateKeeper({ disk, host, names, apiPort: options.port });
+  const made = await certificates.ensure();
+  // Before the machine is changed: planning refuses wrong choices.
+  const plans = adapt(planWith(made));
+  if (wasLeft) await removeOtherNodes(layout, options, host.logger);
+  await disk.writeFile('cluster.json', Buffer.from(`${JSON.stringify(options)}\n`));
+  if (options.containers === 'runc') await prepareMachineNetwork(processes, root, network);
+  const ha =
+    options.topology &&
+    (await (await import('./ha-parts.ts')).haParts(options, network, made.authority.certificate, host));
+  const predecessor = takesOver ? await replaceLauncher(disk, parts.records, options) : undefined;
+  const launcher = new ClusterLauncher({
+    ...parts,
+    plans,
+    bus: options.bus,
+    brokerCertificates: made.broker,
+    processes: options.processes,
+    ha,
+    predecessor,
+  });
+  certificates.start((renewed) => {
+    handOver(root);
+    return launcher.renewCertificates(adapt(planWith(renewed)), renewed.broker);
+  });
+  const readiness = new Readiness(launcher, host, { nodes: completeNodes({ ...options, nodes }), startedAt });
+  const servicePods = readStartNote(root).ephemeral
+    ? undefined
+    : new ServicePods(launcher, host, { plans, processes: options.processes });
+  const afterStart = async (): Promise<void> => {
+    if (!network.spansMachines) return;
+    const { admitMachines } = await import('../node-bootstrap/admit-machines.ts');
+    const facts = {
+      network: { ...network, ...nameServersOf(options) },
+      proxyMode: options.proxyMode,
+      without: options.without,
+      ...kubeletChoice(options),
+    };
+    const cluster = {
+      facts,
+      apiPort: options.port,
+      authority: made.authority.certificate,
+      apiNames: () => names().apiserver,
+    };
+    await admitMachines({ bus: launcher.bus, subjects: launcher.subjects, host }, cluster);
+  };
+  const releasing = releaseMemoryWhenIdle(host.timers, host.logger);
+  await serveUntilStopped(launcher, readiness, layout, host, afterStart, servicePods);
+  releasing.cancel();
+  certificates.stop();
+  await exit();
+}
+
+/** Ends the launcher that runs. Services in its process end with it; others are the predecessor. Containers run on in either case. */
+async function replaceLauncher(
+  disk: Disk,
+  records: ProcessRecords,
+  { processes }: RunOptions,
+): Promise<Predecessor | undefined> {
+  const { takeOver } = await import('../take-over/take-over.ts');
+  if (processes) return takeOver(disk, records, (upgraded) => tellParent({ upgraded }));
+  await records.earlierUnits();
+  await records.end('launcher', 'SIGTERM');
+  await records.endLeftovers();
+  await records.note('launcher', process.pid);
+  return undefined;
+}
+
+/** Takes a data folder for this process. `wasLeft`: its last launcher ended without `orrery down`. `isShared`: that launcher still runs. */
+export async function becomeLauncher(root: string, helper: HelperProcesses | undefined, isShared = false) {
+  Buffer.poolSize = bufferPoolBytes;
+  const layout = clusterLayout(root);
+  const disk = new FileDisk(root);
+  await claimDataFolder(disk, root);
+  const logger = createLogger({ level: 'info', file: layout.logFile('orrery') });
+  helper?.reportTo(logger);
+  const processes = helper ?? systemProcesses;
+  const host = systemHost({ dataFolder: root, logger, processes });
+  onUncaughtError(logger, (error) => {
+    const scope = CrashScope.current;
+    if (scope) scope.crash(error);
+    else logger.error('uncaught error outside of any service', { error });
+  });
+  const startedAt = host.clock.now();
+  const records = new ProcessRecords(disk);
+  // `orrery down` removes this file.
+  const wasLeft = !isShared && (await disk.readFile('run/processes.json')) !== undefined;
+  if (!isShared) await records.endLeftovers();
+  await keepPrivate(root);
+  if (!isShared) await records.note('launcher', process.pid);
+  const serviceCommand = (service: string) => [process.execPath, mainOf(service)] as const;
+  const exit = async (): Promise<void> => {
+    await records.note('launcher', undefined);
+    await helper?.stop();
+    process.exit(0);
+  };
+  const parts = { layout, host, childProcesses: processes, records, processId: process.pid, serviceCommand };
+  return { parts, disk, startedAt, wasLeft, exit };
+}
+
+/** Takes real nodes away that ended without `orrery down`, where the cluster is to have others now: no later `down` would know of them. */
+async function removeOtherNodes(
+  layout: ClusterLayout,
+  { containers, nodes, cni }: RunOptions,
+  logger: Logger,
+): Promise<void> {
+  const last = lastStart(layout.root);
+  if (last?.containers !== 'runc' || (containers === 'runc' && nodes === last.nodes && cni === last.cni)) return;
+  const leftovers = await (await import('../down/down-command.driver.ts')).removeNodes(layout, last);
+  if (leftovers) logger.warn('the nodes of the last start were not removed', { leftovers });
+}
+
+/** What the cluster consists of, once it has certificates. */
+function planner(
+  layout: ClusterLayout,
+  options: RunOptions,
+  nodes: readonly string[],
+  logger: Logger,
+): (certificates: ClusterCertificates) => ServicePlan[] {
+  const etcd = etcdChoice(options);
+  const api = apiChoices(options, logger);
+  const scheduler = schedulerChoices(options);
+  const shape = {
+    ...options,
+    nodes,
+    apiPort: options.port,
+    monitoringPorts: monitoringPorts(options),
+    api,
+    scheduler,
+    ...kubeletChoice(options),
+    ...(etcd && { etcd }),
+  };
+  return (certificates) => planCluster(shape, layout, certificates);
+}
+
+/** Upstream's ports where a cluster is more than an experiment in one process, unless others were asked for. */
+function monitoringPorts(options: RunOptions): MonitoringPorts {
+  const isServed = options.containers === 'runc' || options.processes;
+  const { controllerManagerPort: manager = isServed ? 10_257 : 0, schedulerPort: scheduler = isServed ? 10_259 : 0 } =
+    options;
+  return { ...(manager > 0 && { 'controller-manager': manager }), ...(scheduler > 0 && { scheduler }) };
+}
+
+/** Of all certificates that the cluster's servers have. */
+function certificateNames(
+  options: RunOptions,
+  nodes: readonly string[],
+  { hosts, gatewayIp, spansMachines }: ClusterNetwork,
+): CertificateNames {
+  const address = hosts || spansMachines ? gatewayIp : nodeAddress(options);
+  return {
+    apiserver: [...new Set([...apiServerNames(), gatewayIp, ...machineNames()])],
+    ...(Object.keys(monitoringPorts(options)).length > 0 && {
+      monitoring: [...new Set(['localhost', '127.0.0.1', address, ...machineNames()])],
+    }),
+    nodes: Object.fromEntries(nodes.map((node) => [node, ['127.0.0.1', hosts?.[node]?.address ?? address]])),
+    ...(options.containers === 'runc' && { hasMetricsServer: true }),
+    ...(options.etcdPort !== undefined && { etcd: etcdServerNames }),
+    ...(options.bus === 'nats' && { broker: ['localhost', '127.0.0.1'] }),
+  };
+}
+
+/** Starts the cluster and answers the `orrery` command from the first moment on. Throws what keeps a service from starting. */
+export async function serveUntilStopped(
+  launcher: ClusterLauncher,
+  readiness: Readiness,
+  { root, adminSocket }: ClusterLayout,
+  host: Host,
+  afterStart: () => Promise<void>,
+  servicePods?: ServicePods,
+): Promise<void> {
+  const { promise: stopRequested, resolve: stop } = Promise.withResolvers<void>();
+  process.once('SIGTERM', () => stop());
+  process.once('SIGINT', () => stop());
+  mkdirSync(join(root, 'run'), { recursive: true, mode: 0o700 });
+  // A named pipe goes with its process.
+  if (process.platform !== 'win32') rmSync(adminSocket, { force: true });
+
+  const launched = launcher.start().then(afterStart);
+  const ready = launched.then(() => readiness.reached());
+  servicePods?.start(launched, ready);
+  const admin = await serveAdmin(adminSocket, (path) => answer(path, launcher, host, readiness, ready, stop));
+  const progress = host.timers.every(progressInterval, () => {
+    readiness.obstacles().then(
+      (obstacles) => tellParent({ obstacles }),
+      (error: unknown) => host.logger.debug('obstacles not known', { error }),
+    );
+  });
+  const endProgress = (): void => progress.cancel();
+  const tellReady = (): void => {
+    tellParent('ready');
+    // Now, because a killed process does not leave the next one what it has compiled.
+    flushCompileCache();
+  };
+  ready.then(tellReady).then(endProgress, endProgress);
+  await Promise.race([launched, stopRequested]);
+  await stopRequested;
+  endProgress();
+  servicePods?.stop();
+  await launcher.stop();
+  await admin.stop();
+}
+
+/** `orrery up` listens until the cluster is ready, or until somebody has ended it. */
+function tellParent(message: LauncherMessage): void {
+  if (process.connected) process.send?.(message);
+}
+
+/** `/status`, `/obstacles`, `/protocol-version`, `/ready`, `/shutdown`, `/events/QUERY`, `/backup/FILE`, `/stop/UNIT`, `/start/UNIT`, `/kill/UNIT`, `/step-down/UNIT`, `/log-level/UNIT/LEVEL`, `/chaos/SUBJECT/BASE64`. */
+async function answer(
+  path: string,
+  launcher: ClusterLauncher,
+  host: Host,
+  readiness: Readiness,
+  ready: Promise<void>,
+  stop: () => void,
+): Promise<unknown> {
+  const [, verb, unit, level = ''] = path.split('/').map(decodeURIComponent);
+  switch (verb) {
+    case 'status':
+      return launcher.status();
+    case 'obstacles':
+      return readiness.obstacles();
+    case 'protocol-version':
+      return PROTOCOL_VERSION;
+    case 'ready':
+      return ready;
+    case 'shutdown':
+      host.timers.after(0, stop);
+      return {};
+    case 'events':
+      return eventFeed(launcher, host.clock, JSON.parse(unit ?? ''));
+    case 'backup':
+      return writeNewFile(unit ?? '', launcher.backup());
+    case 'stop':
+      return launcher.unitOrMachine(unit ?? '').stop();
+    case 'start':
+      return launcher.unitOrMachine(unit ?? '').start();
+    case 'kill':
+      return launcher.unitOrMachine(unit ?? '').kill();
+    case 'chaos':
+      return (await import('../chaos/relay.ts')).relay(launcher, unit ?? '', level);
+    case 'step-down':
+      return launcher.order(unit ?? '', { $case: 'leaveLeadership', value: {} });
+    case 'log-level':
+      return launcher.order(unit ?? '', { $case: 'setLogLevel', value: { level } });
+    default:
+      throw new Error(`there is no ${path} here`);
+  }
+}
+
+/** The program of a service's own process. */
+function mainOf(service: string): string {
+  return fileURLToPath(new URL(`../programs/${service}.js`, import.meta.url));
+}

@@ -1,0 +1,96 @@
+import { isDeepStrictEqual } from 'node:util';
+import { ConfigMap } from '@orrery/api/objects';
+import { ClusterLauncher, completeNodes, Readiness } from '@orrery/cluster';
+import type { Disk, HelperProcesses, Host, Milliseconds } from '@orrery/runtime';
+import type { LastStart } from '../clusters/last-start.driver.ts';
+import { prepareMachineNetwork } from '../machine-network/machine-network.driver.ts';
+import { withApi } from '../node-bootstrap/cluster-discovery.ts';
+import { JoinError } from '../node-bootstrap/join-error.ts';
+import { type NodeFacts, nodeFactsKey } from '../node-bootstrap/join-objects.ts';
+import { addressesTowards, checkNodeAddresses } from '../node-bootstrap/node-addresses.driver.ts';
+import {
+  accessOf,
+  type NodeCredentials,
+  readCredentials,
+  renewedCredentials,
+  writeCredentials,
+} from '../node-bootstrap/node-credentials.ts';
+import { planNode } from '../node-bootstrap/plan-node.ts';
+import { checkProxyMode } from './proxy-choice.ts';
+import { becomeLauncher, serveUntilStopped } from './run-command.driver.ts';
+
+/** Between two looks at the machine's address and the age of its certificates; doubled after each failure, which may have left a request in the API. */
+const lookInterval: Milliseconds = 3_000;
+const lookIntervalMax: Milliseconds = 60_000;
+
+/** Runs the services of a joined machine in this process until it is asked to stop. Without `nodeIps` the node follows the machine's address. */
+export async function runNode(
+  root: string,
+  nodeIps: readonly string[] | undefined,
+  helper: HelperProcesses,
+): Promise<void> {
+  const { parts, disk, startedAt, exit } = await becomeLauncher(root, helper);
+  const { layout, host } = parts;
+  const stored = await readCredentials(disk);
+  if (!stored) throw new JoinError(`${root} holds no node; orrery join makes one`);
+  const facts = await readFacts(stored, host);
+  await checkProxyMode(facts.proxyMode, helper);
+  const planned = async (known: NodeCredentials) => {
+    const addresses = nodeIps ?? (await addressesTowards(facts.network));
+    checkNodeAddresses(addresses, facts.network);
+    const credentials = await renewedCredentials(known, addresses, host);
+    if (!isDeepStrictEqual(credentials, known)) await writeCredentials(disk, credentials);
+    return { credentials, plans: planNode(facts, credentials, addresses, layout) };
+  };
+  let current = await planned(stored);
+  await noteStart(disk, stored, facts);
+  await prepareMachineNetwork(helper, root, facts.network);
+
+  const launcher = new ClusterLauncher({ ...parts, plans: current.plans, bus: 'memory', processes: false });
+  const follow = async (): Promise<void> => {
+    const next = await planned(current.credentials);
+    if (isDeepStrictEqual(next, current)) return;
+    host.logger.info("the node's address or certificates have changed");
+    await launcher.restart(next.plans.filter(({ service }) => service !== 'container-runtime'));
+    current = next;
+  };
+  const nodes = completeNodes({ nodes: [stored.node], without: facts.without, cni: facts.network.cni });
+  const readiness = new Readiness(launcher, host, { nodes, startedAt, kubeconfig: layout.kubeconfig });
+  await serveUntilStopped(launcher, readiness, layout, host, async () => repeat(follow, host));
+  await exit();
+}
+
+async function readFacts(credentials: NodeCredentials, { timers }: Host): Promise<NodeFacts> {
+  const found = await withApi(accessOf(credentials), timers, (api) => api.get(ConfigMap, nodeFactsKey));
+  if (!found?.data?.facts) throw new JoinError(`${credentials.server} has no ConfigMap ${nodeFactsKey.name}`);
+  return JSON.parse(found.data.facts);
+}
+
+/** Tells `orrery down` what it has to take away. */
+function noteStart(
+  disk: Disk,
+  { server, node }: NodeCredentials,
+  { network: { ipv6, cni } }: NodeFacts,
+): Promise<void> {
+  const start: LastStart = {
+    containers: 'runc',
+    nodes: 1,
+    dualStack: ipv6 !== undefined,
+    cni,
+    joined: { server, node },
+  };
+  return disk.writeFile('cluster.json', Buffer.from(`${JSON.stringify(start)}\n`));
+}
+
+/** Until the process ends. */
+function repeat(look: () => Promise<void>, host: Host, pause = lookInterval): void {
+  host.timers.after(pause, () => {
+    look().then(
+      () => repeat(look, host),
+      (error: unknown) => {
+        host.logger.warn("the node's address and certificates are not up to date", { error });
+        repeat(look, host, Math.min(2 * pause, lookIntervalMax));
+      },
+    );
+  });
+}

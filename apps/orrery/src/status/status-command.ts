@@ -1,0 +1,28 @@
+import type { UnitStatus } from '@orrery/cluster';
+import { askAdmin } from '../admin/admin-socket.driver.ts';
+import { responseTimeoutMs } from '../admin/wait-timeout.ts';
+import { chosenCluster } from '../clusters/known-clusters.driver.ts';
+import { command } from '../command-line/command.ts';
+import { statusTable } from './status-table.ts';
+
+class UnhealthyError extends Error {
+  override readonly name = 'UnhealthyError';
+  constructor(units: readonly UnitStatus[]) {
+    super(`not healthy: ${units.map(({ instance }) => instance).join(', ') || 'the cluster is still starting'}`);
+  }
+}
+
+export const statusCommand = command({
+  name: 'status',
+  operands: ['[CLUSTER]'],
+  summary: 'each service: its process, health and version, who leads, and who lags',
+  flags: { check: { about: 'exit with 1 unless everything is running and healthy' } },
+  run: async ({ values, operands, terminal }) => {
+    const { adminSocket } = chosenCluster(values, operands[0]);
+    const units = await askAdmin<UnitStatus[]>(adminSocket, '/status', responseTimeoutMs);
+    terminal.print(values.json ? JSON.stringify(units, undefined, 2) : statusTable(units, terminal.paint));
+    const unhealthy = units.filter(({ healthy }) => !healthy);
+    const hasServices = units.some(({ service }) => service !== 'nats' && service !== 'load-balancer');
+    if (values.check && (unhealthy.length > 0 || !hasServices)) throw new UnhealthyError(unhealthy);
+  },
+});

@@ -1,0 +1,25 @@
+import type { UnitStatus } from '@orrery/cluster';
+import { table } from '../terminal/table.ts';
+import type { Paint } from '../terminal/terminal.ts';
+
+const headings = ['SERVICE', 'INSTANCE', 'STATE', 'PROCESS', 'HEALTH', 'VERSION', 'ROLE', 'LAG'] as const;
+
+/** One line for each part of the cluster, in columns. */
+export function statusTable(units: readonly UnitStatus[], paint: Paint): string {
+  const rows = units.map((unit) => [
+    unit.service,
+    unit.instance,
+    unit.state,
+    unit.processId === 0 ? '-' : String(unit.processId),
+    healthText(unit),
+    unit.version || '-',
+    unit.leader ? 'leader' : '-',
+    String(unit.lag ?? '-'),
+  ]);
+  return table(headings, rows, paint, (row) => (units[row]?.healthy ? undefined : 'red'));
+}
+
+function healthText({ state, healthy, message }: UnitStatus): string {
+  if (state !== 'running') return message || '-';
+  return healthy ? 'healthy' : `unhealthy: ${message}`;
+}

@@ -1,0 +1,72 @@
+import { usersInConfiguration } from '@orrery/bus';
+import type { Predecessor, ProcessRecords } from '@orrery/cluster';
+import type { Disk } from '@orrery/runtime';
+import type { ServiceFile } from '@orrery/service';
+import { openPlainBridge } from './plain-bridge.driver.ts';
+
+/** The cluster that runs cannot be upgraded. Nothing of it was stopped. */
+export class UpgradeError extends Error {
+  override readonly name = 'UpgradeError';
+}
+
+type BusAccess = NonNullable<ServiceFile<unknown>['bus']>;
+
+/**
+ * Ends the launcher of a cluster whose services are processes, and its NATS servers, which do not outlive it. The services run on, and connect again as
+ * soon as a broker listens where theirs did. `disk` is the data folder. Throws `UpgradeError`.
+ */
+export async function takeOver(
+  disk: Disk,
+  records: ProcessRecords,
+  onReplaced: (unit: string) => void,
+): Promise<Predecessor> {
+  const units = await records.earlierUnits();
+  const brokers = units.filter((unit) => /^nats(-\d+)?$/.test(unit));
+  const services = units.filter((unit) => unit !== 'launcher' && !brokers.includes(unit));
+  const accesses = await Promise.all(
+    services.map(async (unit) => JSON.parse(await textOf(disk, `run/${unit}.json`)).bus as BusAccess),
+  );
+  const users = usersInConfiguration(
+    await textOf(disk, brokers.includes('nats') ? 'nats/nats-server.conf' : 'nats/nats-1/nats-server.conf'),
+  );
+  // Both kinds are there where an earlier upgrade did not come to its end.
+  const [plainPort] = portsOf(accesses.find(({ tls }) => tls === undefined));
+  const brokerPorts = portsOf(accesses.find(({ tls }) => tls !== undefined));
+
+  // Killed, because a launcher that is asked to end stops every service.
+  await records.end('launcher', 'SIGKILL');
+  await records.inherit();
+  await records.note('launcher', process.pid);
+  await Promise.all(brokers.map((unit) => records.end(unit, 'SIGTERM')));
+
+  const running = new Set(services);
+  const end = async (unit: string): Promise<void> => {
+    if (running.has(unit)) await records.end(unit, 'SIGTERM');
+    running.delete(unit);
+  };
+  let closeBridge: (() => void) | undefined;
+  return {
+    brokerPorts,
+    users,
+    onReplaced,
+    end,
+    processOf: (unit) => (running.has(unit) ? records.processOf(unit) : undefined),
+    bridgeTo: async (broker) => {
+      if (plainPort !== undefined) closeBridge = await openPlainBridge(plainPort, broker);
+    },
+    endAll: async () => {
+      await Promise.all([...running].map(end));
+      closeBridge?.();
+    },
+  };
+}
+
+function portsOf(access: BusAccess | undefined): number[] {
+  return (access?.servers ?? []).map((server) => Number(server.slice(server.lastIndexOf(':') + 1)));
+}
+
+async function textOf(disk: Disk, file: string): Promise<string> {
+  const content = await disk.readFile(file);
+  if (content) return Buffer.from(content).toString('utf8');
+  throw new UpgradeError(`${file} is missing in the data folder, so the running services cannot be taken over`);
+}

@@ -1,0 +1,31 @@
+import { Secret } from '@orrery/api/objects';
+import { leafLifetime } from '@orrery/certificates';
+import { readKubeconfigFile } from '@orrery/client';
+import { UsageError } from '@orrery/cluster';
+import { parseDuration, SystemClock, SystemTimers, systemIds } from '@orrery/runtime';
+import { askAdmin } from '../admin/admin-socket.driver.ts';
+import { chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
+import type { Call } from '../command-line/command.ts';
+import { newBootstrapToken } from '../node-bootstrap/bootstrap-token.ts';
+import { authorityHash, withApi } from '../node-bootstrap/cluster-discovery.ts';
+import type { tokenFlags } from '../node-bootstrap/join-flags.ts';
+
+/** Makes a bootstrap token, and prints the command with which another machine joins. */
+export async function createToken({ values, terminal }: Call<typeof tokenFlags>): Promise<void> {
+  const cluster = chosenCluster(values);
+  const life = parseDuration(values.ttl) ?? 0;
+  if (life <= 0 || life > leafLifetime)
+    throw new UsageError(`--ttl must be a time such as 24h or 10m, at most a year, not "${values.ttl}"`);
+  await askAdmin(cluster.adminSocket, '/ready');
+  const options = lastOptions(cluster);
+  if (!options?.nodeIps)
+    throw new UsageError('only a cluster that was started here with --node-ip takes further machines');
+  const access = readKubeconfigFile(cluster.kubeconfig);
+  const { token, secret } = newBootstrapToken(systemIds, new SystemClock().now() + life);
+  await withApi(access, new SystemTimers(), (api) => api.create(Secret, secret));
+  const [server, hash] = [`${options.nodeIps[0]}:${options.port}`, authorityHash(access.certificateAuthority ?? '')];
+  terminal.result(
+    { server, token, hash },
+    `orrery join ${server} --token ${token} --discovery-token-ca-cert-hash ${hash}`,
+  );
+}

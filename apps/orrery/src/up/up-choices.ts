@@ -1,0 +1,41 @@
+import { processFacts, UsageError } from '@orrery/cluster';
+import { optionThatNeedsNats } from '../cluster-options/mode-choice.ts';
+import type { upFlags } from '../cluster-options/up-flags.ts';
+import { type UpOptions, upOptions } from '../cluster-options/up-options.ts';
+import { freeApiPort } from '../clusters/api-port.driver.ts';
+import { type Cluster, lastOptions } from '../clusters/known-clusters.driver.ts';
+import type { Values } from '../command-line/command.ts';
+import { callerOf } from '../ephemeral/caller.ts';
+import { ownerId } from '../ephemeral/owner.driver.ts';
+
+type UpValues = Values<typeof upFlags>;
+
+/** Named and ephemeral clusters run beside others, so their defaults share no port; ephemeral ones need nothing but Node. */
+export function optionsOf(values: UpValues, isNamed: boolean): UpOptions {
+  const { ephemeral } = values;
+  const options = upOptions({ ...values, port: values.port ?? (ephemeral || isNamed ? '0' : undefined) });
+  return ephemeral && options.bus === 'auto' && !optionThatNeedsNats(options) ? { ...options, bus: 'memory' } : options;
+}
+
+/** Resolves `--port 0`, which also gives up the fixed ports for metrics. */
+export async function withPort(options: UpOptions, cluster: Cluster): Promise<UpOptions> {
+  if (options.port !== 0) return options;
+  return {
+    controllerManagerPort: 0,
+    schedulerPort: 0,
+    ...options,
+    port: await freeApiPort(lastOptions(cluster)?.port),
+  };
+}
+
+/** The process with which the cluster ends, if any. Throws `UsageError`. */
+export function ownerOf({ owner, ephemeral, detach }: UpValues): number | undefined {
+  if (owner !== undefined) {
+    if (processFacts(ownerId(owner)) === undefined) throw new UsageError(`--owner: there is no process ${owner}`);
+    return ownerId(owner);
+  }
+  if (!ephemeral) return undefined;
+  // The parent is usually the cmd.exe of npm's shim, which exits with this command.
+  if (detach && process.platform === 'win32') throw new UsageError('on Windows, --detach needs --owner PID');
+  return detach ? callerOf(process.ppid, processFacts) : process.pid;
+}

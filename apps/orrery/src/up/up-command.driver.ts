@@ -1,0 +1,195 @@
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { machineCniFolder, onProcessEnd } from '@orrery/cluster';
+import { plainLines } from '@orrery/runtime';
+import { isRunning } from '../admin/admin-socket.driver.ts';
+import { WaitTimeoutError } from '../admin/wait-timeout.ts';
+import { chooseMode, containerWarnings, type Mode } from '../cluster-options/mode-choice.ts';
+import type { upFlags } from '../cluster-options/up-flags.ts';
+import { type Cluster, chosenCluster, entriesOf, newTemporaryCluster } from '../clusters/known-clusters.driver.ts';
+import { lastStart } from '../clusters/last-start.driver.ts';
+import { ownCommand } from '../clusters/own-program.ts';
+import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts';
+import type { Call } from '../command-line/command.ts';
+import { type UpOptions, UsageError } from '../command-line/command-line.ts';
+import { timeoutOf } from '../command-line/timeout-flag.ts';
+import { handOver, makeDataFolder } from '../data-folder/folder-owner.driver.ts';
+import { hostChecks } from '../host/host-checks.ts';
+import { hostFacts } from '../host/host-facts.driver.ts';
+import { sudoCaller } from '../host/sudo.driver.ts';
+import { launch, StartError } from '../run/launch.driver.ts';
+import type { RunOptions } from '../run/run-command.driver.ts';
+import type { Terminal } from '../terminal/terminal.ts';
+import { commandOn, type GreetingFacts, greeting, installedPrograms } from './greeting.ts';
+import { optionsOf, ownerOf, withPort } from './up-choices.ts';
+
+// Loaded where needed: whatever this process loads delays the cluster's own.
+const userKubeconfig = () => import('../kubeconfig/user-kubeconfig.driver.ts');
+const stopping = () => import('../down/down-command.driver.ts');
+
+/** Starts a cluster in the background, waits until its nodes are ready, and says what to try. */
+export async function up({ values, operands, terminal }: Call<typeof upFlags>): Promise<void> {
+  const { ephemeral, 'kubeconfig-merge': merges } = values;
+  const chosen = chosenCluster(values, operands[0]);
+  const asked = optionsOf(values, chosen.name !== undefined);
+  const owner = ownerOf(values);
+  const timeoutMs = timeoutOf(values);
+  const isTemporary = ephemeral && chosen.name === undefined && values.data === undefined;
+  if (!isTemporary) await checkVacant(chosen, ephemeral);
+  if (!isTemporary) checkAgainstLastStart(chosen.root, asked);
+  // What is wrong with these is better said before anything starts.
+  if (asked.storage !== undefined) (await import('../run/etcd-choice.driver.ts')).etcdChoice(asked);
+  if (merges) (await userKubeconfig()).checkUserKubeconfig();
+  const { bus, containers } = modeOnHost(asked, isTemporary ? undefined : chosen.root, terminal);
+
+  const begun = performance.now();
+  const cluster = isTemporary ? newTemporaryCluster() : chosen;
+  const options = { ...(await withPort(asked, cluster)), bus, containers };
+  const pid = await start(cluster, options, { ephemeral, owner, timeoutMs }, terminal);
+  const tookMs = Math.round(performance.now() - begun);
+  const context = merges ? await mergeKubeconfig(cluster, terminal) : undefined;
+  if (options.cni)
+    terminal.note(
+      `the nodes wait for a network plugin's configuration in ${options.nodes > 1 ? cluster.node('NODE').cniConfig : machineCniFolder}`,
+    );
+  const ending = ephemeral && !values.detach && pid !== undefined ? stayUntilSignal(pid) : undefined;
+
+  const { name, root: data, kubeconfig } = cluster;
+  const text = greeting({ ...placeOf(cluster), tookMs, mode: modeOf(options), simulated: containers === 'simulated' });
+  terminal.result(
+    { name, server: `https://127.0.0.1:${options.port}`, port: options.port, kubeconfig, context, data, pid, owner },
+    plainLines(text).replace('ready', terminal.paint('green', 'ready')),
+    ...(owner === undefined ? [] : [ending ? 'Ctrl-C ends it.' : `It ends with process ${owner}.`]),
+  );
+  if ((await ending) === 'signal') await (await stopping()).down(data, false, terminal);
+}
+
+export async function checkVacant(cluster: Cluster, ephemeral: boolean): Promise<void> {
+  const { root } = cluster;
+  if (await isRunning(cluster.adminSocket)) {
+    const [status, down] = ['status', 'down'].map((verb) => commandOn(placeOf(cluster), verb));
+    throw new StartError(`a cluster is running from ${root} already; ${status} shows it, ${down} stops it`);
+  }
+  if (ephemeral && entriesOf(root).length > 0) {
+    throw new UsageError(
+      `--ephemeral would delete ${root}, which is not empty; choose another name or folder, or none`,
+    );
+  }
+}
+
+function checkAgainstLastStart(root: string, { dualStack, topology, storageReplicas }: UpOptions): void {
+  const last = lastStart(root);
+  if (last?.joined)
+    throw new UsageError(
+      `${root} holds a node of ${last.joined.server}: start it with orrery join, or choose another folder`,
+    );
+  // Members that are not the ones on disk would wait for each other for ever.
+  if (
+    last &&
+    last.topology !== topology &&
+    last.storageReplicas !== storageReplicas &&
+    existsSync(join(root, 'services'))
+  ) {
+    throw new UsageError(
+      `the cluster in ${root} was made ${topology ? 'without' : 'with'} --topology ha: start it so, or move it with orrery backup and orrery restore`,
+    );
+  }
+  // The pod ranges of a Node cannot be changed. A start that failed before its services has made no Node.
+  if (last && last.dualStack !== dualStack && existsSync(join(root, 'services'))) {
+    throw new UsageError(
+      `the cluster in ${root} was made ${dualStack ? 'without' : 'with'} --dual-stack: start it so, or choose another folder`,
+    );
+  }
+}
+
+/** Resolves `auto` and reports the choice. `root` is absent for a new temporary folder. */
+function modeOnHost(asked: UpOptions, root: string | undefined, terminal: Terminal): Mode {
+  const checks = hostChecks(hostFacts(root ?? tmpdir()));
+  try {
+    const mode = chooseMode(asked, checks, root === undefined ? undefined : lastStart(root));
+    if (mode.note) terminal.note(mode.note);
+    if (mode.containers === 'runc') for (const warning of containerWarnings(checks)) terminal.warn(warning);
+    return mode;
+  } catch (error) {
+    throw pointingToDoctor(error);
+  }
+}
+
+function pointingToDoctor(error: unknown): unknown {
+  if (error instanceof Error) error.message += '\norrery doctor shows what this machine can run and what is missing';
+  return error;
+}
+
+async function start(
+  cluster: Cluster,
+  options: RunOptions,
+  { ephemeral, owner, timeoutMs }: { ephemeral: boolean; owner: number | undefined; timeoutMs: number },
+  terminal: Terminal,
+): Promise<number | undefined> {
+  const { root } = cluster;
+  makeDataFolder(root);
+  for (const folder of [cluster.logs, join(root, 'run')]) mkdirSync(folder, { recursive: true, mode: 0o700 });
+  writeStartNote(root, { ...readStartNote(root), ephemeral });
+  const hadKubeconfig = existsSync(cluster.kubeconfig);
+  try {
+    if (options.containers === 'runc')
+      await (await import('../example-images/example-images.ts')).ensureExampleImages(cluster);
+    return await launch(cluster, options, owner, { timeoutMs, awaited: 'the cluster to be ready' }, terminal);
+  } catch (error) {
+    if (ephemeral || error instanceof WaitTimeoutError) await (await stopping()).stopCluster(root, terminal);
+    if (ephemeral) rmSync(root, { recursive: true, force: true });
+    if (!hadKubeconfig) rmSync(cluster.kubeconfig, { force: true });
+    throw pointingToDoctor(error);
+  }
+}
+
+/** Answers the name of the context. */
+async function mergeKubeconfig(cluster: Cluster, terminal: Terminal): Promise<string> {
+  const note = readStartNote(cluster.root);
+  const merged = await (await userKubeconfig()).merge(cluster, note.merged);
+  writeStartNote(cluster.root, { ...note, merged });
+  handOver(cluster.root);
+  terminal.note(`${merged.context} is now the current context of ${merged.file}`);
+  const { KUBECONFIG } = process.env;
+  if (KUBECONFIG && KUBECONFIG !== merged.file) terminal.warn(`kubectl reads ${KUBECONFIG} until you unset KUBECONFIG`);
+  return merged.context;
+}
+
+/** Resolves on Ctrl-C, or when somebody else has stopped the cluster's process. */
+function stayUntilSignal(pid: number): Promise<'signal' | 'stopped'> {
+  return new Promise((resolve) => {
+    onProcessEnd(pid, () => resolve('stopped'));
+    for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => resolve('signal'));
+  });
+}
+
+/** Where the cluster is, seen from here. */
+function placeOf({ name, root, kubeconfig, logs }: Cluster): Omit<GreetingFacts, 'tookMs' | 'mode' | 'simulated'> {
+  const currentFolder = process.cwd();
+  const isWindows = process.platform === 'win32';
+  const places = ['orrery', 'orrery-cli'].flatMap((program) => installedPrograms(currentFolder, program));
+  const program = places.some((path) => existsSync(path))
+    ? ['npx', 'orrery']
+    : [...(isWindows ? ['node'] : []), ownCommand];
+  const manifest = fileURLToPath(new URL('../../../../k8s-manifests/examples/hello.yaml', import.meta.url));
+  const example = existsSync(manifest) ? manifest : undefined;
+  return {
+    name,
+    dataFolder: root,
+    kubeconfig,
+    logs,
+    currentFolder,
+    program,
+    example,
+    isWindows,
+    isSudo: sudoCaller() !== undefined,
+  };
+}
+
+function modeOf({ bus, processes, topology }: UpOptions): string {
+  if (topology) return 'the control plane as on three machines';
+  if (bus === 'memory') return 'in one process, without a broker';
+  return processes ? 'each service its own process, on NATS' : 'all services in one process, on NATS';
+}

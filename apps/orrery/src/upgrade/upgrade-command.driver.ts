@@ -1,0 +1,59 @@
+import { isWithinSkew, PROTOCOL_VERSION, VersionSkewError } from '@orrery/bus';
+import { ProcessRecords } from '@orrery/cluster';
+import { FileDisk } from '@orrery/runtime';
+import { AdminError, askAdmin, isRunning } from '../admin/admin-socket.driver.ts';
+import { responseTimeoutMs } from '../admin/wait-timeout.ts';
+import { type Cluster, lastOptions } from '../clusters/known-clusters.driver.ts';
+import { lastStart } from '../clusters/last-start.driver.ts';
+import { readStartNote } from '../clusters/start-note.driver.ts';
+import { claimDataFolder } from '../data-folder/data-folder.ts';
+import { explainingDenial } from '../data-folder/folder-owner.driver.ts';
+import { launcherFolder } from '../data-folder/launcher-folder.driver.ts';
+import { argumentsOf, launchCommand } from '../run/launch.driver.ts';
+import type { RunOptions } from '../run/run-command.driver.ts';
+import { UpgradeError } from '../take-over/take-over.ts';
+import type { Terminal } from '../terminal/terminal.ts';
+
+/** Has this version run the cluster that another one runs, with the same options. Containers run on. Throws `UpgradeError` and `VersionSkewError`. */
+export async function upgrade(cluster: Cluster, timeoutMs: number, terminal: Terminal): Promise<void> {
+  const { root } = cluster;
+  const options = lastOptions(cluster) as RunOptions | undefined;
+  if (options === undefined || !(await isRunning(cluster.adminSocket))) {
+    throw new UpgradeError(`no cluster runs from ${root}; orrery up starts a stopped one in this version`);
+  }
+  if (readStartNote(root).ephemeral) throw new UpgradeError('an ephemeral cluster is not upgraded; start a new one');
+  const from = await versionOf(cluster);
+  if (!isWithinSkew(String(from))) throw new VersionSkewError(`the cluster in ${root}`, String(from));
+  if (from > PROTOCOL_VERSION) {
+    throw new UpgradeError(`the cluster in ${root} runs a later release than this one; there is no downgrade`);
+  }
+  const disk = new FileDisk(root);
+  await claimDataFolder(disk, root);
+  const records = new ProcessRecords(disk);
+  await records.checkPermission().catch(explainingDenial(root));
+  process.chdir(await launcherFolder(root));
+
+  const begun = performance.now();
+  const isJoined = lastStart(root)?.joined !== undefined;
+  // The services of a joined machine share one process.
+  if (isJoined) await records.end('launcher', 'SIGTERM');
+  const args = isJoined
+    ? ['run-node', ...(options.nodeIps ? [`--node-ip=${options.nodeIps.join()}`] : [])]
+    : ['run', ...argumentsOf(options), '--take-over'];
+  const pid = await launchCommand(cluster, args, { timeoutMs, awaited: 'the upgrade, which goes on' }, terminal);
+  const seconds = ((performance.now() - begun) / 1000).toFixed(1);
+  terminal.result(
+    { data: root, pid, from, to: PROTOCOL_VERSION },
+    `upgraded from protocol version ${from} to ${PROTOCOL_VERSION} in ${seconds} s`,
+  );
+}
+
+async function versionOf({ adminSocket }: Cluster): Promise<number> {
+  try {
+    return await askAdmin<number>(adminSocket, '/protocol-version', responseTimeoutMs);
+  } catch (error) {
+    // Release 1 does not know the question.
+    if (error instanceof AdminError) return 1;
+    throw error;
+  }
+}

@@ -1,0 +1,251 @@
+import type { ApiServerConfig, EtcdConfig } from '@orrery/apiserver';
+import type { SchedulerSettings } from '@orrery/scheduler';
+import type {
+  ApiRights,
+  ClusterCertificates,
+  ClusterLayout,
+  ClusterNetwork,
+  MonitoringPorts,
+  PlannedCluster,
+  PlannedInstance,
+} from '@orrery/service';
+import { services } from '../services.ts';
+import { layoutIn } from './cluster-layout.ts';
+import { behindLoadBalancer, haReplicas, seenByReplica } from './ha-topology.ts';
+import { machineIp, machineIpv6, nodeHosts } from './node-hosts.ts';
+import type { AnyService, ServicePlan } from './service-plan.ts';
+import { UsageError } from './usage-error.ts';
+
+export type { ServicePlan } from './service-plan.ts';
+
+/** What shapes a cluster. */
+export interface ClusterShape
+  extends Pick<
+    PlannedCluster,
+    'proxyMode' | 'kubeletConfiguration' | 'cloudProvider' | 'addOns' | 'simulatedBackends'
+  > {
+  readonly containers: 'runc' | 'simulated';
+  readonly nodes: readonly string[];
+  readonly storageReplicas: number;
+  /** Several API servers, controller managers and schedulers. Left out: one of each. */
+  readonly topology?: 'ha';
+  /** See `PlannedCluster`. */
+  readonly volumeProvisioner?: boolean;
+  /** An etcd cluster that keeps the objects: no storage service is planned. */
+  readonly etcd?: EtcdConfig;
+  /** Storage serves etcd's clients on loopback: the first member on this port, the next ones on the next. */
+  readonly etcdPort?: number;
+  readonly apiPort: number;
+  /** Where scheduler and controller manager serve their metrics. Left out: nowhere. */
+  readonly monitoringPorts?: MonitoringPorts;
+  /** See `ClusterNetwork`. */
+  readonly clusterDns?: readonly string[];
+  /** Nodes, pods and services have IPv6 addresses too. */
+  readonly dualStack?: boolean;
+  /** The addresses of a node that is this machine, one for each family, where other machines may be nodes too. */
+  readonly nodeIps?: readonly string[];
+  readonly cni?: 'none';
+  /** Services (`kube-proxy`) and instances (`kubelet-node-2`) that do not run. */
+  readonly without?: readonly string[];
+  readonly api?: ApiChoices;
+  /** As upstream's `--controllers`. */
+  readonly controllers?: readonly string[];
+  readonly terminatedPodGcThreshold?: number;
+  readonly scheduler?: SchedulerChoices;
+}
+
+/** What a person may choose about the scheduler. */
+export type SchedulerChoices = Pick<SchedulerSettings, 'config' | 'plugins'>;
+
+/** What a person may choose about the API server. */
+export type ApiChoices = Pick<
+  ApiServerConfig,
+  'runtimeConfig' | 'admission' | 'audit' | 'authentication' | 'authorization' | 'encryption'
+>;
+
+export const clusterCidr = '10.244.0.0/16';
+/** For more simulated nodes than `clusterCidr` has ranges. */
+const wideClusterCidr = '10.128.0.0/9';
+/** How many /24, one for each node, `clusterCidr` has. */
+const nodeRanges = 256;
+export const serviceCidr = '10.96.0.0/12';
+export const loadBalancerCidr = '10.243.1.0/24';
+/** The API inside the cluster. */
+export const apiServiceIp = '10.96.0.1';
+/** The name server inside the cluster. */
+const dnsServiceIp = '10.96.0.10';
+/**
+ * Where pods reach processes of the machine: the first node's end of the pod bridge. It exists only on this machine, so the address leads
+ * nowhere else.
+ */
+export const gatewayIp = '10.244.0.1';
+/** The addresses of a cluster whose nodes have the machine's network. */
+export const clusterNetwork: ClusterNetwork = { clusterCidr, serviceCidr, gatewayIp };
+const ipv6Network = { clusterCidr: 'fd00:10:244::/56', serviceCidr: 'fd00:10:96::/112', gatewayIp: 'fd00:10:244::1' };
+
+/** The addresses of a cluster. A single node with real containers is the machine itself; several are hosts of their own. */
+export function networkOf(
+  {
+    containers,
+    nodes,
+    dualStack,
+    nodeIps,
+    cni,
+    addOns,
+  }: Pick<ClusterShape, 'containers' | 'nodes' | 'dualStack' | 'nodeIps' | 'cni' | 'addOns'>,
+  layout: ClusterLayout,
+): ClusterNetwork {
+  const network = { ...clusterNetwork, ...(dualStack && { ipv6: ipv6Network }), ...(cni && { cni }) };
+  if (containers === 'simulated') {
+    return {
+      ...network,
+      ...(nodes.length > nodeRanges && { clusterCidr: wideClusterCidr }),
+      ...(addOns && { loadBalancerCidr }),
+    };
+  }
+  if (nodeIps) return seenFrom({ ...network, loadBalancerCidr, spansMachines: true }, nodeIps);
+  if (nodes.length < 2) return { ...network, loadBalancerCidr };
+  return {
+    ...network,
+    loadBalancerCidr,
+    gatewayIp: machineIp,
+    hosts: nodeHosts(nodes, layout, dualStack),
+    ...(dualStack && { ipv6: { ...ipv6Network, gatewayIp: machineIpv6 } }),
+  };
+}
+
+/** A network of several machines as the one with these addresses has it. */
+export function seenFrom(network: ClusterNetwork, [ipv4 = '', ipv6 = '']: readonly string[]): ClusterNetwork {
+  return { ...network, gatewayIp: ipv4, ...(network.ipv6 && { ipv6: { ...network.ipv6, gatewayIp: ipv6 } }) };
+}
+
+/** Names and addresses for which the API server's certificate holds. */
+export function apiServerNames(): string[] {
+  const service = [
+    'kubernetes',
+    'kubernetes.default',
+    'kubernetes.default.svc',
+    'kubernetes.default.svc.cluster.local',
+  ];
+  return ['localhost', '127.0.0.1', ...service, apiServiceIp, gatewayIp];
+}
+
+/** Names and addresses for which the certificate of storage's etcd API holds. */
+export const etcdServerNames = ['localhost', '127.0.0.1'];
+
+/** Where a node is reached that has the machine's network. */
+export function nodeAddress({ containers }: Pick<ClusterShape, 'containers'>): string {
+  return containers === 'runc' ? gatewayIp : '127.0.0.1';
+}
+
+/** All services of a cluster in the order in which they start: those of the cluster, then node by node. `more` are services beside Orrery's own. */
+export function planCluster(
+  shape: ClusterShape,
+  layout: ClusterLayout,
+  certificates: ClusterCertificates,
+  more: readonly AnyService[] = [],
+): ServicePlan[] {
+  const all: readonly AnyService[] = [...Object.values<AnyService>(services), ...more];
+  const network = { ...networkOf(shape, layout), ...nameServersOf(shape) };
+  const cluster = { ...shape, network, layout: layoutIn(network, layout), certificates, apiRights: apiRightsOf(all) };
+  const planned = shape.etcd === undefined ? cluster : { ...cluster, storageReplicas: 0 };
+  const plans = [
+    ...all.filter(({ perNode }) => !perNode).flatMap((service) => planInCluster(service, planned, shape)),
+    ...shape.nodes.flatMap((node) =>
+      all.filter(({ perNode }) => perNode).flatMap((service) => planOnNode(service, planned, node)),
+    ),
+  ];
+  return leaveOut(shape.topology ? plans.map(behindLoadBalancer) : plans, shape.without ?? [], all);
+}
+
+/** Throws `UsageError`. */
+function leaveOut(plans: ServicePlan[], names: readonly string[], all: readonly AnyService[]): ServicePlan[] {
+  const optional = all.map(({ name }) => name).filter((name) => name !== 'storage' && name !== 'apiserver');
+  const wrong = names.find((name) => !optional.includes(plans.find(({ unit }) => unit === name)?.service ?? name));
+  if (wrong !== undefined) {
+    throw new UsageError(`--without takes ${optional.join(', ')} or an instance of them, not "${wrong}"`);
+  }
+  return plans.filter(({ service, unit }) => !names.includes(service) && !names.includes(unit));
+}
+
+/** The nodes that become Ready without a program from elsewhere. */
+export function completeNodes({ nodes, without = [], cni }: Pick<ClusterShape, 'nodes' | 'without' | 'cni'>): string[] {
+  if (cni === 'none') return [];
+  // The controller manager gives a node its pod addresses.
+  const needs = (node: string) => [
+    'controller-manager',
+    'controller-manager-1',
+    ...['kubelet', 'container-runtime', 'pod-network'].flatMap((name) => [name, `${name}-${node}`]),
+  ];
+  return nodes.filter((node) => !needs(node).some((name) => without.includes(name)));
+}
+
+/** Real pods ask the cluster's own server, unless others are named. */
+export function nameServersOf({
+  clusterDns,
+  containers,
+}: Pick<ClusterShape, 'clusterDns' | 'containers'>): Pick<ClusterNetwork, 'clusterDns' | 'dnsServiceIp'> {
+  if (clusterDns) return { clusterDns };
+  return containers === 'runc' ? { clusterDns: [dnsServiceIp], dnsServiceIp } : {};
+}
+
+/** What each service may do in the API. Those of nodes have the rights of nodes. */
+function apiRightsOf(all: readonly AnyService[]): Record<string, ApiRights> {
+  return Object.fromEntries(
+    all.flatMap(({ user, apiRights }) => (user !== undefined && apiRights !== undefined ? [[user, apiRights]] : [])),
+  );
+}
+
+function planInCluster(service: AnyService, cluster: PlannedCluster, shape: ClusterShape): ServicePlan[] {
+  const { name } = service;
+  const replicas = (shape.topology && haReplicas[name]) ?? service.replicas?.(cluster) ?? 1;
+  return Array.from({ length: replicas }, (_, index) => index).flatMap((index) => {
+    const instance = `${name}-${index + 1}`;
+    const settings = settingsOf(service, seenByReplica(cluster, index), { instance, index, node: '' });
+    if (settings === undefined) return [];
+    return [
+      planOf(service, { unit: instance, instance, role: name, settings: { ...choicesFor(name, shape), ...settings } }),
+    ];
+  });
+}
+
+export function planOnNode(service: AnyService, cluster: PlannedCluster, node: string): ServicePlan[] {
+  const { name } = service;
+  const settings = settingsOf(service, cluster, { instance: node, index: cluster.nodes.indexOf(node), node });
+  if (settings === undefined) return [];
+  return [planOf(service, { unit: `${name}-${node}`, instance: node, role: { service: name, node }, settings })];
+}
+
+function settingsOf(service: AnyService, cluster: PlannedCluster, instance: PlannedInstance): object | undefined {
+  return service.settings === undefined ? {} : (service.settings(cluster, instance) as object | undefined);
+}
+
+/** The types of the settings belong to the services; the plan only hands them on. */
+function planOf(
+  service: AnyService,
+  plan: Omit<ServicePlan, 'service' | 'settings'> & { settings: object },
+): ServicePlan {
+  const isOwn = Object.values<AnyService>(services).includes(service);
+  return { service: service.name, ...plan, ...(!isOwn && { definition: service }) } as ServicePlan;
+}
+
+/** What a person has chosen about a service. */
+function choicesFor(service: string, shape: ClusterShape): object {
+  const { api, etcd, scheduler, terminatedPodGcThreshold } = shape;
+  const controllers = controllersOf(shape);
+  if (service === 'controller-manager')
+    return {
+      ...(controllers && { controllers }),
+      ...(terminatedPodGcThreshold !== undefined && { terminatedPodGcThreshold }),
+    };
+  if (service === 'scheduler') return { ...scheduler };
+  return service === 'apiserver' ? { ...api, ...(etcd && { etcd }) } : {};
+}
+
+/** With `addOns` and simulated pods, `*` includes the controller of placeholder Secrets. */
+function controllersOf({ controllers, containers, addOns }: ClusterShape): readonly string[] | undefined {
+  const name = 'simulated-secret-controller';
+  const entries = controllers ?? ['*'];
+  const isAdded = addOns && containers === 'simulated' && entries.includes('*') && !entries.includes(`-${name}`);
+  return isAdded ? [...entries, name] : controllers;
+}

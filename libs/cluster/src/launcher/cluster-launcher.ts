@@ -1,0 +1,397 @@
+import { isDeepStrictEqual } from 'node:util';
+import {
+  type BrokerCertificates,
+  type Bus,
+  busUserName,
+  MemoryBroker,
+  NatsBus,
+  NearFirstBus,
+  ProcessBroker,
+  REGISTRY_LOG_AGE_MAX_MS,
+  RemoteError,
+  Subjects,
+  serviceUsers,
+} from '@orrery/bus';
+import { controlv1 } from '@orrery/proto';
+import { FileDisk, type Host, type Logger, type Processes, systemHost } from '@orrery/runtime';
+import { ORRERY_VERSION, type ServiceFile, Startup } from '@orrery/service';
+import type { ClusterLayout } from '../cluster-plan/cluster-layout.ts';
+import type { ServicePlan } from '../cluster-plan/cluster-plan.ts';
+import { machineOf } from '../cluster-plan/ha-topology.ts';
+import type { ProcessRecords } from '../process-records/process-records.driver.ts';
+import { services } from '../services.ts';
+import { busServices } from './bus-services.ts';
+import { BusTap, busObserver } from './bus-tap.ts';
+import { InProcessUnit } from './in-process-unit.ts';
+import { lastErrorIn } from './last-error.ts';
+import { MachineUnit } from './machine-unit.ts';
+import { NatsBroker } from './nats-broker.ts';
+import type { Predecessor } from './predecessor.ts';
+import { ProcessUnit } from './process-unit.ts';
+import { RevisionHistory } from './revision-history.ts';
+import { InProcessLinks, launchInProcess } from './service-catalog.ts';
+import { askStatus, awaitStatus } from './service-status.ts';
+import { SuccessorUnit } from './successor-unit.ts';
+import type { Unit, UnitStatus } from './unit.ts';
+import { withLag, withLeaderCheck } from './unit-progress.ts';
+
+/** First token of all subjects: several clusters could share one broker. */
+export const clusterName = 'orrery';
+
+/** A member lays the whole file out before it sends the first part. */
+const BACKUP_CHUNK_TIMEOUT_MS = 60_000;
+
+export interface LauncherParts {
+  readonly plans: readonly ServicePlan[];
+  readonly layout: ClusterLayout;
+  readonly bus: 'nats' | 'memory';
+  /** Of the NATS server and its clients. Left out: they speak without TLS. */
+  readonly brokerCertificates?: BrokerCertificates | undefined;
+  /** Every service a process of its own. */
+  readonly processes: boolean;
+  readonly host: Host;
+  readonly childProcesses: Processes;
+  readonly records: ProcessRecords;
+  readonly processId: number;
+  /** Program and first arguments that run a service as its own process; the configuration file follows. */
+  readonly serviceCommand: (service: ServicePlan['service']) => readonly [string, ...string[]];
+  /** With `--topology ha`: a port for the routes of each NATS server, and what stands before the API servers. */
+  readonly ha?: { readonly routePorts: readonly number[]; readonly loadBalancer: Unit } | undefined;
+  /** In an upgrade: its processes are replaced one by one, in the order of the plan. */
+  readonly predecessor?: Predecessor | undefined;
+}
+
+/** Runs the parts of one cluster: the broker first, then the services in the order of the plan, nodes' services side by side. */
+export class ClusterLauncher {
+  readonly subjects = new Subjects(clusterName);
+  readonly tap: BusTap;
+  private readonly startup = new Startup();
+  private readonly units: Unit[] = [];
+  private readonly revisions: RevisionHistory;
+  private isStarted = false;
+  private readonly logger: Logger;
+  private connect: (role: ServicePlan['role']) => Promise<Bus> = async () => {
+    throw new Error('the broker has not been started');
+  };
+  private broker: NatsBroker | undefined;
+  private ownBus: Bus | undefined;
+  /** What each unit has been given, by its name. */
+  private readonly plans: Map<string, ServicePlan>;
+
+  constructor(private readonly parts: LauncherParts) {
+    this.logger = parts.host.logger;
+    this.revisions = new RevisionHistory(parts.host.clock);
+    this.tap = new BusTap(this.subjects, parts.processes ? () => this.connect(busObserver.name) : undefined);
+    this.plans = new Map(parts.plans.map((plan) => [plan.unit, plan]));
+  }
+
+  /** Resolves when every service is ready for work. When one fails to start, or `stop` is called before, what has started is stopped and the error thrown. */
+  async start(): Promise<void> {
+    try {
+      await this.startAll();
+      this.isStarted = true;
+    } catch (error) {
+      await this.stop();
+      throw error;
+    }
+  }
+
+  private async startAll(): Promise<void> {
+    const { startup } = this;
+    const { ha, predecessor } = this.parts;
+    await startup.run({ stop: () => predecessor?.endAll() });
+    if (ha) this.units.push(ha.loadBalancer);
+    if (ha) await startup.run(ha.loadBalancer);
+    await this.startBroker();
+    this.ownBus = await startup.open(
+      async () => this.tap.tapped(await this.connect('orrery'), 'orrery'),
+      (bus) => bus.close(),
+    );
+    const links = new InProcessLinks();
+    const services: Unit[] = [];
+    for (const plan of this.parts.plans) services.push(await this.unitOf(plan, links));
+    this.units.push(...services);
+    for (const group of predecessor ? services.map((unit) => [unit]) : startGroups(services)) {
+      await startup.run({
+        start: async () => void (await Promise.all(group.map((unit) => unit.start()))),
+        stop: async () => void (await Promise.all(group.map((unit) => unit.stop()))),
+      });
+    }
+    if (predecessor === undefined) return;
+    await predecessor.endAll();
+    await this.broker?.forgetPredecessor();
+  }
+
+  /** Stops everything in the reverse order of its start. */
+  async stop(): Promise<void> {
+    await this.startup.stop();
+    this.ownBus = undefined;
+  }
+
+  /** The launcher's own connection, which may ask everything. */
+  get bus(): Bus {
+    if (!this.ownBus) throw new Error('the cluster has not been started');
+    return this.ownBus;
+  }
+
+  /** A backup of storage, with all that was acknowledged before. */
+  backup(): AsyncIterable<Uint8Array> {
+    return this.bus.requestMany(this.subjects.backup(), new Uint8Array(), { timeoutMs: BACKUP_CHUNK_TIMEOUT_MS });
+  }
+
+  /** Has a service carry out an order. Throws `UnknownUnitError` and `RefusedOrderError`. */
+  async order(name: string, order: NonNullable<controlv1.Request['order']>): Promise<void> {
+    const plan = this.parts.plans.find(({ unit }) => unit === name);
+    if (!plan)
+      throw new UnknownUnitError(
+        name,
+        this.parts.plans.map(({ unit }) => unit),
+      );
+    const subject = this.subjects.control(plan.service, plan.instance);
+    try {
+      await this.bus.request(subject, controlv1.Request.encode({ order }).finish());
+    } catch (error) {
+      if (!(error instanceof RemoteError)) throw error;
+      throw new RefusedOrderError(name, error.remoteMessage, { cause: error });
+    }
+  }
+
+  /**
+   * Gives services the certificates of new plans for the same cluster: those that run use them from now on, others when they start. Throws when a service
+   * has not taken them; with the next call it gets them again. The broker gets its own, which clients read with their next connection.
+   */
+  async renewCertificates(plans: readonly ServicePlan[], broker?: BrokerCertificates): Promise<void> {
+    const failures: unknown[] = [];
+    if (broker) await this.broker?.renewCertificates(broker).catch((error: unknown) => failures.push(error));
+    for (const plan of plans) {
+      if (isDeepStrictEqual(plan.settings, this.plans.get(plan.unit)?.settings)) continue;
+      await this.renewCertificatesOf(plan).catch((error: unknown) => failures.push(error));
+    }
+    if (failures.length > 0) throw new AggregateError(failures, 'services have not taken their new certificates');
+  }
+
+  private async renewCertificatesOf(plan: ServicePlan): Promise<void> {
+    if (this.parts.processes) await this.writeServiceFile(plan);
+    const { state } = await this.unit(plan.unit).status();
+    const settings = JSON.stringify(plan.settings);
+    if (state === 'running') await this.order(plan.unit, { $case: 'renewCertificates', value: { settings } });
+    this.plans.set(plan.unit, plan);
+    this.logger.info('certificates renewed', { unit: plan.unit });
+  }
+
+  /** Starts services of this process again, with new plans. */
+  async restart(plans: readonly ServicePlan[]): Promise<void> {
+    await Promise.all(
+      plans.map(async (plan) => {
+        await this.unit(plan.unit).stop();
+        this.plans.set(plan.unit, plan);
+        if (this.ownBus) await this.unit(plan.unit).start();
+      }),
+    );
+  }
+
+  /** In the order of `status`. */
+  get allUnits(): readonly Unit[] {
+    return this.units;
+  }
+
+  async status(): Promise<UnitStatus[]> {
+    const units = await Promise.all(this.units.map((unit) => unit.status()));
+    return withLeaderCheck(withLag(units, this.revisions));
+  }
+
+  /** Throws `UnknownUnitError`, and before everything has started a `StillStartingError`. */
+  unit(name: string): Unit {
+    // A part whose start is interrupted has failed to start, and with it the cluster.
+    if (!this.isStarted) throw new StillStartingError(name);
+    const unit = this.units.find((candidate) => candidate.instance === name);
+    if (!unit)
+      throw new UnknownUnitError(
+        name,
+        this.units.map((candidate) => candidate.instance),
+      );
+    return unit;
+  }
+
+  /** A unit, or with `--topology ha` a machine with all that it carries: `machine-2`. Throws as `unit` does. */
+  unitOrMachine(name: string): Pick<Unit, 'start' | 'stop' | 'kill'> {
+    const carried = this.units.filter(
+      (unit) => this.parts.ha && machineOf(unit) === Number(/^machine-(\d)$/.exec(name)?.[1]),
+    );
+    return carried.length > 0 && this.isStarted ? new MachineUnit(carried) : this.unit(name);
+  }
+
+  private async startBroker(): Promise<void> {
+    if (this.parts.bus === 'memory') await this.startMemoryBroker();
+    else await this.startNats();
+  }
+
+  private async startMemoryBroker(): Promise<void> {
+    const { timers, logger } = this.parts.host;
+    const broker = new MemoryBroker({ timers, logger });
+    this.connect = async (role) => broker.connect({ user: busUserName(role) });
+    await this.expireLogsOf(broker);
+  }
+
+  private async expireLogsOf(broker: MemoryBroker): Promise<void> {
+    await this.startup.open(
+      async () => this.parts.host.timers.every(REGISTRY_LOG_AGE_MAX_MS, () => broker.expireLogs()),
+      (timer) => timer.cancel(),
+    );
+  }
+
+  private async startNats(): Promise<void> {
+    const { layout, host, childProcesses, plans, brokerCertificates: certificates, ha, predecessor } = this.parts;
+    const { timers, clock, ids, random, logger } = host;
+    const ofNodes = plans.filter((plan) => (plan.definition ?? services[plan.service]).perNode);
+    const nodes = [...new Set(ofNodes.map((plan) => plan.instance))];
+    const users = (password: (user: string) => string) =>
+      serviceUsers({
+        cluster: clusterName,
+        nodes,
+        password,
+        registryWriter: plans.some(({ service }) => service === 'storage') ? 'storage' : 'apiserver',
+        services: [...busServices(plans), busObserver],
+      });
+    const servers = { folder: layout.broker, routePorts: ha?.routePorts, certificates, users, predecessor };
+    const broker = new NatsBroker({
+      ...servers,
+      host,
+      childProcesses,
+      revisions: this.revisions,
+      storageRevision: () => this.storageRevision(),
+      onProcess: (unit, processId) => this.noteProcess(unit, processId),
+    });
+    this.broker = broker;
+    this.units.push(...broker.units);
+    await this.startup.run(broker);
+    const connect = (role: ServicePlan['role']): Promise<Bus> =>
+      NatsBus.connect({ ...broker.credentials(role), timers, clock, ids, random, logger });
+    if (this.parts.processes) {
+      this.connect = connect;
+      return;
+    }
+    const near = new ProcessBroker({ timers, logger });
+    this.connect = async (role) => new NearFirstBus(near, await connect(role), busUserName(role));
+    await this.expireLogsOf(near);
+  }
+
+  private async storageRevision(): Promise<number | undefined> {
+    const members = this.units.filter(({ service }) => service === 'storage');
+    const statuses = await Promise.all(members.map((member) => member.status()));
+    return statuses.find(({ leader }) => leader)?.revision;
+  }
+
+  /** A full disk must not keep a process from being restarted. The next note includes this one. */
+  private async noteProcess(unit: string, processId: number | undefined): Promise<void> {
+    await this.parts.records
+      .note(unit, processId)
+      .catch((error: unknown) => this.logger.warn('process not recorded', { unit, processId, error }));
+  }
+
+  private async unitOf(plan: ServicePlan, links: InProcessLinks): Promise<Unit> {
+    const { processes, predecessor, host } = this.parts;
+    if (!processes) return this.inProcessUnit(plan, links);
+    const unit = this.processUnit(plan);
+    const prepare = () => this.writeServiceFile(plan);
+    const health = () => askStatus(this.bus, this.subjects.status(plan.service, plan.instance));
+    if (predecessor) return new SuccessorUnit({ unit, predecessor, timers: host.timers, prepare, health });
+    await prepare();
+    return unit;
+  }
+
+  private inProcessUnit(plan: ServicePlan, links: InProcessLinks): Unit {
+    const { host, layout, processId } = this.parts;
+    const own = systemHost({
+      ...host,
+      dataFolder: layout.service(plan.unit),
+      logger: host.logger.child({ unit: plan.unit }),
+    });
+    return new InProcessUnit({
+      service: plan.service,
+      instance: plan.unit,
+      processId,
+      host: own,
+      connect: async () => this.tap.tapped(await this.connect(plan.role), plan.unit),
+      launch: (bus, signal) => {
+        const context = { host: own, bus, subjects: this.subjects, instance: plan.instance };
+        const current = this.plans.get(plan.unit) ?? plan;
+        return launchInProcess(current, context, links, { processId, version: ORRERY_VERSION }, signal);
+      },
+      health: () => askStatus(this.bus, this.subjects.status(plan.service, plan.instance)),
+    });
+  }
+
+  private processUnit(plan: ServicePlan): Unit {
+    const { host, layout, childProcesses, serviceCommand } = this.parts;
+    const subject = this.subjects.status(plan.service, plan.instance);
+    return new ProcessUnit({
+      service: plan.service,
+      instance: plan.unit,
+      processes: childProcesses,
+      timers: host.timers,
+      random: host.random,
+      logger: this.logger,
+      command: [...serviceCommand(plan.service), layout.serviceFile(plan.unit)],
+      logFile: layout.logFile(plan.unit),
+      ready: (child, gone) => awaitStatus(this.bus, subject, child.pid, host.timers, gone),
+      lastError: async () => {
+        const log = await new FileDisk(layout.logs).readFile(`${plan.unit}.log`);
+        return log && lastErrorIn(Buffer.from(log).toString('utf8'));
+      },
+      health: () => askStatus(this.bus, subject),
+      onProcess: (processId) => this.noteProcess(plan.unit, processId),
+    });
+  }
+
+  /** What the service reads at each start of its process. */
+  private async writeServiceFile(plan: ServicePlan): Promise<void> {
+    const { layout } = this.parts;
+    const file: ServiceFile<unknown> = {
+      cluster: clusterName,
+      instance: plan.instance,
+      bus: this.broker?.credentials(plan.role, this.parts.ha && machineOf(plan)),
+      folder: layout.service(plan.unit),
+      settings: plan.settings,
+    };
+    await new FileDisk(layout.root).writeFile(`run/${plan.unit}.json`, Buffer.from(JSON.stringify(file)));
+  }
+}
+
+/** Storage, then the API server, then all others at once. */
+function startGroups(services: readonly Unit[]): Unit[][] {
+  const named = (name: string): Unit[] => services.filter((unit) => unit.service === name);
+  const others = services.filter((unit) => unit.service !== 'storage' && unit.service !== 'apiserver');
+  return [named('storage'), named('apiserver'), others].filter((group) => group.length > 0);
+}
+
+/** There is no such part in the cluster. */
+export class UnknownUnitError extends Error {
+  override readonly name = 'UnknownUnitError';
+  constructor(
+    readonly unit: string,
+    readonly known: readonly string[],
+  ) {
+    super(`there is no "${unit}" in this cluster; there are ${known.join(', ')}`);
+  }
+}
+
+/** Single parts can be stopped and started once all of them run. */
+export class StillStartingError extends Error {
+  override readonly name = 'StillStartingError';
+  constructor(readonly unit: string) {
+    super(`${unit}: the cluster is still starting; \`orrery status\` shows what it waits for`);
+  }
+}
+
+/** The service does not do what it was told. */
+export class RefusedOrderError extends Error {
+  override readonly name = 'RefusedOrderError';
+  constructor(
+    readonly unit: string,
+    reason: string,
+    options: ErrorOptions,
+  ) {
+    super(`${unit}: ${reason}`, options);
+  }
+}
