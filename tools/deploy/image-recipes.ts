@@ -36,8 +36,10 @@ const toolsByProgram: Readonly<Record<string, readonly string[]>> = {
 };
 const networkPlugins = ['bridge', 'host-local', 'loopback', 'portmap', 'bandwidth'];
 
-/** The image of each program, and `orrery`, which is a whole cluster. Throws where the machine lacks a program that goes into them. */
-export async function imageRecipes(): Promise<ImageRecipe[]> {
+/** The image of each program, and `orrery`, which is a whole cluster; or of `only` that one. Throws where the machine lacks a program that goes into them. */
+export async function imageRecipes(only?: string): Promise<ImageRecipe[]> {
+  const all = [...new Set([...components.flatMap(({ programs }) => programs), 'orrery'])];
+  if (only !== undefined && !all.includes(only)) throw new Error(`--service takes ${all.join(', ')}, not "${only}"`);
   const user: Files = {
     '/etc/passwd': { content: `orrery:x:${userId}:${userId}::${dataFolder}:/bin/false\n` },
     // Docker gives a new volume the mode of this folder.
@@ -61,8 +63,7 @@ export async function imageRecipes(): Promise<ImageRecipe[]> {
     return [...service, shell, { ...tools, ...(program === 'container-runtime' && pluginFiles()) }];
   };
   const recipes: ImageRecipe[] = [];
-  for (const program of new Set([...components.flatMap(({ programs }) => programs), 'orrery']))
-    recipes.push(recipeOf(program, await layersOf(program)));
+  for (const program of only === undefined ? all : [only]) recipes.push(recipeOf(program, await layersOf(program)));
   return recipes;
 }
 

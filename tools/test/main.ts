@@ -6,13 +6,14 @@
  *   node tools/test/main.ts                       everything that CI runs
  *   node tools/test/main.ts --long                what takes longer: files named `*.long.*`, every API test on etcd, storage's longer campaigns, more seeds and the oldest kubectl,
  *                                                 two hundred seeds of the simulator, its planted bugs
+ *   node tools/test/main.ts --project DIRECTORY   what CI runs of that directory's tests, on the product as it is built: Nx's `test` target
  *   node tools/test/main.ts JEST-ARGUMENT …       the tests that they choose, without checks and etcd
  *
  * Tests that need more than this host has are skipped (`needs.ts`); with `ORRERY_TEST_SKIPS=fail`, as in CI, they count as failed.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { globSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { npmCommand } from '../setup/npm-command.mjs';
 import { returningFilesToCaller } from '../setup/sudo-caller.mjs';
 import { readJestReport } from './jest-report.ts';
@@ -58,9 +59,10 @@ const folder = mkdtempSync(join(tmpdir(), 'orrery-test-'));
 process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
 
 const words = process.argv.slice(2);
-const outcomes = await returningFilesToCaller(process.cwd(), () =>
-  withProduct(() => (words.length === 0 ? runEverything() : words[0] === '--long' ? runLong() : runChosen(words))),
-);
+const outcomes = await returningFilesToCaller(process.cwd(), () => {
+  if (words[0] === '--project') return runProject(words[1] ?? '');
+  return withProduct(words.length === 0 ? runEverything : words[0] === '--long' ? runLong : () => runChosen(words));
+});
 const steps = process.env.ORRERY_TEST_SKIPS === 'fail' ? outcomes.map(withSkipsAsFailures) : outcomes;
 process.stdout.write(`${summary(steps)}\n`);
 process.exitCode = steps.some(({ failed }) => failed > 0) ? 1 : 0;
@@ -109,6 +111,19 @@ function runChosen(jestArguments: readonly string[]): Promise<StepOutcome[]> {
     () => runJest('machine', [...machine, ...jestArguments]),
     () => runJest('simulation', [...simulation, ...jestArguments]),
   );
+}
+
+function runProject(directory: string): Promise<StepOutcome[]> {
+  const leftOut = new RegExp(`${longTests}|${longCampaigns}|${plantedBugs}`);
+  const files = globSync(`${directory}/**/*.test.ts`, { exclude: ['**/node_modules', '**/dist'] })
+    .map((path) => path.replaceAll(sep, '/'))
+    .filter((path) => !leftOut.test(path));
+  const kinds = Map.groupBy(files, (path) => /\.(machine|simulation)\.test\.ts$/.exec(path)?.[1]);
+  const steps = Object.entries({ parallel, machine, simulation }).flatMap(([name, args]) => {
+    const paths = kinds.get(name === 'parallel' ? undefined : name);
+    return paths === undefined ? [] : [() => runJest(name, [...args, '--runTestsByPath', ...paths])];
+  });
+  return inTurn(...steps);
 }
 
 async function inTurn(...steps: readonly (() => Promise<StepOutcome>)[]): Promise<StepOutcome[]> {

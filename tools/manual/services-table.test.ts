@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { type AnyService, services } from '@orrery/cluster';
 
-const path = new URL('../../../docs/architecture.md', import.meta.url);
+const path = new URL('../../docs/architecture.md', import.meta.url);
 
 function row({ name, perNode, user, actsAs, follows }: AnyService): string {
   const followed =
