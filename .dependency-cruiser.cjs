@@ -1,4 +1,4 @@
-/** Layers: a file imports only from its own layer or from lower ones. The table stands in docs/architecture.md. */
+/** Layers: a file imports only from its own layer or from lower ones. The table stands in docs/internals/architecture.md. */
 const layers = [
   ['libs/runtime', 'libs/proto'],
   ['libs/bus', 'libs/grpc'],

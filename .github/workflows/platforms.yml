@@ -1,4 +1,4 @@
-# NOT YET RUN on GitHub: checked by actionlint only. docs/platforms.md says what has been run, and where.
+# NOT YET RUN on GitHub: checked by actionlint only. docs/getting-started/platforms.md says what has been run, and where.
 name: platforms
 
 on:

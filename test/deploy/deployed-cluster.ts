@@ -5,7 +5,7 @@ import { kubectlPath } from '../support/kubectl-versions.ts';
 import { repository, run, succeeded } from '../support/orrery-command.ts';
 import type { TestMachine } from '../support/test-machine.ts';
 
-/** A cluster whose services run in containers on a test's machine, made and used by the commands of docs/deploy.md. */
+/** A cluster whose services run in containers on a test's machine, made and used by the commands of docs/guides/deploy.md. */
 export class DeployedCluster {
   readonly folder: string;
   readonly images: string;

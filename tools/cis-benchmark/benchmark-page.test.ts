@@ -5,6 +5,6 @@ import { benchmarkPage } from './benchmark-page.ts';
 
 const repository = join(import.meta.dirname, '../..');
 
-it('finds docs/cis-benchmark.md as the table of rules has it; `npm run cis-benchmark` writes it anew', () => {
-  expect(readFileSync(join(repository, 'docs/cis-benchmark.md'), 'utf8')).toBe(benchmarkPage(repository));
+it('finds docs/reference/cis-benchmark.md as the table of rules has it; `npm run cis-benchmark` writes it anew', () => {
+  expect(readFileSync(join(repository, 'docs/reference/cis-benchmark.md'), 'utf8')).toBe(benchmarkPage(repository));
 });

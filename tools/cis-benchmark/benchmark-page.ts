@@ -12,7 +12,7 @@ const head = [
   '',
 ];
 
-/** The text of `docs/cis-benchmark.md`. Throws where the table leaves a rule out, has one twice, or names a test that there is not. */
+/** The text of `docs/reference/cis-benchmark.md`. Throws where the table leaves a rule out, has one twice, or names a test that there is not. */
 export function benchmarkPage(repository: string): string {
   checkIds();
   for (const { ids, holds, test } of rules) {
@@ -72,6 +72,6 @@ function section({ id, title }: (typeof sections)[number]): string[] {
 }
 
 function row({ ids, name, holds, how, test }: Rule): string {
-  const link = test === undefined ? '' : `[${test[0].split('/').at(-1)}](../${test[0]}): ${test[1]}`;
+  const link = test === undefined ? '' : `[${test[0].split('/').at(-1)}](../../${test[0]}): ${test[1]}`;
   return `| ${ids.join(', ')} | ${name} | ${holds} | ${how} | ${link} |`;
 }

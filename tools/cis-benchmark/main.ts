@@ -1,5 +1,5 @@
 /**
- * Writes `docs/cis-benchmark.md`.
+ * Writes `docs/reference/cis-benchmark.md`.
  *
  *   node tools/cis-benchmark/main.ts
  */
@@ -8,4 +8,4 @@ import { join } from 'node:path';
 import { benchmarkPage } from './benchmark-page.ts';
 
 const repository = join(import.meta.dirname, '../..');
-writeFileSync(join(repository, 'docs/cis-benchmark.md'), benchmarkPage(repository));
+writeFileSync(join(repository, 'docs/reference/cis-benchmark.md'), benchmarkPage(repository));

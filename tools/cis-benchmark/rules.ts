@@ -250,10 +250,10 @@ export const rules: readonly Rule[] = [
     ids: ['1.3.3'],
     name: 'an account for each controller',
     holds: 'yes',
-    how: 'With upstream’s role for it: [rights.md](rights.md).',
+    how: 'With upstream’s role for it: [rights.md](rbac-permissions.md).',
     test: [
       'tools/rights/rights.test.ts',
-      'finds docs/rights.md as the audit log has it; `npm run rights` writes it anew',
+      'finds docs/reference/rbac-permissions.md as the audit log has it; `npm run rights` writes it anew',
     ],
   },
   {

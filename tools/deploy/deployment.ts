@@ -26,7 +26,7 @@ try {
   const { folder, flags } = parseCommand(process.argv.slice(2));
   const { choices, passwordKey } = claimFolder(folder, flags);
   writeDeployment(folder, choices, { passwordKey, ...(await certificatesIn(folder, choices)) });
-  process.stdout.write(`written to ${folder}; docs/deploy.md says how to run it on Kubernetes or Docker\n`);
+  process.stdout.write(`written to ${folder}; docs/guides/deploy.md says how to run it on Kubernetes or Docker\n`);
 } catch (error) {
   process.stderr.write(`${error instanceof Error ? error.message : error}\n${usage}\n`);
   process.exit(2);

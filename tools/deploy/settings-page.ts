@@ -10,9 +10,9 @@ const depthMax = 2;
 /** Objects that only code can give. */
 const liveTypes = ['Cloud', 'LocalWebhooks', 'PacketFilter'];
 
-export const settingsPagePath = join(root, 'docs/settings.md');
+export const settingsPagePath = join(root, 'docs/reference/settings.md');
 
-/** docs/settings.md: its written beginning, and a table of the fields of each service. */
+/** docs/reference/settings.md: its written beginning, and a table of the fields of each service. */
 export function settingsPage(): string {
   const [beginning] = readFileSync(settingsPagePath, 'utf8').split(marker);
   const shared = ['service', 'certificates'].map((name) => join(root, 'libs', name, 'src'));

@@ -1,4 +1,4 @@
-/** Writes the bases and overlays in `k8s-manifests`, and the tables of docs/settings.md. Needs what `npm run build` makes. */
+/** Writes the bases and overlays in `k8s-manifests`, and the tables of docs/reference/settings.md. Needs what `npm run build` makes. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { baseFiles } from './kustomizations.ts';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { type AnyService, services } from '@orrery/cluster';
 
-const path = new URL('../../docs/architecture.md', import.meta.url);
+const path = new URL('../../docs/internals/architecture.md', import.meta.url);
 
 function row({ name, perNode, user, actsAs, follows }: AnyService): string {
   const followed =
@@ -14,7 +14,7 @@ function row({ name, perNode, user, actsAs, follows }: AnyService): string {
   return `| ${cells.map((cell) => cell || '–').join(' | ')} |`;
 }
 
-describe('docs/architecture.md', () => {
+describe('docs/internals/architecture.md', () => {
   it('has the services as they describe themselves', () => {
     const text = readFileSync(path, 'utf8');
     const rows = text.split('\n').filter((line) => /^\| `[\w-]+` \| (each node|the cluster) \|/.test(line));

@@ -14,7 +14,9 @@ describe('the manual in the package', () => {
   afterAll(() => rmSync(folder, { recursive: true }));
 
   it('is linked from the README', () => {
-    expect(targetsOf('README.md')).toEqual(expect.arrayContaining(['docs/testing.md', 'docs/controllers.md']));
+    expect(targetsOf('README.md')).toEqual(
+      expect.arrayContaining(['docs/guides/testing.md', 'docs/guides/controllers.md']),
+    );
   });
 
   it('has no link to a file that the package lacks', () => {
@@ -27,7 +29,7 @@ describe('the manual in the package', () => {
   });
 
   it('keeps the text of a link to a source file, and links between pages', () => {
-    expect(read('docs/testing.md')).toContain('examples/node-test');
-    expect(targetsOf('docs/testing.md')).toContain('docs/controllers.md');
+    expect(read('docs/guides/testing.md')).toContain('examples/node-test');
+    expect(targetsOf('docs/guides/testing.md')).toContain('docs/guides/controllers.md');
   });
 });

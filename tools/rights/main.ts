@@ -1,5 +1,5 @@
 /**
- * Writes `docs/rights.md`. Needs what `npm run build` makes.
+ * Writes `docs/reference/rbac-permissions.md`. Needs what `npm run build` makes.
  *
  *   node tools/rights/main.ts
  */
@@ -8,4 +8,4 @@ import { join } from 'node:path';
 import { askedRequests } from './asked-requests.ts';
 import { rightsPage } from './rights-page.ts';
 
-writeFileSync(join(import.meta.dirname, '../../docs/rights.md'), rightsPage(await askedRequests()));
+writeFileSync(join(import.meta.dirname, '../../docs/reference/rbac-permissions.md'), rightsPage(await askedRequests()));

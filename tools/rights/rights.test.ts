@@ -30,6 +30,8 @@ it('gives services that upstream does not have no right that they do not use', (
   expect(unusedRights(asked)).toEqual([]);
 });
 
-it('finds docs/rights.md as the audit log has it; `npm run rights` writes it anew', () => {
-  expect(readFileSync(join(import.meta.dirname, '../../docs/rights.md'), 'utf8')).toBe(rightsPage(asked));
+it('finds docs/reference/rbac-permissions.md as the audit log has it; `npm run rights` writes it anew', () => {
+  expect(readFileSync(join(import.meta.dirname, '../../docs/reference/rbac-permissions.md'), 'utf8')).toBe(
+    rightsPage(asked),
+  );
 });

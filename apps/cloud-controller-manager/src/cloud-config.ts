@@ -3,7 +3,7 @@ import type { Cloud } from './cloud.ts';
 /** The service's user in the API. */
 export const cloudUser = 'system:cloud-controller-manager';
 
-/** The cloud: this machine, a server that speaks the protocol of docs/cloud.md, or one in code. */
+/** The cloud: this machine, a server that speaks the protocol of docs/guides/cloud.md, or one in code. */
 export type CloudConfig = MachineCloudConfig | { readonly url: string } | { readonly cloud: Cloud };
 
 export interface MachineCloudConfig {

@@ -13,7 +13,7 @@ export interface KubeletConfig {
   readonly nodeIpv6?: string;
   /** File that names an API server to work for over HTTPS. Default: the cluster on the bus. */
   readonly kubeconfig?: string;
-  /** Upstream's `KubeletConfiguration`; docs/node.md lists the fields that count. */
+  /** Upstream's `KubeletConfiguration`; docs/reference/node.md lists the fields that count. */
   readonly configuration?: Readonly<Record<string, unknown>>;
   /** A new node is tainted until a cloud controller manager has initialized it. */
   readonly hasCloudProvider?: boolean;

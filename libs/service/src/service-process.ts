@@ -17,7 +17,7 @@ export interface ServiceProcess<Settings, Config> {
 }
 
 /**
- * Runs a service as this process, until SIGTERM or SIGINT. Its `ServiceFile` is `given`, or read as docs/settings.md says. Exits with 0
+ * Runs a service as this process, until SIGTERM or SIGINT. Its `ServiceFile` is `given`, or read as docs/reference/settings.md says. Exits with 0
  * after a clean stop, 1 when the service could not start or broke an invariant, 2 when the configuration cannot be read.
  */
 export async function runService<Settings, Config>(

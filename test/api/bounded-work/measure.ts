@@ -4,7 +4,7 @@ import { type CostlyRequest, costlyRequests } from './costly-requests.ts';
 import { prepareCluster, send, sendLeading } from './send.ts';
 
 /*
- * `node test/api/bounded-work/measure.ts [PART OF A TITLE]…`, after `npm run build`: the figures of docs/api-server.md. Each request goes at its
+ * `node test/api/bounded-work/measure.ts [PART OF A TITLE]…`, after `npm run build`: the figures of docs/reference/api-server.md. Each request goes at its
  * largest size to storage and an API server in a new process, whose CPU time does not depend on what else the machine does.
  */
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { repository, run } from '../../support/orrery-command.ts';
 
-/** The messages of the last release, as docs/upgrade.md says to make them. A file, so that a clone without history has them too. */
+/** The messages of the last release, as docs/guides/upgrade.md says to make them. A file, so that a clone without history has them too. */
 const released = join(repository, 'test/deploy/upgrade/released-messages.binpb');
 
 function breaking(folder: string) {

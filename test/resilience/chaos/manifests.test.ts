@@ -24,7 +24,7 @@ describe('what the repository says of experiments', () => {
   });
 
   it('names each fault and each ready experiment in the manual', () => {
-    const manual = readFileSync(pathOf('docs/chaos.md'), 'utf8');
+    const manual = readFileSync(pathOf('docs/guides/chaos.md'), 'utf8');
     const names = [...Object.keys(faultKinds), ...Object.keys(readyExperiments())];
     expect(names.filter((name) => !manual.includes(`\`${name}\``))).toEqual([]);
   });

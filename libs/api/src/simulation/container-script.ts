@@ -2,7 +2,7 @@ import { type Milliseconds, parseDuration } from '@orrery/runtime';
 import { type ExecResponse, type HttpResponse, readExecResponses, readHttpResponses } from './scripted-responses.ts';
 import { type Annotations, parseJson, scriptValues, simulationPrefix } from './simulation-annotations.ts';
 
-/** What rules and the annotations `simulation.orrery.dev/<container>.<key>` make a container do. docs/simulated-pods.md lists the keys. */
+/** What rules and the annotations `simulation.orrery.dev/<container>.<key>` make a container do. docs/guides/simulated-pods.md lists the keys. */
 export interface ContainerScript {
   /** Ends by itself after that time; `never`: it runs on, also in a Job; `undefined` leaves it to the command. */
   readonly exitAfter: Milliseconds | 'never' | undefined;

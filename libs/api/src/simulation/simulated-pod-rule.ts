@@ -15,7 +15,7 @@ export interface SimulatedPodMatch {
   container?: string;
 }
 
-/** Durations are written as `250ms`, `3s`, `1m30s`. docs/simulated-pods.md describes each field. */
+/** Durations are written as `250ms`, `3s`, `1m30s`. docs/guides/simulated-pods.md describes each field. */
 export interface SimulatedPodRuleSpec {
   match: SimulatedPodMatch;
   startDelay?: string;
