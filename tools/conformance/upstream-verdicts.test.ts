@@ -15,8 +15,7 @@ it('takes the verdicts of a report over what was known, and keeps the reason of 
     testcase('[It] [sig-a] other [Conformance]', 'interrupted'),
     testcase('[It] [sig-a] not asked for', 'passed'),
   ].join('\n');
-  const names = new Set(['[sig-a] "quoted" & < two', '[sig-a] mended', '[sig-a] other']);
-  expect(writeVerdicts(withReport(known, report, names))).toBe(
+  expect(writeVerdicts(withReport(known, report))).toBe(
     '[sig-a] "quoted" & < two\tfails\tno driver\n[sig-a] mended\tpasses\n[sig-a] other\tpasses\n',
   );
 });

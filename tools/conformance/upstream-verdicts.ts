@@ -27,14 +27,12 @@ export function writeVerdicts(verdicts: Verdicts): string {
 /** The others, such as `skipped` and `interrupted`, say nothing about the cluster. */
 const failures: ReadonlySet<string | undefined> = new Set(['failed', 'panicked', 'timedout']);
 
-/** Adds what a JUnit report of upstream's suite says of the tests called `names`. A reason stays for as long as its test fails. */
-export function withReport(known: Verdicts, junit: string, names: ReadonlySet<string>): Verdicts {
+/** Adds what a JUnit report of upstream's suite says of the conformance tests. A reason stays for as long as its test fails. */
+export function withReport(known: Verdicts, junit: string): Verdicts {
   const merged = new Map(known);
   for (const [, written = '', status] of junit.matchAll(/<testcase name="([^"]*)"[^>]*? status="([^"]*)"/g)) {
-    const name = plainText(written)
-      .replace(/^\[It\] /, '')
-      .replace(/ \[Conformance\]$/, '');
-    if (!names.has(name)) continue;
+    const name = /^\[It\] (.*) \[Conformance\]/.exec(plainText(written))?.[1];
+    if (name === undefined) continue;
     if (status === 'passed') merged.set(name, { verdict: 'passes', reason: '' });
     else if (failures.has(status)) merged.set(name, { verdict: 'fails', reason: known.get(name)?.reason ?? '' });
   }
