@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { type Outcome, repository, run } from './e2e/orrery-command.ts';
+import { type Outcome, repository, run } from '../../test/support/orrery-command.ts';
 
 jest.setTimeout(60_000);
 
