@@ -52,7 +52,10 @@ export async function dial(options: DialOptions): Promise<NatsConnection> {
       // Not before: while the library may connect again, it keeps to itself for 20 seconds that the broker has refused a certificate.
       const { options: inForce } = connection as NatsConnection & { options: ConnectionOptions };
       inForce.reconnect = true;
-      if (servers.length > 1) inForce.timeout = RECONNECT_TIMEOUT_MS;
+      if (servers.length > 1) {
+        inForce.timeout = RECONNECT_TIMEOUT_MS;
+        putCurrentServerLast(connection);
+      }
       return connection;
     } catch (error) {
       if (isRefusal(error)) throw error;
@@ -63,6 +66,13 @@ export async function dial(options: DialOptions): Promise<NatsConnection> {
     }
     await timers.sleep(backoff.next());
   }
+}
+
+/** The library's first reconnect would go to the server that it has just left, which may be frozen or cut off. Later ones go to the next. */
+function putCurrentServerLast(connection: NatsConnection): void {
+  const current = connection.getServer();
+  const others = connection.getServers().filter(({ listen }) => listen !== current);
+  connection.setServers([...others.map(({ listen }) => listen), current]);
 }
 
 /** By its name: the transport may have a copy of the library of its own, whose classes are others. */
