@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { SeededRandom } from '@orrery/runtime';
-import { SlabArena } from './slab-arena.ts';
+import { type RecordMoves, SlabArena } from './slab-arena.ts';
 
 interface Place {
   slab: number;
@@ -49,6 +49,25 @@ describe('the slab arena', () => {
     for (const { slab, bytes } of places.values()) arena.release(slab, bytes.length);
     expect(arena.bytesUsed).toBe(0);
     expect(arena.bytesAllocated).toBeLessThanOrEqual(4 * 1024 * 1024);
+  });
+
+  it('gives back the slab that it appends to when most of its records are released', () => {
+    const arena = new SlabArena();
+    const places = Array.from({ length: 600 }, (_, owner) => {
+      const offset = arena.reserve(owner, 100_000);
+      arena.bytes(arena.reservedSlab).fill(owner, offset, offset + 100_000);
+      return { slab: arena.reservedSlab, offset };
+    });
+    const kept = places.pop() ?? { slab: -1, offset: 0 };
+    for (const { slab } of places) arena.release(slab, 100_000);
+    const moves: RecordMoves = {
+      isAt: (owner) => owner === places.length,
+      moved: (_, slab, offset) => Object.assign(kept, { slab, offset }),
+    };
+    while (arena.reclaim(moves, 64 * 1024));
+    expect(arena.bytesAllocated).toBe(arena.bytesUsed);
+    const record = arena.bytes(kept.slab).subarray(kept.offset, kept.offset + 100_000);
+    expect(record.equals(Buffer.alloc(100_000, places.length))).toBe(true);
   });
 
   it('sets aside little for little', () => {

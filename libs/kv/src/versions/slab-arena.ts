@@ -10,6 +10,8 @@ const SLAB_BYTES_MIN = 64 * 1024;
 const SHARED_RECORD_BYTES_MAX = 256 * 1024;
 /** A slab of which less than this share is in use is emptied, so that its memory can be given back. */
 const FILL_MIN = 0.75;
+/** The slab that is appended to is emptied too when it has more dead bytes than this and than live ones: a quiet store takes hours to fill it. */
+const DEAD_BYTES_MAX = 1024 * 1024;
 /** Owner (u32) and length (u32) before each record: who empties a slab finds its records by them. */
 const HEAD_BYTES = 8;
 
@@ -89,6 +91,7 @@ export class SlabArena {
 
   /** Empties sparse slabs, copying at most about `bytesMax`. True: there is more to do. */
   reclaim(moves: RecordMoves, bytesMax: number): boolean {
+    this.#closeIfMostlyDead();
     let copied = 0;
     while (copied < bytesMax) {
       const from = this.#nextSparse();
@@ -96,6 +99,14 @@ export class SlabArena {
       copied += this.#moveOne(from, moves);
     }
     return this.#sparse.size > 0;
+  }
+
+  #closeIfMostlyDead(): void {
+    const id = this.#current;
+    const slab = this.#slabs[id];
+    if (slab === undefined || slab.used - slab.live <= Math.max(DEAD_BYTES_MAX, slab.live)) return;
+    this.#current = -1;
+    this.#noticeSparse(id, slab);
   }
 
   #slabFor(bytes: number): Slab {
