@@ -27,7 +27,7 @@ import { HeldCommits } from './held-commits.ts';
 import { LogWriter } from './log-writer.ts';
 import { MistakenIdentity } from './mistaken-identity.ts';
 import { LostProposalError } from './raft-node-errors.ts';
-import type { SnapshotKeeper } from './snapshot-keeper.ts';
+import { SIZE_CHECK_INTERVAL_MS, type SnapshotKeeper } from './snapshot-keeper.ts';
 import { type Outcome, WaitingProposals } from './waiting-proposals.ts';
 import { WaitingReads } from './waiting-reads.ts';
 import { WaitingTransfers } from './waiting-transfers.ts';
@@ -79,6 +79,7 @@ export class RaftNode {
   readonly #identity: MistakenIdentity;
   readonly #outgoing: HeldCommits;
   #tickTimer: Timer | undefined;
+  #sizeChecks: Timer | undefined;
   #ticks = 0;
   #pumpIsDue = false;
   #stopped = false;
@@ -134,8 +135,11 @@ export class RaftNode {
   }
 
   start(): void {
-    const { raft } = this.parts;
+    const { raft, timers, snapshots } = this.parts;
     if (raft.isAlone) raft.campaign();
+    this.#sizeChecks = timers.every(SIZE_CHECK_INTERVAL_MS, () => {
+      if (!this.#changes.areUnderWay) void this.#guarded(snapshots.takeIfOversized());
+    });
     this.#keepTime();
     this.#pump();
   }
@@ -144,6 +148,7 @@ export class RaftNode {
   stop(): void {
     this.#stopped = true;
     this.#tickTimer?.cancel();
+    this.#sizeChecks?.cancel();
     this.#writer.stop();
     this.#changes.stop();
     this.#outgoing.stop();

@@ -8,6 +8,8 @@ import { NoSnapshotError } from './raft-node-errors.ts';
 
 /** What snapshots are made of. */
 export interface SnapshotState {
+  /** Roughly the size of a snapshot. */
+  readonly bytes: number;
   /** The state at the moment of the call, in chunks that may be taken while it changes. It is held until all are taken, or `return`. */
   snapshot(): IterableIterator<Uint8Array>;
   /** Makes the state what the chunks say, and nothing else. */
@@ -17,7 +19,7 @@ export interface SnapshotState {
 export interface SnapshotKeeperParts {
   readonly raft: Raft;
   readonly files: SnapshotFiles;
-  readonly wal: Pick<WriteAheadLog, 'append' | 'discardTo' | 'bytesWritten'>;
+  readonly wal: Pick<WriteAheadLog, 'append' | 'discardTo' | 'endSegment' | 'bytesWritten' | 'bytesOnDisk'>;
   readonly state: SnapshotState;
   readonly logger: Logger;
   /** Bytes of log after which a snapshot is due, unless the state is larger than that. */
@@ -37,6 +39,12 @@ export type Received = 'written' | 'installed' | 'refused' | 'disk-full';
 const KEPT_BYTES_MAX = 16 * 1024 * 1024;
 /** Bytes of log after which the memory is looked through again. */
 const TRIM_BYTES = 4 * 1024 * 1024;
+/** How often `takeIfOversized` is called. */
+export const SIZE_CHECK_INTERVAL_MS = 60_000;
+/** A member whose log has grown by more in that interval is busy: its snapshots fall due by themselves. */
+const QUIET_BYTES_MAX = 4 * 1024 * 1024;
+/** A quiet member's folder may have the size of so many states, and these bytes. Two snapshots and a few minutes of log must fit. */
+const FOLDER_MAX = { states: 3, bytes: 8 * 1024 * 1024 };
 
 /**
  * Decides when a snapshot is taken, and takes, sends and installs them. A snapshot costs as much writing as the state is large, so one is due when the
@@ -52,6 +60,9 @@ export class SnapshotKeeper {
   #takingAt = Number.POSITIVE_INFINITY;
   #foundNoSpace = false;
   #trimmedAt = { applied: 0, bytes: 0 };
+  #bytesAtSizeCheck = 0;
+  /** By how much the last snapshot was larger than `state.bytes`. */
+  #uncountedBytes = 0;
 
   constructor(private readonly parts: SnapshotKeeperParts) {
     this.#bytesAtLast = -parts.bytesBefore;
@@ -80,6 +91,23 @@ export class SnapshotKeeper {
     if (this.#foundNoSpace && wal.bytesWritten === this.#bytesAtLast) return undefined;
     const isNeeded = raft.status().followers.some(({ next, recentActive }) => recentActive && next <= log.offset);
     return isNeeded ? this.take() : undefined;
+  }
+
+  /**
+   * Begins a snapshot where a quiet member's folder is much larger than its state, as after many deletions. Up to three calls shrink the folder: the
+   * older snapshot must be a small one too, and cover the large segment.
+   */
+  async takeIfOversized(): Promise<void> {
+    const { raft, files, wal, state } = this.parts;
+    const isQuiet = wal.bytesWritten - this.#bytesAtSizeCheck <= QUIET_BYTES_MAX;
+    this.#bytesAtSizeCheck = wal.bytesWritten;
+    if (!isQuiet) return;
+    const folderBytes = (await files.bytesKept()) + wal.bytesOnDisk;
+    if (folderBytes <= FOLDER_MAX.states * (state.bytes + this.#uncountedBytes) + FOLDER_MAX.bytes) return;
+    if (this.#stopped || !raft.maySnapshot || raft.log.applied <= this.#last.index) return;
+    await this.take();
+    // On a full disk the space that the segment has allocated is the last there is.
+    if (!this.#foundNoSpace) wal.endSegment();
   }
 
   /** Forgets applied entries of the log that nobody who is there needs, but for the newest. They are on disk. */
@@ -163,12 +191,14 @@ export class SnapshotKeeper {
     const point = raft.snapshotPoint();
     this.#takingAt = point.index;
     const bytesBefore = wal.bytesWritten;
+    const stateBytes = state.bytes;
     const chunks = state.snapshot();
     try {
       const snapshot = await files.write(point, this.#untilStopped(chunks));
       // Another one may have come from the leader meanwhile.
       if (snapshot.index < this.#last.index) return;
       this.#noteTaken(snapshot, bytesBefore);
+      this.#uncountedBytes = Math.max(0, snapshot.bytes - stateBytes);
       raft.snapshotTaken(snapshot, this.#keptAfter(snapshot.index));
       const kept = await files.prune();
       await wal.discardTo(kept.at(-1)?.index ?? 0);

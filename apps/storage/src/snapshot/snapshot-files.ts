@@ -136,6 +136,16 @@ export class SnapshotFiles {
       const path = `${SNAPSHOT_FOLDER}/${name}`;
       if (this.#sending?.path !== path) await this.disk.remove(path);
     }
+    return this.#newestOf(names);
+  }
+
+  /** Of the newest two together. */
+  async bytesKept(): Promise<number> {
+    const kept = await this.#inTurn(async () => this.#newestOf(await this.#names()));
+    return kept.reduce((sum, { bytes }) => sum + bytes, 0);
+  }
+
+  async #newestOf(names: readonly string[]): Promise<raftv1.SnapshotMeta[]> {
     const kept = await Promise.all(names.slice(-KEPT_MAX).map((name) => this.#metaOf(name)));
     return kept.filter((meta) => meta !== undefined).reverse();
   }

@@ -20,6 +20,10 @@ export class AnsweredRequests {
     private readonly bytesMax = BYTES_MAX,
   ) {}
 
+  get bytes(): number {
+    return this.#bytes;
+  }
+
   get(requestId: string): StorageResult | undefined {
     const answer = this.#answers.get(requestId);
     return answer === undefined ? undefined : resultOf(answer);

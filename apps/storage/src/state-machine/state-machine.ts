@@ -27,6 +27,11 @@ export class StateMachine {
   #answered = new AnsweredRequests();
   readonly #version1Leases = new Version1Leases();
 
+  /** Roughly the size of a snapshot. */
+  get bytes(): number {
+    return this.store.bytesUsed + this.#answered.bytes;
+  }
+
   /** Carries out one committed entry of the Raft log. `undefined` for those whose result nobody waits for. */
   applyEntry({ type, data }: Pick<raftv1.Entry, 'type' | 'data'>): StorageResult | undefined {
     if (type !== raftv1.Entry_Type.TYPE_CONFIGURATION) return this.apply(data);

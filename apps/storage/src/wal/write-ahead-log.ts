@@ -60,6 +60,7 @@ export class WriteAheadLog {
   #hardState: raftv1.HardState | undefined;
   #lastIndex: number;
   #bytesSinceStart = 0;
+  #endsSegment = false;
 
   private constructor(
     private readonly disk: Disk,
@@ -162,6 +163,11 @@ export class WriteAheadLog {
     }
   }
 
+  /** Has the next write begin a new segment, so that `discardTo` can remove this one before it is full. Skipped on a full disk. */
+  endSegment(): void {
+    this.#endsSegment = true;
+  }
+
   /** Removes the segments that hold nothing behind `index`, which a safe snapshot must hold. */
   async discardTo(index: number): Promise<void> {
     const isRemovable = (): boolean => {
@@ -191,6 +197,7 @@ export class WriteAheadLog {
 
   async #write(records: readonly WalRecord[]): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure;
+    if (this.#endsSegment) await this.#beginSegmentEarly();
     const bodies = this.#bodiesOf(records);
     const bytesMax = this.options.segmentBytesMax ?? SEGMENT_BYTES_MAX;
     let batch = this.#encode(bodies);
@@ -219,6 +226,15 @@ export class WriteAheadLog {
   /** Is there nothing yet in the last segment, and something before it? */
   get #isFresh(): boolean {
     return this.end.offset === SECTOR && this.end.batches > 0;
+  }
+
+  async #beginSegmentEarly(): Promise<void> {
+    this.#endsSegment = false;
+    try {
+      if (this.end.offset > SECTOR) await this.#beginSegment();
+    } catch (error) {
+      if (!(error instanceof DiskFullError)) throw error;
+    }
   }
 
   async #beginSegment(): Promise<void> {
