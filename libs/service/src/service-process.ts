@@ -1,6 +1,6 @@
 import { flushCompileCache } from 'node:module';
 import { MemoryBroker, NatsBus, Subjects } from '@orrery/bus';
-import { createLogger, type Host, systemHost } from '@orrery/runtime';
+import { createLogger, type Host, releaseMemoryWhenIdle, systemHost } from '@orrery/runtime';
 import { type RunningService, startService } from './running-service.ts';
 import type { Service, Startable } from './service.ts';
 import { serviceFileOfProcess } from './service-file.driver.ts';
@@ -9,6 +9,9 @@ import { onUncaughtError } from './uncaught-errors.driver.ts';
 import { ORRERY_VERSION } from './version.ts';
 
 export type { ServiceFile } from './service-file.ts';
+
+/** Collecting a larger heap could pause a storage leader for an election timeout. */
+const collectedHeapBytesMax = 128 * 1024 ** 2;
 
 /** A service as it stands in a configuration file: `configure` turns plain data into the live objects that the service takes. */
 export interface ServiceProcess<Settings, Config> {
@@ -57,6 +60,7 @@ export async function runService<Settings, Config>(
   process.send?.('ready');
   // Now, because a killed process does not leave the next one what it has compiled.
   flushCompileCache();
+  releaseMemoryWhenIdle(timers, logger, collectedHeapBytesMax);
   await asked;
   await running?.stop();
   await bus.close();

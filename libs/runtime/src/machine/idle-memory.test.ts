@@ -17,6 +17,27 @@ const script = `
   tick();
   console.log(JSON.stringify({ busy, idle: heapMb() }));`;
 
+/** Its 64 MiB stay in use, so that no collection brings the process back to its first size. */
+const grownForGood = `
+  import { releaseMemoryWhenIdle } from ${JSON.stringify(new URL('./idle-memory.ts', import.meta.url).href)};
+  await new Promise((resolve) => setTimeout(resolve));
+  const ticks = [];
+  const collections = { usual: 0, heapTooLarge: 0 };
+  const timers = { every: (_, callback) => ticks.push(callback) };
+  releaseMemoryWhenIdle(timers, { debug: () => collections.heapTooLarge++ }, 1024);
+  releaseMemoryWhenIdle(timers, { debug: () => collections.usual++ });
+  globalThis.kept = Buffer.alloc(64 * 1024 ** 2, 1);
+  for (let interval = 0; interval < 12; interval++) {
+    await new Promise((resolve) => setTimeout(resolve, 100));
+    for (const tick of ticks) tick();
+  }
+  console.log(JSON.stringify(collections));`;
+
+it('stops collecting once the process no longer grows, and spares a large heap the pause', async () => {
+  const { stdout } = await systemProcesses.run(process.execPath, ['--input-type=module', '--eval', grownForGood]);
+  expect(JSON.parse(stdout)).toEqual({ usual: 4, heapTooLarge: 0 });
+}, 30_000);
+
 it('releases a dropped heap after an idle interval, and not after a busy one', async () => {
   const { stdout } = await systemProcesses.run(process.execPath, ['--input-type=module', '--eval', script]);
   const { busy, idle } = JSON.parse(stdout);
