@@ -31,12 +31,16 @@ export const commands: readonly Command[] = [
     name: 'down',
     operands: ['[CLUSTER]'],
     summary: 'stop it; nothing stays behind but the data',
-    flags: { remove: { about: 'delete the data of a named cluster as well' } },
+    flags: {
+      remove: { about: 'delete the data of a named cluster as well' },
+      timeout: { ...timeoutFlag('30s').timeout, about: 'kill what has not stopped after so long' },
+    },
     run: async ({ values, operands, terminal }) => {
       const { root, name } = chosenCluster(values, operands[0]);
       // A folder that a person has chosen may hold other files.
       if (values.remove && name === undefined) throw new UsageError('--remove needs the name of a cluster');
-      await (await import('./commands/down-command.driver.ts')).down(root, values.remove, terminal);
+      const { down } = await import('./commands/down-command.driver.ts');
+      await down(root, values.remove, terminal, timeoutOf(values));
     },
   }),
   command({

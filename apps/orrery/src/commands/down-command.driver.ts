@@ -19,9 +19,14 @@ const exitTimeoutMs = 30_000;
 const neededToClean = ['linux', 'root', 'capabilities', 'runc', 'iptables', 'ip', 'mount'];
 
 /** Stops a cluster and undoes what `up` did; the data stays unless it is ephemeral or `remove` is set. May be repeated. */
-export async function down(root: string, remove: boolean, terminal: Terminal): Promise<void> {
+export async function down(
+  root: string,
+  remove: boolean,
+  terminal: Terminal,
+  timeoutMs = exitTimeoutMs,
+): Promise<void> {
   const { ephemeral = false, merged } = readStartNote(root);
-  const { stopped, leftovers } = await stopCluster(root, terminal).catch(explainingDenial(root));
+  const { stopped, leftovers } = await stopCluster(root, terminal, timeoutMs).catch(explainingDenial(root));
   if (leftovers) terminal.warn(leftovers);
   if (merged) {
     await (await import('../kubeconfig/user-kubeconfig.driver.ts')).unmerge(merged);
@@ -36,19 +41,24 @@ export async function down(root: string, remove: boolean, terminal: Terminal): P
 }
 
 /** Takes away everything on the machine but the data folder; also what a killed cluster has left. `stopped` is false where none ever ran. */
-export async function stopCluster(root: string, terminal: Terminal): Promise<{ stopped: boolean; leftovers?: string }> {
+export async function stopCluster(
+  root: string,
+  terminal: Terminal,
+  timeoutMs = exitTimeoutMs,
+): Promise<{ stopped: boolean; leftovers?: string }> {
   const layout = clusterLayout(root);
   const options = lastStart(root);
-  if (!options) return { stopped: false };
   const records = new ProcessRecords(new FileDisk(root));
+  // A joined machine's launcher notes its start only once it has reached the cluster.
+  if (!options && !(await records.earlierUnits()).includes('launcher')) return { stopped: false };
   await records.checkPermission();
-  const timeout = await stopLauncher(layout, records);
+  const timeout = await stopLauncher(layout, records, timeoutMs);
   if (timeout !== undefined) {
     terminal.warn(`${timeout}; killing the cluster's processes`);
     await records.end('launcher', 'SIGKILL');
   }
   await records.endLeftovers();
-  const leftovers = await removeNodes(layout, options);
+  const leftovers = options && (await removeNodes(layout, options));
   if (!leftovers) rmSync(join(root, 'run'), { recursive: true, force: true });
   return { stopped: true, leftovers };
 }
@@ -72,14 +82,18 @@ export async function removeNodes(layout: ClusterLayout, last: LastStart): Promi
 }
 
 /** Where the launcher does not exit in time, the result says what was waited for. */
-async function stopLauncher(layout: ClusterLayout, records: ProcessRecords): Promise<string | undefined> {
+async function stopLauncher(
+  layout: ClusterLayout,
+  records: ProcessRecords,
+  timeoutMs: number,
+): Promise<string | undefined> {
   try {
-    await askAdmin(layout.adminSocket, '/shutdown', responseTimeoutMs);
+    await askAdmin(layout.adminSocket, '/shutdown', Math.min(responseTimeoutMs, timeoutMs));
   } catch (error) {
     if (error instanceof NotRunningError) return undefined;
     if (error instanceof AdminTimeoutError) return error.message;
     throw error;
   }
-  const hasExited = await records.awaitEnd('launcher', exitTimeoutMs);
-  return hasExited ? undefined : `timed out after ${exitTimeoutMs / 1000} s waiting for the services to stop`;
+  const hasExited = await records.awaitEnd('launcher', timeoutMs);
+  return hasExited ? undefined : `timed out after ${timeoutMs / 1000} s waiting for the services to stop`;
 }

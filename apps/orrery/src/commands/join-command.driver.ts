@@ -23,6 +23,7 @@ import { ensureExampleImages } from './example-images.ts';
 import { lastStart } from './last-start.driver.ts';
 import { launchCommand } from './launch.driver.ts';
 import { checkVacant } from './up-command.driver.ts';
+import { within } from './wait-timeout.ts';
 
 /** Makes this machine a node of a cluster elsewhere, in the background, and waits until it is Ready. */
 export async function join({ values, operands: [address = ''], terminal }: Call<typeof joinFlags>): Promise<void> {
@@ -43,9 +44,8 @@ export async function join({ values, operands: [address = ''], terminal }: Call<
   const obstacles = obstaclesTo('containers', hostChecks(hostFacts(root))).map(problemAndFix);
   if (obstacles.length > 0) throw new UsageError(obstacles.join('\n'));
 
-  const credentials =
-    known && values.token === undefined ? { ...known, server } : await bootstrap(server, node, values);
-  if (known?.authority !== credentials.authority) await checkNameIsFree(credentials);
+  const admission = credentialsFor(server, node, known, values);
+  const credentials = await within(admission, `${server} to admit the node ${node}`, timeoutMs, new SystemTimers());
   await keepPrivate(root);
   await writeCredentials(disk, credentials);
   mkdirSync(place.logs, { recursive: true, mode: 0o700 });
@@ -57,6 +57,18 @@ export async function join({ values, operands: [address = ''], terminal }: Call<
     { node, server, data: root, pid },
     `this machine is the node ${node} of ${server}; its data is in ${root}`,
   );
+}
+
+async function credentialsFor(
+  server: string,
+  node: string,
+  known: NodeCredentials | undefined,
+  values: Values<typeof joinFlags>,
+): Promise<NodeCredentials> {
+  const credentials =
+    known && values.token === undefined ? { ...known, server } : await bootstrap(server, node, values);
+  if (known?.authority !== credentials.authority) await checkNameIsFree(credentials);
+  return credentials;
 }
 
 /** Trades the token for the node's own certificate. */

@@ -22,7 +22,7 @@ export async function upgrade(cluster: Cluster, timeoutMs: number, terminal: Ter
     throw new UpgradeError(`no cluster runs from ${root}; orrery up starts a stopped one in this version`);
   }
   if (readStartNote(root).ephemeral) throw new UpgradeError('an ephemeral cluster is not upgraded; start a new one');
-  const from = await versionOf(cluster);
+  const from = await versionOf(cluster, Math.min(responseTimeoutMs, timeoutMs));
   if (!isWithinSkew(String(from))) throw new VersionSkewError(`the cluster in ${root}`, String(from));
   if (from > PROTOCOL_VERSION) {
     throw new UpgradeError(`the cluster in ${root} runs a later release than this one; there is no downgrade`);
@@ -48,9 +48,9 @@ export async function upgrade(cluster: Cluster, timeoutMs: number, terminal: Ter
   );
 }
 
-async function versionOf({ adminSocket }: Cluster): Promise<number> {
+async function versionOf({ adminSocket }: Cluster, timeoutMs: number): Promise<number> {
   try {
-    return await askAdmin<number>(adminSocket, '/protocol-version', responseTimeoutMs);
+    return await askAdmin<number>(adminSocket, '/protocol-version', timeoutMs);
   } catch (error) {
     // Release 1 does not know the question.
     if (error instanceof AdminError) return 1;

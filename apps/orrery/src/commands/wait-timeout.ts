@@ -1,3 +1,4 @@
+import type { Timers } from '@orrery/runtime';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 
 /** For requests that a launcher responds to at once, unless it is frozen. */
@@ -21,4 +22,15 @@ export async function timedOut(awaited: string, timeoutMs: number, adminSocket: 
     `the launcher: ${error.message}`,
   ]);
   return new WaitTimeoutError(awaited, timeoutMs, obstacles);
+}
+
+/** Rejects with a `WaitTimeoutError` at the deadline. `work` is not cancelled: the command exits with that error. */
+export async function within<T>(work: Promise<T>, awaited: string, timeoutMs: number, timers: Timers): Promise<T> {
+  const late = Promise.withResolvers<never>();
+  const timer = timers.after(timeoutMs, () => late.reject(new WaitTimeoutError(awaited, timeoutMs, [])));
+  try {
+    return await Promise.race([work, late.promise]);
+  } finally {
+    timer.cancel();
+  }
 }
