@@ -23,7 +23,8 @@ import { summary, withSkipsAsFailures } from './summary.ts';
 const storageTests = 'test/api/(lists|objects|watches)\\.test';
 
 const parallel = ['--selectProjects=parallel', '--maxWorkers=2'];
-const machine = ['--selectProjects=machine', '--runInBand'];
+const onMachine = '--selectProjects=machine';
+const machine = [onMachine, '--runInBand'];
 const simulation = ['--selectProjects=simulation', '--runInBand', '--verbose'];
 const plantedBugs = 'mutations.simulation';
 /** Storage among faults, each campaign with this many; for each run there is `killed-members` with fewer. */
@@ -124,10 +125,13 @@ function runScript(name: string): Promise<StepOutcome> {
 function runJest(name: string, args: readonly string[], environment: NodeJS.ProcessEnv = {}): Promise<StepOutcome> {
   const report = join(folder, `${name}.json`);
   const common = ['--passWithNoTests', '--json', `--outputFile=${report}`];
+  // These run nats-server for many minutes, whose heap would grow to five times what is live.
+  const goDefaults = args.includes(onMachine) && { GOGC: '100' };
+  const env = { ...process.env, ORRERY_TEST_BUNDLED: '1', ...goDefaults, ...environment };
   return runStep(
     name,
     [...node, 'node_modules/jest/bin/jest.js', ...common, ...args],
-    { stdio: ['ignore', 'ignore', 'inherit'], env: { ...process.env, ORRERY_TEST_BUNDLED: '1', ...environment } },
+    { stdio: ['ignore', 'ignore', 'inherit'], env },
     (isGood) => readJestReport(report, isGood),
   );
 }
