@@ -114,11 +114,21 @@ const byOverload: Readonly<Record<string, CostRule>> = {
 };
 
 /** cel-go's and Kubernetes' costs of a call, known before it is made. */
-export function callCost({ name, id }: CelOverload, args: readonly CelValue[]): number {
-  const rule = byName[name] ?? byOverload[id];
-  let cost = rule === undefined ? 1 : rule(args);
+export function callCost(overload: CelOverload, args: readonly CelValue[]): number {
+  let cost = ruleOf(overload)(args);
   for (const arg of args) if (typeof arg === 'string') cost += Math.floor(arg.length / longTextLength);
   return cost;
+}
+
+const rules = new WeakMap<CelOverload, CostRule>();
+const one: CostRule = () => 1;
+
+function ruleOf(overload: CelOverload): CostRule {
+  const known = rules.get(overload);
+  if (known) return known;
+  const rule = byName[overload.name] ?? byOverload[overload.id] ?? one;
+  rules.set(overload, rule);
+  return rule;
 }
 
 /** Going through the text and making the new one. */

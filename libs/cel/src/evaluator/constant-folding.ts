@@ -13,14 +13,14 @@ const conversions: ReadonlySet<string> = new Set(
  * Belongs to one expression and serves all its evaluations.
  */
 export class ConstantFolding {
-  private readonly known = new Map<number, boolean>();
+  /** By the id of the node. It is read for each step of an evaluation, where a `Map` costs as much as the step. */
+  private readonly known: (boolean | undefined)[] = [];
   private readonly values = new Map<number, CelValue | CelRuntimeError>();
   private readonly sets = new Map<number, ReadonlySet<string> | undefined>();
 
   isConstant(node: Expression): boolean {
-    const known = this.known.get(node.id) ?? this.check(node);
-    this.known.set(node.id, known);
-    return known;
+    this.known[node.id] ??= this.check(node);
+    return this.known[node.id] as boolean;
   }
 
   /** The value of a constant, which `evaluate` makes once. Throws what it threw. */

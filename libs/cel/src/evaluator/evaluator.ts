@@ -64,7 +64,8 @@ export class Evaluator {
   }
 
   private evaluate(node: Expression, scope: Scope | undefined): CelValue {
-    return node.kind !== 'literal' && this.folding.isConstant(node) ? this.constant(node) : this.compute(node, scope);
+    const mayBeConstant = node.kind === 'call' || node.kind === 'list' || node.kind === 'map';
+    return mayBeConstant && this.folding.isConstant(node) ? this.constant(node) : this.compute(node, scope);
   }
 
   /** cel-go makes the values of constants before it runs anything: they cost nothing, and are made once. */
@@ -154,7 +155,8 @@ export class Evaluator {
   private strictCall(node: CallExpression, scope: Scope | undefined): CelValue {
     const { target, args } = node;
     const isMember = target !== undefined && !this.checked.namespaced.has(node.id);
-    const values = (isMember ? [target, ...args] : args).map((arg) => this.evaluate(arg, scope));
+    const values = isMember ? [this.evaluate(target, scope)] : [];
+    for (const arg of args) values.push(this.evaluate(arg, scope));
     return this.invoke(node, values);
   }
 
@@ -166,16 +168,15 @@ export class Evaluator {
   }
 
   private overloadFor(node: CallExpression, values: readonly CelValue[]): CelOverload | undefined {
-    const candidates = this.checked.overloads.get(node.id) ?? [];
-    return candidates.find(({ args }) => args.every((type, index) => isOfType(values[index] as CelValue, type)));
+    for (const overload of this.checked.overloads.get(node.id) ?? []) if (takes(overload, values)) return overload;
+    return undefined;
   }
 
   /** `&&` and `||`: one deciding side is enough, even where the other fails. */
   private logical(node: CallExpression, deciding: boolean, scope: Scope | undefined): CelValue {
-    const [left, right] = node.args as readonly [Expression, Expression];
-    const first = this.attempt(left, scope);
+    const first = this.attempt(node.args[0] as Expression, scope);
     if (first === deciding) return deciding;
-    const second = this.attempt(right, scope);
+    const second = this.attempt(node.args[1] as Expression, scope);
     if (second === deciding) return deciding;
     if (first instanceof Failure) throw first.error;
     if (second instanceof Failure) throw second.error;
@@ -253,12 +254,13 @@ export class Evaluator {
     const range = this.evaluate(node.range, scope);
     const init = new Lazy(() => this.evaluate(node.init, scope));
     const accumulator: Scope = { name: node.accumulator, value: init, outer: scope };
-    for (const [key, value] of iterate(range, node.variable2 !== undefined)) {
+    iterate(range, node.variable2 !== undefined, (key, value) => {
       const first: Scope = { name: node.variable, value: key, outer: accumulator };
       const inner = node.variable2 === undefined ? first : { name: node.variable2, value, outer: first };
-      if (this.evaluate(node.condition, inner) === false) break;
+      if (this.evaluate(node.condition, inner) === false) return false;
       accumulator.value = this.attempt(node.step, inner);
-    }
+      return true;
+    });
     return this.evaluate(node.result, accumulator);
   }
 
@@ -271,6 +273,10 @@ export class Evaluator {
       return new Failure(error);
     }
   }
+}
+
+function takes({ args }: CelOverload, values: readonly CelValue[]): boolean {
+  return args.every((type, index) => isOfType(values[index] as CelValue, type));
 }
 
 function localValue(local: Scope): CelValue {
@@ -305,13 +311,15 @@ function presentValue(value: CelValue): CelValue | undefined {
   return value.value;
 }
 
-/** Elements of a list, keys of a map; with `pairs` also what belongs to the index or the key. */
-function* iterate(range: CelValue, pairs: boolean): Iterable<readonly [CelValue, CelValue]> {
+/** Visits the elements of a list or the keys of a map until `visit` returns false; with `pairs` also what belongs to the index or the key. */
+function iterate(range: CelValue, pairs: boolean, visit: (key: CelValue, value: CelValue) => boolean): void {
   if (range instanceof ListValue) {
-    let index = 0n;
-    for (const value of range) yield pairs ? [index++, value] : [value, value];
+    for (let index = 0; index < range.length; index += 1) {
+      const value = range.at(index) as CelValue;
+      if (!visit(pairs ? BigInt(index) : value, value)) return;
+    }
   } else if (range instanceof MapValue) {
-    for (const key of range.keys()) yield [key, pairs ? (range.get(key) as CelValue) : key];
+    for (const key of range.keys()) if (!visit(key, pairs ? (range.get(key) as CelValue) : key)) return;
   } else {
     throw noSuchOverload();
   }

@@ -49,5 +49,7 @@ export function method(
 
 function metered(implementation: Implementation): CelOverload['call'] {
   const call = implementation as unknown as (...args: readonly (CelValue | Meter)[]) => CelValue;
-  return (args, meter) => call(...args, meter);
+  // Operators are most calls, and a spread costs more than they do.
+  return (args, meter) =>
+    args.length === 2 ? call(args[0] as CelValue, args[1] as CelValue, meter) : call(...args, meter);
 }

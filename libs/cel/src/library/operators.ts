@@ -113,7 +113,13 @@ function comparison(name: string, id: string, holds: (order: number) => boolean)
 function additions(): CelOverload[] {
   const shift = (time: TimestampValue, span: DurationValue): CelValue => new TimestampValue(time.nanos + span.nanos);
   return [
-    fn('_+_', 'add_bytes', [bytes, bytes], bytes, (x: Uint8Array, y: Uint8Array) => Uint8Array.from([...x, ...y])),
+    fn(
+      '_+_',
+      'add_bytes',
+      [bytes, bytes],
+      bytes,
+      (x: Uint8Array, y: Uint8Array) => new Uint8Array(Buffer.concat([x, y])),
+    ),
     fn('_+_', 'add_double', [double, double], double, (x: number, y: number) => x + y),
     fn(
       '_+_',
