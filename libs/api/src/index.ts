@@ -15,6 +15,7 @@ export * from './errors/field-error.ts';
 export * from './errors/findings.ts';
 export * from './generated/kinds.ts';
 export * from './limits/json-size.ts';
+export * from './limits/sliced.ts';
 export { checkJsonValueCount } from './limits/too-many-values.ts';
 export * from './managed-fields/apply-conflicts.ts';
 export { builtInMergeSchema } from './managed-fields/built-in-merge-schema.ts';

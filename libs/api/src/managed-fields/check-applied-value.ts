@@ -34,18 +34,18 @@ function check(schema: MergeSchema, value: unknown, path: string, findings: Find
 }
 
 function scalarFinding({ scalar }: ScalarMergeSchema, value: unknown): string | undefined {
-  const shown = goText(value as JsonValue);
+  const shown = () => goText(value as JsonValue);
   switch (scalar) {
     case 'numeric':
       return typeof value === 'number' || typeof value === 'bigint'
         ? undefined
         : `expected numeric (int or float), got ${goTypeOf(value)}`;
     case 'string':
-      return typeof value === 'string' ? undefined : `expected string, got &value.valueUnstructured{Value:${shown}}`;
+      return typeof value === 'string' ? undefined : `expected string, got &value.valueUnstructured{Value:${shown()}}`;
     case 'boolean':
-      return typeof value === 'boolean' ? undefined : `expected boolean, got &{${shown}}`;
+      return typeof value === 'boolean' ? undefined : `expected boolean, got &{${shown()}}`;
     case 'untyped':
-      return typeof value === 'object' ? `expected any scalar, got &{${shown}}` : undefined;
+      return typeof value === 'object' ? `expected any scalar, got &{${shown()}}` : undefined;
     default:
       return scalar satisfies never;
   }

@@ -103,9 +103,8 @@ function compareParts(schema: ResolvedSchema, old: unknown, value: unknown, into
     }
     case 'map': {
       const [before, after] = [isJsonObject(old) ? old : {}, isJsonObject(value) ? value : {}];
-      if (schema.atomic || (isEmptyMap(before) && isEmptyMap(after))) return true;
-      compareKeys(schema, before, after, into);
-      return false;
+      if (schema.atomic) return true;
+      return compareKeys(schema, before, after, into) === 0;
     }
     default:
       return schema satisfies never;
@@ -114,19 +113,17 @@ function compareParts(schema: ResolvedSchema, old: unknown, value: unknown, into
 
 type Fields = Readonly<Record<string, unknown>>;
 
-function isEmptyMap(map: Fields): boolean {
-  for (const _ in map) return false;
-  return true;
-}
-
-function compareKeys(schema: MapMergeSchema, old: Fields, value: Fields, into: Level): void {
-  for (const key of Object.keys(value)) {
+/** Returns the number of keys of both. Listing the keys of a large map costs a sort, so each is listed once. */
+function compareKeys(schema: MapMergeSchema, old: Fields, value: Fields, into: Level): number {
+  const [oldKeys, keys] = [Object.keys(old), Object.keys(value)];
+  for (const key of keys) {
     const [before, after] = [ownOf(old, key), value[key]];
     if (before !== after) compareAt(fieldElement(key), childSchema(schema, key), before, after, into);
   }
-  for (const key of Object.keys(old)) {
+  for (const key of oldKeys) {
     if (!Object.hasOwn(value, key)) compareAt(fieldElement(key), childSchema(schema, key), old[key], undefined, into);
   }
+  return oldKeys.length + keys.length;
 }
 
 function ownOf(map: Fields, key: string): unknown {

@@ -34,7 +34,8 @@ function fieldsBelow(schema: MergeSchema, value: unknown): FieldSet | undefined 
 
 function mapFields(schema: MapMergeSchema, value: Readonly<Record<string, unknown>>): FieldSet {
   const set = new FieldSet();
-  for (const [key, child] of Object.entries(value)) {
+  for (const key of Object.keys(value)) {
+    const child = value[key];
     if (child === undefined) continue;
     const element = fieldElement(key);
     const below = fieldsBelow(childSchema(schema, key), child);

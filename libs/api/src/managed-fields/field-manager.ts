@@ -1,4 +1,5 @@
 import type { ManagedFieldsEntry } from '../generated/kinds.ts';
+import { noPause, type Pause } from '../limits/sliced.ts';
 import { deepEqual } from '../object/deep-equal.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
 import { ancientChanges } from './ancient-changes.ts';
@@ -55,7 +56,7 @@ const ownerless = FieldSet.of(
   ].map((name) => fieldPath('metadata', name)),
 );
 
-/** Keeps `metadata.managedFields` through writes, and merges applied objects into live ones. `now`: RFC 3339, whole seconds. */
+/** Keeps `metadata.managedFields` through writes, and merges applied objects into live ones. `now`: RFC 3339, whole seconds; `pause` is awaited between the walks of an object. */
 export class FieldManager {
   private readonly ownership: FieldOwnership;
 
@@ -72,14 +73,19 @@ export class FieldManager {
     object: ApiObject,
     manager: string,
     now: string,
+    pause: Pause = noPause,
   ): Promise<ManagedFieldsEntry[] | undefined> {
     const given = this.givenEntries(live, object);
     const [before, after] = [bare(live ?? this.target.empty), bare(object)];
     const comparison = this.ownership.compare(before, after);
     if (given === live?.metadata.managedFields && isSame(comparison)) return given;
+    await pause();
     const managers = maybeManagers(given) ?? maybeManagers(live?.metadata.managedFields) ?? new Map<string, Manager>();
     if (managers.size === 0 && live !== undefined) return undefined;
-    return writeManagers(await this.updated(before, after, comparison, managers, manager, now));
+    await pause();
+    const updated = await this.updated(before, after, comparison, managers, manager, now);
+    await pause();
+    return writeManagers(updated);
   }
 
   /**
@@ -91,6 +97,7 @@ export class FieldManager {
     config: ApiObject,
     options: { readonly manager: string; readonly force: boolean },
     now: string,
+    pause: Pause = noPause,
   ): Promise<ApiObject> {
     let managers: Managers = readManagers(live?.metadata.managedFields);
     const before = bare(live ?? this.target.empty);
@@ -99,7 +106,9 @@ export class FieldManager {
       const comparison = this.ownership.compare(empty, before);
       managers = await this.updated(empty, before, comparison, managers, beforeFirstApply, now);
     }
-    const applied = await this.applied(before, config, managers, options);
+    await pause();
+    const applied = await this.applied(before, config, managers, options, pause);
+    await pause();
     const writer = this.identity(options.manager, 'Apply');
     const owners = withoutOwnerless(applied.managers, managerKey(writer));
     const own = owners.get(managerKey(writer));
@@ -115,17 +124,18 @@ export class FieldManager {
     config: ApiObject,
     managers: Managers,
     { manager, force }: { readonly manager: string; readonly force: boolean },
+    pause: Pause,
   ): Promise<Applied> {
     const writer = this.identity(manager, 'Apply');
     try {
-      return await this.ownership.apply(live, config, managers, writer, force);
+      return await this.ownership.apply(live, config, managers, writer, force, pause);
     } catch (error) {
       if (manager !== kubectl || !(error instanceof ApplyConflictsError)) throw error;
       const schema = this.target.versions.schemaOf(this.target.apiVersion);
       const allowed = schema && lastAppliedFields(schema, live);
       if (allowed === undefined) throw error;
       if (!error.fields.difference(allowed).isEmpty) throw error.without(allowed);
-      return this.ownership.apply(live, config, managers, writer, true);
+      return this.ownership.apply(live, config, managers, writer, true, pause);
     }
   }
 

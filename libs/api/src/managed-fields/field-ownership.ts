@@ -1,3 +1,4 @@
+import type { Pause } from '../limits/sliced.ts';
 import { deepEqual } from '../object/deep-equal.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
 import { ApplyConflictsError, type TakenFields } from './apply-conflicts.ts';
@@ -64,15 +65,20 @@ export class FieldOwnership {
     managers: Managers,
     writer: ManagerIdentity,
     force: boolean,
+    pause: Pause,
   ): Promise<Applied> {
     const owners = await this.reconciled(managers);
     const key = managerKey(writer);
     const last = owners.get(key);
     const fields = this.settable(extractFields(this.schema(), config));
     owners.set(key, { ...writer, fields, time: last?.time });
+    await pause();
     const merged = mergeValues(this.schema(), live, config) as ApiObject;
-    const object = await this.prune(merged, owners, last);
+    await pause();
+    const object = await this.prune(merged, owners, last, pause);
+    await pause();
     const comparison = this.compare(live, object);
+    await pause();
     const left = await this.dispossess(live, object, comparison, owners, { except: key, force });
     return { object: deepEqual(live, object) ? undefined : object, managers: left };
   }
@@ -128,39 +134,55 @@ export class FieldOwnership {
   }
 
   /** Removes what the applier applied before, applies no more, and nobody else owns. */
-  private async prune(merged: ApiObject, managers: Managers, last: Manager | undefined): Promise<ApiObject> {
+  private async prune(
+    merged: ApiObject,
+    managers: Managers,
+    last: Manager | undefined,
+    pause: Pause,
+  ): Promise<ApiObject> {
     if (last === undefined || last.fields.isEmpty) return merged;
     const schema = this.versions.schemaOf(last.apiVersion);
     if (schema === undefined) return merged;
     const converted = await this.versions.convert(merged, last.apiVersion);
     const lastFields = withNamedFields(schema, last.fields);
     let pruned = removeFields(schema, converted, lastFields) as ApiObject;
-    pruned = await this.addBackOwned(converted, pruned, last.apiVersion, managers);
+    await pause();
+    const all = fieldsOf(schema, converted);
+    pruned = await this.addBackOwned(
+      { object: converted, apiVersion: last.apiVersion, fields: all },
+      pruned,
+      managers,
+      pause,
+    );
     pruned = await this.versions.convert(asVersion(pruned, converted), last.apiVersion);
-    const lost = fieldsOf(schema, converted).difference(fieldsOf(schema, pruned)).intersection(lastFields);
+    await pause();
+    const lost = all.difference(fieldsOf(schema, pruned)).intersection(lastFields);
     return this.versions.convert(asVersion(removeFields(schema, converted, lost), converted), this.apiVersion);
   }
 
   /** Puts back what any manager owns, in each version that fields are owned in. */
   private async addBackOwned(
-    merged: ApiObject,
+    merged: { readonly object: ApiObject; readonly apiVersion: string; readonly fields: FieldSet },
     pruned: unknown,
-    prunedVersion: string,
     managers: Managers,
+    pause: Pause,
   ): Promise<ApiObject> {
     const owners = new Map<string, Manager[]>([
-      [prunedVersion, []],
+      [merged.apiVersion, []],
       ...Map.groupBy(managers.values(), ({ apiVersion }) => apiVersion),
     ]);
-    let result = asVersion(pruned, merged);
+    let result = asVersion(pruned, merged.object);
     for (const [apiVersion, ofVersion] of owners) {
       const fields = FieldSet.unionOf(ofVersion.map((manager) => manager.fields));
       const schema = this.versions.schemaOf(apiVersion);
       if (schema === undefined || fields.isEmpty) continue;
-      const all = await this.versions.convert(merged, apiVersion);
+      await pause();
+      const all = await this.versions.convert(merged.object, apiVersion);
       const left = await this.versions.convert(result, apiVersion);
       const kept = fieldsOf(schema, left).union(withNamedFields(schema, fields));
-      result = asVersion(removeFields(schema, all, fieldsOf(schema, all).difference(kept)), all);
+      await pause();
+      const allFields = apiVersion === merged.apiVersion ? merged.fields : fieldsOf(schema, all);
+      result = asVersion(removeFields(schema, all, allFields.difference(kept)), all);
     }
     return result;
   }

@@ -1,5 +1,6 @@
 import { formatTime, parseTime } from '@orrery/runtime';
 import { Findings } from '../errors/findings.ts';
+import { setField } from '../object/set-field.ts';
 import { Quantity, QuantityError } from '../quantity/quantity.ts';
 import { isRecord } from './json-object.ts';
 import type { FieldSchema, FieldType, ScalarType } from './type-schemas.ts';
@@ -116,13 +117,14 @@ class ShapeCheck {
 
   private map(type: FieldType & { kind: 'map' }, value: unknown, place: Place): unknown {
     if (!isRecord(value)) return this.wrongType(value, goType(type), place);
-    const pruned: Record<string, unknown> = { ...value };
-    for (const key in pruned) {
-      const item = pruned[key];
-      pruned[key] =
+    const pruned: Record<string, unknown> = {};
+    for (const key of Object.keys(value)) {
+      const item = value[key];
+      const held =
         item === null
           ? zeroValue(type.values, this.schemas)
           : this.value(type.values, item, { parent: place, step: key, struct: undefined });
+      setField(pruned, key, held);
     }
     return pruned;
   }

@@ -1,4 +1,5 @@
 import type { FieldError } from '../errors/field-error.ts';
+import type { Sliced } from '../limits/sliced.ts';
 import type { GroupVersion } from '../resource/group-version.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
 
@@ -23,6 +24,13 @@ export interface StrategyContext {
   nameSuffix(): string;
 }
 
+/** See the methods of `Strategy` with the same names. */
+export interface SlicedValidation {
+  validate(object: ApiObject): Sliced<FieldError[]>;
+  validateUpdate(object: ApiObject, old: ApiObject): Sliced<FieldError[]>;
+  validateStatusUpdate(object: ApiObject, old: ApiObject): Sliced<FieldError[]>;
+}
+
 /** How the life of a resource's objects is ruled. All calls expect objects that `applyDefaults` has seen. */
 export interface Strategy {
   /** Names the object, gives it identity, and clears what only the server or the status may say. Changes `object`. */
@@ -38,6 +46,8 @@ export interface Strategy {
   /** Includes everything that `validate` finds. */
   validateUpdate(object: ApiObject, old: ApiObject, requested?: GroupVersion): FieldError[];
   validateStatusUpdate(object: ApiObject, old: ApiObject): FieldError[];
+  /** The same three checks for a caller that can pause, where their cost does not follow from the object's size. */
+  readonly sliced?: SlicedValidation;
   validateSubresourceUpdate?(subresource: string, object: ApiObject, old: ApiObject): FieldError[];
   /** What the client is warned of, of an object that has been prepared. `old` only for updates. */
   warnings?(object: ApiObject, old: ApiObject | undefined): string[];
