@@ -1,5 +1,6 @@
 import { copyJson, JsonTally } from '@orrery/api';
 import {
+  describedParts,
   isForbiddenNull,
   isJsonObject,
   itemsOf,
@@ -38,7 +39,7 @@ function defaultFields(object: Record<string, unknown>, schema: Schema, added: J
     added.bytes += name.length;
     if (added.add(property.default)) object[name] = copyJson(property.default);
   }
-  for (const name of Object.keys(object)) {
+  for (const name of describedParts(object, schema)) {
     const known = propertyOf(schema, name) ?? valueSchemaOf(schema);
     if (isForbiddenNull(object[name], known)) {
       if (known?.default !== undefined && added.add(known.default)) object[name] = copyJson(known.default);

@@ -11,6 +11,7 @@ import {
 } from '@orrery/api';
 import {
   childPath,
+  describedParts,
   isEmbedded,
   isJsonObject,
   itemsOf,
@@ -69,8 +70,8 @@ class Coercion {
       const items = itemsOf(schema);
       for (const [i, item] of value.entries()) this.node(item, items, `${path}[${i}]`);
     } else if (isJsonObject(value)) {
-      for (const [name, field] of Object.entries(value)) {
-        this.node(field, propertyOf(schema, name) ?? valueSchemaOf(schema), childPath(path, name));
+      for (const name of describedParts(value, schema)) {
+        this.node(value[name], propertyOf(schema, name) ?? valueSchemaOf(schema), childPath(path, name));
       }
     }
   }
@@ -105,8 +106,8 @@ export function validateEmbedded(value: unknown, schema: Schema | undefined, pat
     return value.flatMap((item, i) => validateNode(item, items, `${path}[${i}]`));
   }
   if (!isJsonObject(value)) return [];
-  return Object.entries(value).flatMap(([name, field]) =>
-    validateNode(field, propertyOf(schema, name) ?? valueSchemaOf(schema), childPath(path, name)),
+  return describedParts(value, schema).flatMap((name) =>
+    validateNode(value[name], propertyOf(schema, name) ?? valueSchemaOf(schema), childPath(path, name)),
   );
 }
 

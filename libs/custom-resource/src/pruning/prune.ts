@@ -1,6 +1,7 @@
 import { Findings } from '@orrery/api';
 import {
   childPath,
+  describedParts,
   isEmbedded,
   isJsonObject,
   isPreserving,
@@ -40,7 +41,8 @@ class Pruning {
   }
 
   private fields(object: Record<string, unknown>, schema: Schema | undefined, path: string): void {
-    for (const [name, value] of Object.entries(object)) {
+    for (const name of Object.keys(object)) {
+      const value = object[name];
       if (schema && isEmbedded(schema) && metaFields.has(name)) continue;
       const at = childPath(path, name);
       const property = propertyOf(schema, name);
@@ -62,7 +64,8 @@ class Pruning {
   }
 
   private specified(object: Record<string, unknown>, schema: Schema, path: string): void {
-    for (const [name, value] of Object.entries(object)) {
+    for (const name of describedParts(object, schema)) {
+      const value = object[name];
       if (isEmbedded(schema) && metaFields.has(name)) continue;
       const property = propertyOf(schema, name);
       if (property) this.value(value, property, childPath(path, name));

@@ -6,6 +6,7 @@ import {
   invalidField,
   invalidValue,
   required,
+  type Sliced,
   type ValidationRule,
 } from '@orrery/api';
 import {
@@ -34,6 +35,9 @@ import { type CompiledRule, compileRules } from './compiled-rules.ts';
 /** Upstream's limits in cel-go's units: of one rule, and of all rules for one object. */
 const ruleCostMax = 1_000_000;
 const objectCostMax = 10_000_000;
+/** Cost between two pauses, which come only between rules; starting a rule counts as `ruleStartCost`. */
+const sliceCost = 20_000;
+const ruleStartCost = 20;
 const messageBytesMax = 5 * 1024;
 
 /** The `x-kubernetes-validations` of a schema, compiled. */
@@ -47,9 +51,9 @@ export class SchemaRules {
   }
 
   /** `old`: before an update. What is unchanged may go on breaking rules that came later. */
-  validate(object: ApiObject, old: ApiObject | undefined): FieldError[] {
+  *validate(object: ApiObject, old: ApiObject | undefined): Sliced<FieldError[]> {
     const run = new RuleRun();
-    run.node(this.root, object, old && { value: old, schema: this.root.schema }, '', false);
+    yield* run.node(this.root, object, old && { value: old, schema: this.root.schema }, '', false);
     return run.errors;
   }
 }
@@ -97,58 +101,64 @@ class RuleRun {
   readonly errors: FieldError[] = [];
   private readonly unchanged = new UnchangedValues();
   private spent = 0;
+  private spentInSlice = 0;
   private exhausted = false;
 
-  node(node: RuleNode, value: unknown, old: OldValue | undefined, path: string, unchanged: boolean): void {
+  *node(node: RuleNode, value: unknown, old: OldValue | undefined, path: string, unchanged: boolean): Sliced<void> {
     if (value === null || value === undefined || this.exhausted) return;
     const same = unchanged || (old !== undefined && this.unchanged.has(value, old));
-    this.rules(node, value, old, path, same);
-    if (Array.isArray(value)) this.items(node, value, old, path, same);
-    else if (isJsonObject(value)) this.fields(node, value, old, path, same);
+    if (node.rules.length > 0) yield* this.rules(node, value, old, path, same);
+    if (Array.isArray(value)) yield* this.items(node, value, old, path, same);
+    else if (isJsonObject(value)) yield* this.fields(node, value, old, path, same);
   }
 
-  private items(
+  private *items(
     { items }: RuleNode,
     list: readonly unknown[],
     old: OldValue | undefined,
     path: string,
     same: boolean,
-  ): void {
+  ): Sliced<void> {
     if (!items) return;
     const before = oldItems(old);
-    for (const [i, item] of list.entries()) this.node(items, item, before(item), `${path}[${i}]`, same);
+    for (const [i, item] of list.entries()) yield* this.node(items, item, before(item), `${path}[${i}]`, same);
   }
 
-  private fields(
+  private *fields(
     node: RuleNode,
     object: Record<string, unknown>,
     old: OldValue | undefined,
     path: string,
     same: boolean,
-  ): void {
-    for (const [name, field] of Object.entries(object)) {
+  ): Sliced<void> {
+    if (node.properties.size === 0 && !node.values) return;
+    for (const name of Object.keys(object)) {
       const isProperty = propertyOf(node.schema, name) !== undefined;
       const below = isProperty ? node.properties.get(name) : node.values;
       if (!below) continue;
       const at = isProperty ? childPath(path, name) : keyPath(path, name);
-      this.node(below, field, oldField(old, name), at, same);
+      yield* this.node(below, object[name], oldField(old, name), at, same);
     }
   }
 
-  private rules(
+  private *rules(
     { rules, schema, isRoot }: RuleNode,
     value: unknown,
     old: OldValue | undefined,
     path: string,
     same: boolean,
-  ): void {
-    if (rules.length === 0) return;
+  ): Sliced<void> {
     const celSchema = celSchemaOf(schema);
     const self = () => valueOfSchema(value, celSchema, isRoot);
     const isOld = old !== undefined && old.value !== null && old.value !== undefined;
     const before = isOld ? () => valueOfSchema(old.value, celSchema, isRoot) : undefined;
     for (const compiled of rules) {
       if (this.exhausted) return;
+      this.spentInSlice += ruleStartCost;
+      if (this.spentInSlice > sliceCost) {
+        this.spentInSlice = 0;
+        yield;
+      }
       const { rule, usesOldSelf } = compiled;
       if (usesOldSelf && before === undefined && !rule.optionalOldSelf) continue;
       const oldSelf = rule.optionalOldSelf ? () => optionalOf(before?.()) : before;
@@ -206,6 +216,7 @@ class RuleRun {
 
   private charge(budget: CostBudget): boolean {
     this.spent += budget.spent;
+    this.spentInSlice += budget.spent;
     this.exhausted ||= this.spent > objectCostMax;
     return !this.exhausted;
   }

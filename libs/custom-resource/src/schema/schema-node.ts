@@ -32,6 +32,12 @@ export function propertyOf(schema: Schema | undefined, name: string): Schema | u
   return schema?.properties && Object.hasOwn(schema.properties, name) ? schema.properties[name] : undefined;
 }
 
+/** The fields that a walk has to look at: objects, lists and nulls that the schema may describe. Free JSON has none, however large. */
+export function describedParts(object: JsonObject, schema: Schema): string[] {
+  if (schema.properties === undefined && valuesOf(schema) === undefined) return [];
+  return Object.keys(object).filter((name) => typeof object[name] === 'object');
+}
+
 /** The same schema for expressions; its type names what the generated one leaves open. */
 export function celSchemaOf(schema: Schema): CelSchema {
   return schema as CelSchema;

@@ -1,6 +1,7 @@
 import { canonicalJson, duplicateValue, type FieldError, invalidValue } from '@orrery/api';
 import {
   childPath,
+  describedParts,
   isJsonObject,
   itemsOf,
   keyPath,
@@ -20,7 +21,8 @@ export function validateListUniqueness(value: unknown, schema: Schema | undefine
     ];
   }
   if (!isJsonObject(value)) return [];
-  return Object.entries(value).flatMap(([name, field]) => {
+  return describedParts(value, schema).flatMap((name) => {
+    const field = value[name];
     const property = propertyOf(schema, name);
     if (property) return validateListUniqueness(field, property, childPath(path, name));
     return validateListUniqueness(field, valueSchemaOf(schema), keyPath(path, name));

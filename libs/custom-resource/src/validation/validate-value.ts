@@ -1,4 +1,13 @@
-import { canonicalJson, type FieldError, fieldErrorText, findingsMax, forbiddenField, shownErrors } from '@orrery/api';
+import {
+  canonicalJson,
+  type FieldError,
+  fieldErrorText,
+  findingsMax,
+  forbiddenField,
+  runAtOnce,
+  type Sliced,
+  shownErrors,
+} from '@orrery/api';
 import { boundedRegex } from '@orrery/cel';
 import {
   childPath,
@@ -12,6 +21,7 @@ import {
   valuesOf,
 } from '../schema/schema-node.ts';
 import { formatCheck } from './formats.ts';
+import { matchesPattern } from './pattern-match.ts';
 import { type OldValue, oldField, oldItems, UnchangedValues } from './unchanged-values.ts';
 import { smallStepsPerStep, ValidationBudget, ValidationTooCostlyError } from './validation-budget.ts';
 import {
@@ -34,8 +44,19 @@ export function validateValue(
   old?: OldValue,
   budget = new ValidationBudget(),
 ): FieldError[] {
+  return runAtOnce(validateValueSliced(value, schema, path, old, budget));
+}
+
+/** `validateValue` for a caller that can pause. */
+export function* validateValueSliced(
+  value: unknown,
+  schema: Schema,
+  path = '',
+  old?: OldValue,
+  budget = new ValidationBudget(),
+): Sliced<FieldError[]> {
   try {
-    const { errors } = new ValueValidation(budget).node(value, schema, path, old);
+    const { errors } = yield* new ValueValidation(budget).node(value, schema, path, old);
     const byText = new Map(shownErrors(errors).map((error) => [fieldErrorText(error), error]));
     return [...byText.values()];
   } catch (error) {
@@ -45,9 +66,19 @@ export function validateValue(
 }
 
 /** `matched` counts the checks that held, as upstream does: of several schemas that failed, the one that came closest is shown. */
-interface Verdict {
-  readonly errors: readonly FieldError[];
-  readonly matched: number;
+class Verdict {
+  /** As many as a response can show, and some more. */
+  readonly errors: FieldError[] = [];
+  matched = 0;
+
+  add(errors: readonly FieldError[], matched = 0): void {
+    this.matched += matched;
+    if (errors.length > 0 && this.errors.length < findingsMax) this.errors.push(...errors.slice(0, findingsMax));
+  }
+
+  merge({ errors, matched }: Verdict): void {
+    this.add(errors, matched);
+  }
 }
 
 class ValueValidation {
@@ -55,101 +86,127 @@ class ValueValidation {
 
   constructor(private readonly budget: ValidationBudget) {}
 
-  node(value: unknown, schema: Schema, path: string, old: OldValue | undefined): Verdict {
-    const verdict = this.part(value, schema, path, old);
-    const isForgiven = !isValid(verdict) && old !== undefined && this.unchanged.has(value, old);
-    return isForgiven ? { ...verdict, errors: [] } : verdict;
-  }
-
-  /** By one of the schemas for the value: `allOf` and its like have several. */
-  private part(value: unknown, schema: Schema, path: string, old: OldValue | undefined): Verdict {
+  /** `forgives`: an unchanged value has no errors. Not so for the schemas in `allOf` and its like, which are only a part of the value's. */
+  *node(value: unknown, schema: Schema, path: string, old: OldValue | undefined, forgives = true): Sliced<Verdict> {
     this.budget.spend(stepsOf(value, schema));
-    const type = typeVerdict(value, schema, path);
-    const common = { errors: enumErrors(value, schema, path, this.budget), matched: 0 };
-    if (value === null) return merged([type, common]);
-    const verdicts = [
-      type,
-      this.junctors(value, schema, path, old),
-      ...this.contents(value, schema, path, old),
-      common,
-    ];
-    if (isJsonObject(value)) verdicts.push(this.object(value, schema, path, old));
-    const { errors, matched } = merged(verdicts);
-    const isTyped = schema.type !== undefined || schema.format !== undefined || isIntOrString(schema);
-    return { errors, matched: matched + verdicts.length + (isTyped ? 1 : 0) };
+    if (this.budget.endsSlice()) yield;
+    const verdict = new Verdict();
+    const wrongTypes = typeErrors(value, schema, path);
+    verdict.add(wrongTypes, wrongTypes.length === 0 ? 1 : 0);
+    if (value !== null) {
+      const isTyped = schema.type !== undefined || schema.format !== undefined || isIntOrString(schema);
+      verdict.matched += commonMatches + (isTyped ? 1 : 0);
+      if (schema.anyOf || schema.oneOf || schema.allOf || schema.not)
+        yield* this.junctors(value, schema, path, old, verdict);
+      if (typeof value === 'string') yield* this.text(value, schema, path, verdict);
+      else if (typeof value === 'number' || typeof value === 'bigint')
+        verdict.add(numberErrors(value, schema, path), 2);
+      else if (Array.isArray(value)) yield* this.list(value, schema, path, old, verdict);
+    }
+    verdict.add(enumErrors(value, schema, path, this.budget));
+    if (isJsonObject(value)) yield* this.object(value, schema, path, old, verdict);
+    if (forgives && !isValid(verdict) && old !== undefined && this.unchanged.has(value, old)) verdict.errors.length = 0;
+    return verdict;
   }
 
-  private contents(value: unknown, schema: Schema, path: string, old: OldValue | undefined): Verdict[] {
-    if (typeof value === 'string') {
-      const text = { errors: textErrors(value, schema, path), matched: 0 };
-      const check = schema.format === undefined ? undefined : formatCheck(schema.format);
-      if (!check) return [text];
-      return [text, { errors: check(value) ? [] : [wrongType(path, schema.format ?? '', value)], matched: 0 }];
+  private *text(text: string, schema: Schema, path: string, verdict: Verdict): Sliced<void> {
+    const { pattern, format } = schema;
+    const errors = lengthErrors(text, schema, path);
+    if (errors.length === 0 && pattern && !(yield* matchesPattern(text, pattern))) {
+      errors.push(outOfBounds(path, text, `should match '${pattern}'`));
     }
-    if (typeof value === 'number' || typeof value === 'bigint') {
-      return [{ errors: numberErrors(value, schema, path), matched: 1 }];
-    }
-    return Array.isArray(value) ? [this.list(value, schema, path, old)] : [];
+    verdict.add(errors, 1);
+    const check = format === undefined ? undefined : formatCheck(format);
+    if (check) verdict.add(check(text) ? [] : [wrongType(path, format ?? '', text)], 1);
   }
 
-  private list(list: readonly unknown[], schema: Schema, path: string, old: OldValue | undefined): Verdict {
+  private *list(
+    list: readonly unknown[],
+    schema: Schema,
+    path: string,
+    old: OldValue | undefined,
+    verdict: Verdict,
+  ): Sliced<void> {
     const { minItems, maxItems } = schema;
     const items = itemsOf(schema);
-    const before = oldItems(items && old);
-    const { errors, matched } = merged(
-      items ? list.map((item, i) => this.node(item, items, `${path}[${i}]`, before(item))) : [],
-    );
-    if (minItems !== undefined && list.length < minItems) {
-      errors.push(outOfBounds(path, list.length, `should have at least ${minItems} items`));
+    if (items) {
+      const before = oldItems(old);
+      for (const [i, item] of list.entries())
+        verdict.merge(yield* this.node(item, items, `${path}[${i}]`, before(item)));
     }
-    if (maxItems !== undefined && list.length > maxItems) errors.push(moreThan(path, list.length, maxItems));
-    return { errors, matched: matched + 1 };
+    if (minItems !== undefined && list.length < minItems) {
+      verdict.add([outOfBounds(path, list.length, `should have at least ${minItems} items`)]);
+    }
+    if (maxItems !== undefined && list.length > maxItems) verdict.add([moreThan(path, list.length, maxItems)]);
+    verdict.matched += 2;
   }
 
-  private object(object: JsonObject, schema: Schema, path: string, old: OldValue | undefined): Verdict {
-    const verdicts: Verdict[] = [{ errors: countErrors(object, schema, path), matched: 0 }];
+  private *object(
+    object: JsonObject,
+    schema: Schema,
+    path: string,
+    old: OldValue | undefined,
+    verdict: Verdict,
+  ): Sliced<void> {
+    verdict.add(countErrors(object, schema, path), 1);
     const names = Object.keys(object);
     this.budget.spend((names.length + (schema.required?.length ?? 0)) / 2);
     for (const name of names) {
       const known = propertyOf(schema, name) ?? valueSchemaOf(schema);
-      if (known) verdicts.push(this.node(object[name], known, childPath(path, name), oldField(old, name)));
-      else if (valuesOf(schema) === false) verdicts.push({ errors: [forbiddenProperty(path, name)], matched: 0 });
+      if (known) verdict.merge(yield* this.node(object[name], known, childPath(path, name), oldField(old, name)));
+      else if (valuesOf(schema) === false) verdict.add([forbiddenProperty(path, name)]);
     }
     const absent = (schema.required ?? []).filter((name) => !Object.hasOwn(object, name));
-    return merged([...verdicts, { errors: absent.map((name) => missing(childPath(path, name))), matched: 0 }]);
+    verdict.add(absent.map((name) => missing(childPath(path, name))));
   }
 
-  private junctors(value: unknown, schema: Schema, path: string, old: OldValue | undefined): Verdict {
-    if (!schema.anyOf && !schema.oneOf && !schema.allOf && !schema.not) return oneMatch;
-    const verdicts: Verdict[] = [oneMatch];
-    const failure = (text: string) => verdicts.push({ errors: [compositeFailure(path, text)], matched: 0 });
-    const alternatives = (schemas: readonly Schema[]) => schemas.map((other) => this.part(value, other, path, old));
+  private *junctors(
+    value: unknown,
+    schema: Schema,
+    path: string,
+    old: OldValue | undefined,
+    verdict: Verdict,
+  ): Sliced<void> {
+    const failure = (text: string) => verdict.add([compositeFailure(path, text)]);
     if (schema.anyOf?.length) {
-      const found = alternatives(schema.anyOf);
+      const found = yield* this.alternatives(value, schema.anyOf, path, old);
       if (!found.some(isValid)) failure('must validate at least one schema (anyOf)');
-      verdicts.push(found.find(isValid) ?? closest(found));
+      verdict.merge(found.find(isValid) ?? closest(found));
     }
     if (schema.oneOf?.length) {
-      const found = alternatives(schema.oneOf);
+      const found = yield* this.alternatives(value, schema.oneOf, path, old);
       const [first, ...others] = found.filter(isValid);
       if (!first) failure('must validate one and only one schema (oneOf). Found none valid');
       else if (others.length > 0) {
         failure(`must validate one and only one schema (oneOf). Found ${others.length + 1} valid alternatives`);
       }
-      if (others.length === 0) verdicts.push(first ?? closest(found));
+      if (others.length === 0) verdict.merge(first ?? closest(found));
     }
     if (schema.allOf?.length) {
-      const found = alternatives(schema.allOf);
-      verdicts.push(merged(found));
+      const found = yield* this.alternatives(value, schema.allOf, path, old);
+      for (const one of found) verdict.merge(one);
       const isNone = !found.some(isValid);
       if (!found.every(isValid)) failure(`must validate all the schemas (allOf)${isNone ? '. None validated' : ''}`);
     }
-    if (schema.not && isValid(this.part(value, schema.not, path, old))) failure('must not validate the schema (not)');
-    return merged(verdicts);
+    if (schema.not && isValid(yield* this.node(value, schema.not, path, old, false))) {
+      failure('must not validate the schema (not)');
+    }
+  }
+
+  private *alternatives(
+    value: unknown,
+    schemas: readonly Schema[],
+    path: string,
+    old: OldValue | undefined,
+  ): Sliced<Verdict[]> {
+    const verdicts: Verdict[] = [];
+    for (const schema of schemas) verdicts.push(yield* this.node(value, schema, path, old, false));
+    return verdicts;
   }
 }
 
-const oneMatch: Verdict = { errors: [], matched: 1 };
+/** What upstream counts for any value but null: one each for looking at its type, junctors and enum, and one more for the junctors. */
+const commonMatches = 4;
 
 /** Of the checks of one value itself, without its parts and its enum. */
 function stepsOf(value: unknown, { pattern, format, minLength, maxLength }: Schema): number {
@@ -160,17 +217,6 @@ function stepsOf(value: unknown, { pattern, format, minLength, maxLength }: Sche
 
 function isValid({ errors }: Verdict): boolean {
   return errors.length === 0;
-}
-
-/** Keeps as many errors as a response can show. */
-function merged(verdicts: readonly Verdict[]): { errors: FieldError[]; matched: number } {
-  const errors: FieldError[] = [];
-  let matched = 0;
-  for (const verdict of verdicts) {
-    matched += verdict.matched;
-    if (verdict.errors.length > 0 && errors.length < findingsMax) errors.push(...verdict.errors.slice(0, findingsMax));
-  }
-  return { errors, matched };
 }
 
 function closest(verdicts: readonly Verdict[]): Verdict {
@@ -184,11 +230,6 @@ function typeNameOf(value: unknown): string {
   if (typeof value === 'bigint') return 'integer';
   if (typeof value === 'number') return Number.isInteger(value) ? 'integer' : 'number';
   return typeof value;
-}
-
-function typeVerdict(value: unknown, schema: Schema, path: string): Verdict {
-  const errors = typeErrors(value, schema, path);
-  return { errors, matched: errors.length === 0 ? 1 : 0 };
 }
 
 /** A format stands for the type in the text, and frees texts and lists from being of it. */
@@ -209,16 +250,13 @@ function typeErrors(value: unknown, schema: Schema, path: string): FieldError[] 
 const numericTypes: ReadonlySet<string> = new Set(['integer', 'number']);
 const formatsOfNumbers: Readonly<Record<string, string>> = { integer: 'int64', number: 'float64' };
 
-function textErrors(text: string, schema: Schema, path: string): FieldError[] {
-  const { minLength, maxLength, pattern } = schema;
-  const needsLength = minLength !== undefined || maxLength !== undefined;
-  const length = needsLength ? [...text].length : 0;
+function lengthErrors(text: string, { minLength, maxLength }: Schema, path: string): FieldError[] {
+  if (minLength === undefined && maxLength === undefined) return [];
+  let length = 0;
+  for (const _ of text) length += 1;
   if (maxLength !== undefined && length > maxLength) return [longerThan(path, maxLength)];
   if (minLength !== undefined && length < minLength) {
     return [outOfBounds(path, text, `should be at least ${minLength} chars long`)];
-  }
-  if (pattern && !boundedRegex(pattern).test(text)) {
-    return [outOfBounds(path, text, `should match '${pattern}'`)];
   }
   return [];
 }

@@ -2,6 +2,8 @@
 export const validationStepsMax = 1_000_000;
 /** What else counts as a step: so many characters read, or characters times instructions of a pattern. */
 export const smallStepsPerStep = 100;
+/** Steps between two pauses. */
+export const sliceSteps = 5_000;
 
 /** The schema and the object together make more work than the limit. */
 export class ValidationTooCostlyError extends Error {
@@ -15,6 +17,14 @@ export class ValidationTooCostlyError extends Error {
 /** Counts the work of validation, which grows with the product of an object's size and its schema's. */
 export class ValidationBudget {
   private steps = 0;
+  private pausedAt = 0;
+
+  /** True once for each `sliceSteps`: it is time to pause. */
+  endsSlice(): boolean {
+    if (this.steps - this.pausedAt < sliceSteps) return false;
+    this.pausedAt = this.steps;
+    return true;
+  }
 
   /** Throws `ValidationTooCostlyError`. */
   spend(steps: number): void {

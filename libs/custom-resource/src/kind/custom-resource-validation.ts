@@ -1,0 +1,126 @@
+import {
+  type ApiObject,
+  dnsSubdomainErrors,
+  type FieldError,
+  invalidValue,
+  type ResourceInfo,
+  type ScalePaths,
+  type Sliced,
+  type SlicedValidation,
+  validateMeta,
+  validateMetaUpdate,
+} from '@orrery/api';
+import { validateEmbedded } from '../metadata/embedded-metadata.ts';
+import type { SchemaRules } from '../rules/schema-rules.ts';
+import { propertyOf, type Schema } from '../schema/schema-node.ts';
+import { validateListUniqueness } from '../validation/list-uniqueness.ts';
+import type { OldValue } from '../validation/unchanged-values.ts';
+import { validateValueSliced } from '../validation/validate-value.ts';
+import { validateScaleSpec, validateScaleStatus } from './scale-validation.ts';
+
+/** What the objects of one version of a CRD are validated against. */
+export interface ValidationSource {
+  readonly info: Pick<ResourceInfo, 'group' | 'version' | 'kind' | 'namespaced'>;
+  readonly schema: Schema;
+  readonly rules: () => SchemaRules | undefined;
+  readonly scale: ScalePaths | undefined;
+}
+
+/** Validates custom resources: metadata, schema, list types, and then the CEL rules. */
+export class CustomResourceValidation implements SlicedValidation {
+  constructor(private readonly source: ValidationSource) {}
+
+  *validate(object: ApiObject): Sliced<FieldError[]> {
+    const { info, schema, scale, rules } = this.source;
+    const typeErrors = validateTypeMeta(object, info);
+    if (typeErrors.length > 0) return typeErrors;
+    const findings = [
+      ...validateMeta(object.metadata, info.namespaced, dnsSubdomainErrors),
+      ...(yield* validateValueSliced(object, schema)),
+      ...validateScaleSpec(object, scale),
+      ...validateScaleStatus(object, scale),
+      ...validateEmbedded(object, schema),
+      ...validateListUniqueness(object, schema),
+    ];
+    return [...findings, ...(yield* ruleFindings(rules(), findings, object, undefined))];
+  }
+
+  *validateUpdate(object: ApiObject, old: ApiObject): Sliced<FieldError[]> {
+    const { info, schema, scale, rules } = this.source;
+    const typeErrors = validateTypeMeta(object, info);
+    if (typeErrors.length > 0) return typeErrors;
+    const findings = [
+      ...validateMetaUpdate(object.metadata, old.metadata),
+      ...validateMeta(object.metadata, info.namespaced, dnsSubdomainErrors),
+      ...(yield* validateValueSliced(object, schema, '', { value: old, schema })),
+      ...validateScaleSpec(object, scale),
+      ...validateScaleStatus(object, scale),
+      ...validateEmbedded(object, schema),
+      ...newListErrors(object, old, schema),
+    ];
+    return [...findings, ...(yield* ruleFindings(rules(), findings, object, old))];
+  }
+
+  *validateStatusUpdate(object: ApiObject, old: ApiObject): Sliced<FieldError[]> {
+    const { info, schema, scale, rules } = this.source;
+    const typeErrors = validateTypeMeta(object, info);
+    if (typeErrors.length > 0) return typeErrors;
+    const findings = [
+      ...validateMetaUpdate(object.metadata, old.metadata),
+      ...(yield* validateStatus(object, old, schema)),
+      ...validateScaleStatus(object, scale),
+      ...newListErrors(object, old, schema),
+    ];
+    return [...findings, ...(yield* ruleFindings(rules(), findings, object, old))];
+  }
+}
+
+function validateTypeMeta(object: ApiObject, info: ValidationSource['info']): FieldError[] {
+  const { kind, apiVersion } = object;
+  const wanted = `${info.group}/${info.version}`;
+  return [
+    ...(kind === info.kind ? [] : [invalidValue('kind', kind, `must be ${info.kind}`)]),
+    ...(apiVersion === wanted ? [] : [invalidValue('apiVersion', apiVersion, `must be ${wanted}`)]),
+  ];
+}
+
+function* validateStatus(object: ApiObject, old: ApiObject, schema: Schema): Sliced<FieldError[]> {
+  const { status } = object as { status?: unknown };
+  const statusSchema = propertyOf(schema, 'status');
+  if (status === undefined || !statusSchema) return [];
+  const before: OldValue | undefined = 'status' in old ? { value: old.status, schema: statusSchema } : undefined;
+  return (yield* validateValueSliced(status, statusSchema, '', before)).map(underStatus);
+}
+
+/** The texts of findings speak of fields of the status, as upstream's do. */
+function underStatus(finding: FieldError): FieldError {
+  return { ...finding, field: finding.field === '<nil>' ? 'status' : `status.${finding.field}` };
+}
+
+/** Objects that broke the rules of their lists before may go on doing so. */
+function newListErrors(object: ApiObject, old: ApiObject, schema: Schema): FieldError[] {
+  const errors = validateListUniqueness(object, schema);
+  return errors.length > 0 && validateListUniqueness(old, schema).length > 0 ? [] : errors;
+}
+
+const blocking: ReadonlySet<FieldError['type']> = new Set([
+  'notSupported',
+  'required',
+  'tooLong',
+  'tooMany',
+  'typeInvalid',
+]);
+
+/** Rules are not asked about an object whose shape they could not rely on. */
+function* ruleFindings(
+  rules: SchemaRules | undefined,
+  findings: readonly FieldError[],
+  object: ApiObject,
+  old: ApiObject | undefined,
+): Sliced<FieldError[]> {
+  if (!rules) return [];
+  if (!findings.some(({ type }) => blocking.has(type))) return yield* rules.validate(object, old);
+  const detail =
+    'some validation rules were not checked because the object was invalid; correct the existing errors to complete validation';
+  return [invalidValue('<nil>', null, detail)];
+}
