@@ -1,4 +1,4 @@
-import type { ApiObject, ResourceInfo } from '@orrery/api';
+import type { ApiObject, Pause, ResourceInfo } from '@orrery/api';
 import type { UserInfo } from '../authentication/user-info.ts';
 
 export type AdmissionOperation = 'CREATE' | 'UPDATE' | 'DELETE' | 'CONNECT';
@@ -32,4 +32,6 @@ export interface AdmissionAttributes {
   annotate(key: string, value: string): void;
   /** Reports the time of a webhook call, in milliseconds of the clock, which the latency SLI leaves out. */
   waited?(from: number, until: number): void;
+  /** Await it between long computations: other requests get their turn. */
+  readonly yieldIfBusy?: Pause;
 }

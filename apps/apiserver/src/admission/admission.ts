@@ -82,6 +82,7 @@ export function attributesOf(
     signal: request.signal,
     warn: (text) => notes.warn(text),
     waited: (from, until) => notes.waited(from, until),
+    yieldIfBusy: notes.yieldIfBusy,
     annotate: (key, value) => notes.annotate(key, value),
   };
 }

@@ -1,3 +1,4 @@
+import type { Sliced } from '@orrery/api';
 import { type Activation, type CelEnvironment, types } from '@orrery/cel';
 import { type Compilation, compileExpression } from './compilation.ts';
 import { EvaluationBudget, ExpressionError, matchConditionsCostMax, OutOfBudgetError } from './evaluation-budget.ts';
@@ -34,11 +35,12 @@ export class MatchConditions {
   }
 
   /** Do all hold? One that does not outweighs others that fail. Throws `MatchConditionsError`. */
-  match(activation: Activation): boolean {
+  *match(activation: Activation): Sliced<boolean> {
     const { costMax = matchConditionsCostMax, failurePrefix = '' } = this.options;
     const budget = new EvaluationBudget(costMax);
     const failures: string[] = [];
     for (const condition of this.conditions) {
+      yield;
       try {
         if (budget.evaluate(condition, activation) === false) return false;
       } catch (error) {

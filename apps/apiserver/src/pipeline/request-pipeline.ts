@@ -23,6 +23,7 @@ import type { ClientCertificateMetrics } from '../metrics/client-certificate-met
 import type { RequestMetrics } from '../metrics/request-metrics.ts';
 import { acceptsProtobuf, inPreferredEncoding } from '../negotiation/protobuf-responder.ts';
 import { RequestNotes } from '../registry/request-notes.ts';
+import { RequestTurn } from '../registry/request-turn.ts';
 import type { ResourceContext } from '../registry/resource-context.ts';
 import { isLongRunning } from '../request-info/long-running.ts';
 import {
@@ -92,7 +93,7 @@ export class RequestPipeline {
     const headers: Record<string, string> = { 'Audit-Id': auditId };
     const receivedAt = this.host.clock.now();
     const authorizedAs = requestSubject(target, request.query);
-    const notes = new RequestNotes();
+    const notes = new RequestNotes(new RequestTurn(this.host));
     const exchange: Exchange = { target, authorizedAs, auditId, notes, receivedAt, headers };
     const finish = this.steps.metrics.begin(target, request.method, request.query, notes);
     const response = await this.negotiated(request, exchange);

@@ -44,6 +44,7 @@ export class ApplyRequest {
     const { context, config } = this;
     this.checkKind();
     const merged = await this.merged(live);
+    await context.notes.yieldIfBusy();
     const { object, typeErrors } = this.decoder.decodeApplied(merged, context);
     const [typeError] = typeErrors;
     if (typeError !== undefined) {
@@ -63,6 +64,7 @@ export class ApplyRequest {
     } catch (error) {
       throw asApiError(error, `failed to create typed patch object (${describe(config)}): `);
     }
+    await context.notes.yieldIfBusy();
     try {
       return await this.fields.apply(context, live, config, options);
     } catch (error) {

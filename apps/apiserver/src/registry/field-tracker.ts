@@ -36,6 +36,7 @@ export class FieldTracker {
       convertVersion(object, stored, info),
       fieldManagerOf(context),
       this.now(),
+      context.notes.yieldIfBusy,
     );
     setEntries(object, entries);
   }
@@ -52,7 +53,7 @@ export class FieldTracker {
   ): Promise<ApiObject> {
     const { info, stored } = context;
     const current = live && convertVersion(live, stored, info);
-    return this.managerFor(context).apply(current, config, options, this.now());
+    return this.managerFor(context).apply(current, config, options, this.now(), context.notes.yieldIfBusy);
   }
 
   /** Runs admission; managed fields that cannot be read any more after it are those from before, and the client is told. */

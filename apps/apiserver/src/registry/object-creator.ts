@@ -5,6 +5,7 @@ import {
   invalid,
   isAlreadyExists,
   resourceVersionOnCreate,
+  runInSlices,
   serverTimeout,
   strategyOf,
 } from '@orrery/api';
@@ -18,7 +19,6 @@ import { dedupOwnerReferences } from './owner-references.ts';
 import { createOptionsOf, type ResourceContext, writeOptionsOf } from './resource-context.ts';
 import { strategyContext } from './strategy-context.ts';
 import { takeBack, type Undo, type WriteHook } from './write-hook.ts';
-import { yieldIfBusy } from './yield-if-busy.ts';
 
 /** Tries of a generated name before the client is asked to repeat. */
 const generateNameAttemptsMax = 8;
@@ -34,7 +34,7 @@ export class ObjectCreator {
   ) {}
 
   async create(context: ResourceContext, object: ApiObject): Promise<CachedObject> {
-    await yieldIfBusy(context.notes, this.host);
+    await context.notes.yieldIfBusy();
     await this.fields.track(context, undefined, object);
     return this.createTracked(context, object);
   }
@@ -69,16 +69,20 @@ export class ObjectCreator {
       old: undefined,
       options: createOptionsOf(context),
     };
-    await yieldIfBusy(context.notes, this.host);
+    await context.notes.yieldIfBusy();
     await this.fields.guard(object, () => this.admission.admit(attributes), attributes.warn);
+    await context.notes.yieldIfBusy();
     dedupOwnerReferences(object, context.notes, 'afterAdmission');
     strategy.prepareForCreate(object, strategyContext(this.host, attributes.namespace, context.user));
     const undo: Undo[] = [];
     try {
       for (const hook of this.hooks) undo.push(...(await hook.beforeCreate(stored, object)));
-      const errors = strategy.validate(object, context.info);
+      await context.notes.yieldIfBusy();
+      const errors = strategy.sliced
+        ? await runInSlices(strategy.sliced.validate(object), context.notes.yieldIfBusy)
+        : strategy.validate(object, context.info);
       if (errors.length > 0) throw invalid(stored, object.metadata.name ?? '', errors);
-      await yieldIfBusy(context.notes, this.host);
+      await context.notes.yieldIfBusy();
       await this.admission.validate(attributes);
       strategy.warnings?.(object, undefined).forEach(attributes.warn);
       if (context.target.verb === 'create' && !options.dryRun && isRevision(resourceVersion))

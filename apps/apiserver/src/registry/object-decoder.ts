@@ -47,16 +47,18 @@ export class ObjectDecoder {
   constructor(private readonly resources: ResourceLookup) {}
 
   /** The object in the body of a create or an update. */
-  decode(context: ResourceContext): ApiObject {
+  async decode(context: ResourceContext): Promise<ApiObject> {
     const { request, info } = context;
     const contentType = request.header('content-type');
     if (info.custom !== undefined && mediaTypeOf(contentType) === protobufMediaType) {
       throw unsupportedMediaType(customResourceMediaTypes);
     }
     const body = decodeBody(request.body, contentType, info.kind);
+    await context.notes.yieldIfBusy();
     const fields = info.custom === undefined ? this.fieldsOf(body.value, info) : customFields(body.value, context);
     const judged = this.judged(info, inspect(fields, info), body.duplicateFields, fieldValidationOf(request.query));
     for (const warning of judged.warnings) context.notes.warn(warning);
+    await context.notes.yieldIfBusy();
     const object = completed(judged.fields, context);
     context.notes.sent(convertVersion(object, context.stored, info));
     return object;

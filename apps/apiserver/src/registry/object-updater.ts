@@ -7,6 +7,7 @@ import {
   invalid,
   isAlreadyExists,
   notFound,
+  runInSlices,
   spliceResourceVersion,
   strategyOf,
 } from '@orrery/api';
@@ -23,7 +24,6 @@ import { type ResourceContext, updateOptionsOf, writeOptionsOf } from './resourc
 import { strategyContext } from './strategy-context.ts';
 import { overlayOf } from './subresource-overlay.ts';
 import { takeBack, type Undo, type WriteHook } from './write-hook.ts';
-import { yieldIfBusy } from './yield-if-busy.ts';
 
 /** Makes the wanted object of the current one. Called again when the object has moved meanwhile. */
 export type Desired = (current: CurrentObject) => ApiObject | Promise<ApiObject>;
@@ -88,7 +88,7 @@ export class ObjectUpdater {
   private tracked(context: ResourceContext, desired: Desired): Desired {
     return async (current) => {
       const object = await desired(current);
-      await yieldIfBusy(context.notes, this.host);
+      await context.notes.yieldIfBusy();
       await this.fields.track(context, current.object, object);
       return object;
     };
@@ -105,9 +105,9 @@ export class ObjectUpdater {
         await takeBack(undo);
         undo = [];
         if (current === undefined) throw new MissingObject(context);
-        await yieldIfBusy(context.notes, this.host);
+        await context.notes.yieldIfBusy();
         const object = await desired(current);
-        await yieldIfBusy(context.notes, this.host);
+        await context.notes.yieldIfBusy();
         checkUid(object, current.object, context);
         const unconditional = strategyOf(stored).allowsUnconditionalUpdate;
         checkResourceVersion(object, context, current.revision, unconditional);
@@ -136,29 +136,33 @@ export class ObjectUpdater {
       old,
       options: updateOptionsOf(context),
     };
-    await yieldIfBusy(context.notes, this.host);
+    await context.notes.yieldIfBusy();
     await this.fields.guard(object, () => this.admission.admit(attributes), attributes.warn);
     adoptNamespace(object, context);
     dedupOwnerReferences(object, context.notes, 'afterAdmission');
     const errors = await this.checked(context, object, old, undo);
     if (errors.length > 0) throw invalid(stored, target.name, errors);
-    await yieldIfBusy(context.notes, this.host);
+    await context.notes.yieldIfBusy();
     await this.admission.validate(attributes);
     if (target.subresource === '') strategyOf(stored).warnings?.(object, old).forEach(attributes.warn);
+    await context.notes.yieldIfBusy();
     if (isReleased(stored, object)) return { kind: 'delete' };
     return { kind: 'put', object: isUnchanged(object, old) ? old : object };
   }
 
   /** What the kind's strategy makes of the update, and finds wrong with it. */
   private async checked(
-    { info, stored, target }: ResourceContext,
+    { info, stored, target, notes }: ResourceContext,
     object: ApiObject,
     old: ApiObject,
     undo: Undo[],
   ): Promise<FieldError[]> {
     const strategy = strategyOf(stored);
+    const { sliced } = strategy;
+    await notes.yieldIfBusy();
     if (target.subresource === 'status') {
       strategy.prepareForStatusUpdate(object, old, strategyContext(this.host, target.namespace));
+      if (sliced) return runInSlices(sliced.validateStatusUpdate(object, old), notes.yieldIfBusy);
       return strategy.validateStatusUpdate(object, old);
     }
     if (overlayOf(stored, target.subresource) !== undefined) {
@@ -168,6 +172,8 @@ export class ObjectUpdater {
     }
     strategy.prepareForUpdate(object, old, strategyContext(this.host, target.namespace));
     for (const hook of this.hooks) undo.push(...(await hook.beforeUpdate(stored, object, old)));
+    await notes.yieldIfBusy();
+    if (sliced) return runInSlices(sliced.validateUpdate(object, old), notes.yieldIfBusy);
     return strategy.validateUpdate(object, old, info);
   }
 

@@ -1,4 +1,6 @@
+import { noPause, type Pause } from '@orrery/api';
 import type { Milliseconds } from '@orrery/runtime';
+import type { RequestTurn } from './request-turn.ts';
 
 /** Characters of all warnings of a response, and of each once they are more than that: upstream's limits. */
 const warningsLengthMax = 4 * 1024;
@@ -10,11 +12,15 @@ export class RequestNotes {
   readonly annotations = new Map<string, string>();
   /** Spent in the queue of flow control and in admission webhooks: not the server's own latency. */
   waitedMs: Milliseconds = 0;
-  /** When the request last began to compute; `undefined` for a write of the server itself. */
-  resumedAt: Milliseconds | undefined;
+  readonly yieldIfBusy: Pause;
   private waitedUntil: Milliseconds = 0;
   private cutsWarnings = false;
   private take: ((content: unknown) => void) | undefined;
+
+  /** No `turn`: a write of the server itself, which never yields. */
+  constructor(private readonly turn?: RequestTurn) {
+    this.yieldIfBusy = turn?.yieldIfBusy ?? noPause;
+  }
 
   /** Past the limit, warnings are cut, and further ones are dropped. */
   warn(text: string): void {
@@ -32,7 +38,7 @@ export class RequestNotes {
   waited(from: Milliseconds, until: Milliseconds): void {
     this.waitedMs += Math.max(0, until - Math.max(from, this.waitedUntil));
     this.waitedUntil = until;
-    this.resumedAt = until;
+    this.turn?.begin();
   }
 
   /** `take` gets the decoded content of the request, once, and copies what it keeps: admission changes the content afterwards. */

@@ -101,7 +101,7 @@ export class ResourceHandler {
     if (context.target.name !== '') throw methodNotAllowed(context.info, 'create');
     checkWriteOptions(context, 'CreateOptions');
     const representation = this.represent(context);
-    const object = this.parts.decoder.decode(context);
+    const object = await this.parts.decoder.decode(context);
     dedupOwnerReferences(object, context.notes, 'asSent');
     const created = await this.parts.creator.create(context, object);
     return representation.object(created, 201);
@@ -110,7 +110,7 @@ export class ResourceHandler {
   private async update(context: ResourceContext): Promise<ApiResponse> {
     checkWriteOptions(context, 'UpdateOptions');
     const representation = this.represent(context);
-    const object = this.parts.decoder.decode(context);
+    const object = await this.parts.decoder.decode(context);
     dedupOwnerReferences(object, context.notes, 'asSent');
     const overlay = overlayOf(context.stored, context.target.subresource);
     const { updater } = this.parts;
@@ -128,9 +128,11 @@ export class ResourceHandler {
     if (patch.form === 'apply') return this.apply(context, patch, representation);
     const { info, stored, target } = context;
     const overlay = overlayOf(stored, target.subresource);
-    const { object } = await this.parts.updater.modify(context, (current) => {
+    const { object } = await this.parts.updater.modify(context, async (current) => {
       const document = convertVersion(current.object, stored, info);
-      const decoded = this.parts.decoder.decodePatched(applyPatch(patch, document, context, info.typeName), context);
+      const patched = applyPatch(patch, document, context, info.typeName);
+      await context.notes.yieldIfBusy();
+      const decoded = this.parts.decoder.decodePatched(patched, context);
       checkSameAddress(decoded, context);
       return overlay === undefined ? decoded : overlay(decoded, current.object);
     });

@@ -31,7 +31,7 @@ export class ReviewHandler {
 
   async handle(context: ResourceContext): Promise<ApiResponse> {
     const { user } = context;
-    const object = this.decoder.decode(context);
+    const object = await this.decoder.decode(context);
     adoptNamespace(object, context);
     return jsonResponse({ ...object, status: await this.status(object as Review, user) }, 201);
   }

@@ -1,4 +1,4 @@
-import type { ApiObject, Namespace } from '@orrery/api';
+import { type ApiObject, type Namespace, noPause, runInSlices, type Sliced } from '@orrery/api';
 import { type Activation, AuthorizerValue, valueOfJson } from '@orrery/cel';
 import type { Authorizer } from '../../authorization/authorizer.ts';
 import type { ObjectVersions } from '../../custom-resources/object-versions.ts';
@@ -14,7 +14,7 @@ export interface ExpressionContext {
 }
 
 /** Evaluates something for one request. */
-export type Evaluate = <T>(evaluate: (activation: Activation) => T) => Promise<T>;
+export type Evaluate = <T>(evaluate: (activation: Activation) => Sliced<T>) => Promise<T>;
 
 /**
  * Evaluates with the values of `expressionEnvironment`'s variables for one request; the object is the one of now. `evaluate` is called again where it has
@@ -25,7 +25,7 @@ export async function evaluateFor<T>(
   namespace: Namespace | undefined,
   { authorizer, versions }: ExpressionContext,
   params: ApiObject | undefined,
-  evaluate: (activation: Activation) => T,
+  evaluate: (activation: Activation) => Sliced<T>,
 ): Promise<T> {
   const { attributes } = invocation;
   const { object, old } = await reviewedObjects(invocation, versions);
@@ -44,7 +44,7 @@ export async function evaluateFor<T>(
   };
   for (;;) {
     try {
-      const value = evaluate(activation);
+      const value = await runInSlices(evaluate(activation), attributes.yieldIfBusy ?? noPause);
       if (!(await answers.settle())) return value;
     } catch (error) {
       if (!(await answers.settle())) throw error;

@@ -1,4 +1,4 @@
-import type { ApiObject, MutatingAdmissionPolicy } from '@orrery/api';
+import type { ApiObject, MutatingAdmissionPolicy, Sliced } from '@orrery/api';
 import type { Activation, CelValue } from '@orrery/cel';
 import type { ObjectVersions } from '../../custom-resources/object-versions.ts';
 import { type Compilation, compileExpression } from '../../expressions/compilation.ts';
@@ -85,7 +85,8 @@ export class MutatingPolicy {
     return failures;
   }
 
-  private valueOf({ compilation }: CompiledMutation, activation: Activation): CelValue {
+  private *valueOf({ compilation }: CompiledMutation, activation: Activation): Sliced<CelValue> {
+    yield;
     if (compilation.expression === undefined) throw new MutationError(compilation.problem);
     const budget = new EvaluationBudget(policyCostMax);
     return budget.evaluate(compilation, this.variables.bind(activation, budget));

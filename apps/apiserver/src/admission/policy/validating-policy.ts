@@ -1,4 +1,4 @@
-import type { ValidatingAdmissionPolicy } from '@orrery/api';
+import type { Sliced, ValidatingAdmissionPolicy } from '@orrery/api';
 import { type Activation, type CelEnvironment, type CelValue, typeNameOf, types } from '@orrery/cel';
 import { type Compilation, compileExpression } from '../../expressions/compilation.ts';
 import {
@@ -67,41 +67,45 @@ export class ValidatingPolicy {
     return this.policy.spec.failurePolicy === 'Ignore';
   }
 
-  evaluate(activation: Activation): Verdict {
+  *evaluate(activation: Activation): Sliced<Verdict> {
     try {
-      if (!this.conditions.match(activation)) return nothing;
+      if (!(yield* this.conditions.match(activation))) return nothing;
       const budget = new EvaluationBudget(policyCostMax);
-      const refusals = this.refusals(this.variables.bind(activation, budget), budget);
-      return { refusals, ...this.audit(activation) };
+      const refusals = yield* this.refusals(this.variables.bind(activation, budget), budget);
+      return { refusals, ...(yield* this.audit(activation)) };
     } catch (error) {
       if (!(error instanceof MatchConditionsError) && !(error instanceof OutOfBudgetError)) throw error;
       return { ...nothing, refusals: this.failed(0, error.message) };
     }
   }
 
-  private refusals(activation: Activation, budget: EvaluationBudget): Refusal[] {
-    return this.validations.flatMap((validation, index): readonly Refusal[] => {
+  private *refusals(activation: Activation, budget: EvaluationBudget): Sliced<Refusal[]> {
+    const refusals: Refusal[] = [];
+    for (const [index, validation] of this.validations.entries()) {
+      yield;
       try {
-        if (budget.evaluate(validation.expression, activation) === true) return [];
+        if (budget.evaluate(validation.expression, activation) === true) continue;
         const { reason = '' } = validation.validation;
-        return [{ index, message: messageOf(validation, activation, budget), reason }];
+        refusals.push({ index, message: messageOf(validation, activation, budget), reason });
       } catch (error) {
-        if (error instanceof ExpressionError) return this.failed(index, error.message);
-        throw error;
+        if (!(error instanceof ExpressionError)) throw error;
+        refusals.push(...this.failed(index, error.message));
       }
-    });
+    }
+    return refusals;
   }
 
   private failed(index: number, message: string): Refusal[] {
     return this.failsOpen ? [] : [{ index, message, reason: '', failed: true }];
   }
 
-  private audit(activation: Activation): Pick<Verdict, 'annotations' | 'annotationErrors'> {
+  private *audit(activation: Activation): Sliced<Pick<Verdict, 'annotations' | 'annotationErrors'>> {
     const budget = new EvaluationBudget(policyCostMax);
     const bound = this.variables.bind(activation, budget);
     const annotations: { key: string; value: string }[] = [];
     const annotationErrors: string[] = [];
     for (const { annotation, value: compilation } of this.annotations) {
+      yield;
       try {
         const value = annotationText(annotation, budget.evaluate(compilation, bound));
         if (value !== '') annotations.push({ key: annotation.key, value });

@@ -1,4 +1,5 @@
 import type { SubjectAccessReviewSpec } from '@orrery/api';
+import { runAtOnce } from '@orrery/api';
 import { CelEnvironment, objectType, types, valueOfJson } from '@orrery/cel';
 import { compileExpression } from '../../expressions/compilation.ts';
 import { MatchConditions } from '../../expressions/match-conditions.ts';
@@ -56,7 +57,7 @@ export class ReviewConditions {
 
   /** Do all hold? Throws `MatchConditionsError`. */
   hold(spec: SubjectAccessReviewSpec): boolean {
-    return this.conditions.match({ request: () => valueOfJson(visible(spec)) });
+    return runAtOnce(this.conditions.match({ request: () => valueOfJson(visible(spec)) }));
   }
 }
 
