@@ -127,3 +127,38 @@ describe('a text with several documents', () => {
     expect(() => readYamlDocuments('a: 1\n---\nb: 1\n c: 2\n')).toThrow('yaml: line 3');
   });
 });
+
+describe('a file', () => {
+  const lines = (count: number, line: (index: number) => string) =>
+    Array.from({ length: count }, (_, i) => line(i)).join('\n');
+  const emptyLists = `a0: &a0 []\n${lines(8, (i) => `a${i + 1}: &a${i + 1} [${Array(6).fill(`*a${i}`)}]`)}`;
+  const longString = `a: &a ${'x'.repeat(100_000)}\nb: [${Array(99).fill('*a')}]`;
+  const anchors = lines(1_001, (i) => `a${i}: [&a${i} 1, *a${i}]`);
+  /** Sends a document to the library. */
+  const tag = '\ntagged: !!seq []';
+
+  it.each([
+    ['empty lists that multiply', emptyLists, 'more than 250000 values'],
+    ['the same beside a tag', emptyLists + tag, 'values'],
+    ['a long string many times', longString, 'more than 3145728 bytes'],
+    ['the same beside a tag', longString + tag, 'bytes'],
+    ['a value that contains itself', 'a: &a {b: [*a]}', 'more than 1000 levels of nesting'],
+    ['many aliases beside a tag', anchors + tag, 'limit is 1000 aliases'],
+  ])('with %s is refused', (_, text, limit) => {
+    expect(() => readYamlDocuments(`first: 1\n---\n${text}`)).toThrow(new RegExp(`excessive aliasing: .*${limit}`));
+  });
+
+  it('may have many aliases that do not multiply', () => {
+    expect(readYamlDocuments(anchors)[0]?.value).toMatchObject({ a1000: [1, 1] });
+  });
+
+  it('gives the lines of documents and repeated keys whichever reader takes them', () => {
+    const documents = readYamlDocuments('# c\n\na: 1\n---\nb: !!seq []\nb: 1\n--- {c: 1}\n---\n\nd: 1\nd: 2\n');
+    expect(documents.map(({ line, repeatedKeys }) => [line, ...repeatedKeys.map(({ line }) => line)])).toEqual([
+      [3],
+      [5, 6],
+      [7],
+      [10, 11],
+    ]);
+  });
+});

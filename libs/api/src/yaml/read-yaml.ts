@@ -52,12 +52,35 @@ function hasMoreTokens(text: string, countMax: number): boolean {
 
 /** Reads every document as `readYaml` reads the first. Empty ones, such as a comment between two `---`, are left out, as kubectl does. */
 export function readYamlDocuments(source: Uint8Array | string): LocatedYamlDocument[] {
-  return [...documentsOf(yamlText(source))].filter(({ value }) => value !== null);
+  const text = yamlText(source);
+  // Directives and `...` tie a document to the text around it.
+  const documents = /^(?:%|\.\.\.)/m.test(text) ? documentsOf(text) : separateDocumentsOf(text);
+  return [...documents].filter(({ value }) => value !== null);
 }
 
-function* documentsOf(text: string): Generator<LocatedYamlDocument> {
+/** `---` at the start of a line begins a document wherever it stands, so the library has to read only the documents that need it. */
+function* separateDocumentsOf(text: string): Generator<LocatedYamlDocument> {
+  let linesBefore = 0;
+  for (const part of text.split(/(?<=\n)(?=---(?:[ \t\r\n]|$))/)) {
+    const common = readCommonYaml(part, Infinity);
+    const lines = part.split('\n');
+    if (common instanceof UncommonYaml || common === 'tooManyValues') yield* documentsOf(part, linesBefore);
+    else {
+      yield {
+        value: common.value,
+        repeatedKeys: common.repeatedKeys.map(({ key, line }) => ({ key, line: linesBefore + line })),
+        line: linesBefore + 1 + lines.findIndex((line) => !withoutContent.test(line)),
+      };
+    }
+    linesBefore += lines.length - 1;
+  }
+}
+
+const withoutContent = /^(?:---(?=\s|$))?\s*(?:#|$)/;
+
+function* documentsOf(text: string, linesBefore = 0): Generator<LocatedYamlDocument> {
   const lines = new LineCounter();
-  const lineAt = (at: number): number => lines.linePos(at).line;
+  const lineAt = (at: number): number => linesBefore + lines.linePos(at).line;
   // The library's own search for repeated keys compares each key of a map with all others.
   const composer = new Composer({ ...asGoReads, uniqueKeys: false });
   for (const document of composer.compose(tokensOf(text, lines), true, text.length)) {
@@ -65,7 +88,7 @@ function* documentsOf(text: string): Generator<LocatedYamlDocument> {
     if (fault !== undefined)
       throw new SyntaxError(`yaml: line ${lineAt(fault.pos[0])}: ${fault.message.split('\n')[0]}`);
     yield {
-      value: jsonOf(document),
+      value: jsonOf(document, text.length),
       repeatedKeys: repetitionsIn(document).map((at) => ({ key: keyAt(text, at), line: lineAt(at) })),
       line: lineAt(document.contents?.range[0] ?? 0),
     };
@@ -103,8 +126,35 @@ function repetitionsIn(document: Document): number[] {
   return places.sort((a, b) => a - b);
 }
 
-/** Aliases are followed only now: they may lead nowhere, or multiply beyond what the library takes. */
-function jsonOf(document: Document): unknown {
+/** The library searches the document for the anchor of each. */
+const libraryAliasesMax = 1_000;
+/** A character of YAML without aliases makes fewer bytes of JSON: `1e20` has 21. */
+const jsonBytesPerCharacterMax = 8;
+
+/** Aliases are followed only now: they may lead nowhere, or multiply. The library's own limit counts neither empty lists nor the length of strings. */
+function jsonOf(document: Document, textLength: number): unknown {
+  let aliases = 0;
+  visit(document, {
+    Alias() {
+      aliases += 1;
+    },
+  });
+  if (aliases > libraryAliasesMax) {
+    throw new SyntaxError(
+      `yaml: document contains excessive aliasing: limit is ${libraryAliasesMax} aliases beside a tag, a directive or a complex key`,
+    );
+  }
+  const value = converted(document);
+  const sizeMax = {
+    values: requestSizeMax.values + textLength,
+    bytes: requestSizeMax.bytes + jsonBytesPerCharacterMax * textLength,
+  };
+  const excess = aliases === 0 ? undefined : sizeExcess(value, sizeMax);
+  if (excess !== undefined) throw new SyntaxError(`yaml: document contains excessive aliasing: ${excess}`);
+  return value;
+}
+
+function converted(document: Document): unknown {
   try {
     return document.toJS();
   } catch (cause) {
