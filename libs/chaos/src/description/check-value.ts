@@ -53,7 +53,7 @@ export function checkValue({ schema }: Pick<Field, 'schema'>, value: unknown, pa
   const given = new Map(Object.entries(value as object).filter(([, one]) => one !== undefined));
   for (const [name, one] of given) {
     if (Object.hasOwn(properties, name)) checkValue({ schema: { ...properties[name] } }, one, `${path}.${name}`);
-    else throw new ChaosError(`${path} has no field "${name}"; there are ${Object.keys(properties).join(', ')}`);
+    else throw new ChaosError(`${path} has no field ${shown(name)}; there are ${Object.keys(properties).join(', ')}`);
   }
   const missing = required.find((name) => !given.has(name));
   if (missing !== undefined) throw new ChaosError(`${path} needs ${missing}`);
@@ -67,7 +67,9 @@ function problemOf(schema: Schema, value: unknown): string | undefined {
   switch (type) {
     case 'string':
       if (schema.pattern === durationPattern) {
-        return unless(typeof value === 'string' && new RegExp(durationPattern).test(value), 'a duration such as 30s');
+        const isDuration =
+          typeof value === 'string' && value.length <= maxLength && new RegExp(durationPattern).test(value);
+        return unless(isDuration, 'a duration such as 30s');
       }
       return unless(typeof value === 'string' && value.length <= maxLength, `a text of up to ${maxLength} characters`);
     case 'integer':
@@ -85,7 +87,8 @@ function problemOf(schema: Schema, value: unknown): string | undefined {
   }
 }
 
-function shown(value: unknown): string {
+/** A value for a message, cut where it is long. */
+export function shown(value: unknown): string {
   const text = JSON.stringify(value) ?? 'nothing';
   return text.length > 60 ? `${text.slice(0, 60)}…` : text;
 }

@@ -1,7 +1,7 @@
 import { parseCronSchedule } from '@orrery/api/objects';
 import { defineKind, field, type ObjectOf } from '@orrery/operator';
 import { ChaosError, messageOf } from './chaos-error.ts';
-import { checkDurations, checkValue, durationField, textField } from './check-value.ts';
+import { checkDurations, checkValue, durationField, shown, textField } from './check-value.ts';
 import { checkFault, faultField } from './fault.ts';
 import { checkProbe, probeField } from './probe.ts';
 import { type ExperimentResult, verdicts } from './result.ts';
@@ -65,12 +65,18 @@ export interface NamedExperiment {
   readonly spec: ExperimentSpec;
 }
 
+/** What the API server takes in one request; a character counts as one byte. */
+const specBytesMax = 3 * 1024 * 1024;
+
 /** Throws `ChaosError`. */
 export function checkExperiment(value: unknown): NamedExperiment {
   const { kind = 'Experiment', metadata, spec: given } = (value ?? {}) as Partial<Experiment>;
-  if (kind !== 'Experiment') throw new ChaosError(`kind must be Experiment, not ${JSON.stringify(kind)}`);
+  if (kind !== 'Experiment') throw new ChaosError(`kind must be Experiment, not ${shown(kind)}`);
   if (typeof metadata?.name !== 'string') throw new ChaosError('an Experiment needs metadata.name');
+  checkValue(textField(''), metadata.name, 'metadata.name');
   checkValue(specField, given, 'spec');
+  if (JSON.stringify(given).length > specBytesMax)
+    throw new ChaosError(`spec must be at most ${specBytesMax} bytes of JSON`);
   const checked = given as ExperimentSpec;
   const { faults, probes, setup = [], changes = [], interval, recovery, schedule } = checked;
   if (faults.length === 0 || probes.length === 0) throw new ChaosError('spec needs a fault and a probe at least');

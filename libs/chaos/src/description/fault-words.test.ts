@@ -76,4 +76,17 @@ describe('an experiment', () => {
   ])('with %j is refused', (changed, message) => {
     expect(() => checkExperiment({ metadata: { name: 'a' }, spec: { ...spec, ...changed } })).toThrow(message);
   });
+
+  const long = '1s'.repeat(1_600_000);
+  it.each([
+    ['duration', { spec: { ...spec, interval: long } }, 'spec.interval must be a duration'],
+    ['field name', { spec: { ...spec, [long]: 1 } }, 'spec has no field "1s1s'],
+    ['manifest', { spec: { ...spec, setup: [{ long }] } }, 'spec must be at most 3145728 bytes'],
+    ['kind', { kind: long }, 'kind must be Experiment'],
+    ['name', { metadata: { name: long } }, 'metadata.name must be a text of up to 253'],
+  ])('with a huge %s is refused in a short message', (_, changed, message) => {
+    const check = () => checkExperiment({ metadata: { name: 'a' }, spec, ...changed });
+    expect(check).toThrow(message);
+    expect(check).toThrow(/^.{1,250}$/);
+  });
 });
