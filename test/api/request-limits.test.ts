@@ -64,6 +64,19 @@ describe('a request past a limit', () => {
     ]);
   });
 
+  it('cannot shift more than 50,000,000 list items in a JSON patch', async () => {
+    await sendAll(custom('shifted', free, { list: times(10_000, () => 0) }));
+    const rotate = (count: number) =>
+      patch(
+        'json',
+        customPath('shifted'),
+        times(count, () => ({ op: 'move', from: '/spec/list/0', path: '/spec/list/-' })),
+      );
+    expect((await send(cluster, rotate(5_000))).status).toBe(200);
+    const { status, body } = await send(cluster, rotate(5_001));
+    expect([status, body.message]).toEqual([413, expect.stringContaining('may shift at most 50000000 list items')]);
+  });
+
   it('cannot merge one large list item again and again', async () => {
     const env = times(2_000, (i) => ({ name: `e${i}` }));
     const containers = [{ name: 'c', env }, ...times(100, () => ({ name: 'c', image: 'i' }))];
@@ -77,10 +90,10 @@ describe('a request past a limit', () => {
 });
 
 describe('a response', () => {
-  it('shows the first 1,000 errors and counts the others', async () => {
+  it('shows the first 1,000 errors and stops looking for more', async () => {
     const { body } = await sendCostly('many empty containers', 2_000);
     expect(body.details.causes).toHaveLength(1_000);
-    expect(body.message).toMatch(/, and \d+ more]$/);
+    expect(body.message).toMatch(/, and at least \d{1,2} more]$/);
   });
 
   it('cuts its warnings once they pass 4 KiB', async () => {

@@ -133,7 +133,7 @@ export function shownErrors(errors: readonly FieldError[]): FieldError[] {
 export function fieldErrorsText(errors: readonly FieldError[]): string {
   const shown = shownErrors(errors);
   const texts = [...new Set(shown.map(fieldErrorText))];
-  if (shown.length < errors.length) texts.push(`and ${errors.length - shown.length} more`);
+  if (shown.length < errors.length) texts.push(`and at least ${errors.length - shown.length} more`);
   return texts.length === 1 ? (texts[0] ?? '') : `[${texts.join(', ')}]`;
 }
 

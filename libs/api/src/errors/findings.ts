@@ -18,3 +18,12 @@ export class Findings<T = string> {
     this.characters += characters;
   }
 }
+
+/** `flatMap` that skips the remaining items once it has more findings than a response can show. */
+export function findingsOfEach<I, T>(items: readonly I[], check: (item: I, index: number) => readonly T[]): T[] {
+  const findings: T[] = [];
+  for (let index = 0; index < items.length && findings.length <= findingsMax; index += 1) {
+    for (const finding of check(items[index] as I, index)) findings.push(finding);
+  }
+  return findings;
+}

@@ -63,8 +63,11 @@ function compareMiddle(before: readonly string[], after: readonly string[]): Lin
   const at = (i: number, j: number) => lengths[i * width + j] ?? 0;
   for (let i = before.length - 1; i >= 0; i -= 1) {
     for (let j = after.length - 1; j >= 0; j -= 1) {
-      const same = before[i] === after[j];
-      lengths[i * width + j] = same ? at(i + 1, j + 1) + 1 : Math.max(at(i + 1, j), at(i, j + 1));
+      const cell = i * width + j;
+      lengths[cell] =
+        before[i] === after[j]
+          ? (lengths[cell + width + 1] ?? 0) + 1
+          : Math.max(lengths[cell + width] ?? 0, lengths[cell + 1] ?? 0);
     }
   }
   const lines: Line[] = [];

@@ -1,5 +1,6 @@
 import type { FieldError } from '../errors/field-error.ts';
 import { shownErrors } from '../errors/field-error.ts';
+import { findingsOfEach } from '../errors/findings.ts';
 import { canonicalJson } from '../object/canonical-json.ts';
 import { deepEqual } from '../object/deep-equal.ts';
 import type { GroupVersion } from '../resource/group-version.ts';
@@ -135,7 +136,7 @@ export class GenericStrategy implements Strategy {
     const { finalizers = [] } = metadata;
     return [
       ...findings,
-      ...finalizers.flatMap((name, i) => validateStandardFinalizer(name, `metadata.finalizers[${i}]`)),
+      ...findingsOfEach(finalizers, (name, i) => validateStandardFinalizer(name, `metadata.finalizers[${i}]`)),
     ];
   }
 

@@ -101,8 +101,9 @@ function requestorFields({ name, uid, groups, extra }: RequestUser) {
 
 /** Clients leave it to the server to say when a condition came about. */
 function dateConditions({ status }: CertificateSigningRequest, old: CertificateSigningRequest, now: string): void {
+  const oldByType = Map.groupBy(old.status.conditions ?? [], ({ type }) => type);
   for (const condition of status.conditions ?? []) {
-    const before = old.status.conditions?.find(({ type }) => type === condition.type);
+    const before = oldByType.get(condition.type)?.[0];
     const kept = before?.status === condition.status ? before.lastTransitionTime : undefined;
     condition.lastUpdateTime ??= now;
     condition.lastTransitionTime ??= kept ?? now;
@@ -112,9 +113,8 @@ function dateConditions({ status }: CertificateSigningRequest, old: CertificateS
 /** A signer who leaves the decision out does not mean to take it back. */
 function keepDecision({ status }: CertificateSigningRequest, old: CertificateSigningRequest): void {
   const conditions = status.conditions ?? [];
-  const missing = (old.status.conditions ?? []).filter(
-    ({ type }) => decisions.includes(type) && !conditions.some((condition) => condition.type === type),
-  );
+  const types = new Set(conditions.map(({ type }) => type));
+  const missing = (old.status.conditions ?? []).filter(({ type }) => decisions.includes(type) && !types.has(type));
   if (missing.length > 0) status.conditions = [...missing, ...conditions];
 }
 
@@ -151,6 +151,7 @@ function validateConditions(conditions: Conditions, old: Conditions | undefined)
   const types = conditions.map(({ type }) => type);
   const oldTypes = (old ?? []).map(({ type }) => type);
   const hadBoth = decisions.every((type) => oldTypes.includes(type));
+  const hadUntyped = oldTypes.includes('');
   const hadRepeated = new Set(oldTypes).size < oldTypes.length;
   const repeated = repeatsIn(types);
   const firstOf = new Map(decisions.map((decision) => [decision, types.indexOf(decision)]));
@@ -160,7 +161,7 @@ function validateConditions(conditions: Conditions, old: Conditions | undefined)
     const other = decisions.find((decision) => decision !== type);
     const contradicts = decisions.includes(type) && isBefore(firstOf.get(other ?? ''), i);
     return [
-      ...(type === '' && !oldTypes.includes('') ? [required(`${at}.type`)] : []),
+      ...(type === '' && !hadUntyped ? [required(`${at}.type`)] : []),
       ...(status === '' ? [required(`${at}.status`)] : []),
       ...(status !== '' && !allowed.includes(status) ? [notSupported(`${at}.status`, status, allowed)] : []),
       ...(contradicts && !hadBoth

@@ -1,4 +1,5 @@
 import { duplicateValue, type FieldError, tooMany } from '../../errors/field-error.ts';
+import { repeatsIn } from '../repeats.ts';
 
 /** Every item of a list that is not too long; of one that is, only that is said. */
 export function validateList<T>(
@@ -22,9 +23,8 @@ export function validateSet<T>(
   const findings = validateList(items, countMax, path, validate);
   if (items.length > countMax) return findings;
   const keys = items.map(keyOf);
-  const texts = keys.map((key) => JSON.stringify(key));
-  const repeated = texts.flatMap((text, i) =>
-    texts.indexOf(text) < i ? [duplicateValue(`${path}[${i}]`, keys[i])] : [],
+  const repeated = [...repeatsIn(keys, (key) => JSON.stringify(key))].map((i) =>
+    duplicateValue(`${path}[${i}]`, keys[i]),
   );
   return [...findings, ...repeated];
 }

@@ -1,7 +1,7 @@
 import { type FieldError, forbiddenField, invalidTexts, required } from '../../errors/field-error.ts';
 import type { DeviceClass, ResourceClaim, ResourceClaimTemplate } from '../../generated/kinds.ts';
 import type { AllocationResult, ResourceClaimConsumerReference } from '../../generated/resource-v1.ts';
-import { deepEqual } from '../../object/deep-equal.ts';
+import { canonicalJson } from '../../object/canonical-json.ts';
 import { validateChoice } from '../choice-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateAnnotations, validateImmutable, validateLabels } from '../object-meta/object-meta-validation.ts';
@@ -73,9 +73,10 @@ export const deviceClassRules: KindRules<DeviceClass> = {
 
 /** What was told of devices that the claim gives back has no meaning any more. */
 function dropDeallocatedDevices({ status }: ResourceClaim, { status: old }: ResourceClaim): void {
-  const isOf = (allocation: AllocationResult | undefined, text: string) =>
-    allocation?.devices?.results?.some((result) => deviceIdentity(result) === text) === true;
-  const isKept = (text: string) => !isOf(old.allocation, text) || isOf(status.allocation, text);
+  const devicesOf = (allocation: AllocationResult | undefined) =>
+    new Set(allocation?.devices?.results?.map(deviceIdentity));
+  const [before, after] = [devicesOf(old.allocation), devicesOf(status.allocation)];
+  const isKept = (text: string) => !before.has(text) || after.has(text);
   const kept = status.devices?.filter((device) => isKept(deviceIdentity(device)));
   if (kept === undefined || kept.length === status.devices?.length) return;
   if (kept.length > 0) status.devices = kept;
@@ -92,7 +93,8 @@ function validateReservation({ metadata, status }: ResourceClaim, { status: old 
   const field = 'status.reservedFor';
   if (consumers.length === 0) return [];
   if (!status.allocation) return [forbiddenField(field, 'may not be specified when `allocated` is not set')];
-  const added = consumers.some((consumer) => !(old.reservedFor ?? []).some((other) => deepEqual(other, consumer)));
+  const before = new Set(old.reservedFor?.map(canonicalJson));
+  const added = consumers.some((consumer) => !before.has(canonicalJson(consumer)));
   if (!metadata.deletionTimestamp || !added) return [];
   const text = 'new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set';
   return [forbiddenField(field, text)];

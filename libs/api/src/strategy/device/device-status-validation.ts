@@ -71,8 +71,9 @@ export function validateBindingConditions(
     ...validateNames(bindingConditions, field),
     ...validateNames(bindingFailureConditions, failureField),
   ];
+  const forBinding = new Set(bindingConditions);
   for (const [i, name] of bindingFailureConditions.entries()) {
-    if (!bindingConditions.includes(name)) continue;
+    if (!forBinding.has(name)) continue;
     const text = 'bindingFailureConditions must not overlap with bindingConditions';
     findings.push(invalidValue(`${failureField}[${i}]`, name, text));
   }

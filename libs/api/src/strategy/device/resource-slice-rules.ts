@@ -46,9 +46,8 @@ export const resourceSliceRules: KindRules<ResourceSlice> = {
     for (const { taints } of spec.devices ?? []) dateTaints(taints, now);
   },
   prepareForUpdate: ({ spec }, old, { now }) => {
-    for (const { name, taints } of spec.devices ?? []) {
-      dateTaints(taints, now, old.spec.devices?.find((device) => device.name === name)?.taints);
-    }
+    const before = Map.groupBy(old.spec.devices ?? [], ({ name }) => name);
+    for (const { name, taints } of spec.devices ?? []) dateTaints(taints, now, before.get(name)?.[0]?.taints);
   },
   validate: ({ spec }, old) => [
     ...validateDriverName(spec.driver, 'spec.driver'),

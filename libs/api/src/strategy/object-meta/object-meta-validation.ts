@@ -6,6 +6,7 @@ import {
   required,
   tooLong,
 } from '../../errors/field-error.ts';
+import { findingsOfEach } from '../../errors/findings.ts';
 import type { ObjectMeta, OwnerReference } from '../../generated/kinds.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
 import { dnsLabelErrors, labelValueErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
@@ -72,7 +73,7 @@ export function validateImmutable(value: unknown, old: unknown, field: string): 
 }
 
 export function validateLabels(labels: Readonly<Record<string, string>> | undefined, path: string): FieldError[] {
-  return Object.entries(labels ?? {}).flatMap(([key, value]) => [
+  return findingsOfEach(Object.entries(labels ?? {}), ([key, value]) => [
     ...qualifiedNameErrors(key).map((text) => invalidValue(path, key, text)),
     ...labelValueErrors(value).map((text) => invalidValue(path, value, text)),
   ]);
@@ -116,7 +117,7 @@ function validateNamespace(metadata: ObjectMeta, namespaced: boolean, path: stri
 }
 
 function validateOwnerReferences(owners: readonly OwnerReference[], path: string): FieldError[] {
-  const findings = owners.flatMap((owner) => validateOwnerReference(owner, path));
+  const findings = findingsOfEach(owners, (owner) => validateOwnerReference(owner, path));
   const controllers = owners.filter((owner) => owner.controller === true);
   if (controllers.length > 1) {
     const [first, second] = controllers;
@@ -146,7 +147,7 @@ function validateOwnerReference(owner: OwnerReference, path: string): FieldError
 }
 
 function validateFinalizers(finalizers: readonly string[], path: string): FieldError[] {
-  const findings = finalizers.flatMap((name) => invalidTexts(path, name, qualifiedNameErrors(name)));
+  const findings = findingsOfEach(finalizers, (name) => invalidTexts(path, name, qualifiedNameErrors(name)));
   if (finalizers.includes('orphan') && finalizers.includes('foregroundDeletion')) {
     findings.push(invalidValue(path, finalizers, 'finalizer orphan and foregroundDeletion cannot be both set'));
   }

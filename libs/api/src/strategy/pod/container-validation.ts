@@ -1,4 +1,5 @@
 import { duplicateValue, type FieldError, forbiddenField, invalidTexts, required } from '../../errors/field-error.ts';
+import { findingsOfEach } from '../../errors/findings.ts';
 import type { Container, EphemeralContainer } from '../../generated/kinds.ts';
 import { dnsLabelErrors } from '../../selectors/label-format.ts';
 import { validateChoice } from '../choice-validation.ts';
@@ -19,7 +20,7 @@ const messagePolicies = ['File', 'FallbackToLogsOnError'];
 export function validateContainers(containers: readonly Container[], pod: PodContext, path: string): FieldError[] {
   if (containers.length === 0) return [required(path)];
   const names = new Set<string>();
-  const findings = containers.flatMap((container, i) => {
+  const findings = findingsOfEach(containers, (container, i) => {
     const at = `${path}[${i}]`;
     return [
       ...validateCommon(container, pod, at),
@@ -39,7 +40,7 @@ export function validateInitContainers(
   path: string,
 ): FieldError[] {
   const names = new Set(regular.map(({ name }) => name));
-  return containers.flatMap((container, i) => {
+  return findingsOfEach(containers, (container, i) => {
     const at = `${path}[${i}]`;
     return [
       ...validateCommon(container, pod, at),

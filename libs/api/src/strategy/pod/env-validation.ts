@@ -1,4 +1,5 @@
 import { type FieldError, invalidTexts, invalidValue, required, valueNotFound } from '../../errors/field-error.ts';
+import { findingsOfEach } from '../../errors/findings.ts';
 import type { EnvFromSource, EnvVar, EnvVarSource, Volume } from '../../generated/kinds.ts';
 import { dnsLabelErrors, dnsSubdomainErrors } from '../../selectors/label-format.ts';
 import { configKeyErrors } from '../config/config-key.ts';
@@ -25,7 +26,7 @@ const envFieldPaths = [
 type Volumes = ReadonlyMap<string, Volume>;
 
 export function validateEnv(vars: readonly EnvVar[], volumes: Volumes, path: string): FieldError[] {
-  return vars.flatMap((variable, i) => {
+  return findingsOfEach(vars, (variable, i) => {
     const at = `${path}[${i}]`;
     return [
       ...validateEnvName(variable.name, `${at}.name`),
@@ -35,7 +36,7 @@ export function validateEnv(vars: readonly EnvVar[], volumes: Volumes, path: str
 }
 
 export function validateEnvFrom(sources: readonly EnvFromSource[], path: string): FieldError[] {
-  return sources.flatMap(({ prefix, configMapRef, secretRef }, i) => {
+  return findingsOfEach(sources, ({ prefix, configMapRef, secretRef }, i) => {
     const at = `${path}[${i}]`;
     const findings: FieldError[] = prefix ? validateEnvName(prefix, `${at}.prefix`) : [];
     if (configMapRef) findings.push(...validateObjectName(configMapRef.name, `${at}.configMapRef.name`));

@@ -1,4 +1,5 @@
 import { duplicateValue, type FieldError, forbiddenField, valueNotFound } from '../../errors/field-error.ts';
+import { findingsOfEach } from '../../errors/findings.ts';
 import type { EphemeralContainer, PodSpec } from '../../generated/kinds.ts';
 import { validateCommon } from './container-validation.ts';
 import { validateTrimmedImage } from './image-validation.ts';
@@ -21,7 +22,7 @@ const forbiddenText = 'cannot be set for an Ephemeral Container';
 export function validateEphemeralContainers(spec: PodSpec, pod: PodContext, path: string): FieldError[] {
   const others = new Set([...(spec.containers ?? []), ...(spec.initContainers ?? [])].map(({ name }) => name));
   const names = new Set(others);
-  return (spec.ephemeralContainers ?? []).flatMap((container, i) => {
+  return findingsOfEach(spec.ephemeralContainers ?? [], (container, i) => {
     const at = `${path}[${i}]`;
     const { name, targetContainerName: target } = container;
     const findings = [...validateCommon(container, pod, at), ...validateTrimmedImage(container.image, `${at}.image`)];

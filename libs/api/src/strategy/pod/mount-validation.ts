@@ -6,6 +6,7 @@ import {
   required,
   valueNotFound,
 } from '../../errors/field-error.ts';
+import { findingsOfEach } from '../../errors/findings.ts';
 import type { Container, EphemeralContainer, Volume, VolumeDevice, VolumeMount } from '../../generated/kinds.ts';
 import { validateDescendingPath, validateNoBacksteps } from './path-validation.ts';
 
@@ -20,7 +21,7 @@ export function validateMounts(container: AnyContainer, volumes: Volumes, path: 
   const places = new Set<string>();
   const deviceNames = new Set(container.volumeDevices?.map(({ name }) => name));
   const devicePaths = new Set(container.volumeDevices?.map(({ devicePath }) => devicePath));
-  return (container.volumeMounts ?? []).flatMap((mount, i) => {
+  return findingsOfEach(container.volumeMounts ?? [], (mount, i) => {
     const at = `${path}[${i}]`;
     const findings: FieldError[] = [];
     if (!mount.name) findings.push(required(`${at}.name`));
@@ -83,7 +84,7 @@ export function validateDevices(container: AnyContainer, volumes: Volumes, path:
   const places = new Set<string>();
   const mountNames = new Set(container.volumeMounts?.map(({ name }) => name));
   const mountPaths = new Set(container.volumeMounts?.map(({ mountPath }) => mountPath));
-  return (container.volumeDevices ?? []).flatMap((device, i) => {
+  return findingsOfEach(container.volumeDevices ?? [], (device, i) => {
     const at = `${path}[${i}]`;
     const findings = [
       ...validateDeviceName(device, volumes.get(device.name), names, `${at}.name`),

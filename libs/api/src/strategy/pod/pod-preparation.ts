@@ -24,10 +24,9 @@ export function preparePodStatus(pod: Pod, old: Pod): void {
   if (!pod.status.observedGeneration && old.status.observedGeneration) {
     pod.status.observedGeneration = old.status.observedGeneration;
   }
-  const before = [...(old.status.conditions ?? [])];
+  const before = Map.groupBy((old.status.conditions ?? []).toReversed(), ({ type }) => type);
   for (const condition of pod.status.conditions ?? []) {
-    const same = before.findIndex(({ type }) => type === condition.type);
-    const generation = same < 0 ? undefined : before.splice(same, 1)[0]?.observedGeneration;
+    const generation = before.get(condition.type)?.pop()?.observedGeneration;
     if (!condition.observedGeneration && generation) condition.observedGeneration = generation;
   }
 }
@@ -56,8 +55,8 @@ function mergeLabelKeys({ metadata: { labels = {} }, spec }: Pod): void {
 }
 
 /** The annotations that were there before the fields still say which profile a container gets. */
-function copyAppArmorAnnotations({ metadata: { annotations = {} }, spec }: Pod): void {
-  if (spec.os?.name === 'windows') return;
+function copyAppArmorAnnotations({ metadata: { annotations }, spec }: Pod): void {
+  if (annotations === undefined || spec.os?.name === 'windows') return;
   for (const { container } of containersOf(spec, '')) {
     const annotation = annotations[appArmorAnnotationPrefix + container.name];
     if (annotation === undefined || container.securityContext?.appArmorProfile) continue;
@@ -82,18 +81,18 @@ export function qosClassOf({ spec }: { readonly spec: PodSpec }): QosClass {
   const containers = [...(spec.containers ?? []), ...(spec.initContainers ?? [])];
   const podLevel = spec.resources;
   const parts = podLevel?.requests || podLevel?.limits ? [{ resources: podLevel }] : containers;
-  const asked = parts.flatMap(({ resources }) => [...amounts(resources?.requests), ...amounts(resources?.limits)]);
-  if (asked.length === 0) return 'BestEffort';
+  if (!parts.some(({ resources }) => asksForAny(resources?.requests) || asksForAny(resources?.limits)))
+    return 'BestEffort';
   return parts.every(isGuaranteed) ? 'Guaranteed' : 'Burstable';
 }
 
 const computeResources = ['cpu', 'memory'] as const;
 
-function amounts(list: Readonly<Record<string, string>> = {}): string[] {
-  return computeResources.flatMap((name) => {
-    const text = list[name];
-    return text !== undefined && (Quantity.tryParse(text)?.sign() ?? 0) > 0 ? [text] : [];
-  });
+function asksForAny(list: Readonly<Record<string, string>> | undefined): boolean {
+  return (
+    list !== undefined &&
+    computeResources.some((name) => list[name] !== undefined && (Quantity.tryParse(list[name])?.sign() ?? 0) > 0)
+  );
 }
 
 function isGuaranteed({ resources }: Pick<Container, 'resources'>): boolean {

@@ -157,12 +157,12 @@ function validateDevices(
   containers: readonly Container[] | undefined,
   path: string,
 ): FieldError[] {
-  const named = Map.groupBy(containers ?? [], ({ name }) => name);
+  const named = new Map(containers?.toReversed().map((container) => [container.name, devicesOf(container)]));
   return statuses.flatMap(({ name, allocatedResourcesStatus = [] }, i) => {
-    const container = named.get(name)?.[0];
+    const devices = named.get(name);
     return allocatedResourcesStatus.flatMap(({ name: resource, resources = [] }, j) => {
       const at = `${path}[${i}].allocatedResourcesStatus[${j}]`;
-      const problem = container && deviceProblem(container, resource);
+      const problem = devices && deviceProblem(devices, resource);
       const ids = resources.map(({ resourceID }) => resourceID);
       const repeatedIds = repeatsIn(ids);
       return [
@@ -182,15 +182,23 @@ function validateHealthMessage(message: string | undefined, field: string): Fiel
   return Buffer.byteLength(message ?? '') > healthMessageBytesMax ? [tooLong(field, healthMessageBytesMax)] : [];
 }
 
-function deviceProblem({ resources }: Container, name: string): string | undefined {
-  if (!name.startsWith('claim:')) {
-    return resources?.requests?.[name] === undefined
-      ? "must match one of the container's resource requests"
-      : undefined;
-  }
-  const known = (resources?.claims ?? []).map((claim) =>
-    claim.request ? `claim:${claim.name}/${claim.request}` : `claim:${claim.name}`,
+/** What a container asks for, by the names that its status uses. */
+interface RequestedDevices {
+  readonly requests: Readonly<Record<string, string>>;
+  readonly claims: ReadonlySet<string>;
+}
+
+function devicesOf({ resources }: Container): RequestedDevices {
+  const claims = resources?.claims?.map(({ name, request }) =>
+    request ? `claim:${name}/${request}` : `claim:${name}`,
   );
-  if (known.includes(name)) return undefined;
+  return { requests: resources?.requests ?? {}, claims: new Set(claims) };
+}
+
+function deviceProblem({ requests, claims }: RequestedDevices, name: string): string | undefined {
+  if (!name.startsWith('claim:')) {
+    return requests[name] === undefined ? "must match one of the container's resource requests" : undefined;
+  }
+  if (claims.has(name)) return undefined;
   return "must match one of the container's resource claims in a format 'claim:<claimName>/<request>' or 'claim:<claimName>' if request is empty";
 }

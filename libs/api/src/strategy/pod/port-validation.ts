@@ -1,4 +1,5 @@
 import { duplicateValue, type FieldError, invalidTexts, invalidValue, required } from '../../errors/field-error.ts';
+import { findingsOfEach } from '../../errors/findings.ts';
 import type { Container, ContainerPort, PodSpec } from '../../generated/kinds.ts';
 import { lengthText } from '../../selectors/label-format.ts';
 import { validateChoice } from '../choice-validation.ts';
@@ -25,7 +26,7 @@ export function validateProtocol(protocol: string | undefined, field: string): F
 
 export function validateContainerPorts(ports: readonly ContainerPort[], path: string): FieldError[] {
   const names = new Set<string>();
-  return ports.flatMap((port, i) => {
+  return findingsOfEach(ports, (port, i) => {
     const at = `${path}[${i}]`;
     const findings: FieldError[] = [];
     if (port.name) {
@@ -44,7 +45,7 @@ export function validateContainerPorts(ports: readonly ContainerPort[], path: st
 /** Containers that run at the same time share the ports of their host. */
 export function validateHostPortConflicts(containers: readonly Container[], path: string): FieldError[] {
   const taken = new Set<string>();
-  return containers.flatMap(({ ports = [] }, i) =>
+  return findingsOfEach(containers, ({ ports = [] }, i) =>
     ports.flatMap(({ hostPort, hostIP = '', protocol }, j) => {
       if (!hostPort) return [];
       const key = `${protocol}/${hostIP}/${hostPort}`;

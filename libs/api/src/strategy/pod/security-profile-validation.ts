@@ -87,7 +87,8 @@ export function validateProfilesMatch(
   spec: PodSpec,
   path: string,
 ): FieldError[] {
-  const annotations = metadata?.annotations ?? {};
+  const annotations = metadata?.annotations;
+  if (annotations === undefined) return [];
   const own = spec.securityContext?.seccompProfile;
   const findings = validateMatch('seccomp', annotations[seccompPodAnnotation], own, `${path}.securityContext`);
   for (const { container, path: at } of containersOf(spec, path)) {

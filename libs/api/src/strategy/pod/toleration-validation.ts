@@ -1,11 +1,12 @@
 import { type FieldError, invalidTexts, invalidValue, notSupported } from '../../errors/field-error.ts';
+import { findingsOfEach } from '../../errors/findings.ts';
 import type { Toleration } from '../../generated/kinds.ts';
 import { labelValueErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 
 export const taintEffects = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
 
 export function validateTolerations(tolerations: readonly Toleration[], path: string): FieldError[] {
-  return tolerations.flatMap((toleration, i) => {
+  return findingsOfEach(tolerations, (toleration, i) => {
     const at = `${path}[${i}]`;
     const { key, operator, effect, tolerationSeconds } = toleration;
     const findings: FieldError[] = [];
