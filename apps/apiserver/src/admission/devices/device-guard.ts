@@ -1,4 +1,5 @@
 import {
+  canonicalJson,
   deepEqual,
   type FieldError,
   forbidden,
@@ -132,7 +133,10 @@ function nodeOf({ allocation }: ResourceClaim['status']): string | undefined {
 }
 
 function changedDrivers(after: readonly DeviceStatus[], before: readonly DeviceStatus[]): Set<string> {
-  const isIn = (list: readonly DeviceStatus[], one: DeviceStatus) => list.some((other) => deepEqual(other, one));
-  const changed = [...after.filter((one) => !isIn(before, one)), ...before.filter((one) => !isIn(after, one))];
+  const notIn = (list: readonly DeviceStatus[]) => {
+    const texts = new Set(list.map(canonicalJson));
+    return (one: DeviceStatus) => !texts.has(canonicalJson(one));
+  };
+  const changed = [...after.filter(notIn(before)), ...before.filter(notIn(after))];
   return new Set(changed.map(({ driver }) => driver));
 }

@@ -11,8 +11,8 @@ export class DenyServiceExternalIPs implements AdmissionPlugin {
 
   validate(attributes: AdmissionAttributes): void {
     const service = objectOf(attributes, Service);
-    const before = (attributes.old as Service | undefined)?.spec.externalIPs ?? [];
-    if (service?.spec.externalIPs?.some((ip) => !before.includes(ip))) {
+    const before = new Set((attributes.old as Service | undefined)?.spec.externalIPs);
+    if (service?.spec.externalIPs?.some((ip) => !before.has(ip))) {
       throw admissionForbidden(attributes, 'Use of external IPs is denied by admission control');
     }
   }

@@ -18,15 +18,11 @@ export function isSignificantUpdate(pod: Pod, old: Pod): boolean {
   const anyChanged = (after: readonly NamedImage[] = [], before: readonly NamedImage[] = []) =>
     after.length !== before.length || after.some((container, index) => changed(container, before[index]));
   const { ephemeralContainers = [] } = pod.spec;
+  const oldEphemeral = Map.groupBy(old.spec.ephemeralContainers ?? [], ({ name }) => name);
   return (
     annotationChanged(seccompAnnotation) ||
     anyChanged(pod.spec.containers, old.spec.containers) ||
     anyChanged(pod.spec.initContainers, old.spec.initContainers) ||
-    ephemeralContainers.some((container) =>
-      changed(
-        container,
-        old.spec.ephemeralContainers?.find(({ name }) => name === container.name),
-      ),
-    )
+    ephemeralContainers.some((container) => changed(container, oldEphemeral.get(container.name)?.[0]))
   );
 }

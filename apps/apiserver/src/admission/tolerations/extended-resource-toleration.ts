@@ -1,4 +1,4 @@
-import { deepEqual, isExtendedResource, Pod } from '@orrery/api';
+import { canonicalJson, isExtendedResource, Pod } from '@orrery/api';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { objectOf } from '../admission-subject.ts';
@@ -13,11 +13,13 @@ export class ExtendedResourceToleration implements AdmissionPlugin {
     if (pod === undefined) return;
     const containers = [...(pod.spec.containers ?? []), ...(pod.spec.initContainers ?? [])];
     const names = containers.flatMap(({ resources }) => Object.keys(resources?.requests ?? {}));
-    for (const key of [...new Set(names)].filter(isExtendedResource).sort()) {
-      const added = { key, operator: 'Exists', effect: 'NoSchedule' };
-      const tolerations = pod.spec.tolerations ?? [];
-      if (tolerations.some((known) => deepEqual(known, added))) continue;
-      pod.spec.tolerations = [...tolerations, added];
-    }
+    const tolerations = pod.spec.tolerations ?? [];
+    const known = new Set(tolerations.map(canonicalJson));
+    const added = [...new Set(names)]
+      .filter(isExtendedResource)
+      .sort()
+      .map((key) => ({ key, operator: 'Exists', effect: 'NoSchedule' }))
+      .filter((toleration) => !known.has(canonicalJson(toleration)));
+    if (added.length > 0) pod.spec.tolerations = [...tolerations, ...added];
   }
 }

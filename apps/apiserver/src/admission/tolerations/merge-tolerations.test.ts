@@ -1,6 +1,8 @@
 import { expect, it } from '@jest/globals';
 import type { Toleration } from '@orrery/api';
-import { mergeTolerations } from './merge-tolerations.ts';
+import { deepEqual } from '@orrery/api';
+import fc from 'fast-check';
+import { covers, mergeTolerations } from './merge-tolerations.ts';
 
 const everything: Toleration = { operator: 'Exists' };
 const key: Toleration = { key: 'k', operator: 'Exists' };
@@ -17,4 +19,26 @@ it.each<[string, Toleration[], Toleration[], Toleration[]]>([
   ['briefly does not cover longer', [longer], [briefly], [longer]],
 ])('%s', (_, first, second, merged) => {
   expect(mergeTolerations(first, second)).toEqual(merged);
+});
+
+it('keeps what comparing each toleration with each keeps', () => {
+  const toleration = fc.record(
+    {
+      key: fc.constantFrom('a', 'b'),
+      operator: fc.constantFrom('Exists', 'Equal', 'Lt'),
+      value: fc.constantFrom('1', '2'),
+      effect: fc.constantFrom('NoExecute', 'NoSchedule'),
+      tolerationSeconds: fc.nat(2),
+    },
+    { requiredKeys: [] },
+  );
+  const property = fc.property(fc.array(toleration), (all) => {
+    const kept: typeof all = [];
+    for (const [index, one] of all.entries()) {
+      const later = all.slice(index + 1).filter((other) => !deepEqual(other, one));
+      if (![...kept, ...later].some((other) => covers(other, one))) kept.push(one);
+    }
+    expect(mergeTolerations(all, [])).toEqual(kept);
+  });
+  fc.assert(property, { seed: 1, numRuns: 2_000 });
 });
