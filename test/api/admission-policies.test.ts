@@ -220,6 +220,28 @@ describe('admission policies', () => {
   });
 
   describe('that mutate', () => {
+    it.each([
+      ['JSONPatch', 'jsonPatch', '[JSONPatch{op: "add", path: "/data", value: variables.v18}]'],
+      ['ApplyConfiguration', 'applyConfiguration', 'Object{data: variables.v18}'],
+    ])('cannot construct more than 250,000 values in a mutation of type %s', async (patchType, field, expression) => {
+      const topic = `doubled-${field.toLowerCase()}`;
+      const variables = Array.from({ length: 19 }, (_, i) => ({
+        name: `v${i}`,
+        expression: i === 0 ? '1' : `dyn([variables.v${i - 1}, variables.v${i - 1}])`,
+      }));
+      await mutate(topic, { variables, mutations: [{ patchType, [field]: { expression } }] });
+      const { body } = await cluster.raw.post(configMaps, configMap(topic, topic));
+      expect(body.message).toContain('the result has more than 250000 values');
+    });
+
+    it('cannot make an object of more than 12 MiB', async () => {
+      const expression =
+        'lists.range(14).map(i, JSONPatch{op: "add", path: "/data/k" + string(i), value: object.data.a})';
+      await mutate('grown', { mutations: [{ patchType: 'JSONPatch', jsonPatch: { expression } }] });
+      const { body } = await cluster.raw.post(configMaps, configMap('grown', 'grown', { a: 'x'.repeat(900_000) }));
+      expect(body.message).toContain('the mutated object has more than 12582912 bytes');
+    });
+
     it('apply a JSON patch', async () => {
       await mutate('json-patch', {
         mutations: [

@@ -210,6 +210,30 @@ describe('admission webhooks', () => {
       server.on('/patch', () => ({ allowed: true }));
     });
 
+    it.each([
+      ['12582912 bytes', 'x'.repeat(6_500_000)],
+      ['1000000 values', Array(500_000).fill(0)],
+    ])(
+      'cannot together make an object of more than %s',
+      async (limit, value) => {
+        for (const name of ['grow-a', 'grow-b']) {
+          const isText = typeof value === 'string';
+          const operation = isText
+            ? { path: `/data/${name}`, value }
+            : { path: `/metadata/managedFields/0/fieldsV1/${name}`, value: { '.': value } };
+          server.on(`/${name}`, () => patchAnswer({ op: 'add', ...operation }));
+          await configure('Mutating', name);
+        }
+        const { status, body } = await cluster.raw.post(configMaps, { metadata: { name: 'grown' }, data: { a: '' } });
+        expect([status, body.message]).toEqual([
+          500,
+          expect.stringContaining(`the mutated object has more than ${limit}`),
+        ]);
+        expect(server.at('/grow-b')).toHaveLength(1);
+      },
+      60_000,
+    );
+
     it('get the version of the object that their rules name', async () => {
       const scaler = {
         metadata: { name: 'h' },

@@ -4,10 +4,12 @@ import { connect } from 'node:http2';
 import { get } from 'node:https';
 import type { Readable } from 'node:stream';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { WebSocket } from 'ws';
 import { HttpsCluster } from './https-cluster.ts';
 
 const path = '/api/v1/namespaces/default/configmaps';
 const mebibyte = 1024 * 1024;
+const withoutCloseFrame = 1006;
 
 let https: HttpsCluster;
 beforeAll(async () => {
@@ -32,7 +34,7 @@ async function bytesOf(stream: Readable): Promise<number> {
   return bytes;
 }
 
-it('watchers that never read are disconnected past 64 MiB over HTTP/1.1 and HTTP/2, and one that reads is not', async () => {
+it('watchers that never read are disconnected past 64 MiB over HTTP/1.1, HTTP/2 and WebSocket, and one that reads is not', async () => {
   const { admin, authority } = https.certificates;
   const tls = { ca: authority.certificate, cert: admin.certificate, key: admin.key };
   const [origin, watch] = [`https://127.0.0.1:${https.port}`, `${path}?watch=1&fieldSelector=metadata.name=large`];
@@ -42,6 +44,9 @@ it('watchers that never read are disconnected past 64 MiB over HTTP/1.1 and HTTP
   const [overHttp2, reading] = [session.request({ ':path': watch }), session.request({ ':path': watch })];
   await Promise.all([once(overHttp2, 'response'), once(reading, 'response')]);
   for (const stalled of [overHttp1, overHttp2]) stalled.on('error', () => undefined);
+  const overWebSocket = new WebSocket(`wss://127.0.0.1:${https.port}${watch}`, tls);
+  await once(overWebSocket, 'open');
+  overWebSocket.pause();
   const events = reading[Symbol.asyncIterator]();
   const readEvent = async () => {
     while (!((await events.next()).value as Buffer).includes('\n'));
@@ -57,11 +62,15 @@ it('watchers that never read are disconnected past 64 MiB over HTTP/1.1 and HTTP
     open.push((await openWatches()) - before);
   }
 
-  expect(open.slice(0, 63)).toEqual(Array(63).fill(3));
+  expect(open.slice(0, 63)).toEqual(Array(63).fill(4));
   expect(open.at(-1)).toBe(1);
   expect(await bytesOf(overHttp1)).toBeLessThan(32 * mebibyte);
   expect(await bytesOf(overHttp2)).toBeLessThan(32 * mebibyte);
   expect(overHttp1.complete).toBe(false);
+  const closed = once(overWebSocket, 'close');
+  overWebSocket.resume();
+  const [closeCode] = await closed;
+  expect(closeCode).toBe(withoutCloseFrame);
   expect(reading.closed).toBe(false);
   session.destroy();
 }, 120_000);

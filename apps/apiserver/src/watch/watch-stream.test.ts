@@ -69,7 +69,7 @@ function watch(resource: ResourceCache, options: Partial<WatchOptions> = {}, lab
     await reading;
     return events;
   };
-  return { host, gone, rest };
+  return { host, gone, rest, stream };
 }
 
 describe('a watch', () => {
@@ -141,6 +141,21 @@ describe('a watch', () => {
     };
     const { rest } = watch(resource, options);
     expect(await rest()).toEqual(['ADDED a@1', 'BOOKMARK @1', 'BOOKMARK @9', 'BOOKMARK @9']);
+  });
+
+  it('cuts off a client that has not read the last events 30 s after the timeout', async () => {
+    const { host, stream } = watch(new ResourceCache(0), { initial: [configMap('a', 1)], timeoutMs: 1_000 });
+    await stream.lines()[Symbol.asyncIterator]().next();
+    await host.time.advance(30_999);
+    expect(stream.cutOff.aborted).toBe(false);
+    await host.time.advance(1);
+    expect(stream.cutOff.aborted).toBe(true);
+  });
+
+  it('does not cut off a client that reads to the end', async () => {
+    const { rest, stream } = watch(new ResourceCache(0), { initial: [configMap('a', 1)] });
+    expect(await rest()).toEqual(['ADDED a@1']);
+    expect(stream.cutOff.aborted).toBe(false);
   });
 
   it('leaves nothing behind when the client goes or the cache starts over', async () => {
