@@ -33,7 +33,10 @@ const yamlItemStepsMax = 60;
 const expansionStepsMax = 3_000_000;
 
 /** Their work is bounded by a budget and not by their size, and too much to count on each run: request-limits.test.ts has those. */
-const budgeted = /anyOf|use up the budget|large pattern/;
+const budgeted = /anyOf|use up the budget|large pattern|a pattern on/;
+/** 17 copies just pass the limit. Without the limit they are still served, with far too many steps; 20 would only time out. */
+const doubling = /copies that double/;
+const doublingSize = 1_700;
 const expanding = /copies that double|large default/;
 
 describe(`the work of a request, counted in calls (seed ${seed})`, () => {
@@ -67,7 +70,7 @@ describe(`the work of a request, counted in calls (seed ${seed})`, () => {
   it.each(counted.map((costly, index) => [costly.title, costly, index] as const))(
     'is bounded for %s',
     async (title, { requests }, index) => {
-      for (const items of samples(size, 1, index)) {
+      for (const items of doubling.test(title) ? [doublingSize] : samples(size, 1, index)) {
         await expectBounded(
           requests(items, newName()),
           expanding.test(title) ? expansionStepsMax : items * itemStepsMax,
@@ -88,7 +91,11 @@ describe(`the work of a request, counted in calls (seed ${seed})`, () => {
       fc.record({ op: fc.constant('copy'), from, path: fc.constantFrom('/spec/list/0', '/spec/list/-') }),
       fc.constant({ op: 'move', from: '/spec/list/0', path: '/spec/list/-' }),
     );
-    for (const operations of samples(fc.array(operation, { minLength: 26, maxLength: 30 }), 3)) {
+    // As with `doublingSize`: just past the limit.
+    const patches = fc
+      .array(operation, { minLength: 26, maxLength: 30 })
+      .filter((all) => all.filter(({ from }) => from === '/spec').length === 16);
+    for (const operations of samples(patches, 3)) {
       await expectBounded([patch('json', customPath(name), operations)], expansionStepsMax);
     }
   });

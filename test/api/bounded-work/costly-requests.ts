@@ -213,6 +213,17 @@ export const costlyRequests: readonly CostlyRequest[] = [
       }),
     ),
   ]),
+  shape('admission: many tolerations and a RuntimeClass', 20_000, (n, name) => {
+    const tolerations = times(Math.ceil(n / 2), (i) => ({ key: 'k', value: `v${i}` }));
+    return [
+      post('/apis/node.k8s.io/v1/runtimeclasses', {
+        metadata: { name },
+        handler: 'h',
+        scheduling: { tolerations: [{ key: 'k' }] },
+      }),
+      post(pods, { metadata: { name }, spec: { ...container({}), runtimeClassName: name, tolerations } }),
+    ];
+  }),
   shape('RBAC: a rule that multiplies', 3_000, (n, name) => {
     const names = times(Math.ceil(n / 10), (i) => `n${i}`);
     return roleByUser(name, { apiGroups: names, resources: names, verbs: names });
@@ -290,6 +301,13 @@ export const costlyRequests: readonly CostlyRequest[] = [
         "self.trim() != '' && self.lastIndexOf(self.substring(size(self) / 2) + 'b') < 0",
       ),
       `a${' '.repeat(n)}a`,
+    ),
+  ),
+  shape('CEL: a pattern on a long string', 30_000, (n, name) =>
+    custom(
+      name,
+      ruled({ type: 'string', maxLength: 30_000 }, "self.matches('[ab]*a[ab]{999}$')"),
+      times(n, (i) => 'ab'[Math.floor(i * i * Math.SQRT2) % 2]).join(''),
     ),
   ),
   shape('table: a JSONPath that descends again and again', 900, (n, name) => [
