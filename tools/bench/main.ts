@@ -20,6 +20,7 @@ import { podLatency } from './pod-latency.bench.ts';
 import { realPods } from './real-pods.bench.ts';
 import type { Benchmark } from './report/figure.ts';
 import { markdownTable, plainTable, type Result } from './report/tables.ts';
+import { requestCost } from './request-cost.bench.ts';
 import { scheduling } from './scheduling.bench.ts';
 import { serviceBenchmarks } from './services.bench.ts';
 import { storageSpeed } from './storage.bench.ts';
@@ -44,6 +45,7 @@ const benchmarks: readonly Benchmark[] = [
   apiCreates,
   apiWatches,
   apiMemory,
+  requestCost,
   storageSpeed,
   ingress,
   ...serviceBenchmarks,
