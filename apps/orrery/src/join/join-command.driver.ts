@@ -3,6 +3,7 @@ import { hostname } from 'node:os';
 import { Node } from '@orrery/api/objects';
 import { UsageError } from '@orrery/cluster';
 import { FileDisk, SystemTimers } from '@orrery/runtime';
+import { within } from '../admin/wait-timeout.ts';
 import { chosenCluster } from '../clusters/known-clusters.driver.ts';
 import { lastStart } from '../clusters/last-start.driver.ts';
 import type { Call, Values } from '../command-line/command.ts';
@@ -43,9 +44,8 @@ export async function join({ values, operands: [address = ''], terminal }: Call<
   const obstacles = obstaclesTo('containers', hostChecks(hostFacts(root))).map(problemAndFix);
   if (obstacles.length > 0) throw new UsageError(obstacles.join('\n'));
 
-  const credentials =
-    known && values.token === undefined ? { ...known, server } : await bootstrap(server, node, values);
-  if (known?.authority !== credentials.authority) await checkNameIsFree(credentials);
+  const admission = credentialsFor(server, node, known, values);
+  const credentials = await within(admission, `${server} to admit the node ${node}`, timeoutMs, new SystemTimers());
   await keepPrivate(root);
   await writeCredentials(disk, credentials);
   mkdirSync(place.logs, { recursive: true, mode: 0o700 });
@@ -57,6 +57,18 @@ export async function join({ values, operands: [address = ''], terminal }: Call<
     { node, server, data: root, pid },
     `this machine is the node ${node} of ${server}; its data is in ${root}`,
   );
+}
+
+async function credentialsFor(
+  server: string,
+  node: string,
+  known: NodeCredentials | undefined,
+  values: Values<typeof joinFlags>,
+): Promise<NodeCredentials> {
+  const credentials =
+    known && values.token === undefined ? { ...known, server } : await bootstrap(server, node, values);
+  if (known?.authority !== credentials.authority) await checkNameIsFree(credentials);
+  return credentials;
 }
 
 /** Trades the token for the node's own certificate. */
