@@ -70,8 +70,7 @@ export function generateApi(factsFolder: string, outFolder: string): void {
   for (const [file, lines] of files) {
     const body = lines.join('\n');
     const used = imports.filter((line) => body.includes(`${line.split(' ')[4]}.`));
-    if (body.includes('Embedded<'))
-      used.push(`import type { Embedded } from '../../libs/api/src/resource/resource-type.ts';`);
+    if (body.includes('Embedded<')) used.push(`import type { Embedded } from '../resource/resource-type.ts';`);
     write(outFolder, `${file}.ts`, `${used.join('\n')}\n\n${body}`);
   }
 
@@ -105,7 +104,7 @@ export function generateApi(factsFolder: string, outFolder: string): void {
     outFolder,
     'kinds.ts',
     [
-      `import { type Draft, type ResourceType, resourceType } from '../../libs/api/src/resource/resource-type.ts';`,
+      `import { type Draft, type ResourceType, resourceType } from '../resource/resource-type.ts';`,
       ...imports,
       '',
       ...tokens,
