@@ -1,6 +1,5 @@
 import { formatTime, parseTime } from '@orrery/runtime';
 import { Findings } from '../errors/findings.ts';
-import { setField } from '../object/set-field.ts';
 import { Quantity, QuantityError } from '../quantity/quantity.ts';
 import { isRecord } from './json-object.ts';
 import type { FieldSchema, FieldType, ScalarType } from './type-schemas.ts';
@@ -117,14 +116,15 @@ class ShapeCheck {
 
   private map(type: FieldType & { kind: 'map' }, value: unknown, place: Place): unknown {
     if (!isRecord(value)) return this.wrongType(value, goType(type), place);
-    const pruned: Record<string, unknown> = {};
+    // Spreading a large map is slow, but it defines a key `__proto__`, so that the assignment below does not change the prototype.
+    const pruned: Record<string, unknown> = Object.hasOwn(value, '__proto__') ? { ...value } : {};
     for (const key of Object.keys(value)) {
       const item = value[key];
       const held =
         item === null
           ? zeroValue(type.values, this.schemas)
           : this.value(type.values, item, { parent: place, step: key, struct: undefined });
-      setField(pruned, key, held);
+      pruned[key] = held;
     }
     return pruned;
   }
