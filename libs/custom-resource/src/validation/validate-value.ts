@@ -169,24 +169,21 @@ class ValueValidation {
   ): Sliced<void> {
     const failure = (text: string) => verdict.add([compositeFailure(path, text)]);
     if (schema.anyOf?.length) {
-      const found = yield* this.alternatives(value, schema.anyOf, path, old);
-      if (!found.some(isValid)) failure('must validate at least one schema (anyOf)');
-      verdict.merge(found.find(isValid) ?? closest(found));
+      const { validCount, best } = yield* this.alternatives(value, schema.anyOf, path, old);
+      if (validCount === 0) failure('must validate at least one schema (anyOf)');
+      verdict.merge(best);
     }
     if (schema.oneOf?.length) {
-      const found = yield* this.alternatives(value, schema.oneOf, path, old);
-      const [first, ...others] = found.filter(isValid);
-      if (!first) failure('must validate one and only one schema (oneOf). Found none valid');
-      else if (others.length > 0) {
-        failure(`must validate one and only one schema (oneOf). Found ${others.length + 1} valid alternatives`);
-      }
-      if (others.length === 0) verdict.merge(first ?? closest(found));
+      const { validCount, best } = yield* this.alternatives(value, schema.oneOf, path, old);
+      if (validCount === 0) failure('must validate one and only one schema (oneOf). Found none valid');
+      if (validCount <= 1) verdict.merge(best);
+      else failure(`must validate one and only one schema (oneOf). Found ${validCount} valid alternatives`);
     }
     if (schema.allOf?.length) {
-      const found = yield* this.alternatives(value, schema.allOf, path, old);
-      for (const one of found) verdict.merge(one);
-      const isNone = !found.some(isValid);
-      if (!found.every(isValid)) failure(`must validate all the schemas (allOf)${isNone ? '. None validated' : ''}`);
+      const { validCount, all } = yield* this.alternatives(value, schema.allOf, path, old);
+      verdict.merge(all);
+      if (validCount < schema.allOf.length)
+        failure(`must validate all the schemas (allOf)${validCount === 0 ? '. None validated' : ''}`);
     }
     if (schema.not && isValid(yield* this.node(value, schema.not, path, old, false))) {
       failure('must not validate the schema (not)');
@@ -198,11 +195,26 @@ class ValueValidation {
     schemas: readonly Schema[],
     path: string,
     old: OldValue | undefined,
-  ): Sliced<Verdict[]> {
-    const verdicts: Verdict[] = [];
-    for (const schema of schemas) verdicts.push(yield* this.node(value, schema, path, old, false));
-    return verdicts;
+  ): Sliced<Alternatives> {
+    const all = new Verdict();
+    let best: Verdict | undefined;
+    let validCount = 0;
+    for (const schema of schemas) {
+      const verdict = yield* this.node(value, schema, path, old, false);
+      if (!best || (validCount === 0 && (isValid(verdict) || verdict.matched > best.matched))) best = verdict;
+      if (isValid(verdict)) validCount += 1;
+      all.merge(verdict);
+    }
+    return { validCount, best: best ?? all, all };
   }
+}
+
+/** A summary, not each verdict: there may be thousands for each value. */
+interface Alternatives {
+  readonly validCount: number;
+  /** The first valid one, or else the one that came closest. */
+  readonly best: Verdict;
+  readonly all: Verdict;
 }
 
 /** What upstream counts for any value but null: one each for looking at its type, junctors and enum, and one more for the junctors. */
@@ -217,10 +229,6 @@ function stepsOf(value: unknown, { pattern, format, minLength, maxLength }: Sche
 
 function isValid({ errors }: Verdict): boolean {
   return errors.length === 0;
-}
-
-function closest(verdicts: readonly Verdict[]): Verdict {
-  return verdicts.reduce((best, verdict) => (verdict.matched > best.matched ? verdict : best));
 }
 
 /** The name of a JSON value's type, with integers apart from other numbers. */
