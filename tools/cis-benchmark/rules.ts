@@ -42,8 +42,7 @@ const brokerTls: TestReference = [
   'test/security/broker-tls.test.ts',
   'refuses a client without a certificate, with an expired one, and with one of another authority',
 ];
-const broker =
-  'They speak over the broker, by TLS: it and they show certificates of an authority of its own, and each service has a password.';
+const broker = 'They use NATS with mutual TLS and a separate CA, and each service has a password.';
 const strongSuites = 'TLS 1.2 and 1.3, with the suites of the benchmark’s list.';
 
 export const rules: readonly Rule[] = [
@@ -51,7 +50,7 @@ export const rules: readonly Rule[] = [
     ids: ['1.1.9', '1.1.11', '1.1.13', '1.1.15', '1.1.17', '1.1.20', '1.1.21'],
     name: 'modes of network configuration, stored objects, kubeconfig, service settings, certificates, keys',
     holds: 'yes',
-    how: 'All of them are in the data folder: 0600, and 0700 for folders, also for what an earlier version has left.',
+    how: 'All of them are in the data directory: 0600, and 0700 for directories, also for what an earlier version has left.',
     test: privateFiles,
   },
   {
@@ -71,7 +70,7 @@ export const rules: readonly Rule[] = [
     ids: ['1.2.1'],
     name: 'no anonymous requests',
     holds: 'partly',
-    how: 'They are let in, as by upstream’s default, but may read health and version only. `--authentication-config` can turn them off.',
+    how: 'They are let in, as in upstream, but may read health and version only. `--authentication-config` can turn them off.',
     test: [openPorts, 'may not read %s'],
   },
   {
@@ -85,21 +84,21 @@ export const rules: readonly Rule[] = [
     ids: ['1.2.3'],
     name: 'no external IPs of Services',
     holds: 'no',
-    how: 'Off, as by upstream’s default: `--enable-admission-plugins DenyServiceExternalIPs`.',
+    how: 'Off, as in upstream: `--enable-admission-plugins DenyServiceExternalIPs`.',
     test: [configured, 'keeps Services from taking addresses that are not theirs'],
   },
   {
     ids: ['1.2.4'],
     name: 'client certificate for kubelets',
     holds: 'yes',
-    how: 'The API server shows a certificate of its own. Its user has upstream’s role for kubelets, and no other.',
+    how: 'The API server has its own client certificate. Its user has upstream’s role for kubelets, and no other.',
     test: ['test/security/kubelet-connection.test.ts', 'shows its own certificate, which is of no group'],
   },
   {
     ids: ['1.2.5'],
     name: 'check of kubelets’ certificates',
     holds: 'yes',
-    how: 'Only the cluster’s authority counts, and the name of the node or its address.',
+    how: 'Only the cluster CA counts, and the name of the node or its address.',
     test: [
       'test/security/kubelet-connection.test.ts',
       'asks nothing of a server that another authority calls a kubelet',
@@ -107,37 +106,37 @@ export const rules: readonly Rule[] = [
   },
   {
     ids: ['1.2.6', '1.2.8'],
-    name: 'roles (RBAC) instead of rights for all',
+    name: 'RBAC instead of AlwaysAllow',
     holds: 'yes',
-    how: 'Always on.',
+    how: 'On unless `--authorization-config` omits it.',
     test: [roles, 'allow what a rule says in the namespace of the binding, and nothing else'],
   },
   {
     ids: ['1.2.7'],
-    name: 'rights of nodes by their pods',
+    name: 'Node authorizer',
     holds: 'yes',
-    how: 'Always on.',
+    how: 'On unless `--authorization-config` omits it.',
     test: ['test/security/access/node-authorization.test.ts', 'loses access with the pod'],
   },
   {
     ids: ['1.2.9'],
     name: 'limit on events',
     holds: 'no',
-    how: 'Off, as by upstream’s default: `--enable-admission-plugins EventRateLimit`, with a configuration.',
+    how: 'Off, as in upstream: `--enable-admission-plugins EventRateLimit`, with a configuration.',
     test: [configured, 'takes a burst of events and refuses the rest, until time has passed'],
   },
   {
     ids: ['1.2.10', '1.2.12', '1.2.13'],
     name: 'admission: accounts and namespaces guarded, not everything admitted',
     holds: 'yes',
-    how: 'As by upstream’s default.',
+    how: 'Upstream’s default.',
     test: admission,
   },
   {
     ids: ['1.2.11'],
     name: 'images pulled for each pod',
     holds: 'no',
-    how: 'Off, as by upstream’s default: `--enable-admission-plugins AlwaysPullImages`.',
+    how: 'Off, as in upstream: `--enable-admission-plugins AlwaysPullImages`.',
     test: [configured, 'pull their images anew, and may be changed otherwise'],
   },
   {
@@ -171,7 +170,7 @@ export const rules: readonly Rule[] = [
   },
   {
     ids: ['1.2.21'],
-    name: 'tokens end with their account',
+    name: 'tokens are revoked with their ServiceAccount',
     holds: 'yes',
     how: 'And with the pod, node or Secret that they are bound to, and with their time.',
     test: [accountTokens, 'ends with its time and with what it is bound to'],
@@ -195,7 +194,7 @@ export const rules: readonly Rule[] = [
     ids: ['1.2.25'],
     name: 'client certificates',
     holds: 'yes',
-    how: 'Of the cluster’s authority.',
+    how: 'Of the cluster CA.',
     test: ['test/security/access/authentication.test.ts', 'is known by its certificate, and by which one'],
   },
   {
@@ -213,7 +212,7 @@ export const rules: readonly Rule[] = [
     ids: ['1.2.30'],
     name: 'short-lived tokens in pods',
     holds: 'no',
-    how: 'The token that each pod gets is bound to it, but good for a year, as by upstream’s default. No option changes that.',
+    how: 'The token that each pod gets is bound to it, but good for a year, as in upstream. No option changes that.',
     test: [
       'apps/apiserver/src/authentication/service-account/token-life.test.ts',
       'is a year where admission has put the token into a pod',
@@ -221,7 +220,7 @@ export const rules: readonly Rule[] = [
   },
   {
     ids: ['1.3.1'],
-    name: 'limit on ended pods',
+    name: 'terminated pod garbage collection',
     holds: 'yes',
     how: 'Beyond `--terminated-pod-gc-threshold`, by default 12,500, evicted pods go, then the oldest.',
     test: [
@@ -243,14 +242,14 @@ export const rules: readonly Rule[] = [
     ids: ['1.3.7', '1.4.2'],
     name: 'controller manager and scheduler: ports not open to others',
     holds: 'partly',
-    how: 'With real containers they listen on all addresses, for a Prometheus in a pod: by TLS, and for clients with the right to read metrics. `--controller-manager-port 0` and `--scheduler-port 0` close them.',
+    how: 'With real containers they listen on all addresses, for a Prometheus in a pod: by TLS, and for clients with permission to read metrics. `--controller-manager-port 0` and `--scheduler-port 0` close them.',
     test: ['test/cluster/services/monitoring.test.ts', 'shows them to no client that is unknown or has no right'],
   },
   {
     ids: ['1.3.3'],
     name: 'an account for each controller',
     holds: 'yes',
-    how: 'With upstream’s role for it: [rights.md](rbac-permissions.md).',
+    how: 'With upstream’s role for it: [RBAC permissions](rbac-permissions.md).',
     test: [
       'tools/rights/rights.test.ts',
       'finds docs/reference/rbac-permissions.md as the audit log has it; `npm run rights` writes it anew',
@@ -268,7 +267,7 @@ export const rules: readonly Rule[] = [
   },
   {
     ids: ['1.3.5'],
-    name: 'the cluster’s authority in pods',
+    name: 'the cluster CA in pods',
     holds: 'yes',
     how: 'Next to the token.',
     test: [
@@ -299,7 +298,7 @@ export const rules: readonly Rule[] = [
   },
   {
     ids: ['2.7'],
-    name: 'an authority for etcd alone',
+    name: 'a separate CA for etcd',
     holds: 'yes',
     how: 'No certificate of the cluster opens its port.',
     test: [
@@ -311,7 +310,7 @@ export const rules: readonly Rule[] = [
     ids: ['3.1.1'],
     name: 'people without client certificates',
     holds: 'no',
-    how: 'The kubeconfig in the data folder is one of `system:masters`. For people there is `--authentication-config`.',
+    how: 'The kubeconfig in the data directory is one of `system:masters`. For people there is `--authentication-config`.',
   },
   {
     ids: ['3.2.1', '3.2.2'],
@@ -322,9 +321,9 @@ export const rules: readonly Rule[] = [
   },
   {
     ids: ['4.1.7', '4.1.8', '4.1.9', '4.1.10'],
-    name: 'owner and modes of the kubelet’s settings, which hold its authority',
+    name: 'owner and modes of the kubelet’s settings, which contain its CA',
     holds: 'yes',
-    how: 'They are in the data folder as well.',
+    how: 'They are in the data directory as well.',
     test: privateFiles,
   },
   {
@@ -336,16 +335,16 @@ export const rules: readonly Rule[] = [
   },
   {
     ids: ['4.2.2'],
-    name: 'rights checked',
+    name: 'delegated authorization',
     holds: 'yes',
-    how: 'The API server is asked about holders of certificates and tokens.',
+    how: 'The API server authorizes each certificate and token.',
     test: [kubeletAccess, 'and asks what the user of any other certificate may do'],
   },
   {
     ids: ['4.2.3'],
     name: 'client certificates',
     holds: 'yes',
-    how: 'Of the cluster’s authority.',
+    how: 'Of the cluster CA.',
     test: [kubeletAccess, 'but any number of times one that has shown its certificate'],
   },
   {
@@ -357,33 +356,33 @@ export const rules: readonly Rule[] = [
   },
   {
     ids: ['4.2.5'],
-    name: 'end of idle streams',
+    name: 'idle timeout of streams',
     holds: 'no',
     how: 'A session of exec, attach or port-forward lasts until one side ends it.',
   },
   {
     ids: ['4.2.7'],
-    name: 'the machine’s name for the node',
+    name: 'hostname as node name',
     holds: 'no',
-    how: 'Nodes are called `node-1`, `node-2`, …, since several share a machine. Their certificates have these names.',
+    how: 'Nodes are called `node-1`, `node-2`, …, since several share a host. Their certificates have these names.',
   },
   {
     ids: ['4.2.8'],
     name: 'events not lost to a limit',
     holds: 'yes',
-    how: 'Repeated ones are counted; one object may have 25 at once, and then one every five minutes, as by upstream’s default.',
+    how: 'Repeated ones are counted; one object may have 25 at once, and then one every five minutes, as in upstream.',
     test: [
       'libs/client/src/events/event-correlator.test.ts',
       'combines many similar events, and silences an object that has too many',
     ],
   },
   { ids: ['4.2.12'], name: 'strong cipher suites', holds: 'yes', how: strongSuites, test: suites },
-  { ids: ['4.2.13'], name: 'limit on a pod’s processes', holds: 'no', how: 'There is none.' },
+  { ids: ['4.2.13'], name: 'limit on a pod’s processes', holds: 'no', how: 'None by default. Set `podPidsLimit`.' },
   {
     ids: ['4.2.14'],
     name: 'system calls filtered (seccomp)',
     holds: 'no',
-    how: 'Containers run without a profile, also where the pod asks for one.',
+    how: 'Unconfined by default, as in upstream. Set `seccompDefault` in the kubelet configuration.',
   },
   {
     ids: ['4.3.1'],
@@ -403,7 +402,7 @@ export const pointlessRules: readonly PointlessRules[] = [
   { ids: ['4.1.1', '4.1.2'], reason: 'The launcher starts kubelets, not systemd.' },
   {
     ids: ['4.1.3', '4.1.4', '4.1.5', '4.1.6'],
-    reason: 'Kubelet and kube-proxy have no kubeconfig: they ask the API over the broker.',
+    reason: 'Kubelet and kube-proxy have no kubeconfig: they use the bus.',
   },
   { ids: ['4.2.6'], reason: 'Kubelets write no iptables rules; kube-proxy keeps its own chains.' },
 ];

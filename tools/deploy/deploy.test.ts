@@ -17,7 +17,7 @@ describe('a deployment', () => {
     const page = settingsPage();
     expect(readFileSync(settingsPagePath, 'utf8')).toBe(page);
     expect(page).toContain('| `settings.leaseIntervalMs` | number | Default 10,000. |');
-    expect(page).toContain('| `settings.etcd.listen` | text, needed |');
+    expect(page).toContain('| `settings.etcd.listen` | string, required |');
     expect(page).not.toContain('packetFilter');
   });
 

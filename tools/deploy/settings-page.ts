@@ -26,7 +26,7 @@ export function settingsPage(): string {
 
 function section(title: string, rows: readonly string[]): string {
   if (rows.length === 0) return `## ${title}\n\nIt has no settings.\n`;
-  return `## ${title}\n\n| field | type | |\n|---|---|---|\n${rows.join('')}`;
+  return `## ${title}\n\n| field | type | description |\n|---|---|---|\n${rows.join('')}`;
 }
 
 function rowsOf(types: SettingsTypes, type: string, above: readonly string[]): string[] {
@@ -37,7 +37,7 @@ function rowsOf(types: SettingsTypes, type: string, above: readonly string[]): s
       types.fieldsOf(type).length > 0
         ? 'object'
         : wordsFor(type.replace(/^\w+/, (word) => types.aliased(word) ?? word));
-    const cells = [`\`${path.join('.')}\``, isOptional ? kind : `${kind}, needed`, about];
+    const cells = [`\`${path.join('.')}\``, isOptional ? kind : `${kind}, required`, about];
     const row = `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |\n`;
     return [row, ...(path.length <= depthMax ? rowsOf(types, type, path) : [])];
   });
@@ -45,8 +45,8 @@ function rowsOf(types: SettingsTypes, type: string, above: readonly string[]): s
 
 function wordsFor(type: string): string {
   const plain = type.replace(/ \| undefined$/, '');
-  if (plain.endsWith('[]')) return 'list';
+  if (plain.endsWith('[]')) return 'array';
   if (plain.startsWith("'")) return plain.replaceAll("'", '`').replaceAll(' | ', ' or ');
   if (/^(Readonly<Record|Pick<|Partial<|Settings$)/.test(plain)) return 'object';
-  return { string: 'text', number: 'number', Milliseconds: 'number', boolean: 'boolean' }[plain] ?? `\`${plain}\``;
+  return { string: 'string', number: 'number', Milliseconds: 'number', boolean: 'boolean' }[plain] ?? `\`${plain}\``;
 }
