@@ -10,7 +10,8 @@ export const manualFolder = 'docs';
 
 /** Writes the package's README, licence and manual into `folder`, which may be the checkout itself. A link to a source file becomes plain text. */
 export function writeManual(folder: string): void {
-  cpSync(join(import.meta.dirname, 'README.md'), join(folder, 'README.md'));
+  const readme = readFileSync(join(import.meta.dirname, 'README.md'), 'utf8');
+  writeFileSync(join(folder, 'README.md'), readme.replaceAll('](../../', ']('));
   if (relative(root, folder) !== '')
     for (const path of ['LICENSE', manualFolder]) cpSync(join(root, path), join(folder, path), { recursive: true });
   for (const page of globSync(`${manualFolder}/**/*.md`, { cwd: folder })) {
