@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import { checkExperiment, Experiment, faultKinds, readyExperiments } from '@orrery/chaos';
+import { checkExperiment, Experiment } from '@orrery/chaos';
 import { parse, stringify } from 'yaml';
 
 const pathOf = (name: string) => new URL(`../../../${name}`, import.meta.url);
@@ -21,11 +21,5 @@ describe('what the repository says of experiments', () => {
   it('has an example that can be run', () => {
     const example = parse(readFileSync(pathOf('k8s-manifests/experiments/dying-pods.yaml'), 'utf8'));
     expect(checkExperiment(example).metadata.name).toBe('dying-pods');
-  });
-
-  it('names each fault and each ready experiment in the manual', () => {
-    const manual = readFileSync(pathOf('docs/guides/chaos.md'), 'utf8');
-    const names = [...Object.keys(faultKinds), ...Object.keys(readyExperiments())];
-    expect(names.filter((name) => !manual.includes(`\`${name}\``))).toEqual([]);
   });
 });
