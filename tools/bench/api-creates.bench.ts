@@ -4,7 +4,7 @@ import { OrreryCluster } from './cluster/orrery-cluster.ts';
 import { describeLoad, endpointOf, load } from './http/api-load.ts';
 import { requestBytes } from './http/http-connection.ts';
 import { profiledRun } from './profile/profiled-run.ts';
-import type { Bench, Benchmark, Figure, Target } from './report/figure.ts';
+import type { Bench, Benchmark, Figure } from './report/figure.ts';
 
 const clients = 64;
 const loop = { warmUpMs: 2_000, durationMs: 4_000, requestsMax: 40_000 };
@@ -26,10 +26,7 @@ export const apiCreates: Benchmark = {
 async function creates(bus: 'memory' | 'nats', bench: Bench): Promise<Figure[]> {
   const options = ['--bus', bus, '--containers', 'simulated'];
   await using cluster = await OrreryCluster.up(join(bench.folder, 'creates'), options);
-  return [
-    await createsOf('configmaps', bus, cluster, bench, { atLeast: 2_000 }),
-    await createsOf('pods', bus, cluster, bench),
-  ];
+  return [await createsOf('configmaps', bus, cluster, bench), await createsOf('pods', bus, cluster, bench)];
 }
 
 async function createsOf(
@@ -37,7 +34,6 @@ async function createsOf(
   bus: string,
   cluster: OrreryCluster,
   bench: Bench,
-  target?: Target,
 ): Promise<Figure> {
   let created = 0;
   const next = (): string => {
@@ -50,5 +46,5 @@ async function createsOf(
   );
   bench.progress(`${name}: ${describeLoad(result)}`);
   const note = `${clients} clients, p50 ${result.p50Ms.toFixed(1)} ms, p99 ${result.p99Ms.toFixed(1)} ms`;
-  return { name, value: result.perSecond, unit: 'requests/s', note, ...(target && { target }) };
+  return { name, value: result.perSecond, unit: 'requests/s', note };
 }

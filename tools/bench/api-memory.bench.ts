@@ -38,8 +38,8 @@ export const apiMemory: Benchmark = {
     const name = 'memory of a stored pod in the API server against its JSON';
     const note = `${Math.round(json)} bytes of JSON`;
     return [
-      { name, value: total(each) / json, unit: '×', target: { atMost: 2.5 }, note },
-      { name: `${name}, after a list and a search`, value: total(searched) / json, unit: '×', target: { atMost: 2.5 } },
+      { name, value: total(each) / json, unit: '×', note },
+      { name: `${name}, after a list and a search`, value: total(searched) / json, unit: '×' },
     ];
   },
 };

@@ -8,6 +8,7 @@ import { createMany, describeLoad, endpointOf, load } from './http/api-load.ts';
 import { type Endpoint, HttpConnection, requestBytes } from './http/http-connection.ts';
 import { profiledRun } from './profile/profiled-run.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
+import { standingTargets } from './report/standing-targets.ts';
 
 const listed = 10_000;
 const pods = '/api/v1/namespaces/default/pods';
@@ -52,7 +53,7 @@ async function gets(cluster: OrreryCluster, bench: Bench): Promise<Figure[]> {
       name: `${name}: share of what a bare Fastify route serves`,
       value: speeds.ours / speeds.fastify,
       unit: '×',
-      target: { atLeast: 0.6 },
+      target: standingTargets.getShareOfFastify,
     },
     { name: `${name}: share of what a bare node:https serves`, value: speeds.ours / speeds.https, unit: '×' },
   ];
@@ -69,7 +70,7 @@ async function lists(cluster: OrreryCluster, bench: Bench): Promise<Figure[]> {
       name: `${name}: time against bare node:https`,
       value: speeds.https / speeds.ours,
       unit: '×',
-      target: { atMost: 1.5 },
+      target: standingTargets.listTimesBareHttps,
     },
     { name: `${name}: time against bare node:http (no TLS)`, value: speeds.http / speeds.ours, unit: '×' },
   ];

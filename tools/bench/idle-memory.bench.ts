@@ -4,6 +4,7 @@ import { type Mode, modes } from './cluster/modes.ts';
 import { OrreryCluster } from './cluster/orrery-cluster.ts';
 import { processTree, proportionalMegabytes } from './cluster/process-tree.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
+import { standingTargets } from './report/standing-targets.ts';
 
 const idleMs = 5_000;
 
@@ -19,7 +20,9 @@ export const idleMemory: Benchmark = {
 
 async function measure(mode: Mode, { folder, progress }: Bench): Promise<Figure> {
   const name = `idle memory: ${mode.name}`;
-  const target = { atMost: 250 };
+  const target = mode.options.includes('--processes')
+    ? standingTargets.idleProcessesMb
+    : standingTargets.idleOneProcessMb;
   if (mode.obstacle) return { name, value: undefined, unit: 'MB', target, note: mode.obstacle };
   await using cluster = await OrreryCluster.up(join(folder, 'idle'), mode.options);
   await sleep(idleMs);

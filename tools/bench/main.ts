@@ -26,6 +26,7 @@ import { serviceBenchmarks } from './services.bench.ts';
 import { storageSpeed } from './storage.bench.ts';
 import { testCluster } from './test-cluster.bench.ts';
 import { throughput } from './throughput.bench.ts';
+import { unmeasured } from './unmeasured.bench.ts';
 import { crowdedMemory, workloads } from './workloads.bench.ts';
 
 const benchmarks: readonly Benchmark[] = [
@@ -49,6 +50,7 @@ const benchmarks: readonly Benchmark[] = [
   storageSpeed,
   ingress,
   ...serviceBenchmarks,
+  unmeasured,
 ];
 
 const { values, positionals: names } = parseArgs({ options: { profile: { type: 'boolean' } }, allowPositionals: true });

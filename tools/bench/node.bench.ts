@@ -11,6 +11,7 @@ import { OrreryCluster } from './cluster/orrery-cluster.ts';
 import { RunningPods } from './cluster/pod-watch.ts';
 import { processorSeconds, processTree, proportionalMegabytes } from './cluster/process-tree.ts';
 import type { Benchmark, Figure } from './report/figure.ts';
+import { standingTargets } from './report/standing-targets.ts';
 import { percentile } from './report/statistics.ts';
 import type { NodesCost } from './test-cluster/many-nodes.ts';
 import { missingNodePrograms, startUpstreamNode } from './upstream/upstream-node.ts';
@@ -32,7 +33,13 @@ export const nodeLatency = withRealPods({
     const missing = missingNodePrograms().join(', ');
     const theirs = missing ? undefined : await medianStart(join(folder, 'theirs'), true);
     return [
-      { name, value: ours, unit: 'ms', ...(theirs && { target: { atMost: Math.round(theirs) } }) },
+      { name, value: ours, unit: 'ms' },
+      {
+        name: `${name}, against upstream`,
+        value: theirs && ours / theirs,
+        unit: '×',
+        target: standingTargets.realPodShareOfUpstream,
+      },
       {
         name: `${name}, upstream's kubelet with containerd`,
         value: theirs,
@@ -71,7 +78,7 @@ export const nodeFull = withRealPods({
       figure('memory of the kubelet', proportionalMegabytes(kubelet), 'MB'),
       figure('memory of the runtime', proportionalMegabytes(runtime), 'MB'),
       figure('memory of the runtime with shims and containers', treeMegabytes(runtime), 'MB'),
-      { ...figure('kubelet and runtime when idle', idlePercent, '% of a core'), target: { atMost: 2 } },
+      figure('kubelet and runtime when idle', idlePercent, '% of a core'),
     ];
   },
 });
@@ -85,11 +92,17 @@ export const nodeSimulated: Benchmark = {
       JSON.parse(await runProgram(process.execPath, ['--expose-gc', script, String(nodes)])) as NodesCost;
     const [one, many] = [await measure(1), await measure(manyNodes)];
     return [
-      { name: `${manyNodes} simulated nodes: start, until a pod runs on the last`, value: many.seconds, unit: 's' },
+      {
+        name: `${manyNodes} simulated nodes: start, until a pod runs on the last`,
+        value: many.seconds,
+        unit: 's',
+        target: standingTargets.thousandNodesSeconds,
+      },
       {
         name: `${manyNodes} simulated nodes: memory a node`,
         value: (many.residentBytes - one.residentBytes) / 1000 / (manyNodes - 1),
         unit: 'kB',
+        target: standingTargets.simulatedNodeKb,
       },
     ];
   },

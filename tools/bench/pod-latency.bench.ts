@@ -7,6 +7,7 @@ import { type Mode, modes } from './cluster/modes.ts';
 import { OrreryCluster } from './cluster/orrery-cluster.ts';
 import { RunningPods } from './cluster/pod-watch.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
+import { standingTargets } from './report/standing-targets.ts';
 import { percentile } from './report/statistics.ts';
 
 /** Of one node, whose limit is 110 pods: each is deleted when it has run. */
@@ -32,7 +33,12 @@ async function measure(mode: Mode, { folder, progress }: Bench): Promise<Figure[
   );
   return [
     { name: `pod create → Running, p50: ${mode.name}`, value: p50, unit: 'ms' },
-    { name: `pod create → Running, p99: ${mode.name}`, value: p99, unit: 'ms', target: { atMost: 100 } },
+    {
+      name: `pod create → Running, p99: ${mode.name}`,
+      value: p99,
+      unit: 'ms',
+      target: standingTargets.simulatedPodP99Ms,
+    },
   ];
 }
 

@@ -36,7 +36,7 @@ export const realPods: Benchmark = {
     return [
       { name: 'list of pods on the idle cluster, p99', value: percentile(before, 0.99), unit: 'ms' },
       { name: `${name}, p50`, value: p50, unit: 'ms' },
-      { name: `${name}, p99`, value: p99, unit: 'ms', target: { atMost: 50 } },
+      { name: `${name}, p99`, value: p99, unit: 'ms' },
       { name: `${pods} real pods, Deployment to Running`, value: seconds, unit: 's', note: `${reached} of ${pods}` },
     ];
   },

@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { runProgram } from './cluster/child-process.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
+import { standingTargets } from './report/standing-targets.ts';
 
 /** Times each is measured; the best counts, because others may use the machine. */
 const runs = 3;
@@ -9,8 +10,12 @@ const flags = ['--conditions=source', '--experimental-transform-types', '--disab
 
 const cases = [
   { name: 'plain pods, 100 nodes', args: ['100', '5000', 'plain'] },
-  { name: 'plain pods, 5,000 nodes', args: ['5000', '5000', 'plain'], atLeast: 1_000 },
-  { name: 'pods with topology spread and anti-affinity, 5,000 nodes', args: ['5000', '3000', 'apart'], atLeast: 300 },
+  { name: 'plain pods, 5,000 nodes', args: ['5000', '5000', 'plain'], target: standingTargets.plainPodsPerSecond },
+  {
+    name: 'pods with topology spread and anti-affinity, 5,000 nodes',
+    args: ['5000', '3000', 'apart'],
+    target: standingTargets.spreadPodsPerSecond,
+  },
 ];
 
 export const scheduling: Benchmark = {
@@ -18,14 +23,13 @@ export const scheduling: Benchmark = {
   about: 'nodes found for pods, without an API server, by processor time',
   async run({ progress }: Bench): Promise<Figure[]> {
     const figures: Figure[] = [];
-    for (const { name, args, atLeast } of cases) {
+    for (const { name, args, target } of cases) {
       const rates: number[] = [];
       for (let run = 0; run < runs; run += 1) {
         const answer = await runProgram(process.execPath, [...flags, script, ...args]);
         rates.push((JSON.parse(answer) as { podsPerSecond: number }).podsPerSecond);
       }
       progress(`${name}: ${rates.map((rate) => Math.round(rate)).join(', ')} pods/s`);
-      const target = atLeast === undefined ? undefined : { atLeast };
       figures.push({
         name: `scheduling: ${name}`,
         value: Math.max(...rates),

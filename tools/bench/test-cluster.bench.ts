@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { missingRunners, UserProject } from '../pack/user-project.ts';
 import { runProgram } from './cluster/child-process.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
+import { standingTargets } from './report/standing-targets.ts';
 import { median } from './report/statistics.ts';
 import { envtestFigures } from './test-cluster/envtest-way.ts';
 import { installedFigures } from './test-cluster/installed-package.ts';
@@ -45,15 +46,24 @@ async function measure(where: string, starter: Starter, { folder, progress }: Be
   const slowest = Math.max(...crowd.map(({ startMs }) => startMs));
   const slowestWithImport = Math.max(...crowd.map(({ importMs, startMs }) => importMs + startMs));
   return [
-    { name: `startCluster() to Ready in ${where}, alone`, value: startAlone, unit: 'ms', target: { atMost: 700 } },
-    { name: `the same with loading the modules`, value: withImport, unit: 'ms' },
+    { name: `startCluster() to Ready in ${where}, alone`, value: startAlone, unit: 'ms' },
+    {
+      name: `the same with loading the modules`,
+      value: withImport,
+      unit: 'ms',
+      target: standingTargets.firstTestClusterMs,
+    },
     {
       name: `startCluster() to Ready in ${where}, slowest of ${atOnce} at once`,
       value: slowest,
       unit: 'ms',
-      target: { atMost: 2_000 },
     },
-    { name: `the same with loading the modules`, value: slowestWithImport, unit: 'ms' },
+    {
+      name: `the same with loading the modules`,
+      value: slowestWithImport,
+      unit: 'ms',
+      target: standingTargets.slowestOfEightFilesMs,
+    },
   ];
 }
 

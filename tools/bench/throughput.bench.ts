@@ -9,6 +9,7 @@ import { RunningPods } from './cluster/pod-watch.ts';
 import { processorSeconds } from './cluster/process-tree.ts';
 import { profiledRun } from './profile/profiled-run.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
+import { ratioFigure, standingTargets } from './report/standing-targets.ts';
 import { missingPrograms, UpstreamCluster } from './upstream/upstream-cluster.ts';
 
 const nodes = 100;
@@ -18,15 +19,21 @@ const limitMs = 180_000;
 
 export const throughput: Benchmark = {
   name: 'throughput',
-  about: `one Deployment of ${few} and of ${many} pods on ${nodes} simulated nodes until all run, and ${few} with upstream's control plane`,
+  about: `one Deployment of ${few} and of ${many} pods on ${nodes} simulated nodes until all run, also with upstream's control plane`,
   async run(bench: Bench): Promise<Figure[]> {
-    return [
-      await ours('memory', few, bench),
-      await ours('memory', many, bench),
-      await ours('nats', few, bench),
-      await ours('nats', many, bench),
-      await upstreams(bench),
-    ];
+    const figures: Figure[] = [];
+    for (const pods of [few, many]) {
+      const upstream = await upstreams(pods, bench);
+      figures.push(upstream);
+      for (const bus of ['memory', 'nats'] as const) {
+        const own = await ours(bus, pods, bench);
+        figures.push(
+          own,
+          ratioFigure(`${own.name}, against upstream`, own, upstream, standingTargets.podRateTimesUpstream),
+        );
+      }
+    }
+    return figures;
   },
 };
 
@@ -38,14 +45,14 @@ async function ours(bus: 'memory' | 'nats', pods: number, bench: Bench): Promise
   return figure(name, await profiledRun(name, cluster, bench, work), bench);
 }
 
-async function upstreams(bench: Bench): Promise<Figure> {
-  const name = `${few} pods, upstream's control plane with kwok`;
+async function upstreams(pods: number, bench: Bench): Promise<Figure> {
+  const name = `${pods} pods, upstream's control plane with kwok`;
   const missing = missingPrograms();
   if (missing.length > 0) {
     return { name: figureName(name), value: undefined, unit: 'pods/s', note: `not on PATH: ${missing.join(', ')}` };
   }
-  await using cluster = await UpstreamCluster.up(join(bench.folder, 'upstream'), nodes);
-  return figure(name, await podsUntilRunning(cluster.access, few, cluster.processIds), bench);
+  await using cluster = await UpstreamCluster.up(join(bench.folder, `upstream-${pods}`), nodes);
+  return figure(name, await podsUntilRunning(cluster.access, pods, cluster.processIds), bench);
 }
 
 interface Reached {

@@ -1,7 +1,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { UserProject } from '../../pack/user-project.ts';
-import type { Bench, Figure } from '../report/figure.ts';
+import type { Bench, Figure, Target } from '../report/figure.ts';
+import { standingTargets } from '../report/standing-targets.ts';
 import { median } from '../report/statistics.ts';
 
 const runs = 3;
@@ -39,20 +40,24 @@ export async function installedFigures(project: UserProject, { progress }: Bench
     const alone: Times[][] = [];
     for (let run = 0; run < runs; run++) alone.push(await timesOf(project, runner, 1, clustersOfFile));
     const crowd = await timesOf(project, runner, atOnce, 1);
-    const figure = (name: string, value: number, atMost: number): Figure => ({
+    const figure = (name: string, value: number, target?: Target): Figure => ({
       name: `package in ${runner.name}: ${name}`,
       value,
       unit: 'ms',
-      target: { atMost },
+      target,
     });
     figures.push(
+      figure("first test green after the runner's start", median(alone.flatMap(([first]) => first?.sinceRunner ?? []))),
       figure(
-        "first test green after the runner's start",
-        median(alone.flatMap(([first]) => first?.sinceRunner ?? [])),
-        2_000,
+        'each further cluster',
+        median(alone.flatMap((tests) => tests.slice(1).map(({ start }) => start))),
+        standingTargets.furtherTestClusterMs,
       ),
-      figure('each further cluster', median(alone.flatMap((tests) => tests.slice(1).map(({ start }) => start))), 200),
-      figure(`slowest of ${atOnce} files side by side`, Math.max(...crowd.map(({ sinceFile }) => sinceFile)), 3_000),
+      figure(
+        `slowest of ${atOnce} files side by side`,
+        Math.max(...crowd.map(({ sinceFile }) => sinceFile)),
+        standingTargets.slowestOfEightFilesMs,
+      ),
     );
   }
   return figures;

@@ -1,0 +1,30 @@
+import type { Figure, Target } from './figure.ts';
+
+/** The targets of docs/performance.md. */
+export const standingTargets = {
+  coldStartShareOfUpstream: { atMost: 0.25 },
+  firstTestClusterMs: { atMost: 700 },
+  furtherTestClusterMs: { atMost: 200 },
+  slowestOfEightFilesMs: { atMost: 3_000 },
+  idleOneProcessMb: { atMost: 100 },
+  idleProcessesMb: { atMost: 350 },
+  podRateTimesUpstream: { atLeast: 6 },
+  simulatedNodeKb: { atMost: 100 },
+  thousandNodesSeconds: { atMost: 3 },
+  simulatedPodP99Ms: { atMost: 50 },
+  realPodShareOfUpstream: { atMost: 0.2 },
+  putsTimesEtcd: { atLeast: 1.5 },
+  singlePutTimesEtcd: { atLeast: 1 },
+  getShareOfFastify: { atLeast: 0.6 },
+  listTimesBareHttps: { atMost: 1.1 },
+  watchP99Ms: { atMost: 150 },
+  plainPodsPerSecond: { atLeast: 10_000 },
+  spreadPodsPerSecond: { atLeast: 3_000 },
+  ingressShareOfHaproxy: { atLeast: 0.5 },
+} satisfies Record<string, Target>;
+
+/** `ours` divided by `theirs`; not measured unless both are. */
+export function ratioFigure(name: string, ours: Figure, theirs: Figure, target: Target): Figure {
+  const value = ours.value === undefined || theirs.value === undefined ? undefined : ours.value / theirs.value;
+  return { name, value, unit: '×', target };
+}
