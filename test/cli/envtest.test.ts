@@ -47,7 +47,7 @@ describe("envtest's programs", () => {
 
   it('do not replace real programs', async () => {
     plane.write('etcd', 'real');
-    await expect(user.orrery('envtest', '.')).rejects.toThrow('etcd is another program');
+    await expect(user.orrery('envtest', '.')).rejects.toThrow('etcd is another binary');
   });
 
   it('end on SIGTERM and leave no folder of their own', async () => {

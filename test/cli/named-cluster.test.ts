@@ -82,7 +82,7 @@ describe('a cluster with a name', () => {
 
   it('says that a folder is too deep for its socket', async () => {
     await expect(user.orrery('up', '--bus=memory', '--port=0', `--data=${'x'.repeat(100)}`)).rejects.toThrow(
-      'shorter folder',
+      'shorter path',
     );
   });
 

@@ -19,9 +19,9 @@ afterAll(() => user.leave());
 
 it.each([
   [`${up} --without storage`, 'or an instance of them, not "storage"'],
-  [`${up} --kubelet-config list.yaml`, 'list.yaml holds no KubeletConfiguration'],
+  [`${up} --kubelet-config list.yaml`, 'list.yaml contains no KubeletConfiguration'],
   [`${up} --cni none`, 'need real containers'],
-  [`${up} --nodes 2 --node-ip 192.0.2.1`, 'leave out --nodes'],
+  [`${up} --nodes 2 --node-ip 192.0.2.1`, 'omit --nodes'],
   ['join http://127.0.0.1', 'the server must be HOST:PORT'],
   ['join 127.0.0.1 --node-name ../up', '--node-name must have'],
   ['token create --ttl soon', '--ttl must be a time'],

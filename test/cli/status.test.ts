@@ -75,7 +75,7 @@ describe('a wait that reaches its deadline', () => {
         .up('--bus', 'memory', '--scheduler-plugin', `Stuck=${plugin}`, '--timeout', '3s')
         .finally(() => rmSync(plugin));
       await expect(failure).rejects.toThrow(/timed out after 3 s waiting for the cluster to be ready\n +\S+/);
-      expect((await stuck.orrery('status')).stderr).toContain('no cluster answers');
+      expect((await stuck.orrery('status')).stderr).toContain('no cluster is listening');
     } finally {
       await stuck.remove();
     }

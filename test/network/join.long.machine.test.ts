@@ -53,7 +53,7 @@ describe('orrery join', () => {
     ['--token=abcdef.0123456789abcdef', 'the token is unknown or has expired'],
     [`--discovery-token-ca-cert-hash=sha256:${'0'.repeat(64)}`, 'does not have the hash'],
     ['--node-name=node-1', 'the cluster has a node node-1 already'],
-    ['--node-ip=198.18.1.9,2001:db8:1::2', 'no link of this machine has the address 198.18.1.9'],
+    ['--node-ip=198.18.1.9,2001:db8:1::2', 'no interface of this host has the address 198.18.1.9'],
   ])('refuses %s', async (flag, message) => {
     expect((await near.orrery(...join, '--node-name=near', flag)).stderr).toContain(message);
   });

@@ -30,7 +30,7 @@ async function expectTraffic(target: 'one' | 'two'): Promise<void> {
 describe('a cluster of real nodes, through its life', () => {
   it('does not start where the machine uses its addresses', async () => {
     await machine.shell('ip route add 10.244.7.0/24 dev lo');
-    await expect(machine.up('--nodes', '3')).rejects.toThrow('this machine routes 10.244.7.0/24 to lo');
+    await expect(machine.up('--nodes', '3')).rejects.toThrow('this host routes 10.244.7.0/24 to lo');
     await machine.shell('ip route del 10.244.7.0/24');
     expect(await machine.state()).toBe(untouched);
   });

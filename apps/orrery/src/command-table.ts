@@ -22,7 +22,7 @@ export const commands: readonly Command[] = [
   command({
     name: 'up',
     operands: ['[CLUSTER]'],
-    summary: 'start a cluster and wait until it is ready; it finds its earlier data',
+    summary: 'start or resume a cluster, and wait until it is ready',
     examples: ['orrery up dev --bus memory --kubeconfig-merge', 'orrery up --detach --ephemeral --port 0 --json'],
     flags: upFlags,
     run: async (call) => (await import('./up/up-command.driver.ts')).up(call),
@@ -30,10 +30,10 @@ export const commands: readonly Command[] = [
   command({
     name: 'down',
     operands: ['[CLUSTER]'],
-    summary: 'stop it; nothing stays behind but the data',
+    summary: 'stop a cluster and keep its data',
     flags: {
-      remove: { about: 'delete the data of a named cluster as well' },
-      timeout: { ...timeoutFlag('30s').timeout, about: 'kill what has not stopped after so long' },
+      remove: { about: 'also delete the data of a named cluster' },
+      timeout: { ...timeoutFlag('30s').timeout, about: 'grace period before services are killed' },
     },
     run: async ({ values, operands, terminal }) => {
       const { root, name } = chosenCluster(values, operands[0]);
@@ -46,7 +46,7 @@ export const commands: readonly Command[] = [
   command({
     name: 'upgrade',
     operands: ['[CLUSTER]'],
-    summary: 'have this version run a running cluster, service by service; containers run on',
+    summary: 'upgrade a running cluster to this version, without stopping its containers',
     flags: timeoutFlag('15m'),
     run: async ({ values, operands, terminal }) => {
       const { upgrade } = await import('./upgrade/upgrade-command.driver.ts');
@@ -55,19 +55,19 @@ export const commands: readonly Command[] = [
   }),
   command({
     name: 'list',
-    summary: 'named clusters, ephemeral ones, and the one of this folder',
+    summary: 'list named and ephemeral clusters, and the one in this directory',
     run: async (call) => (await import('./list/list-command.ts')).list(call),
   }),
   statusCommand,
   command({
     name: 'doctor',
-    summary: 'what this machine can run, what is missing, and how to fix it',
+    summary: 'check what this host can run, and print fixes',
     run: async (call) => (await import('./doctor/doctor-command.driver.ts')).doctor(call),
   }),
   command({
     name: 'logs',
     operands: ['[SERVICE]'],
-    summary: 'the log of a service, of one instance, or of all',
+    summary: 'print the logs of a service, an instance or the whole cluster',
     examples: ['orrery logs scheduler -f', 'orrery logs kubelet-node-1 --name dev --tail 20'],
     flags: followFlags,
     run: async ({ values, operands, terminal }) =>
@@ -76,7 +76,7 @@ export const commands: readonly Command[] = [
   command({
     name: 'events',
     operands: ['[SUBJECT]'],
-    summary: 'the registry log as lines; with -f the messages on the bus too',
+    summary: 'print object changes from the registry log; with -f, also bus messages',
     examples: [
       'orrery events -f',
       'orrery events registry.core.pods',
@@ -94,21 +94,21 @@ export const commands: readonly Command[] = [
   ...instanceCommands,
   command({
     name: 'token create',
-    summary: 'print the command with which another machine joins; needs up --node-ip',
+    summary: 'create a bootstrap token and print the join command; needs up --node-ip',
     flags: tokenFlags,
     run: async (call) => (await import('./token/token-command.ts')).createToken(call),
   }),
   command({
     name: 'join',
     operands: ['HOST:PORT'],
-    summary: 'make this machine a node of the cluster there, until orrery down',
+    summary: 'join this host to a cluster as a node, until orrery down',
     flags: joinFlags,
     run: async (call) => (await import('./join/join-command.driver.ts')).join(call),
   }),
   command({
     name: 'new controller',
-    operands: ['NAME', '[FOLDER]'],
-    summary: 'write the project of an operator: kind, reconciler, test, manifests, Dockerfile',
+    operands: ['NAME', '[DIR]'],
+    summary: 'scaffold an operator: kind, reconciler, test, manifests, Dockerfile',
     examples: ['orrery new controller website'],
     run: async ({ operands: [name = '', folder = name], terminal }) => {
       const { newController } = await import('./new-controller/new-controller.driver.ts');
@@ -120,8 +120,8 @@ export const commands: readonly Command[] = [
   typesCommand,
   command({
     name: 'envtest',
-    operands: ['[FOLDER]'],
-    summary: 'write kube-apiserver, etcd and kubectl for envtest, and print their folder',
+    operands: ['[DIR]'],
+    summary: 'write kube-apiserver, etcd and kubectl for envtest, and print their directory',
     examples: [
       'KUBEBUILDER_ASSETS=$(orrery envtest --preset bare) go test ./...',
       'orrery envtest bin/k8s --preset full --nodes 3',
@@ -132,45 +132,45 @@ export const commands: readonly Command[] = [
   command({
     name: 'image build',
     operands: ['REFERENCE'],
-    summary: 'make an image from a static binary',
-    flags: { binary: { value: 'FILE', default: 'busybox', about: 'a path, or a program on PATH' } },
+    summary: 'build an image from a static binary',
+    flags: { binary: { value: 'FILE', default: 'busybox', about: 'a path, or a binary on PATH' } },
     run: async ({ values, operands: [reference = ''], terminal }) =>
       (await images()).imageBuild(chosenCluster(values).root, reference, values.binary, terminal),
   }),
   command({
     name: 'image load',
     operands: ['ARCHIVE'],
-    summary: 'give the nodes an OCI or docker archive',
+    summary: 'load an OCI or Docker image archive into the nodes',
     run: async ({ values, operands: [archive = ''], terminal }) =>
       (await images()).imageLoad(chosenCluster(values).root, archive, terminal),
   }),
   command({
     name: 'backup',
-    operands: ['FOLDER'],
-    summary: 'save the whole cluster: its state, keys and certificates',
+    operands: ['DIR'],
+    summary: "back up a cluster's state, keys and certificates",
     run: async ({ values, operands: [folder = ''], terminal }) =>
       (await wholeCluster()).backUp(chosenCluster(values), folder, terminal),
   }),
   command({
     name: 'restore',
-    operands: ['FOLDER'],
-    summary: 'make a new data folder from such a backup',
+    operands: ['DIR'],
+    summary: 'create a data directory from a backup',
     examples: ['orrery restore saved --name again --topology ha'],
-    flags: { topology: { value: 'single|ha', about: 'of the restored cluster (default: as it was)' } },
+    flags: { topology: { value: 'single|ha', about: 'topology of the restored cluster (default: unchanged)' } },
     run: async ({ values, operands: [folder = ''], terminal }) =>
       (await wholeCluster()).restore(chosenCluster(values), folder, values.topology, terminal),
   }),
   command({
     name: 'storage backup',
     operands: ['FILE'],
-    summary: "save the cluster's state, as etcdctl snapshot save does",
+    summary: 'save a snapshot, like etcdctl snapshot save',
     run: async ({ values, operands: [file = ''], terminal }) =>
       (await storage()).storageBackup(chosenCluster(values), file, terminal),
   }),
   command({
     name: 'storage restore',
     operands: ['FILE'],
-    summary: "make a new cluster's storage from a backup, ours or etcd's",
+    summary: 'restore storage from an Orrery or etcd snapshot',
     flags: restoreFlags,
     run: async ({ values, operands: [file = ''], terminal }) =>
       (await storage()).storageRestore(chosenCluster(values).root, file, restoreChoices(values), terminal),
@@ -178,7 +178,7 @@ export const commands: readonly Command[] = [
   command({
     name: 'storage snapshot-status',
     operands: ['FILE'],
-    summary: 'hash, revision, keys and size of a backup',
+    summary: "print a snapshot's hash, revision, key count and size",
     flags: snapshotFlags,
     run: async ({ values, operands: [file = ''], terminal }) =>
       (await storage()).storageSnapshotStatus(file, values['skip-hash-check'], terminal),
@@ -186,7 +186,7 @@ export const commands: readonly Command[] = [
   command({
     name: 'completion',
     operands: ['bash|zsh|fish'],
-    summary: 'print the script with which a shell completes commands',
+    summary: 'print a shell completion script',
     examples: ['source <(orrery completion bash)', 'orrery completion fish | source'],
     run: ({ operands: [shell = ''], terminal }) => {
       const script = completionScripts.get(shell);
@@ -197,7 +197,7 @@ export const commands: readonly Command[] = [
   command({
     name: 'version',
     summary: 'print the version',
-    flags: { version: { about: 'the same, without the command' } },
+    flags: { version: { about: 'works without the command: orrery --version' } },
     run: async ({ terminal }) => {
       const { ORRERY_VERSION: version } = await import('@orrery/service');
       terminal.result({ version }, `orrery ${version}`);
@@ -206,7 +206,7 @@ export const commands: readonly Command[] = [
   command({
     name: 'help',
     operands: ['[COMMAND...]'],
-    summary: 'the commands, or the options of one',
+    summary: 'list the commands, or the options of one',
     run: ({ operands, terminal }) => terminal.print(help(operands, commands, terminal.paint)),
   }),
   command({

@@ -7,11 +7,11 @@ import { timeoutFlag, timeoutOf } from './command-line/timeout-flag.ts';
 
 /** The commands that act on instances of services in a running cluster. */
 export const instanceCommands: readonly Command[] = [
-  order('stop', 'stop one service of a running cluster'),
-  order('start', 'start it again'),
-  order('kill', 'kill -9 its process; it comes back'),
-  order('step-down', 'have another instance lead instead of this one'),
-  order('log-level', 'set how much it logs, until it is started again', 'debug|info|warn|error|silent'),
+  order('stop', 'stop one instance of a service'),
+  order('start', 'start a stopped instance'),
+  order('kill', 'kill an instance with SIGKILL; the launcher restarts it'),
+  order('step-down', 'transfer leadership to another instance'),
+  order('log-level', "set an instance's log level, until it restarts", 'debug|info|warn|error|silent'),
   ...chaosCommands,
 ];
 

@@ -9,7 +9,7 @@ import { type Outcome, repository, run, succeeded } from '../../support/orrery-c
 jest.setTimeout(60_000);
 
 const command = join(repository, 'apps/orrery/bin/orrery.js');
-const doctor = 'orrery doctor shows what this machine can run and what is missing\n';
+const doctor = 'orrery doctor shows what this host can run and what is missing\n';
 const nobody = 65_534;
 
 /** What `orrery up` says where it cannot do what it was asked: one line a person can act on, and nothing left running. */
@@ -77,8 +77,8 @@ describe('orrery up', () => {
       const { exitCode, stdout, stderr } = await orrery(['up', '--containers', 'simulated', '--port', apiPort]);
       expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: '' });
       expect(stderr).toBe(
-        `orrery: the data folder ${data} has format 7; this version of orrery reads format 1. Start the version that wrote it, ` +
-          `name another folder with --data, or remove the folder to begin anew\n${doctor}`,
+        `orrery: the data directory ${data} has format 7; this version of orrery reads format 1. Start the version that wrote it, ` +
+          `choose another directory with --data, or delete this one to start over\n${doctor}`,
       );
       expect(readFileSync(join(data, 'orrery.json'), 'utf8')).toBe('{"format":7}\n');
       expect(await processes()).toEqual([]);

@@ -77,6 +77,6 @@ describe('orrery storage', () => {
   it('says that no cluster runs where none does', async () => {
     await first.down();
     const outcome = await first.orrery('storage', 'backup', join(folder, 'late.db'));
-    expect([outcome.exitCode, outcome.stderr]).toEqual([1, expect.stringContaining('no cluster answers at')]);
+    expect([outcome.exitCode, outcome.stderr]).toEqual([1, expect.stringContaining('no cluster is listening at')]);
   });
 });

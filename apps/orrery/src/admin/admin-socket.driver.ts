@@ -79,12 +79,12 @@ async function send(socketPath: string, path: string, timeoutMs = 0): Promise<In
       socket.destroy();
     });
     request({ createConnection: () => socket, path, method: 'POST' }, resolve)
-      .on('error', (cause) => reject(new NotRunningError(`no cluster answers at ${socketPath}`, { cause })))
+      .on('error', (cause) => reject(new NotRunningError(`no cluster is listening at ${socketPath}`, { cause })))
       .end();
   });
   if (incoming.statusCode === 200) return incoming;
   const { error } = (await json(incoming)) as { error?: string };
-  throw new AdminError(error ?? `the launcher answered ${incoming.statusCode}`);
+  throw new AdminError(error ?? `the launcher responded with ${incoming.statusCode}`);
 }
 
 /** Whether a launcher listens at the socket. Throws `SocketPathError` and `AdminAccessError`. */
@@ -107,7 +107,7 @@ function open(socketPath: string): Promise<Socket> {
 function whyNot(socketPath: string, cause: NodeJS.ErrnoException): Error {
   switch (cause.code) {
     case 'EINVAL':
-      return new SocketPathError(`${socketPath} is too long for a socket; choose a shorter folder with --data`, {
+      return new SocketPathError(`${socketPath} is too long for a socket; choose a shorter path with --data`, {
         cause,
       });
     case 'EACCES':
@@ -116,7 +116,7 @@ function whyNot(socketPath: string, cause: NodeJS.ErrnoException): Error {
         cause,
       });
     default:
-      return new NotRunningError(`no cluster answers at ${socketPath}; orrery list shows the clusters`, { cause });
+      return new NotRunningError(`no cluster is listening at ${socketPath}; orrery list shows the clusters`, { cause });
   }
 }
 

@@ -25,7 +25,7 @@ export class AdminStream<T> {
       ended.abort();
     };
     const send = (line: T): void => {
-      if (outgoing.writableLength > unreadBytesMax) end('the lines come faster than they are read; ask for fewer');
+      if (outgoing.writableLength > unreadBytesMax) end('the client reads too slowly; use a narrower filter');
       if (!signal.aborted) outgoing.write(`${JSON.stringify({ line })}\n`);
     };
     const drained = async (): Promise<void> => {

@@ -8,7 +8,7 @@ export const chaosCommands: readonly Command[] = [
   command({
     name: 'chaos inject',
     operands: ['FAULT', '[FIELD=VALUE...]'],
-    summary: 'bring about a fault, and wait until it is over; chaos library lists the faults',
+    summary: 'inject a fault and wait until it expires; chaos library lists the kinds',
     examples: [
       'orrery chaos inject cut service=scheduler duration=1m',
       'orrery chaos inject api-error service=apiserver rate=30%',
@@ -19,33 +19,33 @@ export const chaosCommands: readonly Command[] = [
   }),
   command({
     name: 'chaos list',
-    summary: 'the faults that services have now',
+    summary: 'list active faults',
     flags: reachFlags,
     run: async (call) => (await faults()).list(call),
   }),
   command({
     name: 'chaos end',
-    summary: 'end them now',
+    summary: 'clear active faults',
     flags: reachFlags,
     run: async (call) => (await faults()).end(call),
   }),
   command({
     name: 'chaos library',
     operands: ['[EXPERIMENT]'],
-    summary: 'the kinds of faults and the ready experiments, or one of those as YAML',
+    summary: 'list fault kinds and built-in experiments, or print one as YAML',
     run: async (call) => (await experiments()).library(call),
   }),
   command({
     name: 'chaos run',
     operands: ['EXPERIMENT'],
-    summary: 'run a ready experiment, or those of a file; exits with 1 unless all pass',
+    summary: 'run a built-in experiment, or those in a file; exits with 1 unless all pass',
     examples: ['orrery chaos run scheduler-gone --report report.html', 'orrery chaos run ./mine.yaml --seed 7'],
     flags: experimentFlags,
     run: async (call) => (await experiments()).run(call),
   }),
   command({
     name: 'chaos controller',
-    summary: 'define the kind Experiment, and run its objects until Ctrl-C',
+    summary: 'install the Experiment CRD and run its objects until Ctrl-C',
     flags: reachFlags,
     run: async (call) => (await experiments()).controller(call),
   }),

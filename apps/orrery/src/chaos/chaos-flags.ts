@@ -1,15 +1,15 @@
 import type { Flags } from '../command-line/command.ts';
 
 export const reachFlags = {
-  'bus-file': { value: 'FILE', about: 'reach services that run elsewhere, over the bus that this file names' },
+  'bus-file': { value: 'FILE', about: 'target deployed services, over the bus that this file describes' },
 } satisfies Flags;
 
 export const seedFlags = {
   ...reachFlags,
-  seed: { value: 'NUMBER', about: "decides all chances (default: the experiment's, or 1)" },
+  seed: { value: 'NUMBER', about: "random seed (default: the experiment's, or 1)" },
 } satisfies Flags;
 
 export const experimentFlags = {
   ...seedFlags,
-  report: { value: 'FILE', about: 'write the report there, as HTML' },
+  report: { value: 'FILE', about: 'write an HTML report' },
 } satisfies Flags;

@@ -90,7 +90,7 @@ export function controller(call: Call<typeof reachFlags>): Promise<void> {
     );
     const stopped = once(signal, 'abort').then(() => running.stop());
     await running.start();
-    terminal.note('waiting for Experiments; Ctrl-C ends this');
+    terminal.note('waiting for Experiments; press Ctrl-C to stop');
     await stopped;
   });
 }
@@ -111,7 +111,7 @@ function experimentsOf(word: string): NamedExperiment[] {
   const objects = documentsOf(word).flatMap((one) =>
     isRecord(one) && one.kind === 'List' ? (one.items ?? []) : [one],
   );
-  if (objects.length === 0) throw new UsageError(`${word} holds no Experiment`);
+  if (objects.length === 0) throw new UsageError(`${word} contains no Experiment`);
   return objects.map((object, index) =>
     asUsage(() => checkExperiment(object), objects.length > 1 ? `${word}, object ${index + 1}: ` : `${word}: `),
   );

@@ -46,5 +46,5 @@ export async function end(call: Call<typeof reachFlags>): Promise<void> {
 
 function warnOf(silent: readonly string[], { terminal }: Call<typeof reachFlags>): void {
   if (silent.length > 0)
-    terminal.warn(plain(`no answer from ${silent.join(', ')}: stopped, or paused until its fault ends`));
+    terminal.warn(plain(`no response from ${silent.join(', ')}: stopped, or paused until its fault expires`));
 }

@@ -14,5 +14,5 @@ export type ApiFileFlag = (typeof apiFileFlags)[number];
 export type ApiFiles = Readonly<Partial<Record<ApiFileFlag, string>>>;
 
 export const apiFileOptions = Object.fromEntries(
-  apiFileFlags.map((flag) => [flag, { value: 'FILE', about: "as upstream's API server reads it" }]),
+  apiFileFlags.map((flag) => [flag, { value: 'FILE', about: 'as for kube-apiserver' }]),
 ) as Readonly<Record<ApiFileFlag, { readonly value: string; readonly about: string }>>;

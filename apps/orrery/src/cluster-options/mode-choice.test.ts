@@ -66,7 +66,7 @@ describe('orrery up without options', () => {
     ['/sys/fs/cgroup is read-only', { cgroups: { version: 2, isWritable: false } }],
     ['cgroup controllers are missing: cpu', { cgroups: { version: 2, isWritable: true, missingControllers: ['cpu'] } }],
     ['no cgroups are mounted', { cgroups: undefined }],
-    ['the data folder is on overlayfs', { isDataOnOverlay: true }],
+    ['the data directory is on overlayfs', { isDataOnOverlay: true }],
     ['busybox was not found: apt-get install busybox-static', without('busybox')],
     ['ip was not found: dnf install iproute', { ...without('ip'), packageManager: 'dnf' }],
     ['runc was not found: install the package runc', { ...without('runc'), packageManager: 'brew' }],

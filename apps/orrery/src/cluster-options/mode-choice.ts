@@ -70,5 +70,5 @@ function reasonsToSimulate(nodes: number, last: LastStart | undefined): string[]
   if (nodes > realNodesByDefaultMax) return [`there are more than ${realNodesByDefaultMax} nodes; ${remedy}`];
   // The pods of such a folder may name images that do not exist, or commands that nobody meant to run.
   const wasSimulated = nodes > 1 && last?.containers === 'simulated';
-  return wasSimulated ? [`the nodes of this data folder were simulated; ${remedy}`] : [];
+  return wasSimulated ? [`the nodes of this data directory were simulated; ${remedy}`] : [];
 }

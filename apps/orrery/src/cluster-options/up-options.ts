@@ -147,7 +147,7 @@ function nodeOptions(values: UpValues): NodeOptions {
 function networkOptions(values: UpValues): Pick<UpOptions, 'dualStack' | 'nodeIps' | 'cni'> {
   const { 'dual-stack': dualStack, 'node-ip': nodeIp, cni = 'orrery' } = values;
   if (nodeIp !== undefined && Number(values.nodes) !== 1) {
-    throw new UsageError('--node-ip makes this machine one node; leave out --nodes, and add others with orrery join');
+    throw new UsageError('--node-ip makes this host one node; omit --nodes, and add others with orrery join');
   }
   return {
     ...(dualStack && { dualStack }),

@@ -16,7 +16,7 @@ const temporaryPrefix = 'orrery-tmp-';
 /** The cluster that a command line means, by a name as `operand` or by its flags. Throws `UsageError`. */
 export function chosenCluster(flags: { readonly name?: string; readonly data?: string }, operand?: string): Cluster {
   if ([operand, flags.name, flags.data].filter((choice) => choice !== undefined).length > 1) {
-    throw new UsageError('choose the cluster once: by its name, or by its folder with --data');
+    throw new UsageError('choose the cluster once: by its name, or by its directory with --data');
   }
   const name = operand ?? flags.name;
   if (name === undefined) return clusterLayout(resolve(flags.data ?? dataFolderDefault));

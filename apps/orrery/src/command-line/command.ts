@@ -28,9 +28,9 @@ export const dataFolderDefault = '.orrery';
 
 /** Flags that every command takes. */
 export const commonFlags = {
-  name: { value: 'CLUSTER', about: 'the cluster of that name' },
-  data: { value: 'FOLDER', about: `the cluster that lives there (default ${dataFolderDefault})` },
-  json: { about: 'print JSON, and nothing else on standard output' },
+  name: { value: 'CLUSTER', about: 'select a named cluster' },
+  data: { value: 'DIR', about: `the cluster's data directory (default ${dataFolderDefault})` },
+  json: { about: 'print only JSON on standard output' },
   help: { short: 'h', about: 'show the help of the command' },
 } satisfies Flags;
 

@@ -2,8 +2,8 @@ import type { Flags, Values } from './command.ts';
 import { wholeNumber } from './option-values.ts';
 
 export const followFlags = {
-  follow: { short: 'f', about: 'go on with new lines until Ctrl-C' },
-  tail: { value: 'N', about: 'begin with the last N lines (default 1000; 10 with --follow)' },
+  follow: { short: 'f', about: 'stream new lines until Ctrl-C' },
+  tail: { value: 'N', about: 'start with the last N lines (default 1000; 10 with --follow)' },
 } satisfies Flags;
 
 export interface Following {

@@ -7,7 +7,7 @@ const timeoutMsMax = 24 * 3_600_000;
 /** For a command that waits. */
 export function timeoutFlag(byDefault: string) {
   return {
-    timeout: { value: 'DURATION', default: byDefault, about: 'give up after so long: 90s, 10m' },
+    timeout: { value: 'DURATION', default: byDefault, about: 'how long to wait, such as 90s or 10m' },
   } satisfies Flags;
 }
 

@@ -19,8 +19,8 @@ describe('the data folder', () => {
     const claim = claimDataFolder(disk, '/data');
     await expect(claim).rejects.toThrow(DataFolderVersionError);
     await expect(claim).rejects.toThrow(
-      `the data folder /data has format ${found}; this version of orrery reads format 1. Start the version that wrote it, ` +
-        'name another folder with --data, or remove the folder to begin anew',
+      `the data directory /data has format ${found}; this version of orrery reads format 1. Start the version that wrote it, ` +
+        'choose another directory with --data, or delete this one to start over',
     );
   });
 });

@@ -12,8 +12,8 @@ export class DataFolderVersionError extends Error {
     readonly found: string,
   ) {
     super(
-      `the data folder ${folder} has format ${found}; this version of orrery reads format ${FORMAT}. ` +
-        'Start the version that wrote it, name another folder with --data, or remove the folder to begin anew',
+      `the data directory ${folder} has format ${found}; this version of orrery reads format ${FORMAT}. ` +
+        'Start the version that wrote it, choose another directory with --data, or delete this one to start over',
     );
   }
 }

@@ -8,7 +8,7 @@ export class ForeignClusterError extends Error {
   constructor(root: string, options?: ErrorOptions) {
     super(
       `the cluster in ${root} was started by another user, or with sudo; ` +
-        '`sudo orrery down` stops it and gives a folder of yours back to you',
+        '`sudo orrery down` stops it and returns your directory to you',
       options,
     );
   }

@@ -23,7 +23,7 @@ export function envtest({ values, operands, terminal }: Call<typeof envtestFlags
   const foreign = Object.keys(programs)
     .map((name) => join(folder, name))
     .find(isForeign);
-  if (foreign !== undefined) throw new UsageError(`${foreign} is another program; choose another folder`);
+  if (foreign !== undefined) throw new UsageError(`${foreign} is another binary; choose another directory`);
   mkdirSync(folder, { recursive: true });
   for (const [name, script] of Object.entries(programs)) {
     // Replaced in one step: another test run may be starting it.

@@ -11,5 +11,5 @@ export const envtestFlags = {
     ].join('\n'),
   },
   nodes: { value: 'N', about: 'simulated nodes; 0: no scheduler either (default 1; bare and cleanup have none)' },
-  controllers: { value: 'LIST', about: "as upstream's: NAME adds one to the preset, -NAME leaves one out, * adds all" },
+  controllers: { value: 'LIST', about: 'NAME adds a controller to the preset, -NAME removes one, * adds all' },
 } satisfies Flags;

@@ -18,7 +18,7 @@ export async function events(
   const decode = messageDecoder();
   for await (const line of followAdmin<FeedLine>(adminSocket, `/events/${encodeURIComponent(JSON.stringify(query))}`)) {
     if (line === 'following') {
-      terminal.warn('following; Ctrl-C ends it');
+      terminal.warn('following; press Ctrl-C to stop');
     } else {
       const event = decode(line);
       terminal.result(event, eventText(event, terminal.paint));

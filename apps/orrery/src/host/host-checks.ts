@@ -57,8 +57,8 @@ function linuxChecks(facts: HostFacts): HostCheck[] {
       ? failed(
           'data-folder',
           'containers',
-          'the data folder is on overlayfs, which cannot hold container layers',
-          'choose a folder on a volume with --data',
+          'the data directory is on overlayfs, which cannot hold container layers',
+          'choose a directory on a volume with --data',
         )
       : passed('data-folder', 'containers', 'not on overlayfs'),
     ...containerPrograms.map((program) => programCheck(facts, program, 'containers')),

@@ -38,7 +38,7 @@ export async function join({ values, operands: [address = ''], terminal }: Call<
   await checkVacant(place, false);
   if (known ? known.node !== node : lastStart(root)) {
     throw new UsageError(
-      `${root} holds ${known ? `the node ${known.node}` : 'a cluster'}; choose another folder with --data`,
+      `${root} contains ${known ? `the node ${known.node}` : 'a cluster'}; choose another directory with --data`,
     );
   }
   const obstacles = obstaclesTo('containers', hostChecks(hostFacts(root))).map(problemAndFix);
@@ -55,7 +55,7 @@ export async function join({ values, operands: [address = ''], terminal }: Call<
   const pid = await launchCommand(place, ['run-node', ...chosen], deadline, terminal);
   terminal.result(
     { node, server, data: root, pid },
-    `this machine is the node ${node} of ${server}; its data is in ${root}`,
+    `this host is the node ${node} of ${server}; its data is in ${root}`,
   );
 }
 

@@ -39,8 +39,8 @@ describe("somebody's kubeconfig", () => {
 
   it.each([
     ['neither UTF-8 nor UTF-16', Buffer.from(theirs, 'latin1')],
-    ['"users" is no list', Buffer.from('users: many')],
-    ['no mapping', Buffer.from('hello')],
+    ['"users" is not a list', Buffer.from('users: many')],
+    ['not a mapping', Buffer.from('hello')],
     ['line 2', Buffer.from('a: 1\nb: c: d')],
   ])('is refused: %s', (reason, bytes) => {
     expect(() => new KubeconfigDocument(bytes, 'config')).toThrow(reason);

@@ -28,7 +28,7 @@ export class KubeconfigDocument {
     if (isMap(contents)) contents.flow = false;
     else if (isNull(contents?.toJSON()))
       this.document.contents = this.document.createNode({ apiVersion: 'v1', kind: 'Config' });
-    else this.refuse('it is no mapping');
+    else this.refuse('it is not a mapping');
     for (const name of lists) this.list(name);
   }
 
@@ -71,7 +71,7 @@ export class KubeconfigDocument {
   private list(name: string): YAMLSeq {
     if (isNull(this.document.get(name))) this.document.set(name, new YAMLSeq());
     const list = this.document.get(name);
-    return isSeq(list) ? list : this.refuse(`"${name}" is no list`);
+    return isSeq(list) ? list : this.refuse(`"${name}" is not a list`);
   }
 
   private decode(bytes: Buffer): string {

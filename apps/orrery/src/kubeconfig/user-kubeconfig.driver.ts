@@ -89,5 +89,5 @@ async function takeLock(lock: string): Promise<void> {
       await sleep(lockRetryMs);
     }
   }
-  throw new KubeconfigFileError(`another program is changing the kubeconfig; if none is, remove ${lock}`);
+  throw new KubeconfigFileError(`another process is changing the kubeconfig; if none is, remove ${lock}`);
 }

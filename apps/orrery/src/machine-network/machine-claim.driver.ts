@@ -22,7 +22,7 @@ export async function claimMachine(processes: Processes, root: string): Promise<
   if (isOtherCluster(holder, own)) {
     throw new MachineNetworkError(
       `the bridge ${machineBridge} and the addresses of pods and services are taken by the cluster in ${holder}; ` +
-        'stop it with `orrery down --data FOLDER`, or start this one with --containers simulated',
+        'stop it with `orrery down --data DIR`, or start this one with --containers simulated',
     );
   }
   if (holder !== own && holder !== '') {

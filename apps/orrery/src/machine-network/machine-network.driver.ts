@@ -97,8 +97,8 @@ async function mustBeFree(processes: Processes, range: string): Promise<void> {
   const taken = (JSON.parse(listed) as ShownRoute[]).find((route) => !isOrrerys(route));
   if (taken === undefined) return;
   throw new MachineNetworkError(
-    `the cluster needs the addresses ${range}, but this machine routes ${taken.dst} to ${taken.dev ?? 'nowhere'}; ` +
-      'free them, or start with --containers simulated',
+    `the cluster needs the CIDR ${range}, but this host routes ${taken.dst} to ${taken.dev ?? 'nowhere'}; ` +
+      'remove that route, or start with --containers simulated',
   );
 }
 

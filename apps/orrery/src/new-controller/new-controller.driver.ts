@@ -11,7 +11,7 @@ export async function newController(name: string, folder: string, say: (line: st
   const names = projectNames(name);
   const root = resolve(folder);
   if (existsSync(root) && !isEmptyFolder(root)) {
-    throw new NewControllerError(`${root} exists and is no empty folder: name another one`);
+    throw new NewControllerError(`${root} exists and is not an empty directory: choose another name`);
   }
   const files = projectFiles(names, `vendor/orrery-${ORRERY_VERSION}.tgz`);
   await write(root, files);
@@ -20,7 +20,7 @@ export async function newController(name: string, folder: string, say: (line: st
   say('  src/reconciler.ts        what becomes of each');
   say('  src/reconciler.test.ts   its test, in a whole cluster');
   say('  README.md                how to run it, with manifests.yaml and Dockerfile');
-  say('next, in that folder: npm install && npm test');
+  say('next, in that directory: npm install && npm test');
 }
 
 /** A fresh repository counts as empty. */

@@ -43,7 +43,7 @@ it.each(['', '../up', "it's", 'two words', '9lives', 'a-', 'x'.repeat(41), 'depl
 
 it('leaves alone a folder that has files', async () => {
   writeFileSync(join(folder, 'package.json'), '{}');
-  await expect(newController('website', folder, () => {})).rejects.toThrow('is no empty folder');
+  await expect(newController('website', folder, () => {})).rejects.toThrow('is not an empty directory');
   await expect(newController('website', join(folder, 'package.json/below'), () => {})).rejects.toThrow(
     'could not be written',
   );

@@ -33,6 +33,6 @@ function packageRoot(folder: string): string {
   const manifest = join(folder, 'package.json');
   if (existsSync(manifest) && JSON.parse(readFileSync(manifest, 'utf8')).name === 'orrery') return folder;
   if (dirname(folder) === folder)
-    throw new NewControllerError('this program lies in no package "orrery": install it again');
+    throw new NewControllerError('this binary is not inside the package "orrery": reinstall it');
   return packageRoot(dirname(folder));
 }

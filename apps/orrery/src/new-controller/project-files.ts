@@ -55,7 +55,7 @@ Keeps a Deployment for each ${kind}. The kind is in \`src/kind.ts\`, what become
 
 ## On your machine
 
-Against the cluster of your kubeconfig; \`npx orrery up --bus memory\` starts one.
+Against the cluster of your kubeconfig; \`npx --no-install orrery up --bus memory\` starts one.
 
     npm run --silent manifests | kubectl apply -f -
     kubectl apply -f sample.yaml
@@ -63,7 +63,7 @@ Against the cluster of your kubeconfig; \`npx orrery up --bus memory\` starts on
 
 ## In a cluster
 
-\`manifests.yaml\` follows from the code: write it anew after a change. Put your registry in the place of \`example.org\`.
+\`manifests.yaml\` is generated from the code: regenerate it after a change. Put your registry in place of \`example.org\`.
 
     docker build --push -t ${image} .
     npm run --silent manifests ${image} > manifests.yaml

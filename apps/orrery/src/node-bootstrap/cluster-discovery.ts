@@ -19,11 +19,11 @@ export function discoverAuthority(server: string, expectedHash: string, timers: 
       if (!(error instanceof ApiError && error.status.code === 403)) throw error;
     });
     const data = parse(info?.data?.kubeconfig ?? '')?.clusters?.[0]?.cluster?.['certificate-authority-data'];
-    if (typeof data !== 'string') throw new JoinError(`${server} takes no further machines: start it with --node-ip`);
+    if (typeof data !== 'string') throw new JoinError(`${server} accepts no joining nodes: start it with --node-ip`);
     // Only the first certificate: the hash says nothing of others behind it.
     const certificate = new X509Certificate(Buffer.from(data, 'base64')).toString();
     if (authorityHash(certificate) === expectedHash) return certificate;
-    throw new JoinError(`the certificate authority of ${server} does not have the hash ${expectedHash}`);
+    throw new JoinError(`the CA of ${server} does not have the hash ${expectedHash}`);
   });
 }
 
@@ -39,7 +39,7 @@ export async function withApi<T>(
     return await work(api);
   } catch (cause) {
     if (cause instanceof JoinError || !(cause instanceof Error)) throw cause;
-    const refusal = `the ${access.bearerToken ? 'token' : 'certificate'} is unknown or has expired; orrery token create prints a new way in`;
+    const refusal = `the ${access.bearerToken ? 'token' : 'certificate'} is unknown or has expired; orrery token create prints a new join command`;
     const reason = cause instanceof ApiError && cause.status.code === 401 ? refusal : cause.message;
     throw new JoinError(`${access.server}: ${reason}`, { cause });
   } finally {

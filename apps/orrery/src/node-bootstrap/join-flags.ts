@@ -3,19 +3,19 @@ import type { Flags, Values } from '../command-line/command.ts';
 import { timeoutFlag } from '../command-line/timeout-flag.ts';
 
 export const nodeFlags = {
-  'node-ip': { value: 'IPV4[,IPV6]', about: 'default: the address that leads to the cluster, also when it changes' },
+  'node-ip': { value: 'IPV4[,IPV6]', about: "the node's IP (default: the current source address towards the cluster)" },
 } satisfies Flags;
 
 export const joinFlags = {
   ...timeoutFlag('5m'),
-  token: { value: 'TOKEN', about: 'from orrery token create; needed the first time only' },
-  'discovery-token-ca-cert-hash': { value: 'sha256:HEX', about: 'tells the right cluster; needed with --token' },
-  'node-name': { value: 'NAME', about: "default: the machine's host name" },
+  token: { value: 'TOKEN', about: 'from orrery token create; required for the first join' },
+  'discovery-token-ca-cert-hash': { value: 'sha256:HEX', about: 'pins the cluster CA; required with --token' },
+  'node-name': { value: 'NAME', about: "the node's name (default: the hostname)" },
   ...nodeFlags,
 } satisfies Flags;
 
 export const tokenFlags = {
-  ttl: { value: 'DURATION', default: '24h', about: 'how long machines can join with it' },
+  ttl: { value: 'DURATION', default: '24h', about: 'lifetime of the token' },
 } satisfies Flags;
 
 /** `HOST:PORT`, with or without `https://`, as a URL. Throws `UsageError`. */
@@ -28,7 +28,7 @@ export function serverUrl(text: string): string {
 /** Token and hash of a first join. Throws `UsageError`. */
 export function invitationOf(values: Values<typeof joinFlags>): { token: string; hash: string } {
   const { token = '', 'discovery-token-ca-cert-hash': hash = '' } = values;
-  const remedy = "orrery token create, on the cluster's machine, prints the whole command";
+  const remedy = "orrery token create, on the cluster's host, prints the whole command";
   if (!/^[a-z0-9]{6}\.[a-z0-9]{16}$/.test(token))
     throw new UsageError(`--token must look like abcdef.0123456789abcdef; ${remedy}`);
   if (!/^sha256:[\da-f]{64}$/i.test(hash))

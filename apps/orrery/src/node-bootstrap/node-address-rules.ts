@@ -22,7 +22,7 @@ export function nodeAddressProblem(addresses: readonly string[], network: Cluste
   ].flat();
   for (const address of addresses) {
     const range = closed.find((cidr) => isInRange(address, cidr));
-    if (range) return `${address} lies in ${range}, which is not for nodes`;
+    if (range) return `${address} is in the reserved CIDR ${range}`;
   }
   return undefined;
 }

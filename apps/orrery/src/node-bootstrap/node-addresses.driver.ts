@@ -10,7 +10,7 @@ export function checkNodeAddresses(addresses: readonly string[], network: Cluste
   const problem = nodeAddressProblem(addresses, network);
   if (problem) throw new JoinError(`${problem}; choose with --node-ip`);
   const missing = addresses.find((address) => !linkWith(address));
-  if (missing) throw new JoinError(`no link of this machine has the address ${missing}`);
+  if (missing) throw new JoinError(`no interface of this host has the address ${missing}`);
 }
 
 /** The address from which this machine reaches the cluster's first one, and for dual stack an IPv6 address of the same link. */

@@ -75,7 +75,7 @@ export async function requestCertificate(
       const { certificate, conditions } = (await api.get(CertificateSigningRequest, keyOf(made)))?.status ?? {};
       if (certificate) return { key, certificate: Buffer.from(certificate, 'base64').toString('utf8') };
       const refusal = conditions?.find(({ type }) => type === 'Denied' || type === 'Failed');
-      if (refusal) throw new JoinError(`the cluster has refused the node's certificate: ${refusal.message}`);
+      if (refusal) throw new JoinError(`the cluster has denied the node's CSR: ${refusal.message}`);
     }
     throw new JoinError(`the CertificateSigningRequest ${made.metadata.name} was not signed in time`);
   });

@@ -21,7 +21,7 @@ export function servingRefusal(
   { network, apiNames, nodes }: TakenAddresses,
 ): string | undefined {
   if (username !== asked.commonName || !groups?.includes('system:nodes'))
-    return 'only a node may ask, and only for itself';
+    return 'only a node may request it, and only for itself';
   if (asked.dnsNames.length > 0) return 'only addresses are certified, no names';
   const wanted = asked.ipAddresses.map((address) => parseIpAddress(address)?.bits);
   const isWanted = (address: string) => wanted.includes(parseIpAddress(address)?.bits ?? -1n);

@@ -44,7 +44,7 @@ describe('--kubelet-config', () => {
     ],
     ['maxPods: 1\nmaxPods: 2', 'line 2: maxPods is given twice'],
     ['maxPods: [', 'kubelet.yaml: yaml: line 1'],
-    ['# nothing', 'holds no KubeletConfiguration'],
+    ['# nothing', 'contains no KubeletConfiguration'],
   ])('rejects %j', (content, message) => {
     expect(() => read(content)).toThrow(message);
   });

@@ -13,7 +13,7 @@ const pathFields = ['staticPodPath', 'imageCredentialProviderConfig', 'imageCred
 export function kubeletChoice({ kubeletConfig: file }: NodeOptions): Pick<PlannedCluster, 'kubeletConfiguration'> {
   if (file === undefined) return {};
   const content = firstDocumentOf(file);
-  if (!isRecord(content)) throw new UsageError(`${file} holds no KubeletConfiguration`);
+  if (!isRecord(content)) throw new UsageError(`${file} contains no KubeletConfiguration`);
   const { kind = 'KubeletConfiguration' } = content;
   if (kind !== 'KubeletConfiguration')
     throw new UsageError(`${file}: the first document must be a KubeletConfiguration, not ${JSON.stringify(kind)}`);

@@ -130,5 +130,5 @@ export function argumentsOf(options: RunOptions): string[] {
 
 function reasonFrom(output: string): string {
   const text = readFileSync(output, 'utf8').trim();
-  return text === '' ? 'the cluster ended while it started' : text.replace(/^orrery: /, '');
+  return text === '' ? 'the cluster exited during startup' : text.replace(/^orrery: /, '');
 }

@@ -32,7 +32,7 @@ export async function runNode(
   const { parts, disk, startedAt, exit } = await becomeLauncher(root, helper);
   const { layout, host } = parts;
   const stored = await readCredentials(disk);
-  if (!stored) throw new JoinError(`${root} holds no node; orrery join makes one`);
+  if (!stored) throw new JoinError(`${root} contains no node; orrery join creates one`);
   const facts = await readFacts(stored, host);
   await checkProxyMode(facts.proxyMode, helper);
   const planned = async (known: NodeCredentials) => {

@@ -15,7 +15,7 @@ class UnhealthyError extends Error {
 export const statusCommand = command({
   name: 'status',
   operands: ['[CLUSTER]'],
-  summary: 'each service: its process, health and version, who leads, and who lags',
+  summary: "show each service's process, health, version, role and lag",
   flags: { check: { about: 'exit with 1 unless everything is running and healthy' } },
   run: async ({ values, operands, terminal }) => {
     const { adminSocket } = chosenCluster(values, operands[0]);

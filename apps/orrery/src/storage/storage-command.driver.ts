@@ -61,7 +61,7 @@ export async function restoreMembers(root: string, file: string, choices: Restor
 export class FolderNotEmptyError extends Error {
   override readonly name = 'FolderNotEmptyError';
   constructor(readonly folder: string) {
-    super(`${folder} is not empty: stop the cluster and move it away, or restore into another folder`);
+    super(`${folder} is not empty: stop the cluster and move it away, or restore into another directory`);
   }
 }
 

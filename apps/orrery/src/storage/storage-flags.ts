@@ -11,12 +11,12 @@ export interface RestoreChoices {
   readonly skipHashCheck: boolean;
 }
 
-export const snapshotFlags = { 'skip-hash-check': { about: 'take a database without its checksum' } } satisfies Flags;
+export const snapshotFlags = { 'skip-hash-check': { about: 'accept a database without a checksum' } } satisfies Flags;
 
 export const restoreFlags = {
-  members: { value: 'LIST', default: 'storage-1', about: 'as many as --storage-replicas will say' },
-  member: { value: 'NAME', about: 'only this one, in the folder that --data names' },
-  'bump-revision': { value: 'N', default: '0', about: 'leave revisions out that the old cluster may have used since' },
+  members: { value: 'LIST', default: 'storage-1', about: 'all members of the new cluster' },
+  member: { value: 'NAME', about: 'restore only this member, into the --data directory' },
+  'bump-revision': { value: 'N', default: '0', about: 'skip this many revisions, which the old cluster may have used' },
   ...snapshotFlags,
 } satisfies Flags;
 

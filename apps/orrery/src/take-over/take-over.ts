@@ -68,5 +68,5 @@ function portsOf(access: BusAccess | undefined): number[] {
 async function textOf(disk: Disk, file: string): Promise<string> {
   const content = await disk.readFile(file);
   if (content) return Buffer.from(content).toString('utf8');
-  throw new UpgradeError(`${file} is missing in the data folder, so the running services cannot be taken over`);
+  throw new UpgradeError(`${file} is missing from the data directory, so the running services cannot be taken over`);
 }

@@ -19,7 +19,7 @@ export async function createToken({ values, terminal }: Call<typeof tokenFlags>)
   await askAdmin(cluster.adminSocket, '/ready');
   const options = lastOptions(cluster);
   if (!options?.nodeIps)
-    throw new UsageError('only a cluster that was started here with --node-ip takes further machines');
+    throw new UsageError('only a cluster that was started here with --node-ip accepts joining nodes');
   const access = readKubeconfigFile(cluster.kubeconfig);
   const { token, secret } = newBootstrapToken(systemIds, new SystemClock().now() + life);
   await withApi(access, new SystemTimers(), (api) => api.create(Secret, secret));

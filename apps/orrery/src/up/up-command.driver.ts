@@ -61,7 +61,7 @@ export async function up({ values, operands, terminal }: Call<typeof upFlags>): 
   terminal.result(
     { name, server: `https://127.0.0.1:${options.port}`, port: options.port, kubeconfig, context, data, pid, owner },
     plainLines(text).replace('ready', terminal.paint('green', 'ready')),
-    ...(owner === undefined ? [] : [ending ? 'Ctrl-C ends it.' : `It ends with process ${owner}.`]),
+    ...(owner === undefined ? [] : [ending ? 'Press Ctrl-C to stop it.' : `It stops when process ${owner} exits.`]),
   );
   if ((await ending) === 'signal') await (await stopping()).down(data, false, terminal);
 }
@@ -74,7 +74,7 @@ export async function checkVacant(cluster: Cluster, ephemeral: boolean): Promise
   }
   if (ephemeral && entriesOf(root).length > 0) {
     throw new UsageError(
-      `--ephemeral would delete ${root}, which is not empty; choose another name or folder, or none`,
+      `--ephemeral would delete ${root}, which is not empty; choose another name or directory, or none`,
     );
   }
 }
@@ -83,7 +83,7 @@ function checkAgainstLastStart(root: string, { dualStack, topology, storageRepli
   const last = lastStart(root);
   if (last?.joined)
     throw new UsageError(
-      `${root} holds a node of ${last.joined.server}: start it with orrery join, or choose another folder`,
+      `${root} contains a node of ${last.joined.server}: start it with orrery join, or choose another directory`,
     );
   // Members that are not the ones on disk would wait for each other for ever.
   if (
@@ -99,7 +99,7 @@ function checkAgainstLastStart(root: string, { dualStack, topology, storageRepli
   // The pod ranges of a Node cannot be changed. A start that failed before its services has made no Node.
   if (last && last.dualStack !== dualStack && existsSync(join(root, 'services'))) {
     throw new UsageError(
-      `the cluster in ${root} was made ${dualStack ? 'without' : 'with'} --dual-stack: start it so, or choose another folder`,
+      `the cluster in ${root} was made ${dualStack ? 'without' : 'with'} --dual-stack: start it so, or choose another directory`,
     );
   }
 }
@@ -118,7 +118,7 @@ function modeOnHost(asked: UpOptions, root: string | undefined, terminal: Termin
 }
 
 function pointingToDoctor(error: unknown): unknown {
-  if (error instanceof Error) error.message += '\norrery doctor shows what this machine can run and what is missing';
+  if (error instanceof Error) error.message += '\norrery doctor shows what this host can run and what is missing';
   return error;
 }
 

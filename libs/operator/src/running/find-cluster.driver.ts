@@ -32,7 +32,7 @@ function fromKubeconfig(paths: readonly string[]): ClusterAccess {
   const found = paths.filter((path) => existsSync(path));
   if (found.length === 0) {
     throw new OperatorError(
-      `there is no kubeconfig ${paths[0]} (set KUBECONFIG; "npx orrery up" starts a cluster and prints the line)`,
+      `there is no kubeconfig ${paths[0]} (set KUBECONFIG; "npx --no-install orrery up" starts a cluster and prints the line)`,
     );
   }
   return loadKubeconfig(found).access();
