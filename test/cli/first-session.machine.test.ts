@@ -13,7 +13,7 @@ jest.setTimeout(120_000);
 
 const example = 'k8s-manifests/examples/hello.yaml';
 
-/** The README's first session with real containers, typed with the newest kubectl, and in the long tests with the oldest too. */
+/** The tutorial's session with real containers, typed with the newest kubectl, and in the long tests with the oldest too. */
 const cluster = new CommandLineCluster();
 
 describe('the first session, with real containers', () => {

@@ -45,7 +45,7 @@ it("runs Debian's kernel with systemd and cgroup v2 only", async () => {
   expect(await guest.run("awk '/cgroup/ { print $2, $3 }' /proc/mounts")).toBe('/sys/fs/cgroup cgroup2\n');
 });
 
-describe("the README's first session", () => {
+describe("the tutorial's session", () => {
   const shell = shellOf('first');
   const answer = (version: number) =>
     shell(eventually(`curl -s "http://$(cat ${guestFolder}/ingress)/" | grep hello:${version}`));
