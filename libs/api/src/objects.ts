@@ -18,6 +18,7 @@ export { semanticEqual } from './object/semantic-equal.ts';
 export * from './quantity/quantity.ts';
 export * from './quota/amounts.ts';
 export * from './quota/charge-quota.ts';
+export * from './quota/container-amounts.ts';
 export * from './quota/evaluator-of.ts';
 export * from './quota/pod-resources.ts';
 export * from './quota/quota-evaluator.ts';

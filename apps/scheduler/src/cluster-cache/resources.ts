@@ -1,4 +1,11 @@
-import { type Container, type ContainerStatus, type Pod, Quantity } from '@orrery/api/objects';
+import {
+  type AmountArithmetic,
+  amountInUse,
+  type Container,
+  type Pod,
+  Quantity,
+  sumOfContainers,
+} from '@orrery/api/objects';
 
 /** Amounts of resources as plain numbers, for the many comparisons of a scheduling cycle: CPU in thousandths, all else in units. */
 export interface Resources {
@@ -74,6 +81,13 @@ function combineExtended(
   return extended;
 }
 
+const arithmetic: AmountArithmetic<Resources> = {
+  none: noResources,
+  parse: (list) => (list === undefined ? noResources : resourcesOf(list)),
+  add: addResources,
+  max: maxResources,
+};
+
 /** What a pod takes from its node, and the same for comparing nodes: there containers that state nothing count with a usual amount, so that they spread too. */
 export interface PodRequests {
   readonly stated: Resources;
@@ -86,12 +100,12 @@ export interface PodRequests {
  */
 export function podRequests(pod: Pod): PodRequests {
   const ofPod = pod.spec.resources?.requests;
-  const statuses = statusesWithResources(pod);
+  const effective = (container: Container) => amountInUse(pod, container, 'requests', arithmetic);
   const whole = (of: (container: Container) => Resources): Resources => {
-    const sum = overridden(sumOf(pod, of), ofPod);
+    const sum = overridden(sumOfContainers(pod, arithmetic, of), ofPod);
     return pod.spec.overhead === undefined ? sum : addResources(sum, resourcesOf(pod.spec.overhead));
   };
-  const stated = whole((container) => effective(container, statuses));
+  const stated = whole(effective);
   if (pod.spec.containers.every(isComplete) && (pod.spec.initContainers ?? []).every(isComplete)) {
     return { stated, forScoring: stated };
   }
@@ -99,7 +113,7 @@ export function podRequests(pod: Pod): PodRequests {
   const memory = ofPod === undefined || stated.memory === 0 ? assumedMemory : 0;
   const forScoring = whole((container) => {
     const given = container.resources?.requests ?? {};
-    const amount = effective(container, statuses);
+    const amount = effective(container);
     return {
       ...amount,
       cpuMilli: 'cpu' in given ? amount.cpuMilli : Math.max(amount.cpuMilli, cpuMilli),
@@ -113,25 +127,6 @@ function isComplete({ resources }: Container): boolean {
   return resources?.requests?.cpu !== undefined && resources.requests.memory !== undefined;
 }
 
-const noStatuses: ReadonlyMap<string, ContainerStatus> = new Map();
-
-/** What the kubelet says that containers have, which may be more than is asked for now. */
-function statusesWithResources({ status }: Pod): ReadonlyMap<string, ContainerStatus> {
-  if (!status?.containerStatuses && !status?.initContainerStatuses) return noStatuses;
-  const statuses = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])];
-  return new Map(statuses.filter(({ resources }) => resources !== undefined).map((one) => [one.name, one]));
-}
-
-function effective(container: Container, statuses: ReadonlyMap<string, ContainerStatus>): Resources {
-  const wanted = container.resources?.requests === undefined ? noResources : resourcesOf(container.resources.requests);
-  const status = statuses.size === 0 ? undefined : statuses.get(container.name);
-  if (status === undefined) return wanted;
-  return maxResources(
-    wanted,
-    maxResources(resourcesOf(status.resources?.requests), resourcesOf(status.allocatedResources)),
-  );
-}
-
 function overridden(sum: Resources, ofPod: Readonly<Record<string, string>> | undefined): Resources {
   if (ofPod === undefined) return sum;
   const whole = resourcesOf(ofPod);
@@ -141,24 +136,4 @@ function overridden(sum: Resources, ofPod: Readonly<Record<string, string>> | un
     memory: 'memory' in ofPod ? whole.memory : sum.memory,
     extended: new Map([...sum.extended, ...[...whole.extended].filter(([name]) => name.startsWith('hugepages-'))]),
   };
-}
-
-function sumOf(pod: Pod, of: (container: Container) => Resources): Resources {
-  let running = noResources;
-  for (const container of pod.spec.containers) running = addResources(running, of(container));
-  const initContainers = pod.spec.initContainers ?? [];
-  if (initContainers.length === 0) return running;
-  let sidecars = noResources;
-  let starting = noResources;
-  for (const container of initContainers) {
-    const amount = of(container);
-    if (container.restartPolicy === 'Always') {
-      sidecars = addResources(sidecars, amount);
-      running = addResources(running, amount);
-      starting = maxResources(starting, sidecars);
-    } else {
-      starting = maxResources(starting, addResources(sidecars, amount));
-    }
-  }
-  return maxResources(running, starting);
 }
