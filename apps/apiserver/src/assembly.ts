@@ -1,6 +1,5 @@
-import { ResourceTable, servedRows } from '@orrery/api';
+import { parseCidrs, ResourceTable, servedRows } from '@orrery/api';
 import type { Bus, Subjects } from '@orrery/bus';
-import { parseCidrs } from '@orrery/cel';
 import type { Host } from '@orrery/runtime';
 import { MetricsRegistry } from '@orrery/service';
 import { PolicyStatusController } from './admission/policy/policy-status-controller.ts';

@@ -1,4 +1,5 @@
-export { hostAndPort } from './addresses/ip-address.ts';
+export { addressInCidr, type Cidr, lastOffset, offsetInCidr, parseCidr, parseCidrs } from './addresses/cidr.ts';
+export { hostAndPort, isIpv4, isIpv6 } from './addresses/ip-address.ts';
 export { podAddress } from './addresses/object-addresses.ts';
 export { applyDefaults } from './defaulting/apply-defaults.ts';
 export * from './discovery/aggregated-discovery.ts';
@@ -90,7 +91,6 @@ export * from './strategy/pod/pod-references.ts';
 export { repeatsIn } from './strategy/repeats.ts';
 export { isExtendedResource } from './strategy/resource-amounts/resource-names.ts';
 export { validateClusterIps } from './strategy/service/cluster-ips-validation.ts';
-export { isIpv4, isIpv6 } from './strategy/service/ip-format.ts';
 export { type IpFamily, ipFamilyOf } from './strategy/service/ip-validation.ts';
 export { needsClusterIp, needsHealthCheckPort } from './strategy/service/service-needs.ts';
 export * from './strategy/strategy.ts';

@@ -1,5 +1,7 @@
 import {
   type ApiObject,
+  addressInCidr,
+  type Cidr,
   type ConfigMap,
   deepEqual,
   isInvalid,
@@ -8,7 +10,6 @@ import {
   type Service,
   type ServiceCIDR,
 } from '@orrery/api';
-import { addressInCidr, type Cidr } from '@orrery/cel';
 import { type Host, invariant, type Milliseconds, parseTime } from '@orrery/runtime';
 import { WorkLoop } from '../aggregation/work-loop.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';

@@ -1,5 +1,4 @@
-import type { ServiceCIDR } from '@orrery/api';
-import { type Cidr, parseCidr } from '@orrery/cel';
+import { type Cidr, parseCidr, type ServiceCIDR } from '@orrery/api';
 import type { ObjectCache } from '../cache/object-cache.ts';
 
 /** Ranges that users have added by ServiceCIDRs; only those that are ready, so that one can be emptied before it goes. */

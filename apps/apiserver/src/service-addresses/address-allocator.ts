@@ -1,5 +1,4 @@
-import { type IpFamily, ipFamilyOf } from '@orrery/api';
-import { addressInCidr, type Cidr, lastOffset, offsetInCidr } from '@orrery/cel';
+import { addressInCidr, type Cidr, type IpFamily, ipFamilyOf, lastOffset, offsetInCidr } from '@orrery/api';
 import type { Random } from '@orrery/runtime';
 import type { AddressClaims, ClaimOwner } from './address-claims.ts';
 

@@ -1,5 +1,4 @@
-import { type Endpoint, type Node, type Pod, podAddress } from '@orrery/api';
-import { type Cidr, offsetInCidr, parseCidrs } from '@orrery/cel';
+import { type Cidr, type Endpoint, type Node, offsetInCidr, type Pod, parseCidrs, podAddress } from '@orrery/api';
 import type { ObjectCache } from '../cache/object-cache.ts';
 
 /** How simulated nodes begin their `containerRuntimeVersion`. */

@@ -5,9 +5,10 @@ import {
   type Endpoint,
   type EndpointSlice,
   type Endpoints,
+  ipAddressText,
+  parseIpAddress,
   semanticEqual,
 } from '@orrery/api/objects';
-import { ipAddressText, parseIpAddress } from '@orrery/cel';
 import { controllerReference } from '@orrery/client';
 import { managedByLabel, serviceNameLabel } from '../endpoint-slice/plan-endpoint-slices.ts';
 

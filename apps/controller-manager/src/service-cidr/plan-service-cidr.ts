@@ -1,5 +1,11 @@
-import type { IPAddress, ServiceCIDR } from '@orrery/api/objects';
-import { type Cidr, containsCidr, offsetInCidr, parseCidr } from '@orrery/cel';
+import {
+  type Cidr,
+  containsCidr,
+  type IPAddress,
+  offsetInCidr,
+  parseCidr,
+  type ServiceCIDR,
+} from '@orrery/api/objects';
 
 export const finalizer = 'networking.k8s.io/service-cidr-finalizer';
 

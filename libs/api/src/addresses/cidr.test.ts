@@ -1,5 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
-import { addressInCidr, lastOffset, offsetInCidr, parseCidr, parseCidrs } from './cidr.ts';
+import {
+  addressInCidr,
+  containsCidr,
+  isMaskedCidr,
+  isStrictSubnet,
+  lastOffset,
+  offsetInCidr,
+  parseCidr,
+  parseCidrs,
+} from './cidr.ts';
 
 describe('a range of cluster IPs', () => {
   it.each([
@@ -32,5 +41,26 @@ describe('a range of cluster IPs', () => {
 
   it.each(['', '10.96.0.0', '10.96.0.0/33', '10.96.0/8', 'fd00::/129'])('is not %j', (text) => {
     expect(() => parseCidr(text)).toThrow(RangeError);
+  });
+});
+
+describe('CIDRs', () => {
+  it.each([
+    ['10.0.0.0/8', '10.0.0.0/8', true, false],
+    ['10.0.0.0/8', '10.1.0.0/16', true, true],
+    ['10.1.0.0/16', '10.0.0.0/8', false, false],
+    ['::/0', '10.0.0.0/8', false, false],
+    ['fd00::/8', 'fd00:1::/64', true, true],
+  ])('%s and %s: contains %s, strictly %s', (outer, inner, contains, strictly) => {
+    expect(containsCidr(parseCidr(outer), parseCidr(inner))).toBe(contains);
+    expect(isStrictSubnet(parseCidr(outer), parseCidr(inner))).toBe(strictly);
+  });
+
+  it('are masked if no host bit is set', () => {
+    expect(['10.0.0.0/8', '10.0.0.1/8'].map((text) => isMaskedCidr(parseCidr(text)))).toEqual([true, false]);
+  });
+
+  it('have one prefix length', () => {
+    expect(() => parseCidr('10.0.0.0/8/9')).toThrow('10.0.0.0/8/9 is not a CIDR');
   });
 });

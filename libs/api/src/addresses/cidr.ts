@@ -11,10 +11,10 @@ export interface Cidr {
 
 /** Reads `10.96.0.0/12` or `fd00::/108`. Throws `RangeError` for what is no range. */
 export function parseCidr(text: string): Cidr {
-  const [address = '', prefix = ''] = text.split('/');
+  const [address = '', prefix = '', ...rest] = text.split('/');
   const parsed = parseIpAddress(address);
   const length = Number(prefix);
-  if (parsed === undefined || !/^\d+$/.test(prefix) || length > bitLength(parsed)) {
+  if (parsed === undefined || rest.length > 0 || !/^\d+$/.test(prefix) || length > bitLength(parsed)) {
     throw new RangeError(`${text} is not a CIDR`);
   }
   const size = 1n << BigInt(bitLength(parsed) - length);
@@ -51,6 +51,16 @@ export function lastOffset({ family, size }: Cidr): bigint {
 export function containsCidr(outer: Cidr, inner: Cidr): boolean {
   const isBefore = inner.first < outer.first;
   return outer.family === inner.family && !isBefore && inner.first + inner.size <= outer.first + outer.size;
+}
+
+/** As `containsCidr`, but false for equal CIDRs. */
+export function isStrictSubnet(outer: Cidr, inner: Cidr): boolean {
+  return inner.size < outer.size && containsCidr(outer, inner);
+}
+
+/** Whether all bits after the prefix are zero. */
+export function isMaskedCidr(cidr: Cidr): boolean {
+  return offsetInCidr(cidr, cidr.text.split('/')[0] ?? '') === 0n;
 }
 
 function familyOf({ family }: IpAddress): Cidr['family'] {

@@ -14,6 +14,27 @@ export function parseIpAddress(text: string): IpAddress | undefined {
   return bits === undefined ? undefined : { family: 6, bits };
 }
 
+/** A dotted IPv4 address without leading zeros. */
+export function isIpv4(text: string): boolean {
+  const parts = text.split('.');
+  return parts.length === 4 && parts.every((part) => /^(0|[1-9]\d{0,2})$/.test(part) && Number(part) <= 255);
+}
+
+/** An IPv6 address, with or without `::` and an IPv4 tail. */
+export function isIpv6(text: string): boolean {
+  return text.includes(':') && parseIpv6(text) !== undefined;
+}
+
+export function isIp(text: string): boolean {
+  return isIpv4(text) || isIpv6(text);
+}
+
+/** The canonical text of an address; other text is returned unchanged. */
+export function canonicalIp(text: string): string {
+  const address = text.includes(':') ? parseIpAddress(text) : undefined;
+  return address === undefined ? text : ipAddressText(address);
+}
+
 export function bitLength({ family }: { readonly family: 4 | 6 }): number {
   return family === 4 ? 32 : 128;
 }
@@ -34,15 +55,15 @@ export function ipAddressText({ family, bits }: IpAddress): string {
 }
 
 function parseIpv4(text: string): bigint | undefined {
-  const parts = text.split('.');
-  if (parts.length !== 4 || !parts.every((part) => /^(0|[1-9]\d{0,2})$/.test(part) && Number(part) <= 255))
-    return undefined;
-  return parts.reduce((bits, part) => (bits << 8n) | BigInt(part), 0n);
+  if (!isIpv4(text)) return undefined;
+  return text.split('.').reduce((bits, part) => (bits << 8n) | BigInt(part), 0n);
 }
 
 function parseIpv6(text: string): bigint | undefined {
   const halves = text.split('::');
   if (halves.length > 2) return undefined;
+  // An IPv4 tail ends the address.
+  if (halves.length === 2 && halves[0]?.includes('.')) return undefined;
   const [head, tail] = halves.map((half) => groupsOf(half));
   if (head === undefined || (halves.length === 2 && tail === undefined)) return undefined;
   const missing = 8 - head.length - (tail?.length ?? 0);

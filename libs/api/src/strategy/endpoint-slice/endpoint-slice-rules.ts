@@ -1,3 +1,4 @@
+import { isIpv4, isIpv6 } from '../../addresses/ip-address.ts';
 import {
   duplicateValue,
   type FieldError,
@@ -20,7 +21,6 @@ import { validateFullyQualifiedDomainName } from '../domain-name/domain-name-val
 import type { KindRules } from '../kind-rules.ts';
 import { validateImmutable, validateLabels } from '../object-meta/object-meta-validation.ts';
 import { validateProtocol } from '../pod/port-validation.ts';
-import { isIpv4, isIpv6 } from '../service/ip-format.ts';
 import { validateNonSpecialIp } from '../service/ip-validation.ts';
 
 const endpointCountMax = 1000;

@@ -1,7 +1,7 @@
+import { isMaskedCidr, parseCidr } from '../../addresses/cidr.ts';
+import { canonicalIp } from '../../addresses/ip-address.ts';
 import { type FieldError, invalidValue } from '../../errors/field-error.ts';
-import { isIpv4 } from '../service/ip-format.ts';
 import { validateCidr, validateIp } from '../service/ip-validation.ts';
-import { isMaskedCidr } from './cidr-format.ts';
 
 /** The texts of what is wrong with an address that serves as a name: each address has only one. */
 export function canonicalIpErrors(ip: string): string[] {
@@ -14,7 +14,7 @@ export function canonicalIpErrors(ip: string): string[] {
 /** A network's address and prefix length, with no bits behind the prefix. */
 export function validateNetwork(cidr: string, field: string): FieldError[] {
   const findings = validateCidr(cidr, field);
-  if (findings.length > 0 || isMaskedCidr(cidr)) return findings;
+  if (findings.length > 0 || isMaskedCidr(parseCidr(cidr))) return findings;
   return [invalidValue(field, cidr, 'must not have bits set beyond the prefix length')];
 }
 
@@ -39,8 +39,4 @@ export function canonicalAddressErrors(address: string): string[] {
 
 function canonicalText(canonical: string): string {
   return `must be in canonical form (${JSON.stringify(canonical)})`;
-}
-
-function canonicalIp(ip: string): string {
-  return isIpv4(ip) ? ip : new URL(`http://[${ip}]`).hostname.slice(1, -1);
 }

@@ -1,3 +1,4 @@
+import { isIp } from '../../addresses/ip-address.ts';
 import { type FieldError, invalidTexts, invalidValue, notSupported, required } from '../../errors/field-error.ts';
 import type {
   HTTPIngressPath,
@@ -11,7 +12,6 @@ import { dnsLabelErrors, dnsSubdomainErrors } from '../../selectors/label-format
 import { wildcardSubdomainErrors } from '../domain-name/domain-name-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { portNameErrors, validatePortNumber } from '../pod/port-validation.ts';
-import { isIp } from '../service/ip-format.ts';
 import { validateIp } from '../service/ip-validation.ts';
 import { validateTypedReference } from './typed-reference-validation.ts';
 

@@ -1,3 +1,4 @@
+import { isStrictSubnet, parseCidr } from '../../addresses/cidr.ts';
 import {
   type FieldError,
   forbiddenField,
@@ -12,7 +13,6 @@ import type { KindRules } from '../kind-rules.ts';
 import { validateLabelSelector } from '../object-meta/label-selector-validation.ts';
 import { portNameErrors, validatePortNumber } from '../pod/port-validation.ts';
 import { validateNetwork } from './canonical-ip-validation.ts';
-import { containsCidr } from './cidr-format.ts';
 
 const policyTypes = ['Ingress', 'Egress'];
 const protocols = ['TCP', 'UDP', 'SCTP'];
@@ -78,7 +78,7 @@ function validateIpBlock({ cidr, except = [] }: IPBlock, at: string): FieldError
   return except.flatMap((one, i) => {
     const field = `${at}.except[${i}]`;
     const malformed = validateNetwork(one, field);
-    if (malformed.length > 0 || containsCidr(cidr, one)) return malformed;
+    if (malformed.length > 0 || isStrictSubnet(parseCidr(cidr), parseCidr(one))) return malformed;
     return [invalidValue(field, one, 'must be a strict subset of `cidr`')];
   });
 }

@@ -1,5 +1,5 @@
+import { canonicalIp, isIp, isIpv4, isIpv6, isMappedIpv4, parseIpAddress } from '../../addresses/ip-address.ts';
 import { type FieldError, invalidValue } from '../../errors/field-error.ts';
-import { isIp, isIpv4, isIpv6 } from './ip-format.ts';
 
 const ipText = 'must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)';
 const cidrText = 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)';
@@ -27,7 +27,7 @@ export function validateCidr(cidr: string, field: string): FieldError[] {
 /** An address at which somebody can be reached from elsewhere. */
 export function validateNonSpecialIp(ip: string, field: string): FieldError[] {
   if (!isIp(ip)) return [invalidValue(field, ip, 'must be a valid IP address')];
-  const kind = specialKinds.find(({ pattern }) => pattern.test(canonical(ip)));
+  const kind = specialKinds.find(({ pattern }) => pattern.test(canonicalIp(ip)));
   return kind ? [invalidValue(field, ip, kind.text(ip))] : [];
 }
 
@@ -53,16 +53,12 @@ export function isDualStack(ips: readonly string[]): boolean {
   return new Set(ips.map((ip) => ipFamilyOf(ip.split('/')[0] ?? ''))).size === 2;
 }
 
-/** The shortest form, for addresses that are compared by their text. Expects a well-formed address. */
-function canonical(ip: string): string {
-  return isIpv4(ip) ? ip : new URL(`http://[${ip}]`).hostname.slice(1, -1);
-}
-
 function hasLeadingZeros(ip: string): boolean {
   const parts = ip.split('.');
   return parts.length === 4 && parts.some((part) => /^0\d/.test(part)) && parts.every((part) => /^\d{1,3}$/.test(part));
 }
 
 function isMapped(ip: string): boolean {
-  return isIpv6(ip) && canonical(ip).startsWith('::ffff:');
+  const address = ip.includes(':') ? parseIpAddress(ip) : undefined;
+  return address !== undefined && isMappedIpv4(address);
 }

@@ -1,3 +1,4 @@
+import { isIp } from '../../addresses/ip-address.ts';
 import {
   type FieldError,
   forbiddenField,
@@ -8,7 +9,6 @@ import {
 } from '../../errors/field-error.ts';
 import type { Service } from '../../generated/kinds.ts';
 import { dnsSubdomainErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
-import { isIp } from './ip-format.ts';
 import { validateCidr, validateIp } from './ip-validation.ts';
 
 const sourceRangesAnnotation = 'service.beta.kubernetes.io/load-balancer-source-ranges';
