@@ -1,5 +1,5 @@
 import type { Container, Pod } from '@orrery/api/objects';
-import type { Milliseconds } from '@orrery/runtime';
+import { formatDuration, type Milliseconds } from '@orrery/runtime';
 import { containerHash } from '../cri/pod-labels.ts';
 import {
   ephemeralContainersOf,
@@ -11,7 +11,7 @@ import {
   shouldRestart,
 } from './pod-shape.ts';
 import { fixedSize } from './pod-size.ts';
-import { afterRetry, type BackOffEntry, type BackOffLimits, durationText, retryAt } from './restart-back-off.ts';
+import { afterRetry, type BackOffEntry, type BackOffLimits, retryAt } from './restart-back-off.ts';
 import {
   currentSandbox,
   isSuperseded,
@@ -265,7 +265,7 @@ class PodPlanner {
     }
     this.waiting.set(container.name, {
       reason: 'CrashLoopBackOff',
-      message: `back-off ${durationText(entry.delay)} restarting failed container=${container.name} pod=${podText(pod)}`,
+      message: `back-off ${formatDuration(entry.delay)} restarting failed container=${container.name} pod=${podText(pod)}`,
     });
     this.wakeAt = Math.min(this.wakeAt ?? Number.POSITIVE_INFINITY, at);
   }

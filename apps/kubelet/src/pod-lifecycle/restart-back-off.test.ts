@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { afterRetry, type BackOffEntry, durationText, retryAt } from './restart-back-off.ts';
+import { formatDuration } from '@orrery/runtime';
+import { afterRetry, type BackOffEntry, retryAt } from './restart-back-off.ts';
 
 describe('restart back-off', () => {
   it('restarts at once, then after 10 s, doubling up to 5 minutes', () => {
@@ -27,5 +28,5 @@ describe('restart back-off', () => {
     [80_000, '1m20s'],
     [300_000, '5m0s'],
     [3_661_000, '1h1m1s'],
-  ])('writes %d ms as %s', (duration, text) => expect(durationText(duration)).toBe(text));
+  ])('writes %d ms as %s', (duration, text) => expect(formatDuration(duration)).toBe(text));
 });

@@ -38,15 +38,6 @@ export function afterRetry(
   return { delay: Math.min(entry.delay * 2, limits.max), restartedAt: now };
 }
 
-/** Go's way of printing whole seconds: `10s`, `1m20s`, `5m0s`. */
-export function durationText(duration: Milliseconds): string {
-  const seconds = Math.floor(duration / 1000);
-  if (seconds < 60) return `${seconds}s`;
-  const minutes = Math.floor(seconds / 60);
-  if (minutes < 60) return `${minutes}m${seconds % 60}s`;
-  return `${Math.floor(minutes / 60)}h${minutes % 60}m${seconds % 60}s`;
-}
-
 function hasExpired(entry: BackOffEntry, failedAt: Milliseconds, limits: BackOffLimits): boolean {
   return failedAt - entry.restartedAt > limits.max * 2;
 }

@@ -22,11 +22,13 @@ describe('durations', () => {
     ['0', 0],
     ['+2m', 120_000],
     ['.5s', 500],
+    ['1.005s', 1_005],
+    ['500\u03bcs', 0.5],
   ])('reads %s', (text, ms) => {
     expect(parseDuration(text)).toBe(ms);
   });
 
-  it.each(['', '5', 's', '1d', '1 h', 'h1', '1.2.3s', '--1s'])('does not read "%s"', (text) => {
+  it.each(['', '5', 's', '1d', '1 h', 'h1', '1.2.3s', '--1s', '2562048h'])('does not read "%s"', (text) => {
     expect(parseDuration(text)).toBeUndefined();
   });
 });

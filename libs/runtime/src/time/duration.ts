@@ -1,25 +1,35 @@
 import type { Milliseconds } from './clock.ts';
 
-const UNIT_MS: Readonly<Record<string, number>> = {
-  ns: 1e-6,
-  us: 1e-3,
-  µs: 1e-3,
-  ms: 1,
-  s: 1_000,
-  m: 60_000,
-  h: 3_600_000,
+const nanosPer: Readonly<Record<string, bigint>> = {
+  ns: 1n,
+  us: 1_000n,
+  // The micro sign and the Greek letter mu.
+  µs: 1_000n,
+  μs: 1_000n,
+  ms: 1_000_000n,
+  s: 1_000_000_000n,
+  m: 60_000_000_000n,
+  h: 3_600_000_000_000n,
 };
+const shape = /^([+-]?)((?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+|0)$/;
+const term = /(\d*)(?:\.(\d*))?(ns|us|µs|μs|ms|s|m|h)/g;
 
 /** Milliseconds of a duration written as Go writes it (`1h30m`, `1.5s`, `250ms`, `-2m`, `0`), or `undefined` where it is none. */
 export function parseDuration(text: string): Milliseconds | undefined {
-  const [, sign, rest = ''] = /^([+-]?)(.*)$/s.exec(text) ?? [];
-  if (rest === '0') return 0;
-  if (!/^(?:(?:\d+\.?\d*|\.\d+)(?:ns|us|µs|ms|s|m|h))+$/.test(rest)) return undefined;
-  let sum = 0;
-  for (const [, amount, unit] of rest.matchAll(/(\d+\.?\d*|\.\d+)(ns|us|µs|ms|s|m|h)/g)) {
-    sum += Number(amount) * (UNIT_MS[unit ?? ''] ?? 0);
+  const nanos = parseDurationNanos(text);
+  return nanos === undefined ? undefined : Number(nanos) / 1e6;
+}
+
+/** Go's `time.ParseDuration`, exactly: `undefined` also for a duration that overflows 64 bits. */
+export function parseDurationNanos(text: string): bigint | undefined {
+  const [, sign, terms] = shape.exec(text) ?? [];
+  if (terms === undefined) return undefined;
+  let sum = 0n;
+  for (const [, whole = '', fraction = '', unit = ''] of terms.matchAll(term)) {
+    sum += (BigInt(whole + fraction) * (nanosPer[unit] ?? 0n)) / 10n ** BigInt(fraction.length);
   }
-  return sign === '-' ? -sum : sum;
+  const nanos = sign === '-' ? -sum : sum;
+  return BigInt.asIntN(64, nanos) === nanos ? nanos : undefined;
 }
 
 /** A duration as Go prints it, which is how upstream's events and fields show one: `1h0m0s`, `5m0s`, `1.5s`, `250ms`, `0s`. */
