@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
-import { connectIn, type Host, type Milliseconds, SystemTimers, systemRandom } from '@orrery/runtime';
+import { backoffDelay, connectIn, type Host, type Milliseconds, SystemTimers, systemRandom } from '@orrery/runtime';
 import { HttpConnections, hostOf, isLoopback, portOf } from '@orrery/runtime/http';
 
 const redirectsMax = 10;
@@ -66,7 +66,12 @@ export class RegistryHttp {
   /** Waits after the failure of that attempt, counted from 1. */
   backOff(attempt: number, atLeast: Milliseconds = 0): Promise<void> {
     const { timers, random } = this.host;
-    return timers.sleep(Math.max(atLeast, backoffBase * 2 ** (attempt - 1) * (0.5 + random.next() / 2)));
+    return timers.sleep(
+      Math.max(
+        atLeast,
+        backoffDelay({ initialMs: backoffBase, maxMs: Infinity }, attempt - 1) * (0.5 + random.next() / 2),
+      ),
+    );
   }
 
   /** Whether the server at that host on loopback responds over TLS, with whatever certificate. */

@@ -1,5 +1,5 @@
 import type { Pod } from '@orrery/api/objects';
-import type { Milliseconds } from '@orrery/runtime';
+import { backoffDelay, type Milliseconds } from '@orrery/runtime';
 import { earlierFailures, finishedAt } from './job-pod.ts';
 
 const firstPause: Milliseconds = 10_000;
@@ -25,7 +25,7 @@ export function streakAfter(streak: FailureStreak, succeeded: readonly Pod[], fa
 /** Time until a failed pod may be replaced: 10 s after the first failure, then twice as long each time, at most 10 min. */
 export function pauseLeft({ failures, lastAt }: FailureStreak, now: Milliseconds): Milliseconds {
   if (failures === 0) return 0;
-  const pause = Math.min(firstPause * 2 ** (failures - 1), longestPause);
+  const pause = backoffDelay({ initialMs: firstPause, maxMs: longestPause }, failures - 1);
   return Math.max(0, lastAt + pause - now);
 }
 

@@ -1,6 +1,6 @@
 import { type ApiObject, isNotFound, type ObjectList, resourceType } from '@orrery/api/objects';
 import type { ApiClient } from '@orrery/client';
-import { forEachBounded, type Host, type Milliseconds, type Timer } from '@orrery/runtime';
+import { backoffDelay, forEachBounded, type Host, type Milliseconds, type Timer } from '@orrery/runtime';
 import { type GraphResource, resourceKey } from './graph-resources.ts';
 import { ResourceReader } from './resource-reader.ts';
 
@@ -121,7 +121,7 @@ export class ResourceLister extends ResourceReader {
     const fields = { group, version, resource: resource.resource, error };
     this.host.logger.warn('resource cannot be listed, trying again', fields);
     if (listing === undefined) return;
-    const delay = Math.min(retryDelayMin * 2 ** listing.failures, retryDelayMax);
+    const delay = backoffDelay({ initialMs: retryDelayMin, maxMs: retryDelayMax }, listing.failures);
     listing.isKnown = false;
     listing.failures += 1;
     listing.retry?.cancel();

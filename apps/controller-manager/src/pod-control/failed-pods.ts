@@ -1,5 +1,5 @@
 import type { DaemonSet, ReplicaSet, StatefulSet } from '@orrery/api/objects';
-import type { Clock, Milliseconds } from '@orrery/runtime';
+import { type Clock, type Milliseconds, nextBackoffDelay } from '@orrery/runtime';
 
 const firstPause: Milliseconds = 1000;
 const longestPause: Milliseconds = 900_000;
@@ -25,7 +25,7 @@ export class FailedPods {
     const last = this.failures.get(key);
     if (last !== undefined && now < last.at + last.pause) return last.at + last.pause - now;
     const isRecent = last !== undefined && now < last.at + 2 * longestPause;
-    this.failures.set(key, { at: now, pause: isRecent ? Math.min(last.pause * 2, longestPause) : firstPause });
+    this.failures.set(key, { at: now, pause: isRecent ? nextBackoffDelay(last.pause, longestPause) : firstPause });
     return 0;
   }
 

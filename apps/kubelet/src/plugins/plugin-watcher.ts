@@ -1,5 +1,5 @@
 import { describeGrpcError, type PluginSockets, serviceClient } from '@orrery/grpc/plugins';
-import { type Host, holdTime, type Milliseconds, sleepOrStop } from '@orrery/runtime';
+import { type Host, holdTime, type Milliseconds, nextBackoffDelay, sleepOrStop } from '@orrery/runtime';
 import { pathOnNode, standardFolder } from './standard-folder.ts';
 
 /** A plugin that has announced itself. */
@@ -78,7 +78,7 @@ export class PluginWatcher {
   }
 
   private async follow(socket: string, signal: AbortSignal): Promise<void> {
-    for (let delay = retryDelayMin; !signal.aborted; delay = Math.min(delay * 2, retryDelayMax)) {
+    for (let delay = retryDelayMin; !signal.aborted; delay = nextBackoffDelay(delay, retryDelayMax)) {
       try {
         await this.keepRegistered(socket, signal);
       } catch (error) {

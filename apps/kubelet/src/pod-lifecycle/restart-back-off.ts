@@ -1,4 +1,4 @@
-import type { Milliseconds } from '@orrery/runtime';
+import { type Milliseconds, nextBackoffDelay } from '@orrery/runtime';
 
 /** Memory of one container's restarts. Upstream's rule: the first restart is at once, then 10 s, doubling up to 5 minutes. */
 export interface BackOffEntry {
@@ -35,7 +35,7 @@ export function afterRetry(
   limits: BackOffLimits = crashLoopLimits,
 ): BackOffEntry {
   if (!entry || hasExpired(entry, failedAt, limits)) return { delay: limits.initial, restartedAt: now };
-  return { delay: Math.min(entry.delay * 2, limits.max), restartedAt: now };
+  return { delay: nextBackoffDelay(entry.delay, limits.max), restartedAt: now };
 }
 
 function hasExpired(entry: BackOffEntry, failedAt: Milliseconds, limits: BackOffLimits): boolean {

@@ -1,4 +1,4 @@
-import type { Milliseconds } from '@orrery/runtime';
+import { backoffDelay, type Milliseconds } from '@orrery/runtime';
 
 const delayMin: Milliseconds = 500;
 const delayMax: Milliseconds = 10_000;
@@ -10,7 +10,7 @@ export class RetryDelays<Step extends string> {
   failed(step: Step): Milliseconds {
     const failures = (this.failures.get(step) ?? 0) + 1;
     this.failures.set(step, failures);
-    return Math.min(delayMin * 2 ** (failures - 1), delayMax);
+    return backoffDelay({ initialMs: delayMin, maxMs: delayMax }, failures - 1);
   }
 
   succeeded(step: Step): void {

@@ -1,4 +1,4 @@
-import type { Milliseconds } from '@orrery/runtime';
+import { backoffDelay, type Milliseconds } from '@orrery/runtime';
 import type { WaitingReason } from '../pod-lifecycle/container-statuses.ts';
 import type { BackOffEntry } from '../pod-lifecycle/restart-back-off.ts';
 
@@ -36,7 +36,7 @@ export class StartAttempts {
   /** The result tells when to try again: `retryAt`, or after a while that grows. */
   failed(name: string, reason: WaitingReason, retryAt: Milliseconds | undefined, now: Milliseconds): Milliseconds {
     const failures = (this.failedInARow.get(name) ?? 0) + 1;
-    const at = retryAt ?? now + Math.min(retryMin * 2 ** (failures - 1), retryMax);
+    const at = retryAt ?? now + backoffDelay({ initialMs: retryMin, maxMs: retryMax }, failures - 1);
     this.waiting.set(name, reason);
     this.failedInARow.set(name, failures);
     this.notBefore.set(name, at);

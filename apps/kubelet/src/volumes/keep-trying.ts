@@ -1,4 +1,4 @@
-import { type LogFields, type Milliseconds, sleepOrStop } from '@orrery/runtime';
+import { type LogFields, type Milliseconds, nextBackoffDelay, sleepOrStop } from '@orrery/runtime';
 import type { VolumeTools } from './volume-plugin.ts';
 
 const delayMin: Milliseconds = 500;
@@ -11,7 +11,7 @@ export function keepTrying(
   work: () => Promise<void>,
 ): void {
   void (async () => {
-    for (let delay = delayMin; !signal.aborted; delay = Math.min(delay * 2, delayMax)) {
+    for (let delay = delayMin; !signal.aborted; delay = nextBackoffDelay(delay, delayMax)) {
       try {
         return await work();
       } catch (error) {

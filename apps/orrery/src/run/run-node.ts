@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ConfigMap } from '@orrery/api/objects';
 import { ClusterLauncher, completeNodes, Readiness } from '@orrery/cluster';
-import type { Disk, HelperProcesses, Host, Milliseconds } from '@orrery/runtime';
+import { type Disk, type HelperProcesses, type Host, type Milliseconds, nextBackoffDelay } from '@orrery/runtime';
 import type { LastStart } from '../clusters/last-start.driver.ts';
 import { prepareMachineNetwork } from '../machine-network/machine-network.driver.ts';
 import { withApi } from '../node-bootstrap/cluster-discovery.ts';
@@ -89,7 +89,7 @@ function repeat(look: () => Promise<void>, host: Host, pause = lookInterval): vo
       () => repeat(look, host),
       (error: unknown) => {
         host.logger.warn("the node's address and certificates are not up to date", { error });
-        repeat(look, host, Math.min(2 * pause, lookIntervalMax));
+        repeat(look, host, nextBackoffDelay(pause, lookIntervalMax));
       },
     );
   });

@@ -10,7 +10,7 @@ import {
 } from '@orrery/api/objects';
 import { type ApiClient, clusterSource, createInformers, type Lister } from '@orrery/client';
 import type { ClusterLauncher } from '@orrery/cluster';
-import { formatTime, type Host, type Milliseconds, sleepOrStop } from '@orrery/runtime';
+import { formatTime, type Host, type Milliseconds, nextBackoffDelay, sleepOrStop } from '@orrery/runtime';
 import { isOfLaunch, servicePod } from './service-pod.ts';
 import { servicePodStatus } from './service-pod-status.ts';
 import { type PlannedServices, type ShownService, shownServices } from './shown-services.ts';
@@ -65,7 +65,7 @@ export class ServicePods {
       const [error] = await this.sync(source.api, lister, shown);
       if (error && delay === syncInterval && !signal.aborted)
         host.logger.warn('mirror pods of the services not updated', { error });
-      delay = error ? Math.min(delay * 2, backoffMax) : syncInterval;
+      delay = error ? nextBackoffDelay(delay, backoffMax) : syncInterval;
     }
   }
 

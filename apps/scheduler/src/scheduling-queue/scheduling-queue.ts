@@ -1,5 +1,5 @@
 import type { Pod } from '@orrery/api/objects';
-import type { Clock, Milliseconds, Timer, Timers } from '@orrery/runtime';
+import { backoffDelay, type Clock, type Milliseconds, type Timer, type Timers } from '@orrery/runtime';
 import { KeyedHeap } from './keyed-heap.ts';
 import { changeLabel, type QueueEvent } from './queue-event.ts';
 import { type ClusterChange, noRules, type QueueRules } from './requeue-rules.ts';
@@ -145,7 +145,7 @@ export class SchedulingQueue {
     this.done(uid);
     const { changes, moved } = flight ?? { changes: [], moved: false };
     const since = this.clock.now();
-    const delay = Math.min(this.backOffMin * 2 ** (attempts - 1), this.backOffMax);
+    const delay = backoffDelay({ initialMs: this.backOffMin, maxMs: this.backOffMax }, attempts - 1);
     const waiting = { pod, since, attempts, rejectedBy, wasEarly, enteredAt, retryAt: since + delay };
     const event = 'ScheduleAttemptFailure';
     if (rejectedBy.size === 0) this.recover(waiting, event);

@@ -14,7 +14,7 @@ import {
   ResourceTable,
   type ResourceType,
 } from '@orrery/api/objects';
-import { invariant, type Milliseconds, type Timers } from '@orrery/runtime';
+import { backoffDelay, invariant, type Milliseconds, type Timers } from '@orrery/runtime';
 import { failureOf, isSuccess, readAnswer } from './api-answer.ts';
 import type { DeleteOptions, DynamicClient, ListOptions, Patch, PatchOptions, WriteOptions } from './api-client.ts';
 import { type ApiTransport, type ApiTransportRequest, ApiUnreachableError, wholeAnswer } from './api-transport.ts';
@@ -304,5 +304,5 @@ function mayRepeat(method: string, error: unknown): boolean {
 /** 25 ms, doubling up to two seconds, or what the server asked for. */
 function retryDelay(attempt: number, error: unknown): Milliseconds {
   const asked = error instanceof ApiError ? error.status.details?.retryAfterSeconds : undefined;
-  return asked !== undefined && asked > 0 ? asked * 1000 : Math.min(25 * 2 ** attempt, 2000);
+  return asked !== undefined && asked > 0 ? asked * 1000 : backoffDelay({ initialMs: 25, maxMs: 2000 }, attempt);
 }

@@ -1,6 +1,13 @@
 import { isAlreadyExists, isConflict, Lease, type ObjectKey } from '@orrery/api/objects';
 import { isWithinSkew, PROTOCOL_VERSION, VersionSkewError } from '@orrery/bus';
-import { AbortedError, formatMicroTime, type Host, type Logger, type Milliseconds } from '@orrery/runtime';
+import {
+  AbortedError,
+  backoffDelay,
+  formatMicroTime,
+  type Host,
+  type Logger,
+  type Milliseconds,
+} from '@orrery/runtime';
 import type { ApiClient } from '../api/api-client.ts';
 
 /** On the Leases of the control plane, those in `kube-system`: the protocol version of the last holder. */
@@ -91,7 +98,9 @@ export class LeaderElection {
       }
       if (outcome === 'taken') this.options.onTaken?.();
       failures = outcome === 'failed' ? failures + 1 : 0;
-      await this.pause(outcome === 'failed' ? Math.min(25 * 2 ** failures, this.retryPeriod) : this.retryPeriod);
+      await this.pause(
+        outcome === 'failed' ? backoffDelay({ initialMs: 25, maxMs: this.retryPeriod }, failures) : this.retryPeriod,
+      );
     }
   }
 

@@ -1,4 +1,4 @@
-import type { Clock, Milliseconds, Timer, Timers } from '@orrery/runtime';
+import { backoffDelay, type Clock, type Milliseconds, type Timer, type Timers } from '@orrery/runtime';
 import type { WorkQueueObserver } from './work-queue-observer.ts';
 
 export interface WorkQueueOptions<K> {
@@ -86,7 +86,7 @@ export class WorkQueue<K> {
     const failures = this.failureCounts.get(id) ?? 0;
     this.failureCounts.set(id, failures + 1);
     const { backoffBase = 5, backoffMax = 1_000_000 } = this.options;
-    this.addAfter(item, Math.min(backoffBase * 2 ** Math.min(failures, 40), backoffMax));
+    this.addAfter(item, backoffDelay({ initialMs: backoffBase, maxMs: backoffMax }, failures));
   }
 
   /** How often `addRateLimited` was called since `forget`. */

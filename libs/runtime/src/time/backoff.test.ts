@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { Backoff } from './backoff.ts';
+import { Backoff, backoffDelay, nextBackoffDelay } from './backoff.ts';
 
 const options = { initialMs: 100, maxMs: 1_000 };
 const delays = (backoff: Backoff, count: number) => Array.from({ length: count }, () => backoff.next());
@@ -16,4 +16,11 @@ describe('Backoff', () => {
     backoff.reset();
     expect(delays(backoff, 2)).toEqual([50, 100]);
   });
+});
+
+it('a backoff without jitter doubles up to its maximum', () => {
+  const options = { initialMs: 100, maxMs: 500 };
+  expect([0, 1, 2, 3, 5_000].map((retries) => backoffDelay(options, retries))).toEqual([100, 200, 400, 500, 500]);
+  expect([100, 400].map((last) => nextBackoffDelay(last, 500))).toEqual([200, 500]);
+  expect(backoffDelay({ initialMs: 0, maxMs: 500 }, 5_000)).toBe(0);
 });

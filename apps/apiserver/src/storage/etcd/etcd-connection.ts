@@ -1,5 +1,5 @@
 import { etcdserverpb } from '@orrery/proto/etcd';
-import { type Clock, invariant, type Logger, type Milliseconds, type Timers } from '@orrery/runtime';
+import { type Clock, invariant, type Logger, type Milliseconds, nextBackoffDelay, type Timers } from '@orrery/runtime';
 import { StorageCertificateError, StorageUnavailableError } from '../storage-errors.ts';
 import { EtcdCallError, type EtcdClient, type UnaryMethod } from './etcd-client.driver.ts';
 import { failureOf, isAboutCertificates } from './etcd-failure.ts';
@@ -114,7 +114,7 @@ export class Patience {
     if (this.certificateFailures >= this.endpointCount) throw new StorageCertificateError(reason);
     if (this.host.clock.monotonic() >= this.endsAt) throw new StorageUnavailableError(reason);
     await this.host.timers.sleep(this.pauseMs);
-    this.pauseMs = Math.min(this.pauseMs * 2, pauseMaxMs);
+    this.pauseMs = nextBackoffDelay(this.pauseMs, pauseMaxMs);
   }
 }
 
