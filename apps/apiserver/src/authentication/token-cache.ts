@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Clock, Milliseconds } from '@orrery/runtime';
+import { BoundedMap, type Clock, type Milliseconds } from '@orrery/runtime';
 import type { TokenAuthenticator, TokenVerdict } from './token-authenticator.ts';
 
 export interface TokenCacheTimes {
@@ -20,7 +20,7 @@ const entriesMax = 32_768;
 
 /** Remembers verdicts, so that one token is checked once however many requests carry it. Keeps no token, only what it hashes to. */
 export class TokenCache implements TokenAuthenticator {
-  private readonly entries = new Map<string, Entry>();
+  private readonly entries = new BoundedMap<string, Entry>(entriesMax);
 
   constructor(
     private readonly inner: TokenAuthenticator,
@@ -47,7 +47,7 @@ export class TokenCache implements TokenAuthenticator {
         throw error;
       },
     );
-    this.put(key, { verdict: settled, until: Number.POSITIVE_INFINITY });
+    this.entries.set(key, { verdict: settled, until: Number.POSITIVE_INFINITY });
     return settled;
   }
 
@@ -55,13 +55,6 @@ export class TokenCache implements TokenAuthenticator {
     const isTemporary = verdict?.kind === 'refused' && verdict.isTemporary;
     const lifeMs = verdict?.kind === 'accepted' ? this.times.successMs : this.times.failureMs;
     if (isTemporary || lifeMs <= 0) this.entries.delete(key);
-    else this.put(key, { verdict, until: this.clock.monotonic() + lifeMs });
-  }
-
-  private put(key: string, entry: Entry): void {
-    this.entries.delete(key);
-    this.entries.set(key, entry);
-    const [oldest] = this.entries.keys();
-    if (this.entries.size > entriesMax && oldest !== undefined) this.entries.delete(oldest);
+    else this.entries.set(key, { verdict, until: this.clock.monotonic() + lifeMs });
   }
 }

@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import { type ApiObject, Event, ResourceTable } from '@orrery/api';
-import { formatTime, type Host, type Milliseconds } from '@orrery/runtime';
-import { RecentEntries } from '../cache/recent-entries.ts';
+import { BoundedMap, formatTime, type Host, type Milliseconds } from '@orrery/runtime';
 import type { SystemWriter } from '../registry/system-writer.ts';
 
 /** Events expire after an hour. A warning that still applies is written again at most this long afterwards. */
@@ -13,7 +12,7 @@ const namePrefixLengthMax = 230;
 
 /** Writes one Warning event for each cluster-scoped object and message, however many requests and API servers report it. */
 export class BackendWarnings {
-  private readonly checkedAt = new RecentEntries<Milliseconds>(warningsMax);
+  private readonly checkedAt = new BoundedMap<string, Milliseconds>(warningsMax);
 
   constructor(
     private readonly writer: () => SystemWriter,
@@ -24,7 +23,7 @@ export class BackendWarnings {
   warn({ apiVersion, kind, metadata: { name, uid } }: ApiObject, message: string): void {
     const id = `${uid} ${message}`;
     const now = this.host.clock.now();
-    if (now - (this.checkedAt.get(id) ?? Number.NEGATIVE_INFINITY) < recheckInterval) return;
+    if (now - (this.checkedAt.use(id) ?? Number.NEGATIVE_INFINITY) < recheckInterval) return;
     // Before the write, which may itself match the webhook.
     this.checkedAt.set(id, now);
     const hash = createHash('sha256').update(id).digest('hex').slice(0, 16);

@@ -1,4 +1,4 @@
-import type { Clock, Milliseconds } from '@orrery/runtime';
+import { BoundedMap, type Clock, type Milliseconds } from '@orrery/runtime';
 import { codeOf, codes, flags, ttlOffsets } from '../messages/message-layout.ts';
 import type { Query } from '../messages/query.ts';
 
@@ -16,7 +16,7 @@ const secondsMax = 30;
 
 /** Replies of other servers, each for as long as its shortest-lived record holds. */
 export class ReplyCache {
-  private readonly entries = new Map<string, Entry>();
+  private readonly entries = new BoundedMap<string, Entry>(entriesMax);
 
   constructor(private readonly clock: Clock) {}
 
@@ -37,8 +37,6 @@ export class ReplyCache {
     if (offsets.length === 0) return;
     const seconds = Math.min(secondsMax, ...offsets.map((offset) => reply.readUInt32BE(offset)));
     const key = keyOf(query);
-    this.entries.delete(key);
-    if (this.entries.size >= entriesMax) this.entries.delete(this.entries.keys().next().value ?? '');
     this.entries.set(key, { reply: new Uint8Array(reply), offsets, expiresAt: this.clock.now() + seconds * 1000 });
   }
 }

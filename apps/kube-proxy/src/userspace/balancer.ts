@@ -1,3 +1,4 @@
+import { BoundedMap } from '@orrery/runtime';
 import { hostPort } from '../service-ports/addresses.ts';
 import type { RelayOrder, Target } from './relay-order.ts';
 
@@ -10,7 +11,7 @@ export class Balancer {
   private known = new Set<string>();
   private affinityMs = 0;
   private turn = 0;
-  private readonly clients = new Map<string, { target: Target; seenAt: number }>();
+  private readonly clients = new BoundedMap<string, { target: Target; seenAt: number }>(clientsMax);
 
   /** `now`: a monotonic clock, in milliseconds. */
   constructor(private readonly now: () => number) {}
@@ -30,7 +31,6 @@ export class Balancer {
     const stays = last && now - last.seenAt < this.affinityMs && this.has(last.target);
     const target = stays ? last.target : this.targets[this.turn++ % this.targets.length];
     this.forget(client);
-    if (this.clients.size >= clientsMax) this.forget(this.clients.keys().next().value ?? '');
     if (target && this.affinityMs > 0) this.clients.set(client, { target, seenAt: now });
     return target;
   }

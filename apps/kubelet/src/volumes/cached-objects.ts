@@ -1,6 +1,6 @@
 import { ConfigMap, Secret } from '@orrery/api/objects';
 import type { ApiClient } from '@orrery/client';
-import type { Clock, Milliseconds } from '@orrery/runtime';
+import { BoundedMap, type Clock, type Milliseconds } from '@orrery/runtime';
 import type { ObjectSource } from '../environment/object-source.ts';
 
 interface Entry<T> {
@@ -10,16 +10,19 @@ interface Entry<T> {
 
 /** ConfigMaps and Secrets through the API, shared by the node's pods for a short time, so that many pods of one kind ask once. */
 export class CachedObjects implements ObjectSource {
-  private readonly configMaps = new Map<string, Entry<ConfigMap>>();
-  private readonly secrets = new Map<string, Entry<Secret>>();
+  private readonly configMaps: BoundedMap<string, Entry<ConfigMap>>;
+  private readonly secrets: BoundedMap<string, Entry<Secret>>;
 
   /** `maxAge`: how old an answer may be. `entriesMax`: the oldest goes first. */
   constructor(
     private readonly api: ApiClient,
     private readonly clock: Clock,
     private readonly maxAge: Milliseconds = 1_000,
-    private readonly entriesMax = 1_000,
-  ) {}
+    entriesMax = 1_000,
+  ) {
+    this.configMaps = new BoundedMap(entriesMax);
+    this.secrets = new BoundedMap(entriesMax);
+  }
 
   configMap(namespace: string, name: string): Promise<ConfigMap | undefined> {
     return this.fetch(this.configMaps, namespace, name, () => this.api.get(ConfigMap, { namespace, name }));
@@ -51,8 +54,6 @@ export class CachedObjects implements ObjectSource {
       },
     );
     cache.set(key, { object, fetchedAt: this.clock.now() });
-    const oldest = cache.size > this.entriesMax ? cache.keys().next().value : undefined;
-    if (oldest !== undefined) cache.delete(oldest);
     return object;
   }
 

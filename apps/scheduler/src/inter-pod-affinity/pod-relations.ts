@@ -1,6 +1,6 @@
 import type { Node, Pod } from '@orrery/api/objects';
+import { BoundedMap } from '@orrery/runtime';
 import type { NodeInfo, PodInfo } from '../cluster-cache/node-info.ts';
-import { RecentMap } from '../cluster-cache/recent-map.ts';
 import type { AffinityTerm, Namespaces } from './affinity-term.ts';
 import { MeantPods } from './meant-pods.ts';
 import { type TermAtWork, TermsAtWork } from './terms-at-work.ts';
@@ -11,7 +11,7 @@ const meantPodsMax = 64;
 /** Who wishes to be near whom, in the whole cluster. */
 export class PodRelations {
   private readonly terms = new TermsAtWork();
-  private readonly meant = new RecentMap<MeantPods>(meantPodsMax);
+  private readonly meant = new BoundedMap<string, MeantPods>(meantPodsMax);
 
   constructor(readonly namespaces: Namespaces) {}
 
@@ -24,7 +24,7 @@ export class PodRelations {
   /** Where the pods are that all of the terms mean. */
   meantBy(terms: readonly AffinityTerm[], nodes: readonly NodeInfo[]): MeantPods {
     const generation = terms.some(({ selectsNamespaces }) => selectsNamespaces) ? this.namespaces.generation : 0;
-    const pods = this.meant.get([generation, ...terms.map(({ id }) => id)].join(), () => {
+    const pods = this.meant.useOrCreate([generation, ...terms.map(({ id }) => id)].join(), () => {
       const isMeant = (pod: Pod): boolean => terms.every((term) => term.isMeant(pod, this.namespaces));
       return new MeantPods([...new Set(terms.map(({ topologyKey }) => topologyKey))], isMeant);
     });

@@ -1,6 +1,6 @@
 import { DeviceClass, deepEqual, isExtendedResource, Node, Pod } from '@orrery/api/objects';
+import { BoundedMap } from '@orrery/runtime';
 import { NodeInfo, PodInfo } from '../cluster-cache/node-info.ts';
-import { RecentMap } from '../cluster-cache/recent-map.ts';
 import { amountOf } from '../cluster-cache/resource-amount.ts';
 import { accepted, type Plugin, type Rejection, wakeUp } from '../framework/plugin.ts';
 import { whenPodLeaves } from '../framework/wake-ups.ts';
@@ -90,7 +90,7 @@ function shortages(pod: PodInfo, node: NodeInfo, isIgnored: IsIgnored): readonly
 }
 
 /** The reasons that there are, by their text: most nodes have the same ones, which are then counted together. */
-const knownReasons = new RecentMap<readonly Rejection[]>(256);
+const knownReasons = new BoundedMap<string, readonly Rejection[]>(256);
 
 function shortagesInWords({ requests }: PodInfo, node: NodeInfo, isIgnored: IsIgnored): readonly Rejection[] {
   const { allocatable, requested, podCount, podsMax } = node;
@@ -108,7 +108,7 @@ function shortagesInWords({ requests }: PodInfo, node: NodeInfo, isIgnored: IsIg
   check('ephemeral-storage');
   for (const name of requests.extended.keys()) check(name);
   if (text === '') return accepted;
-  return knownReasons.get(`${forGood}${text}`, () =>
+  return knownReasons.useOrCreate(`${forGood}${text}`, () =>
     text.split('\n').map((reason) => (forGood ? { reason, forGood } : reason)),
   );
 }

@@ -7,8 +7,8 @@ import {
   type TopologySpreadConstraint,
   tolerates,
 } from '@orrery/api/objects';
+import { BoundedMap } from '@orrery/runtime';
 import type { NodeInfo, PodInfo } from '../cluster-cache/node-info.ts';
-import { RecentMap } from '../cluster-cache/recent-map.ts';
 import { requiresOf } from '../node-affinity/required-nodes.ts';
 import { SpreadCounts } from './spread-counts.ts';
 
@@ -29,7 +29,7 @@ const countsMax = 64;
 
 /** Reads constraints; those of pods made from one template share their counts. */
 export class ConstraintReader {
-  private readonly known = new RecentMap<Omit<ReadConstraint, 'maxSkew' | 'minDomains'>>(countsMax);
+  private readonly known = new BoundedMap<string, Omit<ReadConstraint, 'maxSkew' | 'minDomains'>>(countsMax);
 
   /** With `needsAll`, nodes count that have the labels of all the constraints. */
   read({ pod }: PodInfo, constraints: readonly TopologySpreadConstraint[], needsAll: boolean): ReadConstraint[] {
@@ -37,7 +37,7 @@ export class ConstraintReader {
     return constraints.map((constraint) => {
       const { maxSkew, minDomains = 1 } = constraint;
       const id = JSON.stringify([pod.metadata.namespace, keys, ...identityOf(pod, constraint)]);
-      return { ...this.known.get(id, () => readConstraint(pod, constraint, keys)), maxSkew, minDomains };
+      return { ...this.known.useOrCreate(id, () => readConstraint(pod, constraint, keys)), maxSkew, minDomains };
     });
   }
 }

@@ -1,3 +1,5 @@
+import { BoundedMap } from '@orrery/runtime';
+
 /** Something that can be read at any position: a file, or bytes in memory. */
 export interface RandomAccess {
   /** In bytes. */
@@ -13,7 +15,7 @@ const BLOCKS_MAX = 16;
 
 /** Reads small parts out of remembered blocks: a walk over a tree asks for neighbours. */
 export class PageSource {
-  readonly #blocks = new Map<number, Uint8Array>();
+  readonly #blocks = new BoundedMap<number, Uint8Array>(BLOCKS_MAX);
 
   constructor(private readonly file: RandomAccess) {}
 
@@ -35,9 +37,7 @@ export class PageSource {
 
   async #block(index: number): Promise<Uint8Array> {
     const block = this.#blocks.get(index) ?? (await this.file.read(index * BLOCK_BYTES, BLOCK_BYTES));
-    this.#blocks.delete(index);
     this.#blocks.set(index, block);
-    if (this.#blocks.size > BLOCKS_MAX) this.#blocks.delete(this.#blocks.keys().next().value ?? index);
     return block;
   }
 }

@@ -1,5 +1,5 @@
 import { SubjectAccessReview, TokenReview } from '@orrery/api/objects';
-import type { Clock, Milliseconds } from '@orrery/runtime';
+import { BoundedMap, type Clock, type Milliseconds } from '@orrery/runtime';
 import type { ApiClient } from '../api/api-client.ts';
 
 /** How long an answer of the API server holds, and how many are kept. */
@@ -72,7 +72,7 @@ export class AccessReviews {
 
 /** Answers of the API server for half a minute each; the oldest goes where there are too many. Failures are not kept. */
 class Answers<T> {
-  private readonly known = new Map<string, Answer<T>>();
+  private readonly known = new BoundedMap<string, Answer<T>>(answersMax);
 
   constructor(private readonly clock: Clock) {}
 
@@ -80,9 +80,6 @@ class Answers<T> {
     const known = this.known.get(question);
     if (known !== undefined && this.clock.now() < known.until) return known.value;
     const value = await ask();
-    this.known.delete(question);
-    const oldest = this.known.size >= answersMax ? this.known.keys().next().value : undefined;
-    if (oldest !== undefined) this.known.delete(oldest);
     this.known.set(question, { value, until: this.clock.now() + answerLifetime });
     return value;
   }

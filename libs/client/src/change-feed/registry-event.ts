@@ -1,5 +1,6 @@
 import { type ApiObject, isEncrypted } from '@orrery/api/objects';
 import { registryv1 } from '@orrery/proto';
+import { BoundedMap } from '@orrery/runtime';
 
 /** An event of the registry log and the object that it carries. Whoever follows the log in this process shares both: treat them as frozen. */
 export class RegistryEvent {
@@ -30,7 +31,7 @@ interface RecentEntry {
 }
 
 /** By position: a broker outside the process hands each follower bytes of its own. */
-const recent = new Map<number, RecentEntry>();
+const recent = new BoundedMap<number, RecentEntry>(recentMax);
 
 /** Reads an entry of the registry log, once for all followers in this process that name its position. Logs of several clusters may have different entries at one position. */
 export function readRegistryEvent(data: Uint8Array, position?: number): RegistryEvent {
@@ -38,7 +39,6 @@ export function readRegistryEvent(data: Uint8Array, position?: number): Registry
   const known = recent.get(position);
   if (known !== undefined && (known.data === data || Buffer.compare(known.data, data) === 0)) return known.event;
   const event = new RegistryEvent(registryv1.Event.decode(data));
-  if (recent.size >= recentMax) recent.delete(recent.keys().next().value ?? position);
   recent.set(position, { data, event });
   return event;
 }

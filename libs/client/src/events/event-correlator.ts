@@ -1,5 +1,5 @@
 import type { Draft, Event, ObjectReference } from '@orrery/api/objects';
-import { formatTime, type Milliseconds } from '@orrery/runtime';
+import { BoundedMap, formatTime, type Milliseconds } from '@orrery/runtime';
 import type { EventType } from './event-recorder.ts';
 
 /** One thing to tell. */
@@ -43,9 +43,9 @@ interface Sent {
 
 /** Decides, as upstream's correlator does, which observations become events of their own. Pure but for its bounded memory. */
 export class EventCorrelator {
-  private readonly groups = new Bounded<Group>(entriesMax);
-  private readonly sent = new Bounded<Sent>(entriesMax);
-  private readonly buckets = new Bounded<{ tokens: number; at: Milliseconds }>(entriesMax);
+  private readonly groups = new BoundedMap<string, Group>(entriesMax);
+  private readonly sent = new BoundedMap<string, Sent>(entriesMax);
+  private readonly buckets = new BoundedMap<string, { tokens: number; at: Milliseconds }>(entriesMax);
   private lastNano = 0n;
 
   constructor(
@@ -139,26 +139,4 @@ function idOf({ object, type, reason }: Observation, message: string): string {
 
 function objectId({ kind, namespace, name, uid, apiVersion, fieldPath }: ObjectReference): string {
   return [apiVersion, kind, namespace, name, uid, fieldPath].join('/');
-}
-
-/** Keeps the entries that were set last. */
-class Bounded<V> {
-  private readonly entries = new Map<string, V>();
-
-  constructor(private readonly max: number) {}
-
-  get(id: string): V | undefined {
-    return this.entries.get(id);
-  }
-
-  set(id: string, value: V): void {
-    this.entries.delete(id);
-    this.entries.set(id, value);
-    const oldest = this.entries.keys().next();
-    if (this.entries.size > this.max && oldest.done !== true) this.entries.delete(oldest.value);
-  }
-
-  delete(id: string): void {
-    this.entries.delete(id);
-  }
 }

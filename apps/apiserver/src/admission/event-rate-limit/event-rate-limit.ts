@@ -1,6 +1,5 @@
 import { Event, fieldErrorsText, tooManyRequests } from '@orrery/api';
-import type { Clock } from '@orrery/runtime';
-import { RecentEntries } from '../../cache/recent-entries.ts';
+import { BoundedMap, type Clock } from '@orrery/runtime';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { isAbout } from '../admission-subject.ts';
@@ -47,13 +46,13 @@ export class EventRateLimit implements ConfigurablePlugin {
 
 /** One limit, with a bucket for each thing that has a limit of its own. */
 class LimitEnforcer {
-  private readonly buckets: RecentEntries<TokenBucket>;
+  private readonly buckets: BoundedMap<string, TokenBucket>;
 
   constructor(
     private readonly limit: EventLimit,
     private readonly clock: Clock,
   ) {
-    this.buckets = new RecentEntries(limit.type === 'Server' ? 1 : limit.cacheSize || cacheSizeDefault);
+    this.buckets = new BoundedMap(limit.type === 'Server' ? 1 : limit.cacheSize || cacheSizeDefault);
   }
 
   refusal(attributes: AdmissionAttributes): string | undefined {
@@ -64,7 +63,7 @@ class LimitEnforcer {
   }
 
   private bucketOf(key: string): TokenBucket {
-    const known = this.buckets.get(key);
+    const known = this.buckets.use(key);
     if (known !== undefined) return known;
     const bucket = new TokenBucket(this.limit.qps, this.limit.burst, this.clock.monotonic());
     this.buckets.set(key, bucket);

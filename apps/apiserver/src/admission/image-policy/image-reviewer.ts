@@ -1,5 +1,4 @@
-import type { Host, Milliseconds } from '@orrery/runtime';
-import { RecentEntries } from '../../cache/recent-entries.ts';
+import { BoundedMap, type Host, type Milliseconds } from '@orrery/runtime';
 import { type ReviewPost, ReviewPostError } from '../../remote-servers/review-post.ts';
 import type { ImagePolicyConfiguration } from './image-policy-configuration.ts';
 import { type ImageReviewSpec, type ImageReviewStatus, imageReview, imageReviewStatus } from './image-review.ts';
@@ -15,7 +14,7 @@ interface Remembered {
 
 /** Asks the backend about images and remembers what it said. */
 export class ImageReviewer {
-  private readonly answers = new RecentEntries<Remembered>(answersMax);
+  private readonly answers = new BoundedMap<string, Remembered>(answersMax);
 
   constructor(
     private readonly post: Pick<ReviewPost, 'send'>,
@@ -27,7 +26,7 @@ export class ImageReviewer {
   async review(spec: ImageReviewSpec, signal?: AbortSignal): Promise<ImageReviewStatus> {
     const key = JSON.stringify(spec);
     const { clock } = this;
-    const known = this.answers.get(key);
+    const known = this.answers.use(key);
     if (known !== undefined && clock.monotonic() < known.until) return known.status;
     const status = imageReviewStatus(await this.post.send(imageReview(spec), signal));
     if (status === undefined) {

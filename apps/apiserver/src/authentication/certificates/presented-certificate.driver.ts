@@ -1,10 +1,11 @@
 import type { TLSSocket } from 'node:tls';
+import { BoundedMap } from '@orrery/runtime';
 import type { PresentedCertificate } from './presented-certificate.ts';
 
 const presented = new WeakMap<TLSSocket, PresentedCertificate | undefined>();
-/** What clients sent along with their own certificate, by its fingerprint: a TLS session that is resumed has only that one. */
-const sentAlong = new Map<string, readonly Uint8Array[]>();
 const sentAlongMax = 1_000;
+/** What clients sent along with their own certificate, by its fingerprint: a TLS session that is resumed has only that one. */
+const sentAlong = new BoundedMap<string, readonly Uint8Array[]>(sentAlongMax);
 
 /**
  * What the client of a connection has shown, `undefined` where it has shown nothing. The server asks for certificates, refuses none (`rejectUnauthorized`),
@@ -21,14 +22,7 @@ function read(socket: TLSSocket): PresentedCertificate | undefined {
   if (own === undefined) return undefined;
   const others: Uint8Array[] = [];
   for (let next = own.issuerCertificate; next !== undefined; next = next.issuerCertificate) others.push(next.raw);
-  if (others.length > 0) remember(own.fingerprint256, others);
+  if (others.length > 0) sentAlong.set(own.fingerprint256, others);
   const chain = [own.raw, ...(socket.isSessionReused() ? (sentAlong.get(own.fingerprint256) ?? others) : others)];
   return socket.authorized ? { chain } : { chain, problem: String(socket.authorizationError) };
-}
-
-function remember(fingerprint: string, others: readonly Uint8Array[]): void {
-  sentAlong.delete(fingerprint);
-  sentAlong.set(fingerprint, others);
-  const [oldest] = sentAlong.keys();
-  if (sentAlong.size > sentAlongMax && oldest !== undefined) sentAlong.delete(oldest);
 }

@@ -1,4 +1,5 @@
 import { createHash, createPublicKey, type JsonWebKey, type KeyObject, verify } from 'node:crypto';
+import { BoundedMap } from '@orrery/runtime';
 import type { Claims } from '../jwt/claims-value.ts';
 import { claimsOf } from '../jwt/token-claims.ts';
 
@@ -25,7 +26,7 @@ const algorithms: ReadonlyMap<string, { readonly key: string; readonly hash: str
 /** The keys that may have signed service account tokens: the one that signs now, and those that did before or will. */
 export class VerificationKeys {
   private readonly byId: ReadonlyMap<string, KeyObject>;
-  private readonly known = new Map<string, Claims>();
+  private readonly known = new BoundedMap<string, Claims>(rememberedMax);
 
   /** `pems`: public or private keys or certificates, several in one text where need be. Throws `VerificationKeyError`. */
   constructor(pems: readonly string[]) {
@@ -58,7 +59,7 @@ export class VerificationKeys {
     const isSigned = candidates.some((key) => holds(key, header?.alg, signed, Buffer.from(signature, 'base64url')));
     const claims = isSigned ? claimsOf(Buffer.from(body, 'base64url')) : undefined;
     if (claims === undefined) return 'go-jose/go-jose: error in cryptographic primitive';
-    this.remember(token, claims);
+    this.known.set(token, claims);
     return claims;
   }
 
@@ -67,12 +68,6 @@ export class VerificationKeys {
     if (typeof id !== 'string' || id === '') return [...this.byId.values()];
     const key = this.byId.get(id);
     return key === undefined ? [] : [key];
-  }
-
-  private remember(token: string, claims: Claims): void {
-    this.known.set(token, claims);
-    const [oldest] = this.known.keys();
-    if (this.known.size > rememberedMax && oldest !== undefined) this.known.delete(oldest);
   }
 }
 

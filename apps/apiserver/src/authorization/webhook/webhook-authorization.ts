@@ -1,7 +1,6 @@
 import type { SubjectAccessReviewSpec, SubjectAccessReviewStatus } from '@orrery/api';
-import type { Host, Milliseconds } from '@orrery/runtime';
+import { BoundedMap, type Host, type Milliseconds } from '@orrery/runtime';
 import type { UserInfo } from '../../authentication/user-info.ts';
-import { RecentEntries } from '../../cache/recent-entries.ts';
 import { MatchConditionsError } from '../../expressions/match-conditions.ts';
 import type { AuthorizationMetrics } from '../../metrics/authorization-metrics.ts';
 import type { HttpExchange } from '../../remote-servers/http-exchange.ts';
@@ -43,7 +42,7 @@ const keptCharactersMax = 10_000;
 /** Lets another service decide. */
 export class WebhookAuthorization implements AuthorizationMode {
   readonly name = 'Webhook';
-  private readonly answers = new RecentEntries<Answer>(answersMax);
+  private readonly answers = new BoundedMap<string, Answer>(answersMax);
   private readonly conditions: ReviewConditions | undefined;
   private readonly post: ReviewPost;
 
@@ -69,7 +68,7 @@ export class WebhookAuthorization implements AuthorizationMode {
       throw error;
     }
     const key = JSON.stringify(spec);
-    const known = this.answers.get(key);
+    const known = this.answers.use(key);
     if (known !== undefined && this.host.clock.monotonic() < known.until) return decisionOf(known.status);
     return this.ask(spec, isShort(request) ? key : undefined);
   }

@@ -1,5 +1,5 @@
 import { kmsv2 } from '@orrery/proto/etcd';
-import type { Host } from '@orrery/runtime';
+import { BoundedMap, type Host } from '@orrery/runtime';
 import { AesGcm } from '../ciphers/aes-gcm.ts';
 import type { ValueCipher } from '../ciphers/value-cipher.ts';
 import { type RevealedValue, ValueTransformError, type ValueTransformer } from '../value-transformer.ts';
@@ -13,7 +13,7 @@ const ciphersMax = 4_096;
 
 /** Encrypts with the seed of a plugin, and stores beside each value what the plugin needs to give the seed back. */
 export class KmsTransformer implements ValueTransformer {
-  private readonly ciphers = new Map<string, Promise<ValueCipher>>();
+  private readonly ciphers = new BoundedMap<string, Promise<ValueCipher>>(ciphersMax);
 
   constructor(
     private readonly plugin: KmsPlugin,
@@ -30,7 +30,7 @@ export class KmsTransformer implements ValueTransformer {
 
   async toStorage(data: Uint8Array, context: Uint8Array): Promise<Uint8Array> {
     const { cipher, envelope } = this.plugin.writeKey;
-    this.remember(envelopeId(envelope), Promise.resolve(cipher));
+    this.ciphers.set(envelopeId(envelope), Promise.resolve(cipher));
     return encodeEncryptedObject(envelope, cipher.encrypt(data, context));
   }
 
@@ -39,21 +39,15 @@ export class KmsTransformer implements ValueTransformer {
     const id = envelopeId(envelope);
     const known = this.ciphers.get(id);
     if (known !== undefined) {
-      this.remember(id, known);
+      this.ciphers.set(id, known);
       return known;
     }
     const asked = this.ask(envelope);
-    this.remember(id, asked);
+    this.ciphers.set(id, asked);
     asked.catch(() => {
       if (this.ciphers.get(id) === asked) this.ciphers.delete(id);
     });
     return asked;
-  }
-
-  private remember(id: string, cipher: Promise<ValueCipher>): void {
-    this.ciphers.delete(id);
-    this.ciphers.set(id, cipher);
-    if (this.ciphers.size > ciphersMax) this.ciphers.delete(this.ciphers.keys().next().value ?? id);
   }
 
   private async ask(envelope: KeyEnvelope): Promise<ValueCipher> {

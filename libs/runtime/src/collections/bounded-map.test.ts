@@ -1,0 +1,24 @@
+import { describe, expect, it } from '@jest/globals';
+import { BoundedMap } from './bounded-map.ts';
+
+type Letters = BoundedMap<string, number>;
+
+describe('a full bounded map', () => {
+  it.each<[string, string, (map: Letters) => unknown]>([
+    ['get', 'bc', (map) => map.get('a')],
+    ['set', 'ac', (map) => map.set('a', 9)],
+    ['use', 'ac', (map) => map.use('a')],
+    ['useOrCreate', 'ac', (map) => map.useOrCreate('a', () => 9)],
+  ])('after %s of its oldest key and one more entry has the keys %s', (_, keys, touch) => {
+    const map: Letters = new BoundedMap<string, number>(2).set('a', 1).set('b', 2);
+    touch(map);
+    map.set('c', 3);
+    expect([...map.keys()].join('')).toBe(keys);
+  });
+
+  it('creates only what is missing', () => {
+    const map = new BoundedMap<string, number>(1).set('a', 1);
+    expect(['a', 'b', 'a'].map((key) => map.useOrCreate(key, () => 9))).toEqual([1, 9, 9]);
+    expect(map.size).toBe(1);
+  });
+});
