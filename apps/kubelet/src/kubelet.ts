@@ -2,7 +2,7 @@ import { Node, Pod, Service } from '@orrery/api/objects';
 import type { Bus, Subjects } from '@orrery/bus';
 import { clusterSource, createInformers, type Informers } from '@orrery/client';
 import type { Cri } from '@orrery/cri';
-import type { Host } from '@orrery/runtime';
+import { errorMessage, type Host } from '@orrery/runtime';
 import { type CertificateHolder, type HealthCheck, MetricsRegistry, Startup } from '@orrery/service';
 import { readNodePolicy } from './configuration/node-policy.ts';
 import type { KubeletConfig, KubeletHttpsConfig } from './kubelet-config.ts';
@@ -167,7 +167,7 @@ export class Kubelet implements HealthCheck, CertificateHolder<Pick<KubeletConfi
         this.runtimeFailure = undefined;
         return { name: runtimeName, version: runtimeVersion };
       } catch (error) {
-        this.runtimeFailure = `the container runtime does not answer: ${error instanceof Error ? error.message : String(error)}`;
+        this.runtimeFailure = `the container runtime does not answer: ${errorMessage(error)}`;
         this.host.logger.debug('runtime not reached', { error });
         await this.host.timers.sleep(delay, this.startup.signal);
       }

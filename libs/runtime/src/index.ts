@@ -31,6 +31,7 @@ export * from './random/system-ids.ts';
 export * from './random/system-random.ts';
 export * from './system-host.ts';
 export * from './text/decode-text.ts';
+export * from './text/error-message.ts';
 export { plain, plainFields, plainLines } from './text/plain.ts';
 export * from './time/backoff.ts';
 export * from './time/clock.ts';

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { decodeText } from '@orrery/runtime';
+import { decodeText, errorMessage } from '@orrery/runtime';
 import { withHostFacts } from './host-facts.driver.ts';
 import {
   checkServiceFile,
@@ -31,7 +31,7 @@ export function serviceFileOfProcess<Settings>(given?: ServiceFile<Settings>): S
     const file = withOverrides(given ?? (path === undefined ? {} : readFile(path)), overrides);
     return checkServiceFile(JSON.parse(JSON.stringify(file), withHostFacts));
   } catch (error) {
-    return end(error instanceof Error ? error.message : String(error), 2);
+    return end(errorMessage(error), 2);
   }
 }
 

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { hostname, tmpdir } from 'node:os';
 import { parseArgs } from 'node:util';
+import { errorMessage } from '@orrery/runtime';
 import type { ServiceFile } from './service-file.ts';
 
 /** What every service has that works on another cluster. */
@@ -37,7 +38,7 @@ export function serviceFileOfFlags<Flag extends string, Settings>(
     // The name holds the Lease, so two processes on one machine must not share it.
     return { cluster: 'outside', instance: `${hostname()}_${randomUUID()}`, folder: tmpdir(), settings };
   } catch (error) {
-    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n${usage}`);
+    process.stderr.write(`${errorMessage(error)}\n${usage}`);
     process.exit(2);
   }
 }

@@ -1,6 +1,7 @@
 import { dirname, isAbsolute, join } from 'node:path';
 import { isRecord, TypeSchemas } from '@orrery/api';
 import { readYaml, type YamlDocument } from '@orrery/api/yaml';
+import { errorMessage } from '@orrery/runtime';
 import {
   ConfigurationFault,
   type ConfigurationKind,
@@ -101,7 +102,7 @@ function documentAt(path: string, readFile: FileReader): YamlDocument {
   try {
     return readYaml(readFile(path));
   } catch (cause) {
-    const reason = `unable to read admission control configuration from ${JSON.stringify(path)} [${messageOf(cause)}]`;
+    const reason = `unable to read admission control configuration from ${JSON.stringify(path)} [${errorMessage(cause)}]`;
     throw new AdmissionConfigurationError(reason, { cause });
   }
 }
@@ -126,14 +127,10 @@ function pluginConfiguration(name: PluginName, document: () => YamlDocument, rea
   try {
     return readers[name](document(), readFile);
   } catch (cause) {
-    throw new PluginConfigurationError(name, messageOf(cause), { cause });
+    throw new PluginConfigurationError(name, errorMessage(cause), { cause });
   }
 }
 
 function isConfigurable(name: string): name is PluginName {
   return Object.hasOwn(readers, name);
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

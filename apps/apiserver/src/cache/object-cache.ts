@@ -2,7 +2,7 @@ import { spliceResourceVersion } from '@orrery/api';
 import { type Bus, type Log, LogExpiredError, openRegistryLog, type Subjects } from '@orrery/bus';
 import { registryv1 } from '@orrery/proto';
 import { REGISTRY_PREFIX } from '@orrery/registry-log';
-import { Backoff, type Host, sleepOrStop, type Timer } from '@orrery/runtime';
+import { Backoff, errorMessage, type Host, sleepOrStop, type Timer } from '@orrery/runtime';
 import type { KeyValueStore, StoredValue } from '../storage/key-value-store.ts';
 import { RevisionCompactedError, StorageUnavailableError, ValueTooLargeError } from '../storage/storage-errors.ts';
 import { CachedObject } from './cached-object.ts';
@@ -153,7 +153,7 @@ export class ObjectCache {
 
   /** One line for a failure, however often it is met. */
   private noteFailure(error: unknown): void {
-    const failure = error instanceof Error ? error.message : String(error);
+    const failure = errorMessage(error);
     if (failure !== this.failure) this.host.logger.warn('waiting for storage to fill the cache', { error });
     this.failure = failure;
   }

@@ -1,6 +1,14 @@
 import { createHash } from 'node:crypto';
 import type { Bus } from '@orrery/bus';
-import { AbortedError, type Host, holdTime, invariant, type Milliseconds, sleepOrStop } from '@orrery/runtime';
+import {
+  AbortedError,
+  errorMessage,
+  type Host,
+  holdTime,
+  invariant,
+  type Milliseconds,
+  sleepOrStop,
+} from '@orrery/runtime';
 import type { MetricsRegistry } from '@orrery/service';
 import { type ReadFile, readMachineFile } from '../config/read-file.driver.ts';
 import { ReloadMetrics } from '../metrics/reload-metrics.ts';
@@ -101,7 +109,7 @@ export class Encryption {
     try {
       return await holdTime(this.host.timers, this.readFile(path));
     } catch (cause) {
-      const problem = cause instanceof Error ? cause.message : String(cause);
+      const problem = errorMessage(cause);
       const text = `error reading encryption provider configuration file ${JSON.stringify(path)}: ${problem}`;
       throw new EncryptionConfigurationError(text, { cause });
     }

@@ -1,4 +1,4 @@
-import type { Timers } from '@orrery/runtime';
+import { errorMessage, type Timers } from '@orrery/runtime';
 import type { NamedCheck, Part } from '@orrery/service';
 import type { Encryption } from '../encryption/encryption.ts';
 import type { KeyValueStore } from '../storage/key-value-store.ts';
@@ -109,8 +109,7 @@ function storageProblem(request: Promise<unknown>, timers: Timers): Promise<stri
     };
     request.then(
       () => done(undefined),
-      (error: unknown) =>
-        done(`error getting data from etcd: ${error instanceof Error ? error.message : String(error)}`),
+      (error: unknown) => done(`error getting data from etcd: ${errorMessage(error)}`),
     );
   });
 }

@@ -1,7 +1,7 @@
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CriError } from '@orrery/cri';
-import { decodeText, inNetwork, type Processes } from '@orrery/runtime';
+import { decodeText, errorMessage, inNetwork, type Processes } from '@orrery/runtime';
 import type { SandboxRecord } from '../cri-service/records.ts';
 import { exists } from '../files/exists.driver.ts';
 import { bandwidthOf } from './bandwidth.ts';
@@ -64,7 +64,7 @@ export class Cni {
     } catch (error) {
       await this.undo({ list, result: {} }, sandbox, netnsPath).catch(() => {});
       await rm(this.pathOf(sandbox), { force: true });
-      throw this.failure(sandbox, error instanceof Error ? error.message : String(error), error);
+      throw this.failure(sandbox, errorMessage(error), error);
     }
   }
 

@@ -1,7 +1,7 @@
 import { type Annotations, parseJson, simulationUpdateKey } from '@orrery/api/simulation';
 import { CriError, containerEventTypes, signalName } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
-import type { Milliseconds } from '@orrery/runtime';
+import { errorMessage, type Milliseconds } from '@orrery/runtime';
 import { checkContainer } from './container-checks.ts';
 import { containerMatches } from './filters.ts';
 import { type ContainerExit, type ContainerRecord, containerName, type SandboxRecord } from './records.ts';
@@ -211,7 +211,7 @@ export class ContainerOperations {
       finishedAt: nowNanoseconds(this.context.host),
       exitCode: startFailedExitCode,
       reason: 'StartError',
-      message: error instanceof Error ? error.message : String(error),
+      message: errorMessage(error),
     };
     await this.context.records.saveContainer(container);
     emitEvent(this.context, container.id, container.sandboxId, containerEventTypes.stopped);

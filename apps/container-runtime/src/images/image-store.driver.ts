@@ -1,7 +1,7 @@
 import { mkdir, readFile, rename, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CriError, formatImageReference, type ImageReference, parseImageReference } from '@orrery/cri';
-import type { Host, Milliseconds, Processes } from '@orrery/runtime';
+import { errorMessage, type Host, type Milliseconds, type Processes } from '@orrery/runtime';
 import type { ImageRecord, Images, ImageUsage, PullRequest } from '../cri-service/images.ts';
 import type { ArchiveSource } from './archive-source.driver.ts';
 import { BlobStore } from './blob-store.driver.ts';
@@ -173,7 +173,7 @@ export class ImageStore implements Images {
       }
     } catch (error) {
       const code = error instanceof CriError ? error.code : 'unknown';
-      const why = error instanceof Error ? error.message : String(error);
+      const why = errorMessage(error);
       throw new CriError(code, `failed to pull and unpack image "${full}": ${why}`, { cause: error });
     }
     throw new CriError(

@@ -1,3 +1,4 @@
+import { errorMessage } from '@orrery/runtime';
 import type { SandboxRecord } from '../cri-service/records.ts';
 import type { PortIo, RuntimeDriver } from '../cri-service/runtime-driver.ts';
 
@@ -18,7 +19,7 @@ export async function forwardPort(
   try {
     await driver.portForward(sandbox, port, client, signal);
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = errorMessage(error);
     await client.fail(new TextEncoder().encode(`error forwarding port ${port} to pod ${sandbox.id}, uid : ${why}`));
   }
 }

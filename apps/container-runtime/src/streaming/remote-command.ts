@@ -1,3 +1,4 @@
+import { errorMessage } from '@orrery/runtime';
 import type { ProcessIo, RuntimeDriver, TerminalSize } from '../cri-service/runtime-driver.ts';
 import type { StreamingRequest } from '../cri-service/streaming-sessions.ts';
 import { tellsStatus } from './stream-protocols.ts';
@@ -57,7 +58,7 @@ async function run(
     return exitStatus(0);
   } catch (error) {
     const doing = kind === 'exec' ? 'executing command in' : 'attaching to';
-    const why = error instanceof Error ? error.message : String(error);
+    const why = errorMessage(error);
     const message = `Internal error occurred: error ${doing} container: ${why}`;
     return { status: 'Failure', message, reason: 'InternalError', code: 500 };
   }

@@ -22,10 +22,9 @@ import {
   Reconciler,
   requeueAfter,
 } from '@orrery/controller';
-import { type Clock, formatTime, type Milliseconds, parseTime } from '@orrery/runtime';
+import { type Clock, errorMessage, formatTime, type Milliseconds, parseTime } from '@orrery/runtime';
 import { type Histogram, MetricsRegistry } from '@orrery/service';
 import { isFinished } from '../job/job-end.ts';
-import { textOf } from '../pod-control/pod-control.ts';
 import { dueTime } from './due-time.ts';
 
 /** Added to the next time, so that clocks that differ a little do not make a run that comes too early. */
@@ -176,7 +175,7 @@ export class CronJobReconciler {
         const existing = await api.get(Job, { namespace: '', name: '', ...draft.metadata });
         return existing !== undefined && isControlledBy(existing, cronJob) ? existing : undefined;
       }
-      this.events.event(cronJob, 'Warning', 'FailedCreate', `Error creating job: ${textOf(error)}`);
+      this.events.event(cronJob, 'Warning', 'FailedCreate', `Error creating job: ${errorMessage(error)}`);
       throw error;
     }
   }
@@ -204,7 +203,7 @@ export class CronJobReconciler {
       await api.delete(Job, keyOf(job), { propagationPolicy: 'Background', preconditions: { uid } });
       this.events.event(cronJob, 'Normal', 'SuccessfulDelete', `Deleted job ${job.metadata.name}`);
     } catch (error) {
-      this.events.event(cronJob, 'Warning', 'FailedDelete', `Deleted job: ${textOf(error)}`);
+      this.events.event(cronJob, 'Warning', 'FailedDelete', `Deleted job: ${errorMessage(error)}`);
       throw error;
     }
   }

@@ -20,7 +20,7 @@ import {
   watch,
   watchAdoptable,
 } from '@orrery/controller';
-import type { Clock } from '@orrery/runtime';
+import { type Clock, errorMessage } from '@orrery/runtime';
 import { sameTemplate } from '../pod-control/pod-template-hash.ts';
 import { revisionAnnotation, revisionOf } from './deployment-annotations.ts';
 import {
@@ -131,7 +131,7 @@ export class DeploymentReconciler {
     } catch (error) {
       if (isAlreadyExists(error)) return this.resolveCollision(deployment, name, error, api);
       if (isNamespaceTerminating(error)) return { deployment, created: [], gone: [] };
-      const message = `Failed to create new replica set "${name}": ${error instanceof Error ? error.message : error}`;
+      const message = `Failed to create new replica set "${name}": ${errorMessage(error)}`;
       this.events.event(deployment, 'Warning', 'ReplicaSetCreateError', message);
       const failed = this.progressing(deployment, 'False', progressReason.failedCreate, message);
       await api.updateStatus(Deployment, failed);

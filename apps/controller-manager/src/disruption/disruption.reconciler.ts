@@ -22,7 +22,7 @@ import {
   SelectedPods,
   watch,
 } from '@orrery/controller';
-import type { Clock, Milliseconds } from '@orrery/runtime';
+import { type Clock, errorMessage, type Milliseconds } from '@orrery/runtime';
 import {
   budgetStatus,
   countsPodsOnly,
@@ -93,7 +93,7 @@ export class DisruptionReconciler {
       return budgetStatus(budget, pods, await this.expectation(budget, pods), pending, now);
     } catch (error) {
       if (isConflict(error)) throw error;
-      const message = error instanceof Error ? error.message : String(error);
+      const message = errorMessage(error);
       const text = `Failed to calculate the number of expected pods: ${message}`;
       this.events.event(budget, 'Warning', 'CalculateExpectedPodCountFailed', text);
       return failedStatus(budget, message, now);

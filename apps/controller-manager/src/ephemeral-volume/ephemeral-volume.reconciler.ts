@@ -9,7 +9,7 @@ import {
 } from '@orrery/api/objects';
 import { controllerReference, type EventRecorder, type Informers, isControlledBy, type Lister } from '@orrery/client';
 import { done, type Outcome, type ReconcileContext, Reconciler } from '@orrery/controller';
-import { textOf } from '../pod-control/pod-control.ts';
+import { errorMessage } from '@orrery/runtime';
 
 /** Makes the claims behind volumes that live and die with their pod. */
 @Reconciler({ for: Pod, owns: [PersistentVolumeClaim], name: 'ephemeral-volume-controller' })
@@ -33,7 +33,7 @@ export class EphemeralVolumeReconciler {
       try {
         await this.provide(pod, volume, context);
       } catch (error) {
-        this.events.event(pod, 'Warning', 'FailedBinding', `ephemeral volume ${volume.name}: ${textOf(error)}`);
+        this.events.event(pod, 'Warning', 'FailedBinding', `ephemeral volume ${volume.name}: ${errorMessage(error)}`);
         throw error;
       }
     }

@@ -1,4 +1,5 @@
 import { ApiError } from '@orrery/api/objects';
+import { errorMessage } from '@orrery/runtime';
 
 /** Texts of clients of Kubernetes for answers that are no `Status` of an object. */
 const texts: Readonly<Record<number, string>> = {
@@ -13,7 +14,7 @@ export function isNotServed(error: unknown): boolean {
 
 /** What users are told of a failed request for `subject`, as upstream's clients say it. */
 export function failureText(error: unknown, subject: string): string {
-  if (!(error instanceof ApiError)) return error instanceof Error ? error.message : String(error);
+  if (!(error instanceof ApiError)) return errorMessage(error);
   const text = texts[error.status.code ?? 0];
   return text !== undefined && speaksOfNothing(error) ? `${text} (get ${subject})` : error.message;
 }

@@ -1,7 +1,7 @@
 import { HorizontalPodAutoscaler, keyOf, keyText, type ObjectKey, semanticEqual } from '@orrery/api/objects';
 import type { DynamicClient, EventRecorder, Informers, Lister } from '@orrery/client';
 import { done, type Outcome, type ReconcileContext, Reconciler, requeueAfter, withCondition } from '@orrery/controller';
-import { type Clock, formatTime, type Milliseconds } from '@orrery/runtime';
+import { type Clock, errorMessage, formatTime, type Milliseconds } from '@orrery/runtime';
 import { longestPeriod } from './limit-replicas.ts';
 import { MetricError } from './metric-error.ts';
 import { MetricsJudge } from './metrics-judge.ts';
@@ -143,7 +143,7 @@ export class HorizontalPodAutoscalerReconciler {
     try {
       await this.targets.rescale(target, replicas, api);
     } catch (error) {
-      const text = error instanceof Error ? error.message : String(error);
+      const text = errorMessage(error);
       this.events.event(autoscaler, 'Warning', 'FailedRescale', `${what}; error: ${text}`);
       const message = `the HPA controller was unable to update the target scale: ${text}`;
       const failed = { type: 'AbleToScale', status: 'False', reason: 'FailedUpdateScale', message };
@@ -178,7 +178,7 @@ export class HorizontalPodAutoscalerReconciler {
     try {
       await api.updateStatus(HorizontalPodAutoscaler, { ...autoscaler, status });
     } catch (error) {
-      const message = error instanceof Error ? error.message : String(error);
+      const message = errorMessage(error);
       this.events.event(autoscaler, 'Warning', 'FailedUpdateStatus', message);
       throw error;
     }

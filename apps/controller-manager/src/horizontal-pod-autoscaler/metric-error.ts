@@ -1,3 +1,5 @@
+import { errorMessage } from '@orrery/runtime';
+
 /** A metric says nothing about the number of pods that is wanted; the message is for users. */
 export class MetricError extends Error {
   override readonly name = 'MetricError';
@@ -8,6 +10,6 @@ export async function explained<T>(purpose: string, work: () => T | Promise<T>):
   try {
     return await work();
   } catch (error) {
-    throw new MetricError(`${purpose}: ${error instanceof Error ? error.message : error}`, { cause: error });
+    throw new MetricError(`${purpose}: ${errorMessage(error)}`, { cause: error });
   }
 }

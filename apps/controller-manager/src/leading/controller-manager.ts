@@ -8,6 +8,7 @@ import {
   LeaderElection,
 } from '@orrery/client';
 import { ControllerMetrics, ControllerRuntime } from '@orrery/controller';
+import { errorMessage } from '@orrery/runtime';
 import {
   type CertificateHolder,
   clientMetrics,
@@ -164,7 +165,7 @@ export class ControllerManager implements HealthCheck, Leader, Measured, Certifi
       if (!signal.aborted) this.runningNames = this.names;
       this.context.host.logger.info('controllers started', { controllers: this.names });
     } catch (error) {
-      if (!signal.aborted) this.failure = error instanceof Error ? error.message : String(error);
+      if (!signal.aborted) this.failure = errorMessage(error);
     }
   }
 }

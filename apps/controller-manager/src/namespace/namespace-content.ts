@@ -1,6 +1,6 @@
 import { type ApiObject, isMethodNotAllowed, isNotFound, type ObjectList, resourceType } from '@orrery/api/objects';
 import type { DynamicClient, ServedResource } from '@orrery/client';
-import { forEachBounded } from '@orrery/runtime';
+import { errorMessage, forEachBounded } from '@orrery/runtime';
 
 /** Objects that are deleted with one request, and looked at in one answer: never all of a namespace at once. */
 const pageMax = 100;
@@ -49,7 +49,7 @@ export async function deleteNamespaceContent(
       const left = await emptyResource(api, resource, namespace, signal);
       if (left.count > 0) remaining.push(left);
     } catch (error) {
-      failures.push(error instanceof Error ? error.message : String(error));
+      failures.push(errorMessage(error));
     }
   };
   await forEachBounded(deletable.filter(isPods), 1, empty);

@@ -27,8 +27,7 @@ import {
   requeueAfter,
   watch,
 } from '@orrery/controller';
-import type { Milliseconds } from '@orrery/runtime';
-import { textOf } from '../pod-control/pod-control.ts';
+import { errorMessage, type Milliseconds } from '@orrery/runtime';
 import { boundStatus, claimWithVolume, unboundStatus, volumeWithoutClaim } from './binding.ts';
 import { GivenAway } from './given-away.ts';
 import {
@@ -241,7 +240,7 @@ export class PersistentVolumeBinderReconciler {
         try {
           return await this.provisioning.remove(released, plan.plugin, context);
         } catch (error) {
-          await this.fail(released, 'VolumeFailedDelete', textOf(error), context);
+          await this.fail(released, 'VolumeFailedDelete', errorMessage(error), context);
           throw error;
         }
       default:

@@ -11,7 +11,7 @@ import {
 } from '@orrery/api/objects';
 import type { EventRecorder } from '@orrery/client';
 import type { ReconcileContext } from '@orrery/controller';
-import { textOf } from '../pod-control/pod-control.ts';
+import { errorMessage } from '@orrery/runtime';
 import type { VolumePlugin } from './volume-plugin.ts';
 
 /** Keeps a volume until the plugin has removed its storage. */
@@ -66,7 +66,7 @@ export class Provisioning {
     const volumeName = `pvc-${claim.metadata.uid}`;
     const spec = await plugin.provision({ volumeName, claim, storageClass }).catch(async (error: unknown) => {
       const { name } = storageClass.metadata;
-      this.failed(claim, `Failed to provision volume with StorageClass "${name}": ${textOf(error)}`);
+      this.failed(claim, `Failed to provision volume with StorageClass "${name}": ${errorMessage(error)}`);
       await chooseNodeAgain(claim, context);
       throw error;
     });

@@ -8,7 +8,7 @@ import {
 } from '@orrery/api/objects';
 import { controllerReference, type EventRecorder } from '@orrery/client';
 import type { ReconcileContext } from '@orrery/controller';
-import { forEachBounded } from '@orrery/runtime';
+import { errorMessage, forEachBounded } from '@orrery/runtime';
 
 /** Pods that are created or deleted at once for one owner: more would only wait in the API server, and others behind them. */
 const requestsMax = 64;
@@ -44,8 +44,8 @@ export class PodControl {
       }),
     );
     if (error === undefined || isNamespaceTerminating(error)) return { count };
-    this.events.event(owner, 'Warning', 'FailedCreate', `Error creating: ${textOf(error)}`);
-    return { count, failure: { reason: 'FailedCreate', message: textOf(error) } };
+    this.events.event(owner, 'Warning', 'FailedCreate', `Error creating: ${errorMessage(error)}`);
+    return { count, failure: { reason: 'FailedCreate', message: errorMessage(error) } };
   }
 
   async delete(owner: ApiObject, pods: readonly Pod[], { api }: ReconcileContext): Promise<PodsChanged> {
@@ -58,8 +58,8 @@ export class PodControl {
       }),
     );
     if (error === undefined) return { count };
-    this.events.event(owner, 'Warning', 'FailedDelete', `Error deleting: ${textOf(error)}`);
-    return { count, failure: { reason: 'FailedDelete', message: textOf(error) } };
+    this.events.event(owner, 'Warning', 'FailedDelete', `Error deleting: ${errorMessage(error)}`);
+    return { count, failure: { reason: 'FailedDelete', message: errorMessage(error) } };
   }
 }
 
@@ -120,8 +120,4 @@ async function firstError(work: () => Promise<void>): Promise<unknown> {
   } catch (error) {
     return error;
   }
-}
-
-export function textOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

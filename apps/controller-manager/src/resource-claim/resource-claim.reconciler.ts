@@ -15,7 +15,7 @@ import {
 } from '@orrery/api/objects';
 import { controllerOf, type EventRecorder, type Informers, isControlledBy, type Lister } from '@orrery/client';
 import { done, isPodTerminal, type Outcome, type ReconcileContext, Reconciler, watch } from '@orrery/controller';
-import { textOf } from '../pod-control/pod-control.ts';
+import { errorMessage } from '@orrery/runtime';
 import { claimFromTemplate, isMadeFor } from './generated-claim.ts';
 import { planRelease } from './plan-release.ts';
 
@@ -71,7 +71,7 @@ export class ResourceClaimReconciler {
         const claim = await this.claimFor(pod, entry, context);
         if (claim !== undefined) made.push({ name: entry.name, resourceClaimName: claim.metadata.name });
       } catch (error) {
-        const message = `PodResourceClaim ${entry.name}: ${textOf(error)}`;
+        const message = `PodResourceClaim ${entry.name}: ${errorMessage(error)}`;
         this.events.event(pod, 'Warning', 'FailedResourceClaimCreation', message);
         throw error;
       }

@@ -9,7 +9,7 @@ import {
 } from '@orrery/api/objects';
 import { controllerReference, type EventRecorder, type Informers, type Lister } from '@orrery/client';
 import type { ReconcileContext } from '@orrery/controller';
-import { textOf } from '../pod-control/pod-control.ts';
+import { errorMessage } from '@orrery/runtime';
 import { claimNameOf, podNameOf } from './stateful-pod.ts';
 
 /** The claims that the pods of StatefulSets keep their data in. They outlive the pods, unless the set's retention policy gives them an owner. */
@@ -48,7 +48,7 @@ export class StatefulClaims {
       } catch (error) {
         if (isAlreadyExists(error)) continue;
         const place = `Pod ${podName} in StatefulSet ${set.metadata.name}`;
-        const message = `Create Claim ${name} for ${place} failed error: ${textOf(error)}`;
+        const message = `Create Claim ${name} for ${place} failed error: ${errorMessage(error)}`;
         this.events.event(set, 'Warning', 'FailedCreate', message);
         throw error;
       }

@@ -21,9 +21,9 @@ import {
   watch,
   watchAdoptable,
 } from '@orrery/controller';
-import type { Clock, Milliseconds } from '@orrery/runtime';
+import { type Clock, errorMessage, type Milliseconds } from '@orrery/runtime';
 import { FailedPods } from '../pod-control/failed-pods.ts';
-import { slowStart, textOf } from '../pod-control/pod-control.ts';
+import { slowStart } from '../pod-control/pod-control.ts';
 import { RevisionHistory } from '../revision-history/revision-history.ts';
 import { planStatefulSet, type SetRevisions, type StatefulSetPlan } from './plan-stateful-set.ts';
 import { StatefulClaims } from './stateful-claims.ts';
@@ -144,7 +144,7 @@ export class StatefulSetReconciler {
       this.events.event(set, 'Normal', `Successful${verb}`, `${subject} successful`);
     } catch (error) {
       if (!isAlreadyExists(error) && !isNamespaceTerminating(error)) {
-        this.events.event(set, 'Warning', `Failed${verb}`, `${subject} failed error: ${textOf(error)}`);
+        this.events.event(set, 'Warning', `Failed${verb}`, `${subject} failed error: ${errorMessage(error)}`);
       }
       throw error;
     }

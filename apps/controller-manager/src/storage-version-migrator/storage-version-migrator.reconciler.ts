@@ -23,8 +23,7 @@ import {
   requeueAfter,
   watch,
 } from '@orrery/controller';
-import { type Clock, formatTime, type Milliseconds, parseTime } from '@orrery/runtime';
-import { textOf } from '../pod-control/pod-control.ts';
+import { type Clock, errorMessage, formatTime, type Milliseconds, parseTime } from '@orrery/runtime';
 import { endedStatus, startedStatus } from './definition-status.ts';
 
 type Migration = StorageVersionMigration;
@@ -123,7 +122,7 @@ async function rewrite(
         // Another client's write or deletion has done the work.
         if (isConflict(error) || isNotFound(error)) continue;
         if (!isInvalid(error) && !isForbidden(error) && !isBadRequest(error)) throw error;
-        return `migration encountered unhandled error: ${textOf(error)}`;
+        return `migration encountered unhandled error: ${errorMessage(error)}`;
       }
     }
     next = page.metadata.continue;

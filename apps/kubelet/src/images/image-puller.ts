@@ -1,7 +1,7 @@
 import type { Container, Pod } from '@orrery/api/objects';
 import { type Cri, CriError, describeCriError } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
-import type { Clock, Milliseconds } from '@orrery/runtime';
+import { type Clock, errorMessage, type Milliseconds } from '@orrery/runtime';
 import { imageSpec } from '../cri/cri-values.ts';
 import type { PodEvents } from '../events/pod-events.ts';
 import { afterRetry, type BackOffEntry, imagePullLimits, retryAt } from '../pod-lifecycle/restart-back-off.ts';
@@ -179,7 +179,7 @@ function ready(image: cri.Image, imageRef: string): ImageState {
 
 function failureText(error: unknown): string {
   if (error instanceof CriError) return describeCriError(error);
-  return error instanceof Error ? error.message : String(error);
+  return errorMessage(error);
 }
 
 /** Go's `Duration` cut to milliseconds. */

@@ -1,6 +1,6 @@
 import type { Container, Pod } from '@orrery/api/objects';
 import { isCriNotFound } from '@orrery/cri';
-import type { Milliseconds } from '@orrery/runtime';
+import { errorMessage, type Milliseconds } from '@orrery/runtime';
 import type { RuntimeContainer } from '../pod-lifecycle/runtime-pod.ts';
 import { runHook } from './lifecycle-hook.ts';
 import type { NodeContext } from './node-context.ts';
@@ -95,7 +95,7 @@ export class ContainerKiller {
       ]);
     } catch (error) {
       if (end.signal.aborted) return;
-      const message = `PreStopHook failed: ${error instanceof Error ? error.message : String(error)}`;
+      const message = `PreStopHook failed: ${errorMessage(error)}`;
       this.context.events.containerEvent(pod, container.name, 'Warning', 'FailedPreStopHook', message);
     } finally {
       end.abort();

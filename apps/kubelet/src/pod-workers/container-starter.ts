@@ -1,6 +1,6 @@
 import type { Container, Pod } from '@orrery/api/objects';
 import { CriError, describeCriError } from '@orrery/cri';
-import type { Milliseconds } from '@orrery/runtime';
+import { errorMessage, type Milliseconds } from '@orrery/runtime';
 import { ContainerConfigError } from '../environment/container-config-error.ts';
 import { containerEnvironment } from '../environment/container-environment.ts';
 import type { WaitingReason } from '../pod-lifecycle/container-statuses.ts';
@@ -170,7 +170,7 @@ export class ContainerStarter {
     this.marks.set(containerId, 'inPostStart');
     const failed = (error: unknown) => {
       if (signal.aborted) return;
-      const [message, cause] = ['FailedPostStartHook', error instanceof Error ? error.message : String(error)];
+      const [message, cause] = ['FailedPostStartHook', errorMessage(error)];
       events.containerEvent(pod, container.name, 'Warning', message, `PostStartHook failed: ${cause}`);
       const run = { id: containerId, name: container.name };
       this.killer.kill({

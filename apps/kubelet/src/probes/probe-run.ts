@@ -1,5 +1,6 @@
 import type { Probe } from '@orrery/api/objects';
 import { CriError } from '@orrery/cri';
+import { errorMessage } from '@orrery/runtime';
 import { expandCommand } from '../environment/container-environment.ts';
 import type { ProbeContext } from './probe-context.ts';
 import { httpProbe, portNumber, probeTarget, type RequestTarget } from './probe-request.ts';
@@ -32,7 +33,7 @@ export async function runProbe(context: ProbeContext, probe: Probe, target: Requ
     }
     return { kind: 'success', output: '' };
   } catch (error) {
-    return { kind: 'failure', output: error instanceof Error ? error.message : String(error) };
+    return { kind: 'failure', output: errorMessage(error) };
   }
 }
 

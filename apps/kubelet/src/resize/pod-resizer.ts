@@ -1,5 +1,6 @@
 import type { Pod } from '@orrery/api/objects';
 import type * as cri from '@orrery/proto/cri';
+import { errorMessage } from '@orrery/runtime';
 import { needsRestartToResize } from '../pod-lifecycle/plan-pod.ts';
 import type { ResizeNote } from '../pod-lifecycle/pod-conditions.ts';
 import { plannedContainersOf } from '../pod-lifecycle/pod-shape.ts';
@@ -62,7 +63,7 @@ export class PodResizer {
       if (waitsForRestart) return true;
       await cgroups.fit(pod);
     } catch (error) {
-      const message = error instanceof Error ? error.message : String(error);
+      const message = errorMessage(error);
       if (!this.progress.reason)
         events.event(pod, 'Warning', 'ResizeError', resizeMessage('error', pod, generation, message));
       this.progress = { generation, reason: 'Error', message };

@@ -8,7 +8,7 @@ import { pipeline } from 'node:stream/promises';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { certificateUser } from '@orrery/client';
 import { CriError } from '@orrery/cri';
-import { type Host, listenAt, type Milliseconds } from '@orrery/runtime';
+import { errorMessage, type Host, listenAt, type Milliseconds } from '@orrery/runtime';
 import { proxiedHeaderBytesMax, UpgradeAwareMessage } from '@orrery/runtime/http';
 import { modernCiphers } from '@orrery/service';
 import type { KubeletHttpsConfig } from '../kubelet-config.ts';
@@ -90,7 +90,7 @@ export class KubeletServer {
       await this.serve(wanted, response);
     } catch (error) {
       if (response.headersSent) response.destroy();
-      else end(response, error instanceof KubeletApiError ? error.statusCode : 500, messageOf(error));
+      else end(response, error instanceof KubeletApiError ? error.statusCode : 500, errorMessage(error));
     }
   }
 
@@ -176,7 +176,7 @@ export class KubeletServer {
       passThrough(request, socket, head, url);
     } catch (error) {
       const isMissing = error instanceof CriError && error.code === 'notFound';
-      refuse(socket, error instanceof KubeletApiError ? error.statusCode : isMissing ? 404 : 500, messageOf(error));
+      refuse(socket, error instanceof KubeletApiError ? error.statusCode : isMissing ? 404 : 500, errorMessage(error));
     }
   }
 }
@@ -220,8 +220,4 @@ function end(response: ServerResponse, statusCode: number, text: string, mediaTy
 
 function endJson(response: ServerResponse, value: object): void {
   response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(value));
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,6 +1,7 @@
 import { createServer, type IncomingMessage, request, type Server } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { json } from 'node:stream/consumers';
+import { errorMessage } from '@orrery/runtime';
 import { AdminStream } from './admin-stream.driver.ts';
 
 /** What the launcher answers on its unix socket. Bodies are JSON, or the lines of an `AdminStream`. */
@@ -40,7 +41,7 @@ export async function serveAdmin(socketPath: string, handler: AdminHandler): Pro
         answer instanceof AdminStream
           ? answer.writeTo(outgoing)
           : outgoing.writeHead(200).end(JSON.stringify(answer ?? {})),
-      (error: unknown) => outgoing.writeHead(500).end(JSON.stringify({ error: messageOf(error) })),
+      (error: unknown) => outgoing.writeHead(500).end(JSON.stringify({ error: errorMessage(error) })),
     );
   });
   await listen(server, socketPath);
@@ -130,8 +131,4 @@ function listen(server: Server, path: string): Promise<void> {
 function close(server: Server): Promise<void> {
   server.closeAllConnections();
   return new Promise((resolve) => server.close(() => resolve()));
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

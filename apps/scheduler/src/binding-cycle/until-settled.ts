@@ -1,6 +1,6 @@
 import type { ApiObject, ResourceType } from '@orrery/api/objects';
 import type { Informers } from '@orrery/client';
-import { AbortedError, type Host, type Milliseconds } from '@orrery/runtime';
+import { AbortedError, errorMessage, type Host, type Milliseconds } from '@orrery/runtime';
 
 export interface Wait {
   readonly informers: Informers;
@@ -27,7 +27,7 @@ export function untilSettled(wait: Wait, isSettled: () => boolean): Promise<void
       outcome();
     };
     const fail = (cause: unknown): void => {
-      const text = cause instanceof Error ? cause.message : String(cause);
+      const text = errorMessage(cause);
       end(() => reject(new Error(`${operation}: ${text}`, { cause })));
     };
     const look = (): void => {

@@ -7,6 +7,7 @@ import {
   Quantity,
   type ResourceClaim,
 } from '@orrery/api/objects';
+import { errorMessage } from '@orrery/runtime';
 import { allocationResult, type GivenDevice } from './allocation-result.ts';
 import { consumedCapacity } from './consumed-capacity.ts';
 import { isAllowed, toleratesDeviceTaint } from './device-constraints.ts';
@@ -123,7 +124,7 @@ class DeviceSearch {
         try {
           return this.market.selectors.matches(cel?.expression ?? '', one.slice.spec.driver, one.device);
         } catch (error) {
-          const cause = error instanceof Error ? error.message : String(error);
+          const cause = errorMessage(error);
           throw new Error(`${owner}: selector #${index}: ${cause}`, { cause: error });
         }
       });

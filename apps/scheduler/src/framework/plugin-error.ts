@@ -1,3 +1,5 @@
+import { errorMessage } from '@orrery/runtime';
+
 /** A plugin has failed: the pod is tried again later. */
 export class PluginError extends Error {
   override readonly name = 'PluginError';
@@ -6,6 +8,6 @@ export class PluginError extends Error {
     point: string,
     cause: unknown,
   ) {
-    super(`running ${point} plugin "${plugin}": ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+    super(`running ${point} plugin "${plugin}": ${errorMessage(cause)}`, { cause });
   }
 }

@@ -1,6 +1,6 @@
 import { type ApiObject, isNotFound, keyOf, Pod, type ResourceType } from '@orrery/api/objects';
 import type { ApiClient, EventRecorder, Informer, Informers } from '@orrery/client';
-import type { Host, Logger, Milliseconds } from '@orrery/runtime';
+import { errorMessage, type Host, type Logger, type Milliseconds } from '@orrery/runtime';
 import { type Refusal, Reservation } from '../binding-cycle/reservation.ts';
 import { ClusterCache } from '../cluster-cache/cluster-cache.ts';
 import { type NodeInfo, PodInfo } from '../cluster-cache/node-info.ts';
@@ -363,7 +363,7 @@ export class Scheduler {
       return Promise.resolve();
     }
     this.logger.warn('scheduling failed, trying again', { pod: `${namespace}/${name}`, error });
-    const message = error instanceof Error ? error.message : String(error);
+    const message = errorMessage(error);
     return this.fail(queued, { reason: 'SchedulerError', message, nominatedNode: '' });
   }
 

@@ -1,3 +1,4 @@
+import { errorMessage } from '@orrery/runtime';
 import type { Status, StatusCause } from '../generated/kinds.ts';
 import { ApiError } from './api-error.ts';
 import { causeReason, type FieldError, fieldErrorBody, fieldErrorsText, shownErrors } from './field-error.ts';
@@ -146,7 +147,7 @@ export function gone(message: string): ApiError {
 }
 
 export function internal(cause: unknown): ApiError {
-  const message = cause instanceof Error ? cause.message : String(cause);
+  const message = errorMessage(cause);
   return failure(
     {
       code: 500,

@@ -1,5 +1,5 @@
 import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
-import { invariant } from '@orrery/runtime';
+import { errorMessage, invariant } from '@orrery/runtime';
 import { ApiError } from '../errors/api-error.ts';
 import { JsonTally, requestSizeMax } from '../limits/json-size.ts';
 import { checkJsonValueCount, tooManyValues } from '../limits/too-many-values.ts';
@@ -151,7 +151,7 @@ function reading<T>(claimed: ClaimedKind | undefined, read: () => T): T {
     return read();
   } catch (cause) {
     if (cause instanceof ProtobufError || cause instanceof ApiError) throw cause;
-    throw new ProtobufError('malformed', cause instanceof Error ? cause.message : String(cause), claimed, { cause });
+    throw new ProtobufError('malformed', errorMessage(cause), claimed, { cause });
   }
 }
 

@@ -1,3 +1,4 @@
+import { errorMessage } from '@orrery/runtime';
 import { Composer, type CST, type Document, isScalar, Lexer, LineCounter, Parser, visit } from 'yaml';
 import { tooLarge } from '../errors/api-errors.ts';
 import { requestSizeMax, sizeExcess } from '../limits/json-size.ts';
@@ -158,6 +159,6 @@ function converted(document: Document): unknown {
   try {
     return document.toJS();
   } catch (cause) {
-    throw new SyntaxError(`yaml: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+    throw new SyntaxError(`yaml: ${errorMessage(cause)}`, { cause });
   }
 }

@@ -1,3 +1,4 @@
+import { errorMessage } from '@orrery/runtime';
 import type { RE2JS } from 're2js';
 import { types } from '../types/cel-type.ts';
 import { ListValue } from '../values/list-value.ts';
@@ -31,7 +32,7 @@ export function regexProblem(pattern: string): string | undefined {
     regexOf(pattern);
     return undefined;
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return errorMessage(error);
   }
 }
 
@@ -57,6 +58,6 @@ function regexOf(pattern: string): RE2JS {
   try {
     return boundedRegex(pattern);
   } catch (error) {
-    throw new CelRuntimeError(`error parsing regexp: ${error instanceof Error ? error.message : String(error)}`);
+    throw new CelRuntimeError(`error parsing regexp: ${errorMessage(error)}`);
   }
 }

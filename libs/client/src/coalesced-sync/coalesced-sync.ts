@@ -1,4 +1,4 @@
-import type { Logger, Timer, Timers } from '@orrery/runtime';
+import { errorMessage, type Logger, type Timer, type Timers } from '@orrery/runtime';
 
 /** Waits between a failed synchronization and the next attempt. */
 const retryDelayMs = 1_000;
@@ -45,7 +45,7 @@ export class CoalescedSync {
         await this.sync();
         this.problem = undefined;
       } catch (error) {
-        this.problem = error instanceof Error ? error.message : String(error);
+        this.problem = errorMessage(error);
         this.logger.error('synchronization failed', { error });
         this.retry?.cancel();
         if (!this.stopped) this.retry = this.timers.after(retryDelayMs, () => this.request());

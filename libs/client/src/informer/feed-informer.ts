@@ -1,6 +1,6 @@
 import { type ApiObject, keyOf, type ObjectKey, type ResourceType } from '@orrery/api/objects';
 import type { Subscription } from '@orrery/bus';
-import { AbortedError, Backoff, type Host, type Logger, type Milliseconds } from '@orrery/runtime';
+import { AbortedError, Backoff, errorMessage, type Host, type Logger, type Milliseconds } from '@orrery/runtime';
 import { ApiUnreachableError } from '../api/api-transport.ts';
 import { type ChangeFeed, FeedExpiredError } from '../change-feed/change-feed.ts';
 import type { ChangeHandler, FailureExplainer, Informer, InformerOptions } from './informer.ts';
@@ -138,7 +138,7 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
 
   /** One line for a failure, however often it is met. */
   private noteFailure(failedIn: Failure['in'], error: unknown): void {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = errorMessage(error);
     if (message !== this.failure?.message) {
       this.logger.warn('informer failed, trying again', { ...this.explain?.(this.type, error), error });
     }

@@ -1,4 +1,4 @@
-import { AbortedError, type Milliseconds, type Timers } from '@orrery/runtime';
+import { AbortedError, errorMessage, type Milliseconds, type Timers } from '@orrery/runtime';
 import type { Predecessor } from './predecessor.ts';
 import type { Unit, UnitHealth, UnitStatus } from './unit.ts';
 
@@ -66,7 +66,7 @@ export class SuccessorUnit implements Unit {
       this.failure = '';
       return (await unit.status()).healthy;
     } catch (error) {
-      this.failure = error instanceof Error ? error.message : String(error);
+      this.failure = errorMessage(error);
       return false;
     }
   }

@@ -1,5 +1,5 @@
 import { type ApiError, isForbidden, isNotFound } from '@orrery/api/objects';
-import { InvariantError } from '@orrery/runtime';
+import { errorMessage, InvariantError } from '@orrery/runtime';
 import { DeclarationError } from '../reconciler/declaration-error.ts';
 import { TerminalError } from '../reconciler/terminal-error.ts';
 
@@ -32,7 +32,7 @@ export function problemText({ kind, controller, subject, detail }: ControllerPro
 }
 
 export function problemOf(controller: string, subject: string, error: unknown): ControllerProblem {
-  const detail = error instanceof Error ? error.message : String(error);
+  const detail = errorMessage(error);
   return { kind: kindOf(error), controller, subject, detail, error };
 }
 

@@ -10,6 +10,7 @@ import {
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
 import * as cri from '@orrery/proto/cri';
+import { errorMessage } from '@orrery/runtime';
 import { type Cri, CriError } from '../cri.ts';
 import {
   type AnyUnary,
@@ -123,7 +124,7 @@ function drained(call: ServerWritableStream<unknown, unknown>, left: AbortSignal
 
 function asStatus(error: unknown): { code: number; details: string } {
   if (error instanceof CriError) return { code: toGrpcCode(error.code), details: error.message };
-  return { code: toGrpcCode('unknown'), details: error instanceof Error ? error.message : String(error) };
+  return { code: toGrpcCode('unknown'), details: errorMessage(error) };
 }
 
 function isAnswered(path: string): Promise<boolean> {

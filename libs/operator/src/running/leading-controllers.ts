@@ -1,6 +1,7 @@
 import { isForbidden, isNotFound } from '@orrery/api/objects';
 import { type InformerContext, LeaderElection, type WatchInformerContext } from '@orrery/client';
 import { ControllerMetrics, ControllerRuntime, type ControllerRuntimeOptions } from '@orrery/controller';
+import { errorMessage } from '@orrery/runtime';
 import { MetricsRegistry, registerLeaderMetrics } from '@orrery/service';
 import type { Operator } from '../operator/operator.ts';
 import { installAdvice, OperatorError } from './operator-error.ts';
@@ -94,7 +95,7 @@ export class LeadingControllers {
 
   /** Fails the start; after it, each new reason gets one line. */
   private leaseFailed(cause: unknown): void {
-    const detail = cause instanceof Error ? cause.message : String(cause);
+    const detail = errorMessage(cause);
     if (detail === this.leaseFailure) return;
     this.leaseFailure = detail;
     const advice =

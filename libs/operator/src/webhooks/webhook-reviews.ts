@@ -1,6 +1,6 @@
 import { type ApiObject, apiVersionOf, copyJson, isRecord, keyOf, keyText } from '@orrery/api/objects';
 import type { ApiClient } from '@orrery/client';
-import type { Logger } from '@orrery/runtime';
+import { errorMessage, type Logger } from '@orrery/runtime';
 import { createPatch } from 'rfc6902';
 import {
   type AdmissionHooks,
@@ -77,7 +77,7 @@ export class WebhookReviews {
       if (error instanceof TypeError || error instanceof ReferenceError) {
         this.logger.error('webhook failed', { webhook: hooks.constructor.name, key: keyText(keyOf(original)), error });
       }
-      return { allowed: false, warnings, status: { code: 403, reason: 'Forbidden', message: messageOf(error) } };
+      return { allowed: false, warnings, status: { code: 403, reason: 'Forbidden', message: errorMessage(error) } };
     }
     // Through JSON, so that a field that was set to undefined is removed.
     const patch = method === 'mutate' ? createPatch(original, JSON.parse(JSON.stringify(object))) : [];
@@ -96,7 +96,7 @@ export class WebhookReviews {
       return { result: { status: 'Success' }, convertedObjects };
     } catch (error) {
       this.logger.error('conversion failed', { to: desiredAPIVersion, error });
-      return { result: { status: 'Failure', message: messageOf(error) } };
+      return { result: { status: 'Failure', message: errorMessage(error) } };
     }
   }
 
@@ -110,8 +110,4 @@ export class WebhookReviews {
 
 function withParts(object: ApiObject, parts: { readonly metadata?: object } | undefined): ApiObject {
   return { ...object, ...parts, metadata: { ...object.metadata, ...parts?.metadata } };
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

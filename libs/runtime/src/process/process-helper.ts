@@ -6,6 +6,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { dirname } from 'node:path';
+import { errorMessage } from '../text/error-message.ts';
 import type { HelperAnswer, HelperRequest, HelperTarget } from './helper-messages.ts';
 import { exitOf, started } from './node-child.ts';
 import { CommandNotFoundError } from './processes.ts';
@@ -31,7 +32,7 @@ async function take(request: HelperRequest): Promise<void> {
     else if (request.kind === 'run') await run(request);
     else await start(request);
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = errorMessage(error);
     answer({ kind: 'refused', id: request.id, notFound: error instanceof CommandNotFoundError, message });
   } finally {
     if (request.kind !== 'kill') running.delete(request.id);

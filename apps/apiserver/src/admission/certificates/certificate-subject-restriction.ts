@@ -1,5 +1,6 @@
 import { CertificateSigningRequest } from '@orrery/api';
 import { readSigningRequest } from '@orrery/certificates';
+import { errorMessage } from '@orrery/runtime';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
@@ -17,7 +18,7 @@ export class CertificateSubjectRestriction implements AdmissionPlugin {
     const request = newObjectOf(attributes, CertificateSigningRequest);
     if (request?.spec.signerName !== clientSigner) return;
     const { organizations } = await readSigningRequest(request.spec.request).catch((error: unknown) => {
-      throw admissionForbidden(attributes, `failed to parse CSR: ${error instanceof Error ? error.message : error}`);
+      throw admissionForbidden(attributes, `failed to parse CSR: ${errorMessage(error)}`);
     });
     if (!organizations.includes(masters)) return;
     throw admissionForbidden(attributes, `use of ${clientSigner} signer with ${masters} group is not allowed`);

@@ -10,6 +10,7 @@ import {
   ServiceAccount,
 } from '@orrery/api';
 import { readSigningRequest } from '@orrery/certificates';
+import { errorMessage } from '@orrery/runtime';
 import type { Authorizer } from '../../authorization/authorizer.ts';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
@@ -85,6 +86,6 @@ async function certificateProblem(
     const own = `${userPrefix}${node}`;
     return commonName === own ? undefined : `can only create a node CSR with CN=${own}`;
   } catch (error) {
-    return `unable to parse csr: ${error instanceof Error ? error.message : error}`;
+    return `unable to parse csr: ${errorMessage(error)}`;
   }
 }

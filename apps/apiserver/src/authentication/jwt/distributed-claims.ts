@@ -1,5 +1,5 @@
 import { isRecord } from '@orrery/api';
-import type { Host, Milliseconds } from '@orrery/runtime';
+import { errorMessage, type Host, type Milliseconds } from '@orrery/runtime';
 import type { HttpExchange } from '../../remote-servers/http-exchange.ts';
 import type { IssuerConfig } from './authentication-configuration.ts';
 import { ClaimsError } from './claims-user.ts';
@@ -38,7 +38,7 @@ export class DistributedClaims {
     try {
       return { ...claims, [this.claim]: await this.resolve(source, wanted) };
     } catch (cause) {
-      const problem = cause instanceof Error ? cause.message : String(cause);
+      const problem = errorMessage(cause);
       throw new ClaimsError(`oidc: could not expand distributed claims: ${problem}`, { cause });
     }
   }

@@ -1,5 +1,5 @@
 import { isRecord } from '@orrery/api';
-import type { Host, Milliseconds, Timer } from '@orrery/runtime';
+import { errorMessage, type Host, type Milliseconds, type Timer } from '@orrery/runtime';
 import type { HttpExchange } from '../../remote-servers/http-exchange.ts';
 import type { IssuerConfig } from './authentication-configuration.ts';
 import { KeySet } from './key-set.ts';
@@ -48,7 +48,7 @@ export class IdentityProvider {
       this.problem = undefined;
     } catch (error) {
       if (this.isStopped) return;
-      this.problem = error instanceof Error ? error.message : String(error);
+      this.problem = errorMessage(error);
       this.host.logger.warn('identity provider not found', { issuer: this.issuer.url, error });
       this.retry = this.host.timers.after(retryMs, () => void this.start());
     }

@@ -1,3 +1,4 @@
+import { errorMessage } from '@orrery/runtime';
 import type { CompactVerifyResult, JSONWebKeySet, LocalJWKSet } from 'jose';
 
 type Jose = typeof import('jose');
@@ -27,7 +28,7 @@ export class KeySet {
     const noneFits = (error: unknown): undefined => {
       if (error instanceof errors.JWKSNoMatchingKey) return undefined;
       if (error instanceof errors.JWSSignatureVerificationFailed) return undefined;
-      throw new TokenFormError(error instanceof Error ? error.message : String(error), { cause: error });
+      throw new TokenFormError(errorMessage(error), { cause: error });
     };
     const payloadOf = ({ payload }: CompactVerifyResult): Uint8Array => payload;
     try {

@@ -1,5 +1,5 @@
 import { isRecord } from '@orrery/api';
-import type { Host, Milliseconds } from '@orrery/runtime';
+import { errorMessage, type Host, type Milliseconds } from '@orrery/runtime';
 import type { HttpExchange } from '../../remote-servers/http-exchange.ts';
 import { answeredStatus, ReviewPost, type ReviewServer } from '../../remote-servers/review-post.ts';
 import { commonAudiences } from '../api-audiences.ts';
@@ -33,7 +33,7 @@ export class TokenReviewWebhook implements TokenAuthenticator {
       return verdictOf(await this.review(token, audiences), this.apiAudiences, audiences);
     } catch (error) {
       this.host.logger.error('token webhook failed', { error });
-      return { ...refused(error instanceof Error ? error.message : String(error)), isTemporary: true };
+      return { ...refused(errorMessage(error)), isTemporary: true };
     }
   }
 

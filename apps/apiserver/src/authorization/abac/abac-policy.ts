@@ -1,4 +1,5 @@
 import { isRecord } from '@orrery/api';
+import { errorMessage } from '@orrery/runtime';
 
 /** One line of a policy file, as it counts. `*` stands for everything, `''` for nothing. */
 export interface AbacRule {
@@ -48,7 +49,7 @@ function parsed(text: string, line: number): Record<string, unknown> {
     const value: unknown = JSON.parse(text);
     if (isRecord(value)) return value;
   } catch (error) {
-    throw failure(line, error instanceof Error ? error.message : String(error));
+    throw failure(line, errorMessage(error));
   }
   throw failure(line, 'must be a JSON object');
 }

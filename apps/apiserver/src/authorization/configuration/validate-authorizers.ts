@@ -8,7 +8,7 @@ import {
   required,
   tooMany,
 } from '@orrery/api';
-import { formatDuration, type Milliseconds } from '@orrery/runtime';
+import { errorMessage, formatDuration, type Milliseconds } from '@orrery/runtime';
 import type { NamedFiles } from '../../config/read-file.driver.ts';
 import { conditionProblem } from '../webhook/review-conditions.ts';
 import {
@@ -120,7 +120,7 @@ function validateKubeconfigFile(at: string, path = '', files: NamedFiles): Field
   try {
     return files.isRegular(path) ? [] : [invalidValue(at, path, 'must be a regular file')];
   } catch (error) {
-    return [invalidValue(at, path, `error loading file: ${error instanceof Error ? error.message : String(error)}`)];
+    return [invalidValue(at, path, `error loading file: ${errorMessage(error)}`)];
   }
 }
 

@@ -8,6 +8,7 @@ import {
   status,
 } from '@grpc/grpc-js';
 import { kmsv2 } from '@orrery/proto/etcd';
+import { errorMessage } from '@orrery/runtime';
 
 type Call<Request, Answer> = (call: ServerUnaryCall<Request, Answer>, done: sendUnaryData<Answer>) => void;
 
@@ -63,7 +64,7 @@ export class PluginOfTest {
         if (this.outage !== undefined) throw new Error(this.outage);
         done(null, answer(request));
       } catch (error) {
-        const details = error instanceof Error ? error.message : String(error);
+        const details = errorMessage(error);
         done({ code: status.UNAVAILABLE, details } as ServiceError);
       }
     };

@@ -1,4 +1,5 @@
 import { type GrpcCall, GrpcCode, GrpcError, type GrpcHandler, type GrpcStream } from '@orrery/grpc';
+import { errorMessage } from '@orrery/runtime';
 
 export interface Decoder<Message> {
   decode(bytes: Uint8Array): Message;
@@ -71,7 +72,7 @@ export function decoded<Message>(decoder: Decoder<Message>, bytes: Uint8Array): 
     return decoder.decode(bytes);
   } catch (error) {
     // Also a number that TypeScript cannot hold exactly; etcd takes such ones, no client sends them.
-    const text = error instanceof Error ? error.message : String(error);
+    const text = errorMessage(error);
     throw new GrpcError(GrpcCode.internal, `grpc: failed to unmarshal the received message ${text}`);
   }
 }
