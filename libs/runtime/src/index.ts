@@ -1,5 +1,6 @@
 export * from './async/for-each-bounded.ts';
 export * from './async/turns.ts';
+export * from './async/work-loop.ts';
 export * from './collections/bounded-map.ts';
 export * from './disk/disk.ts';
 export * from './disk/file-disk.ts';

@@ -6,13 +6,12 @@ import {
   type ResourceInfo,
   type ResourceTable,
 } from '@orrery/api';
-import type { Host, Milliseconds } from '@orrery/runtime';
+import { type Host, type Milliseconds, WorkLoop } from '@orrery/runtime';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { SystemObject, SystemWriter } from '../registry/system-writer.ts';
 import { type ApiServicePriority, builtInPriority, customPriority } from './api-service-priorities.ts';
 import type { ApiServices } from './api-services.ts';
 import { CacheFollower } from './cache-follower.ts';
-import { WorkLoop } from './work-loop.ts';
 
 const managedLabel = 'kube-aggregator.kubernetes.io/automanaged';
 const checkInterval: Milliseconds = 5 * 60_000;

@@ -1,6 +1,6 @@
 import type { APIService, ResourceInfo } from '@orrery/api';
 import { hostAndPort } from '@orrery/api';
-import { formatTime, type Host, type Milliseconds } from '@orrery/runtime';
+import { formatTime, type Host, type Milliseconds, WorkLoop } from '@orrery/runtime';
 import type { MetricsRegistry } from '@orrery/service';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { CacheEvent } from '../cache/resource-cache.ts';
@@ -21,7 +21,6 @@ import {
 } from './availability.ts';
 import { CacheFollower } from './cache-follower.ts';
 import type { RemoteApiServers } from './remote-api-server.driver.ts';
-import { WorkLoop } from './work-loop.ts';
 
 const checkTimeout: Milliseconds = 5_000;
 const checkInterval: Milliseconds = 30_000;

@@ -1,6 +1,6 @@
 import type { ApiGroupDiscovery, ApiResourceDiscovery } from '@orrery/api';
 import { isRecord } from '@orrery/api';
-import type { Host, Milliseconds } from '@orrery/runtime';
+import { type Host, type Milliseconds, WorkLoop } from '@orrery/runtime';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { SimulatedBackends } from '../simulated-backends/simulated-backends.ts';
 import { type ApiServices, apiRegistrationGroup, isAvailable, type RemoteApiService } from './api-services.ts';
@@ -8,7 +8,6 @@ import { CacheFollower } from './cache-follower.ts';
 import { discoveredResources } from './legacy-discovery.ts';
 import type { OpenApiV2Document } from './merged-open-api.ts';
 import type { RemoteApiServers } from './remote-api-server.driver.ts';
-import { WorkLoop } from './work-loop.ts';
 
 const refreshInterval: Milliseconds = 60_000;
 const retryDelay: Milliseconds = 1_000;

@@ -10,8 +10,7 @@ import {
   type Service,
   type ServiceCIDR,
 } from '@orrery/api';
-import { type Host, invariant, type Milliseconds, parseTime } from '@orrery/runtime';
-import { WorkLoop } from '../aggregation/work-loop.ts';
+import { type Host, invariant, type Milliseconds, parseTime, WorkLoop } from '@orrery/runtime';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { SystemObject, SystemWriter } from '../registry/system-writer.ts';
 import {

@@ -16,7 +16,7 @@ import {
   storedResource,
   withCondition,
 } from '@orrery/custom-resource';
-import { formatTime, type Host } from '@orrery/runtime';
+import { formatTime, type Host, WorkLoop } from '@orrery/runtime';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { CacheListener, ResourceCache } from '../cache/resource-cache.ts';
 import type { SystemWriter } from '../registry/system-writer.ts';
@@ -30,64 +30,40 @@ const retryMs = 1_000;
  */
 export class DefinitionController implements CacheListener {
   private readonly stopping = new AbortController();
-  private wake: (() => void) | undefined;
-  private dirty = true;
-  private running: Promise<void> | undefined;
+  private readonly loop: WorkLoop;
+  private started = false;
 
   constructor(
     private readonly info: ResourceInfo,
     private readonly cache: ObjectCache,
     private readonly writer: SystemWriter,
     private readonly host: Pick<Host, 'clock' | 'timers' | 'logger'>,
-  ) {}
+  ) {
+    const pace = { name: 'CRD status', retryDelay: retryMs };
+    this.loop = new WorkLoop(() => this.reconcileAll(this.stopping.signal), pace, host.timers, host.logger);
+  }
 
   start(): void {
-    if (this.running !== undefined) return;
+    if (this.started) return;
+    this.started = true;
     this.definitions.listen(this);
-    this.running = this.run(this.stopping.signal);
+    this.loop.start();
   }
 
   async stop(): Promise<void> {
     this.stopping.abort();
     this.definitions.unlisten(this);
-    this.wakeUp();
-    await this.running;
+    await this.loop.stop();
   }
 
   onEvent(): void {
-    this.wakeUp();
+    this.loop.wake();
   }
 
   /** A cache that starts over forgets its listeners. */
   onReset(): void {
     if (!this.stopping.signal.aborted) this.definitions.listen(this);
-    this.wakeUp();
-  }
-
-  private async run(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      this.dirty = false;
-      const settled = await this.reconcileAll(signal);
-      if (signal.aborted) return;
-      await this.idle(settled ? undefined : retryMs);
-    }
-  }
-
-  /** Until something changes, or for so long. */
-  private async idle(limitMs: number | undefined): Promise<void> {
-    if (this.dirty) return;
-    const timer = limitMs === undefined ? undefined : this.host.timers.after(limitMs, () => this.wakeUp());
-    await new Promise<void>((resolve) => {
-      this.wake = resolve;
-    });
-    timer?.cancel();
-  }
-
-  private wakeUp(): void {
-    this.dirty = true;
-    const wake = this.wake;
-    this.wake = undefined;
-    wake?.();
+    this.loop.wake();
   }
 
   private get definitions(): ResourceCache {

@@ -1,7 +1,6 @@
 import { CustomResourceDefinition, isNotFound, Pod, type ResourceTable, SimulatedPodRule } from '@orrery/api';
 import { rulesAnnotation, simulatedPodRuleDefinition } from '@orrery/api/simulation';
-import type { Host } from '@orrery/runtime';
-import { WorkLoop } from '../aggregation/work-loop.ts';
+import { type Host, WorkLoop } from '@orrery/runtime';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { CacheListener } from '../cache/resource-cache.ts';
 import type { SystemWriter } from '../registry/system-writer.ts';

@@ -6,7 +6,7 @@ import {
   type ResourceLookup,
   type ValidatingAdmissionPolicy,
 } from '@orrery/api';
-import type { Host, Timer } from '@orrery/runtime';
+import { type Host, WorkLoop } from '@orrery/runtime';
 import type { ObjectCache } from '../../cache/object-cache.ts';
 import type { CacheListener, ResourceCache } from '../../cache/resource-cache.ts';
 import type { SystemWriter } from '../../registry/system-writer.ts';
@@ -21,9 +21,7 @@ const retryMs = 1_000;
  */
 export class PolicyStatusController implements CacheListener {
   private started = false;
-  private pending = false;
-  private retry: Timer | undefined;
-  private running: Promise<void> = Promise.resolve();
+  private readonly loop: WorkLoop;
 
   constructor(
     private readonly info: ResourceInfo,
@@ -32,48 +30,44 @@ export class PolicyStatusController implements CacheListener {
     private readonly cache: ObjectCache,
     private readonly writer: SystemWriter,
     private readonly host: Pick<Host, 'timers' | 'logger'>,
-  ) {}
+  ) {
+    const pace = { name: 'policy status', retryDelay: retryMs };
+    this.loop = new WorkLoop(() => this.round(), pace, host.timers, host.logger);
+  }
 
   start(): void {
     if (this.started) return;
     this.started = true;
     this.policies.listen(this);
-    this.schedule();
+    this.loop.start();
   }
 
   async stop(): Promise<void> {
     this.started = false;
     this.policies.unlisten(this);
-    this.retry?.cancel();
-    await this.running;
+    await this.loop.stop();
   }
 
   onEvent(): void {
-    this.schedule();
+    this.loop.wake();
   }
 
   /** A cache that starts over forgets its listeners. */
   onReset(): void {
     if (!this.started) return;
     this.policies.listen(this);
-    this.schedule();
+    this.loop.wake();
   }
 
   private get policies(): ResourceCache {
     return this.cache.resource(this.info.group, this.info.resource);
   }
 
-  /** One round at a time, and at most one that waits. */
-  private schedule(): void {
-    if (this.pending || !this.started) return;
-    this.pending = true;
-    this.running = this.running.then(() => this.round());
-  }
-
-  private async round(): Promise<void> {
-    this.pending = false;
+  /** False if a status could not be written. */
+  private async round(): Promise<boolean> {
+    let settled = true;
     for (const { object } of [...this.policies.range('')]) {
-      if (!this.started) return;
+      if (!this.started) break;
       const policy = object as ValidatingAdmissionPolicy;
       if (policy.status?.observedGeneration === policy.metadata.generation) continue;
       try {
@@ -83,10 +77,10 @@ export class PolicyStatusController implements CacheListener {
       } catch (error) {
         if (isNotFound(error) || isConflict(error)) continue;
         this.host.logger.warn('policy status not written', { error, policy: policy.metadata.name });
-        this.retry?.cancel();
-        this.retry = this.host.timers.after(retryMs, () => this.schedule());
+        settled = false;
       }
     }
+    return settled;
   }
 
   private checked(current: ApiObject): ApiObject {

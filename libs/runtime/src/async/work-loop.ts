@@ -1,10 +1,13 @@
-import type { Logger, Milliseconds, Timer, Timers } from '@orrery/runtime';
+import type { Logger } from '../log/logger.ts';
+import { backoffDelay } from '../time/backoff.ts';
+import type { Milliseconds } from '../time/clock.ts';
+import type { Timer, Timers } from '../time/timers.ts';
 
 export interface WorkLoopOptions {
   readonly name: string;
-  /** Work is done at least this often. */
-  readonly interval: Milliseconds;
-  /** The pause after the first failure; each further one doubles it, up to `interval`. */
+  /** Work is done at least this often. Default: only when woken, and after a failure. */
+  readonly interval?: Milliseconds;
+  /** The pause after the first failure; each further one doubles it, up to `interval`. Without an interval it stays the same. */
   readonly retryDelay: Milliseconds;
 }
 
@@ -35,6 +38,11 @@ export class WorkLoop {
     this.wakeAfterPause();
   }
 
+  /** Resolves when the work of all wake-ups so far has been attempted. */
+  async settled(): Promise<void> {
+    await this.running;
+  }
+
   async stop(): Promise<void> {
     this.started = false;
     this.timer?.cancel();
@@ -50,6 +58,8 @@ export class WorkLoop {
 
   private async run(): Promise<void> {
     this.timer?.cancel();
+    // `running` is set before the work begins, so that work which wakes the loop does not start a second run.
+    await Promise.resolve();
     while (this.again && this.started) {
       this.again = false;
       const done = await this.safely();
@@ -70,11 +80,13 @@ export class WorkLoop {
   }
 
   private wakeAfterPause(): void {
-    this.timer = this.timers.after(this.pause(), () => this.wake());
+    const pause = this.pause();
+    if (pause !== undefined) this.timer = this.timers.after(pause, () => this.wake());
   }
 
-  private pause(): Milliseconds {
+  private pause(): Milliseconds | undefined {
     const { interval, retryDelay } = this.options;
-    return this.failures === 0 ? interval : Math.min(interval, retryDelay * 2 ** (this.failures - 1));
+    if (this.failures === 0) return interval;
+    return backoffDelay({ initialMs: retryDelay, maxMs: interval ?? retryDelay }, this.failures - 1);
   }
 }

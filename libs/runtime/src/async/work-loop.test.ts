@@ -1,11 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
-import { MemoryLogger, VirtualTime } from '@orrery/runtime';
+import { MemoryLogger } from '../log/memory-logger.ts';
+import { VirtualTime } from '../time/virtual-time.ts';
 import { WorkLoop } from './work-loop.ts';
 
 describe('a work loop', () => {
-  const options = { name: 'test', interval: 30_000, retryDelay: 1_000 };
-
-  function loopOf(work: () => Promise<boolean>) {
+  function loopOf(work: () => Promise<boolean>, pace: { interval?: number } = { interval: 30_000 }) {
+    const options = { name: 'test', retryDelay: 1_000, ...pace };
     const time = new VirtualTime();
     const runs: number[] = [];
     const counted = () => {
@@ -37,10 +37,22 @@ describe('a work loop', () => {
     await loop.stop();
   });
 
+  it('without an interval retries at a constant delay, then waits to be woken', async () => {
+    const { time, runs, loop, secondsOf } = loopOf((): Promise<boolean> => Promise.resolve(runs.length > 3), {});
+    loop.start();
+    await time.advance('1h');
+    expect(secondsOf()).toEqual([0, 1, 2, 3]);
+    loop.wake();
+    await loop.settled();
+    expect(secondsOf()).toEqual([0, 1, 2, 3, 3_600]);
+    await loop.stop();
+  });
+
   it('does not lose what happens while it works', async () => {
     let finish = (): void => undefined;
     const { runs, time, loop } = loopOf(() => new Promise((resolve) => (finish = () => resolve(true))));
     loop.start();
+    await time.advance('1s');
     loop.wake();
     loop.wake();
     finish();
