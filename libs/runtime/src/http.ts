@@ -1,3 +1,4 @@
+export * from './http/bounded-request.ts';
 export * from './http/header-limits.ts';
 export * from './http/http-connections.ts';
 export * from './http/proxy-rules.ts';

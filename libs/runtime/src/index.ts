@@ -36,6 +36,7 @@ export * from './text/error-message.ts';
 export { plain, plainFields, plainLines } from './text/plain.ts';
 export * from './time/backoff.ts';
 export * from './time/clock.ts';
+export * from './time/deadline.ts';
 export * from './time/duration.ts';
 export { sleepOrStop } from './time/sleep.ts';
 export * from './time/system-clock.ts';

@@ -1,12 +1,11 @@
 import type { Agent } from 'node:https';
 import { hostAndPort } from '@orrery/api';
 import type { Milliseconds, Timers } from '@orrery/runtime';
-import { HttpConnections } from '@orrery/runtime/http';
+import { HttpConnections, readBody } from '@orrery/runtime/http';
 import type { UserInfo } from '../authentication/user-info.ts';
 import type { ApiRequest } from '../http/api-request.ts';
 import type { ApiResponse } from '../http/api-response.ts';
 import { type ForwardTarget, tunnel } from '../node-proxy/http-forwarding.driver.ts';
-import { answerText } from '../webhooks/answer-text.ts';
 import { openRequest } from '../webhooks/open-request.driver.ts';
 import type { Authority, ServiceResolver } from '../webhooks/service-resolver.ts';
 import { trustedBundle } from '../webhooks/trusted-bundle.ts';
@@ -147,7 +146,7 @@ async function documentOf(target: ForwardTarget, signal: AbortSignal): Promise<R
     request.once('error', reject);
     request.once('response', async (response) => {
       try {
-        const text = await answerText(response, documentBytesMax);
+        const text = await readBody(response, documentBytesMax);
         resolve({
           status: response.statusCode ?? 0,
           contentType: response.headers['content-type'] ?? '',

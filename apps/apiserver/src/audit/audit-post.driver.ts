@@ -1,11 +1,12 @@
 import { accessOptions, serverUrl } from '@orrery/client';
-import { HttpConnections } from '@orrery/runtime/http';
+import { boundedRequest, HttpConnections } from '@orrery/runtime/http';
 import type { ReviewServer } from '../remote-servers/review-post.ts';
 import { shownUrl } from '../remote-servers/shown-url.ts';
 import { connectionProblem } from '../webhooks/connection-problem.ts';
 import type { AuditPost } from './audit-webhook.ts';
 
 const socketsMax = 16;
+const responseBytesMax = 16 * 1024 * 1024;
 /** Of an answer that is no success, for the log. */
 const answerCharactersMax = 1_024;
 
@@ -34,24 +35,10 @@ export class AuditHttpPost implements AuditPost {
     };
     try {
       const options = await accessOptions(this.access, headers, signal);
-      await new Promise<void>((resolve, reject) => {
-        const request = this.connections.request(this.url, { ...options, method: 'POST' });
-        request.on('error', reject);
-        request.on('response', (response) => {
-          let text = '';
-          response.setEncoding('utf8');
-          response.on('data', (piece: string) => {
-            if (text.length < answerCharactersMax) text += piece;
-          });
-          response.on('error', reject);
-          response.on('end', () => {
-            const { statusCode = 0 } = response;
-            if (statusCode >= 200 && statusCode < 300) resolve();
-            else reject(new Error(`the server answered ${statusCode}: ${text.slice(0, answerCharactersMax).trim()}`));
-          });
-        });
-        request.end(body);
-      });
+      const open = () => this.connections.request(this.url, { ...options, method: 'POST' });
+      const { status, text } = await boundedRequest({ open, body, bytesMax: responseBytesMax });
+      if (status < 200 || status >= 300)
+        throw new Error(`the server answered ${status}: ${text.slice(0, answerCharactersMax).trim()}`);
     } catch (cause) {
       const problem = connectionProblem(signal.aborted ? signal.reason : cause);
       throw new Error(`Post ${JSON.stringify(shownUrl(this.url.href))}: ${problem}`, { cause });

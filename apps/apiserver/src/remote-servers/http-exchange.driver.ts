@@ -1,8 +1,7 @@
-import type { ClientRequest, IncomingMessage } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { accessOptions } from '@orrery/client';
-import { holdTime, type Milliseconds, type Timers } from '@orrery/runtime';
-import { HttpConnections } from '@orrery/runtime/http';
-import { answerText } from '../webhooks/answer-text.ts';
+import { DeadlineExceededError, holdTime, type Milliseconds, type Timers, withDeadline } from '@orrery/runtime';
+import { HttpConnections, readBody, sendRequest } from '@orrery/runtime/http';
 import { connectionProblem } from '../webhooks/connection-problem.ts';
 import { type HttpAnswer, type HttpExchange, HttpExchangeError, type HttpQuestion } from './http-exchange.ts';
 import { shownUrl } from './shown-url.ts';
@@ -26,27 +25,22 @@ export function httpExchange(timers: Timers, { keepsConnections = false }: HttpE
   });
   return async (question) => {
     const { signal: canceled } = question;
-    const ended = new AbortController();
-    const signal = canceled === undefined ? ended.signal : AbortSignal.any([ended.signal, canceled]);
-    const timer = timers.after(question.timeout, () => ended.abort(new Error('context deadline exceeded')));
     try {
-      return await holdTime(timers, answerOf(question, connections, signal));
+      const answer = (signal: AbortSignal) => holdTime(timers, answerOf(question, connections, signal));
+      return await withDeadline(timers, question.timeout, answer, canceled);
     } catch (cause) {
       const verb = question.body === undefined ? 'Get' : 'Post';
-      const { problem, kind } = failureOf(cause, ended.signal, canceled);
+      const { problem, kind } = failureOf(cause, canceled);
       throw new HttpExchangeError(`${verb} ${JSON.stringify(shownUrl(question.url))}: ${problem}`, kind, { cause });
-    } finally {
-      timer.cancel();
     }
   };
 }
 
 function failureOf(
   cause: unknown,
-  ended: AbortSignal,
   canceled: AbortSignal | undefined,
 ): { problem: string; kind: HttpExchangeError['kind'] } {
-  if (ended.aborted) return { problem: connectionProblem(ended.reason), kind: 'timeout' };
+  if (cause instanceof DeadlineExceededError) return { problem: cause.message, kind: 'timeout' };
   if (canceled?.aborted) return { problem: 'context canceled', kind: 'other' };
   return { problem: connectionProblem(cause), kind: isReset(cause) ? 'reset' : 'other' };
 }
@@ -71,7 +65,7 @@ async function answerOf(
         status: statusCode,
         contentType: headers['content-type'] ?? '',
         retryAfter: headers['retry-after'],
-        body: await answerText(response, question.bytesMax),
+        body: await readBody(response, question.bytesMax),
       };
     }
     response.destroy();
@@ -98,22 +92,5 @@ async function send(
     ...(body && { 'content-type': 'application/json', 'content-length': body.length }),
   };
   const options = await accessOptions(question.access, headers, signal);
-  return new Promise((resolve, reject) => {
-    const request = connections.request(url, { ...options, method: body ? 'POST' : 'GET' });
-    let isAnswered = false;
-    request.once('response', (response) => {
-      isAnswered = true;
-      resolve(response);
-    });
-    request.once('error', (error) => {
-      if (!isAnswered && wasClosedBefore(request, error)) resolve(send(url, question, connections, signal));
-      else reject(error);
-    });
-    request.end(body);
-  });
-}
-
-/** The server has closed a kept connection while the question was on its way: another connection may be well. */
-function wasClosedBefore({ reusedSocket }: ClientRequest, error: NodeJS.ErrnoException): boolean {
-  return reusedSocket && (error.code === 'ECONNRESET' || error.code === 'EPIPE');
+  return sendRequest(() => connections.request(url, { ...options, method: body ? 'POST' : 'GET' }), body);
 }

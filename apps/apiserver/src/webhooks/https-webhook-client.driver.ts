@@ -1,9 +1,14 @@
-import type { ClientRequest, IncomingMessage } from 'node:http';
+import type { ClientRequest } from 'node:http';
 import { ApiError, isRecord, type Status } from '@orrery/api';
 import { accessOptions } from '@orrery/client';
-import type { Milliseconds, Timers } from '@orrery/runtime';
-import { HttpConnections, hostOf, type OutgoingOptions } from '@orrery/runtime/http';
-import { answerText } from './answer-text.ts';
+import { DeadlineExceededError, type Milliseconds, type Timers, withDeadline } from '@orrery/runtime';
+import {
+  type BoundedResponse,
+  boundedRequest,
+  HttpConnections,
+  hostOf,
+  type OutgoingOptions,
+} from '@orrery/runtime/http';
 import { connectionProblem } from './connection-problem.ts';
 import { httpProblem } from './http-problem.ts';
 import { openRequest } from './open-request.driver.ts';
@@ -62,47 +67,18 @@ export class HttpsWebhookClient implements WebhookClient {
     const destination = destinationOf(clientConfig, this.services, this.connections);
     const path = `${destination.path}${destination.path.includes('?') ? '&' : '?'}timeout=${Math.ceil(timeout / 1000)}s`;
     const url = `https://${destination.authority}${path}`;
-    const ended = new AbortController();
-    const timer = this.timers.after(timeout, () => ended.abort(new Error('context deadline exceeded')));
-    const cancel = (): void => ended.abort(new Error('context canceled'));
-    if (signal?.aborted) cancel();
-    signal?.addEventListener('abort', cancel, { once: true });
-    try {
+    const post = async (ended: AbortSignal): Promise<BoundedResponse> => {
       const body = Buffer.from(JSON.stringify(review));
-      const options = await requestOptions({ ...destination, path }, clientConfig, credentials, body, ended.signal);
-      const { response, text } = await this.exchange(destination, options, body, ended.signal);
-      return reviewOf(response, text);
+      const options = await requestOptions({ ...destination, path }, clientConfig, credentials, body, ended);
+      return boundedRequest({ open: () => destination.open(options), body, bytesMax: answerBytesMax });
+    };
+    try {
+      return reviewOf(await withDeadline(this.timers, timeout, post, signal));
     } catch (error) {
       if (error instanceof WebhookCallError) throw error;
-      const cause = ended.signal.aborted ? ended.signal.reason : error;
+      const isCanceled = signal?.aborted && !(error instanceof DeadlineExceededError);
+      const cause = isCanceled ? new Error('context canceled') : error;
       throw new WebhookCallError(`Post ${JSON.stringify(url)}: ${connectionProblem(cause)}`, undefined, { cause });
-    } finally {
-      timer.cancel();
-      signal?.removeEventListener('abort', cancel);
-    }
-  }
-
-  /** One request and its whole answer. A connection that the webhook closed while it was idle is no failure: the next one is tried. */
-  private async exchange(
-    destination: Destination,
-    options: OutgoingOptions,
-    body: Buffer,
-    signal: AbortSignal,
-  ): Promise<{ response: IncomingMessage; text: string }> {
-    for (;;) {
-      const request = destination.open(options);
-      try {
-        const response = await new Promise<IncomingMessage>((resolve, reject) => {
-          request.once('response', resolve);
-          request.once('error', reject);
-          request.end(body);
-        });
-        return { response, text: await answerText(response, answerBytesMax) };
-      } catch (error) {
-        request.destroy();
-        const stale = request.reusedSocket && (error as NodeJS.ErrnoException).code === 'ECONNRESET';
-        if (!stale || signal.aborted) throw error;
-      }
     }
   }
 }
@@ -164,7 +140,7 @@ async function requestOptions(
   return { ...options, ...trustedBundle(caBundle), servername: serverName, method: 'POST', path };
 }
 
-function reviewOf({ statusCode = 0, headers }: IncomingMessage, text: string): Record<string, unknown> {
+function reviewOf({ status: statusCode, headers, text }: BoundedResponse): Record<string, unknown> {
   const value = parsedJson(text);
   if (statusCode < 200 || statusCode > 206) throw failureOf(statusCode, text, value);
   if (text === '') {

@@ -1,8 +1,8 @@
-import { once } from 'node:events';
 import http from 'node:http';
 import https from 'node:https';
 import { isRecord, keyText, type LoadBalancerIngress, type ObjectKey } from '@orrery/api/objects';
-import type { Milliseconds, Timers } from '@orrery/runtime';
+import { type Milliseconds, type Timers, withDeadline } from '@orrery/runtime';
+import { type BoundedResponse, boundedRequest } from '@orrery/runtime/http';
 import type { Cloud, Instance, LoadBalancer, PodRoute } from '../cloud.ts';
 
 const patience: Milliseconds = 30_000;
@@ -58,35 +58,17 @@ export class HttpCloud implements Cloud {
     throw new Error(`the cloud answers ${method} ${path} with ${status}: ${text.trim().slice(0, 200)}`);
   }
 
-  private async exchange(
-    method: string,
-    path: string,
-    body: object | undefined,
-  ): Promise<{ status: number; text: string }> {
+  private async exchange(method: string, path: string, body: object | undefined): Promise<BoundedResponse> {
     const url = new URL(this.url);
     url.pathname = url.pathname.replace(/\/$/, '') + path;
-    const options = {
-      method,
-      agent: false,
-      headers: { 'content-type': 'application/json' },
-      signal: AbortSignal.any([this.stopping]),
-    };
-    const request = (url.protocol === 'https:' ? https : http).request(url, options).end(body && JSON.stringify(body));
-    const timer = this.timers.after(patience, () =>
-      request.destroy(new Error(`${patience / 1000} seconds have passed`)),
-    );
-    try {
-      const [response] = (await once(request, 'response')) as [http.IncomingMessage];
-      request.on('error', (error) => response.destroy(error));
-      let text = '';
-      for await (const chunk of response.setEncoding('utf8')) {
-        text += chunk;
-        if (text.length > answerLengthMax) throw new Error('the answer is too long');
-      }
-      return { status: response.statusCode ?? 500, text };
-    } finally {
-      timer.cancel();
-    }
+    const options = { method, agent: false, headers: { 'content-type': 'application/json' } };
+    const send = (signal: AbortSignal) =>
+      boundedRequest({
+        open: () => (url.protocol === 'https:' ? https : http).request(url, { ...options, signal }),
+        body: body && JSON.stringify(body),
+        bytesMax: answerLengthMax,
+      });
+    return withDeadline(this.timers, patience, send, this.stopping);
   }
 }
 

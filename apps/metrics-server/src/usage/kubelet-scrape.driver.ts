@@ -1,12 +1,14 @@
-import type { IncomingMessage } from 'node:http';
-import { get } from 'node:https';
+import { request } from 'node:https';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import type { Node } from '@orrery/api/objects';
-import type { Milliseconds } from '@orrery/runtime';
+import { type Milliseconds, SystemTimers, withDeadline } from '@orrery/runtime';
+import { boundedRequest } from '@orrery/runtime/http';
 import type { MetricsServerConfig } from '../metrics-server-config.ts';
 
 const timeout: Milliseconds = 4_000;
 const lengthMax = 4 * 1024 * 1024;
+/** Not the injected timers: virtual time would pass the deadline while the real request is under way. */
+const timers = new SystemTimers();
 
 /** The text of the node's `/metrics/resource`. */
 export async function scrapeKubelet(
@@ -20,14 +22,10 @@ export async function scrapeKubelet(
   const identify = (name: string, peer: PeerCertificate) =>
     peer.subject?.CN === `system:node:${metadata.name}` ? undefined : checkServerIdentity(name, peer);
   const tls = { cert: keyPair.certificate, key: keyPair.key, ca: kubeletAuthority, checkServerIdentity: identify };
-  const options = { host, port, path: '/metrics/resource', agent: false, signal: AbortSignal.timeout(timeout), ...tls };
-  const response = await new Promise<IncomingMessage>((resolve, reject) => get(options, resolve).on('error', reject));
-  let text = '';
-  for await (const chunk of response.setEncoding('utf8')) {
-    text += chunk;
-    if (text.length > lengthMax) throw new Error(`the kubelet's answer is longer than ${lengthMax} characters`);
-  }
-  if (response.statusCode !== 200)
-    throw new Error(`the kubelet answered ${response.statusCode}: ${text.slice(0, 200)}`);
+  const options = { host, port, path: '/metrics/resource', agent: false, ...tls };
+  const { status: code, text } = await withDeadline(timers, timeout, (signal) =>
+    boundedRequest({ open: () => request({ ...options, signal }), bytesMax: lengthMax }),
+  );
+  if (code !== 200) throw new Error(`the kubelet answered ${code}: ${text.slice(0, 200)}`);
   return text;
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { parseDuration } from '@orrery/runtime';
-import { HttpConnections, type OutgoingOptions } from '@orrery/runtime/http';
+import { parseDuration, SystemTimers, withDeadline } from '@orrery/runtime';
+import { boundedRequest, HttpConnections } from '@orrery/runtime/http';
 import type { ConfiguredExtender, ExtenderTls } from '../configuration/configuration-types.ts';
 import type { ExtenderConnection } from './extender.ts';
 
@@ -9,6 +9,8 @@ const timeoutDefault = 5_000;
 const idleTimeout = 5_000;
 /** Bytes of an answer. */
 const answerMax = 64 * 1024 * 1024;
+/** Not the injected timers: virtual time would pass the deadline while the real request is under way. */
+const timers = new SystemTimers();
 
 /** Speaks with an extender over HTTP or HTTPS. Reads the files of its TLS settings at once. */
 export function httpConnection(config: ConfiguredExtender): ExtenderConnection {
@@ -19,7 +21,15 @@ export function httpConnection(config: ConfiguredExtender): ExtenderConnection {
   return {
     async post(verb, body) {
       const url = new URL(`${urlPrefix.replace(/\/+$/, '')}/${verb}`);
-      const { status, text } = await send(connections, url, JSON.stringify(body), { ...tls, timeout });
+      const json = JSON.stringify(body);
+      const headers = { 'content-type': 'application/json', 'content-length': Buffer.byteLength(json) };
+      const { status, text } = await withDeadline(timers, timeout, (signal) =>
+        boundedRequest({
+          open: () => connections.request(url, { ...tls, method: 'POST', headers, signal }),
+          body: json,
+          bytesMax: answerMax,
+        }),
+      );
       if (status !== 200) throw new Error(`failed ${verb} with extender at URL ${url}, code ${status}`);
       return JSON.parse(text);
     },
@@ -37,30 +47,4 @@ function tlsOptions(tls: ExtenderTls = {}, isHttps: boolean): object {
     ...(tls.serverName && { servername: tls.serverName }),
     rejectUnauthorized: !(tls.insecure || (isHttps && ca === undefined)),
   };
-}
-
-function send(
-  connections: HttpConnections,
-  url: URL,
-  body: string,
-  options: OutgoingOptions,
-): Promise<{ status: number; text: string }> {
-  const headers = { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
-  return new Promise((resolve, reject) => {
-    const signal = AbortSignal.timeout(Number(options.timeout));
-    const sent = connections.request(url, { ...options, method: 'POST', headers, signal });
-    sent.on('response', (response) => {
-      const parts: Buffer[] = [];
-      let size = 0;
-      response.on('data', (part: Buffer) => {
-        size += part.length;
-        if (size > answerMax) sent.destroy(new Error(`the answer of ${url} is too long`));
-        parts.push(part);
-      });
-      response.on('error', reject);
-      response.on('end', () => resolve({ status: response.statusCode ?? 0, text: Buffer.concat(parts).toString() }));
-    });
-    sent.on('error', reject);
-    sent.end(body);
-  });
 }
