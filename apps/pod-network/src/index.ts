@@ -32,7 +32,10 @@ export const podNetworkService: Service<PodNetworkConfig, PodNetworkSettings> = 
   module: podNetworkModule,
 };
 
-/** The network agent as it stands in a configuration file. */
+/**
+ * The network agent as it stands in a configuration file.
+ * @deprecated Use `podNetworkService`.
+ */
 export const podNetworkProcess: ServiceProcess<PodNetworkSettings, PodNetworkConfig> = {
   service: podNetworkService,
   configure: configurePodNetwork,

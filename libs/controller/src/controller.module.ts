@@ -15,7 +15,10 @@ export interface ControllerModuleOptions {
   readonly reconcilers: (runtime: ControllerRuntime) => readonly AnyReconciler[];
 }
 
-/** Reconcilers in a Nest application: they start and stop with it. For one instance at a time; with several, use `OperatorModule`. */
+/**
+ * Reconcilers in a Nest application: they start and stop with it. For one instance at a time; with several, use `OperatorModule`.
+ * @deprecated Use `OperatorModule`.
+ */
 @Module({})
 // biome-ignore lint/complexity/noStaticOnlyClass: the form of a dynamic Nest module
 export class ControllerModule {

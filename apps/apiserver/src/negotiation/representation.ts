@@ -2,12 +2,10 @@ import {
   type ApiObject,
   apiVersionOf,
   convertVersion,
-  encodeObject,
   metadataStart,
   type ResourceInfo,
   renderTable,
   type Status,
-  spliceResourceVersion,
 } from '@orrery/api';
 import type { Clock } from '@orrery/runtime';
 import type { CachedObject } from '../cache/cached-object.ts';
@@ -238,10 +236,4 @@ class Rendered implements Representation {
     const body: ResponseBody = encoder.encode(`${text}\n`);
     return { status, contentType: 'application/json', body, negotiated: {} };
   }
-}
-
-/** The served bytes of an object that is written at `revision`, or that never was (dry run: 0). */
-export function servedBytes(object: ApiObject, revision: number): Uint8Array {
-  const bytes = encodeObject(object);
-  return revision === 0 ? bytes : spliceResourceVersion(bytes, revision);
 }

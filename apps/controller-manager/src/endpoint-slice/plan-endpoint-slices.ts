@@ -13,7 +13,7 @@ export const endpointsMax = 100;
 export const serviceNameLabel = 'kubernetes.io/service-name';
 export const managedByLabel = 'endpointslice.kubernetes.io/managed-by';
 export const managedBy = 'endpointslice-controller.k8s.io';
-export const headlessLabel = 'service.kubernetes.io/headless';
+const headlessLabel = 'service.kubernetes.io/headless';
 
 /** Writes that bring the slices of a service in line with its endpoints; empty where they are. */
 export interface EndpointSlicePlan {

@@ -7,8 +7,8 @@ export const podUidLabel = 'io.kubernetes.pod.uid';
 export const containerNameLabel = 'io.kubernetes.container.name';
 export const restartCountAnnotation = 'io.kubernetes.container.restartCount';
 export const hashAnnotation = 'io.kubernetes.container.hash';
-export const terminationMessagePathAnnotation = 'io.kubernetes.container.terminationMessagePath';
-export const terminationMessagePolicyAnnotation = 'io.kubernetes.container.terminationMessagePolicy';
+const terminationMessagePathAnnotation = 'io.kubernetes.container.terminationMessagePath';
+const terminationMessagePolicyAnnotation = 'io.kubernetes.container.terminationMessagePolicy';
 export const podGracePeriodAnnotation = 'io.kubernetes.pod.terminationGracePeriod';
 const portsAnnotation = 'io.kubernetes.container.ports';
 /** Our own, left out where they would be empty or 0. */

@@ -45,8 +45,6 @@ export function createImageLocality(): Plugin {
   };
 }
 
-export const imageLocality: Plugin = createImageLocality();
-
 /** Of containers and of volumes that are images. */
 function imagesOf({ spec }: Pod): string[] {
   const { containers, initContainers = [], volumes = [] } = spec;

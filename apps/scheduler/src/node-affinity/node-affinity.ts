@@ -53,8 +53,6 @@ export function createNodeAffinity({ addedAffinity }: NodeAffinityArgs = {}): Pl
   };
 }
 
-export const nodeAffinity: Plugin = createNodeAffinity();
-
 function requiredTerms({ spec }: Pod): readonly NodeSelectorTerm[] | undefined {
   return spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
 }

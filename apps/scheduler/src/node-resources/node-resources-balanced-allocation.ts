@@ -27,8 +27,6 @@ export function createNodeResourcesBalancedAllocation(args: NodeResourcesBalance
   };
 }
 
-export const nodeResourcesBalancedAllocation: Plugin = createNodeResourcesBalancedAllocation();
-
 /** The part that is used of a resource, at most 1; negative where the node has none of it. */
 function partOf(share: ResourceShare, node: NodeInfo, withPod: boolean): number {
   const capacity = amountOf(node.allocatable, share.name);

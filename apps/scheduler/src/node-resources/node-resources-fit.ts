@@ -65,8 +65,6 @@ export function createNodeResourcesFit(
   };
 }
 
-export const nodeResourcesFit: Plugin = createNodeResourcesFit();
-
 function ignoredBy({
   ignoredResources = [],
   ignoredResourceGroups = [],

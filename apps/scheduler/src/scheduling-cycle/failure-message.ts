@@ -24,3 +24,5 @@ export function failureMessage(
   const reasons = [...counts].map(([reason, times]) => `${times} ${reason}`).sort();
   return `0/${nodeCount} nodes are available:${reasons.length > 0 ? ` ${reasons.join(', ')}.` : ''}`;
 }
+
+export const noNodesMessage = 'no nodes available to schedule pods';

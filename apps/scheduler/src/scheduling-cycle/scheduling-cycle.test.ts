@@ -4,7 +4,8 @@ import { SeededRandom } from '@orrery/runtime';
 import fc from 'fast-check';
 import { NodeInfo, PodInfo } from '../cluster-cache/node-info.ts';
 import { plugins } from '../scheduler/plugins.ts';
-import { chooseNode, nodesToFind } from './scheduling-cycle.ts';
+import { chooseNode } from './choose-node.fixture.ts';
+import { nodesToFind } from './nodes-to-find.ts';
 
 interface NodeShape {
   name?: string;

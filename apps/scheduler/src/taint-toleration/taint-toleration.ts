@@ -33,8 +33,6 @@ export function createTaintToleration(): Plugin {
   };
 }
 
-export const taintToleration: Plugin = createTaintToleration();
-
 function dislikesOf(tolerations: readonly Toleration[]): PodOpinion {
   const preferred = tolerations.filter(({ effect }) => !effect || effect === 'PreferNoSchedule');
   const isDisliked = (taint: Taint): boolean => taint.effect === 'PreferNoSchedule' && !tolerates(preferred, taint);

@@ -1,7 +1,7 @@
 import type { Namespace } from '../generated/kinds.ts';
 
 /** Label by which selectors find a namespace by its name. */
-export const namespaceNameLabel = 'kubernetes.io/metadata.name';
+const namespaceNameLabel = 'kubernetes.io/metadata.name';
 
 export function defaultNamespace({ metadata, status }: Namespace): void {
   if (metadata.name) metadata.labels = { ...metadata.labels, [namespaceNameLabel]: metadata.name };

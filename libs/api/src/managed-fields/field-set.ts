@@ -155,6 +155,3 @@ export class FieldSet {
 
 const noMembers: ReadonlySet<PathElement> = new Set();
 const noChildren: ReadonlyMap<PathElement, FieldSet> = new Map();
-
-/** Nothing. Never changed. */
-export const noFields: FieldSet = new FieldSet();

@@ -13,8 +13,6 @@ import { validatePodUpdate } from './pod-update-validation.ts';
 import { warningsOfPod } from './pod-warnings.ts';
 import { validateProfilesMatch } from './security-profile-validation.ts';
 
-export { qosClassOf } from './pod-preparation.ts';
-
 export const podRules: KindRules<Pod> = {
   countsGenerations: true,
   prepareForCreate: preparePod,

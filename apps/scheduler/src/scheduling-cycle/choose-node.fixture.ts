@@ -2,16 +2,13 @@ import type { Random } from '@orrery/runtime';
 import type { NodeInfo, PodInfo } from '../cluster-cache/node-info.ts';
 import type { Plugin } from '../framework/plugin.ts';
 import { enabled } from '../framework/profile.ts';
+import { noNodesMessage } from './failure-message.ts';
 import { SchedulingAttempt } from './scheduling-attempt.ts';
-
-export { nodesToFind } from './nodes-to-find.ts';
 
 /** Where a pod goes, or why it cannot go anywhere. */
 export type Decision =
   | { readonly kind: 'node'; readonly node: string; readonly nodesExamined: number }
   | { readonly kind: 'unschedulable'; readonly message: string; readonly nodesExamined: number };
-
-export const noNodesMessage = 'no nodes available to schedule pods';
 
 /**
  * Chooses the node for one pod: filters from `startAt` on until enough nodes fit, scores these, takes the best; among equals `random` decides.
