@@ -1,5 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Declaration, TsType, TsTypeElement } from '@swc/core';
+import { TypeScriptSource } from './typescript-source.ts';
 
 /** A field of a type, with the comment above it. */
 export interface Field {
@@ -9,9 +11,15 @@ export interface Field {
   readonly about: string;
 }
 
-/** The exported interfaces and type aliases of some folders. They are read as Biome formats them: TypeScript's compiler has no API for scripts. */
+interface Exported {
+  readonly declaration: Declaration;
+  readonly source: TypeScriptSource;
+}
+
+/** The exported interfaces and type aliases of some folders, parsed by swc: TypeScript's compiler has no API for scripts. */
 export class SettingsTypes {
-  private readonly source: string;
+  private readonly texts: readonly string[];
+  private readonly parsed = new Map<string, TypeScriptSource>();
 
   /** Of two types with one name, that of the earlier folder counts. */
   constructor(...folders: string[]) {
@@ -20,69 +28,113 @@ export class SettingsTypes {
         .sort()
         .map((file) => join(folder, file)),
     );
-    this.source = files
-      .filter((file) => !file.endsWith('.test.ts'))
-      .map((file) => readFileSync(file, 'utf8'))
-      .join('\n');
+    this.texts = files.filter((file) => !file.endsWith('.test.ts')).map((file) => readFileSync(file, 'utf8'));
   }
 
   /** The name of the settings' type in the first `Service<Config, Settings>` that is exported. */
   get ofService(): string {
-    const [, config, settings = config] = /^export const \w+: Service<(\w+)(?:, (\w+))?>/m.exec(this.source) ?? [];
-    if (settings === undefined)
-      throw new Error('a service is exported as `Service<Config>` or `Service<Config, Settings>`');
-    return settings;
+    for (const { declaration, source } of this.exported('Service')) {
+      if (declaration.type !== 'VariableDeclaration') continue;
+      const id = declaration.declarations[0]?.id;
+      const type = id && 'typeAnnotation' in id ? id.typeAnnotation?.typeAnnotation : undefined;
+      if (type?.type !== 'TsTypeReference' || source.textOf(type.typeName) !== 'Service') continue;
+      const [config, settings = config] = type.typeParams?.params ?? [];
+      if (settings) return source.textOf(settings);
+    }
+    throw new Error('a service is exported as `Service<Config>` or `Service<Config, Settings>`');
   }
 
   /** Of an object type, or of all alternatives of a union; none for other types. */
   fieldsOf(type: string): Field[] {
-    const [, how, from = '', names = ''] = /^(Pick|Omit)<\s*(\w+),([^>]*)>$/.exec(type.trim()) ?? [];
-    if (how) return this.fieldsOf(from).filter(({ name }) => names.includes(`'${name}'`) === (how === 'Pick'));
-    const alternatives = split(type, '|');
-    if (alternatives.length > 1) {
-      const all = alternatives.map((one) => this.fieldsOf(one)).filter((fields) => fields.length > 0);
-      return all.flatMap((fields) =>
-        fields.map((field) => ({ ...field, isOptional: field.isOptional || all.length > 1 })),
-      );
-    }
-    const [only = ''] = alternatives;
-    const parts = split(only, '&');
-    if (parts.length > 1) return parts.flatMap((part) => this.fieldsOf(part));
-    if (only.startsWith('{') && only.endsWith('}')) return membersOf(only.slice(1, -1));
-    if (!/^\w+$/.test(only)) return [];
-    const declared = new RegExp(`^export interface ${only}(?:<\\w+>)?(?:\\s+extends ([^{]+))? \\{(\\n.*?\\n)\\}`, 'ms');
-    const [, bases = '', body] = declared.exec(this.source) ?? [];
-    if (body) return [...split(bases, ',').flatMap((base) => this.fieldsOf(base)), ...membersOf(body)];
-    const alias = this.aliased(only);
-    return alias ? this.fieldsOf(alias) : [];
+    const source = this.parse(`type T = ${type}`);
+    const [alias] = source.items;
+    return alias?.type === 'TsTypeAliasDeclaration' ? this.fieldsOfNode(alias.typeAnnotation, source) : [];
   }
 
   /** What a type alias stands for. */
   aliased(name: string): string | undefined {
-    return new RegExp(`^export type ${name} =(.*?);$`, 'ms').exec(this.source)?.[1]?.trim();
+    const found = this.named(name);
+    return found?.declaration.type === 'TsTypeAliasDeclaration'
+      ? found.source.textOf(found.declaration.typeAnnotation)
+      : undefined;
+  }
+
+  private fieldsOfNode(type: TsType, source: TypeScriptSource): Field[] {
+    switch (type.type) {
+      case 'TsTypeLiteral':
+        return membersOf(type.members, source);
+      case 'TsParenthesizedType':
+        return this.fieldsOfNode(type.typeAnnotation, source);
+      case 'TsIntersectionType':
+        return type.types.flatMap((part) => this.fieldsOfNode(part, source));
+      case 'TsUnionType': {
+        const all = type.types.map((one) => this.fieldsOfNode(one, source)).filter((fields) => fields.length > 0);
+        return all.flat().map((field) => ({ ...field, isOptional: field.isOptional || all.length > 1 }));
+      }
+      case 'TsTypeReference':
+        return this.fieldsOfReference(source.textOf(type.typeName), type.typeParams?.params ?? [], source);
+      default:
+        return [];
+    }
+  }
+
+  private fieldsOfReference(name: string, [from, keys]: readonly TsType[], source: TypeScriptSource): Field[] {
+    if (from === undefined) return this.fieldsOfNamed(name);
+    if (keys === undefined || (name !== 'Pick' && name !== 'Omit')) return [];
+    const names = stringsOf(keys);
+    return this.fieldsOfNode(from, source).filter((field) => names.includes(field.name) === (name === 'Pick'));
+  }
+
+  private fieldsOfNamed(name: string): Field[] {
+    const found = this.named(name);
+    if (found === undefined) return [];
+    const { declaration, source } = found;
+    if (declaration.type === 'TsTypeAliasDeclaration') return this.fieldsOfNode(declaration.typeAnnotation, source);
+    if (declaration.type !== 'TsInterfaceDeclaration') return [];
+    const inherited = declaration.extends.flatMap((base) => this.fieldsOf(source.textOf(base)));
+    return [...inherited, ...membersOf(declaration.body.body, source)];
+  }
+
+  private named(name: string): Exported | undefined {
+    return this.exported(name).find(
+      ({ declaration }) =>
+        (declaration.type === 'TsInterfaceDeclaration' || declaration.type === 'TsTypeAliasDeclaration') &&
+        declaration.id.value === name,
+    );
+  }
+
+  /** Only files that contain `word` are parsed. */
+  private *exported(word: string): Generator<Exported> {
+    for (const text of this.texts.filter((one) => one.includes(word))) {
+      const source = this.parse(text);
+      for (const item of source.items)
+        if (item.type === 'ExportDeclaration') yield { declaration: item.declaration, source };
+    }
+  }
+
+  private parse(text: string): TypeScriptSource {
+    const source = this.parsed.get(text) ?? new TypeScriptSource(text);
+    this.parsed.set(text, source);
+    return source;
   }
 }
 
-function membersOf(body: string): Field[] {
-  return split(body, ';').flatMap((member) => {
-    const [, comment = '', name, optional, type = ''] =
-      /^(?:\/\*\*(.*?)\*\/\s*)?readonly (\w+)(\?)?:(.*)$/s.exec(member) ?? [];
-    const about = comment.replace(/\s*\n\s*\*?/g, '').trim();
-    return name
-      ? [{ name, isOptional: Boolean(optional) || /\| undefined$/.test(type), type: type.trim(), about }]
-      : [];
+function membersOf(members: readonly TsTypeElement[], source: TypeScriptSource): Field[] {
+  return members.flatMap((member) => {
+    if (member.type !== 'TsPropertySignature' || member.key.type !== 'Identifier' || !member.typeAnnotation) return [];
+    const type = member.typeAnnotation.typeAnnotation;
+    const isOptional =
+      member.optional || alternativesOf(type).some((one) => one.type === 'TsKeywordType' && one.kind === 'undefined');
+    return [{ name: member.key.value, isOptional, type: source.textOf(type), about: source.commentOf(member) }];
   });
 }
 
-/** At the separators outside of brackets and comments. */
-function split(text: string, separator: string): string[] {
-  const parts = [''];
-  let depth = 0;
-  for (const [token] of text.matchAll(/\/\*\*.*?\*\/|=>|./gs)) {
-    if ('{(<['.includes(token)) depth += 1;
-    if ('})>]'.includes(token)) depth -= 1;
-    if (token === separator && depth === 0) parts.push('');
-    else parts[parts.length - 1] += token;
-  }
-  return parts.map((part) => part.trim()).filter(Boolean);
+function alternativesOf(type: TsType): readonly TsType[] {
+  return type.type === 'TsUnionType' ? type.types : [type];
+}
+
+function stringsOf(type: TsType): string[] {
+  return alternativesOf(type).flatMap((one) =>
+    one.type === 'TsLiteralType' && one.literal.type === 'StringLiteral' ? [one.literal.value] : [],
+  );
 }
