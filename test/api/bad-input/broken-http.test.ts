@@ -47,12 +47,12 @@ describe('a connection with broken HTTP', () => {
     ['a chunk that is none', 'POST /api HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\nxyz\r\n'],
     ['no host', 'GET /version HTTP/1.1\r\n\r\n'],
   ])('(%s) is refused', async (_, said) => {
-    expect(await talk(said)).toMatch(/^$|^HTTP\/1\.1 4\d\d /);
+    expect(await talk(said)).toMatch(/^HTTP\/1\.1 400 /);
   });
 
   it('(more headers than fit) is refused', async () => {
     const said = `GET / HTTP/1.1\r\nHost: a\r\nX: ${'x'.repeat(1_200_000)}\r\n\r\n`;
-    expect(await talk(said)).toMatch(/^$|^HTTP\/1\.1 431 /);
+    expect(await talk(said)).toMatch(/^HTTP\/1\.1 431 /);
   });
 
   it('(HTTP/2 that resets every stream) is survived', async () => {

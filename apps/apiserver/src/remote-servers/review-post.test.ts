@@ -50,20 +50,20 @@ describe('a review', () => {
     expect(await sent).toEqual({ status: { allowed: true } });
   });
 
-  it.each<[string, HttpAnswer | Error]>([
-    ['404', failed(404)],
-    ['503', failed(503)],
-    ['no answer in time', silent('timeout')],
-    ['no connection', silent('other')],
-  ])('is posted once where the outcome is %s', async (_, first) => {
+  it.each<[string, HttpAnswer | Error, string, string]>([
+    ['404', failed(404), 'the server could not find the requested resource', 'error'],
+    ['503', failed(503), 'the server is currently unable to handle the request', 'error'],
+    ['no answer in time', silent('timeout'), 'no answer', 'timeout'],
+    ['no connection', silent('other'), 'no answer', 'error'],
+  ])('is posted once where the outcome is %s', async (_, first, message, result) => {
     answers = [first, answered];
-    await expect(send()).rejects.toThrow();
+    await expect(send()).rejects.toMatchObject({ name: 'ReviewPostError', message, result, isPassing: false });
     expect(asked).toEqual([0]);
   });
 
   it('is posted again when the other service has asked for, unless that is too late for the caller', async () => {
     answers = [failed(503, '2'), failed(503, '30')];
-    const sent = expect(send()).rejects.toThrow();
+    const sent = expect(send()).rejects.toMatchObject({ name: 'ReviewPostError', isPassing: true, rest: 30_000 });
     await time.advance('1m');
     await sent;
     expect(asked).toEqual([0, 2_000]);

@@ -119,7 +119,9 @@ describe.each([
 
   it('fails when its answer is cut off', async () => {
     const port = await serving((_, response) => response.write('half', () => response.destroy()));
-    await expect(ask(await proxyTo([port]))).rejects.toThrow();
+    await expect(ask(await proxyTo([port]))).rejects.toMatchObject({
+      code: ask === overHttp1 ? 'ECONNRESET' : 'ERR_HTTP2_STREAM_ERROR',
+    });
   });
 
   it('is told of no endpoints, of a circle, of an answer that is none, and of a late one', async () => {
@@ -362,7 +364,9 @@ it('shows each name its certificate, and a new one to new connections', async ()
   await give('a.test', 'old');
   await give('*.test', 'wild');
   expect([await shown('a.test'), await shown('b.test')]).toEqual(['old', 'wild']);
-  await expect(shown('other')).rejects.toThrow();
+  await expect(shown('other')).rejects.toMatchObject({
+    code: expect.stringMatching(/^ERR_SSL_.*ALERT_HANDSHAKE_FAILURE$/),
+  });
   const session = http2.connect('https://a.test', {
     createConnection: () => tls.connect({ ...options, servername: 'a.test', ALPNProtocols: ['h2'] }),
   });
