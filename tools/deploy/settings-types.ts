@@ -1,6 +1,6 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Declaration, TsType, TsTypeElement } from '@swc/core';
+import type { Declaration, TsType, TsTypeElement, TsTypeReference } from '@swc/core';
 import { TypeScriptSource } from './typescript-source.ts';
 
 /** A field of a type, with the comment above it. */
@@ -36,8 +36,9 @@ export class SettingsTypes {
     for (const { declaration, source } of this.exported('Service')) {
       if (declaration.type !== 'VariableDeclaration') continue;
       const id = declaration.declarations[0]?.id;
-      const type = id && 'typeAnnotation' in id ? id.typeAnnotation?.typeAnnotation : undefined;
-      if (type?.type !== 'TsTypeReference' || source.textOf(type.typeName) !== 'Service') continue;
+      const annotation = id && 'typeAnnotation' in id ? id.typeAnnotation : undefined;
+      const type = annotation?.type === 'TsTypeAnnotation' ? annotation.typeAnnotation : undefined;
+      if (type?.type !== 'TsTypeReference' || nameOf(type) !== 'Service') continue;
       const [config, settings = config] = type.typeParams?.params ?? [];
       if (settings) return source.textOf(settings);
     }
@@ -72,7 +73,7 @@ export class SettingsTypes {
         return all.flat().map((field) => ({ ...field, isOptional: field.isOptional || all.length > 1 }));
       }
       case 'TsTypeReference':
-        return this.fieldsOfReference(source.textOf(type.typeName), type.typeParams?.params ?? [], source);
+        return this.fieldsOfReference(nameOf(type), type.typeParams?.params ?? [], source);
       default:
         return [];
     }
@@ -96,11 +97,12 @@ export class SettingsTypes {
   }
 
   private named(name: string): Exported | undefined {
-    return this.exported(name).find(
-      ({ declaration }) =>
-        (declaration.type === 'TsInterfaceDeclaration' || declaration.type === 'TsTypeAliasDeclaration') &&
-        declaration.id.value === name,
-    );
+    for (const exported of this.exported(name)) {
+      const { declaration } = exported;
+      const isType = declaration.type === 'TsInterfaceDeclaration' || declaration.type === 'TsTypeAliasDeclaration';
+      if (isType && declaration.id.value === name) return exported;
+    }
+    return undefined;
   }
 
   /** Only files that contain `word` are parsed. */
@@ -127,6 +129,11 @@ function membersOf(members: readonly TsTypeElement[], source: TypeScriptSource):
       member.optional || alternativesOf(type).some((one) => one.type === 'TsKeywordType' && one.kind === 'undefined');
     return [{ name: member.key.value, isOptional, type: source.textOf(type), about: source.commentOf(member) }];
   });
+}
+
+/** Empty for a qualified name. */
+function nameOf({ typeName }: TsTypeReference): string {
+  return typeName.type === 'Identifier' ? typeName.value : '';
 }
 
 function alternativesOf(type: TsType): readonly TsType[] {
