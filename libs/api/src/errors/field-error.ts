@@ -99,7 +99,7 @@ export function valueNotFound(field: string, badValue: unknown, detail = ''): Fi
   return { type: 'notFound', field, badValue, detail };
 }
 
-/** @deprecated Orrery reports no such field error. Use `internalError` for the whole request. */
+/** @deprecated Orrery reports no such field error. Use `internal` for the whole request. */
 export function internalField(field: string, detail: string): FieldError {
   return { type: 'internal', field, detail };
 }
