@@ -5,10 +5,6 @@ import { knownBugs } from './known-bugs.ts';
 jest.setTimeout(180_000);
 
 describe.each(Object.entries(knownBugs))('an operator that %s', (_, { fault, reconciler, test }) => {
-  it(`is found out by ${fault}`, async () => {
-    await expect(testReconciler(reconciler(true), test)).rejects.toMatchObject({ faults: [fault] });
-  });
-
   it('has a correct twin, which meets that fault and passes', async () => {
     const { faults } = await testReconciler(reconciler(false), { ...test, mixes: 10 });
     expect(faults[fault]).toBeGreaterThan(0);

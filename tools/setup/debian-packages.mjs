@@ -36,7 +36,13 @@ export const debianPackages = [
   { name: 'procps', program: 'ps', for: 'test', why: 'lists processes, as on systems without /proc' },
   { name: 'nftables', program: 'nft', for: 'test', why: 'the proxy mode nftables' },
   { name: 'curl', program: 'curl', for: 'run', why: 'a part of the example images' },
-  { name: 'docker.io', program: 'dockerd', for: 'long', why: 'the images of the services are tried on Docker' },
+  {
+    name: 'docker.io',
+    program: 'dockerd',
+    service: 'docker',
+    for: 'test',
+    why: 'the images of the services are tried on Docker',
+  },
   { name: 'qemu-system-x86', program: 'qemu-system-x86_64', for: 'long', why: "boots Debian's kernel, with cgroup v2" },
   // Without systemd-sysv it does not become this machine's init.
   { name: 'systemd', paths: ['/lib/systemd/systemd'], for: 'long', why: 'the init of the guest in qemu' },

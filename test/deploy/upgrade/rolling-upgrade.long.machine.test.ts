@@ -2,9 +2,10 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { repository, succeeded } from '../../support/orrery-command.ts';
+import { succeeded } from '../../support/orrery-command.ts';
 import { eventually, TestMachine } from '../../support/test-machine.ts';
 import { noLosses } from '../../support/writers.ts';
+import { containers, exampleCluster, underLoad } from './example-under-load.ts';
 import type { LoadReport } from './load.fixture.ts';
 import { buildReleasedVersion } from './released-version.ts';
 
@@ -30,49 +31,6 @@ afterEach(async () => {
   await machine.remove();
 }, 60_000);
 
-/** The last release runs its own example. Answers the URL of the example's Service. */
-async function releasedCluster(...flags: string[]): Promise<string> {
-  succeeded(
-    await machine.run([process.execPath, released, 'up', '--data', machine.data, '--containers=runc', ...flags]),
-  );
-  await machine.kubectl('apply', '-f', join(dirname(released), '../../../k8s-manifests/examples/hello.yaml'));
-  await machine.kubectl('rollout', 'status', 'deployment/hello');
-  const url = await machine.kubectl(
-    'get',
-    'service/hello',
-    '-o=jsonpath=http://{.spec.clusterIP}:{.spec.ports[0].port}',
-  );
-  await machine.fetch(url);
-  return url;
-}
-
-/** Each container of the example: its id, its restarts, and when its first process began. */
-async function containers(): Promise<string[]> {
-  const fields =
-    '{.metadata.name} {.status.containerStatuses[0].containerID} {.status.containerStatuses[0].restartCount}';
-  const lines = await machine.kubectl(
-    'get',
-    'pods',
-    '-l=app=hello',
-    `-o=jsonpath={range .items[*]}${fields}{"\\n"}{end}`,
-  );
-  const begun = (line: string) => machine.inPod(line.split(' ')[0] ?? '', 'cut -d" " -f22 /proc/1/stat');
-  return Promise.all(lines.split('\n').map(async (line) => `${line} ${await begun(line)}`));
-}
-
-async function underLoad(url: string, during: () => Promise<void>): Promise<LoadReport> {
-  const program = [
-    process.execPath,
-    '--experimental-transform-types',
-    join(repository, 'test/deploy/upgrade/load.fixture.ts'),
-  ];
-  const load = machine.run([...program, join(machine.data, 'kubeconfig'), url, stopFile]);
-  await machine.shell(eventually('[ -e "$1.begun" ]'), stopFile);
-  await during();
-  writeFileSync(stopFile, '');
-  return JSON.parse(succeeded(await load));
-}
-
 /** The services that run programs of the last release. */
 async function releasedInstances(): Promise<string[]> {
   const units: { instance: string; processId: number }[] = JSON.parse(
@@ -86,7 +44,7 @@ async function expectNothingLost(report: LoadReport, before: readonly string[]):
   expect(report).toMatchObject({ losses: noLosses, pages: { failed: 0 } });
   expect(Math.min(report.acknowledged, report.pages.fetched)).toBeGreaterThan(0);
   expect(before).toHaveLength(3);
-  expect(await containers()).toEqual(before);
+  expect(await containers(machine)).toEqual(before);
   expect(await releasedInstances()).toEqual([]);
   // The new version can also end what the old one has begun.
   await machine.kubectl('delete', 'pods', '-l=app=hello', '--grace-period=1');
@@ -97,13 +55,13 @@ async function expectNothingLost(report: LoadReport, before: readonly string[]):
 
 describe('orrery upgrade, from the last release', () => {
   it('replaces service by service, waits at one that does not start, and loses no write and no container', async () => {
-    const url = await releasedCluster('--processes', '--storage-replicas=3');
-    const before = await containers();
+    const url = await exampleCluster(machine, released, '--processes', '--storage-replicas=3');
+    const before = await containers(machine);
     // The name server, which is new, cannot open its log. Meanwhile the old node works for the new control plane.
     const obstacle = join(machine.data, 'logs/dns-1.log');
     mkdirSync(obstacle);
 
-    const report = await underLoad(url, async () => {
+    const report = await underLoad(machine, url, async () => {
       const upgrading = machine.orrery('upgrade');
       await machine.shell(eventually('"$@" status --json | grep -q "logs/dns-1.log"'), ...machine.orreryCommand);
       expect(await releasedInstances()).toEqual(
@@ -122,9 +80,9 @@ describe('orrery upgrade, from the last release', () => {
   }, 240_000);
 
   it('replaces the one process of a default cluster, and loses no write and no container', async () => {
-    const url = await releasedCluster();
-    const before = await containers();
-    const report = await underLoad(url, async () => void succeeded(await machine.orrery('upgrade')));
+    const url = await exampleCluster(machine, released);
+    const before = await containers(machine);
+    const report = await underLoad(machine, url, async () => void succeeded(await machine.orrery('upgrade')));
     await expectNothingLost(report, before);
   }, 180_000);
 });
