@@ -56,9 +56,10 @@ function convertRequest(request: Fields, toNested: boolean): Fields {
   const exactly: Fields = {};
   const rest: Fields = { ...request };
   for (const name of exactFields) {
-    if (rest[name] === undefined) continue;
-    exactly[name] = rest[name];
+    const value = rest[name];
     delete rest[name];
+    // Go clients send `deviceClassName: ""` beside `firstAvailable`.
+    if (value !== undefined && value !== '' && value !== 0) exactly[name] = value;
   }
   return Object.keys(exactly).length > 0 ? { ...rest, exactly } : rest;
 }
