@@ -15,13 +15,15 @@ describe('npm run lint', () => {
 
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'orrery-lint-'));
-    for (const path of ['biome.json', '.dependency-cruiser.cjs', '.gitignore', 'tools/lint']) {
+    for (const path of ['biome.json', '.dependency-cruiser.cjs', 'knip.jsonc', '.gitignore', 'tools/lint']) {
       cpSync(join(repository, path), join(folder, path), { recursive: true });
     }
     mkdirSync(join(folder, 'node_modules/@orrery'), { recursive: true });
     for (const name of ['runtime', 'kv', 'api', 'client']) addPackage(`libs/${name}`);
     for (const name of ['storage', 'scheduler']) addPackage(`apps/${name}`);
     mkdirSync(join(folder, 'test'));
+    const manifest = { type: 'module', workspaces: ['libs/*', 'apps/*'] };
+    write('package.json', `${JSON.stringify(manifest, undefined, 2)}\n`);
   });
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -38,6 +40,10 @@ describe('npm run lint', () => {
     symlinkSync(join(folder, path), join(folder, 'node_modules', name));
   };
 
+  /** Makes files used: the package's index exports them. */
+  const publish = (path: string, ...files: string[]): void =>
+    write(`${path}/src/index.ts`, `${files.map((file) => `export * from './${file}';\n`).join('')}`);
+
   const lint = async (): Promise<Outcome> => {
     const { scripts } = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8')) as {
       scripts: { lint: string };
@@ -49,8 +55,21 @@ describe('npm run lint', () => {
   it('is content with a tree that keeps the rules', async () => {
     write('libs/kv/src/store.ts', "import { answer } from '@orrery/runtime';\n\nexport const twice = answer * 2;\n");
     write('libs/runtime/src/clock.ts', 'export const now = (): number => Date.now();\n');
+    write('libs/runtime/src/answer.ts', clean);
+    publish('libs/kv', 'store.ts');
+    publish('libs/runtime', 'answer.ts', 'clock.ts');
     const { exitCode, stdout, stderr } = await lint();
     expect({ exitCode, problems: exitCode === 0 ? '' : stdout + stderr }).toEqual({ exitCode: 0, problems: '' });
+  });
+
+  it('fails on unused files and exports', async () => {
+    write('libs/kv/src/index.ts', "export { answer } from './store.ts';\n");
+    write('libs/kv/src/store.ts', `${clean}export const forgotten = 1;\n`);
+    write('libs/kv/src/orphan.ts', clean);
+    const { exitCode, stdout } = await lint();
+    expect(stdout).toMatch(/Unused files \(1\)\s+libs\/kv\/src\/orphan\.ts/);
+    expect(stdout).toMatch(/Unused exports \(1\)\s+forgotten/);
+    expect(exitCode).not.toBe(0);
   });
 
   it('fails on imports from higher layers, by the big door and from other services', async () => {
@@ -80,6 +99,7 @@ describe('npm run lint', () => {
         `import type { Log } from '../wal/log-type.ts';\n\n${clean}export type Of = Log;\n`,
       );
       write(`${path}/src/wal/log-type.ts`, 'export type Log = string;\n');
+      publish(path, 'disk/disk.ts', 'wal/log.ts');
       expect((await lint()).exitCode).toBe(0);
       write(`${path}/src/wal/size.ts`, 'export const size = 3;\n');
       write(`${path}/src/disk/page.ts`, "import { size } from '../wal/size.ts';\n\nexport const page = size * 2;\n");
