@@ -55,6 +55,8 @@ const node = [
 ];
 // The same for the programs in Go that end soon: the compiler, esbuild, kubectl.
 process.env.GOGC ??= '400';
+// Nx sets it, and tests compare what commands print.
+delete process.env.FORCE_COLOR;
 
 const folder = mkdtempSync(join(tmpdir(), 'orrery-test-'));
 process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
