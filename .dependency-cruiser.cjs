@@ -49,7 +49,7 @@ module.exports = {
         path: '^(apps|libs)/[^/]+/src/',
         pathNot: [
           '^$1/',
-          '^(apps|libs)/[^/]+/src/(index|objects|yaml|simulation|http|cri|etcd|nest|main)\\.ts$',
+          '^(apps|libs)/[^/]+/src/(index|basics|objects|yaml|simulation|http|cri|etcd|nest|main)\\.ts$',
           '^libs/(proto/src/(chaos|csi|dra|device-plugin|plugin-registration)|grpc/src/plugins)\\.ts$',
         ],
       },

@@ -1,4 +1,6 @@
 /** A cluster as a whole: its plan, PKI, kubeconfigs and launcher. Used by the command line, `startCluster()` and the deployment tools. */
+
+export * from './basics.ts';
 export { CertificateKeeper } from './certificates/certificate-keeper.ts';
 export {
   type CertificateNames,
@@ -6,7 +8,6 @@ export {
   ensureClusterCertificates,
 } from './certificates/cluster-certificates.ts';
 export { machineNames } from './certificates/machine-names.driver.ts';
-export { type ClusterLayout, clusterLayout, layoutIn, machineCniFolder } from './cluster-plan/cluster-layout.ts';
 export {
   type ApiChoices,
   apiServerNames,
@@ -23,11 +24,8 @@ export {
   seenFrom,
 } from './cluster-plan/cluster-plan.ts';
 export { apiServerAddresses, machineCount } from './cluster-plan/ha-topology.ts';
-export { machineIp, machineIpv6, nodeCidr, nodeCidrIpv6, nodeNames } from './cluster-plan/node-hosts.ts';
 export type { AnyService, ServicePlan } from './cluster-plan/service-plan.ts';
-export { UsageError } from './cluster-plan/usage-error.ts';
 export { type DecodedEvent, eventText, registryEventText } from './events/event-text.ts';
-export { beginsWith, topicOf, topics } from './events/topics.ts';
 export { kubeconfig } from './kubeconfig/kubeconfig.ts';
 export { busServices } from './launcher/bus-services.ts';
 export type { BusTap, TappedMessage } from './launcher/bus-tap.ts';
@@ -36,15 +34,6 @@ export { CrashScope } from './launcher/crash-scope.ts';
 export type { Predecessor } from './launcher/predecessor.ts';
 export { Readiness } from './launcher/readiness.ts';
 export { InProcessLinks, launchInProcess } from './launcher/service-catalog.ts';
-export { CannotKillError, type Unit, type UnitStatus } from './launcher/unit.ts';
 export { readManifestPath } from './manifests/manifest-files.driver.ts';
 export { type ManifestDocument, ManifestError, manifestsIn, parseManifests } from './manifests/parse-manifests.ts';
-export {
-  endWithParent,
-  onProcessEnd,
-  type ProcessFacts,
-  processFacts,
-  terminateSelf,
-} from './process-records/process-facts.driver.ts';
-export { ProcessRecords } from './process-records/process-records.driver.ts';
 export { services } from './services.ts';

@@ -1,5 +1,5 @@
 import { ChaosError } from '@orrery/chaos';
-import { UsageError } from '@orrery/cluster';
+import { UsageError } from '@orrery/cluster/basics';
 
 /** Makes a wrong description a mistake of the command line; `place` names where it stands. */
 export function asUsage<T>(read: () => T, place = ''): T {

@@ -15,7 +15,7 @@ import {
   readyExperiments,
   reportPage,
 } from '@orrery/chaos';
-import { UsageError } from '@orrery/cluster';
+import { UsageError } from '@orrery/cluster/basics';
 import { plain } from '@orrery/runtime';
 import { stringify } from 'yaml';
 import type { Call } from '../command-line/command.ts';

@@ -1,8 +1,8 @@
 import { type BusService, NatsBus, Subjects, subjectToken } from '@orrery/bus';
 import { Chaos, type ChaosCluster, clusterOnBus, type ServiceInstance, serviceInstance } from '@orrery/chaos';
 import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
-import type { UnitStatus } from '@orrery/cluster';
 import { services, UsageError } from '@orrery/cluster';
+import type { UnitStatus } from '@orrery/cluster/basics';
 import { type Host, type LogFields, type Logger, plain, systemHost } from '@orrery/runtime';
 import type { ServiceFile } from '@orrery/service';
 import { askAdmin } from '../admin/admin-socket.driver.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { UsageError } from '@orrery/cluster';
+import { UsageError } from '@orrery/cluster/basics';
 import type { LastStart } from '../clusters/last-start.driver.ts';
 import { hostChecks } from '../host/host-checks.ts';
 import type { HostFacts } from '../host/host-facts.ts';

@@ -1,4 +1,4 @@
-import { UsageError } from '@orrery/cluster';
+import { UsageError } from '@orrery/cluster/basics';
 import type { ProxyMode, SimulatedBackendMode } from '@orrery/service';
 import type { Values } from '../command-line/command.ts';
 import { listed, oneOf, wholeNumber } from '../command-line/option-values.ts';

@@ -1,7 +1,7 @@
 import { chownSync, existsSync, mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { type ClusterLayout, clusterLayout } from '@orrery/cluster';
+import { type ClusterLayout, clusterLayout } from '@orrery/cluster/basics';
 import { dataFolderDefault, type UpOptions, UsageError } from '../command-line/command-line.ts';
 import { sudoCaller, userHome } from '../host/sudo.driver.ts';
 

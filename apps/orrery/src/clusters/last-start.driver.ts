@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { nodeNames } from '@orrery/cluster';
+import { nodeNames } from '@orrery/cluster/basics';
 
 /** The nodes with which a cluster was started. */
 export interface LastStart {

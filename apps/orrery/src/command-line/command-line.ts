@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { UsageError } from '@orrery/cluster';
+import { UsageError } from '@orrery/cluster/basics';
 import { type Call, type Command, commonFlags, type Flags } from './command.ts';
 
 export type { UpOptions } from '../cluster-options/up-options.ts';

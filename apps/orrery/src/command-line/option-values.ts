@@ -1,4 +1,4 @@
-import { UsageError } from '@orrery/cluster';
+import { UsageError } from '@orrery/cluster/basics';
 
 export function listed(value: string): string[] {
   return value.split(',').filter((item) => item !== '');

@@ -1,5 +1,5 @@
-import type { UnitStatus } from '@orrery/cluster';
-import { topics } from '@orrery/cluster';
+import type { UnitStatus } from '@orrery/cluster/basics';
+import { topics } from '@orrery/cluster/basics';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { chosenCluster, namedClusters } from '../clusters/known-clusters.driver.ts';
 import type { Call, Command } from '../command-line/command.ts';

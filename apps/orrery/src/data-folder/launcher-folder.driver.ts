@@ -1,5 +1,5 @@
 import { readlinkSync } from 'node:fs';
-import { ProcessRecords } from '@orrery/cluster';
+import { ProcessRecords } from '@orrery/cluster/basics';
 import { FileDisk } from '@orrery/runtime';
 
 /** The folder in which a running cluster was started, from which its options name files. This process's own where that is gone, or there is no /proc. */

@@ -1,6 +1,6 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ClusterLayout, clusterLayout, ProcessRecords } from '@orrery/cluster';
+import { type ClusterLayout, clusterLayout, ProcessRecords } from '@orrery/cluster/basics';
 import { HostVolumes } from '@orrery/kubelet';
 import { FileDisk } from '@orrery/runtime';
 import { AdminTimeoutError, askAdmin, NotRunningError } from '../admin/admin-socket.driver.ts';

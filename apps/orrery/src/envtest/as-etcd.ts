@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { endWithParent, UsageError } from '@orrery/cluster';
+import { endWithParent, UsageError } from '@orrery/cluster/basics';
 import { runService } from '@orrery/service';
 import { storageService } from '@orrery/storage';
 import type { Call } from '../command-line/command.ts';

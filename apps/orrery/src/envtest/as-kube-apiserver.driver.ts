@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { CertificateAuthority } from '@orrery/certificates';
-import { endWithParent, UsageError } from '@orrery/cluster';
+import { endWithParent, UsageError } from '@orrery/cluster/basics';
 import type { KeyPair } from '@orrery/service';
 import { type Cluster, newTemporaryCluster } from '../clusters/known-clusters.driver.ts';
 import { writeStartNote } from '../clusters/start-note.driver.ts';

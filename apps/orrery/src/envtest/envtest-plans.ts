@@ -1,6 +1,6 @@
 import type { ApiServerConfig } from '@orrery/apiserver';
 import type { ServicePlan } from '@orrery/cluster';
-import { UsageError } from '@orrery/cluster';
+import { UsageError } from '@orrery/cluster/basics';
 import type { KeyPair } from '@orrery/service';
 import type { ApiServerFlags } from './upstream-flags.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { UsageError } from '@orrery/cluster';
+import { UsageError } from '@orrery/cluster/basics';
 import { apiServerChoice, type Choice, chosenComponents, environmentChoice } from './presets.ts';
 import { apiServerFlags, UpstreamFlags } from './upstream-flags.ts';
 

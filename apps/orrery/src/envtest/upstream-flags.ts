@@ -1,4 +1,4 @@
-import { UsageError } from '@orrery/cluster';
+import { UsageError } from '@orrery/cluster/basics';
 import { apiFileFlags } from '../cluster-options/api-files.ts';
 
 /** Flags of upstream's API server that take effect, and our own `--orrery-*`. */

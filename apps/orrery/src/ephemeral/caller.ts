@@ -1,4 +1,4 @@
-import type { ProcessFacts } from '@orrery/cluster';
+import type { ProcessFacts } from '@orrery/cluster/basics';
 
 const npx = /^npm (exec|x)\b/;
 const packageRunner = /^(\S*node )?\S*\b(pnpm|yarn|bunx)(\.c?js)? (exec )?orrery\b/;

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
-import { onProcessEnd, terminateSelf } from '@orrery/cluster';
+import { onProcessEnd, terminateSelf } from '@orrery/cluster/basics';
 import { ownProgram } from '../clusters/own-program.ts';
 import { wholeNumber } from '../command-line/option-values.ts';
 

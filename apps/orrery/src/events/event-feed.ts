@@ -1,6 +1,6 @@
 import { type Bus, type Log, type LogEntry, openRegistryLog, type Subjects } from '@orrery/bus';
 import type { BusTap, TappedMessage } from '@orrery/cluster';
-import { beginsWith, topicOf } from '@orrery/cluster';
+import { beginsWith, topicOf } from '@orrery/cluster/basics';
 import type { Clock, Milliseconds } from '@orrery/runtime';
 import { AdminStream, type LineSink } from '../admin/admin-stream.driver.ts';
 import type { Following } from '../command-line/follow-flags.ts';

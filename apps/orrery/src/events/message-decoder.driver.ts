@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { DecodedEvent } from '@orrery/cluster';
-import { topicOf, topics } from '@orrery/cluster';
+import { topicOf, topics } from '@orrery/cluster/basics';
 import protobuf from 'protobufjs';
 import type { RawEvent } from './event-feed.ts';
 

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import type { ClusterLayout } from '@orrery/cluster';
+import type { ClusterLayout } from '@orrery/cluster/basics';
 import { buildImage, busyboxFiles, storeArchive } from '@orrery/container-runtime';
 import { FileDisk, findProgram } from '@orrery/runtime';
 import { helloImages } from './hello-images.ts';

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
-import { clusterLayout } from '@orrery/cluster';
+import { clusterLayout } from '@orrery/cluster/basics';
 import { buildImage, busyboxFiles, type ImageRecipe, importArchive, storeArchive } from '@orrery/container-runtime';
 import { findProgram, plain } from '@orrery/runtime';
 import { UsageError } from '../command-line/command-line.ts';

@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { Node } from '@orrery/api/objects';
-import { UsageError } from '@orrery/cluster';
+import { UsageError } from '@orrery/cluster/basics';
 import { FileDisk, SystemTimers } from '@orrery/runtime';
 import { within } from '../admin/wait-timeout.ts';
 import { chosenCluster } from '../clusters/known-clusters.driver.ts';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { PortTakenError } from '@orrery/bus';
-import { CannotKillError, type Unit, type UnitStatus } from '@orrery/cluster';
+import { CannotKillError, type Unit, type UnitStatus } from '@orrery/cluster/basics';
 import type { Milliseconds, Timer } from '@orrery/runtime';
 import { ORRERY_VERSION } from '@orrery/service';
 import { Backend, type BackendOptions } from './backend.driver.ts';

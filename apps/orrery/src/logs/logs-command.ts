@@ -1,5 +1,5 @@
-import type { UnitStatus } from '@orrery/cluster';
-import { UsageError } from '@orrery/cluster';
+import type { UnitStatus } from '@orrery/cluster/basics';
+import { UsageError } from '@orrery/cluster/basics';
 import { askAdmin, isRunning, NotRunningError } from '../admin/admin-socket.driver.ts';
 import type { Cluster } from '../clusters/known-clusters.driver.ts';
 import type { Following } from '../command-line/follow-flags.ts';

@@ -1,6 +1,6 @@
 import { mkdir, rm, statfs, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { machineIp, machineIpv6 } from '@orrery/cluster';
+import { machineIp, machineIpv6 } from '@orrery/cluster/basics';
 import { inNetwork, type Processes } from '@orrery/runtime';
 import type { NodeHost } from '@orrery/service';
 import { machineBridge } from './machine-claim.driver.ts';

@@ -1,4 +1,4 @@
-import { nodeCidr, nodeCidrIpv6 } from '@orrery/cluster';
+import { nodeCidr, nodeCidrIpv6 } from '@orrery/cluster/basics';
 import {
   ensureJumps,
   type IpFamily,

@@ -1,4 +1,4 @@
-import { UsageError } from '@orrery/cluster';
+import { UsageError } from '@orrery/cluster/basics';
 import type { Flags, Values } from '../command-line/command.ts';
 import { timeoutFlag } from '../command-line/timeout-flag.ts';
 

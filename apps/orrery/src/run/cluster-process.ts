@@ -1,4 +1,4 @@
-import { UsageError } from '@orrery/cluster';
+import { UsageError } from '@orrery/cluster/basics';
 import { HelperProcesses } from '@orrery/runtime';
 import type { runFlags } from '../cluster-options/up-flags.ts';
 import { upOptions } from '../cluster-options/up-options.ts';

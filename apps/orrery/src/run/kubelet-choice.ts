@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path';
 import { isRecord } from '@orrery/api/objects';
-import { UsageError } from '@orrery/cluster';
+import { UsageError } from '@orrery/cluster/basics';
 import { readNodePolicy, readUpkeepPolicy } from '@orrery/kubelet';
 import type { PlannedCluster } from '@orrery/service';
 import type { NodeOptions } from '../cluster-options/up-options.ts';

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { openSync, readFileSync } from 'node:fs';
-import type { ClusterLayout, UnitStatus } from '@orrery/cluster';
+import type { ClusterLayout, UnitStatus } from '@orrery/cluster/basics';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { timedOut } from '../admin/wait-timeout.ts';
 import { ownProgram } from '../clusters/own-program.ts';

@@ -1,4 +1,4 @@
-import { UsageError } from '@orrery/cluster';
+import { UsageError } from '@orrery/cluster/basics';
 import { proxyModeObstacle } from '@orrery/kube-proxy';
 import type { StreamingProcesses } from '@orrery/runtime';
 import type { ProxyMode } from '@orrery/service';

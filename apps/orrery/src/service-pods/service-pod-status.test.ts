@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Pod } from '@orrery/api/objects';
-import type { UnitStatus } from '@orrery/cluster';
+import type { UnitStatus } from '@orrery/cluster/basics';
 import { servicePodStatus } from './service-pod-status.ts';
 
 const running: UnitStatus = {

@@ -1,5 +1,5 @@
 import type { ContainerStatus, Pod } from '@orrery/api/objects';
-import type { UnitStatus } from '@orrery/cluster';
+import type { UnitStatus } from '@orrery/cluster/basics';
 
 type PodStatus = Pod['status'];
 type States = Pick<ContainerStatus, 'state' | 'lastState'>;

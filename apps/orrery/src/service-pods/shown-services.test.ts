@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { nodeNames } from '@orrery/cluster';
+import { nodeNames } from '@orrery/cluster/basics';
 import { type PlannedServices, shownServices } from './shown-services.ts';
 
 function shown(nodes: number, { without = '', processes = false } = {}): string[] {

@@ -1,4 +1,4 @@
-import type { UnitStatus } from '@orrery/cluster';
+import type { UnitStatus } from '@orrery/cluster/basics';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
 import { chosenCluster } from '../clusters/known-clusters.driver.ts';

@@ -1,4 +1,4 @@
-import type { UnitStatus } from '@orrery/cluster';
+import type { UnitStatus } from '@orrery/cluster/basics';
 import { table } from '../terminal/table.ts';
 import type { Paint } from '../terminal/terminal.ts';
 

@@ -1,7 +1,7 @@
 import { Secret } from '@orrery/api/objects';
 import { leafLifetime } from '@orrery/certificates';
 import { readKubeconfigFile } from '@orrery/client';
-import { UsageError } from '@orrery/cluster';
+import { UsageError } from '@orrery/cluster/basics';
 import { parseDuration, SystemClock, SystemTimers, systemIds } from '@orrery/runtime';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';

@@ -1,4 +1,4 @@
-import { processFacts, UsageError } from '@orrery/cluster';
+import { processFacts, UsageError } from '@orrery/cluster/basics';
 import { optionThatNeedsNats } from '../cluster-options/mode-choice.ts';
 import type { upFlags } from '../cluster-options/up-flags.ts';
 import { type UpOptions, upOptions } from '../cluster-options/up-options.ts';

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { machineCniFolder, onProcessEnd } from '@orrery/cluster';
+import { machineCniFolder, onProcessEnd } from '@orrery/cluster/basics';
 import { plainLines } from '@orrery/runtime';
 import { isRunning } from '../admin/admin-socket.driver.ts';
 import { WaitTimeoutError } from '../admin/wait-timeout.ts';

@@ -1,5 +1,5 @@
 import { isWithinSkew, PROTOCOL_VERSION, VersionSkewError } from '@orrery/bus';
-import { ProcessRecords } from '@orrery/cluster';
+import { ProcessRecords } from '@orrery/cluster/basics';
 import { FileDisk } from '@orrery/runtime';
 import { AdminError, askAdmin, isRunning } from '../admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';

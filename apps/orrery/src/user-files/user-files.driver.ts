@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { readYaml, readYamlDocuments, type YamlDocument } from '@orrery/api/yaml';
-import { UsageError } from '@orrery/cluster';
+import { UsageError } from '@orrery/cluster/basics';
 import { decodeText } from '@orrery/runtime';
 
 /** Reads a file that the command line names. Throws `UsageError`, as all functions here do. */

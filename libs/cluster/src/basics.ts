@@ -1,0 +1,14 @@
+/** What imports no service: commands such as `orrery status` load only this, and so start at once. */
+export { type ClusterLayout, clusterLayout, layoutIn, machineCniFolder } from './cluster-plan/cluster-layout.ts';
+export { machineIp, machineIpv6, nodeCidr, nodeCidrIpv6, nodeNames } from './cluster-plan/node-hosts.ts';
+export { UsageError } from './cluster-plan/usage-error.ts';
+export { beginsWith, topicOf, topics } from './events/topics.ts';
+export { CannotKillError, type Unit, type UnitStatus } from './launcher/unit.ts';
+export {
+  endWithParent,
+  onProcessEnd,
+  type ProcessFacts,
+  processFacts,
+  terminateSelf,
+} from './process-records/process-facts.driver.ts';
+export { ProcessRecords } from './process-records/process-records.driver.ts';
