@@ -13,7 +13,7 @@ export * from './monitoring/monitoring.ts';
 export * from './monitoring/planned-monitoring.ts';
 export * from './running-service.ts';
 export * from './service.ts';
-export { type OutsideSettings, serviceFileOfFlags } from './service-flags.driver.ts';
+export * from './service-flags.driver.ts';
 export * from './service-process.ts';
 export * from './startup.ts';
 export { onUncaughtError } from './uncaught-errors.driver.ts';
