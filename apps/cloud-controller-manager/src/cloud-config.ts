@@ -3,8 +3,15 @@ import type { Cloud } from './cloud.ts';
 /** The service's user in the API. */
 export const cloudUser = 'system:cloud-controller-manager';
 
+export type CloudConfig = CloudChoice & CloudClusterConfig;
+
+export interface CloudClusterConfig {
+  /** Path of a kubeconfig: the service works for that cluster, which may be any Kubernetes, over HTTPS. Default: the cluster that it is part of. */
+  readonly kubeconfig?: string;
+}
+
 /** The cloud: this machine, a server that speaks the protocol of docs/guides/cloud.md, or one in code. */
-export type CloudConfig = MachineCloudConfig | { readonly url: string } | { readonly cloud: Cloud };
+export type CloudChoice = MachineCloudConfig | { readonly url: string } | { readonly cloud: Cloud };
 
 export interface MachineCloudConfig {
   /** The addresses of load balancers: an IPv4 `/24`. */

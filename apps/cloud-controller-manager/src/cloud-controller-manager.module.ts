@@ -1,6 +1,7 @@
 import type { DynamicModule } from '@nestjs/common';
+import { clusterSource } from '@orrery/client';
 import { contextProviders, type ServiceContext } from '@orrery/service';
-import type { CloudConfig } from './cloud-config.ts';
+import { type CloudConfig, cloudUser } from './cloud-config.ts';
 import { CloudControllers } from './cloud-controllers.ts';
 
 class CloudControllerManagerModule {}
@@ -10,7 +11,10 @@ export function cloudControllerManagerModule(config: CloudConfig, context: Servi
     module: CloudControllerManagerModule,
     providers: [
       ...contextProviders(config, context),
-      { provide: CloudControllers, useFactory: () => new CloudControllers(config, context) },
+      {
+        provide: CloudControllers,
+        useFactory: () => new CloudControllers(config, clusterSource(context, cloudUser, config.kubeconfig)),
+      },
     ],
   };
 }

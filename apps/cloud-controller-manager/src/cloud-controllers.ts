@@ -1,10 +1,10 @@
 import { Node } from '@orrery/api/objects';
-import { ApiEventRecorder, BusApiClient } from '@orrery/client';
+import { ApiEventRecorder, type ClusterSource } from '@orrery/client';
 import { ControllerRuntime } from '@orrery/controller';
 import { type Host, systemProcesses } from '@orrery/runtime';
-import { type ServiceContext, Startup } from '@orrery/service';
+import { Startup } from '@orrery/service';
 import type { Cloud } from './cloud.ts';
-import { type CloudConfig, cloudUser } from './cloud-config.ts';
+import type { CloudConfig } from './cloud-config.ts';
 import { HttpCloud } from './http-cloud/http-cloud.driver.ts';
 import { MachineCloud } from './machine-cloud/machine-cloud.ts';
 import { CloudNodeReconciler } from './nodes/cloud-node.reconciler.ts';
@@ -17,10 +17,13 @@ export class CloudControllers {
   private readonly startup = new Startup();
   private readonly runtime: ControllerRuntime;
 
-  constructor(config: CloudConfig, { bus, subjects, host }: ServiceContext) {
-    const api = new BusApiClient(bus, subjects, cloudUser, { timers: host.timers });
+  constructor(
+    config: CloudConfig,
+    private readonly source: ClusterSource,
+  ) {
+    const { api, host } = source;
     const events = (component: string) => new ApiEventRecorder(api, host, { component });
-    this.runtime = new ControllerRuntime({ api, bus, subjects, host });
+    this.runtime = new ControllerRuntime(source);
     const { informers } = this.runtime;
     const nodes = informers.for(Node).lister;
     const cloud = this.cloudOf(config, host);
@@ -30,8 +33,9 @@ export class CloudControllers {
       this.runtime.register(new NodeRouteReconciler(cloud, nodes, events('route_controller'), host.clock));
   }
 
-  onApplicationBootstrap(): Promise<void> {
-    return this.startup.run(this.runtime);
+  async onApplicationBootstrap(): Promise<void> {
+    await this.startup.run({ stop: () => this.source.close() });
+    await this.startup.run(this.runtime);
   }
 
   beforeApplicationShutdown(): Promise<void> {

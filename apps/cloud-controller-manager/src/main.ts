@@ -1,4 +1,5 @@
-import { runService } from '@orrery/service';
+import { runService, serviceFileOfFlags } from '@orrery/service';
+import { configOfFlags, flags } from './cloud-flags.ts';
 import { cloudControllerManagerService } from './index.ts';
 
-await runService(cloudControllerManagerService);
+await runService(cloudControllerManagerService, serviceFileOfFlags(flags, configOfFlags, { elects: false }));

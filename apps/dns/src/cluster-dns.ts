@@ -1,6 +1,5 @@
 import { ConfigMap, EndpointSlice, Service } from '@orrery/api/objects';
-import { type ApiClient, CoalescedSync, type Informers } from '@orrery/client';
-import type { Host } from '@orrery/runtime';
+import { type ClusterSource, CoalescedSync, type Informers } from '@orrery/client';
 import { Startup } from '@orrery/service';
 import type { DnsConfig } from './dns-config.ts';
 import { Forwarder } from './forwarding/forwarder.ts';
@@ -16,13 +15,13 @@ export class ClusterDns {
 
   constructor(
     private readonly config: DnsConfig,
-    private readonly api: ApiClient,
+    private readonly source: ClusterSource,
     private readonly informers: Informers,
-    private readonly host: Host,
   ) {}
 
   async onApplicationBootstrap(): Promise<void> {
-    const { config, api, informers, host, startup } = this;
+    const { config, source, informers, startup } = this;
+    const { api, host } = source;
     const services = informers.for(Service, { indexes: serviceIndexes });
     const slices = informers.for(EndpointSlice, { indexes: sliceIndexes });
     const fieldSelector = `metadata.namespace=${kubeDnsKey.namespace},metadata.name=${kubeDnsKey.name}`;
@@ -36,6 +35,7 @@ export class ClusterDns {
       host.timers,
       host.logger,
     );
+    await startup.run({ stop: () => source.close() });
     await startup.run(informers);
     await startup.run(settings.onChange(({ current }) => forwarder.configure(current?.data ?? {})));
     await startup.run(server);

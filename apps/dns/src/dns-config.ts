@@ -13,4 +13,6 @@ export interface DnsConfig {
   readonly advertiseAddress: string;
   /** Absolute path of the `resolv.conf` whose servers are asked for names outside the cluster. Left out: only those of the ConfigMap `kube-dns`. */
   readonly resolvConf?: string;
+  /** Path of a kubeconfig: the service works for that cluster, which may be any Kubernetes, over HTTPS. Default: the cluster that it is part of. */
+  readonly kubeconfig?: string;
 }

@@ -1,14 +1,14 @@
 import type { DynamicModule } from '@nestjs/common';
-import { BusApiClient, createInformers } from '@orrery/client';
+import { clusterSource, createInformers } from '@orrery/client';
 import { contextProviders, type ServiceContext } from '@orrery/service';
 import { ClusterDns } from './cluster-dns.ts';
 import { type DnsConfig, dnsUser } from './dns-config.ts';
 
 class DnsModule {}
 
-function clusterDns(config: DnsConfig, { bus, subjects, host }: ServiceContext): ClusterDns {
-  const api = new BusApiClient(bus, subjects, dnsUser, { timers: host.timers });
-  return new ClusterDns(config, api, createInformers({ api, bus, subjects, host }), host);
+function clusterDns(config: DnsConfig, context: ServiceContext): ClusterDns {
+  const source = clusterSource(context, dnsUser, config.kubeconfig);
+  return new ClusterDns(config, source, createInformers(source));
 }
 
 export function dnsModule(config: DnsConfig, context: ServiceContext): DynamicModule {

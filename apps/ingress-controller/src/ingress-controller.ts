@@ -1,8 +1,8 @@
 import { CustomResourceDefinition, Ingress } from '@orrery/api/objects';
-import { BusApiClient, CoalescedSync, createInformers } from '@orrery/client';
-import { type ServiceContext, Startup } from '@orrery/service';
+import { type ClusterSource, CoalescedSync, createInformers } from '@orrery/client';
+import { Startup } from '@orrery/service';
 import type { ControllerContext, EntranceKeeper } from './entrances/entrance-keeper.ts';
-import { gatewayGroup, type IngressConfig, ingressUser } from './ingress-config.ts';
+import { gatewayGroup, type IngressConfig } from './ingress-config.ts';
 
 const gatewayResources = ['gatewayclasses', 'gateways', 'httproutes', 'referencegrants'];
 
@@ -13,9 +13,11 @@ export class IngressController {
   private readonly context: ControllerContext;
   private readonly parts = new Map<'ingresses' | 'gateways', EntranceKeeper>();
 
-  constructor(config: IngressConfig, { bus, subjects, host }: ServiceContext) {
-    const api = new BusApiClient(bus, subjects, ingressUser, { timers: host.timers });
-    this.context = { config, api, host, informers: createInformers({ api, bus, subjects, host }) };
+  constructor(
+    config: IngressConfig,
+    private readonly source: ClusterSource,
+  ) {
+    this.context = { config, api: source.api, host: source.host, informers: createInformers(source) };
   }
 
   async onApplicationBootstrap(): Promise<void> {
@@ -23,6 +25,7 @@ export class IngressController {
     const { informers, host } = this.context;
     const awaited = [informers.for(Ingress), informers.for(CustomResourceDefinition)];
     const sync = new CoalescedSync(() => this.runNeededParts(), host.timers, host.logger);
+    await startup.run({ stop: () => this.source.close() });
     await startup.run(sync);
     await startup.run({ stop: async () => void (await Promise.all([...parts.values()].map((part) => part.stop()))) });
     await startup.run(informers);

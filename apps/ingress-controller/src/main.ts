@@ -1,4 +1,5 @@
-import { runService } from '@orrery/service';
+import { runService, serviceFileOfFlags } from '@orrery/service';
 import { ingressControllerService } from './index.ts';
+import { configOfFlags, flags } from './ingress-flags.ts';
 
-await runService(ingressControllerService);
+await runService(ingressControllerService, serviceFileOfFlags(flags, configOfFlags, { elects: false }));

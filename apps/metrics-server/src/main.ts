@@ -1,4 +1,5 @@
-import { runService } from '@orrery/service';
+import { runService, serviceFileOfFlags } from '@orrery/service';
 import { metricsServerService } from './index.ts';
+import { configOfFlags, flags } from './metrics-server-flags.driver.ts';
 
-await runService(metricsServerService);
+await runService(metricsServerService, serviceFileOfFlags(flags, configOfFlags, { elects: false }));

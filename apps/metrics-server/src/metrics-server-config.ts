@@ -4,9 +4,13 @@ import type { KeyPair } from '@orrery/service';
 export interface MetricsServerConfig {
   /** IPv4, not loopback: where it listens, on a free port, and where the API server finds it. */
   readonly address: string;
+  /** IPv4 address to listen on. Default: `address`. */
+  readonly bindAddress?: string;
   /** A client's, for kubelets. It serves with it too: the API server does not check that. */
   readonly keyPair: KeyPair;
   readonly kubeletAuthority: string;
   /** Has signed the API server's certificate as a proxy. No other client is let in. */
   readonly frontProxyAuthority: string;
+  /** Path of a kubeconfig: the service works for that cluster, which may be any Kubernetes, over HTTPS. Default: the cluster that it is part of. */
+  readonly kubeconfig?: string;
 }

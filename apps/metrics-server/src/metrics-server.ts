@@ -1,12 +1,6 @@
 import { APIService } from '@orrery/api/objects';
-import { BusApiClient, CoalescedSync, createInformers, type Informers } from '@orrery/client';
-import {
-  type CertificateHolder,
-  type HealthCheck,
-  metricsServerUser,
-  type ServiceContext,
-  Startup,
-} from '@orrery/service';
+import { type ClusterSource, CoalescedSync, createInformers, type Informers } from '@orrery/client';
+import { type CertificateHolder, type HealthCheck, Startup } from '@orrery/service';
 import { MetricsApi } from './metrics-api/metrics-api.ts';
 import { MetricsListener } from './metrics-api/metrics-listener.driver.ts';
 import { apiServiceKey, register, unregister } from './metrics-api/registration.ts';
@@ -18,27 +12,26 @@ import { NodeUsages } from './usage/node-usages.ts';
 export class MetricsServer implements HealthCheck, CertificateHolder<MetricsServerConfig> {
   readonly checkName = 'metrics API';
   private readonly startup = new Startup();
-  private readonly api: BusApiClient;
   private readonly informers: Informers;
   private readonly listener: MetricsListener;
 
   constructor(
     private config: MetricsServerConfig,
-    private readonly context: ServiceContext,
+    private readonly source: ClusterSource,
   ) {
-    const { bus, subjects, host } = context;
-    this.api = new BusApiClient(bus, subjects, metricsServerUser, { timers: host.timers });
-    this.informers = createInformers({ api: this.api, bus, subjects, host });
-    const usages = new NodeUsages((node) => scrapeKubelet(node, this.config), host);
-    this.listener = new MetricsListener(config, new MetricsApi(this.api, usages));
+    this.informers = createInformers(source);
+    const usages = new NodeUsages((node) => scrapeKubelet(node, this.config), source.host);
+    this.listener = new MetricsListener(config, new MetricsApi(source.api, usages));
   }
 
   async onApplicationBootstrap(): Promise<void> {
-    const { api, startup, listener } = this;
-    const { timers, logger } = this.context.host;
+    const { source, startup, listener } = this;
+    const { api } = source;
+    const { timers, logger } = source.host;
     const registrations = this.informers.for(APIService, { fieldSelector: `metadata.name=${apiServiceKey.name}` });
     const current = () => registrations.lister.get(apiServiceKey);
     const sync = new CoalescedSync(() => register(api, current(), this.config.address, listener.port), timers, logger);
+    await startup.run({ stop: () => source.close() });
     await startup.open(
       () => listener.start(),
       () => listener.stop(),

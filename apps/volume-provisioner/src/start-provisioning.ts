@@ -1,5 +1,5 @@
 import { CustomResourceDefinition, PersistentVolume, PersistentVolumeClaim } from '@orrery/api/objects';
-import { ApiEventRecorder, type InformerContext } from '@orrery/client';
+import { ApiEventRecorder, type ClusterSource } from '@orrery/client';
 import { ControllerRuntime, isConditionTrue } from '@orrery/controller';
 import { serviceClient, unixPluginSockets } from '@orrery/grpc/plugins';
 import { ControllerDefinition } from '@orrery/proto/csi';
@@ -23,7 +23,7 @@ const timeoutMs: Milliseconds = 120_000;
 export async function startProvisioning(
   startup: Startup,
   config: VolumeProvisionerConfig,
-  context: InformerContext,
+  context: ClusterSource,
 ): Promise<void> {
   const { api, host } = context;
   const { sockets = unixPluginSockets } = config;

@@ -18,6 +18,8 @@ export interface VolumeProvisionerSettings {
   readonly installs: boolean;
   /** What the sizes of volumes and snapshots may add up to, as a quantity. Default: the size of the file system; `100Gi` where simulated. */
   readonly capacity?: string;
+  /** Path of a kubeconfig: the service works for that cluster, which may be any Kubernetes, over HTTPS. Default: the cluster that it is part of. */
+  readonly kubeconfig?: string;
 }
 
 export interface VolumeProvisionerConfig extends VolumeProvisionerSettings {

@@ -1,5 +1,5 @@
 import type { DynamicModule } from '@nestjs/common';
-import { BusApiClient } from '@orrery/client';
+import { clusterSource } from '@orrery/client';
 import { contextProviders, type ServiceContext } from '@orrery/service';
 import { VolumeProvisioner } from './volume-provisioner.ts';
 import { type VolumeProvisionerConfig, volumeProvisionerUser } from './volume-provisioner-config.ts';
@@ -7,12 +7,9 @@ import { type VolumeProvisionerConfig, volumeProvisionerUser } from './volume-pr
 class VolumeProvisionerModule {}
 
 export function volumeProvisionerModule(config: VolumeProvisionerConfig, context: ServiceContext): DynamicModule {
-  const { bus, subjects, host } = context;
-  const api = new BusApiClient(bus, subjects, volumeProvisionerUser, {
-    timers: host.timers,
-    fieldManager: 'volume-provisioner',
-  });
-  const useFactory = () => new VolumeProvisioner(config, { api, bus, subjects, host });
+  const managed = { ...context, fieldManager: 'volume-provisioner' };
+  const useFactory = () =>
+    new VolumeProvisioner(config, clusterSource(managed, volumeProvisionerUser, config.kubeconfig));
   return {
     module: VolumeProvisionerModule,
     providers: [...contextProviders(config, context), { provide: VolumeProvisioner, useFactory }],

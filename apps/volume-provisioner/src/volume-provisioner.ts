@@ -1,5 +1,5 @@
 import { claimClass, PersistentVolumeClaim, StorageClass } from '@orrery/api/objects';
-import { CoalescedSync, createInformers, type InformerContext, type Informers } from '@orrery/client';
+import { type ClusterSource, CoalescedSync, createInformers, type Informers } from '@orrery/client';
 import { holdTime } from '@orrery/runtime';
 import { Startup } from '@orrery/service';
 import { install, keepDefaultClass } from './classes/default-class.ts';
@@ -15,7 +15,7 @@ export class VolumeProvisioner {
 
   constructor(
     private readonly config: VolumeProvisionerConfig,
-    private readonly context: InformerContext,
+    private readonly context: ClusterSource,
   ) {
     this.informers = createInformers(context);
   }
@@ -27,6 +27,7 @@ export class VolumeProvisioner {
     const claims = this.informers.for(PersistentVolumeClaim, {
       indexes: { class: (claim) => [claimClass(claim) ?? ''] },
     });
+    await startup.run({ stop: () => context.close() });
     await startup.run(this.informers);
     if (config.installs) {
       const keeping = new CoalescedSync(

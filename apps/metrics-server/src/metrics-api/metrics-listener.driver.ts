@@ -28,7 +28,7 @@ export class MetricsListener {
   }
 
   start(): Promise<void> {
-    return listenAt(this.server, { bindAddress: this.config.address, port: 0 });
+    return listenAt(this.server, { bindAddress: this.config.bindAddress ?? this.config.address, port: 0 });
   }
 
   async stop(): Promise<void> {
