@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { zstdCompressSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { declaredTests, passedTests } from './example-results.ts';
 import { checkout, missingRunners, npmExamples, UserProject } from './user-project.ts';
 
 jest.setTimeout(900_000);
@@ -49,7 +50,7 @@ describe.each(['file', 'git'])('the package from %s', (source) => {
     });
 
     it.each(npmExamples)('passes examples/%s', async (example) => {
-      expect(await projectOn(major).testExample(example)).toMatch(/pass/i);
+      expect(passedTests(await projectOn(major).testExample(example))).toBe(declaredTests(example));
     });
   });
 });

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { declaredTests, passedTests } from './example-results.ts';
 import { missingRunners, npmExamples, UserProject } from './user-project.ts';
 
 jest.setTimeout(180_000);
@@ -21,7 +22,7 @@ describe('the package that people install', () => {
   });
 
   it.each(npmExamples)('passes the tests of examples/%s', async (example) => {
-    expect(await project.testExample(example)).toMatch(/pass/i);
+    expect(passedTests(await project.testExample(example))).toBe(declaredTests(example));
   });
 
   it('has types that the compiler accepts with all checks', async () => {
