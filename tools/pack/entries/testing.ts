@@ -1,1 +1,59 @@
-export * from '@orrery/testing';
+/** A cluster inside a test, and `testReconciler`. */
+
+export {
+  type ActiveFault,
+  type ApplyOptions,
+  type ChaosFault,
+  ConditionNotMetError,
+  type ExperimentResult,
+  type ExperimentSpec,
+  type Fault,
+  type FaultRound,
+  freePort,
+  type InjectedFault,
+  type LogsOptions,
+  ManifestError,
+  type Manifests,
+  type Probe,
+  type RawAnswer,
+  RawApi,
+  type RawRequestOptions,
+  ReconcilerBugError,
+  type ReconcilerFactory,
+  type ReconcilerReport,
+  type ReconcilerTest,
+  type Settle,
+  type SimulationRule,
+  type Step,
+  startCluster,
+  type TestChaos,
+  TestCluster,
+  type TestClusterOptions,
+  type TestConnection,
+  type TestServiceName,
+  type TestSettings,
+  testClusterName,
+  testReconciler,
+  type WaitOptions,
+} from '@orrery/testing';
+
+// Exported for programs that import them already.
+
+export {
+  /** @deprecated Internal to Orrery. */
+  EtcdCluster,
+  /** @deprecated Internal to Orrery. */
+  type EtcdClusterOptions,
+  /** @deprecated Internal to Orrery. */
+  type EtcdData,
+  /** @deprecated Internal to Orrery. */
+  FaultyLink,
+  /** @deprecated Internal to Orrery. */
+  FaultyProcess,
+  /** @deprecated Internal to Orrery. */
+  type FaultyProcessOptions,
+  /** @deprecated Internal to Orrery. */
+  type TestClusterParts,
+  /** @deprecated Internal to Orrery. */
+  testStorage,
+} from '@orrery/testing';

@@ -1,0 +1,52 @@
+import { basename, join } from 'node:path';
+import { isExportDeclaration, isNamedExports } from 'typescript/unstable/ast/is';
+import { API, type Project, SymbolFlags } from 'typescript/unstable/sync';
+import type { PackageExport } from './package-exports.ts';
+
+const kindNames = [
+  [SymbolFlags.Class, 'class'],
+  [SymbolFlags.Function, 'function'],
+  [SymbolFlags.Variable, 'constant'],
+  [SymbolFlags.Enum, 'enum'],
+  [SymbolFlags.Interface, 'interface'],
+  [SymbolFlags.TypeAlias, 'type'],
+  [SymbolFlags.Module, 'namespace'],
+] as const;
+
+/** What the files of `tools/pack/entries` export, as the compiler resolves it, by entry point and name. */
+export function readExports(): PackageExport[] {
+  const configFile = join(import.meta.dirname, 'tsconfig.json');
+  const compiler = new API({ cwd: import.meta.dirname });
+  try {
+    const project = compiler.updateSnapshot({ openProjects: [configFile] }).getProject(configFile);
+    if (project === undefined) throw new Error(`${configFile} cannot be read`);
+    return project.rootFiles.toSorted().flatMap((file) => exportsOf(project, file));
+  } finally {
+    compiler.close();
+  }
+}
+
+function exportsOf({ program, checker }: Project, file: string): PackageExport[] {
+  const source = program.getSourceFile(file);
+  if (source === undefined) throw new Error(`${file} cannot be read`);
+  const exported = source.statements.flatMap((statement) => {
+    if (!isExportDeclaration(statement) || !statement.exportClause || !isNamedExports(statement.exportClause))
+      throw new Error(`${file} may only have statements of the form \`export { name } from\``);
+    return statement.exportClause.elements.map((specifier): PackageExport => {
+      const alias = checker.getSymbolAtLocation(specifier.name);
+      const symbol = alias && checker.getAliasedSymbol(alias);
+      if (symbol === undefined || checker.isUnknownSymbol(symbol))
+        throw new Error(`${file} exports ${specifier.name.text}, which does not exist`);
+      return {
+        entry: `orrery/${basename(file, '.ts')}`,
+        name: specifier.name.text,
+        kinds: kindNames.filter(([flag]) => symbol.flags & flag).map(([, kind]) => kind),
+        isValue: !statement.isTypeOnly && !specifier.isTypeOnly && (symbol.flags & SymbolFlags.Value) !== 0,
+        isDeprecated: source.text.slice(specifier.pos, specifier.end).includes('@deprecated'),
+        isGenerated: symbol.declarations.some(({ path }) => path.includes('/src/generated/')),
+        comment: symbol.getDocumentationComment(checker),
+      };
+    });
+  });
+  return exported.sort((one, other) => (one.name < other.name ? -1 : 1));
+}
