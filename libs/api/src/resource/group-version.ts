@@ -4,7 +4,7 @@ export interface GroupVersion {
   readonly version: string;
 }
 
-/** `apps/v1`, or `v1` for the core group. */
+/** The `apiVersion` of a group version: group and version with a slash, or only the version for the core group. */
 export function apiVersionOf(info: GroupVersion): string {
   return info.group === '' ? info.version : `${info.group}/${info.version}`;
 }
