@@ -5,8 +5,10 @@ export class TypeScriptSource {
   readonly items: readonly ModuleItem[];
   /** The position that swc gives to the first character of the text. */
   private readonly base: number;
+  private readonly text: string;
 
-  constructor(private readonly text: string) {
+  constructor(text: string) {
+    this.text = text;
     // In ASCII, swc's positions are string indexes. The semicolon makes the module begin before any comment.
     const { body, span } = parseSync(`;${text.replace(/[\u0080-\uffff]/g, '_')}`, {
       syntax: 'typescript',
