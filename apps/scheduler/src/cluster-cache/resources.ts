@@ -1,6 +1,6 @@
 import {
   type AmountArithmetic,
-  amountInUse,
+  amountsInUse,
   type Container,
   type Pod,
   Quantity,
@@ -100,7 +100,7 @@ export interface PodRequests {
  */
 export function podRequests(pod: Pod): PodRequests {
   const ofPod = pod.spec.resources?.requests;
-  const effective = (container: Container) => amountInUse(pod, container, 'requests', arithmetic);
+  const effective = amountsInUse(pod, 'requests', arithmetic);
   const whole = (of: (container: Container) => Resources): Resources => {
     const sum = overridden(sumOfContainers(pod, arithmetic, of), ofPod);
     return pod.spec.overhead === undefined ? sum : addResources(sum, resourcesOf(pod.spec.overhead));

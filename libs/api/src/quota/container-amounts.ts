@@ -1,4 +1,4 @@
-import type { Container, Pod } from '../generated/kinds.ts';
+import type { Container, ContainerStatus, Pod } from '../generated/kinds.ts';
 
 /** How amounts of resources are represented: exact quantities for quotas, plain numbers in the scheduler. */
 export interface AmountArithmetic<T> {
@@ -37,20 +37,25 @@ export function sumOfContainers<T>(
  * A container's requests or limits during a resize, as upstream's `UseStatusResources` counts them: the larger of spec and status, and only the
  * status if the resize is infeasible. A status counts only if it reports resources, and never for an init container that is not a sidecar.
  */
-export function amountInUse<T>(
+export function amountsInUse<T>(
   pod: Pod,
-  container: Container,
   field: 'requests' | 'limits',
   { parse, max }: AmountArithmetic<T>,
-): T {
-  const isNamed = ({ name }: { readonly name: string }) => name === container.name;
-  const status =
-    pod.status?.containerStatuses?.find(isNamed) ??
-    (container.restartPolicy === 'Always' ? pod.status?.initContainerStatuses?.find(isNamed) : undefined);
-  if (status?.resources === undefined) return parse(container.resources?.[field]);
-  const actuated = parse(status.resources[field]);
-  const actual = field === 'requests' ? max(actuated, parse(status.allocatedResources)) : actuated;
-  return isResizeInfeasible(pod) ? actual : max(parse(container.resources?.[field]), actual);
+): (container: Container) => T {
+  const statuses = byName(pod.status?.containerStatuses);
+  const sidecarStatuses = byName(pod.status?.initContainerStatuses);
+  const isInfeasible = isResizeInfeasible(pod);
+  return ({ name, resources, restartPolicy }) => {
+    const status = statuses?.get(name) ?? (restartPolicy === 'Always' ? sidecarStatuses?.get(name) : undefined);
+    if (status?.resources === undefined) return parse(resources?.[field]);
+    const actuated = parse(status.resources[field]);
+    const actual = field === 'requests' ? max(actuated, parse(status.allocatedResources)) : actuated;
+    return isInfeasible ? actual : max(parse(resources?.[field]), actual);
+  };
+}
+
+function byName(statuses: readonly ContainerStatus[] | undefined): Map<string, ContainerStatus> | undefined {
+  return statuses && new Map(statuses.map((status) => [status.name, status]));
 }
 
 function isResizeInfeasible({ status }: Pod): boolean {

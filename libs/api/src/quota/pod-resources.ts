@@ -1,7 +1,7 @@
 import type { Pod } from '../generated/kinds.ts';
 import { isPodLevelResource } from '../strategy/resource-amounts/resource-names.ts';
 import { type Amounts, addAmounts, maxAmounts, noAmounts, parseAmounts } from './amounts.ts';
-import { type AmountArithmetic, amountInUse, sumOfContainers } from './container-amounts.ts';
+import { type AmountArithmetic, amountsInUse, sumOfContainers } from './container-amounts.ts';
 
 const arithmetic: AmountArithmetic<Amounts> = {
   none: noAmounts,
@@ -31,14 +31,14 @@ export function podSpecLimits(pod: Pod): Amounts {
 
 /** What a pod has a claim to, while it is resized too, with its overhead. */
 export function podRequestsInUse(pod: Pod): Amounts {
-  const requests = sumOfContainers(pod, arithmetic, (container) => amountInUse(pod, container, 'requests', arithmetic));
+  const requests = sumOfContainers(pod, arithmetic, amountsInUse(pod, 'requests', arithmetic));
   return addAmounts(overridden(requests, pod.spec.resources?.requests), parseAmounts(pod.spec.overhead));
 }
 
 /** The same of its limits; overhead counts where there is a limit. */
 export function podLimitsInUse(pod: Pod): Amounts {
   const limits = overridden(
-    sumOfContainers(pod, arithmetic, (container) => amountInUse(pod, container, 'limits', arithmetic)),
+    sumOfContainers(pod, arithmetic, amountsInUse(pod, 'limits', arithmetic)),
     pod.spec.resources?.limits,
   );
   const overhead = [...parseAmounts(pod.spec.overhead)].filter(([name]) => limits.get(name)?.isZero === false);
