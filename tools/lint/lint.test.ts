@@ -8,6 +8,7 @@ import { type Outcome, repository, run } from '../../test/support/orrery-command
 jest.setTimeout(60_000);
 
 const clean = 'export const answer = 42;\n';
+const { scripts } = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8')) as { scripts: { lint: string } };
 
 /** `npm run lint` as it stands in package.json, with the repository's own rules, on a small tree in a temporary folder. */
 describe('npm run lint', () => {
@@ -22,7 +23,7 @@ describe('npm run lint', () => {
     for (const name of ['runtime', 'kv', 'api', 'client']) addPackage(`libs/${name}`);
     for (const name of ['storage', 'scheduler']) addPackage(`apps/${name}`);
     mkdirSync(join(folder, 'test'));
-    const manifest = { type: 'module', workspaces: ['libs/*', 'apps/*'] };
+    const manifest = { type: 'module', workspaces: ['libs/*', 'apps/*'], scripts: { lint: scripts.lint } };
     write('package.json', `${JSON.stringify(manifest, undefined, 2)}\n`);
   });
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
@@ -45,9 +46,6 @@ describe('npm run lint', () => {
     write(`${path}/src/index.ts`, `${files.map((file) => `export * from './${file}';\n`).join('')}`);
 
   const lint = async (): Promise<Outcome> => {
-    const { scripts } = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8')) as {
-      scripts: { lint: string };
-    };
     const PATH = [join(repository, 'node_modules/.bin'), process.env.PATH].join(delimiter);
     return run('sh', ['-c', `cd ${folder} && ${scripts.lint}`], { env: { ...process.env, PATH, NO_COLOR: '1' } });
   };
@@ -66,8 +64,9 @@ describe('npm run lint', () => {
     write('libs/kv/src/index.ts', "export { answer } from './store.ts';\n");
     write('libs/kv/src/store.ts', `${clean}export const forgotten = 1;\n`);
     write('libs/kv/src/orphan.ts', clean);
+    write('tools/bench/orphan.ts', clean);
     const { exitCode, stdout } = await lint();
-    expect(stdout).toMatch(/Unused files \(1\)\s+libs\/kv\/src\/orphan\.ts/);
+    expect(stdout).toMatch(/Unused files \(2\)\s+libs\/kv\/src\/orphan\.ts\s+tools\/bench\/orphan\.ts/);
     expect(stdout).toMatch(/Unused exports \(1\)\s+forgotten/);
     expect(exitCode).not.toBe(0);
   });
