@@ -1,5 +1,5 @@
-import { isIpv4, isIpv6 } from '@orrery/api';
-import { parseTime } from '@orrery/runtime';
+import { isIpv4, isIpv6, parseCidr } from '@orrery/api';
+import { parseDuration, parseTime } from '@orrery/runtime';
 
 const uuid = (version: string, variant: string) =>
   new RegExp(`^[0-9a-f]{8}-?[0-9a-f]{4}-?${version}-?${variant}-?[0-9a-f]{12}$`, 'i');
@@ -8,7 +8,7 @@ const hex4 = '[0-9a-f]{4}';
 const hostname =
   /^([a-zA-Z0-9\p{S}\p{L}]((-?[a-zA-Z0-9\p{S}\p{L}]{0,62})?)|([a-zA-Z0-9\p{S}\p{L}](([a-zA-Z0-9\-\p{S}\p{L}]{0,61}[a-zA-Z0-9\p{S}\p{L}])?)(\.)){1,}([a-zA-Z0-9\p{S}\p{L}])(-?[a-zA-Z0-9\p{S}\p{L}]){1,62})$/u;
 const durationUnits = 'ns|us|µs|ms|s|m|h|d|w|nanosecs?|microsecs?|millisecs?|secs?|mins?|hours?|days?|weeks?';
-const goDuration = /^[-+]?(0|(\d+(\.\d*)?|\.\d+)(ns|us|µs|μs|ms|s|m|h))+$/;
+/** Beyond Go's durations, upstream's strfmt accepts days, weeks, spaces and units as words. */
 const wordDuration = new RegExp(`^\\s*(\\d+(\\.\\d*)?\\s*(${durationUnits})\\s*)+$`, 'i');
 const durationLengthMax = 256;
 const dnsLabel = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
@@ -38,7 +38,7 @@ const checks: Readonly<Record<string, (text: string) => boolean>> = {
   byte: (text) => text.length % 4 === 0 && /^[A-Za-z0-9+/]+={0,2}$/.test(text),
   password: () => true,
   date: isDate,
-  duration: (text) => text.length <= durationLengthMax && (goDuration.test(text) || wordDuration.test(text)),
+  duration: isDuration,
   datetime: isDateTime,
   k8sshortname: (text) => dnsLabel.test(text),
   k8slongname: (text) =>
@@ -57,9 +57,16 @@ function isRequestUri(text: string): boolean {
 }
 
 function isCidr(text: string): boolean {
-  const [address = '', bits = '', ...rest] = text.split('/');
-  const bitsMax = isIpv4(address) ? 32 : isIpv6(address) ? 128 : -1;
-  return rest.length === 0 && /^\d{1,3}$/.test(bits) && Number(bits) <= bitsMax;
+  try {
+    parseCidr(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function isDuration(text: string): boolean {
+  return text.length <= durationLengthMax && (parseDuration(text) !== undefined || wordDuration.test(text));
 }
 
 function isIsbn10(text: string): boolean {
