@@ -24,6 +24,7 @@ try {
   process.stderr.write(problems.join('\n'));
   process.stdout.write(`sha256:${hash.digest('hex')}`);
 } catch (error) {
+  // Not `errorMessage`: loading `@orrery/runtime` would slow the start of this process, once per layer.
   process.stderr.write(error instanceof Error ? error.message : String(error));
   process.exitCode = 1;
 }

@@ -1,3 +1,5 @@
+import { errorMessage } from '@orrery/runtime';
+
 /** gRPC's status codes. */
 export const GrpcCode = {
   ok: 0,
@@ -36,12 +38,12 @@ export class GrpcError extends Error {
 /** What a client is told of an error that no handler foresaw. */
 export function asGrpcError(error: unknown): GrpcError {
   if (error instanceof GrpcError) return error;
-  return new GrpcError(GrpcCode.unknown, error instanceof Error ? error.message : String(error), { cause: error });
+  return new GrpcError(GrpcCode.unknown, errorMessage(error), { cause: error });
 }
 
 /** An error in the words of Go's gRPC, which events and statuses quote; other errors give their message. */
 export function describeGrpcError(error: unknown): string {
-  if (!(error instanceof GrpcError)) return error instanceof Error ? error.message : String(error);
+  if (!(error instanceof GrpcError)) return errorMessage(error);
   const [name = 'unknown'] = Object.entries(GrpcCode).find(([, code]) => code === error.code) ?? [];
   const spelled = name === 'cancelled' ? 'Canceled' : name.charAt(0).toUpperCase() + name.slice(1);
   return `rpc error: code = ${spelled} desc = ${error.message}`;
