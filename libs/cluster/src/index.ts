@@ -25,15 +25,14 @@ export {
 } from './cluster-plan/cluster-plan.ts';
 export { apiServerAddresses, machineCount } from './cluster-plan/ha-topology.ts';
 export type { AnyService, ServicePlan } from './cluster-plan/service-plan.ts';
-export { type DecodedEvent, eventText, registryEventText } from './events/event-text.ts';
+export * from './events.ts';
 export { kubeconfig } from './kubeconfig/kubeconfig.ts';
 export { busServices } from './launcher/bus-services.ts';
 export type { BusTap, TappedMessage } from './launcher/bus-tap.ts';
-export { ClusterLauncher, clusterName, type LauncherParts } from './launcher/cluster-launcher.ts';
+export { ClusterLauncher, type LauncherParts } from './launcher/cluster-launcher.ts';
 export { CrashScope } from './launcher/crash-scope.ts';
 export type { Predecessor } from './launcher/predecessor.ts';
 export { Readiness } from './launcher/readiness.ts';
 export { InProcessLinks, launchInProcess } from './launcher/service-catalog.ts';
-export { readManifestPath } from './manifests/manifest-files.driver.ts';
-export { type ManifestDocument, ManifestError, manifestsIn, parseManifests } from './manifests/parse-manifests.ts';
+export * from './manifests.ts';
 export { services } from './services.ts';

@@ -1,7 +1,8 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { type ManifestDocument, ManifestError, parseManifests, readManifestPath, UsageError } from '@orrery/cluster';
+import { UsageError } from '@orrery/cluster/basics';
+import { type ManifestDocument, ManifestError, parseManifests, readManifestPath } from '@orrery/cluster/manifests';
 import type { Terminal } from '../terminal/terminal.ts';
 import { kindsModule } from './kinds-module.ts';
 import { servedKinds } from './served-kinds.ts';

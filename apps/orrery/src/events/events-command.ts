@@ -1,4 +1,5 @@
-import { beginsWith, eventText, topicOf, topics, UsageError } from '@orrery/cluster';
+import { beginsWith, topicOf, topics, UsageError } from '@orrery/cluster/basics';
+import { eventText } from '@orrery/cluster/events';
 import { followAdmin } from '../admin/admin-socket.driver.ts';
 import type { Cluster } from '../clusters/known-clusters.driver.ts';
 import type { Following } from '../command-line/follow-flags.ts';

@@ -2,8 +2,8 @@ import { isUtf8 } from 'node:buffer';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { DecodedEvent } from '@orrery/cluster';
 import { topicOf, topics } from '@orrery/cluster/basics';
+import type { DecodedEvent } from '@orrery/cluster/events';
 import protobuf from 'protobufjs';
 import type { RawEvent } from './event-feed.ts';
 

@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { type ClusterLayout, clusterLayout, clusterName } from '@orrery/cluster';
+import { type ClusterLayout, clusterLayout, clusterName } from '@orrery/cluster/basics';
 import { createLogger, FileDisk, systemRandom } from '@orrery/runtime';
 import { type BackupStatus, backupStatus, restoreBackup } from '@orrery/storage';
 import { askAdmin } from '../admin/admin-socket.driver.ts';

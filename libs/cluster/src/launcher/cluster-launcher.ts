@@ -16,6 +16,7 @@ import { controlv1 } from '@orrery/proto';
 import { FileDisk, type Host, type Logger, type Processes, systemHost } from '@orrery/runtime';
 import { ORRERY_VERSION, type ServiceFile, Startup } from '@orrery/service';
 import type { ClusterLayout } from '../cluster-plan/cluster-layout.ts';
+import { clusterName } from '../cluster-plan/cluster-name.ts';
 import type { ServicePlan } from '../cluster-plan/cluster-plan.ts';
 import { machineOf } from '../cluster-plan/ha-topology.ts';
 import type { ProcessRecords } from '../process-records/process-records.driver.ts';
@@ -34,9 +35,6 @@ import { askStatus, awaitStatus } from './service-status.ts';
 import { SuccessorUnit } from './successor-unit.ts';
 import type { Unit, UnitStatus } from './unit.ts';
 import { withLag, withLeaderCheck } from './unit-progress.ts';
-
-/** First token of all subjects: several clusters could share one broker. */
-export const clusterName = 'orrery';
 
 /** A member lays the whole file out before it sends the first part. */
 const BACKUP_CHUNK_TIMEOUT_MS = 60_000;

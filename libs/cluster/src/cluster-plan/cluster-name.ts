@@ -1,0 +1,2 @@
+/** First token of all subjects: several clusters could share one broker. */
+export const clusterName = 'orrery';
