@@ -3,8 +3,8 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { processFacts } from '../../libs/cluster/src/process-records/process-facts.driver.ts';
+import { eventually } from '../support/eventually.ts';
 import { CommandLineCluster } from '../support/orrery-command.ts';
-import { eventually } from '../support/process-cluster.ts';
 
 jest.setTimeout(120_000);
 

@@ -7,8 +7,8 @@ import { CertificateAuthority } from '@orrery/certificates';
 import { FileDisk } from '@orrery/runtime';
 import { writeCredentials } from '../../apps/orrery/src/node-bootstrap/node-credentials.ts';
 import { processFacts } from '../../libs/cluster/src/process-records/process-facts.driver.ts';
+import { eventually } from '../support/eventually.ts';
 import { CommandLineCluster } from '../support/orrery-command.ts';
-import { eventually } from '../support/process-cluster.ts';
 
 jest.setTimeout(120_000);
 

@@ -2,8 +2,8 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { eventually } from '../support/eventually.ts';
 import { CommandLineCluster, succeeded } from '../support/orrery-command.ts';
-import { eventually } from '../support/process-cluster.ts';
 
 jest.setTimeout(120_000);
 

@@ -9,8 +9,8 @@ import { Pod } from '@orrery/api/objects';
 import { HttpApiClient, readKubeconfig } from '@orrery/client';
 import { SystemTimers } from '@orrery/runtime';
 import { freePort } from '@orrery/testing';
+import { eventually } from '../support/eventually.ts';
 import { CommandLineCluster, succeeded } from '../support/orrery-command.ts';
-import { eventually } from '../support/process-cluster.ts';
 
 jest.setTimeout(60_000);
 

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { expect } from '@jest/globals';
 import { getContainerRuntimeClient, Network, type StartedTestContainer } from 'testcontainers';
 import { parse } from 'yaml';
-import { eventually, type TestMachine } from '../support/test-machine.ts';
+import { retried, type TestMachine } from '../support/test-machine.ts';
 import { ComposedContainer, type ComposeService } from './composed-container.ts';
 import type { DeployedCluster } from './deployed-cluster.ts';
 
@@ -27,7 +27,7 @@ export class DockerHost {
     const { machine } = this;
     await machine.shell(`cd; mount -t tmpfs tmpfs /run; echo "{\\"deprecated-key-path\\": \\"$HOME/key.json\\"}" > daemon.json
       dockerd -H "unix://$HOME/docker.sock" --config-file daemon.json --data-root "$HOME/docker" --pidfile "$HOME/docker.pid" > docker.log 2>&1 &
-      ${eventually('docker -H "unix://$HOME/docker.sock" version')}`);
+      ${retried('docker -H "unix://$HOME/docker.sock" version')}`);
     process.env.DOCKER_HOST = `unix://${dirname(machine.data)}/docker.sock`;
     // Both would pull an image from outside.
     process.env.TESTCONTAINERS_RYUK_DISABLED = 'true';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { components } from '../../tools/deploy/components.ts';
 import { repository, succeeded } from '../support/orrery-command.ts';
-import { eventually, TestMachine } from '../support/test-machine.ts';
+import { retried, TestMachine } from '../support/test-machine.ts';
 import { DeployedCluster, pagesOfNewPod } from './deployed-cluster.ts';
 
 jest.setTimeout(600_000);
@@ -45,7 +45,7 @@ describe('in a namespace that allows only restricted pods', () => {
     const nodes = await machine.shell(`cd
       kubectl -n restricted exec orrery-1 -- cat /var/lib/orrery/cluster/kubeconfig > single
       kubectl -n restricted port-forward orrery-1 16443:6443 > /dev/null & trap 'kill $!' EXIT
-      ${eventually('kubectl --kubeconfig single --server https://127.0.0.1:16443 wait --for condition=Ready node/node-1')}`);
+      ${retried('kubectl --kubeconfig single --server https://127.0.0.1:16443 wait --for condition=Ready node/node-1')}`);
     expect(nodes).toBe('node/node-1 condition met');
   });
 });

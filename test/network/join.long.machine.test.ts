@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { checkBuiltInPolicies } from '../support/built-in-policies.fixture.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { succeeded } from '../support/orrery-command.ts';
-import { eventually, TestMachine, unanswered } from '../support/test-machine.ts';
+import { retried, TestMachine, unanswered } from '../support/test-machine.ts';
 import { webPod, webService } from '../support/web.fixture.ts';
 
 jest.setTimeout(180_000);
@@ -21,12 +21,12 @@ async function connect(machine: TestMachine, link: 1 | 2, host: number): Promise
   await router.shell(`ip link set port${host} master link${link}`);
   await machine.shell(`ip address add 198.18.${link}.${host}/24 dev eth0; ip route add default via 198.18.${link}.254
     ip address add 2001:db8:${link}::${host}/64 dev eth0 nodad
-    ${eventually('ip -brief address show eth0 | grep UP.*fe80')}`);
+    ${retried('ip -brief address show eth0 | grep UP.*fe80')}`);
 }
 
 const addressesOf = async (pod: string) =>
   (await first.kubectl('get', 'pod', pod, '-o', 'jsonpath={..podIPs[*].ip}')).split(' ');
-const fetchIn = (pod: string, url: string) => first.inPod(pod, eventually(`timeout 2 wget -qO- ${url}`));
+const fetchIn = (pod: string, url: string) => first.inPod(pod, retried(`timeout 2 wget -qO- ${url}`));
 const waitFor = (condition: string, ...what: string[]) =>
   first.kubectl('wait', `--for=${condition}`, ...what, '--timeout=120s');
 const moveFar = (from: number, to: number) =>
@@ -108,7 +108,7 @@ describe('joined machines', () => {
     expect(await first.kubectl('get', '--raw', `/api/v1/namespaces/default/pods/${name}:8080/proxy/`)).toBe(name);
     expect(await first.kubectl('get', '--raw', `/api/v1/nodes/${name}/proxy/pods`)).toContain(`"name":"${name}"`);
     const port = 7000 + names.indexOf(name);
-    const forward = `"$1" port-forward ${name} ${port}:8080 >&2 & trap "kill $!" EXIT; ${eventually(`curl -fs 127.0.0.1:${port}`)}`;
+    const forward = `"$1" port-forward ${name} ${port}:8080 >&2 & trap "kill $!" EXIT; ${retried(`curl -fs 127.0.0.1:${port}`)}`;
     expect(await first.shell(forward, kubectlPath())).toBe(name);
   });
 });
@@ -128,9 +128,9 @@ describe('while a machine is cut off', () => {
         spec: { ...spec, egress: [{ to: [{ ipBlock: { cidr } }] }, { ports: [{ protocol: 'UDP', port: 53 }] }] },
       });
     await allow('0.0.0.0/0');
-    await first.inPod('far', eventually(unanswered(`[${ipv6}]:8086`)));
+    await first.inPod('far', retried(unanswered(`[${ipv6}]:8086`)));
     await allow(`${ipv6}/128`);
-    await first.inPod('far', eventually(unanswered(`${ipv4}:8080`)));
+    await first.inPod('far', retried(unanswered(`${ipv4}:8080`)));
     expect(await fetchIn('far', `[${ipv6}]:8086`)).toBe('node-1');
     expect(await fetchIn('far', 'web')).toBe('far');
   });
@@ -160,7 +160,7 @@ it('a machine that returns is Ready with its patient pods, and ends the evicted 
   await router.shell('ip link set port2 master link1');
   await waitFor('condition=Ready', 'node/near', 'pod/near');
   expect(await fetchIn('near', 'web')).toBe('far');
-  await near.shell(eventually('[ $(ip -oneline link show master orrery0 | wc -l) = 1 ]'));
+  await near.shell(retried('[ $(ip -oneline link show master orrery0 | wc -l) = 1 ]'));
 });
 
 it('orrery down leaves each machine as it was', async () => {

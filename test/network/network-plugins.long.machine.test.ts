@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { succeeded } from '../support/orrery-command.ts';
-import { eventually, TestMachine } from '../support/test-machine.ts';
+import { retried, TestMachine } from '../support/test-machine.ts';
 import { webPod, webService } from '../support/web.fixture.ts';
 
 jest.setTimeout(180_000);
@@ -36,7 +36,7 @@ it('the built-in network carries IPv6 to services and host ports, and limits ban
   );
   await machine.kubectl('wait', '--for=condition=Ready', 'pods', '--all', '--timeout=90s');
   expect(await machine.fetch(`http://[${clusterIP}]/`)).toBe('two');
-  expect(await machine.inPod('slow', eventually('wget -qO- web'))).toBe('two');
+  expect(await machine.inPod('slow', retried('wget -qO- web'))).toBe('two');
   expect(await machine.kubectl('get', '--raw', '/api/v1/namespaces/default/services/web:80/proxy/')).toBe('two');
   // Towards a node, a pod has its own node's address.
   expect(await machine.inPod('slow', 'wget -qO- [fd00:10:243::2]:9090/cgi-bin/client')).toBe('[fd00:10:243::1]');
@@ -58,7 +58,7 @@ it('with --cni none a node waits for a plugin, which then connects its pods', as
   );
   await machine.apply(webPod('two', 'node-2'), webService('web', 'two', 80));
   await machine.kubectl('wait', '--for=condition=Ready', 'node/node-2', 'pod/two', '--timeout=90s');
-  expect(await machine.inPod('two', eventually('wget -qO- web'))).toBe('two');
+  expect(await machine.inPod('two', retried('wget -qO- web'))).toBe('two');
   expect(await onNode('node-2', 'ip link')).not.toContain('orrery0');
   await expectNothingLeft();
 });

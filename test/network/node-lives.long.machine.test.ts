@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { succeeded } from '../support/orrery-command.ts';
-import { eventually, TestMachine } from '../support/test-machine.ts';
+import { retried, TestMachine } from '../support/test-machine.ts';
 import { webPod, webService } from '../support/web.fixture.ts';
 
 jest.setTimeout(240_000);
@@ -24,7 +24,7 @@ function killLauncher(): void {
 /** The machine reaches the service of `one`, and `one` reaches the service of `target` by its name. */
 async function expectTraffic(target: 'one' | 'two'): Promise<void> {
   for (const address of ['10.96.0.81', '10.243.1.1']) expect(await machine.fetch(`http://${address}/`)).toBe('one');
-  expect(await machine.inPod('one', eventually(`wget -qO- ${target}.default`))).toBe(target);
+  expect(await machine.inPod('one', retried(`wget -qO- ${target}.default`))).toBe(target);
 }
 
 describe('a cluster of real nodes, through its life', () => {

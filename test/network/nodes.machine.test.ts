@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { checkBuiltInPolicies } from '../support/built-in-policies.fixture.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { succeeded } from '../support/orrery-command.ts';
-import { closeInput, eventually, TestMachine, unanswered } from '../support/test-machine.ts';
+import { closeInput, retried, TestMachine, unanswered } from '../support/test-machine.ts';
 import { webPod, webService } from '../support/web.fixture.ts';
 
 jest.setTimeout(120_000);
@@ -41,7 +41,7 @@ describe('two nodes with real containers', () => {
 
   it('carry a cluster IP from a pod, from the endpoint itself and from a node', async () => {
     for (const pod of ['one', 'two', 'host'])
-      expect(await machine.inPod(pod, eventually('wget -qO- 10.96.0.80'))).toBe('two');
+      expect(await machine.inPod(pod, retried('wget -qO- 10.96.0.80'))).toBe('two');
   });
 
   it.each([
@@ -66,7 +66,7 @@ describe('two nodes with real containers', () => {
     expect(await machine.kubectl('logs', 'two')).toBe('two');
     expect(await machine.kubectl('get', '--raw', '/api/v1/namespaces/default/services/web:http/proxy/')).toBe('two');
     expect(await machine.kubectl('get', '--raw', '/api/v1/nodes/node-1/proxy/pods')).toContain('"name":"one"');
-    const forward = `"$1" port-forward host 7000:8080 >&2 & trap "kill $!" EXIT; ${eventually('curl -fs 127.0.0.1:7000')}`;
+    const forward = `"$1" port-forward host 7000:8080 >&2 & trap "kill $!" EXIT; ${retried('curl -fs 127.0.0.1:7000')}`;
     expect(await machine.shell(forward, kubectlPath())).toBe('node-2');
   });
 });
@@ -85,22 +85,22 @@ describe('services', () => {
       }),
     );
     expect(await machine.fetch('http://10.243.0.2:30082/healthz')).toContain('"localEndpoints":1');
-    expect(await machine.shell(eventually('curl -si 10.243.0.1:30082/healthz'))).toMatch(/^HTTP\/1.1 503/);
+    expect(await machine.shell(retried('curl -si 10.243.0.1:30082/healthz'))).toMatch(/^HTTP\/1.1 503/);
     expect(await machine.fetch('http://10.243.0.2:30081/cgi-bin/client')).toBe('10.243.0.254');
-    expect(await machine.inPod('one', eventually('timeout 1 wget -qO- 10.243.0.1:30081'))).toBe('two');
+    expect(await machine.inPod('one', retried('timeout 1 wget -qO- 10.243.0.1:30081'))).toBe('two');
   });
 
   it('of the type LoadBalancer get an address, which follows their endpoint to another node', async () => {
     const address = await machine.kubectl('get', 'service', 'local', '-o', 'jsonpath={..ingress[0].ip}');
     expect(await machine.fetch(`http://${address}/`)).toBe('two');
     await machine.kubectl('set', 'selector', 'service', 'local', 'app=one');
-    expect(await machine.shell(eventually('curl -s --max-time 1 "$1" | grep -v two'), address)).toBe('one');
+    expect(await machine.shell(retried('curl -s --max-time 1 "$1" | grep -v two'), address)).toBe('one');
   });
 
   it('lead a UDP client that keeps its port to a new endpoint', async () => {
     // One socket asks until it is answered, before and after the name server has moved to other ports.
     const question = String.raw`\0\1\0\0\0\1\0\0\0\0\0\0\7cluster\5local\0\0\6\0\1`;
-    const ask = eventually(`printf '${question}' >&3; timeout 0.3 cat <&3 | grep -ac hostmaster >&2`);
+    const ask = retried(`printf '${question}' >&3; timeout 0.3 cat <&3 | grep -ac hostmaster >&2`);
     const script = `exec 3<>/dev/udp/10.96.0.10/53; ${ask}; "$@" stop dns-1; timeout 0.1 cat <&3 >&2 || true; "$@" start dns-1; ${ask}; echo answered`;
     expect(await machine.shell(script, ...machine.orreryCommand)).toBe('answered');
   });
@@ -117,20 +117,20 @@ describe('a network policy', () => {
 
   it('lets in the pods and ports that it names, and the pod itself', async () => {
     await machine.apply(policy({ ...app('two'), ingress: [{ from: [app('one')], ports: [{ port: 'http' }] }] }));
-    await machine.inPod('one', eventually(unanswered(`${two}:8081`)));
+    await machine.inPod('one', retried(unanswered(`${two}:8081`)));
     for (const pod of ['one', 'two']) expect(await machine.inPod(pod, 'wget -qO- 10.96.0.80')).toBe('two');
   });
 
   it('lets out to the addresses that it names', async () => {
     const to = [{ ipBlock: { cidr: '10.0.0.0/8', except: [`${two}/32`] } }];
     await machine.apply(policy({ ...app('one'), policyTypes: ['Egress'], egress: [{ to, ports: [{ port: 8080 }] }] }));
-    await machine.inPod('one', eventually(unanswered('10.96.0.80')));
+    await machine.inPod('one', retried(unanswered('10.96.0.80')));
     expect(await machine.inPod('one', 'wget -qO- 10.243.0.2:8080')).toBe('node-2');
   });
 
   it('holds no longer when it is deleted', async () => {
     await machine.kubectl('delete', 'networkpolicy', 'only');
-    expect(await machine.inPod('one', eventually(`timeout 1 wget -qO- ${two}:8081`))).toBe('two');
+    expect(await machine.inPod('one', retried(`timeout 1 wget -qO- ${two}:8081`))).toBe('two');
   });
 
   it('applies to cluster DNS and the ingress controller', async () => {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { succeeded } from '../support/orrery-command.ts';
-import { eventually, TestMachine } from '../support/test-machine.ts';
+import { retried, TestMachine } from '../support/test-machine.ts';
 import { webPod, webService } from '../support/web.fixture.ts';
 
 jest.setTimeout(120_000);
@@ -17,14 +17,14 @@ function besideProxy(mode: string, script: string, before = ''): Promise<string>
     `trap 'kill -9 $(jobs -p); wait' EXIT
     ${before}
     "$@" --kubeconfig "$KUBECONFIG" --hostname-override node-1 --cluster-cidr 10.244.0.0/16 > "$HOME/log" 2>&1 &
-    ${eventually(`[ "$(curl -s 127.0.0.1:10249/proxyMode)" = ${mode} ]`)}
+    ${retried(`[ "$(curl -s 127.0.0.1:10249/proxyMode)" = ${mode} ]`)}
     ${script}`,
     ...[process.execPath, proxy, '--proxy-mode', mode],
   );
 }
 
 describe('kube-proxy as a program of its own', () => {
-  const fetch = eventually('curl -fs --max-time 1 10.96.0.81');
+  const fetch = retried('curl -fs --max-time 1 10.96.0.81');
   const rules = async () => [
     ...new Set((await machine.shell('nft list tables; iptables-save')).match(/kube-proxy|KUBE/g)),
   ];
@@ -50,8 +50,8 @@ describe('kube-proxy as a program of its own', () => {
   });
 
   it('serves though its health port is taken, and its rules outlast it', async () => {
-    const occupy = `busybox httpd -f -p 127.0.0.1:10256 & ${eventually('curl -so /dev/null 127.0.0.1:10256')}`;
-    expect(await besideProxy('nftables', eventually('grep "port not opened" "$HOME/log"'), occupy)).toContain('10256');
+    const occupy = `busybox httpd -f -p 127.0.0.1:10256 & ${retried('curl -so /dev/null 127.0.0.1:10256')}`;
+    expect(await besideProxy('nftables', retried('grep "port not opened" "$HOME/log"'), occupy)).toContain('10256');
     expect(await machine.shell(fetch)).toBe('one');
   });
 

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { buildImage, busyboxFiles } from '@orrery/container-runtime';
 import { kubectlPath } from '../support/kubectl-versions.ts';
-import { eventually, TestMachine } from '../support/test-machine.ts';
+import { retried, TestMachine } from '../support/test-machine.ts';
 
 jest.setTimeout(240_000);
 
@@ -45,7 +45,7 @@ function pod(name: string, container: object = {}, spec: object = {}) {
 
 /** Resolves when what kubectl prints has the text; fails with what it prints instead. */
 async function shows(text: string, ...args: string[]): Promise<void> {
-  const script = `text=$1; shift; (${eventually('"$@" 2>&1 | grep -qF -- "$text" || { sleep 0.3; false; }')}) || { "$@"; false; }`;
+  const script = `text=$1; shift; (${retried('"$@" 2>&1 | grep -qF -- "$text" || { sleep 0.3; false; }')}) || { "$@"; false; }`;
   await machine.shell(script, text, kubectlPath(), ...args);
 }
 

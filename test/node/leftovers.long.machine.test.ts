@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { SeededRandom } from '@orrery/runtime';
-import { eventually, TestMachine } from '../support/test-machine.ts';
+import { retried, TestMachine } from '../support/test-machine.ts';
 
 const podCount = Number(process.env.ORRERY_TEST_PODS ?? 500);
 const seed = Number(process.env.ORRERY_TEST_SEED ?? 1);
@@ -44,7 +44,7 @@ function pod(index: number): object {
 async function killAmidst(comparison: '-ge' | '-le'): Promise<void> {
   const victims = [['kubelet'], ['container-runtime'], ['kubelet', 'container-runtime']][random.integer(3)] ?? [];
   const reached = `[ $(ls "$1/nodes/node-1/runtime/containers" | wc -l) ${comparison} ${1 + random.integer(podsAtOnce - 1)} ]`;
-  await machine.shell(`(${eventually(reached)}) || (${eventually(reached)})`, machine.data);
+  await machine.shell(`(${retried(reached)}) || (${retried(reached)})`, machine.data);
   const outcomes = await Promise.all(victims.map((name) => machine.orrery('kill', `${name}-node-1`)));
   expect(outcomes.map(({ stderr }) => stderr).join('')).toBe('');
 }
@@ -59,7 +59,7 @@ const leftovers = `left() {
   find "$1/nodes" "$1/services" -name '10.244.*' -o -name 'new-*'
   find "$1"/nodes/node-1/runtime/{containers,sandboxes,cni,runc} "$1"/services/container-runtime-node-1/*/ -mindepth 1 -maxdepth 1
 } 2>/dev/null
-set +e; for patience in 1 2; do (${eventually('[ -z "$(left "$@")" ] || { sleep 1; false; }')}) && exit; done; left "$@"; true`;
+set +e; for patience in 1 2; do (${retried('[ -z "$(left "$@")" ] || { sleep 1; false; }')}) && exit; done; left "$@"; true`;
 
 beforeAll(async () => {
   await machine.start();

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { checkBuiltInPolicies, closedPolicy } from '../support/built-in-policies.fixture.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { repository, succeeded } from '../support/orrery-command.ts';
-import { eventually, TestMachine } from '../support/test-machine.ts';
+import { retried, TestMachine } from '../support/test-machine.ts';
 import { webPod } from '../support/web.fixture.ts';
 import { claim, claimed, podWith } from './volumes/volume-objects.ts';
 
@@ -28,7 +28,7 @@ it("reports a real container's CPU throttling, page cache and packets", async ()
   await machine.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'busy' }, spec });
   const metrics = '"$1" get --raw /api/v1/nodes/node-1/proxy/metrics/cadvisor';
   for (const name of ['cpu_cfs_throttled_periods_total', 'memory_cache', 'network_transmit_packets_total'])
-    await machine.shell(eventually(`${metrics} | grep '^container_${name}{.*pod="busy".*} [1-9]'`), kubectlPath());
+    await machine.shell(retried(`${metrics} | grep '^container_${name}{.*pod="busy".*} [1-9]'`), kubectlPath());
   const text = await machine.shell(metrics, kubectlPath());
   expect(text).toMatch(/^container_cpu_cfs_periods_total\{container="busy",.*\} [1-9]/m);
   expect(text).toMatch(/^container_memory_swap\{container="busy",.*\} \d/m);
@@ -39,7 +39,7 @@ it('shows the services of a real node as mirror pods with logs, and leaves them 
   expect(await machine.kubectl('-n', 'kube-system', 'logs', 'kube-proxy-node-1')).toContain(
     '"unit":"kube-proxy-node-1"',
   );
-  const pods = await machine.shell(eventually('"$1" top pods -A | grep -B9 -A9 busy'), kubectlPath());
+  const pods = await machine.shell(retried('"$1" top pods -A | grep -B9 -A9 busy'), kubectlPath());
   expect(pods).not.toContain('kube-system');
 });
 
@@ -58,7 +58,7 @@ describe('streaming sessions', () => {
   it('end with the input of `attach -i`, and leave stdin open for the next client', async () => {
     succeeded(await kubectl(true, ['attach', '-i', 'open'], 'hi\n'));
     succeeded(await kubectl(false, ['attach', '-i', 'open'], 'again\n'));
-    await machine.shell(eventually('"$1" logs open | grep again'), kubectlPath());
+    await machine.shell(retried('"$1" logs open | grep again'), kubectlPath());
     expect(await machine.kubectl('logs', 'open')).toBe('hi\nagain');
   });
 
@@ -96,7 +96,7 @@ it('keeps a pod pending whose local block volume is a folder', async () => {
     claim('raw', { volumeMode, storageClassName: '', volumeName: 'folder' }),
     podWith('raw', claimed('raw'), {}, asDevice),
   );
-  expect(await machine.shell(eventually('"$1" events --for pod/raw | grep FailedMapVolume'), kubectlPath())).toContain(
+  expect(await machine.shell(retried('"$1" events --for pod/raw | grep FailedMapVolume'), kubectlPath())).toContain(
     `MapVolume.MapBlockVolume failed for volume "folder" : path "${machine.data}" is not a block device`,
   );
   expect(await machine.kubectl('get', 'pod', 'raw', '-o', 'jsonpath={.status.phase}')).toBe('Pending');

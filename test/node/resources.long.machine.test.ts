@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { clusterLayout } from '@orrery/cluster';
 import { unixPluginSockets } from '@orrery/grpc/plugins';
 import { kubectlPath } from '../support/kubectl-versions.ts';
-import { eventually, TestMachine } from '../support/test-machine.ts';
+import { retried, TestMachine } from '../support/test-machine.ts';
 import { DonglePlugin, dongle } from './device-plugin.fixture.ts';
 
 jest.setTimeout(180_000);
@@ -35,7 +35,7 @@ async function run(name: string, container: object, spec: object = {}): Promise<
 }
 
 const until = (name: string, field: string, value: string) =>
-  machine.shell(eventually(`[ "$("$1" get pod ${name} -o jsonpath={.status.${field}})" = ${value} ]`), kubectlPath());
+  machine.shell(retried(`[ "$("$1" get pod ${name} -o jsonpath={.status.${field}})" = ${value} ]`), kubectlPath());
 
 it('gives a pod and its class their weights and limits, and changes them in place', async () => {
   const size = (cpu: string, memory: string) => ({ resources: { requests: { cpu }, limits: { memory } } });
@@ -66,14 +66,14 @@ it('takes a CPU from the other pods for one that is to have its own', async () =
   const all = await machine.inPod('sharing', cpus);
   await run('pinned', { resources: { limits: { cpu: '1', memory: '64Mi' } } });
   expect(await machine.inPod('pinned', cpus)).toMatch(/^\d+$/);
-  await machine.inPod('sharing', eventually(`[ $(${cpus}) != ${all} ]`));
+  await machine.inPod('sharing', retried(`[ $(${cpus}) != ${all} ]`));
   await machine.kubectl('delete', 'pod/pinned');
-  await machine.inPod('sharing', eventually(`[ $(${cpus}) = ${all} ]`));
+  await machine.inPod('sharing', retried(`[ $(${cpus}) = ${all} ]`));
 });
 
 it("puts a plugin's device into a container", async () => {
   await plugin.serve();
-  await machine.shell(eventually('[ -S "$1" ]'), `${folder}/device-plugins/kubelet.sock`);
+  await machine.shell(retried('[ -S "$1" ]'), `${folder}/device-plugins/kubelet.sock`);
   await plugin.register();
   await run('user', { resources: { limits: { [dongle]: '1' } } });
   expect(await machine.inPod('user', 'echo $DONGLES $(head -c 3 /dev/dongle | wc -c)')).toBe('b 3');

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { buildImage, busyboxFiles } from '@orrery/container-runtime';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { succeeded } from '../support/orrery-command.ts';
-import { closeInput, eventually, TestMachine } from '../support/test-machine.ts';
+import { closeInput, retried, TestMachine } from '../support/test-machine.ts';
 import { webPod, webService } from '../support/web.fixture.ts';
 
 jest.setTimeout(180_000);
@@ -89,11 +89,11 @@ describe("an image's VOLUME", () => {
 });
 
 it('forwards a port to a server that listens on ::1 only', async () => {
-  const forward = `"$1" port-forward layered 7000:8080 >&2 & trap "kill $!" EXIT; ${eventually('curl -fs 127.0.0.1:7000')}`;
+  const forward = `"$1" port-forward layered 7000:8080 >&2 & trap "kill $!" EXIT; ${retried('curl -fs 127.0.0.1:7000')}`;
   expect(await machine.shell(forward, kubectlPath())).toBe('six');
 });
 
 it('lets pods reach cluster DNS through an INPUT policy of DROP, and filters only its own bridge', async () => {
-  expect(await inPod(eventually('timeout 5 wget -qO- http://web'))).toBe('web');
+  expect(await inPod(retried('timeout 5 wget -qO- http://web'))).toBe('web');
   expect(await machine.shell(`cat ${bridgeFilter}`)).toBe('0');
 });

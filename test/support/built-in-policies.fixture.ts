@@ -1,4 +1,4 @@
-import { eventually, type TestMachine, unanswered } from './test-machine.ts';
+import { retried, type TestMachine, unanswered } from './test-machine.ts';
 
 const system = { namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'kube-system' } } };
 const kubeDns = { ...system, podSelector: { matchLabels: { 'k8s-app': 'kube-dns' } } };
@@ -24,20 +24,20 @@ export async function checkBuiltInPolicies(
   const address = await kubectl('get', 'ingress', ingress, '-o', 'jsonpath={..ip}');
 
   await allow({});
-  await machine.shell(eventually('curl -s --max-time 1 "$1" | grep NetworkPolicy'), address);
-  await inPod(`${eventually(`! ${lookUp}`)}; ${unanswered(address)} || exit 1`);
+  await machine.shell(retried('curl -s --max-time 1 "$1" | grep NetworkPolicy'), address);
+  await inPod(`${retried(`! ${lookUp}`)}; ${unanswered(address)} || exit 1`);
 
   await allow({
     ingress: [{ from: [controller], ports: [{ port: 'http' }] }],
     egress: [{ to: [kubeDns], ports: port53 }],
   });
   await machine.fetch(address);
-  await inPod(`${eventually(lookUp)}; ${unanswered(address)} || exit 1`);
+  await inPod(`${retried(lookUp)}; ${unanswered(address)} || exit 1`);
 
   await allow({
     ingress: [{ from: [system] }],
     egress: [{ ports: port53 }, { to: [controller], ports: [{ port: 80 }] }],
   });
-  await inPod(`${eventually(`timeout 1 wget -qO /dev/null ${address}`)}; ${lookUp}`);
+  await inPod(`${retried(`timeout 1 wget -qO /dev/null ${address}`)}; ${lookUp}`);
   await kubectl('delete', 'networkpolicy', 'closed');
 }

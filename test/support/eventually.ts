@@ -1,12 +1,40 @@
+import { SystemTimers } from '@orrery/runtime';
 import type { TestCluster } from '@orrery/testing';
 
-/** Virtual seconds that something may take before it counts as stuck. */
-const secondsMax = 180;
+type Condition = () => Promise<boolean>;
 
-/** Asks once a second of virtual time until the answer is yes, as upstream's tests poll. For what no informer of the test tells. */
-export async function eventually(cluster: TestCluster, condition: () => Promise<boolean>): Promise<void> {
+const virtualSecondsMax = 180;
+const realTimeoutMs = 45_000;
+const timers = new SystemTimers();
+
+/**
+ * Polls until `condition` is true, for what no informer reports.
+ * Given a test cluster, it advances virtual time by a second per attempt, and an error fails at once.
+ * Given a description, it waits in real time, and an error counts as false: a process may be restarting.
+ */
+export function eventually(clusterOrDescription: TestCluster | string, condition: Condition): Promise<void> {
+  return typeof clusterOrDescription === 'string'
+    ? inRealTime(clusterOrDescription, condition)
+    : inVirtualTime(clusterOrDescription, condition);
+}
+
+async function inVirtualTime(cluster: TestCluster, condition: Condition): Promise<void> {
   for (let second = 0; !(await condition()); second += 1) {
-    if (second === secondsMax) throw new Error(`not so within ${secondsMax} virtual seconds: ${condition}`);
+    if (second === virtualSecondsMax) throw new Error(`not within ${virtualSecondsMax} virtual seconds: ${condition}`);
     await cluster.time.advance('1s');
+  }
+}
+
+async function inRealTime(description: string, condition: Condition): Promise<void> {
+  const deadline = performance.now() + realTimeoutMs;
+  for (;;) {
+    let cause: unknown;
+    try {
+      if (await condition()) return;
+    } catch (error) {
+      cause = error;
+    }
+    if (performance.now() > deadline) throw new Error(`not within ${realTimeoutMs} ms: ${description}`, { cause });
+    await timers.sleep(100);
   }
 }

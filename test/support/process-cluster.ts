@@ -4,6 +4,7 @@ import { Deployment } from '@orrery/api/objects';
 import { HttpApiClient, readKubeconfig } from '@orrery/client';
 import { SystemTimers } from '@orrery/runtime';
 import { deployment } from './deployment.fixture.ts';
+import { eventually } from './eventually.ts';
 import { CommandLineCluster, succeeded } from './orrery-command.ts';
 import { Writers } from './writers.ts';
 
@@ -17,7 +18,6 @@ interface UnitLine {
 }
 
 const timers = new SystemTimers();
-const patienceMs = 45_000;
 
 /** Every part of a cluster of one node that lives in a process of its own. */
 export const processUnits = [
@@ -132,23 +132,5 @@ export class ProcessCluster {
   async remove(): Promise<void> {
     this.client?.close();
     await this.cluster.remove();
-  }
-}
-
-/** Asks until the answer is yes; a question that fails counts as no. Real processes tell nobody when they are done. */
-export async function eventually(what: string, condition: () => Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + patienceMs;
-  let problem: unknown;
-  for (;;) {
-    try {
-      if (await condition()) return;
-      problem = undefined;
-    } catch (error) {
-      problem = error;
-    }
-    if (performance.now() > deadline) {
-      throw new Error(`not within ${patienceMs} ms: ${what}`, { cause: problem });
-    }
-    await timers.sleep(100);
   }
 }

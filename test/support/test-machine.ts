@@ -85,7 +85,7 @@ export class TestMachine {
 
   /** Fetches a page from the machine, as soon as rules lead there. */
   fetch(url: string): Promise<string> {
-    return this.shell(eventually('curl -fs --max-time 1 "$1"'), url);
+    return this.shell(retried('curl -fs --max-time 1 "$1"'), url);
   }
 
   /** All that a cluster may change on the machine, as text to compare. */
@@ -99,7 +99,7 @@ export class TestMachine {
 }
 
 /** A script that repeats a command until it succeeds: nothing tells a client when a node has written its rules. */
-export function eventually(command: string): string {
+export function retried(command: string): string {
   return `end=$(($(date +%s) + 40)); until ${command}; do [ $(date +%s) -lt $end ] || exit 1; sleep 0.1; done`;
 }
 

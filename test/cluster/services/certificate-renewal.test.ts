@@ -18,7 +18,7 @@ import { apiServerNames, etcdServerNames, planCluster } from '../../../libs/clus
 import { ClusterLauncher } from '../../../libs/cluster/src/launcher/cluster-launcher.ts';
 import { ProcessRecords } from '../../../libs/cluster/src/process-records/process-records.driver.ts';
 import { securedWithBroker } from '../../support/broker-handshake.ts';
-import { eventually } from '../../support/process-cluster.ts';
+import { eventually } from '../../support/eventually.ts';
 
 const day = 86_400_000;
 

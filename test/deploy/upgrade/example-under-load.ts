@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { repository, succeeded } from '../../support/orrery-command.ts';
-import { eventually, type TestMachine } from '../../support/test-machine.ts';
+import { retried, type TestMachine } from '../../support/test-machine.ts';
 import type { LoadReport } from './load.fixture.ts';
 
 /** The version whose `orrery` command is `program` runs its own example. Answers the URL of the example's Service. */
@@ -42,7 +42,7 @@ export async function underLoad(machine: TestMachine, url: string, during: () =>
     join(repository, 'test/deploy/upgrade/load.fixture.ts'),
   ];
   const load = machine.run([...program, join(machine.data, 'kubeconfig'), url, stopFile]);
-  await machine.shell(eventually('[ -e "$1.begun" ]'), stopFile);
+  await machine.shell(retried('[ -e "$1.begun" ]'), stopFile);
   await during().finally(() => writeFileSync(stopFile, ''));
   return JSON.parse(succeeded(await load));
 }

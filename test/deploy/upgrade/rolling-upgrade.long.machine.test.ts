@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { succeeded } from '../../support/orrery-command.ts';
-import { eventually, TestMachine } from '../../support/test-machine.ts';
+import { retried, TestMachine } from '../../support/test-machine.ts';
 import { noLosses } from '../../support/writers.ts';
 import { containers, exampleCluster, underLoad } from './example-under-load.ts';
 import type { LoadReport } from './load.fixture.ts';
@@ -63,7 +63,7 @@ describe('orrery upgrade, from the last release', () => {
 
     const report = await underLoad(machine, url, async () => {
       const upgrading = machine.orrery('upgrade');
-      await machine.shell(eventually('"$@" status --json | grep -q "logs/dns-1.log"'), ...machine.orreryCommand);
+      await machine.shell(retried('"$@" status --json | grep -q "logs/dns-1.log"'), ...machine.orreryCommand);
       expect(await releasedInstances()).toEqual(
         ['container-runtime', 'pod-network', 'kubelet', 'kube-proxy'].map((service) => `${service}-node-1`),
       );

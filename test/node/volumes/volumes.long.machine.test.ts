@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { repository, succeeded } from '../../support/orrery-command.ts';
-import { eventually, TestMachine } from '../../support/test-machine.ts';
+import { retried, TestMachine } from '../../support/test-machine.ts';
 import { claim, claimed, fromSnapshot, localClass, ofSize, podWith, snapshot } from './volume-objects.ts';
 
 jest.setTimeout(300_000);
@@ -92,7 +92,7 @@ describe('volumes of real containers', () => {
     expect(await machine.shell('grep -F "$HOME/" /proc/mounts || true')).toBe('');
     expect(await loops()).toBe('');
     await machine.up('--processes');
-    await machine.shell(eventually('kubectl exec raw -- true && kubectl exec diary-0 -- true'));
+    await machine.shell(retried('kubectl exec raw -- true && kubectl exec diary-0 -- true'));
     expect(await machine.inPod('diary-0', 'wc -l < /data/starts')).toBe('2');
     expect(await machine.inPod('raw', 'head -c 3 /dev/data')).toBe('raw');
   });
@@ -101,7 +101,7 @@ describe('volumes of real containers', () => {
     for (const unit of ['kubelet-node-1', 'volume-provisioner-node-1']) succeeded(await machine.orrery('kill', unit));
     await machine.kubectl('delete', 'statefulset,pods,volumesnapshots,pvc', '--all');
     await machine.shell(
-      eventually('[ -z "$(find "$1/nodes/node-1/pods/plugins" -path "*/volumes/*" -o -name globalmount -o -type f)" ]'),
+      retried('[ -z "$(find "$1/nodes/node-1/pods/plugins" -path "*/volumes/*" -o -name globalmount -o -type f)" ]'),
       machine.data,
     );
     expect(await loops()).toBe('');

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { eventually } from '../../support/eventually.ts';
 import { CommandLineCluster, repository, succeeded } from '../../support/orrery-command.ts';
-import { eventually } from '../../support/process-cluster.ts';
 
 jest.setTimeout(120_000);
 

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { Deployment } from '@orrery/api/objects';
-import { eventually, ProcessCluster } from '../../support/process-cluster.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ProcessCluster } from '../../support/process-cluster.ts';
 import { lossesOf, noLosses } from '../../support/writers.ts';
 
 jest.setTimeout(120_000);

@@ -2,7 +2,7 @@ import { describe, expect, it, jest } from '@jest/globals';
 import { HttpApiClient, readKubeconfig } from '@orrery/client';
 import { SystemTimers, virtualHost } from '@orrery/runtime';
 import { startCluster, type TestCluster } from '@orrery/testing';
-import { eventually } from '../../support/process-cluster.ts';
+import { eventually } from '../../support/eventually.ts';
 import { faultSeeds } from './fault-seeds.ts';
 import { areUpToDate, breaksOfAll, followersOf } from './followers.ts';
 import { contradictionsOf, ObjectLives } from './object-lives.ts';

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { eventually, ProcessCluster } from '../../support/process-cluster.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ProcessCluster } from '../../support/process-cluster.ts';
 import { lossesOf, noLosses } from '../../support/writers.ts';
 
 jest.setTimeout(180_000);

@@ -6,7 +6,7 @@ import { afterAll, expect, it } from '@jest/globals';
 import { type LogEntry, NatsBus, NatsServer, serveCatchUp } from '@orrery/bus';
 import { FileDisk, MemoryLogger, systemHost, systemProcesses, VirtualTime } from '@orrery/runtime';
 import { freePort } from '@orrery/testing';
-import { eventually } from '../../support/process-cluster.ts';
+import { eventually } from '../../support/eventually.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'orrery-brokers-'));
 const logger = new MemoryLogger();

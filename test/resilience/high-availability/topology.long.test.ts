@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ConfigMap, isAlreadyExists } from '@orrery/api/objects';
 import { SystemTimers } from '@orrery/runtime';
-import { eventually, ProcessCluster } from '../../support/process-cluster.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ProcessCluster } from '../../support/process-cluster.ts';
 import { lossesOf, noLosses } from '../../support/writers.ts';
 
 const cluster = new ProcessCluster();

@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { Deployment, EndpointSlice, Pod, Service } from '@orrery/api/objects';
-import { eventually, ProcessCluster } from '../../support/process-cluster.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ProcessCluster } from '../../support/process-cluster.ts';
 
 jest.setTimeout(120_000);
 
