@@ -1,9 +1,8 @@
 import type { BeforeApplicationShutdown, OnApplicationBootstrap } from '@nestjs/common';
-import type { Bus, Subjects } from '@orrery/bus';
 import type { Host, Logger } from '@orrery/runtime';
 import { type CertificateHolder, type HealthCheck, type Part, Startup } from '@orrery/service';
-import { type ApiServerParts, assemble } from './assembly.ts';
 import type { ApiServerConfig } from './config/api-server-config.ts';
+import type { ApiServerParts } from './server-parts.ts';
 
 /** The parts of an API server, from start to stop. */
 export class ApiServer
@@ -11,13 +10,11 @@ export class ApiServer
 {
   readonly checkName = 'cache';
   private readonly startup = new Startup();
-  private readonly parts: ApiServerParts;
-  private readonly logger: Logger;
 
-  constructor(config: ApiServerConfig, host: Host, bus: Bus, subjects: Subjects) {
-    this.logger = host.logger;
-    this.parts = assemble(config, host, bus, subjects);
-  }
+  constructor(
+    private readonly parts: ApiServerParts,
+    private readonly host: Host,
+  ) {}
 
   health(): string | undefined {
     return this.parts.cache.problem ?? this.parts.etcd?.feed.problem();
@@ -26,11 +23,11 @@ export class ApiServer
   renewCertificates({ https, kubelet, proxyClient }: ApiServerConfig): void {
     const { parts } = this;
     if (https) {
-      parts.https?.renewCertificates(https);
+      parts.https?.useCertificates(https);
       parts.authentication.clientAuthorities?.replace(https.clientCertificateAuthority);
     }
-    if (kubelet) parts.kubelets?.renewCertificates(kubelet);
-    if (proxyClient) parts.aggregation.renewCertificates(proxyClient);
+    if (kubelet) parts.kubelets?.useCertificates(kubelet);
+    if (proxyClient) parts.aggregation.useCertificates(proxyClient);
   }
 
   /** The HTTPS port in use. */
@@ -39,7 +36,7 @@ export class ApiServer
   }
 
   async onApplicationBootstrap(): Promise<void> {
-    for (const part of partsInOrder(this.parts, this.logger)) {
+    for (const part of partsInOrder(this.parts, this.host.logger)) {
       await this.startup.run(part);
       this.parts.phase.started.add(part);
     }

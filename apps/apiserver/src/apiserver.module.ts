@@ -1,24 +1,70 @@
-import type { DynamicModule } from '@nestjs/common';
-import { BUS, contextProviders, HOST, type ServiceContext, SUBJECTS } from '@orrery/service';
+import { Module } from '@nestjs/common';
+import { HOST, type Part, provide, provideClass } from '@orrery/service';
+import { ApiAggregation } from './aggregation/api-aggregation.ts';
 import { ApiServer } from './api-server.ts';
-import type { ApiServerConfig } from './config/api-server-config.ts';
+import { NodeReferences } from './authorization/node/node-references.ts';
+import { PolicyKeeper } from './authorization/rbac/policy-keeper.ts';
+import { RbacPolicy } from './authorization/rbac/rbac-policy.ts';
+import { ClusterBootstrap } from './bootstrap/cluster-bootstrap.ts';
+import { ObjectCache } from './cache/object-cache.ts';
+import { DefaultObjectsKeeper } from './flow-control/default-objects-keeper.ts';
+import { FlowController } from './flow-control/flow-controller.ts';
+import { BusFace } from './http/bus-face.ts';
+import { AdmissionModule } from './modules/admission.module.ts';
+import { AUTHENTICATION, AuthenticationModule } from './modules/authentication.module.ts';
+import { AuthorizationModule, CONFIGURED_AUTHORIZATION } from './modules/authorization.module.ts';
+import { ControllersModule, CRD_CONTROLLER, POD_RULE_KEEPER, POLICY_STATUS } from './modules/controllers.module.ts';
+import { AUDIT, HTTPS, PipelineModule } from './modules/pipeline.module.ts';
+import { RegistryModule } from './modules/registry.module.ts';
+import { KUBELETS, RoutesModule } from './modules/routes.module.ts';
+import { ENCRYPTION, ETCD, StorageModule } from './modules/storage.module.ts';
+import { WebhooksModule } from './modules/webhooks.module.ts';
+import { SERVER_PARTS } from './server-parts.ts';
+import { AddressRepair } from './service-addresses/address-repair.ts';
+import { HttpsWebhookClient } from './webhooks/https-webhook-client.driver.ts';
 
-type Context = ServiceContext;
-
-class ApiServerModule {}
-
-/** The API server: one provider that puts its parts together (`assembly.ts`), starts them in order and stops them in reverse. */
-export function apiServerModule(config: ApiServerConfig, context: ServiceContext): DynamicModule {
-  return {
-    module: ApiServerModule,
-    providers: [
-      ...contextProviders(config, context),
+/** The API server, from storage up. No part starts by itself: `ApiServer` starts them in order, and stops them in reverse. */
+@Module({
+  imports: [
+    StorageModule,
+    WebhooksModule,
+    AuthorizationModule,
+    AdmissionModule,
+    RegistryModule,
+    AuthenticationModule,
+    RoutesModule,
+    PipelineModule,
+    ControllersModule,
+  ],
+  providers: [
+    provide(
+      SERVER_PARTS,
       {
-        provide: ApiServer,
-        useFactory: (host: Context['host'], bus: Context['bus'], subjects: Context['subjects']) =>
-          new ApiServer(config, host, bus, subjects),
-        inject: [HOST, BUS, SUBJECTS],
+        etcd: ETCD,
+        encryption: ENCRYPTION,
+        cache: ObjectCache,
+        webhooks: HttpsWebhookClient,
+        authorization: CONFIGURED_AUTHORIZATION,
+        rbac: RbacPolicy,
+        nodeReferences: NodeReferences,
+        authentication: AUTHENTICATION,
+        kubelets: KUBELETS,
+        aggregation: ApiAggregation,
+        audit: AUDIT,
+        flowController: FlowController,
+        https: HTTPS,
+        busFace: BusFace,
+        bootstrap: ClusterBootstrap,
+        roles: PolicyKeeper,
+        keeper: DefaultObjectsKeeper,
+        addressRepair: AddressRepair,
+        definitions: CRD_CONTROLLER,
+        policyStatus: POLICY_STATUS,
+        podRules: POD_RULE_KEEPER,
       },
-    ],
-  };
-}
+      (parts) => ({ ...parts, phase: { started: new Set<Part>(), stopping: false } }),
+    ),
+    provideClass(ApiServer, [SERVER_PARTS, HOST]),
+  ],
+})
+export class ApiServerModule {}

@@ -1,6 +1,5 @@
 import { endsStreamsOf, repliesTo } from '@orrery/bus';
-import type { Service } from '@orrery/service';
-import { apiServerModule } from './apiserver.module.ts';
+import { type Service, serviceModule } from '@orrery/service';
 import type { ApiServerConfig } from './config/api-server-config.ts';
 import { apiServerSettings } from './config/api-server-settings.ts';
 
@@ -35,5 +34,5 @@ export const apiServerService: Service<ApiServerConfig> = {
     subscribe: [subjects.apiOfAll()],
   }),
   settings: apiServerSettings,
-  module: (config, context) => apiServerModule(config, context),
+  module: serviceModule(async () => (await import('./apiserver.module.ts')).ApiServerModule),
 };

@@ -1,4 +1,4 @@
-import type { Service } from '@orrery/service';
+import { type Service, serviceModule } from '@orrery/service';
 import { type CloudConfig, cloudUser } from './cloud-config.ts';
 
 export type * from './cloud.ts';
@@ -28,7 +28,7 @@ export const cloudControllerManagerService: Service<CloudConfig> = {
     const addresses = Object.entries(hosts ?? {}).map(([node, { address }]) => [node, address]);
     return { cidr, nodes, ...(hosts && { nodeAddresses: Object.fromEntries(addresses) }) };
   },
-  // Loaded only in clusters that run it.
-  module: async (config, context) =>
-    (await import('./cloud-controller-manager.module.ts')).cloudControllerManagerModule(config, context),
+  module: serviceModule(
+    async () => (await import('./cloud-controller-manager.module.ts')).CloudControllerManagerModule,
+  ),
 };

@@ -1,5 +1,5 @@
-import { type DynamicModule, Module } from '@nestjs/common';
-import { contextProviders, type ServiceContext } from '@orrery/service';
+import { Module } from '@nestjs/common';
+import { CONFIG, HOST, provide, provideClass, type Token, token } from '@orrery/service';
 import type { ContainerRuntimeConfig } from './container-runtime.config.ts';
 import { ContainerRuntime } from './container-runtime.service.ts';
 import { CriService } from './cri-service/cri-service.ts';
@@ -7,40 +7,25 @@ import type { RuntimeDriver } from './cri-service/runtime-driver.ts';
 import { createDriver } from './drivers.ts';
 import type { StreamingServer } from './streaming/streaming-server.ts';
 
-export const DRIVER = Symbol('DRIVER');
-export const STREAMING = Symbol('STREAMING');
-
-@Module({})
-export class ContainerRuntimeModule {}
+const RUNTIME_CONFIG: Token<ContainerRuntimeConfig> = CONFIG;
+const DRIVER = token<RuntimeDriver>('DRIVER');
+const STREAMING = token<StreamingServer | undefined>('STREAMING');
 
 /** A container runtime: CRI v1 over a driver. */
-export function containerRuntimeModule(config: ContainerRuntimeConfig, context: ServiceContext): DynamicModule {
-  const { host } = context;
-  return {
-    module: ContainerRuntimeModule,
-    providers: [
-      ...contextProviders(config, context),
-      { provide: DRIVER, useFactory: () => createDriver(config.driver, host) },
-      {
-        provide: STREAMING,
-        inject: [DRIVER],
-        useFactory: async (driver: RuntimeDriver): Promise<StreamingServer | undefined> => {
-          if (!config.streaming) return undefined;
-          const { HttpStreamingServer } = await import('./streaming/http-streaming-server.driver.ts');
-          return new HttpStreamingServer(config.streaming, driver, host);
-        },
-      },
-      {
-        provide: CriService,
-        inject: [DRIVER, { token: STREAMING, optional: true }],
-        useFactory: (driver: RuntimeDriver, streaming?: StreamingServer) => new CriService(host, driver, streaming),
-      },
-      {
-        provide: ContainerRuntime,
-        inject: [CriService, { token: STREAMING, optional: true }],
-        useFactory: (cri: CriService, streaming?: StreamingServer) =>
-          new ContainerRuntime(config.endpoint, cri, streaming),
-      },
-    ],
-  };
-}
+@Module({
+  providers: [
+    provide(DRIVER, [RUNTIME_CONFIG, HOST], ({ driver }, host) => createDriver(driver, host)),
+    provide(STREAMING, [RUNTIME_CONFIG, DRIVER, HOST], async ({ streaming }, driver, host) => {
+      if (!streaming) return undefined;
+      const { HttpStreamingServer } = await import('./streaming/http-streaming-server.driver.ts');
+      return new HttpStreamingServer(streaming, driver, host);
+    }),
+    provideClass(CriService, [HOST, DRIVER, STREAMING]),
+    provide(
+      ContainerRuntime,
+      [RUNTIME_CONFIG, CriService, STREAMING],
+      ({ endpoint }, cri, streaming) => new ContainerRuntime(endpoint, cri, streaming),
+    ),
+  ],
+})
+export class ContainerRuntimeModule {}

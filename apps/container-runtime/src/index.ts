@@ -1,6 +1,5 @@
-import type { Service, ServiceProcess } from '@orrery/service';
+import { type Service, type ServiceProcess, serviceModule } from '@orrery/service';
 import type { ContainerRuntimeConfig } from './container-runtime.config.ts';
-import { containerRuntimeModule } from './container-runtime.module.ts';
 import {
   type ContainerRuntimeSettings,
   configureContainerRuntime,
@@ -28,7 +27,7 @@ export const containerRuntimeService: Service<ContainerRuntimeConfig, ContainerR
   perNode: true,
   settings: (cluster, { node }) => containerRuntimeSettings(cluster, node),
   configure: configureContainerRuntime,
-  module: containerRuntimeModule,
+  module: serviceModule(async () => (await import('./container-runtime.module.ts')).ContainerRuntimeModule),
 };
 
 /** The runtime as it stands in a configuration file. */

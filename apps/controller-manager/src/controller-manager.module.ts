@@ -1,19 +1,37 @@
-import { type DynamicModule, Module } from '@nestjs/common';
-import { contextProviders, type ServiceContext } from '@orrery/service';
+import { Module } from '@nestjs/common';
+import { ControllerMetrics, LeaderTerms } from '@orrery/controller';
+import { CONFIG, HOST, Leadership, Manager, provide, provideClass, provideManager, type Token } from '@orrery/service';
 import type { ControllerManagerConfig } from './config/controller-manager-config.ts';
-import { ControllerManager } from './leading/controller-manager.ts';
+import { managerUser } from './leading/controller-accounts.ts';
+import { ControllerManager, managerLease } from './leading/controller-manager.ts';
+import { queueNames } from './leading/queue-names.ts';
+import { SigningAuthority } from './leading/signing-authority.ts';
 
-/** The controllers themselves stand in `leading/controllers.ts`. */
-@Module({})
-// biome-ignore lint/complexity/noStaticOnlyClass: the form of a dynamic Nest module
-export class ControllerManagerModule {
-  static register(config: ControllerManagerConfig, context: ServiceContext): DynamicModule {
-    return {
-      module: ControllerManagerModule,
-      providers: [
-        ...contextProviders(config, context),
-        { provide: ControllerManager, useFactory: () => new ControllerManager(config, context) },
-      ],
-    };
-  }
-}
+const MANAGER_CONFIG: Token<ControllerManagerConfig> = CONFIG;
+
+/** The controllers are no providers: each term as leader creates those of `leading/controllers.ts` again, with fresh caches. */
+@Module({
+  providers: [
+    provideManager(MANAGER_CONFIG, ({ kubeconfig, monitoring }) => ({
+      user: managerUser,
+      kubeconfig,
+      monitoring,
+      isInstrumented: true,
+    })),
+    provide(Leadership, [MANAGER_CONFIG, Manager], ({ leaderElect }, manager) =>
+      manager.leadership({ lease: managerLease, leaderElect }),
+    ),
+    provideClass(LeaderTerms, []),
+    provide(ControllerMetrics, [Manager], ({ metrics }) => new ControllerMetrics(metrics, queueNames)),
+    provideClass(SigningAuthority, [MANAGER_CONFIG, HOST]),
+    provideClass(ControllerManager, [
+      MANAGER_CONFIG,
+      Manager,
+      Leadership,
+      LeaderTerms,
+      ControllerMetrics,
+      SigningAuthority,
+    ]),
+  ],
+})
+export class ControllerManagerModule {}

@@ -1,6 +1,5 @@
-import { inEachFamily, plannedMonitoring, type Service } from '@orrery/service';
+import { inEachFamily, plannedMonitoring, type Service, serviceModule } from '@orrery/service';
 import type { ControllerManagerConfig } from './config/controller-manager-config.ts';
-import { ControllerManagerModule } from './controller-manager.module.ts';
 import { controllerAccounts, controllerUser } from './leading/controller-accounts.ts';
 
 export type { ControllerManagerConfig } from './config/controller-manager-config.ts';
@@ -25,5 +24,5 @@ export const controllerManagerService: Service<ControllerManagerConfig> = {
     serviceAccountKey: cluster.certificates.serviceAccountKey,
     ...plannedMonitoring(cluster, 'controller-manager'),
   }),
-  module: (config, context) => ControllerManagerModule.register(config, context),
+  module: serviceModule(async () => (await import('./controller-manager.module.ts')).ControllerManagerModule),
 };

@@ -1,41 +1,35 @@
-import { ConfigMap, EndpointSlice, Service } from '@orrery/api/objects';
-import { type ClusterSource, CoalescedSync, type Informers } from '@orrery/client';
-import { Startup } from '@orrery/service';
+import { CoalescedSync } from '@orrery/client';
+import type { Manager } from '@orrery/service';
+import type { DnsCaches } from './dns-caches.ts';
 import type { DnsConfig } from './dns-config.ts';
-import { Forwarder } from './forwarding/forwarder.ts';
-import { kubeDnsKey, publishKubeDns } from './kube-dns/publish-kube-dns.ts';
-import { DnsServer } from './server/dns-server.driver.ts';
-import { Responder } from './server/responder.ts';
-import { ClusterZone, serviceIndexes, sliceIndexes } from './zone/cluster-zone.ts';
+import type { Forwarder } from './forwarding/forwarder.ts';
+import { publishKubeDns } from './kube-dns/publish-kube-dns.ts';
+import type { DnsServer } from './server/dns-server.driver.ts';
+import type { Responder } from './server/responder.ts';
 
 /** Starts the name server: caches first, then its ports, then the objects that lead to them, so that no pod is told that a service does not exist. */
 export class ClusterDns {
   readonly checkName = 'names';
-  private readonly startup = new Startup();
 
   constructor(
     private readonly config: DnsConfig,
-    private readonly source: ClusterSource,
-    private readonly informers: Informers,
+    private readonly manager: Manager,
+    private readonly caches: DnsCaches,
+    private readonly forwarder: Forwarder,
+    private readonly responder: Responder,
+    private readonly server: DnsServer,
   ) {}
 
   async onApplicationBootstrap(): Promise<void> {
-    const { config, source, informers, startup } = this;
-    const { api, host } = source;
-    const services = informers.for(Service, { indexes: serviceIndexes });
-    const slices = informers.for(EndpointSlice, { indexes: sliceIndexes });
-    const fieldSelector = `metadata.namespace=${kubeDnsKey.namespace},metadata.name=${kubeDnsKey.name}`;
-    const settings = informers.for(ConfigMap, { fieldSelector });
-    const known = { services: services.lister, slices: slices.lister };
-    const forwarder = new Forwarder(config, host, startup.signal);
-    const responder = new Responder(new ClusterZone(config, known), forwarder, host.random);
-    const server = new DnsServer(config.bindAddress, responder, host);
+    const { config, forwarder, responder, server } = this;
+    const { cluster, informers, startup } = this.manager;
+    const { services, slices, settings, listers } = this.caches;
+    const { api, host } = cluster;
     const publishing = new CoalescedSync(
-      () => publishKubeDns(api, known, { ...config, ports: server.ports }),
+      () => publishKubeDns(api, listers, { ...config, ports: server.ports }),
       host.timers,
       host.logger,
     );
-    await startup.run({ stop: () => source.close() });
     await startup.run(informers);
     await startup.run(settings.onChange(({ current }) => forwarder.configure(current?.data ?? {})));
     await startup.run(server);
@@ -51,11 +45,7 @@ export class ClusterDns {
     await publishing.settled();
   }
 
-  beforeApplicationShutdown(): Promise<void> {
-    return this.startup.stop();
-  }
-
   health(): string | undefined {
-    return this.informers.problem;
+    return this.manager.informers.problem;
   }
 }

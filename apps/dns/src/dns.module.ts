@@ -1,22 +1,37 @@
-import type { DynamicModule } from '@nestjs/common';
-import { clusterSource, createInformers } from '@orrery/client';
-import { contextProviders, type ServiceContext } from '@orrery/service';
+import { Module } from '@nestjs/common';
+import { CONFIG, HOST, Manager, provide, provideClass, provideManager, type Token } from '@orrery/service';
 import { ClusterDns } from './cluster-dns.ts';
+import { DnsCaches } from './dns-caches.ts';
 import { type DnsConfig, dnsUser } from './dns-config.ts';
+import { Forwarder } from './forwarding/forwarder.ts';
+import { DnsServer } from './server/dns-server.driver.ts';
+import { Responder } from './server/responder.ts';
+import { ClusterZone } from './zone/cluster-zone.ts';
 
-class DnsModule {}
+const DNS_CONFIG: Token<DnsConfig> = CONFIG;
 
-function clusterDns(config: DnsConfig, context: ServiceContext): ClusterDns {
-  const source = clusterSource(context, dnsUser, config.kubeconfig);
-  return new ClusterDns(config, source, createInformers(source));
-}
-
-export function dnsModule(config: DnsConfig, context: ServiceContext): DynamicModule {
-  return {
-    module: DnsModule,
-    providers: [
-      ...contextProviders(config, context),
-      { provide: ClusterDns, useFactory: () => clusterDns(config, context) },
-    ],
-  };
-}
+/** Cluster DNS: the server passes each query to the responder, which uses the cluster's zone or forwards it. */
+@Module({
+  providers: [
+    provideManager(DNS_CONFIG, ({ kubeconfig }) => ({ user: dnsUser, kubeconfig })),
+    provideClass(DnsCaches, [Manager]),
+    provide(ClusterZone, [DNS_CONFIG, DnsCaches], (config, { listers }) => new ClusterZone(config, listers)),
+    provide(
+      Forwarder,
+      [DNS_CONFIG, HOST, Manager],
+      (config, host, { startup }) => new Forwarder(config, host, startup.signal),
+    ),
+    provide(
+      Responder,
+      [ClusterZone, Forwarder, HOST],
+      (zone, forwarder, { random }) => new Responder(zone, forwarder, random),
+    ),
+    provide(
+      DnsServer,
+      [DNS_CONFIG, Responder, HOST],
+      ({ bindAddress }, responder, host) => new DnsServer(bindAddress, responder, host),
+    ),
+    provideClass(ClusterDns, [DNS_CONFIG, Manager, DnsCaches, Forwarder, Responder, DnsServer]),
+  ],
+})
+export class DnsModule {}

@@ -1,4 +1,4 @@
-import type { Service } from '@orrery/service';
+import { type Service, serviceModule } from '@orrery/service';
 import { type DnsConfig, dnsUser } from './dns-config.ts';
 
 export type { DnsConfig } from './dns-config.ts';
@@ -30,6 +30,5 @@ export const dnsService: Service<DnsConfig> = {
           advertiseAddress: gatewayIp,
           resolvConf: '/etc/resolv.conf',
         },
-  // Loaded only in clusters that run it.
-  module: async (config, context) => (await import('./dns.module.ts')).dnsModule(config, context),
+  module: serviceModule(async () => (await import('./dns.module.ts')).DnsModule),
 };

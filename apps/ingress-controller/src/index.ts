@@ -1,4 +1,4 @@
-import type { Service } from '@orrery/service';
+import { type Service, serviceModule } from '@orrery/service';
 import { gatewayGroup, type IngressConfig, ingressUser } from './ingress-config.ts';
 
 export type { IngressConfig } from './ingress-config.ts';
@@ -41,7 +41,5 @@ export const ingressControllerService: Service<IngressConfig> = {
       };
     return addOns ? { advertiseAddress: gatewayIp } : undefined;
   },
-  // Loaded only in clusters that run it.
-  module: async (config, context) =>
-    (await import('./ingress-controller.module.ts')).ingressControllerModule(config, context),
+  module: serviceModule(async () => (await import('./ingress-controller.module.ts')).IngressControllerModule),
 };

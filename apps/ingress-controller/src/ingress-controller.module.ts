@@ -1,15 +1,15 @@
-import type { DynamicModule } from '@nestjs/common';
-import { clusterSource } from '@orrery/client';
-import { contextProviders, type ServiceContext } from '@orrery/service';
+import { Module } from '@nestjs/common';
+import { CONFIG, Manager, provideClass, provideManager, type Token } from '@orrery/service';
 import { type IngressConfig, ingressUser } from './ingress-config.ts';
 import { IngressController } from './ingress-controller.ts';
 
-class IngressControllerModule {}
+const INGRESS_CONFIG: Token<IngressConfig> = CONFIG;
 
-export function ingressControllerModule(config: IngressConfig, context: ServiceContext): DynamicModule {
-  const controller = {
-    provide: IngressController,
-    useFactory: () => new IngressController(config, clusterSource(context, ingressUser, config.kubeconfig)),
-  };
-  return { module: IngressControllerModule, providers: [...contextProviders(config, context), controller] };
-}
+/** The proxies are no providers: `ingresses/` is loaded with the first Ingress, and `gateways/` with the Gateway API's CRDs. */
+@Module({
+  providers: [
+    provideManager(INGRESS_CONFIG, ({ kubeconfig }) => ({ user: ingressUser, kubeconfig })),
+    provideClass(IngressController, [INGRESS_CONFIG, Manager]),
+  ],
+})
+export class IngressControllerModule {}

@@ -1,6 +1,6 @@
 import { CustomResourceDefinition, Ingress } from '@orrery/api/objects';
-import { type ClusterSource, CoalescedSync, createInformers } from '@orrery/client';
-import { Startup } from '@orrery/service';
+import { CoalescedSync } from '@orrery/client';
+import type { Manager, Startup } from '@orrery/service';
 import type { ControllerContext, EntranceKeeper } from './entrances/entrance-keeper.ts';
 import { gatewayGroup, type IngressConfig } from './ingress-config.ts';
 
@@ -9,15 +9,13 @@ const gatewayResources = ['gatewayclasses', 'gateways', 'httproutes', 'reference
 /** Waits for the first Ingress and for the Gateway API's definitions, and only then loads what serves them. */
 export class IngressController {
   readonly checkName = 'ingresses';
-  private readonly startup = new Startup();
+  private readonly startup: Startup;
   private readonly context: ControllerContext;
   private readonly parts = new Map<'ingresses' | 'gateways', EntranceKeeper>();
 
-  constructor(
-    config: IngressConfig,
-    private readonly source: ClusterSource,
-  ) {
-    this.context = { config, api: source.api, host: source.host, informers: createInformers(source) };
+  constructor(config: IngressConfig, { cluster, informers, startup }: Manager) {
+    this.startup = startup;
+    this.context = { config, api: cluster.api, host: cluster.host, informers };
   }
 
   async onApplicationBootstrap(): Promise<void> {
@@ -25,15 +23,10 @@ export class IngressController {
     const { informers, host } = this.context;
     const awaited = [informers.for(Ingress), informers.for(CustomResourceDefinition)];
     const sync = new CoalescedSync(() => this.runNeededParts(), host.timers, host.logger);
-    await startup.run({ stop: () => this.source.close() });
     await startup.run(sync);
     await startup.run({ stop: async () => void (await Promise.all([...parts.values()].map((part) => part.stop()))) });
     await startup.run(informers);
     for (const informer of awaited) await startup.run(informer.onChange(() => sync.request()));
-  }
-
-  beforeApplicationShutdown(): Promise<void> {
-    return this.startup.stop();
   }
 
   health(): string | undefined {

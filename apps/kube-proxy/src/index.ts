@@ -1,4 +1,4 @@
-import type { Service } from '@orrery/service';
+import { type Service, serviceModule } from '@orrery/service';
 import { type KubeProxyConfig, statusPorts } from './kube-proxy-config.ts';
 
 export { cleanupKubeProxy } from './iptables-rules/iptables-plane.ts';
@@ -29,6 +29,5 @@ export const kubeProxyService: Service<KubeProxyConfig> = {
       ...(own && { networkNamespace: own.namespaces.network, tunesConntrack: true }),
     };
   },
-  // Loaded only in clusters that run it.
-  module: async (config, context) => (await import('./kube-proxy.module.ts')).kubeProxyModule(config, context),
+  module: serviceModule(async () => (await import('./kube-proxy.module.ts')).KubeProxyModule),
 };

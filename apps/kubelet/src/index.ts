@@ -1,5 +1,4 @@
-import type { Service, ServiceProcess } from '@orrery/service';
-import { kubeletModule } from './kubelet.module.ts';
+import { type Service, type ServiceProcess, serviceModule } from '@orrery/service';
 import type { KubeletConfig } from './kubelet-config.ts';
 import { configureKubelet, type KubeletSettings, kubeletSettings } from './kubelet-settings.ts';
 
@@ -27,7 +26,7 @@ export const kubeletService: Service<KubeletConfig, KubeletSettings> = {
   ],
   settings: (cluster, { node }) => kubeletSettings(cluster, node),
   configure: configureKubelet,
-  module: kubeletModule,
+  module: serviceModule(async () => (await import('./kubelet.module.ts')).KubeletModule),
 };
 
 /** The kubelet as it stands in a configuration file. */

@@ -1,50 +1,28 @@
-import {
-  type BeforeApplicationShutdown,
-  type DynamicModule,
-  Inject,
-  Injectable,
-  Module,
-  type OnApplicationBootstrap,
-} from '@nestjs/common';
-import type { Bus, Subjects } from '@orrery/bus';
-import type { Host } from '@orrery/runtime';
-import { BUS, CONFIG, contextProviders, HOST, type ServiceContext, SUBJECTS } from '@orrery/service';
+import { Module } from '@nestjs/common';
+import { CONFIG, Manager, provideClass, provideManager, type Token } from '@orrery/service';
 import { Kubelet } from './kubelet.ts';
 import type { KubeletConfig } from './kubelet-config.ts';
+import { NodeCaches } from './node-caches.ts';
+import { NodeServer } from './node-server.ts';
+import { RuntimeConnection } from './runtime-connection.ts';
 
-/** Starts and stops the kubelet with the application. */
-@Injectable()
-class KubeletLifecycle implements OnApplicationBootstrap, BeforeApplicationShutdown {
-  constructor(@Inject(Kubelet) private readonly kubelet: Kubelet) {}
-
-  onApplicationBootstrap(): Promise<void> {
-    return this.kubelet.start();
-  }
-
-  beforeApplicationShutdown(): Promise<void> {
-    return this.kubelet.stop();
-  }
-}
+const KUBELET_CONFIG: Token<KubeletConfig> = CONFIG;
 
 /**
- * One node. `node` registers it and keeps its Lease; `pod-workers` bring pods to what their objects say, by plans of `pod-lifecycle`;
- * `environment`, `volumes`, `images`, `resources` prepare containers; `probes` watch them; `server` and `logs` show them.
+ * One node. The providers are what exists before the container runtime has responded, which may take any time. `Kubelet` then creates what depends on
+ * the runtime and the host: `node-parts.ts` for the pod workers, and `run-node.ts` for registration, Lease, eviction and plugins.
  */
-@Module({})
-class KubeletModule {}
-
-export function kubeletModule(config: KubeletConfig, context: ServiceContext): DynamicModule {
-  return {
-    module: KubeletModule,
-    providers: [
-      ...contextProviders(config, context),
-      {
-        provide: Kubelet,
-        inject: [CONFIG, HOST, BUS, SUBJECTS],
-        useFactory: (own: KubeletConfig, host: Host, bus: Bus, subjects: Subjects) =>
-          new Kubelet(own, host, bus, subjects),
-      },
-      KubeletLifecycle,
-    ],
-  };
-}
+@Module({
+  providers: [
+    provideManager(KUBELET_CONFIG, ({ nodeName, kubeconfig }) => ({
+      user: `system:node:${nodeName}`,
+      kubeconfig,
+      fieldManager: 'kubelet',
+    })),
+    provideClass(NodeCaches, [KUBELET_CONFIG, Manager]),
+    provideClass(RuntimeConnection, [KUBELET_CONFIG, Manager]),
+    provideClass(NodeServer, [KUBELET_CONFIG]),
+    provideClass(Kubelet, [KUBELET_CONFIG, Manager, NodeCaches, RuntimeConnection, NodeServer]),
+  ],
+})
+export class KubeletModule {}

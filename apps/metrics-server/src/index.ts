@@ -1,4 +1,4 @@
-import { metricsServerUser, type Service } from '@orrery/service';
+import { metricsServerUser, type Service, serviceModule } from '@orrery/service';
 import type { MetricsServerConfig } from './metrics-server-config.ts';
 
 export type { MetricsServerConfig } from './metrics-server-config.ts';
@@ -26,6 +26,5 @@ export const metricsServerService: Service<MetricsServerConfig> = {
           frontProxyAuthority: frontProxyAuthority.certificate,
         }
       : undefined,
-  // Loaded only in clusters that run it.
-  module: async (config, context) => (await import('./metrics-server.module.ts')).metricsServerModule(config, context),
+  module: serviceModule(async () => (await import('./metrics-server.module.ts')).MetricsServerModule),
 };

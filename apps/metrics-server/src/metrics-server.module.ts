@@ -1,15 +1,36 @@
-import type { DynamicModule } from '@nestjs/common';
-import { clusterSource } from '@orrery/client';
-import { contextProviders, metricsServerUser, type ServiceContext } from '@orrery/service';
+import { Module } from '@nestjs/common';
+import {
+  CONFIG,
+  HOST,
+  Manager,
+  metricsServerUser,
+  provide,
+  provideClass,
+  provideManager,
+  type Token,
+} from '@orrery/service';
+import { MetricsApi } from './metrics-api/metrics-api.ts';
+import { MetricsListener } from './metrics-api/metrics-listener.driver.ts';
 import { MetricsServer } from './metrics-server.ts';
 import type { MetricsServerConfig } from './metrics-server-config.ts';
+import { KubeletScraper } from './usage/kubelet-scraper.ts';
+import { NodeUsages } from './usage/node-usages.ts';
 
-class MetricsServerModule {}
+const SERVER_CONFIG: Token<MetricsServerConfig> = CONFIG;
 
-export function metricsServerModule(config: MetricsServerConfig, context: ServiceContext): DynamicModule {
-  const server = {
-    provide: MetricsServer,
-    useFactory: () => new MetricsServer(config, clusterSource(context, metricsServerUser, config.kubeconfig)),
-  };
-  return { module: MetricsServerModule, providers: [...contextProviders(config, context), server] };
-}
+/** The metrics API, served from what is scraped from the kubelets. */
+@Module({
+  providers: [
+    provideManager(SERVER_CONFIG, ({ kubeconfig }) => ({ user: metricsServerUser, kubeconfig })),
+    provideClass(KubeletScraper, [SERVER_CONFIG]),
+    provide(
+      NodeUsages,
+      [KubeletScraper, HOST],
+      (scraper, host) => new NodeUsages((node) => scraper.scrape(node), host),
+    ),
+    provide(MetricsApi, [Manager, NodeUsages], ({ cluster }, usages) => new MetricsApi(cluster.api, usages)),
+    provideClass(MetricsListener, [SERVER_CONFIG, MetricsApi]),
+    provideClass(MetricsServer, [SERVER_CONFIG, Manager, MetricsListener]),
+  ],
+})
+export class MetricsServerModule {}

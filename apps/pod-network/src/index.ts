@@ -1,5 +1,4 @@
-import type { Service, ServiceProcess } from '@orrery/service';
-import { podNetworkModule } from './pod-network.module.ts';
+import { type Service, type ServiceProcess, serviceModule } from '@orrery/service';
 import type { PodNetworkConfig } from './pod-network-config.ts';
 import { configurePodNetwork, type PodNetworkSettings, podNetworkSettings } from './pod-network-settings.ts';
 
@@ -29,7 +28,7 @@ export const podNetworkService: Service<PodNetworkConfig, PodNetworkSettings> = 
   ],
   settings: (cluster, { node }) => (cluster.containers === 'simulated' ? undefined : podNetworkSettings(cluster, node)),
   configure: configurePodNetwork,
-  module: podNetworkModule,
+  module: serviceModule(async () => (await import('./pod-network.module.ts')).PodNetworkModule),
 };
 
 /**

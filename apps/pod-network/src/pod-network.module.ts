@@ -1,55 +1,45 @@
-import type { DynamicModule, Provider } from '@nestjs/common';
-import { clusterSource, createInformers } from '@orrery/client';
+import { Module } from '@nestjs/common';
+import { createInformers } from '@orrery/client';
 import { type IpFamily, IptablesPacketFilter, type PacketFilter } from '@orrery/packet-filter';
-import { inNetwork, systemProcesses } from '@orrery/runtime';
-import { contextProviders, type ServiceContext } from '@orrery/service';
+import { type Host, inNetwork, systemProcesses } from '@orrery/runtime';
+import { CONFIG, HOST, Manager, provide, provideManager, type Token, token } from '@orrery/service';
 import { PolicyEnforcer } from './network-policy/policy-enforcer.ts';
 import { IpNodeNetwork } from './node-network/ip-node-network.ts';
-import { PodNetworkAgent } from './pod-network-agent/pod-network-agent.ts';
+import { type AgentParts, PodNetworkAgent } from './pod-network-agent/pod-network-agent.ts';
 import type { PodNetworkConfig } from './pod-network-config.ts';
 
-class PodNetworkModule {}
+type Networks = Pick<AgentParts, 'network' | 'machineNetwork' | 'packetFilters'>;
 
-function nodeProviders(config: PodNetworkConfig, context: ServiceContext): Provider[] {
-  const { host } = context;
-  const source = clusterSource(context, 'system:pod-network', config.kubeconfig);
-  const processes = host.processes ?? systemProcesses;
+const NETWORK_CONFIG: Token<PodNetworkConfig> = CONFIG;
+const NETWORKS = token<Networks>('NETWORKS');
+/** `undefined` in the mode `none`. */
+const AGENT = token<PodNetworkAgent | undefined>('AGENT');
+/** Only in the mode `bridge`: another network plugin brings its own. */
+const POLICY_ENFORCER = token<PolicyEnforcer | undefined>('POLICY_ENFORCER');
+
+/** The agent connects the node's pods, and the enforcer applies NetworkPolicies to them. */
+@Module({
+  providers: [
+    provideManager(NETWORK_CONFIG, ({ kubeconfig }) => ({ user: 'system:pod-network', kubeconfig })),
+    provide(NETWORKS, [NETWORK_CONFIG, HOST], networksOf),
+    provide(AGENT, [NETWORK_CONFIG, NETWORKS, Manager, HOST], (config, networks, { informers }, host) =>
+      config.mode === 'none' ? undefined : new PodNetworkAgent(config, { ...networks, informers, host }),
+    ),
+    provide(POLICY_ENFORCER, [NETWORK_CONFIG, NETWORKS, Manager], (config, { packetFilters }, { cluster }) => {
+      if (config.mode !== 'bridge') return undefined;
+      const { api, host } = cluster;
+      // Informers of its own: the agent must not wait for them.
+      return new PolicyEnforcer(config, createInformers(cluster), packetFilters, host, createInformers({ api, host }));
+    }),
+  ],
+})
+export class PodNetworkModule {}
+
+function networksOf(config: PodNetworkConfig, { processes = systemProcesses }: Host): Networks {
   const onNode = inNetwork(config.nodeHost?.networkNamespace);
   const { network = new IpNodeNetwork(processes, onNode), packetFilter = new IptablesPacketFilter(processes, onNode) } =
     config;
   const packetFilters = new Map<IpFamily, PacketFilter>([['IPv4', packetFilter]]);
   if (config.ipv6) packetFilters.set('IPv6', new IptablesPacketFilter(processes, onNode, 'IPv6'));
-  const parts = {
-    host,
-    network,
-    packetFilters,
-    machineNetwork: config.nodeHost ? new IpNodeNetwork(processes) : network,
-  };
-  const enforcer = () =>
-    new PolicyEnforcer(
-      config,
-      createInformers(source),
-      packetFilters,
-      host,
-      createInformers({ api: source.api, host }),
-    );
-  return [
-    {
-      provide: PodNetworkAgent,
-      useFactory: () => new PodNetworkAgent(config, { ...parts, informers: createInformers(source) }),
-    },
-    ...(config.mode === 'bridge' ? [{ provide: PolicyEnforcer, useFactory: enforcer }] : []),
-    { provide: 'connections', useValue: { onApplicationShutdown: () => source.close() } },
-  ];
-}
-
-/** The agent and the enforcer of policies, where there is a network to make. */
-export function podNetworkModule(config: PodNetworkConfig, context: ServiceContext): DynamicModule {
-  return {
-    module: PodNetworkModule,
-    providers: [
-      ...contextProviders(config, context),
-      ...(config.mode === 'none' ? [] : nodeProviders(config, context)),
-    ],
-  };
+  return { network, packetFilters, machineNetwork: config.nodeHost ? new IpNodeNetwork(processes) : network };
 }

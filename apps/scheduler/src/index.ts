@@ -1,6 +1,5 @@
-import { plannedMonitoring, type Service } from '@orrery/service';
+import { plannedMonitoring, type Service, serviceModule } from '@orrery/service';
 import { readSettings } from './configuration/read-settings.driver.ts';
-import { schedulerModule } from './scheduler.module.ts';
 import type { SchedulerConfig, SchedulerSettings } from './scheduler-config.ts';
 
 export type { NodeInfo, PodInfo } from './cluster-cache/node-info.ts';
@@ -15,5 +14,5 @@ export const schedulerService: Service<SchedulerConfig, SchedulerSettings> = {
   follows: 'everything',
   settings: (cluster) => ({ leaderElect: true, ...plannedMonitoring(cluster, 'scheduler') }),
   configure: readSettings,
-  module: schedulerModule,
+  module: serviceModule(async () => (await import('./scheduler.module.ts')).SchedulerModule),
 };

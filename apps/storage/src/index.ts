@@ -1,5 +1,5 @@
 import { endsStreamsOf, repliesTo } from '@orrery/bus';
-import type { Service } from '@orrery/service';
+import { type Service, serviceModule } from '@orrery/service';
 import type { StorageConfig } from './storage-config.ts';
 import { storageSettings } from './storage-settings.ts';
 
@@ -20,6 +20,5 @@ export const storageService: Service<StorageConfig> = {
   }),
   replicas: ({ storageReplicas }) => storageReplicas,
   settings: storageSettings,
-  // Loaded here only: members also run without Nest, from sources whose decorators Node does not read.
-  module: async (config, context) => (await import('./storage.module.ts')).storageModule(config, context),
+  module: serviceModule(async () => (await import('./storage.module.ts')).StorageModule),
 };

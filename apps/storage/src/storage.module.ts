@@ -1,27 +1,25 @@
-import { type DynamicModule, Module } from '@nestjs/common';
+import { Module } from '@nestjs/common';
 import { BusServer } from '@orrery/bus/nest';
-import { contextProviders, type ServiceContext } from '@orrery/service';
+import { CONFIG, CONTEXT, provide, type Token } from '@orrery/service';
 import { BackupController } from './backup/backup.controller.ts';
 import type { StorageConfig } from './storage-config.ts';
 import { StorageMember } from './storage-member.ts';
 
-@Module({})
-class StorageModule {}
+const STORAGE_CONFIG: Token<StorageConfig> = CONFIG;
 
-/** A storage member, which serves its hot path itself, and what it answers beside that. */
-export function storageModule(config: StorageConfig, context: ServiceContext): DynamicModule {
-  const { host, bus, subjects } = context;
-  return {
-    module: StorageModule,
-    controllers: [BackupController],
-    providers: [
-      ...contextProviders(config, context),
-      {
-        provide: StorageMember,
-        inject: [BusServer],
-        useFactory: (server: BusServer) =>
-          new StorageMember(config, host, bus, subjects, { failed: () => void server.leaveQueues() }),
-      },
-    ],
-  };
-}
+/**
+ * A storage member, which serves Raft and key-value traffic itself, and the backup endpoint. The member is one provider, because the simulator runs
+ * and restarts the same class without Nest.
+ */
+@Module({
+  controllers: [BackupController],
+  providers: [
+    provide(
+      StorageMember,
+      [STORAGE_CONFIG, CONTEXT, BusServer],
+      (config, { host, bus, subjects }, server) =>
+        new StorageMember(config, host, bus, subjects, { failed: () => void server.leaveQueues() }),
+    ),
+  ],
+})
+export class StorageModule {}

@@ -1,4 +1,4 @@
-import type { ApiRule, Service } from '@orrery/service';
+import { type ApiRule, type Service, serviceModule } from '@orrery/service';
 import {
   snapshotGroup,
   type VolumeProvisionerConfig,
@@ -55,7 +55,5 @@ export const volumeProvisionerService: Service<VolumeProvisionerConfig, VolumePr
           ...(containers === 'simulated' && addOns && { capacity: '1Pi' }),
         }
       : undefined,
-  // Loaded only in clusters that run it.
-  module: async (config, context) =>
-    (await import('./volume-provisioner.module.ts')).volumeProvisionerModule(config, context),
+  module: serviceModule(async () => (await import('./volume-provisioner.module.ts')).VolumeProvisionerModule),
 };

@@ -1,17 +1,19 @@
-import type { DynamicModule } from '@nestjs/common';
-import { clusterSource } from '@orrery/client';
-import { contextProviders, type ServiceContext } from '@orrery/service';
+import { Module } from '@nestjs/common';
+import { CONFIG, Manager, provideClass, provideManager, type Token } from '@orrery/service';
 import { VolumeProvisioner } from './volume-provisioner.ts';
 import { type VolumeProvisionerConfig, volumeProvisionerUser } from './volume-provisioner-config.ts';
 
-class VolumeProvisionerModule {}
+const PROVISIONER_CONFIG: Token<VolumeProvisionerConfig> = CONFIG;
 
-export function volumeProvisionerModule(config: VolumeProvisionerConfig, context: ServiceContext): DynamicModule {
-  const managed = { ...context, fieldManager: 'volume-provisioner' };
-  const useFactory = () =>
-    new VolumeProvisioner(config, clusterSource(managed, volumeProvisionerUser, config.kubeconfig));
-  return {
-    module: VolumeProvisionerModule,
-    providers: [...contextProviders(config, context), { provide: VolumeProvisioner, useFactory }],
-  };
-}
+/** The CSI driver and its controllers are no providers: `start-provisioning.ts` is loaded with the first PVC. */
+@Module({
+  providers: [
+    provideManager(PROVISIONER_CONFIG, ({ kubeconfig }) => ({
+      user: volumeProvisionerUser,
+      kubeconfig,
+      fieldManager: 'volume-provisioner',
+    })),
+    provideClass(VolumeProvisioner, [PROVISIONER_CONFIG, Manager]),
+  ],
+})
+export class VolumeProvisionerModule {}

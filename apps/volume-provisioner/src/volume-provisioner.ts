@@ -1,7 +1,7 @@
 import { claimClass, PersistentVolumeClaim, StorageClass } from '@orrery/api/objects';
-import { type ClusterSource, CoalescedSync, createInformers, type Informers } from '@orrery/client';
+import { CoalescedSync } from '@orrery/client';
 import { holdTime } from '@orrery/runtime';
-import { Startup } from '@orrery/service';
+import type { Manager } from '@orrery/service';
 import { install, keepDefaultClass } from './classes/default-class.ts';
 import { startWhen } from './start-when.ts';
 import { driverName, recordsFolder, type VolumeProvisionerConfig } from './volume-provisioner-config.ts';
@@ -9,26 +9,22 @@ import { driverName, recordsFolder, type VolumeProvisionerConfig } from './volum
 /** Keeps the default class, and starts driver and controllers with the first claim for them: a cluster without one does not pay for them. */
 export class VolumeProvisioner {
   readonly checkName = 'volume provisioner';
-  private readonly startup = new Startup();
-  private readonly informers: Informers;
   private waking: CoalescedSync | undefined;
 
   constructor(
     private readonly config: VolumeProvisionerConfig,
-    private readonly context: ClusterSource,
-  ) {
-    this.informers = createInformers(context);
-  }
+    private readonly manager: Manager,
+  ) {}
 
   async onApplicationBootstrap(): Promise<void> {
-    const { startup, config, context } = this;
-    const { api, host } = context;
-    const classes = this.informers.for(StorageClass);
-    const claims = this.informers.for(PersistentVolumeClaim, {
+    const { config } = this;
+    const { cluster, informers, startup } = this.manager;
+    const { api, host } = cluster;
+    const classes = informers.for(StorageClass);
+    const claims = informers.for(PersistentVolumeClaim, {
       indexes: { class: (claim) => [claimClass(claim) ?? ''] },
     });
-    await startup.run({ stop: () => context.close() });
-    await startup.run(this.informers);
+    await startup.run(informers);
     if (config.installs) {
       const keeping = new CoalescedSync(
         async () => {
@@ -53,16 +49,12 @@ export class VolumeProvisioner {
       () => hasVolumes || classes.lister.list().some(isAskedFor),
       async (parts) => {
         const { startProvisioning } = await holdTime(host.timers, import('./start-provisioning.ts'));
-        await startProvisioning(parts, config, context);
+        await startProvisioning(parts, config, cluster);
       },
     );
   }
 
-  beforeApplicationShutdown(): Promise<void> {
-    return this.startup.stop();
-  }
-
   health(): string | undefined {
-    return this.informers.problem ?? this.waking?.problem;
+    return this.manager.informers.problem ?? this.waking?.problem;
   }
 }

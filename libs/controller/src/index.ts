@@ -17,4 +17,5 @@ export * from './reconciler/right.ts';
 export type * from './reconciler/sync-context.ts';
 export * from './reconciler/terminal-error.ts';
 export * from './runtime/controller-runtime.ts';
+export * from './runtime/leader-terms.ts';
 export type { Tracer } from './tracing/tracer.ts';

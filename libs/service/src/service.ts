@@ -33,7 +33,7 @@ export interface ProcessControl {
  * in `beforeApplicationShutdown`.
  */
 export interface Service<Config, Settings = Config> extends BusService {
-  /** What it is made of. May be loaded by the call: a promise then. */
+  /** Its Nest module, usually from `serviceModule`. */
   module(config: Config, context: ServiceContext): DynamicModule | Promise<DynamicModule>;
   /** What its `user` may do in the API. Left out: what every user may. */
   readonly apiRights?: ApiRights;
@@ -78,26 +78,4 @@ export interface Replica {
 export interface CertificateHolder<Settings> {
   /** Uses the certificates and keys of `settings` for new connections; open ones stay. May be called before the start. */
   renewCertificates(settings: Settings): void;
-}
-
-/** Injection tokens of what every service gets. */
-export const HOST = Symbol('HOST');
-export const BUS = Symbol('BUS');
-export const SUBJECTS = Symbol('SUBJECTS');
-export const INSTANCE = Symbol('INSTANCE');
-/** Injection token of the service's own configuration. */
-export const CONFIG = Symbol('CONFIG');
-
-/** The providers behind the tokens above, for an app's module. */
-export function contextProviders<Config>(
-  config: Config,
-  context: ServiceContext,
-): { provide: symbol; useValue: unknown }[] {
-  return [
-    { provide: CONFIG, useValue: config },
-    { provide: HOST, useValue: context.host },
-    { provide: BUS, useValue: context.bus },
-    { provide: SUBJECTS, useValue: context.subjects },
-    { provide: INSTANCE, useValue: context.instance },
-  ];
 }

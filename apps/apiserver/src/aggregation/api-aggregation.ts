@@ -69,7 +69,7 @@ export class ApiAggregation {
   }
 
   /** How this server proves to others that it may name the user. */
-  renewCertificates(proxyClient: ProxyClientConfig): void {
+  useCertificates(proxyClient: ProxyClientConfig): void {
     this.servers.renewCertificates(proxyClient);
   }
 

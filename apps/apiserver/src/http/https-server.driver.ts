@@ -105,7 +105,7 @@ export class HttpsServer {
   }
 
   /** For new connections. */
-  renewCertificates(config: Pick<HttpsConfig, 'certificate' | 'key' | 'clientCertificateAuthority'>): void {
+  useCertificates(config: Pick<HttpsConfig, 'certificate' | 'key' | 'clientCertificateAuthority'>): void {
     this.config = { ...this.config, ...config };
     this.server?.setSecureContext(secureContext(this.config));
   }

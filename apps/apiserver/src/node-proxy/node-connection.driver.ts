@@ -22,7 +22,7 @@ export class NodeConnection {
   constructor(private config: KubeletClientConfig) {}
 
   /** For new connections. */
-  renewCertificates(config: KubeletClientConfig): void {
+  useCertificates(config: KubeletClientConfig): void {
     this.config = config;
   }
 

@@ -1,28 +1,31 @@
 import type { Node } from '@orrery/api/objects';
 import { type Clock, formatTime } from '@orrery/runtime';
-import { MetricsRegistry } from '@orrery/service';
+import type { MetricsRegistry } from '@orrery/service';
 import type { HttpAnswer } from './http-port.ts';
 
 /** What the proxy tells about itself, under upstream's paths and names. */
 export class ProxyStatus {
-  readonly metrics = new MetricsRegistry();
-  private readonly durations = this.metrics.histogram({
-    name: 'kubeproxy_sync_proxy_rules_duration_seconds',
-    help: 'How long it took to write rules.',
-    labels: ['ip_family'],
-    buckets: Array.from({ length: 15 }, (_, power) => 2 ** power / 1000),
-  });
-  private readonly times = this.metrics.gauge({
-    name: 'kubeproxy_sync_proxy_rules_last_timestamp_seconds',
-    help: 'When rules were last written.',
-    labels: ['ip_family'],
-  });
+  private readonly durations: ReturnType<MetricsRegistry['histogram']>;
+  private readonly times: ReturnType<MetricsRegistry['gauge']>;
   private updatedAt = 0;
 
   constructor(
     private readonly mode: string,
     private readonly clock: Clock,
-  ) {}
+    private readonly metrics: MetricsRegistry,
+  ) {
+    this.durations = metrics.histogram({
+      name: 'kubeproxy_sync_proxy_rules_duration_seconds',
+      help: 'How long it took to write rules.',
+      labels: ['ip_family'],
+      buckets: Array.from({ length: 15 }, (_, power) => 2 ** power / 1000),
+    });
+    this.times = metrics.gauge({
+      name: 'kubeproxy_sync_proxy_rules_last_timestamp_seconds',
+      help: 'When rules were last written.',
+      labels: ['ip_family'],
+    });
+  }
 
   async measure(family: string, write: () => Promise<void>): Promise<void> {
     const begun = this.clock.monotonic();

@@ -1,34 +1,29 @@
-import { type ClusterSource, CoalescedSync, createInformers, type Informers } from '@orrery/client';
+import { CoalescedSync } from '@orrery/client';
 import { familyOf, type IpFamily, ruleCheckInterval } from '@orrery/packet-filter';
-import { inNetwork, systemProcesses } from '@orrery/runtime';
-import { type MetricsRegistry, Startup } from '@orrery/service';
+import type { Manager } from '@orrery/service';
 import type { DataPlane } from '../data-plane/data-plane.ts';
 import { type HealthCheck, healthAnswer, healthCheck } from '../health-checks/health-checks.ts';
 import type { HttpPort } from '../health-checks/http-port.ts';
-import { HttpPorts } from '../health-checks/http-ports.driver.ts';
-import { ProxyStatus } from '../health-checks/proxy-status.ts';
+import type { HttpPorts } from '../health-checks/http-ports.driver.ts';
+import type { ProxyStatus } from '../health-checks/proxy-status.ts';
 import type { ActiveConfig } from '../kube-proxy-config.ts';
 import { dataPlane } from '../modes/data-planes.ts';
 import { proxyModeObstacle } from '../modes/mode-obstacle.ts';
-import { NodePrograms } from '../node-programs/node-programs.ts';
-import { ServiceChanges } from './service-changes.ts';
+import type { NodePrograms } from '../node-programs/node-programs.ts';
+import type { ServiceChanges } from './service-changes.ts';
 import { settleIn } from './settle-in.ts';
 
 /** Reading all rules back holds up changes, for seconds with 10,000 services: with more than these it is done less often. */
 const servicesPerInterval = 2000;
 
-/** Keeps the node's data planes, one for each IP family, as services and their endpoints want them. */
+/**
+ * Keeps the node's data planes, one for each IP family, as services and their endpoints want them. Rules stay when it stops, so that connections survive
+ * a restart; `removeServiceRules` removes them.
+ */
 export class Proxier {
   readonly checkName = 'rules';
-  readonly metrics: MetricsRegistry;
-  private readonly startup = new Startup();
-  private readonly informers: Informers;
-  private readonly changes: ServiceChanges;
-  private readonly programs: NodePrograms;
   private readonly planes = new Map<IpFamily, DataPlane>();
   private readonly checks = new Map<string, HealthCheck>();
-  private readonly status: ProxyStatus;
-  private readonly httpPorts: HttpPorts;
   private readonly sync: CoalescedSync;
   /** Follows each `sync`. It starts programs for which neither rules nor the start should wait. */
   private readonly followUp: CoalescedSync;
@@ -37,52 +32,45 @@ export class Proxier {
 
   constructor(
     private readonly config: ActiveConfig,
-    private readonly source: ClusterSource,
+    private readonly manager: Manager,
+    private readonly changes: ServiceChanges,
+    private readonly programs: NodePrograms,
+    private readonly status: ProxyStatus,
+    private readonly httpPorts: HttpPorts,
   ) {
-    const { timers, logger, clock, processes = systemProcesses } = source.host;
-    this.informers = createInformers(source);
-    this.changes = new ServiceChanges(this.informers, config.nodeName);
-    this.programs = new NodePrograms(processes, inNetwork(config.networkNamespace));
-    this.status = new ProxyStatus(config.mode, clock);
-    this.metrics = this.status.metrics;
-    this.httpPorts = new HttpPorts(config.networkNamespace, logger);
+    const { timers, logger } = manager.cluster.host;
     this.sync = new CoalescedSync(() => this.apply(), timers, logger);
     this.followUp = new CoalescedSync(() => this.afterRules(), timers, logger);
   }
 
   /** Resolves when the rules for what exists now have been tried. */
   async onApplicationBootstrap(): Promise<void> {
-    const { sync, startup, source } = this;
-    await startup.run({ stop: () => source.close() });
+    const { sync } = this;
+    const { cluster, informers, startup } = this.manager;
     await this.openPlanes();
-    for (const part of [this.informers, this.httpPorts, this.followUp, sync]) await startup.run(part);
+    for (const part of [informers, this.httpPorts, this.followUp, sync]) await startup.run(part);
     await this.changes.follow(startup, () => sync.request());
     await startup.open(
-      async () => source.host.timers.every(ruleCheckInterval, () => this.check()),
+      async () => cluster.host.timers.every(ruleCheckInterval, () => this.check()),
       (timer) => timer.cancel(),
     );
     sync.request();
     await sync.settled();
   }
 
-  /** Leaves the rules in place: connections go on while the proxy restarts. `removeServiceRules` takes them away. */
-  beforeApplicationShutdown(): Promise<void> {
-    return this.startup.stop();
-  }
-
   health(): string | undefined {
-    return this.informers.problem ?? this.sync.problem;
+    return this.manager.informers.problem ?? this.sync.problem;
   }
 
   private async openPlanes(): Promise<void> {
     const { programs, config } = this;
     const obstacle = await proxyModeObstacle(config.mode, programs.processes);
     if (obstacle) throw new Error(obstacle);
-    const parts = { programs, logger: this.source.host.logger, onLoss: () => this.sync.request() };
+    const parts = { programs, logger: this.manager.cluster.host.logger, onLoss: () => this.sync.request() };
     for (const clusterCidr of [config.clusterCidr, config.secondClusterCidr ?? []].flat()) {
       const plane = await dataPlane(config.mode, { ...parts, clusterCidr, packetFilter: config.packetFilter });
       this.planes.set(familyOf(clusterCidr), plane);
-      await this.startup.run(plane);
+      await this.manager.startup.run(plane);
     }
   }
 
@@ -113,7 +101,8 @@ export class Proxier {
 
   private async afterRules(): Promise<void> {
     const { config, planes, programs } = this;
-    if (!config.packetFilter) this.settling ??= settleIn(config, [...planes.keys()], programs, this.source.host.logger);
+    if (!config.packetFilter)
+      this.settling ??= settleIn(config, [...planes.keys()], programs, this.manager.cluster.host.logger);
     await this.settling;
     await this.httpPorts.serve(this.wantedPorts());
   }

@@ -1,8 +1,14 @@
 import { isForbidden, isNotFound } from '@orrery/api/objects';
-import { type InformerContext, LeaderElection, type WatchInformerContext } from '@orrery/client';
-import { ControllerMetrics, ControllerRuntime, type ControllerRuntimeOptions } from '@orrery/controller';
+import type { InformerContext, WatchInformerContext } from '@orrery/client';
+import {
+  ControllerMetrics,
+  ControllerRuntime,
+  type ControllerRuntimeOptions,
+  LeaderTerms,
+  type Term,
+} from '@orrery/controller';
 import { errorMessage } from '@orrery/runtime';
-import { MetricsRegistry, registerLeaderMetrics } from '@orrery/service';
+import { Leadership, MetricsRegistry, registerLeaderMetrics } from '@orrery/service';
 import type { Operator } from '../operator/operator.ts';
 import { installAdvice, OperatorError } from './operator-error.ts';
 
@@ -17,13 +23,9 @@ export interface LeadingOptions extends Omit<ControllerRuntimeOptions, 'metrics'
 /** Runs the reconcilers of an operator while this instance leads, with fresh caches for each term. */
 export class LeadingControllers {
   private readonly counts: ControllerMetrics;
-  private readonly election: LeaderElection;
-  private readonly stopping = new AbortController();
+  private readonly leadership: Leadership;
+  private readonly terms = new LeaderTerms();
   private readonly started = Promise.withResolvers<void>();
-  private runtime: ControllerRuntime | undefined;
-  /** The only term, where there is no election. */
-  private term: Promise<void> | undefined;
-  private failure: string | undefined;
   private leaseFailure: string | undefined;
 
   constructor(
@@ -34,63 +36,52 @@ export class LeadingControllers {
   ) {
     const { namespace, name } = operator;
     this.counts = new ControllerMetrics(metrics);
-    this.election = new LeaderElection(cluster.api, cluster.host, {
+    this.leadership = new Leadership(cluster.api, cluster.host, {
+      leaderElect: options.leaderElection !== false,
       lease: { namespace, name },
       identity: `${name}_${cluster.host.ids.uuid()}`,
       onFailure: (error) => this.leaseFailed(error),
       onTaken: () => this.started.resolve(),
     });
-    registerLeaderMetrics(metrics, name, this);
+    registerLeaderMetrics(metrics, name, () => this.leading);
   }
 
   get leading(): boolean {
-    return this.runtime !== undefined;
+    return this.terms.isRunning;
   }
 
   /** Why the reconcilers of the leader do not work; `undefined` when they do, or another instance leads. */
   get problem(): string | undefined {
-    return this.failure ?? this.runtime?.informers.problem;
+    return this.terms.problem;
   }
 
   /** Resolves when the reconcilers work, or another instance leads. Rejects where the Lease is out of reach, or a reconciler does not start. */
   start(): Promise<void> {
     if (this.operator.reconcilers.length === 0) this.started.resolve();
-    else if (this.options.leaderElection === false) this.term = this.lead(this.stopping.signal);
-    else this.election.start((signal) => this.lead(signal));
+    else this.leadership.start((signal) => this.terms.run(this.newTerm(), signal));
     return this.started.promise;
   }
 
-  async stop(): Promise<void> {
-    this.stopping.abort();
+  stop(): Promise<void> {
     this.started.resolve();
-    await Promise.all([this.election.stop(), this.term]);
+    return this.leadership.stop();
   }
 
-  private async lead(signal: AbortSignal): Promise<void> {
-    if (signal.aborted) return;
+  private newTerm(): Term {
     const { tracer, onProblem } = this.options;
     const runtime = new ControllerRuntime(this.cluster, { tracer, onProblem, metrics: this.counts });
-    this.runtime = runtime;
-    this.failure = undefined;
     this.leaseFailure = undefined;
-    const starting = this.startReconcilers(runtime, signal);
-    await new Promise((resolve) => signal.addEventListener('abort', resolve, { once: true }));
-    this.runtime = undefined;
-    await runtime.stop();
-    await starting;
-  }
-
-  private async startReconcilers(runtime: ControllerRuntime, signal: AbortSignal): Promise<void> {
-    try {
-      for (const { make } of this.operator.reconcilers) runtime.register(make);
-      await runtime.start();
-      this.started.resolve();
-    } catch (error) {
-      if (signal.aborted) return;
-      this.failure = String(error);
-      this.cluster.host.logger.error('reconcilers did not start', { error });
-      this.started.reject(error);
-    }
+    return {
+      runtime,
+      register: () => {
+        for (const { make } of this.operator.reconcilers) runtime.register(make);
+      },
+      started: () => this.started.resolve(),
+      failed: (error) => {
+        this.cluster.host.logger.error('reconcilers did not start', { error });
+        this.started.reject(error);
+      },
+    };
   }
 
   /** Fails the start; after it, each new reason gets one line. */

@@ -43,7 +43,7 @@ export class InstanceStatus {
     const registries = providersOf(this.modules).flatMap((part) =>
       'metrics' in part && part.metrics instanceof MetricsRegistry ? [part.metrics] : [],
     );
-    return registries.map((registry) => registry.text()).join('');
+    return [...new Set(registries)].map((registry) => registry.text()).join('');
   }
 }
 

@@ -1,11 +1,7 @@
 import type { MetricsRegistry } from './metrics-registry.ts';
 
 /** Shows whether this instance holds the Lease `name`, as upstream does. */
-export function registerLeaderMetrics(
-  registry: MetricsRegistry,
-  name: string,
-  election: { readonly leading: boolean },
-): void {
+export function registerLeaderMetrics(registry: MetricsRegistry, name: string, isLeader: () => boolean): void {
   registry.computed(
     'gauge',
     {
@@ -13,6 +9,6 @@ export function registerLeaderMetrics(
       help: 'Gauge of if the reporting system is master of the relevant lease, 0 indicates backup, 1 indicates master.',
       labels: ['name'],
     },
-    () => [[[name], election.leading ? 1 : 0]],
+    () => [[[name], isLeader() ? 1 : 0]],
   );
 }

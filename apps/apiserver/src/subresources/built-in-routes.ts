@@ -1,15 +1,23 @@
 import { Lease, Pod, PodDisruptionBudget, type ResourceTable } from '@orrery/api';
 import type { Host } from '@orrery/runtime';
-import type { Registry } from '../assemble-registry.ts';
-import type { RequestAuthenticator } from '../authentication/request/request-authenticator.ts';
-import { ServiceAccountTokens } from '../authentication/service-account-tokens.driver.ts';
+import type { AdmissionChain } from '../admission/admission.ts';
+import type { Authentication } from '../authentication/create-authentication.ts';
+import type { ServiceAccountTokens } from '../authentication/service-account-tokens.driver.ts';
 import type { Authorizer } from '../authorization/authorizer.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';
-import type { ApiServerConfig } from '../config/api-server-config.ts';
 import { ConnectAdmission } from '../node-proxy/connect-admission.ts';
 import { HttpProxyHandler } from '../node-proxy/http-proxy-handler.driver.ts';
-import { NodeConnection } from '../node-proxy/node-connection.driver.ts';
+import type { NodeConnection } from '../node-proxy/node-connection.driver.ts';
 import { PodConnectHandler } from '../node-proxy/pod-connect-handler.ts';
+import type { FieldTracker } from '../registry/field-tracker.ts';
+import type { ObjectDecoder } from '../registry/object-decoder.ts';
+import type { ObjectDeleter } from '../registry/object-deleter.ts';
+import type { ObjectLookup } from '../registry/object-lookup.ts';
+import type { ObjectReader } from '../registry/object-reader.ts';
+import type { ObjectStore } from '../registry/object-store.ts';
+import type { ObjectUpdater } from '../registry/object-updater.ts';
+import type { ResourceHandler } from '../registry/resource-handler.ts';
+import type { SystemWriter } from '../registry/system-writer.ts';
 import type { ServiceResolver } from '../webhooks/service-resolver.ts';
 import type { SimulatedAddresses } from '../webhooks/simulated-addresses.ts';
 import { AdmittedCreation } from './admitted-creation.ts';
@@ -23,42 +31,43 @@ import { SettledWrites } from './settled-writes.ts';
 import { TokenRequestHandler } from './token-request-handler.ts';
 
 export interface RouteInputs {
-  readonly config: ApiServerConfig;
   readonly table: ResourceTable;
-  readonly registry: Registry;
   readonly cache: ObjectCache;
+  readonly objects: ObjectStore;
+  readonly lookup: ObjectLookup;
+  readonly admission: AdmissionChain;
+  readonly decoder: ObjectDecoder;
+  readonly fields: FieldTracker;
+  readonly reader: ObjectReader;
+  readonly updater: ObjectUpdater;
+  readonly deleter: ObjectDeleter;
+  readonly writer: SystemWriter;
+  readonly generic: ResourceHandler;
+  readonly authentication: Authentication;
   readonly authorizer: Authorizer;
+  readonly tokens: ServiceAccountTokens;
   readonly services: ServiceResolver;
   readonly simulatedAddresses: SimulatedAddresses;
-  readonly authenticator: RequestAuthenticator;
+  readonly kubelets: NodeConnection | undefined;
   readonly host: Host;
 }
 
-export interface AssembledRoutes {
-  readonly routes: ResourceRoutes;
-  /** What checks service account tokens, which the routes issue. */
-  readonly tokens: ServiceAccountTokens;
-  readonly kubelets: NodeConnection | undefined;
-}
-
 /** Who answers which resource and subresource. */
-export function assembleRoutes(inputs: RouteInputs): AssembledRoutes {
-  const { config, table, registry, cache, authorizer, services, simulatedAddresses, authenticator, host } = inputs;
-  const { objects, lookup, admission, decoder, fields, reader, updater, deleter, writer, generic } = registry;
-  const tokens = new ServiceAccountTokens(config.serviceAccount, host.clock, () => host.ids.uuid());
+export function builtInRoutes(inputs: RouteInputs): ResourceRoutes {
+  const { table, cache, authentication, authorizer, tokens, services, simulatedAddresses, kubelets, host } = inputs;
+  const { objects, lookup, admission, decoder, fields, reader, updater, deleter, writer, generic } = inputs;
   const pods = table.mustFind(Pod);
   const budgets = table.mustFind(PodDisruptionBudget);
   const binding = new BindingHandler(pods, objects, decoder, admission, host);
-  const kubelets = config.kubelet && new NodeConnection(config.kubelet);
   const connections = new ConnectAdmission(admission);
   const connect = new PodConnectHandler(table, lookup, kubelets, connections, simulatedAddresses);
   const proxy = new HttpProxyHandler(reader, services, simulatedAddresses, connections);
-  const review = new AdmittedCreation(new ReviewHandler(authorizer, authenticator, decoder), admission);
+  const review = new AdmittedCreation(new ReviewHandler(authorizer, authentication.requests, decoder), admission);
   const token = new AdmittedCreation(new TokenRequestHandler(reader, cache, table, decoder, tokens), admission);
   const findLease = (name: string) =>
     lookup.cached(table.mustFind(Lease), 'kube-system', name)?.object as Lease | undefined;
   const settled = new SettledWrites(generic, cache);
-  const routes = new ResourceRoutes(generic, {
+  return new ResourceRoutes(generic, {
     'admissionregistration.k8s.io/mutatingadmissionpolicies': settled,
     'admissionregistration.k8s.io/mutatingadmissionpolicybindings': settled,
     'admissionregistration.k8s.io/mutatingwebhookconfigurations': settled,
@@ -88,5 +97,4 @@ export function assembleRoutes(inputs: RouteInputs): AssembledRoutes {
     '/pods/binding': binding,
     '/serviceaccounts/token': token,
   });
-  return { routes, tokens, kubelets };
 }

@@ -1,27 +1,27 @@
 import type { Host } from '@orrery/runtime';
 import type { MetricsRegistry } from '@orrery/service';
-import { readKubeconfigServer } from './admission/webhook/webhook-kubeconfig.ts';
-import { credentialsProblem } from './authentication/certificates/credentials-problem.ts';
-import { AbacAuthorization } from './authorization/abac/abac-authorization.ts';
-import { alwaysAllow, alwaysDeny } from './authorization/always-authorization.ts';
-import type { AuthorizationMode } from './authorization/authorization-mode.ts';
-import { Authorizer } from './authorization/authorizer.ts';
-import { ComponentAuthorization } from './authorization/component-authorization.ts';
+import { readKubeconfigServer } from '../admission/webhook/webhook-kubeconfig.ts';
+import { credentialsProblem } from '../authentication/certificates/credentials-problem.ts';
+import { AbacAuthorization } from '../authorization/abac/abac-authorization.ts';
+import { alwaysAllow, alwaysDeny } from '../authorization/always-authorization.ts';
+import type { AuthorizationMode } from '../authorization/authorization-mode.ts';
+import { Authorizer } from '../authorization/authorizer.ts';
+import { ComponentAuthorization } from '../authorization/component-authorization.ts';
 import {
   AuthorizationConfigurationError,
   type AuthorizerConfiguration,
-} from './authorization/configuration/authorization-configuration.ts';
-import { ConfiguredAuthorization } from './authorization/configuration/configured-authorization.ts';
-import { CountedAuthorization } from './authorization/counted-authorization.ts';
-import { MastersAuthorization } from './authorization/masters-authorization.ts';
-import { WebhookAuthorization } from './authorization/webhook/webhook-authorization.ts';
-import type { ApiServerConfig } from './config/api-server-config.ts';
-import { ConfigurationFault } from './config/decode-configuration.ts';
-import { machineFiles } from './config/read-file.driver.ts';
-import { AuthorizationMetrics } from './metrics/authorization-metrics.ts';
-import { ReloadMetrics } from './metrics/reload-metrics.ts';
-import { httpExchange } from './remote-servers/http-exchange.driver.ts';
-import { ServerAddressError } from './remote-servers/review-post.ts';
+} from '../authorization/configuration/authorization-configuration.ts';
+import { ConfiguredAuthorization } from '../authorization/configuration/configured-authorization.ts';
+import { CountedAuthorization } from '../authorization/counted-authorization.ts';
+import { MastersAuthorization } from '../authorization/masters-authorization.ts';
+import { WebhookAuthorization } from '../authorization/webhook/webhook-authorization.ts';
+import type { ApiServerConfig } from '../config/api-server-config.ts';
+import { ConfigurationFault } from '../config/decode-configuration.ts';
+import { machineFiles } from '../config/read-file.driver.ts';
+import { AuthorizationMetrics } from '../metrics/authorization-metrics.ts';
+import { ReloadMetrics } from '../metrics/reload-metrics.ts';
+import { httpExchange } from '../remote-servers/http-exchange.driver.ts';
+import { ServerAddressError } from '../remote-servers/review-post.ts';
 
 export interface AuthorizationInputs {
   readonly config: ApiServerConfig;
@@ -38,7 +38,7 @@ export interface Authorization {
 }
 
 /** Puts together what decides who may do what. Starts nothing. */
-export function assembleAuthorization(inputs: AuthorizationInputs): Authorization {
+export function authorizerChain(inputs: AuthorizationInputs): Authorization {
   const { config, metrics, host } = inputs;
   const { abac, configurationFile } = config.authorization ?? {};
   const counters = new AuthorizationMetrics(metrics);

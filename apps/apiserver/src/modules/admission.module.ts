@@ -1,0 +1,95 @@
+import { Module } from '@nestjs/common';
+import { ResourceTable } from '@orrery/api';
+import { HOST, MetricsRegistry, provide, provideClass, token } from '@orrery/service';
+import { AdmissionChain } from '../admission/admission.ts';
+import { AdmissionReader } from '../admission/admission-reader.ts';
+import { builtInPlugins } from '../admission/built-in-plugins.ts';
+import { DeviceGuard } from '../admission/devices/device-guard.ts';
+import { RequestMatcher } from '../admission/matching/request-matcher.ts';
+import { selectPlugins } from '../admission/plugin-selection.ts';
+import { ExpressionValidation } from '../admission/policy/expression-validation.ts';
+import { policyPlugins } from '../admission/policy/policy-plugins.ts';
+import { EscalationGuard } from '../admission/rbac/escalation-guard.ts';
+import { webhookPlugins } from '../admission/webhook/webhook-plugins.ts';
+import { Authorizer } from '../authorization/authorizer.ts';
+import { RbacPolicy } from '../authorization/rbac/rbac-policy.ts';
+import { ObjectCache } from '../cache/object-cache.ts';
+import { DefinitionCatalog } from '../custom-resources/definition-catalog.ts';
+import { ObjectVersions } from '../custom-resources/object-versions.ts';
+import { AdmissionMetrics } from '../metrics/admission-metrics.ts';
+import { ObjectLookup } from '../registry/object-lookup.ts';
+import { ObjectStore } from '../registry/object-store.ts';
+import { PodRuleAdmission } from '../simulated-pods/pod-rule-admission.ts';
+import { PodRules } from '../simulated-pods/pod-rules.ts';
+import { ObjectLeases } from '../storage/object-leases.ts';
+import { AuthorizationModule } from './authorization.module.ts';
+import { SERVER_CONFIG } from './server-config.ts';
+import { STORE, StorageModule } from './storage.module.ts';
+import { WEBHOOKS, WebhooksModule } from './webhooks.module.ts';
+
+/** Where pods are simulated. */
+export const POD_RULES = token<PodRules | undefined>('POD_RULES');
+
+/** The admission chain, and the objects as its plugins read them. */
+@Module({
+  imports: [StorageModule, WebhooksModule, AuthorizationModule],
+  providers: [
+    provide(
+      ObjectStore,
+      [STORE, ObjectCache, ObjectVersions, HOST],
+      (store, cache, versions, { clock }) => new ObjectStore(store, cache, new ObjectLeases(store, clock), versions),
+    ),
+    provideClass(ObjectLookup, [ObjectCache, ObjectStore]),
+    provide(
+      POD_RULES,
+      [SERVER_CONFIG, ObjectCache, ObjectLookup, DefinitionCatalog],
+      ({ simulatedPodCidr }, ...parts) => (simulatedPodCidr === undefined ? undefined : new PodRules(...parts)),
+    ),
+    provide(
+      AdmissionChain,
+      {
+        config: SERVER_CONFIG,
+        catalog: DefinitionCatalog,
+        cache: ObjectCache,
+        objects: ObjectStore,
+        lookup: ObjectLookup,
+        versions: ObjectVersions,
+        authorizer: Authorizer,
+        rbac: RbacPolicy,
+        client: WEBHOOKS,
+        podRules: POD_RULES,
+        registry: MetricsRegistry,
+        host: HOST,
+      },
+      ({ config, catalog, cache, objects, lookup, versions, authorizer, rbac, client, podRules, registry, host }) => {
+        const matcher = new RequestMatcher(catalog, lookup);
+        const metrics = new AdmissionMetrics(registry);
+        const reader = new AdmissionReader(ResourceTable.builtIn(), lookup, cache);
+        const plugins = [
+          ...builtInPlugins({ reader, objects, authorizer, host }),
+          ...webhookPlugins({ matcher, authorizer, versions, client, cache, metrics, host }),
+          ...policyPlugins({
+            table: catalog,
+            matcher,
+            lookup,
+            cache,
+            authorizer,
+            versions,
+            metrics,
+            clock: host.clock,
+          }),
+        ];
+        return new AdmissionChain([
+          new EscalationGuard(rbac, authorizer),
+          new ExpressionValidation(),
+          new DeviceGuard(reader, authorizer),
+          ...selectPlugins(plugins, config.admission),
+          // Last: webhooks may have changed images and labels.
+          ...(podRules ? [new PodRuleAdmission(podRules, cache, host.clock)] : []),
+        ]);
+      },
+    ),
+  ],
+  exports: [ObjectStore, ObjectLookup, POD_RULES, AdmissionChain],
+})
+export class AdmissionModule {}

@@ -1,0 +1,89 @@
+import { Module } from '@nestjs/common';
+import { parseCidrs, ResourceTable } from '@orrery/api';
+import { HOST, provide, provideClass, token } from '@orrery/service';
+import { PolicyStatusController } from '../admission/policy/policy-status-controller.ts';
+import { extensionAuthenticationConfig } from '../aggregation/extension-authentication.ts';
+import { PolicyKeeper } from '../authorization/rbac/policy-keeper.ts';
+import { ClusterBootstrap } from '../bootstrap/cluster-bootstrap.ts';
+import { ObjectCache } from '../cache/object-cache.ts';
+import { DefinitionCatalog } from '../custom-resources/definition-catalog.ts';
+import { DefinitionController } from '../custom-resources/definition-controller.ts';
+import { DefaultObjectsKeeper } from '../flow-control/default-objects-keeper.ts';
+import { SystemWriter } from '../registry/system-writer.ts';
+import { AddressClaims } from '../service-addresses/address-claims.ts';
+import { AddressRepair } from '../service-addresses/address-repair.ts';
+import { PodRuleKeeper } from '../simulated-pods/pod-rule-keeper.ts';
+import { AdmissionModule, POD_RULES } from './admission.module.ts';
+import { HTTPS, PipelineModule } from './pipeline.module.ts';
+import { RegistryModule } from './registry.module.ts';
+import { httpsPortDefault, SERVER_CONFIG } from './server-config.ts';
+import { StorageModule } from './storage.module.ts';
+
+/** `undefined` where the resource is not served. */
+export const CRD_CONTROLLER = token<DefinitionController | undefined>('CRD_CONTROLLER');
+export const POLICY_STATUS = token<PolicyStatusController | undefined>('POLICY_STATUS');
+/** Where pods are simulated. */
+export const POD_RULE_KEEPER = token<PodRuleKeeper | undefined>('POD_RULE_KEEPER');
+
+/** The controllers that kube-apiserver runs itself: initial objects, address repair, and the status of CRDs and policies. */
+@Module({
+  imports: [StorageModule, AdmissionModule, RegistryModule, PipelineModule],
+  providers: [
+    provide(
+      ClusterBootstrap,
+      [SERVER_CONFIG, ResourceTable, SystemWriter, ObjectCache, HTTPS, HOST],
+      (config, table, writer, cache, https, host) => {
+        const settings = {
+          advertiseAddress: config.advertiseAddress,
+          port: () => https?.port || config.https?.port || httpsPortDefault,
+          serviceCidrs: parseCidrs(config.serviceCidr),
+          extensionAuthentication: extensionAuthenticationConfig(config),
+        };
+        return new ClusterBootstrap(table, writer, cache, settings, host);
+      },
+    ),
+    provide(
+      PolicyKeeper,
+      [ResourceTable, ObjectCache, SystemWriter, HOST],
+      (table, cache, writer, { timers }) => new PolicyKeeper(table, cache, writer, timers),
+    ),
+    provide(
+      DefaultObjectsKeeper,
+      [ObjectCache, SystemWriter, HOST],
+      (...parts) => new DefaultObjectsKeeper(ResourceTable.builtIn(), ...parts),
+    ),
+    provideClass(AddressRepair, [ResourceTable, AddressClaims, ObjectCache, HOST]),
+    provide(
+      CRD_CONTROLLER,
+      [DefinitionCatalog, ObjectCache, SystemWriter, HOST],
+      ({ definitions }, ...parts) => definitions && new DefinitionController(definitions, ...parts),
+    ),
+    provide(POLICY_STATUS, [ResourceTable, DefinitionCatalog, ObjectCache, SystemWriter, HOST], (table, ...parts) => {
+      const policies = table.find('admissionregistration.k8s.io', 'v1', 'validatingadmissionpolicies');
+      return policies && new PolicyStatusController(policies, ...parts);
+    }),
+    provide(
+      POD_RULE_KEEPER,
+      {
+        config: SERVER_CONFIG,
+        rules: POD_RULES,
+        table: ResourceTable,
+        cache: ObjectCache,
+        writer: SystemWriter,
+        host: HOST,
+      },
+      ({ config, rules, ...others }) =>
+        rules && new PodRuleKeeper({ ...others, rules, installsDefinition: config.installsPodRules === true }),
+    ),
+  ],
+  exports: [
+    ClusterBootstrap,
+    PolicyKeeper,
+    DefaultObjectsKeeper,
+    AddressRepair,
+    CRD_CONTROLLER,
+    POLICY_STATUS,
+    POD_RULE_KEEPER,
+  ],
+})
+export class ControllersModule {}

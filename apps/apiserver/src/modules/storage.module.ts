@@ -1,0 +1,80 @@
+import { Module } from '@nestjs/common';
+import { ResourceTable, servedRows } from '@orrery/api';
+import { CONTEXT, HOST, MetricsRegistry, provide, provideClass, type ServiceContext, token } from '@orrery/service';
+import { ObjectCache } from '../cache/object-cache.ts';
+import { DefinitionCatalog, withDefinitionRules } from '../custom-resources/definition-catalog.ts';
+import { Encryption } from '../encryption/encryption.ts';
+import { StorageMetrics } from '../metrics/storage-metrics.ts';
+import { BusKeyValueStore } from '../storage/bus-key-value-store.ts';
+import { EtcdCompaction } from '../storage/etcd/etcd-compaction.ts';
+import { EtcdRegistryFeed } from '../storage/etcd/etcd-registry-feed.ts';
+import { EtcdStorage } from '../storage/etcd/etcd-storage.ts';
+import type { KeyValueStore } from '../storage/key-value-store.ts';
+import { StorageConnection } from '../storage/storage-connection.ts';
+import { SERVER_CONFIG } from './server-config.ts';
+
+/** Where an etcd cluster stores the objects, the API server publishes the registry log and compacts, as the storage service otherwise does. */
+export interface EtcdParts {
+  readonly storage: EtcdStorage;
+  readonly feed: EtcdRegistryFeed;
+  readonly compaction: EtcdCompaction;
+}
+
+const ETCD_STORAGE = token<EtcdStorage | undefined>('ETCD_STORAGE');
+export const ETCD = token<EtcdParts | undefined>('ETCD');
+export const ENCRYPTION = token<Encryption | undefined>('ENCRYPTION');
+export const STORE = token<KeyValueStore>('STORE');
+
+/** The stored objects: our storage service or etcd, encryption at rest, the watch cache, and the resources that are served. */
+@Module({
+  providers: [
+    provideClass(MetricsRegistry, []),
+    provide(StorageMetrics, [MetricsRegistry, HOST], (metrics, { clock }) => new StorageMetrics(metrics, clock)),
+    provide(
+      ETCD_STORAGE,
+      [SERVER_CONFIG, StorageMetrics, HOST],
+      ({ etcd }, metrics, host) => etcd && new EtcdStorage(etcd, host.ids.uuid(), metrics, host),
+    ),
+    provide(
+      ENCRYPTION,
+      [SERVER_CONFIG, HOST, MetricsRegistry],
+      ({ encryption }, host, metrics) => encryption && new Encryption(encryption, host, metrics),
+    ),
+    provide(
+      STORE,
+      [ETCD_STORAGE, ENCRYPTION, StorageMetrics, CONTEXT],
+      (etcd, encryption, metrics, { bus, subjects, host }) => {
+        const store = etcd?.store ?? new BusKeyValueStore(new StorageConnection(bus, subjects, host), metrics);
+        return encryption?.storeBefore(store) ?? store;
+      },
+    ),
+    provide(
+      ObjectCache,
+      [STORE, ENCRYPTION, CONTEXT],
+      (store, encryption, { bus, subjects, host }) =>
+        new ObjectCache(store, encryption?.busBefore(bus) ?? bus, subjects, host),
+    ),
+    provide(
+      ETCD,
+      [ETCD_STORAGE, ObjectCache, CONTEXT],
+      (storage, cache, context) => storage && etcdParts(storage, cache, context),
+    ),
+    provide(ResourceTable, [SERVER_CONFIG], ({ runtimeConfig }) =>
+      withDefinitionRules(new ResourceTable(servedRows(ResourceTable.builtIn(), runtimeConfig))),
+    ),
+    provideClass(DefinitionCatalog, [ResourceTable, ObjectCache]),
+  ],
+  exports: [MetricsRegistry, ETCD, ENCRYPTION, STORE, ObjectCache, ResourceTable, DefinitionCatalog],
+})
+export class StorageModule {}
+
+function etcdParts(storage: EtcdStorage, cache: ObjectCache, { bus, subjects, host }: ServiceContext): EtcdParts {
+  const { timers, logger } = host;
+  const compaction = new EtcdCompaction({
+    connection: storage.connection,
+    timers,
+    logger,
+    spent: () => cache.revision,
+  });
+  return { storage, feed: new EtcdRegistryFeed(storage, bus, subjects, host), compaction };
+}

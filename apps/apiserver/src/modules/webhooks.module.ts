@@ -1,0 +1,57 @@
+import { Module } from '@nestjs/common';
+import { ModuleRef } from '@nestjs/core';
+import { HOST, provide, provideClass, token } from '@orrery/service';
+import { ObjectCache } from '../cache/object-cache.ts';
+import { ConversionWebhook } from '../custom-resources/conversion-webhook.ts';
+import { DefinitionCatalog } from '../custom-resources/definition-catalog.ts';
+import { ObjectVersions } from '../custom-resources/object-versions.ts';
+import { SystemWriter } from '../registry/system-writer.ts';
+import { BackendWarnings } from '../simulated-backends/backend-warnings.ts';
+import { SimulatedBackends } from '../simulated-backends/simulated-backends.ts';
+import { withSimulatedWebhooks } from '../simulated-backends/simulated-webhooks.ts';
+import { HttpsWebhookClient } from '../webhooks/https-webhook-client.driver.ts';
+import { withLocalWebhooks } from '../webhooks/local-webhooks.ts';
+import { ServiceResolver } from '../webhooks/service-resolver.ts';
+import { SimulatedAddresses } from '../webhooks/simulated-addresses.ts';
+import type { WebhookClient } from '../webhooks/webhook-client.ts';
+import { SERVER_CONFIG } from './server-config.ts';
+import { StorageModule } from './storage.module.ts';
+
+/** Calls a webhook wherever it is: in this process, in a simulated pod, or over HTTPS. */
+export const WEBHOOKS = token<WebhookClient>('WEBHOOKS');
+
+/** Connections to the servers that objects name: admission and conversion webhooks, and extension API servers. */
+@Module({
+  imports: [StorageModule],
+  providers: [
+    provideClass(SimulatedAddresses, [ObjectCache, SERVER_CONFIG]),
+    provide(
+      ServiceResolver,
+      [ObjectCache, SimulatedAddresses, HOST],
+      (cache, simulated, { random }) => new ServiceResolver(cache, random, simulated),
+    ),
+    provide(
+      HttpsWebhookClient,
+      [ServiceResolver, HOST],
+      (services, { timers }) => new HttpsWebhookClient(services, timers),
+    ),
+    provide(SimulatedBackends, [SERVER_CONFIG, ServiceResolver, ModuleRef, HOST], (config, services, modules, host) => {
+      // Looked up at its first use: the writer depends on admission, and so on this module.
+      const warnings = new BackendWarnings(() => modules.get(SystemWriter, { strict: false }), host);
+      return new SimulatedBackends(services, warnings, config.simulatedBackends);
+    }),
+    provide(
+      WEBHOOKS,
+      [SERVER_CONFIG, HttpsWebhookClient, SimulatedBackends, ObjectCache, HOST],
+      (config, https, simulated, cache, { timers }) =>
+        withLocalWebhooks(withSimulatedWebhooks(https, simulated, cache), config.localWebhooks, timers),
+    ),
+    provide(
+      ObjectVersions,
+      [DefinitionCatalog, WEBHOOKS, HOST],
+      (catalog, webhooks, host) => new ObjectVersions(catalog, new ConversionWebhook(webhooks, host)),
+    ),
+  ],
+  exports: [SimulatedAddresses, ServiceResolver, HttpsWebhookClient, SimulatedBackends, WEBHOOKS, ObjectVersions],
+})
+export class WebhooksModule {}

@@ -1,0 +1,58 @@
+import { token } from '@orrery/service';
+import type { PolicyStatusController } from './admission/policy/policy-status-controller.ts';
+import type { ApiAggregation } from './aggregation/api-aggregation.ts';
+import type { AuditBackends } from './audit/audit-backends.ts';
+import type { Authentication } from './authentication/create-authentication.ts';
+import type { ConfiguredAuthorization } from './authorization/configuration/configured-authorization.ts';
+import type { NodeReferences } from './authorization/node/node-references.ts';
+import type { PolicyKeeper } from './authorization/rbac/policy-keeper.ts';
+import type { RbacPolicy } from './authorization/rbac/rbac-policy.ts';
+import type { ClusterBootstrap } from './bootstrap/cluster-bootstrap.ts';
+import type { ObjectCache } from './cache/object-cache.ts';
+import type { DefinitionController } from './custom-resources/definition-controller.ts';
+import type { Encryption } from './encryption/encryption.ts';
+import type { DefaultObjectsKeeper } from './flow-control/default-objects-keeper.ts';
+import type { FlowController } from './flow-control/flow-controller.ts';
+import type { BusFace } from './http/bus-face.ts';
+import type { HttpsServer } from './http/https-server.driver.ts';
+import type { EtcdParts } from './modules/storage.module.ts';
+import type { NodeConnection } from './node-proxy/node-connection.driver.ts';
+import type { ServerPhase } from './server-info/server-checks.ts';
+import type { AddressRepair } from './service-addresses/address-repair.ts';
+import type { PodRuleKeeper } from './simulated-pods/pod-rule-keeper.ts';
+import type { HttpsWebhookClient } from './webhooks/https-webhook-client.driver.ts';
+
+/** The parts that are started and stopped. */
+export interface ApiServerParts {
+  /** Where an etcd cluster keeps the objects. */
+  readonly etcd: EtcdParts | undefined;
+  readonly authentication: Authentication;
+  /** Reads the file that says who decides. */
+  readonly authorization: ConfiguredAuthorization | undefined;
+  readonly encryption: Encryption | undefined;
+  readonly cache: ObjectCache;
+  /** Follow what authorization depends on. */
+  readonly rbac: RbacPolicy;
+  readonly nodeReferences: NodeReferences;
+  readonly bootstrap: ClusterBootstrap;
+  /** Makes the default roles. */
+  readonly roles: PolicyKeeper;
+  readonly addressRepair: AddressRepair;
+  readonly definitions: DefinitionController | undefined;
+  readonly policyStatus: PolicyStatusController | undefined;
+  /** Where pods are simulated. */
+  readonly podRules: PodRuleKeeper | undefined;
+  readonly webhooks: HttpsWebhookClient;
+  readonly aggregation: ApiAggregation;
+  readonly flowController: FlowController;
+  readonly keeper: DefaultObjectsKeeper;
+  readonly audit: AuditBackends | undefined;
+  readonly busFace: BusFace;
+  /** How logs, exec and port-forward reach nodes. */
+  readonly kubelets: NodeConnection | undefined;
+  readonly https: HttpsServer | undefined;
+  /** Shown by the health endpoints. */
+  readonly phase: ServerPhase;
+}
+
+export const SERVER_PARTS = token<ApiServerParts>('SERVER_PARTS');

@@ -1,0 +1,68 @@
+import type { Host } from '@orrery/runtime';
+import type { CertificateHolder } from '@orrery/service';
+import type { KubeletConfig, KubeletHttpsConfig } from './kubelet-config.ts';
+import type { NodeBase } from './node-parts.ts';
+import type { NodeContext } from './pod-workers/node-context.ts';
+import type { PodWorkers } from './pod-workers/pod-workers.ts';
+import type { Served } from './run-node.ts';
+import { ClientAccess } from './server/client-access.ts';
+import { KubeletApi } from './server/kubelet-api.ts';
+import { kubeletConfiguration } from './server/kubelet-configuration.ts';
+import type { KubeletServer } from './server/kubelet-server.driver.ts';
+import { ServicePodLogs } from './server/service-pod-logs.ts';
+import { NodeStats } from './stats/node-stats.ts';
+import { UsageReader } from './stats/usage-reader.ts';
+
+/** The kubelet's own API: logs, exec, stats and metrics, over HTTPS where that is configured. */
+export class NodeServer implements CertificateHolder<Pick<KubeletConfig, 'https'>> {
+  private https: KubeletHttpsConfig | undefined;
+  private server: KubeletServer | undefined;
+
+  constructor({ https }: KubeletConfig) {
+    this.https = https;
+  }
+
+  renewCertificates({ https }: Pick<KubeletConfig, 'https'>): void {
+    this.https = https;
+    if (https) this.server?.renewCertificates(https);
+  }
+
+  async serve(
+    { config, host, startup, api, cri, machine, facts, pods }: NodeBase,
+    context: NodeContext,
+    workers: PodWorkers,
+  ): Promise<Served> {
+    const source = {
+      nodeName: config.nodeName,
+      cri,
+      clock: host.clock,
+      logger: host.logger,
+      machine,
+      facts,
+      cgroupRoot: config.cgroupRoot,
+      memoryCapacity: context.memoryCapacity,
+      pods: () => kubeletApi.currentPods(),
+    };
+    const stats = new NodeStats(source, context.probeMetrics);
+    const configuration = kubeletConfiguration(config, Number(context.capacity.pods));
+    const servicePods = new ServicePodLogs(pods.lister, config.serviceLogsFolder);
+    const kubeletApi: KubeletApi = new KubeletApi(context, workers, stats, configuration, servicePods);
+    const access = new ClientAccess(api, host.clock, host.logger, config.nodeName);
+    const server = this.https && (await kubeletServer(this.https, kubeletApi, config, host, access));
+    this.server = server;
+    if (server) await startup.run(server);
+    return { port: server?.port, usage: new UsageReader(source) };
+  }
+}
+
+/** Loaded only where something listens. */
+async function kubeletServer(
+  https: KubeletHttpsConfig,
+  api: KubeletApi,
+  { podLogsFolder, networkNamespace }: KubeletConfig,
+  host: Host,
+  access: ClientAccess,
+): Promise<KubeletServer> {
+  const { KubeletServer: Server } = await import('./server/kubelet-server.driver.ts');
+  return new Server(https, api, podLogsFolder, host, access, networkNamespace);
+}

@@ -1,0 +1,27 @@
+import type { HealthCheck, Leadership, Manager } from '@orrery/service';
+import type { SchedulerConfiguration } from './configuration/configuration-types.ts';
+import { shownConfiguration } from './configuration/shown-configuration.ts';
+import type { Scheduler } from './scheduler/scheduler.ts';
+
+/** Starts the scheduler, alone or as one of several candidates. */
+export class SchedulerRunner implements HealthCheck {
+  readonly checkName = 'scheduler';
+
+  constructor(
+    private readonly configuration: SchedulerConfiguration,
+    private readonly manager: Manager,
+    private readonly leadership: Leadership,
+    private readonly scheduler: Scheduler,
+  ) {}
+
+  async onApplicationBootstrap(): Promise<void> {
+    const { manager, scheduler } = this;
+    await manager.serveMonitoring(this, shownConfiguration(this.configuration));
+    await manager.startup.run(scheduler);
+    await manager.lead(this.leadership, (signal) => scheduler.lead(signal));
+  }
+
+  health(): string | undefined {
+    return this.manager.informers.problem;
+  }
+}

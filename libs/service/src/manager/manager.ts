@@ -1,0 +1,99 @@
+import {
+  type ApiObserver,
+  type ClusterSource,
+  clusterSource,
+  createInformers,
+  type DynamicClient,
+  type Informers,
+} from '@orrery/client';
+import { clientMetrics } from '../metrics/client-metrics.ts';
+import { registerLeaderMetrics } from '../metrics/leader-metrics.ts';
+import { MetricsRegistry } from '../metrics/metrics-registry.ts';
+import { registerProcessMetrics } from '../metrics/process-metrics.driver.ts';
+import { Monitoring, type MonitoringConfig } from '../monitoring/monitoring.ts';
+import type { CertificateHolder, HealthCheck, Measured, ServiceContext } from '../service.ts';
+import { Startup } from '../startup.ts';
+import { Leadership, type LeadershipOptions } from './leadership.ts';
+
+export interface ManagerOptions {
+  /** Whom the service acts as on the bus. */
+  readonly user: string;
+  /** Path of a kubeconfig: the service then uses that cluster, over HTTPS. */
+  readonly kubeconfig?: string | undefined;
+  readonly fieldManager?: string;
+  /** Adds the metrics of the API client and of the process, as upstream's control plane has them. */
+  readonly isInstrumented?: boolean;
+  /** Where `serveMonitoring` listens. */
+  readonly monitoring?: MonitoringConfig | undefined;
+}
+
+/**
+ * What a client of the API server needs, as in controller-runtime's manager: the connection, informers, metrics and leader election. When the
+ * application shuts down, it stops every part that was started with `startup`, and closes the connection last.
+ */
+export class Manager implements Measured, CertificateHolder<Pick<ManagerOptions, 'monitoring'>> {
+  readonly metrics = new MetricsRegistry();
+  readonly startup = new Startup();
+  readonly cluster: ClusterSource;
+  /** Started by the service, once it has requested all that it needs. */
+  readonly informers: Informers;
+  private readonly observer: ApiObserver | undefined;
+  private monitoringConfig: MonitoringConfig | undefined;
+  private monitoring: Monitoring | undefined;
+
+  constructor(
+    private readonly context: ServiceContext,
+    private readonly options: ManagerOptions,
+  ) {
+    const { user, kubeconfig, fieldManager, isInstrumented, monitoring } = options;
+    this.observer = isInstrumented ? clientMetrics(this.metrics, context.host.clock) : undefined;
+    if (isInstrumented) registerProcessMetrics(this.metrics);
+    this.cluster = clusterSource(
+      { ...context, ...(fieldManager && { fieldManager }) },
+      user,
+      kubeconfig,
+      this.observer,
+    );
+    this.informers = createInformers(this.cluster);
+    this.monitoringConfig = monitoring;
+  }
+
+  /** A client that acts as one of the users in `Service.actsAs`. With a kubeconfig there is only that file's user. */
+  apiAs(user: string): DynamicClient {
+    if (this.options.kubeconfig !== undefined) return this.cluster.api;
+    return clusterSource(this.context, user, undefined, this.observer).api;
+  }
+
+  /** This instance as a candidate. Provide it, so that status and `orrery step-down` find it. */
+  leadership(options: Omit<LeadershipOptions, 'identity'>): Leadership {
+    const { host, instance } = this.context;
+    const leadership = new Leadership(this.cluster.api, host, { ...options, identity: instance });
+    if (options.leaderElect) registerLeaderMetrics(this.metrics, options.lease.name, () => leadership.isLeader);
+    return leadership;
+  }
+
+  /** Calls `lead` for each term, until the application shuts down. */
+  lead(leadership: Leadership, lead: (signal: AbortSignal) => Promise<void>): Promise<void> {
+    return this.startup.run({ start: () => leadership.start(lead), stop: () => leadership.stop() });
+  }
+
+  /** Serves `/metrics`, `/healthz` and `/configz`, if `monitoring` is set. `configuration` must contain no secrets. */
+  serveMonitoring(check: HealthCheck, configuration: object): Promise<void> {
+    const { api, host } = this.cluster;
+    this.monitoring = new Monitoring(this.monitoringConfig, { metrics: this.metrics, check, configuration, api }, host);
+    return this.startup.run(this.monitoring);
+  }
+
+  renewCertificates({ monitoring }: Pick<ManagerOptions, 'monitoring'>): void {
+    this.monitoringConfig &&= monitoring ?? this.monitoringConfig;
+    this.monitoring?.renewCertificates(monitoring);
+  }
+
+  beforeApplicationShutdown(): Promise<void> {
+    return this.startup.stop();
+  }
+
+  onApplicationShutdown(): void {
+    this.cluster.close();
+  }
+}

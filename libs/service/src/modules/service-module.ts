@@ -1,0 +1,45 @@
+import type { DynamicModule, Type } from '@nestjs/common';
+import type { Bus, Subjects } from '@orrery/bus';
+import type { Host } from '@orrery/runtime';
+import type { ServiceContext } from '../service.ts';
+import { token } from './providers.ts';
+
+/** Injection tokens of what every service gets. */
+export const HOST = token<Host>('HOST');
+export const BUS = token<Bus>('BUS');
+export const SUBJECTS = token<Subjects>('SUBJECTS');
+export const INSTANCE = token<string>('INSTANCE');
+/** The four above together. */
+export const CONTEXT = token<ServiceContext>('CONTEXT');
+/** Injection token of the service's own configuration. A module gives it its type: `const DNS_CONFIG: Token<DnsConfig> = CONFIG`. */
+export const CONFIG: symbol = Symbol('CONFIG');
+
+/** The providers behind the tokens above. */
+export function contextProviders<Config>(
+  config: Config,
+  context: ServiceContext,
+): { provide: symbol; useValue: unknown }[] {
+  return [
+    { provide: CONFIG, useValue: config },
+    { provide: HOST, useValue: context.host },
+    { provide: BUS, useValue: context.bus },
+    { provide: SUBJECTS, useValue: context.subjects },
+    { provide: INSTANCE, useValue: context.instance },
+    { provide: CONTEXT, useValue: context },
+  ];
+}
+
+/**
+ * `Service.module` for a `@Module()` class: it and all modules that it imports can inject the tokens above. The class is loaded with the first
+ * instance, so that reading a service's permissions or settings loads neither its code nor Nest.
+ */
+export function serviceModule(
+  load: () => Promise<Type>,
+): (config: unknown, context: ServiceContext) => Promise<DynamicModule> {
+  let loaded: Promise<Type> | undefined;
+  return async (config, context) => {
+    loaded ??= load();
+    const providers = contextProviders(config, context);
+    return { module: await loaded, global: true, providers, exports: providers.map(({ provide }) => provide) };
+  };
+}
