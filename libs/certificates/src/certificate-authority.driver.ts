@@ -1,5 +1,5 @@
 import { createPrivateKey, generateKeyPairSync, type KeyObject, webcrypto, X509Certificate } from 'node:crypto';
-import { isIP } from 'node:net';
+import { isIPv4, isIPv6 } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import { type Clock, type Milliseconds, SystemClock } from '@orrery/runtime';
 import type * as X509 from '@peculiar/x509';
@@ -208,7 +208,7 @@ export function holdsFor({ certificate }: KeyPair, subject: Subject): boolean {
   const { CN, O = [] } = current.toLegacyObject().subject;
   // A copy, because an array of another realm, where tests run, is never strictly equal.
   if (CN !== commonName || !isDeepStrictEqual([O].flat(), [...organizations])) return false;
-  return names.every((name) => (isIP(name) ? current.checkIP(name) : current.checkHost(name)) !== undefined);
+  return names.every((name) => (isAddress(name) ? current.checkIP(name) : current.checkHost(name)) !== undefined);
 }
 
 /** A private key for signing service account tokens (ES256), PEM. */
@@ -236,7 +236,7 @@ function distinguishedName({ commonName, organizations = [] }: Subject): X509.Js
 }
 
 function alternativeName(name: string): X509.JsonGeneralName {
-  return { type: isIP(name) ? 'ip' : 'dns', value: name };
+  return { type: isAddress(name) ? 'ip' : 'dns', value: name };
 }
 
 function serialNumber(): string {
@@ -254,4 +254,9 @@ async function privateKeyPem(key: webcrypto.CryptoKey): Promise<string> {
 
 function der(key: KeyObject): Buffer {
   return key.export({ format: 'der', type: 'pkcs8' });
+}
+
+/** Not `isIP`: for a DNS name it compiles the pattern of IPv6 addresses, which takes milliseconds of each start. */
+function isAddress(name: string): boolean {
+  return name.includes(':') ? isIPv6(name) : isIPv4(name);
 }

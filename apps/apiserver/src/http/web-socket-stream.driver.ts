@@ -1,11 +1,9 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { protobufWatchMediaType } from '@orrery/api';
-import { type WebSocket, WebSocketServer } from 'ws';
+import type { WebSocket } from 'ws';
 import { type ApiResponse, bodyChunks, jsonMediaType } from './api-response.ts';
 
-/** A watching client has nothing to say. */
-const receivedBytesMax = 4 * 1024;
 const lineFeed = 0x0a;
 const goingAway = 1001;
 const protocolHeader = 'sec-websocket-protocol';
@@ -14,8 +12,6 @@ export const tokenProtocolPrefix = 'base64url.bearer.authorization.k8s.io.';
 const base64Protocol = 'base64.binary.k8s.io';
 /** What a stream of bytes, such as a log, can be sent by. Watches take whatever the client names. */
 const byteProtocols = ['binary.k8s.io', base64Protocol];
-
-const server = new WebSocketServer({ noServer: true, maxPayload: receivedBytesMax });
 
 /** The bearer token that the request for a WebSocket carries as a sub-protocol. */
 export function webSocketToken(headers: IncomingHttpHeaders): string | undefined {
@@ -74,7 +70,11 @@ async function accept(
   // The handshake agrees on what it finds there.
   if (protocol === undefined) delete incoming.headers[protocolHeader];
   else incoming.headers[protocolHeader] = protocol;
-  const client = await new Promise<WebSocket>((resolve) => server.handleUpgrade(incoming, socket, head, resolve));
+  // Loaded with the first WebSocket: most clusters never see one.
+  const { webSocketServer } = await import('./web-socket-server.driver.ts');
+  const client = await new Promise<WebSocket>((resolve) =>
+    webSocketServer.handleUpgrade(incoming, socket, head, resolve),
+  );
   client.on('error', () => client.terminate());
   return client;
 }
