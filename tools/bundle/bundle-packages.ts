@@ -5,34 +5,26 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { build } from 'esbuild';
 import { bundleProduct } from './bundle-product.ts';
-import { productPackage } from './load-product.ts';
+import { loadEntry } from './load-product.cjs';
 import { packageEntries } from './package-entries.ts';
-import { productFolder } from './product-folder.ts';
-import { placesOfModules } from './program-plugins.ts';
+import { productBundle } from './product-folder.ts';
 import { relativeSpecifier } from './relative-specifier.ts';
 
 const root = join(import.meta.dirname, '../..');
-/** JavaScript, since test runners read no types outside of their project. */
-const loader = join(productFolder, 'load-product.mjs');
+const loader = join(import.meta.dirname, 'load-product.cjs');
 
 const { inputs } = await bundleProduct();
-await build({
-  entryPoints: [join(import.meta.dirname, 'load-product.ts')],
-  outfile: loader,
-  bundle: true,
-  format: 'esm',
-  platform: 'node',
-  plugins: [placesOfModules(productFolder)],
-  logLevel: 'error',
-});
 for (const { specifier, source, facade } of packageEntries()) {
   if (facade === undefined) continue;
+  const pathTo = (file: string) => JSON.stringify(relativeSpecifier(dirname(facade), file));
+  const names = Object.keys(loadEntry(productBundle, specifier));
   const lines = [
     ...nestOf(source).map((name) => `import ${JSON.stringify(name)};`),
-    `import { productPackage } from ${JSON.stringify(relativeSpecifier(dirname(facade), loader))};`,
-    `export const { ${Object.keys(productPackage(specifier)).join(', ')} } = productPackage(${JSON.stringify(specifier)});`,
+    "import { fileURLToPath } from 'node:url';",
+    `import { loadEntry } from ${pathTo(loader)};`,
+    `const bundlePath = fileURLToPath(new URL(${pathTo(productBundle)}, import.meta.url));`,
+    `export const { ${names.join(', ')} } = loadEntry(bundlePath, ${JSON.stringify(specifier)});`,
   ];
   mkdirSync(dirname(facade), { recursive: true });
   writeFileSync(facade, `${lines.join('\n')}\n`);

@@ -2,44 +2,77 @@
  * Bundles the programs, `orrery` and each service, from what the compiler has written: a start then reads a dozen files instead of two
  * thousand. They share their parts, and `orrery` loads only those of the command at hand.
  *
- *   node tools/bundle/bundle-programs.ts
+ *   node tools/bundle/bundle-programs.ts      for the checkout
  */
-import { readdirSync, rmSync, statSync } from 'node:fs';
-import { resolve as absolute, join } from 'node:path';
-import { build } from 'esbuild';
+import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { type BuildOptions, build } from 'esbuild';
 import { packagesIn } from '../format/workspaces.ts';
 import { asciiScripts } from './ascii-source.ts';
+import { commonOptions } from './common-options.ts';
+import { checkout, type Destination, programsFolder } from './destination.ts';
+import { builtInsPreamble, completedNodeModules } from './node-20/older-node.ts';
 import { onlyWhatIsUsed, placesOfModules } from './program-plugins.ts';
 import { quickLoading } from './quick-loading.ts';
 
-const apps = join(import.meta.dirname, '../../apps');
-const folder = join(apps, 'orrery/dist/programs');
+const root = checkout.folder;
+const plugins = [completedNodeModules, quickLoading, onlyWhatIsUsed];
 /** A running cluster still loads parts of the build that it was started with. */
 const oldPartsKeptMs = 7 * 24 * 3600 * 1000;
 
-const { metafile } = await build({
-  entryPoints: Object.fromEntries(packagesIn(apps).map((name) => [name, join(apps, name, 'dist/main.js')])),
-  outdir: folder,
-  chunkNames: 'part-[hash]',
-  bundle: true,
-  splitting: true,
-  format: 'esm',
-  platform: 'node',
-  target: 'node24',
-  // CommonJS packages ask for Node's own modules in their way.
-  banner: {
-    js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);",
-  },
-  // Of a CommonJS package that is loaded later, importers would get no names.
-  alias: { '@peculiar/x509': '@peculiar/x509/build/x509.es.js' },
-  sourcemap: 'linked',
-  metafile: true,
-  logLevel: 'error',
-  plugins: [quickLoading, onlyWhatIsUsed, placesOfModules(folder), asciiScripts],
-});
+if (import.meta.main) await bundlePrograms(checkout);
 
-const written = new Set(Object.keys(metafile.outputs).map((path) => absolute(path)));
-for (const entry of readdirSync(folder, { recursive: true, withFileTypes: true })) {
-  const path = join(entry.parentPath, entry.name);
-  if (entry.isFile() && !written.has(path) && statSync(path).mtimeMs < Date.now() - oldPartsKeptMs) rmSync(path);
+/**
+ * Writes all that the programs need to run. The checkout, the images and the package all get theirs from here, so a step that ships more
+ * files with the programs, such as static assets, belongs here and writes below `outdir`.
+ */
+export async function bundlePrograms(destination: Destination): Promise<void> {
+  const outdir = join(destination.folder, programsFolder);
+  const apps = packagesIn(join(root, 'apps'));
+  const { metafile } = await build({
+    ...moduleOptions(destination),
+    entryPoints: Object.fromEntries(apps.map((app) => [app, join(root, 'apps', app, 'dist/main.js')])),
+    outdir,
+    chunkNames: 'part-[hash]',
+    splitting: true,
+    plugins: [...plugins, placesOfModules(join(root, programsFolder)), asciiScripts],
+  });
+  if (destination.isRelease) await bundleHelpers(destination, Object.keys(metafile.inputs));
+  else removeOldParts(outdir, Object.keys(metafile.outputs));
+}
+
+function moduleOptions(destination: Destination) {
+  // CommonJS packages ask for Node's own modules in their way.
+  const require =
+    "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);";
+  return {
+    ...commonOptions(destination, 'linked'),
+    format: 'esm',
+    banner: { js: require + builtInsPreamble(destination) },
+  } satisfies BuildOptions;
+}
+
+/** The programs that modules start from beside themselves, each in one small file. A checkout has the compiler's output in those places. */
+async function bundleHelpers(destination: Destination, modules: readonly string[]): Promise<void> {
+  const helpers = modules
+    .filter((path) => /^(apps|libs)\//.test(path))
+    .flatMap((path) =>
+      [...readFileSync(join(root, path), 'utf8').matchAll(/nodeProgram\(import\.meta\.url, '([\w-]+)'\)/g)].map(
+        ([, name]) => join(dirname(path), `${name}.js`),
+      ),
+    );
+  await build({
+    ...moduleOptions(destination),
+    entryPoints: Object.fromEntries(helpers.map((path) => [path.replace(/\.js$/, ''), join(root, path)])),
+    outdir: destination.folder,
+    plugins,
+  });
+}
+
+function removeOldParts(folder: string, outputs: readonly string[]): void {
+  const written = new Set(outputs.map((path) => resolve(root, path)));
+  for (const entry of readdirSync(folder, { recursive: true, withFileTypes: true })) {
+    const path = join(entry.parentPath, entry.name);
+    if (entry.isFile() && !written.has(path) && statSync(path).mtimeMs < Date.now() - oldPartsKeptMs) rmSync(path);
+  }
 }

@@ -3,20 +3,25 @@ import { dirname, sep } from 'node:path';
 import type { Plugin, ResolveResult } from 'esbuild';
 import { relativeSpecifier } from './relative-specifier.ts';
 
-const ourModules = /[\\/]((apps|libs)[\\/][^\\/]+[\\/](dist|src)|tools[\\/]bundle)[\\/].*\.[jt]s$/;
+const ourModules = /[\\/](apps|libs)[\\/][^\\/]+[\\/](dist|src)[\\/].*\.[jt]s$/;
 
-/** Modules find files, such as programs that they start, from where they lie themselves. `folder` is that of the bundle. */
-export function placesOfModules(folder: string): Plugin {
+/** Modules find files, such as programs that they start, from where they lie themselves. `folder` is that of the bundle; `placeOf` may name another place for a module. */
+export function placesOfModules(folder: string, placeOf = (path: string) => path): Plugin {
   return {
     name: 'import.meta.url is that of the module',
     setup: ({ onLoad }) =>
       onLoad({ filter: ourModules }, ({ path }) => {
         const source = readFileSync(path, 'utf8');
         if (!source.includes('import.meta.url')) return undefined;
-        const place = `new URL(${JSON.stringify(relativeSpecifier(folder, path))}, import.meta.url).href`;
+        const place = `new URL(${JSON.stringify(relativeSpecifier(folder, placeOf(path)))}, import.meta.url).href`;
         return { contents: source.replaceAll('import.meta.url', place), resolveDir: dirname(path), loader: 'default' };
       }),
   };
+}
+
+/** Where the compiler writes a source file of ours. */
+export function compiledPath(source: string): string {
+  return source.replace(/^(.*[\\/](?:apps|libs)[\\/][^\\/]+[\\/])src([\\/].*)\.ts$/, '$1dist$2.js');
 }
 
 /** Marks what has been resolved once, so that it is not resolved for ever. */

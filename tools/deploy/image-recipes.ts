@@ -6,7 +6,8 @@ import { buildImages, busyboxFiles, type ImageRecipe } from '@orrery/container-r
 import { machineProgramFiles } from '@orrery/orrery';
 import { ORRERY_VERSION } from '@orrery/service';
 import { helloImages } from '../../apps/orrery/src/example-images/hello-images.ts';
-import { bundlePrograms } from '../pack/bundle-package.ts';
+import { bundlePrograms } from '../bundle/bundle-programs.ts';
+import { releaseIn } from '../bundle/destination.ts';
 import { components, dataFolder, imageOf, nodeHost, programFileOf, userId } from './components.ts';
 
 type Files = ImageRecipe['files'];
@@ -123,7 +124,7 @@ function find(
 async function bundleFiles(): Promise<Files> {
   const folder = mkdtempSync(join(tmpdir(), 'orrery-images-'));
   try {
-    await bundlePrograms(folder);
+    await bundlePrograms(releaseIn(folder));
     writeFileSync(join(folder, 'package.json'), '{"type":"module"}\n');
     writeFileSync(join(folder, 'sbom.cdx.json'), billOfMaterials());
     const paths = readdirSync(folder, { recursive: true, withFileTypes: true })

@@ -60,7 +60,7 @@ it('unpacks Zstandard on Node 20', async () => {
   const frames = ['first '.repeat(50_000), 'second'];
   writeFileSync(join(project.folder, 'layer'), Buffer.concat(frames.map((text) => zstdCompressSync(text))));
   const script = `fs.createReadStream('layer').pipe(require(process.argv[1]).createZstdDecompress()).pipe(process.stdout)`;
-  expect(await project.run('node', ['-e', script, join(import.meta.dirname, 'node-20/zlib.mjs')])).toBe(
+  expect(await project.run('node', ['-e', script, join(import.meta.dirname, '../bundle/node-20/zlib.mjs')])).toBe(
     frames.join(''),
   );
 });

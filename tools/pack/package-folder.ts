@@ -1,9 +1,11 @@
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { join, resolve } from 'node:path';
-import { bundlePackage } from './bundle-package.ts';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { bundlePrograms } from '../bundle/bundle-programs.ts';
+import { bundleScript } from '../bundle/bundle-script.ts';
+import { programsFolder, releaseIn } from '../bundle/destination.ts';
+import { loadEntry } from '../bundle/load-product.cjs';
+import { builtInsImport, bundleBuiltIns } from '../bundle/node-20/older-node.ts';
 import { writeDeclarations } from './declarations.ts';
-import { builtInsImport } from './node-20/older-node.ts';
 import { manualFolder, writeManual } from './package-manual.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -13,6 +15,14 @@ const oldestNode = '^20.19 || >=22.12';
 const command = 'bin/orrery.mjs';
 /** Files of the checkout that modules or users look for, in the same places. */
 const files = ['apps/orrery/bin/orrery.js', 'k8s-manifests/examples/hello.yaml', 'proto/orrery'];
+/** What runs before a bundle is loaded. */
+const loaderFiles = ['../bundle/load-product.cjs', '../bundle/foreign-errors.cjs', 'node-version.cjs'];
+/** What users import, below `dist`. */
+const script = `${programsFolder}/product.js`;
+const entries = readdirSync(join(import.meta.dirname, 'entries')).map((file) => ({
+  specifier: basename(file, '.ts'),
+  source: join(import.meta.dirname, 'entries', file),
+}));
 
 /**
  * Makes the package that people install, in `folder`, from what `npm run build` has written. Replaces `package.json`, `README.md`, `bin`, `dist` and `docs` there; what else is in the
@@ -20,28 +30,36 @@ const files = ['apps/orrery/bin/orrery.js', 'k8s-manifests/examples/hello.yaml',
  */
 export async function makePackageFolder(folder: string): Promise<void> {
   const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as Record<string, unknown>;
-  const dist = join(folder, 'dist');
+  const dist = resolve(folder, 'dist');
   rmSync(dist, { recursive: true, force: true });
   mkdirSync(dist, { recursive: true });
-  const doors = await bundlePackage(dist);
+  await bundlePrograms(releaseIn(dist));
+  await bundleScript(releaseIn(dist), script, entries);
+  await bundleBuiltIns(dist);
+  const doors = entries.map(({ specifier }) => specifier);
   writeDeclarations(folder, doors);
   writeManual(folder);
   cpSync(join(import.meta.dirname, 'command.mjs'), join(folder, command));
   for (const path of files) cpSync(join(root, path), join(dist, path), { recursive: true });
-  for (const file of ['load.cjs', 'foreign-errors.cjs', 'node-version.cjs'])
-    cpSync(join(import.meta.dirname, file), join(dist, file));
+  for (const file of loaderFiles) cpSync(join(import.meta.dirname, file), join(dist, basename(file)));
   // The doors are CommonJS, which every runner can load; the programs are ES modules.
   writeJson(join(dist, 'package.json'), { type: 'module', imports: builtInsImport });
   writeJson(join(dist, 'types/package.json'), { type: 'commonjs' });
   writeJson(join(folder, 'package.json'), installable(manifest, doors));
-  const loader = createRequire(import.meta.url)(resolve(dist, 'load.cjs')) as { door(name: string): object };
-  for (const door of doors) writeFileSync(join(folder, `${door}.js`), doorFile(door, Object.keys(loader.door(door))));
+  for (const door of doors)
+    writeFileSync(join(folder, `${door}.js`), doorFile(door, Object.keys(loadEntry(join(dist, script), door))));
 }
 
 /** CommonJS, whose names importers can read without running it: for them there is the line that never runs. */
 function doorFile(door: string, names: readonly string[]): string {
   const listed = [...names].sort().join(', ');
-  return `'use strict';\nmodule.exports = require('./dist/load.cjs').door('${door}');\n0 && (module.exports = { ${listed} });\n`;
+  return `'use strict';
+const { problem } = require('./dist/node-version.cjs');
+if (problem !== undefined) throw new Error('orrery cannot be loaded: ' + problem);
+const bundle = require('node:path').join(__dirname, 'dist/${script}');
+module.exports = require('./dist/load-product.cjs').loadEntry(bundle, '${door}');
+0 && (module.exports = { ${listed} });
+`;
 }
 
 function installable(

@@ -1,9 +1,10 @@
 import { enableCompileCache } from 'node:module';
 import { runInContext } from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
-import { productPackage } from '../bundle/load-product.ts';
+import { acceptForeignErrors } from '../bundle/foreign-errors.cjs';
+import { loadEntry } from '../bundle/load-product.cjs';
+import { productBundle } from '../bundle/product-folder.ts';
 import { withSources } from '../bundle/product-sources.ts';
-import { acceptForeignErrors } from '../pack/foreign-errors.cjs';
 import { hostLack } from './host.ts';
 import { needsOfFile, skipUnmet } from './needs.ts';
 
@@ -27,7 +28,7 @@ export default class ProductEnvironment extends TestEnvironment {
     // A function: Jest takes apart what it finds on the global object after the tests.
     this.global.productPackage = (specifier) => {
       prepareProcess();
-      return productPackage(specifier);
+      return loadEntry(productBundle, specifier);
     };
     acceptForeignErrors(this.global);
     // In a test file's context each use of a global is a call into Node. Constants of the same names are found first, and cost nothing.

@@ -1,0 +1,81 @@
+import { hash } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { dirname, isAbsolute, join } from 'node:path';
+import { build, type Metafile, type Plugin } from 'esbuild';
+import { asciiSource } from './ascii-source.ts';
+import { commonOptions } from './common-options.ts';
+import { checkout, type Destination } from './destination.ts';
+import { builtInsPreamble, completedNodeModules } from './node-20/older-node.ts';
+import { compiledPath, onlyWhatIsUsed, placesOfModules } from './program-plugins.ts';
+import { quickLoading } from './quick-loading.ts';
+import { replaceFile } from './replace-file.ts';
+
+const root = checkout.folder;
+
+/** Ours, and those of others that only we use and that consist of many files or are ES modules only. */
+const bundledInCheckout = /^(@orrery|@bufbuild|unbash|yaml)(\/|$)/;
+
+export interface ScriptEntry {
+  /** The name under which `loadEntry` finds it. */
+  readonly specifier: string;
+  /** An absolute path, or the name of a package. */
+  readonly source: string;
+}
+
+/**
+ * Bundles the sources of `entries` into one script for `load-product.cjs`, so that they share their classes and one code cache. It needs no
+ * compiler output. `path` is relative to the destination's folder. Returns who imports what.
+ */
+export async function bundleScript(
+  destination: Destination,
+  path: string,
+  entries: readonly ScriptEntry[],
+): Promise<Metafile> {
+  const outfile = join(destination.folder, path);
+  const lines = entries.map(
+    ({ specifier, source }) => `exports[${JSON.stringify(specifier)}] = () => require(${JSON.stringify(source)});`,
+  );
+  const { outputFiles, metafile } = await build({
+    // Not linked: Jest would decode the map anew for each test file in which an error's stack is read.
+    ...commonOptions(destination, 'external'),
+    stdin: { contents: lines.join('\n'), resolveDir: root },
+    outfile,
+    write: false,
+    format: 'cjs',
+    banner: { js: `(function (exports, require, bundleUrl) { 'use strict';${builtInsPreamble(destination)}` },
+    footer: { js: '})' },
+    supported: { 'dynamic-import': false },
+    define: { 'import.meta.url': 'bundleUrl' },
+    // `module` is esbuild's default, which naming a condition would turn off.
+    conditions: ['source', 'module'],
+    tsconfig: join(root, 'tsconfig.base.json'),
+    plugins: [completedNodeModules, ...pluginsFor(destination, dirname(join(root, path)))],
+  });
+  for (const file of outputFiles) {
+    if (file.path !== outfile) replaceFile(file.path, file.contents);
+    else if (replaceFile(outfile, withDigest(asciiSource(file.text))))
+      rmSync(join(dirname(outfile), 'compiled'), { force: true, recursive: true });
+  }
+  return metafile;
+}
+
+/** A release contains its dependencies, and starts helpers from their bundles. A checkout has both beside it, and exports everything. */
+function pluginsFor({ isRelease }: Destination, folder: string): Plugin[] {
+  return isRelease
+    ? [quickLoading, onlyWhatIsUsed, placesOfModules(folder, compiledPath)]
+    : [othersOutside, placesOfModules(folder)];
+}
+
+/** Nest among them: a program that uses the packages of a checkout imports Nest too, and both must be the same. */
+const othersOutside: Plugin = {
+  name: 'packages of others stay outside',
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /^[^./]/ }, ({ path }) =>
+      bundledInCheckout.test(path) || isAbsolute(path) ? undefined : { external: true },
+    ),
+};
+
+/** The loader names the code cache after the script's last word. */
+function withDigest(script: string): Uint8Array {
+  return Buffer.from(`${script}// ${hash('sha256', script).slice(0, 16)}\n`);
+}

@@ -1,0 +1,26 @@
+import type { BuildOptions } from 'esbuild';
+import { checkout, type Destination } from './destination.ts';
+
+const minified = {
+  // Names stay, so that stack traces can be read.
+  minifyWhitespace: true,
+  minifySyntax: true,
+  // Node prints the whole line of an uncaught error.
+  lineLimit: 200,
+  sourcemap: false,
+} satisfies BuildOptions;
+
+/** What the programs and the importable script have in common. */
+export function commonOptions({ isRelease }: Destination, sourcemap: 'linked' | 'external') {
+  return {
+    absWorkingDir: checkout.folder,
+    bundle: true,
+    platform: 'node',
+    target: 'node20',
+    // Of a CommonJS package that is loaded later, importers would get no names.
+    alias: { '@peculiar/x509': '@peculiar/x509/build/x509.es.js' },
+    metafile: true,
+    logLevel: 'error',
+    ...(isRelease ? minified : { sourcemap }),
+  } satisfies BuildOptions & { metafile: true };
+}
