@@ -1,5 +1,6 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { bundlePrograms } from '../bundle/bundle-programs.ts';
 import { bundleScript } from '../bundle/bundle-script.ts';
 import { programsFolder, releaseIn } from '../bundle/destination.ts';
@@ -16,7 +17,11 @@ const command = 'bin/orrery.mjs';
 /** Files of the checkout that modules or users look for, in the same places. */
 const files = ['apps/orrery/bin/orrery.js', 'k8s-manifests/examples/hello.yaml', 'proto/orrery'];
 /** What runs before a bundle is loaded. */
-const loaderFiles = ['../bundle/load-product.cjs', '../bundle/foreign-errors.cjs', 'node-version.cjs'];
+const loaderFiles = [
+  import.meta.resolve('../bundle/load-product.cjs'),
+  import.meta.resolve('../bundle/foreign-errors.cjs'),
+  import.meta.resolve('./node-version.cjs'),
+].map((url) => fileURLToPath(url));
 /** What users import, below `dist`. */
 const script = `${programsFolder}/product.js`;
 const entries = readdirSync(join(import.meta.dirname, 'entries')).map((file) => ({
@@ -41,7 +46,7 @@ export async function makePackageFolder(folder: string): Promise<void> {
   writeManual(folder);
   cpSync(join(import.meta.dirname, 'command.mjs'), join(folder, command));
   for (const path of files) cpSync(join(root, path), join(dist, path), { recursive: true });
-  for (const file of loaderFiles) cpSync(join(import.meta.dirname, file), join(dist, basename(file)));
+  for (const file of loaderFiles) cpSync(file, join(dist, basename(file)));
   // The doors are CommonJS, which every runner can load; the programs are ES modules.
   writeJson(join(dist, 'package.json'), { type: 'module', imports: builtInsImport });
   writeJson(join(dist, 'types/package.json'), { type: 'commonjs' });

@@ -1,22 +1,24 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { build, type Plugin } from 'esbuild';
 import type { Destination } from '../destination.ts';
 
 /** Exports of Node's modules that Node 20 lacks. A file that imports one would not even load there. */
-const laterExports: Readonly<Record<string, string>> = {
-  'node:module': 'flushCompileCache',
-  'node:zlib': 'createZstdDecompress',
+const laterExports: Readonly<Record<string, { readonly name: string; readonly completed: string }>> = {
+  'node:module': { name: 'flushCompileCache', completed: import.meta.resolve('./module.mjs') },
+  'node:zlib': { name: 'createZstdDecompress', completed: import.meta.resolve('./zlib.mjs') },
 };
 
-/** Gives the importers of such an export the module of the same name in this folder. */
+/** Gives the importers of such an export the completed module. */
 export const completedNodeModules: Plugin = {
   name: 'exports that Node 20 lacks',
   setup: ({ onResolve }) =>
     onResolve({ filter: /^node:(module|zlib)$/ }, ({ path, importer }) => {
+      const later = laterExports[path];
       const isOurs = /[\\/](apps|libs)[\\/][^\\/]+[\\/](dist|src)[\\/]/.test(importer);
-      if (!isOurs || !readFileSync(importer, 'utf8').includes(laterExports[path] ?? path)) return undefined;
-      return { path: join(import.meta.dirname, `${path.slice('node:'.length)}.mjs`) };
+      if (later === undefined || !isOurs || !readFileSync(importer, 'utf8').includes(later.name)) return undefined;
+      return { path: fileURLToPath(later.completed) };
     }),
 };
 
@@ -30,7 +32,7 @@ export const builtInsImport = { '#built-ins': './built-ins.cjs' };
 
 export async function bundleBuiltIns(folder: string): Promise<void> {
   await build({
-    entryPoints: [join(import.meta.dirname, 'built-ins.mjs')],
+    entryPoints: [fileURLToPath(import.meta.resolve('./built-ins.mjs'))],
     outfile: join(folder, builtInsImport['#built-ins']),
     bundle: true,
     format: 'cjs',
