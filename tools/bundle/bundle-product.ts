@@ -25,7 +25,8 @@ export async function bundleProduct(): Promise<Metafile> {
 
 /** A product that cannot run a cluster gets no code cache: the tests say what is wrong with it. */
 function warmUp(): void {
-  const flags = process.execArgv.filter((flag) => !flag.startsWith('--inspect'));
+  // V8's flags are part of the cache's key. With `-e SCRIPT`, the child would run the caller's script again.
+  const flags = process.execArgv.filter((flag) => /^--(?!inspect|eval|print|input-type)/.test(flag));
   const program = join(import.meta.dirname, 'warm-product.ts');
   spawnSync(process.execPath, [...flags, program], { stdio: 'ignore', timeout: 30_000 });
 }
