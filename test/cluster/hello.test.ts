@@ -20,6 +20,10 @@ describe('a cluster in a test', () => {
     expect(pods.map((pod) => pod.status.phase)).toEqual(['Running', 'Running', 'Running']);
   });
 
+  it('starts without a retry, which would let time pass', () => {
+    expect(cluster.time.now() % 1000).toBe(0);
+  });
+
   it('needs no time to pass for that', async () => {
     const before = cluster.time.now();
     await cluster.api.create(Deployment, deployment('hello', 3));

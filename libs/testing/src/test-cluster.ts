@@ -76,6 +76,8 @@ export interface TestConnection {
   readonly api: ApiWatcher;
 }
 
+const earlyStages: Readonly<Record<string, number>> = { storage: 0, apiserver: 1, 'container-runtime': 1 };
+
 interface Running {
   readonly service: RunningService;
   readonly bus: Bus;
@@ -198,12 +200,12 @@ export class TestCluster {
     }
   }
 
-  /** Starts everything: storage, then the API servers, then all others; each of these side by side. */
+  /** Starts everything, stage by stage. A kubelet that started before its runtime would have to retry, and virtual time would pass. */
   async startAll(): Promise<void> {
-    const units = (wanted: (plan: ServicePlan) => boolean) => this.parts.plans.filter(wanted).map(({ unit }) => unit);
-    await this.startSideBySide(units(({ service }) => service === 'storage'));
-    await this.startSideBySide(units(({ service }) => service === 'apiserver'));
-    await this.startSideBySide(units(({ service }) => service !== 'storage' && service !== 'apiserver'));
+    const stageOf = ({ service }: ServicePlan): number => earlyStages[service] ?? 2;
+    for (const stage of [0, 1, 2]) {
+      await this.startSideBySide(this.parts.plans.filter((plan) => stageOf(plan) === stage).map(({ unit }) => unit));
+    }
     await this.settle(this.informers.start());
   }
 
