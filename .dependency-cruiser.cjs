@@ -13,7 +13,15 @@ const layers = [
     'libs/cri',
     'libs/packet-filter',
   ],
-  ['libs/service', 'libs/client', 'libs/controller', 'libs/operator', 'libs/registry-log', 'libs/chaos'],
+  [
+    'libs/service',
+    'libs/client',
+    'libs/controller',
+    'libs/operator',
+    'libs/registry-log',
+    'libs/history',
+    'libs/chaos',
+  ],
   // Every app is a service but the command line.
   ['apps/(?!orrery/)[^/]+'],
   ['libs/cluster', 'libs/testing', 'libs/sim'],

@@ -2,7 +2,7 @@ import { type JsonSplice, resourceVersionSplice, writeSpliced } from '@orrery/ap
 import type { registryv1 } from '@orrery/proto';
 
 /** An event whose objects are still as they are stored, without their resourceVersions. */
-export interface StoredEvent extends Omit<registryv1.Event, 'object' | 'previous' | 'traceParent'> {
+export interface StoredEvent extends Omit<registryv1.Event, 'object' | 'previous' | 'traceParent' | 'cause'> {
   readonly object: StoredObject | undefined;
   readonly previous: StoredObject | undefined;
 }

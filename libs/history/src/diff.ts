@@ -1,0 +1,61 @@
+import { type FieldChange, fieldChanges } from './field-changes.ts';
+import {
+  type Change,
+  type History,
+  type ObjectRef,
+  type ObjectVersion,
+  refOf,
+  refText,
+  type Selection,
+} from './history.ts';
+import { objectOf } from './mask-secrets.ts';
+
+export interface ObjectDiff extends ObjectRef {
+  /** `REPLACED`: deleted, and created again with the same name. */
+  readonly type: Change['type'] | 'REPLACED';
+  /** Its resourceVersions; absent where it did not exist. */
+  readonly before?: number;
+  readonly after?: number;
+  /** Empty for added, deleted and encrypted objects. */
+  readonly fields: readonly FieldChange[];
+}
+
+export interface Diff {
+  readonly from: number;
+  readonly to: number;
+  readonly objects: readonly ObjectDiff[];
+}
+
+export interface DiffOptions extends Selection {
+  /** Also Leases and Events, which are left out unless they are the selected resource. */
+  readonly all?: boolean;
+}
+
+/** Leases and Events: an idle cluster writes little else. */
+export function isRoutine({ group, resource }: Pick<ObjectRef, 'group' | 'resource'>): boolean {
+  return group === 'coordination.k8s.io' ? resource === 'leases' : group === '' && resource === 'events';
+}
+
+/** How the state at `to` differs from that at `from`, which may be the later one. Secret values are masked. */
+export async function diff(history: History, from: number, to: number, options: DiffOptions = {}): Promise<Diff> {
+  const { all = options.resource !== undefined, ...selection } = options;
+  const stateAt = async (revision: number): Promise<Map<string, ObjectVersion>> => {
+    const versions = (await history.objectsAt(revision, selection)).filter((version) => all || !isRoutine(version));
+    return new Map(versions.map((version) => [refText(version), version]));
+  };
+  const [before, after] = [await stateAt(from), await stateAt(to)];
+  const keys = [...new Set([...before.keys(), ...after.keys()])].sort();
+  return { from, to, objects: keys.flatMap((key) => objectDiff(before.get(key), after.get(key)) ?? []) };
+}
+
+function objectDiff(before: ObjectVersion | undefined, after: ObjectVersion | undefined): ObjectDiff | undefined {
+  if (!before) return after && { ...refOf(after), type: 'ADDED', after: after.revision, fields: [] };
+  if (!after) return { ...refOf(before), type: 'DELETED', before: before.revision, fields: [] };
+  if (before.revision === after.revision) return undefined;
+  const versions = { ...refOf(after), before: before.revision, after: after.revision };
+  const [was, is] = [objectOf(before), objectOf(after)];
+  if (!was || !is) return { ...versions, type: 'MODIFIED', fields: [] };
+  const fields = fieldChanges(after, was, is);
+  if (fields.length === 0) return undefined;
+  return { ...versions, type: was.metadata.uid === is.metadata.uid ? 'MODIFIED' : 'REPLACED', fields };
+}

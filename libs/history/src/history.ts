@@ -1,0 +1,88 @@
+import type { registryv1 } from '@orrery/proto';
+import type { Milliseconds } from '@orrery/runtime';
+
+/** An object by its storage resource. `group` is empty for the core group, `namespace` for cluster-scoped objects. */
+export interface ObjectRef {
+  readonly group: string;
+  readonly resource: string;
+  readonly namespace: string;
+  readonly name: string;
+}
+
+/** Each field that is given must match. */
+export type Selection = Partial<ObjectRef>;
+
+/** One version of an object. */
+export interface ObjectVersion extends ObjectRef {
+  /** Its resourceVersion. */
+  readonly revision: number;
+  /** The JSON as the registry log has it, with `metadata.resourceVersion`. Ciphertext where storage encrypts it: see `isEncrypted`. */
+  readonly object: Uint8Array;
+}
+
+export type Cause = registryv1.Cause;
+
+/** One write. For a deletion, `object` is the last state. */
+export interface Change extends ObjectVersion {
+  readonly type: 'ADDED' | 'MODIFIED' | 'DELETED';
+  readonly timeMs: Milliseconds;
+  /** `undefined` for data of older releases, and for what storage did itself, such as expiring an Event. */
+  readonly cause: Cause | undefined;
+}
+
+export interface Moment {
+  readonly revision: number;
+  readonly timeMs: Milliseconds;
+}
+
+/** What is recorded. The state is known at `first`, at `last`, and at each revision between them that is in no gap. */
+export interface Span {
+  readonly first: Moment;
+  readonly last: Moment;
+  /** The recorder was down or its disk was full: the revisions between `after` and `before`, both excluded, are unknown. */
+  readonly gaps: readonly { readonly after: Moment; readonly before: Moment }[];
+}
+
+export interface ChangeQuery extends Selection {
+  /** Exclusive. Default: from the beginning. */
+  readonly after?: number;
+  /** Inclusive. Default: to the end. */
+  readonly upTo?: number;
+  readonly limit: number;
+  /** The newest `limit` changes, newest first. Default: the oldest, oldest first. */
+  readonly newestFirst?: boolean;
+}
+
+/** The recorded past of a cluster. It may grow at its end and shrink at its beginning between two calls. Throws `HistoryError`. */
+export interface History {
+  span(): Promise<Span>;
+  /** The newest revision that was committed at or before that time. */
+  revisionAt(timeMs: Milliseconds): Promise<number>;
+  /** The objects that existed after that revision, in the order of their storage keys. */
+  objectsAt(revision: number, selection?: Selection): Promise<ObjectVersion[]>;
+  /** `undefined` where that revision changed no object or is not recorded. */
+  changeAt(revision: number): Promise<Change | undefined>;
+  changes(query: ChangeQuery): Promise<Change[]>;
+}
+
+/** The message is for users, and names the cause. */
+export class HistoryError extends Error {
+  override readonly name = 'HistoryError';
+  constructor(
+    /** `not-recorded`: outside the span, or no such object. `damaged`: a truncated or foreign file. `unavailable`: no recorder responds. */
+    readonly reason: 'invalid' | 'not-recorded' | 'damaged' | 'unavailable',
+    message: string,
+    options?: ErrorOptions,
+  ) {
+    super(message, options);
+  }
+}
+
+/** `deployments.apps default/web`. */
+export function refText({ group, resource, namespace, name }: ObjectRef): string {
+  return `${group === '' ? resource : `${resource}.${group}`} ${namespace === '' ? name : `${namespace}/${name}`}`;
+}
+
+export function refOf({ group, resource, namespace, name }: ObjectRef): ObjectRef {
+  return { group, resource, namespace, name };
+}
