@@ -26,6 +26,8 @@ export { loadKubeconfig, readKubeconfigFile } from './api/kubeconfig-file.driver
 export type { ApiObserver } from './api/observed-transport.ts';
 export * from './api/resource-path.ts';
 export * from './api/rest-api-client.ts';
+export * from './cause/current-trigger.ts';
+export * from './cause/write-cause.ts';
 export * from './change-feed/change-feed.ts';
 export * from './change-feed/registry-event.ts';
 export * from './change-feed/registry-feed.ts';

@@ -1,3 +1,4 @@
+export * from './event/cause-key.ts';
 export * from './event/object-facts.ts';
 export * from './event/object-route.ts';
 export * from './event/registry-entry.ts';

@@ -74,13 +74,13 @@ describe.each([
     keys();
     const key = `/beside-case-${cases}`;
     const beside = async () => (await store.get(key)).stored;
-    const first = await written(store.create(at('a'), bytes('one'), '0', { key, value: bytes('') }));
+    const first = await written(store.create(at('a'), bytes('one'), '0', [{ key, value: bytes('') }]));
     expect(await beside()).toEqual({ key, value: bytes(''), modRevision: first });
-    const second = await written(store.update(at('a'), bytes('two'), first, '0', { key, value: bytes('x') }));
+    const second = await written(store.update(at('a'), bytes('two'), first, '0', [{ key, value: bytes('x') }]));
     expect(await beside()).toEqual({ key, value: bytes('x'), modRevision: second });
-    await store.delete(at('a'), first, { key, value: undefined });
+    await store.delete(at('a'), first, [{ key, value: undefined }]);
     expect(await beside()).toBeDefined();
-    await written(store.delete(at('a'), second, { key, value: undefined }));
+    await written(store.delete(at('a'), second, [{ key, value: undefined }]));
     expect(await beside()).toBeUndefined();
   });
 

@@ -44,6 +44,8 @@ export interface ApiServerConfig {
   readonly admission?: AdmissionSelection;
   /** Which requests are written down, and where. Default: none. */
   readonly audit?: AuditConfig;
+  /** Stores the cause of each request's write with it, for `orrery why`. Default true. */
+  readonly recordsCauses?: boolean;
   /** How objects are encrypted where they are kept. Default: not at all. */
   readonly encryption?: EncryptionConfig;
   /** How the API server identifies itself to extension API servers; without it those take every request for an anonymous one. */

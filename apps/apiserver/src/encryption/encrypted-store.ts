@@ -60,21 +60,32 @@ export class EncryptedStore implements KeyValueStore {
     }
   }
 
-  async create(key: string, value: Uint8Array, lease?: LeaseId): Promise<WriteOutcome> {
+  async create(
+    key: string,
+    value: Uint8Array,
+    lease?: LeaseId,
+    beside: readonly BesideKey[] = [],
+  ): Promise<WriteOutcome> {
     const stored = await this.vault.conceal(key, value);
-    return this.outcome(await this.store.create(key, stored, lease, routeBeside(key, value, stored)));
+    return this.outcome(await this.store.create(key, stored, lease, [...routeBeside(key, value, stored), ...beside]));
   }
 
-  async update(key: string, value: Uint8Array, modRevision: number, lease?: LeaseId): Promise<WriteOutcome> {
+  async update(
+    key: string,
+    value: Uint8Array,
+    modRevision: number,
+    lease?: LeaseId,
+    beside: readonly BesideKey[] = [],
+  ): Promise<WriteOutcome> {
     const stored = await this.vault.conceal(key, value);
-    const beside = routeBeside(key, value, stored);
-    return this.outcome(await this.store.update(key, stored, modRevision, lease, beside));
+    const others = [...routeBeside(key, value, stored), ...beside];
+    return this.outcome(await this.store.update(key, stored, modRevision, lease, others));
   }
 
-  async delete(key: string, modRevision: number): Promise<WriteOutcome> {
+  async delete(key: string, modRevision: number, beside: readonly BesideKey[] = []): Promise<WriteOutcome> {
     const routeKey = routeKeyOf(key);
-    const beside = routeKey === undefined ? undefined : { key: routeKey, value: undefined };
-    return this.outcome(await this.store.delete(key, modRevision, beside));
+    const route = routeKey === undefined ? [] : [{ key: routeKey, value: undefined }];
+    return this.outcome(await this.store.delete(key, modRevision, [...route, ...beside]));
   }
 
   grantLease(ttlSeconds: number): Promise<LeaseId> {
@@ -93,8 +104,8 @@ export class EncryptedStore implements KeyValueStore {
 }
 
 /** What only API servers can read does not tell its route itself. */
-function routeBeside(key: string, value: Uint8Array, stored: Uint8Array): BesideKey | undefined {
+function routeBeside(key: string, value: Uint8Array, stored: Uint8Array): BesideKey[] {
   const routeKey = routeKeyOf(key);
-  if (routeKey === undefined || !isEncrypted(stored)) return undefined;
-  return { key: routeKey, value: Buffer.from(podRouteOf(value)) };
+  if (routeKey === undefined || !isEncrypted(stored)) return [];
+  return [{ key: routeKey, value: Buffer.from(podRouteOf(value)) }];
 }

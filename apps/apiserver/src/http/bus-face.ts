@@ -1,5 +1,6 @@
 import { tooLarge } from '@orrery/api';
 import type { Bus, Message, Subjects, Subscription } from '@orrery/bus';
+import { causeHeader } from '@orrery/client';
 import { apiv1, encodeMessage } from '@orrery/proto';
 import type { RequestPipeline } from '../pipeline/request-pipeline.ts';
 import { type ApiRequest, bodyBytesMax } from './api-request.ts';
@@ -95,6 +96,7 @@ function requestOf(request: apiv1.Request, user: string, signal: AbortSignal): A
     'content-type': request.contentType,
     accept: request.accept,
     traceparent: request.traceParent,
+    [causeHeader]: request.cause,
   };
   return {
     method: request.method,

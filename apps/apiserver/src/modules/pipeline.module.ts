@@ -23,6 +23,7 @@ import { ClientCertificateMetrics } from '../metrics/client-certificate-metrics.
 import { RequestMetrics } from '../metrics/request-metrics.ts';
 import { RequestDeadline } from '../pipeline/request-deadline.ts';
 import { RequestPipeline, type RequestRoutes } from '../pipeline/request-pipeline.ts';
+import { WriteCauses } from '../pipeline/write-causes.ts';
 import { HealthRoutes } from '../server-info/health-routes.ts';
 import { ResourceRoutes } from '../subresources/resource-routes.ts';
 import { AUTHENTICATION, AuthenticationModule } from './authentication.module.ts';
@@ -84,6 +85,7 @@ const ROUTES = token<RequestRoutes>('ROUTES');
           flowGate: new FlowGate(flowController, new RequestWidth(resources, cache)),
           authorizer,
           deadline: new RequestDeadline(host.timers),
+          causes: config.recordsCauses === false ? undefined : new WriteCauses(host.clock),
           metrics: new RequestMetrics(registry, host.clock, isServed),
           certificateMetrics: new ClientCertificateMetrics(registry, new SystemClock()),
         };

@@ -34,6 +34,7 @@ import {
 } from '../request-info/request-info.ts';
 import { requestSubject } from '../request-info/request-subject.ts';
 import type { RequestDeadline } from './request-deadline.ts';
+import type { WriteCauses } from './write-causes.ts';
 
 /** Answers requests for resources, and for everything else. */
 export interface RequestRoutes {
@@ -54,6 +55,8 @@ export interface PipelineSteps {
   readonly flowGate: FlowGate;
   readonly authorizer: Authorizer;
   readonly deadline: RequestDeadline;
+  /** Without it, writes are stored without their causes. */
+  readonly causes?: WriteCauses | undefined;
   readonly metrics: RequestMetrics;
   readonly certificateMetrics: ClientCertificateMetrics;
 }
@@ -191,7 +194,9 @@ export class RequestPipeline {
     if (info.deprecationWarning !== undefined) notes.warn(info.deprecationWarning);
     for (const warning of info.custom?.warnings ?? []) notes.warn(warning);
     const stored = this.storedForm(info);
-    return this.routes.resource({ request, target, info, stored, user, notes });
+    const cause = this.steps.causes?.of(request, target, user);
+    const onSent = this.steps.causes?.watcher(request, target, user);
+    return this.routes.resource({ request, target, info, stored, user, notes, cause, onSent });
   }
 
   /** What the registry works on. A custom resource is worked on in the version of the request, and converted where it is read and written. */

@@ -11,12 +11,14 @@ import {
   spliceResourceVersion,
   storageKey,
 } from '@orrery/api';
+import type { registryv1 } from '@orrery/proto';
 import { CachedObject } from '../cache/cached-object.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { ObjectVersions } from '../custom-resources/object-versions.ts';
 import type { KeyValueStore, LeaseId, StoredValue, WriteOutcome } from '../storage/key-value-store.ts';
 import type { ObjectLeases } from '../storage/object-leases.ts';
 import { LeaseNotFoundError } from '../storage/storage-errors.ts';
+import { causeBeside } from '../storage/stored-cause.ts';
 
 /** An object as it stands, in the version of its address; `object` is the caller's own copy. */
 export interface CurrentObject {
@@ -74,7 +76,9 @@ export class ObjectStore {
       if (existing !== undefined) throw alreadyExists(stored, name);
       return this.versions.serveOne(stored, new CachedObject(key, 0, value));
     }
-    const writing = this.withLease(options, (lease) => this.store.create(key, value, lease));
+    const writing = this.withLease(options, (lease) =>
+      this.store.create(key, value, lease, causeBeside(options.cause)),
+    );
     const outcome = await (options.ttlSeconds === undefined ? writing : this.tracked(key, writing));
     if (!outcome.succeeded) throw alreadyExists(stored, name);
     const created = new CachedObject(key, outcome.revision, spliceResourceVersion(value, outcome.revision));
@@ -160,7 +164,7 @@ export class ObjectStore {
     if (current === undefined) throw new Error(`nothing stands at ${key} that could be kept or deleted`);
     if (change.kind === 'keep') return { result: { object: current, outcome: 'unchanged' } };
     if (options.dryRun) return { result: { object: current, outcome: 'deleted' } };
-    const outcome = await this.store.delete(key, current.revision);
+    const outcome = await this.store.delete(key, current.revision, causeBeside(options.cause));
     if (!outcome.succeeded) return { moved: outcome.current };
     return { result: { object: current, outcome: 'deleted' } };
   }
@@ -183,7 +187,9 @@ export class ObjectStore {
       const bytes = revision === 0 ? value : spliceResourceVersion(value, revision);
       return { result: { object: new CachedObject(key, revision, bytes), outcome } };
     }
-    const written = await this.withLease(options, (lease) => this.store.update(key, value, revision, lease));
+    const written = await this.withLease(options, (lease) =>
+      this.store.update(key, value, revision, lease, causeBeside(options.cause)),
+    );
     if (!written.succeeded) return { moved: written.current };
     const bytes = spliceResourceVersion(value, written.revision);
     return { result: { object: new CachedObject(key, written.revision, bytes), outcome } };
@@ -209,6 +215,7 @@ export interface WriteOptions {
   readonly dryRun: boolean;
   /** The object goes by itself about this long after its last write. */
   readonly ttlSeconds?: number;
+  readonly cause?: registryv1.Cause | undefined;
 }
 
 /** Older releases stored zero values that are the same as none: left in, they would count as changes. */

@@ -1,4 +1,5 @@
 import { badRequest, booleanParameter, type ResourceInfo } from '@orrery/api';
+import type { registryv1 } from '@orrery/proto';
 import type { UserInfo } from '../authentication/user-info.ts';
 import type { ApiRequest } from '../http/api-request.ts';
 import type { ResourceRequest } from '../request-info/request-info.ts';
@@ -15,6 +16,10 @@ export interface ResourceContext {
   readonly stored: ResourceInfo;
   readonly user: UserInfo;
   readonly notes: RequestNotes;
+  /** Of a write, unless causes are turned off. */
+  readonly cause?: registryv1.Cause | undefined;
+  /** Of a watch whose client's causes are inferred: gets the revision of each event that is sent. */
+  readonly onSent?: ((revision: number) => void) | undefined;
 }
 
 export type FieldValidation = 'Strict' | 'Warn' | 'Ignore';
@@ -23,9 +28,9 @@ const eventTtlSeconds = 3_600;
 
 /** Options of a write from the query. */
 export function writeOptionsOf(context: ResourceContext): WriteOptions {
-  const { stored, request } = context;
+  const { stored, request, cause } = context;
   const isEvent = stored.group === '' && stored.resource === 'events';
-  return { dryRun: dryRunOf(request.query.getAll('dryRun')), ...(isEvent && { ttlSeconds: eventTtlSeconds }) };
+  return { dryRun: dryRunOf(request.query.getAll('dryRun')), cause, ...(isEvent && { ttlSeconds: eventTtlSeconds }) };
 }
 
 /** The `CreateOptions` of a request, as admission webhooks see them. */

@@ -1,5 +1,6 @@
 import { type ApiObject, apiVersionOf, applyDefaults, copyJson, isAlreadyExists, type ResourceInfo } from '@orrery/api';
 import { apiServerUser } from '../authentication/user-info.ts';
+import { ownCause } from '../storage/stored-cause.ts';
 import type { ObjectCreator } from './object-creator.ts';
 import type { ObjectDeleter } from './object-deleter.ts';
 import type { ObjectLookup } from './object-lookup.ts';
@@ -49,7 +50,8 @@ export class SystemWriter {
     desired: Desired,
   ): Promise<void> {
     const context = systemContext(info, namespace, name, 'update');
-    await this.updater.modify({ ...context, target: { ...context.target, subresource } }, desired);
+    const cause = ownCause('update', subresource, this.lookup.cached(info, namespace, name)?.revision);
+    await this.updater.modify({ ...context, cause, target: { ...context.target, subresource } }, desired);
   }
 
   /** Throws `NotFound` where there is no such object. */
@@ -67,6 +69,7 @@ function systemContext(info: ResourceInfo, namespace: string, name: string, verb
     stored: info,
     user: apiServerUser,
     notes: new RequestNotes(),
+    cause: ownCause(verb),
     target: { kind: 'resource', verb, group, version, resource, subresource: '', namespace, name, rest: [], path: '' },
     request: {
       method: '',

@@ -1,6 +1,7 @@
 import { encodeObject, IPAddress, ipFamilyOf, type ResourceInfo, type ResourceTable, storageKey } from '@orrery/api';
 import { formatTime, type Host } from '@orrery/runtime';
 import type { KeyValueStore } from '../storage/key-value-store.ts';
+import { causeBeside, ownCause } from '../storage/stored-cause.ts';
 
 /** Who holds an address or port. */
 export interface ClaimOwner {
@@ -48,7 +49,8 @@ export class AddressClaims {
       },
       spec: { parentRef: { resource: 'services', namespace: owner.namespace, name: owner.name } },
     };
-    return (await this.store.create(this.ipKey(ip), encodeObject(object))).succeeded;
+    return (await this.store.create(this.ipKey(ip), encodeObject(object), '0', causeBeside(ownCause('create'))))
+      .succeeded;
   }
 
   async releaseIp(ip: string): Promise<void> {
@@ -58,7 +60,7 @@ export class AddressClaims {
   async claimPort(port: number, owner: ClaimOwner): Promise<boolean> {
     const claim: NodePortClaim = { ...owner, port, claimedAtMs: this.host.clock.now() };
     const value = new TextEncoder().encode(JSON.stringify(claim));
-    return (await this.store.create(`${nodePortPrefix}${port}`, value)).succeeded;
+    return (await this.store.create(`${nodePortPrefix}${port}`, value, '0', causeBeside(ownCause('create')))).succeeded;
   }
 
   async releasePort(port: number): Promise<void> {
@@ -83,6 +85,6 @@ export class AddressClaims {
 
   private async release(key: string): Promise<void> {
     const { stored } = await this.store.get(key);
-    if (stored !== undefined) await this.store.delete(key, stored.modRevision);
+    if (stored !== undefined) await this.store.delete(key, stored.modRevision, causeBeside(ownCause('delete')));
   }
 }

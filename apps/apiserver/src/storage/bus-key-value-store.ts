@@ -53,7 +53,7 @@ export class BusKeyValueStore implements KeyValueStore {
     return { revision: value.revision, items, more: value.more, count: value.count };
   }
 
-  create(key: string, value: Uint8Array, lease: LeaseId = '0', beside?: BesideKey): Promise<WriteOutcome> {
+  create(key: string, value: Uint8Array, lease: LeaseId = '0', beside?: readonly BesideKey[]): Promise<WriteOutcome> {
     return this.write('create', key, 0, (keyBytes) => putOf(keyBytes, value, lease), beside);
   }
 
@@ -62,12 +62,12 @@ export class BusKeyValueStore implements KeyValueStore {
     value: Uint8Array,
     modRevision: number,
     lease: LeaseId = '0',
-    beside?: BesideKey,
+    beside?: readonly BesideKey[],
   ): Promise<WriteOutcome> {
     return this.write('update', key, modRevision, (keyBytes) => putOf(keyBytes, value, lease), beside);
   }
 
-  delete(key: string, modRevision: number, beside?: BesideKey): Promise<WriteOutcome> {
+  delete(key: string, modRevision: number, beside?: readonly BesideKey[]): Promise<WriteOutcome> {
     return this.write('delete', key, modRevision, deleteOf, beside);
   }
 
@@ -86,7 +86,7 @@ export class BusKeyValueStore implements KeyValueStore {
     key: string,
     modRevision: number,
     operationOn: (keyBytes: Uint8Array) => Operation,
-    beside: BesideKey | undefined,
+    beside: readonly BesideKey[] = [],
   ): Promise<WriteOutcome> {
     const keyBytes = Buffer.from(key);
     const transaction: storagev1.TxnRequest = {
@@ -98,7 +98,7 @@ export class BusKeyValueStore implements KeyValueStore {
           number: modRevision,
         }),
       ],
-      success: [{ operation: operationOn(keyBytes) }, ...besideOf(beside)],
+      success: [{ operation: operationOn(keyBytes) }, ...beside.map(besideOf)],
       failure: [{ operation: { $case: 'range', value: storagev1.RangeRequest.fromPartial({ key: keyBytes }) } }],
     };
     const { value } = await this.metrics.timed(name, key, () =>
@@ -111,10 +111,8 @@ export class BusKeyValueStore implements KeyValueStore {
   }
 }
 
-function besideOf(beside: BesideKey | undefined): storagev1.Operation[] {
-  if (beside === undefined) return [];
-  const key = Buffer.from(beside.key);
-  return [{ operation: beside.value === undefined ? deleteOf(key) : putOf(key, beside.value, '0') }];
+function besideOf({ key, value }: BesideKey): storagev1.Operation {
+  return { operation: value === undefined ? deleteOf(Buffer.from(key)) : putOf(Buffer.from(key), value, '0') };
 }
 
 function deleteOf(key: Uint8Array): Operation {

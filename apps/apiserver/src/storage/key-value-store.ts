@@ -53,17 +53,17 @@ export interface KeyValueStore {
   get(key: string): Promise<{ readonly revision: number; readonly stored: StoredValue | undefined }>;
   page(request: PageRequest): Promise<Page>;
   /** Writes unless the key exists. */
-  create(key: string, value: Uint8Array, lease?: LeaseId, beside?: BesideKey): Promise<WriteOutcome>;
+  create(key: string, value: Uint8Array, lease?: LeaseId, beside?: readonly BesideKey[]): Promise<WriteOutcome>;
   /** Writes if the key was last changed at `modRevision`. */
   update(
     key: string,
     value: Uint8Array,
     modRevision: number,
     lease?: LeaseId,
-    beside?: BesideKey,
+    beside?: readonly BesideKey[],
   ): Promise<WriteOutcome>;
   /** Deletes if the key was last changed at `modRevision`. */
-  delete(key: string, modRevision: number, beside?: BesideKey): Promise<WriteOutcome>;
+  delete(key: string, modRevision: number, beside?: readonly BesideKey[]): Promise<WriteOutcome>;
   /** A lease after whose end its keys are deleted. */
   grantLease(ttlSeconds: number): Promise<LeaseId>;
 }

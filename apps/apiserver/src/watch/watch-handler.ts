@@ -67,6 +67,7 @@ export class WatchHandler {
         timeoutMs: this.timeoutMs(options),
         revision: () => this.cache.revision,
         sent: this.metrics.sender(info),
+        onSent: context.onSent,
         rounds: this.rounds,
         bookmarkKind: { kind: info.kind, apiVersion: apiVersionOf(info) },
       },

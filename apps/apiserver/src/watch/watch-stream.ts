@@ -37,6 +37,8 @@ export interface WatchOptions {
   readonly revision: () => number;
   /** Hears of the bytes of each event that is written. */
   readonly sent: (bytes: number) => void;
+  /** Gets the revision of each change that is written. */
+  readonly onSent?: ((revision: number) => void) | undefined;
   /** When what has come is written. */
   readonly rounds: WatchRounds;
   /** The kind and version of a bookmark's object. */
@@ -129,6 +131,7 @@ export class WatchStream implements CacheListener {
     for (const { type, object } of events) {
       const line = this.options.representation.watchEvent(type, object);
       this.options.sent(line.length);
+      if (type !== 'BOOKMARK') this.options.onSent?.(object.revision);
       lines.push(line);
       size += line.length;
       if (size < chunkBytes) continue;

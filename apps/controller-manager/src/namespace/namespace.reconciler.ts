@@ -1,5 +1,6 @@
 import { APIService, isNotFound, keyOf, Namespace, type ObjectKey, semanticEqual } from '@orrery/api/objects';
 import type { ApiClient, DynamicClient, Informers, Lister } from '@orrery/client';
+import { withCause } from '@orrery/client';
 import { done, type Outcome, type ReconcileContext, Reconciler, requeueAfter } from '@orrery/controller';
 import type { Clock, Milliseconds } from '@orrery/runtime';
 import type { GraphNode } from '../object-graph/graph-node.ts';
@@ -42,7 +43,7 @@ export class NamespaceReconciler {
     }, signal);
   }
 
-  async reconcile(key: ObjectKey, { api, signal }: ReconcileContext): Promise<Outcome> {
+  async reconcile(key: ObjectKey, { api, signal, cause }: ReconcileContext): Promise<Outcome> {
     const namespace = this.namespaces.get(key);
     if (namespace === undefined || !needsEmptying(namespace)) {
       this.firstSeen.delete(key.name);
@@ -51,7 +52,7 @@ export class NamespaceReconciler {
     const graceLeft = this.graceLeft(namespace);
     if (graceLeft > 0) return requeueAfter(graceLeft);
 
-    const content = await deleteNamespaceContent(this.api, key.name, signal);
+    const content = await deleteNamespaceContent(withCause(this.api, cause), key.name, signal);
     if (signal.aborted) return done();
     const conditions = terminatingConditions(namespace.status.conditions ?? [], content, this.clock.now());
     const status = { ...namespace.status, phase: 'Terminating', conditions };

@@ -1,6 +1,12 @@
 import { type ApiObject, CustomResourceDefinition, type ObjectList, resourceType } from '@orrery/api/objects';
 import { type Bus, LogExpiredError, openRegistryLog, type Subjects } from '@orrery/bus';
-import { type ApiWatcher, type DynamicClient, type RegistryEvent, readRegistryEvent } from '@orrery/client';
+import {
+  type ApiWatcher,
+  type DynamicClient,
+  type RegistryEvent,
+  readRegistryEvent,
+  withTrigger,
+} from '@orrery/client';
 import { registryv1 } from '@orrery/proto';
 import { AbortedError, Backoff, type Host, type Milliseconds } from '@orrery/runtime';
 import { GraphIndex } from './graph-index.ts';
@@ -252,7 +258,7 @@ export class ObjectGraph {
     if (known !== undefined && known.revision >= Number(event.revision)) return;
     if (isGone) {
       this.lister?.noteDeleted(event.uid);
-      this.remove(event.uid);
+      withTrigger(Number(event.revision), () => this.remove(event.uid));
       return;
     }
     const { object } = read;
@@ -325,7 +331,7 @@ export class ObjectGraph {
     const previous = this.index.get(current.uid);
     if (previous?.revision === current.revision) return;
     this.index.put(current);
-    for (const listener of this.listeners) listener({ previous, current });
+    for (const listener of this.listeners) withTrigger(current.revision, () => listener({ previous, current }));
   }
 
   private remove(uid: string): void {

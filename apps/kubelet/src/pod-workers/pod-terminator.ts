@@ -6,6 +6,7 @@ import { type RuntimeContainer, type RuntimePod, runningContainers } from '../po
 import { containerLogPath, podLogFolder } from '../volumes/pod-folders.ts';
 import type { ContainerKiller } from './container-killer.ts';
 import type { NodeContext } from './node-context.ts';
+import { actingOn } from './pod-cause.ts';
 
 /** Ended runs of a container that are kept for `kubectl logs --previous`. */
 const endedRunsKept = 1;
@@ -82,7 +83,7 @@ export class PodTerminator {
 export async function deleteFromApi(api: ApiClient, pod: Pod): Promise<void> {
   const { name, namespace = '', uid } = pod.metadata;
   try {
-    await api.delete(Pod, { namespace, name }, { gracePeriodSeconds: 0, preconditions: { uid } });
+    await actingOn(api, pod).delete(Pod, { namespace, name }, { gracePeriodSeconds: 0, preconditions: { uid } });
   } catch (error) {
     if (!isNotFound(error) && !isConflict(error)) throw error;
   }

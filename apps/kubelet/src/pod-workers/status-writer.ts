@@ -4,12 +4,15 @@ import type { Logger, Milliseconds, Timer, Timers } from '@orrery/runtime';
 import { canonicalJson } from '../pod-lifecycle/canonical-json.ts';
 import { isOwnCondition } from '../pod-lifecycle/pod-conditions.ts';
 import { isStatic } from '../pod-lifecycle/pod-shape.ts';
+import { actingOn } from './pod-cause.ts';
 
 interface Entry {
   /** Of the pod that runs. */
   readonly uid: string;
   /** The object that shows the status: the pod's own, or the mirror of a static pod once there is one. */
   pod: Pod;
+  /** The version from which `wanted` was derived. */
+  seen: Pod;
   wanted: PodStatus;
   /** `wanted` as canonical JSON. */
   wantedText: string;
@@ -41,6 +44,7 @@ export class StatusWriter {
   /** Returns at once. */
   set(pod: Pod, status: PodStatus): void {
     const entry = this.entries.get(pod.metadata.uid) ?? this.newEntry(pod);
+    entry.seen = pod;
     entry.wanted = status;
     entry.wantedText = canonicalJson(status);
     this.write(entry);
@@ -94,6 +98,7 @@ export class StatusWriter {
     const entry: Entry = {
       uid,
       pod,
+      seen: pod,
       wanted: sent,
       wantedText: sentText,
       sent,
@@ -122,7 +127,9 @@ export class StatusWriter {
       try {
         const body = { metadata: { uid }, status: statusPatch(entry.sent, status) };
         const patch = { type: 'strategic', body } as const;
-        const written = await this.api.patch(Pod, { namespace, name }, patch, { subresource: 'status' });
+        const written = await actingOn(this.api, entry.seen).patch(Pod, { namespace, name }, patch, {
+          subresource: 'status',
+        });
         entry.written = Number(written.metadata.resourceVersion);
         entry.sent = status;
         entry.sentText = text;

@@ -2,6 +2,7 @@ import { isConflict, isNotFound, keyOf, Pod, PodDisruptionBudget } from '@orrery
 import { formatTime } from '@orrery/runtime';
 import type { PodInfo } from '../cluster-cache/node-info.ts';
 import type { FailedAttempt, Plugin, PluginContext, PostFilterResult, Victims } from '../framework/plugin.ts';
+import { schedulingFor } from '../framework/scheduling-cause.ts';
 import { bestVictims } from './best-victims.ts';
 import { DisruptionBudgets } from './disruption-budgets.ts';
 import { planPreemption } from './plan-preemption.ts';
@@ -60,13 +61,14 @@ export class DefaultPreemption implements Plugin {
   }
 
   /** Answers whether the victim was there. */
-  private async evictOne(victim: Pod, { spec }: Pod): Promise<boolean> {
-    const { api, host } = this.context;
+  private async evictOne(victim: Pod, preemptor: Pod): Promise<boolean> {
+    const { host } = this.context;
+    const api = schedulingFor(this.context.api, preemptor);
     const condition = {
       type: 'DisruptionTarget',
       status: 'True',
       reason: 'PreemptionByScheduler',
-      message: `${spec.schedulerName}: preempting to accommodate a higher priority pod`,
+      message: `${preemptor.spec.schedulerName}: preempting to accommodate a higher priority pod`,
       lastTransitionTime: formatTime(host.clock.now()),
       ...(victim.metadata.generation && { observedGeneration: victim.metadata.generation }),
     };

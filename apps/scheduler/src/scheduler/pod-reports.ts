@@ -1,6 +1,7 @@
 import { isNotFound, keyOf, Pod } from '@orrery/api/objects';
 import type { ApiClient, EventRecorder, Lister } from '@orrery/client';
 import type { Clock, Logger } from '@orrery/runtime';
+import { schedulingFor } from '../framework/scheduling-cause.ts';
 import { failurePatch, nominationOf, type SchedulingFailure } from './pod-status-patch.ts';
 
 /** Characters of an event's message. */
@@ -42,7 +43,7 @@ export class PodReports {
   private async patchStatus(pod: Pod, body: object): Promise<void> {
     const { api, logger } = this.parts;
     try {
-      await api.patch(Pod, keyOf(pod), { type: 'strategic', body }, { subresource: 'status' });
+      await schedulingFor(api, pod).patch(Pod, keyOf(pod), { type: 'strategic', body }, { subresource: 'status' });
     } catch (error) {
       if (!isNotFound(error)) logger.warn('status not written', { pod: pod.metadata.name, error });
     }

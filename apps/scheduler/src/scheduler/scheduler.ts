@@ -8,6 +8,7 @@ import { NominatedPods } from '../cluster-cache/nominated-pods.ts';
 import type { Extenders } from '../extender/extenders.ts';
 import type { PostFilterResult } from '../framework/plugin.ts';
 import { type Profile, takesPart } from '../framework/profile.ts';
+import { schedulingFor } from '../framework/scheduling-cause.ts';
 import type { SchedulerMetrics } from '../metrics/scheduler-metrics.ts';
 import { failureMessage, noNodesMessage } from '../scheduling-cycle/failure-message.ts';
 import { SchedulingAttempt } from '../scheduling-cycle/scheduling-attempt.ts';
@@ -301,7 +302,7 @@ export class Scheduler {
       if (!refusal) reservation.complete();
       if (!refusal && !(await this.parts.extenders.bind(pod, node))) {
         const write = () =>
-          api.createSubresource(Pod, keyOf(pod), 'binding', {
+          schedulingFor(api, pod, queued.helpedBy).createSubresource(Pod, keyOf(pod), 'binding', {
             apiVersion: 'v1',
             kind: 'Binding',
             metadata: { name, namespace, uid },

@@ -1,4 +1,5 @@
 import type { Pod } from '@orrery/api/objects';
+import { currentTrigger } from '@orrery/client';
 import { backoffDelay, type Clock, type Milliseconds, type Timer, type Timers } from '@orrery/runtime';
 import { KeyedHeap } from './keyed-heap.ts';
 import { changeLabel, type QueueEvent } from './queue-event.ts';
@@ -112,10 +113,19 @@ export class SchedulingQueue {
     const next = ready ?? this.backingOff.shift();
     if (!next) return undefined;
     if (ready === undefined) this.onEnter('active', 'PopFromBackoffQ');
-    const { pod, since, attempts, rejectedBy, enteredAt } = next;
+    const { pod, since, attempts, rejectedBy, enteredAt, helpedBy } = next;
     this.inFlight.set(pod.metadata.uid, { pod, changes: [], moved: false });
     const takenAt = this.clock.monotonic();
-    return { pod, since, attempts: attempts + 1, rejectedBy, wasEarly: ready === undefined, enteredAt, takenAt };
+    return {
+      pod,
+      since,
+      attempts: attempts + 1,
+      rejectedBy,
+      wasEarly: ready === undefined,
+      enteredAt,
+      takenAt,
+      helpedBy,
+    };
   }
 
   /** A node was found for the pod; it is still to be bound. */
@@ -168,7 +178,7 @@ export class SchedulingQueue {
     const event = changeLabel(change);
     for (const waiting of helped) {
       this.unschedulable.delete(waiting.pod.metadata.uid);
-      this.backOff(waiting, event);
+      this.backOff({ ...waiting, helpedBy: currentTrigger() }, event);
     }
     this.schedule();
     this.announce();

@@ -4,6 +4,8 @@ import type { Milliseconds } from '@orrery/runtime';
 /** A pod that waits for a node. */
 export interface QueuedPod {
   readonly pod: Pod;
+  /** The revision of the change that brought it back from the unschedulable pods. */
+  readonly helpedBy?: number | undefined;
   /** When it came in, or was tried last; earlier goes first among equals. */
   readonly since: Milliseconds;
   /** How often it has been tried. */

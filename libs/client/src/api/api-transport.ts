@@ -10,6 +10,8 @@ export interface ApiTransportRequest {
   /** Default `application/json`. */
   readonly accept?: string;
   readonly body: Uint8Array;
+  /** Of a write: the value of the header `Orrery-Cause`. */
+  readonly cause?: string | undefined;
 }
 
 /** The whole answer. Failures of the API are answers too: `status` 404 with a `Status` as body. */

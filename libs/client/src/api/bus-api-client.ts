@@ -68,14 +68,17 @@ export class BusApiTransport implements ApiTransport {
   }
 
   private async *chunks(request: ApiTransportRequest, options: ApiStreamOptions = {}): Chunks {
-    const { method, path, contentType, accept = 'application/json', body } = request;
+    const { method, path, contentType, accept = 'application/json', body, cause } = request;
     const isWatch = options.silenceMaxMs !== undefined;
     const limit = isForLease(request) && !isWatch ? this.startLimit() : undefined;
     // A watch would keep its place for minutes.
     const isGated = limit === undefined && !isWatch;
     if (isGated) await this.gate.enter();
     try {
-      const data = encodeMessage(apiv1.Request, apiv1.Request.fromPartial({ method, path, contentType, accept, body }));
+      const data = encodeMessage(
+        apiv1.Request,
+        apiv1.Request.fromPartial({ method, path, contentType, accept, body, cause }),
+      );
       const signal = limit?.signal ?? options.signal;
       // Also a server that has nothing to tell shows that it lives.
       const requestOptions = { timeoutMs: this.timeoutMs, signal, readsWhole: !isWatch };

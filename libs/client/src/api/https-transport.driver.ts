@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { HttpConnections, ProxyError } from '@orrery/runtime/http';
+import { causeHeader } from '../cause/write-cause.ts';
 import { accessOptions } from './access-options.ts';
 import {
   type ApiStreamOptions,
@@ -45,6 +46,7 @@ export class HttpsTransport implements ApiTransport {
     const headers: Record<string, string | number> = { accept };
     if (contentType !== '') headers['content-type'] = contentType;
     if (body.length > 0) headers['content-length'] = body.length;
+    if (request.cause !== undefined) headers[causeHeader] = request.cause;
     const options = await accessOptions(this.access, headers, signal);
     const url = new URL(this.server.pathname.replace(/\/+$/, '').replace(/^\/+/, '/') + path, this.server);
 

@@ -15,6 +15,7 @@ import {
   type ResourceType,
 } from '@orrery/api/objects';
 import { backoffDelay, invariant, type Milliseconds, type Timers } from '@orrery/runtime';
+import { causeText, type WriteCause } from '../cause/write-cause.ts';
 import { failureOf, isSuccess, readAnswer } from './api-answer.ts';
 import type { DeleteOptions, DynamicClient, ListOptions, Patch, PatchOptions, WriteOptions } from './api-client.ts';
 import { type ApiTransport, type ApiTransportRequest, ApiUnreachableError, wholeAnswer } from './api-transport.ts';
@@ -47,7 +48,8 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
   private readonly resources: ResourceTable;
   private readonly transport: ApiTransport;
   /** By resource name, as of the last discovery that a write has needed. */
-  private discoveredKinds: ReadonlyMap<string, string> = new Map();
+  private readonly discoveredKinds = new Map<string, string>();
+  private cause: WriteCause | undefined;
 
   constructor(
     transport: ApiTransport,
@@ -58,6 +60,13 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     this.attemptsMax = options.attemptsMax ?? 8;
     this.fieldManager = options.fieldManager;
     this.resources = options.resources ?? ResourceTable.builtIn();
+  }
+
+  /** The same client, whose writes declare `cause`. */
+  withCause(cause: WriteCause): this {
+    const client: this = Object.create(this);
+    client.cause = cause;
+    return client;
   }
 
   async get<T extends ApiObject>(type: ResourceType<T>, key: LookupKey): Promise<T | undefined> {
@@ -184,7 +193,14 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     const request =
       body === undefined
         ? { ...getRequest(path), method, accept }
-        : { method, path, contentType, accept, body: encoder.encode(JSON.stringify(body)) };
+        : {
+            method,
+            path,
+            contentType,
+            accept,
+            body: encoder.encode(JSON.stringify(body)),
+            cause: this.cause && causeText(this.cause),
+          };
     return this.repeated(method, async () => {
       const response = await this.transport.send(request);
       if (response.warnings?.length) emitFieldWarnings(`${method} ${path.split('?')[0]}`, response.warnings);
@@ -236,9 +252,15 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
   /** For a type from `resourceType`, which names only the path. `undefined` where it is not served: the request then gets its 404. */
   private async discoverKind<T extends ApiObject>(type: ResourceType<T>): Promise<string | undefined> {
     const { resources } = await this.discover();
-    this.discoveredKinds = new Map(resources.map((served) => [resourceName(served), served.kind]));
+    this.discoveredKinds.clear();
+    for (const served of resources) this.discoveredKinds.set(resourceName(served), served.kind);
     return this.kindOf(type);
   }
+}
+
+/** `RestApiClient.withCause` for any client: one that is not ours declares nothing. */
+export function withCause<Api extends object>(api: Api, cause: WriteCause | undefined): Api {
+  return cause !== undefined && api instanceof RestApiClient ? api.withCause(cause) : api;
 }
 
 interface CallOptions {

@@ -10,6 +10,8 @@ import {
 import { BusClosedError } from '@orrery/bus';
 import type { Host, Logger, Milliseconds } from '@orrery/runtime';
 import type { ApiClient } from '../api/api-client.ts';
+import { withCause } from '../api/rest-api-client.ts';
+import { revisionOf } from '../cause/write-cause.ts';
 import { CoalescedSync } from '../coalesced-sync/coalesced-sync.ts';
 import { EventCorrelator, type EventWrite } from './event-correlator.ts';
 import type { EventRecorder, EventType } from './event-recorder.ts';
@@ -44,7 +46,7 @@ export class ApiEventRecorder implements EventRecorder {
   constructor(
     private readonly api: ApiClient,
     private readonly host: Host,
-    options: EventRecorderOptions,
+    private readonly options: EventRecorderOptions,
   ) {
     this.correlator = new EventCorrelator(options.component, options.hostName);
     this.logger = host.logger.child({ component: options.component });
@@ -104,9 +106,11 @@ export class ApiEventRecorder implements EventRecorder {
 
   private async send(write: EventWrite): Promise<void> {
     const { namespace = '', name = '' } = write.event.metadata;
+    const subject = revisionOf({ metadata: write.event.involvedObject ?? {} });
+    const api = withCause(this.api, { controller: this.options.component, triggers: [], subject });
     try {
-      if (write.write === 'create') await this.api.create(Event, write.event);
-      else await this.patch(write, { namespace, name });
+      if (write.write === 'create') await api.create(Event, write.event);
+      else await this.patch(api, write, { namespace, name });
     } catch (error) {
       if (isAlreadyExists(error)) return;
       this.correlator.forget(write.id);
@@ -118,12 +122,16 @@ export class ApiEventRecorder implements EventRecorder {
   }
 
   /** The event may have run out meanwhile; then it starts anew. */
-  private async patch(write: EventWrite & { write: 'patch' }, key: { namespace: string; name: string }): Promise<void> {
+  private async patch(
+    api: ApiClient,
+    write: EventWrite & { write: 'patch' },
+    key: { namespace: string; name: string },
+  ): Promise<void> {
     try {
-      await this.api.patch(Event, key, { type: 'strategic', body: write.body });
+      await api.patch(Event, key, { type: 'strategic', body: write.body });
     } catch (error) {
       if (!isNotFound(error)) throw error;
-      await this.api.create(Event, write.event);
+      await api.create(Event, write.event);
     }
   }
 }

@@ -2,6 +2,8 @@ import { type ApiObject, keyOf, type ObjectKey, type ResourceType } from '@orrer
 import type { Subscription } from '@orrery/bus';
 import { AbortedError, Backoff, errorMessage, type Host, type Logger, type Milliseconds } from '@orrery/runtime';
 import { ApiUnreachableError } from '../api/api-transport.ts';
+import { withTrigger } from '../cause/current-trigger.ts';
+import { revisionOf } from '../cause/write-cause.ts';
 import { type ChangeFeed, FeedExpiredError } from '../change-feed/change-feed.ts';
 import type { ChangeHandler, FailureExplainer, Informer, InformerOptions } from './informer.ts';
 import { ObjectCache } from './object-cache.ts';
@@ -174,7 +176,7 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
       for await (const change of this.feed.follow(String(this.revision), signal)) {
         if (signal.aborted) return;
         if (change.kind === 'present') this.store(change.object);
-        else if (change.kind === 'gone') this.forget(change.key);
+        else if (change.kind === 'gone') this.forget(change.key, Number(change.resourceVersion));
         this.advance(Number(change.resourceVersion));
         onWork();
       }
@@ -191,15 +193,20 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
     for (const handler of this.handlers) this.call(handler, previous, object);
   }
 
-  private forget(key: ObjectKey): void {
+  private forget(key: ObjectKey, revision = 0): void {
     const previous = this.lister.remove(key);
     if (previous === undefined) return;
-    for (const handler of this.handlers) this.call(handler, previous, undefined);
+    for (const handler of this.handlers) this.call(handler, previous, undefined, revision);
   }
 
-  private call(handler: ChangeHandler<T>, previous: T | undefined, current: T | undefined): void {
+  private call(
+    handler: ChangeHandler<T>,
+    previous: T | undefined,
+    current: T | undefined,
+    revision = revisionOf(current),
+  ): void {
     try {
-      handler({ previous, current });
+      withTrigger(revision, () => handler({ previous, current }));
     } catch (error) {
       this.logger.error('change handler failed', { error });
     }

@@ -1,5 +1,5 @@
 import type { ApiObject, ObjectKey, ResourceType } from '@orrery/api/objects';
-import type { ApiClient, Informers } from '@orrery/client';
+import type { ApiClient, Informers, WriteCause } from '@orrery/client';
 import type { Logger, Milliseconds } from '@orrery/runtime';
 import { checkOptionNames, checkResourceType } from './declaration-error.ts';
 import type { Outcome } from './outcome.ts';
@@ -16,6 +16,8 @@ export interface ReconcileContext {
    */
   readonly api: ApiClient;
   readonly logger: Logger;
+  /** Why this run happens. `api` declares it with each write; another client does after `withCause`. */
+  readonly cause?: WriteCause;
 }
 
 /**

@@ -7,7 +7,16 @@ import {
   type ResourceType,
 } from '@orrery/api/objects';
 import type { Subscription } from '@orrery/bus';
-import { type ApiClient, controllerOf, type Informer, kindFactsOf, WorkQueue } from '@orrery/client';
+import {
+  type ApiClient,
+  controllerOf,
+  type Informer,
+  kindFactsOf,
+  revisionOf,
+  WorkQueue,
+  type WriteCause,
+  withCause,
+} from '@orrery/client';
 import { AbortedError, type Host, type Logger, type Timer } from '@orrery/runtime';
 import type { ReconcileResult } from '../metrics/controller-metrics.ts';
 import { RunTimeoutError } from '../problems/problem.ts';
@@ -27,6 +36,7 @@ import type { SyncingReconciler } from '../reconciler/sync-context.ts';
 import { ObjectSync } from '../sync/object-sync.ts';
 import { inSpan, tracedApi } from '../tracing/tracer.ts';
 import type { ControllerRuntimeOptions } from './controller-runtime.ts';
+import { RunCauses } from './run-causes.ts';
 import { withTimeout } from './run-timeout.ts';
 import { TrackedApi } from './tracked-api.ts';
 import type { UsedInformers } from './used-informers.ts';
@@ -43,6 +53,7 @@ interface Run {
   /** The key as text. */
   readonly id: string;
   readonly api: TrackedApi;
+  readonly cause: WriteCause & { readonly reconcileId: string };
 }
 
 export interface ControllerParts extends ControllerRuntimeOptions {
@@ -63,7 +74,7 @@ export class Controller {
   private readonly stopping = new AbortController();
   private readonly logger: Logger;
   private readonly reconciler: ReconcilerInstance;
-  private readonly api: ApiClient;
+  private readonly causes = new RunCauses();
   private readonly problems: ProblemLog;
   private readonly stuckRuns: StuckRuns;
   private readonly runs = new Set<Run>();
@@ -72,12 +83,11 @@ export class Controller {
   private workers: Promise<void>[] = [];
 
   constructor(private readonly parts: ControllerParts) {
-    const { reconciler, informers, host, metrics, api, tracer } = parts;
+    const { reconciler, informers, host, metrics } = parts;
     this.settings = settingsOf(reconciler);
     const { name, retryDelayMax } = this.settings;
     this.logger = host.logger.child({ controller: name });
     this.reconciler = byKey(parts, this.settings);
-    this.api = tracer === undefined ? api : tracedApi(api, tracer);
     this.problems = new ProblemLog(name, this.logger, parts.onProblem);
     this.stuckRuns = new StuckRuns(host.timers, (key) => this.problems.stuck(key));
     this.circles = new WriteCircles(this.reconciler instanceof ObjectSync, (...found) =>
@@ -140,6 +150,7 @@ export class Controller {
     try {
       await this.reconciler.start?.((key) => {
         this.circles.excuse(keyText(key));
+        this.causes.note(keyText(key));
         this.queue.add(key);
       }, signal);
     } catch (error) {
@@ -157,6 +168,7 @@ export class Controller {
       if (current !== undefined) for (const key of keys(current)) concerned.set(keyText(key), key);
       for (const [id, key] of concerned) {
         this.circles.changed(id, change);
+        this.causes.note(id);
         this.queue.add(key);
       }
     });
@@ -166,8 +178,7 @@ export class Controller {
   private async work(): Promise<void> {
     for (let key = await this.queue.next(); key !== undefined; key = await this.queue.next()) {
       if (this.stopping.signal.aborted) return;
-      const api = new TrackedApi(this.api, (type) => this.informersByType.get(typeId(type)));
-      const run: Run = { key, id: keyText(key), api };
+      const run = this.newRun(key);
       this.runs.add(run);
       // Workers are added as they are needed: most controllers of a cluster never have two keys at once.
       const count = this.workers.length;
@@ -177,6 +188,17 @@ export class Controller {
       this.runs.delete(run);
       this.release(run);
     }
+  }
+
+  private newRun(key: ObjectKey): Run {
+    const { host, tracer } = this.parts;
+    const { name: controller, for: resource } = this.settings;
+    const id = keyText(key);
+    const informerOf = (type: ResourceType<ApiObject>) => this.informersByType.get(typeId(type));
+    const subject = revisionOf(resource && informerOf(resource)?.lister.get(key));
+    const cause = { controller, reconcileId: host.ids.uuid(), subject, ...this.causes.take(id) };
+    const api = withCause(this.parts.api, cause);
+    return { key, id, cause, api: new TrackedApi(tracer === undefined ? api : tracedApi(api, tracer), informerOf) };
   }
 
   private async reconcileOnce(run: Run): Promise<void> {
@@ -191,26 +213,27 @@ export class Controller {
   }
 
   private async attempt(run: Run): Promise<ReconcileResult> {
-    const reconcileID = this.parts.host.ids.uuid();
     try {
-      const outcome = await this.call(run, reconcileID);
+      const outcome = await this.call(run);
       this.queue.forget(run.key);
       this.problems.succeeded(run.id);
       if (outcome?.kind !== 'requeue-after') return 'success';
+      this.causes.passOn(run.id, run.cause, 'timer');
       this.queue.addAfter(run.key, outcome.delay);
       return 'requeue_after';
     } catch (error) {
-      return this.stopping.signal.aborted ? 'error' : this.failed(run, error, reconcileID);
+      return this.stopping.signal.aborted ? 'error' : this.failed(run, error);
     }
   }
 
   /** Plain JavaScript may return nothing. */
-  private call({ key, id, api }: Run, reconcileID: string): Promise<Outcome | undefined> {
+  private call({ key, id, api, cause }: Run): Promise<Outcome | undefined> {
+    const reconcileID = cause.reconcileId;
     const { tracer, host } = this.parts;
     const { name, timeout } = this.settings;
     const { signal: stopping } = this.stopping;
     const logger = this.logger.child({ reconcileID });
-    const plain = (signal = stopping) => this.reconciler.reconcile(key, { signal, api, logger });
+    const plain = (signal = stopping) => this.reconciler.reconcile(key, { signal, api, logger, cause });
     const limited = timeout === undefined ? plain : () => withTimeout(host.timers, timeout, stopping, plain);
     if (tracer === undefined) return limited();
     return inSpan(
@@ -221,7 +244,8 @@ export class Controller {
     );
   }
 
-  private failed({ key, id, api }: Run, error: unknown, reconcileID: string): ReconcileResult {
+  private failed({ key, id, api, cause }: Run, error: unknown): ReconcileResult {
+    const reconcileID = cause.reconcileId;
     if (error instanceof RunTimeoutError) api.revoke();
     const { kind } = this.problems.failed(id, error, { reconcileID, failures: this.queue.failures(key) });
     if (kind === 'terminal') {
@@ -229,6 +253,7 @@ export class Controller {
       return 'terminal';
     }
     if (kind === 'mistake') this.parts.metrics?.panicked(this.settings.name);
+    this.causes.passOn(id, cause, 'retry');
     this.queue.addRateLimited(key);
     return 'error';
   }

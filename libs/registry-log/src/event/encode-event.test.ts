@@ -15,6 +15,9 @@ const json = fc.oneof(
 );
 const object: fc.Arbitrary<StoredObject> = fc.record({ bytes: json.map(bytesOf), resourceVersion: revision });
 const text = fc.oneof(fc.string(), fc.string({ unit: 'grapheme', maxLength: 200 }));
+const cause = fc
+  .record({ user: text, verb: fc.constant('patch'), triggers: fc.array(revision) })
+  .map((fields) => registryv1.Cause.fromPartial(fields));
 const event = fc.record({
   revision,
   type: fc.constantFrom(0, 1, 2, 3),
@@ -27,6 +30,7 @@ const event = fc.record({
   commitTimeMs: revision,
   object: fc.option(object, { nil: undefined }),
   previous: fc.option(object, { nil: undefined }),
+  cause: fc.option(cause, { nil: undefined }),
 });
 
 describe('encoding an event', () => {
@@ -38,7 +42,8 @@ describe('encoding an event', () => {
         const { object, previous } = stored;
         const whole = { ...stored, traceParent: '', object: served(object), previous: served(previous) };
         const generated = registryv1.Event.encode(whole).finish();
-        expect(Buffer.from(encodeEvent(stored)).equals(Buffer.from(generated))).toBe(true);
+        const encodedCause = stored.cause && registryv1.Cause.encode(stored.cause).finish();
+        expect(Buffer.from(encodeEvent({ ...stored, cause: encodedCause })).equals(Buffer.from(generated))).toBe(true);
       }),
       { numRuns: 500 },
     );

@@ -3,6 +3,8 @@ import type { registryv1 } from '@orrery/proto';
 
 /** An event whose objects are still as they are stored, without their resourceVersions. */
 export interface StoredEvent extends Omit<registryv1.Event, 'object' | 'previous' | 'traceParent' | 'cause'> {
+  /** An encoded `Cause`. */
+  readonly cause?: Uint8Array | undefined;
   readonly object: StoredObject | undefined;
   readonly previous: StoredObject | undefined;
 }
@@ -25,6 +27,7 @@ const FIELD = {
   commitTimeMs: 9,
   object: 11,
   previous: 12,
+  cause: 13,
 } as const;
 
 const TEXTS = ['group', 'version', 'resource', 'namespace', 'name', 'uid'] as const;
@@ -43,13 +46,16 @@ const UTF8_BYTES_MAX = 3;
 export function encodeEvent(event: StoredEvent): Uint8Array {
   const object = jsonOf(event.object);
   const previous = jsonOf(event.previous);
-  const writer = new EventWriter(bytesMaxOf(event) + lengthOf(object) + lengthOf(previous));
+  const writer = new EventWriter(
+    bytesMaxOf(event) + lengthOf(object) + lengthOf(previous) + (event.cause?.length ?? 0),
+  );
   writer.number(FIELD.revision, event.revision);
   writer.number(FIELD.type, event.type);
   for (const name of TEXTS) writer.text(FIELD[name], event[name]);
   writer.number(FIELD.commitTimeMs, event.commitTimeMs);
   writer.json(FIELD.object, object);
   writer.json(FIELD.previous, previous);
+  writer.json(FIELD.cause, event.cause && { bytes: event.cause, splice: undefined });
   return writer.finish();
 }
 

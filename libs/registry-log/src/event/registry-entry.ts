@@ -2,6 +2,7 @@ import { isEncrypted } from '@orrery/api/objects';
 import type { LogEntry, Subjects } from '@orrery/bus';
 import { encodeMessage, registryv1 } from '@orrery/proto';
 import type { RevisionChange, RevisionValue } from '../source/revision-source.ts';
+import { causeKey } from './cause-key.ts';
 import { encodeEvent, type StoredObject } from './encode-event.ts';
 import { readObjectFacts } from './object-facts.ts';
 import { routeKeyOf } from './object-route.ts';
@@ -69,6 +70,7 @@ function objectEntry(
     object: { bytes, resourceVersion: revision },
     // What has just been encrypted is not told in plain text once more.
     previous: previous && isReadable ? storedObject(previous) : undefined,
+    cause: causeOf(changes),
   });
   return {
     subject: subjects.registry({ group, resource, route, namespace, name }),
@@ -84,6 +86,17 @@ function routeBeside({ key }: RevisionChange, changes: readonly RevisionChange[]
   const beside = changes.find((change) => change.key === routeKey);
   const value = (beside?.current ?? beside?.previous)?.value;
   return value && Buffer.from(value).toString();
+}
+
+/** Left out unless it can be decoded: any etcd client can write the key, and every consumer decodes the entry. */
+function causeOf(changes: readonly RevisionChange[]): Uint8Array | undefined {
+  const value = changes.find(({ key }) => key === causeKey)?.current?.value;
+  try {
+    if (value !== undefined) registryv1.Cause.decode(value);
+    return value;
+  } catch {
+    return undefined;
+  }
 }
 
 function storedObject({ value, modRevision }: RevisionValue): StoredObject {

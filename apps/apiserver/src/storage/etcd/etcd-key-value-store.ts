@@ -11,7 +11,7 @@ import type {
   WriteOutcome,
 } from '../key-value-store.ts';
 import { type EtcdConnection, revisionOf } from './etcd-connection.ts';
-import type { ConditionalWrite } from './etcd-write.ts';
+import type { BesideChange, ConditionalWrite } from './etcd-write.ts';
 import type { ExactlyOnceWriter } from './exactly-once-writer.ts';
 
 const encoder = new TextEncoder();
@@ -53,7 +53,7 @@ export class EtcdKeyValueStore implements KeyValueStore {
     return { revision: shown, items: kvs.map((kv) => this.storedValue(kv)), more, count };
   }
 
-  create(key: string, value: Uint8Array, lease: LeaseId = '0', beside?: BesideKey): Promise<WriteOutcome> {
+  create(key: string, value: Uint8Array, lease: LeaseId = '0', beside?: readonly BesideKey[]): Promise<WriteOutcome> {
     return this.write('create', key, 0, { kind: 'put', value, lease }, beside);
   }
 
@@ -62,12 +62,12 @@ export class EtcdKeyValueStore implements KeyValueStore {
     value: Uint8Array,
     modRevision: number,
     lease: LeaseId = '0',
-    beside?: BesideKey,
+    beside?: readonly BesideKey[],
   ): Promise<WriteOutcome> {
     return this.write('update', key, modRevision, { kind: 'put', value, lease }, beside);
   }
 
-  delete(key: string, modRevision: number, beside?: BesideKey): Promise<WriteOutcome> {
+  delete(key: string, modRevision: number, beside?: readonly BesideKey[]): Promise<WriteOutcome> {
     return this.write('delete', key, modRevision, { kind: 'delete' }, beside);
   }
 
@@ -93,16 +93,16 @@ export class EtcdKeyValueStore implements KeyValueStore {
     key: string,
     modRevision: number,
     change: ConditionalWrite['change'],
-    beside: BesideKey | undefined,
+    beside: readonly BesideKey[] = [],
   ): Promise<WriteOutcome> {
-    const write = { key: this.keyOf(key), modRevision, change, beside: beside && this.besideOf(beside) };
+    const write = { key: this.keyOf(key), modRevision, change, beside: beside.map((one) => this.besideOf(one)) };
     const outcome = await this.metrics.timed(operation, key, () => this.writer.write(write));
     if (outcome.succeeded) return outcome;
     const { revision, current } = outcome;
     return { succeeded: false, revision, current: current && this.storedValue(current) };
   }
 
-  private besideOf({ key, value }: BesideKey): ConditionalWrite['beside'] {
+  private besideOf({ key, value }: BesideKey): BesideChange {
     return {
       key: this.keyOf(key),
       change: value === undefined ? { kind: 'delete' } : { kind: 'put', value, lease: '0' },

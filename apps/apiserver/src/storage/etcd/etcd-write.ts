@@ -11,14 +11,19 @@ export interface ConditionalWrite {
   readonly modRevision: number;
   readonly change: KeyChange;
   /** Changed with it, whatever stands there. */
-  readonly beside?: { readonly key: Uint8Array; readonly change: KeyChange };
+  readonly beside?: readonly BesideChange[];
+}
+
+export interface BesideChange {
+  readonly key: Uint8Array;
+  readonly change: KeyChange;
 }
 
 const { Compare_CompareResult: Result, Compare_CompareTarget: Target } = etcdserverpb;
 
 /** The write as a transaction that also demands that the fence stands at `fenceVersion`; where it fails it reads the key, then the fence. */
 export function fencedTransaction(
-  { key, modRevision, change, beside }: ConditionalWrite,
+  { key, modRevision, change, beside = [] }: ConditionalWrite,
   fenceKey: Uint8Array,
   fenceVersion: number,
 ): etcdserverpb.TxnRequest {
@@ -29,7 +34,7 @@ export function fencedTransaction(
     ],
     success: [
       { request: operation(key, change) },
-      ...(beside === undefined ? [] : [{ request: operation(beside.key, beside.change) }]),
+      ...beside.map((one) => ({ request: operation(one.key, one.change) })),
     ],
     failure: [readKey(key), readKey(fenceKey)],
   };
