@@ -11,6 +11,8 @@ import type { ServiceContext, Startable } from './service.ts';
 export interface ProcessFacts {
   readonly processId: number;
   readonly version: string;
+  /** The process runs this service only. */
+  readonly ownProcess?: boolean;
 }
 
 /** A service that has started. */
@@ -38,7 +40,8 @@ export async function startService<Config>(
   const { instance, host } = context;
   const logger = host.logger.child({ service: service.name, instance });
   const startedAtMs = host.clock.now();
-  const instanceFacts = { ...facts, service: service.name, instance, startedAtMs };
+  const ownProcess = facts.ownProcess === true || context.process !== undefined;
+  const instanceFacts = { ...facts, service: service.name, instance, startedAtMs, ownProcess };
   const seams = new FaultSeams(context, config);
   const { app, status } = await holdTime(
     host.timers,

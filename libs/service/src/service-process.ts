@@ -49,7 +49,7 @@ export async function runService<Settings, Config>(
   const service = 'service' in definition ? definition.service : definition;
   const config = await configured(definition, file.settings, host);
   const context = { host, bus, subjects: new Subjects(file.cluster), instance: file.instance };
-  const facts = { processId: process.pid, version: ORRERY_VERSION };
+  const facts = { processId: process.pid, version: ORRERY_VERSION, ownProcess: true };
   const stopping = new AbortController();
   const asked = new Promise<void>((resolve) => stopping.signal.addEventListener('abort', () => resolve()));
   for (const signal of ['SIGTERM', 'SIGINT']) process.once(signal, () => stopping.abort());

@@ -61,6 +61,27 @@ describe('startService', () => {
     await expect(ask()).rejects.toMatchObject({ name: 'NoResponderError' });
   });
 
+  it('reports what the instance has sent, by subject, for a bounded number of subjects', async () => {
+    const harbour = new Harbour();
+    harbour.tide.resolve();
+    const { context, ask } = place();
+    const module: typeof harbourService.module = (config, own) => {
+      for (let pier = 0; pier < 40; pier += 1)
+        own.bus.publish(`${own.subjects.cluster}.pier.${pier}`, new Uint8Array());
+      own.bus.publish(`${own.subjects.cluster}.pier.0`, new Uint8Array());
+      return harbourService.module(config, own);
+    };
+    const running = await startService({ ...harbourService, module }, harbour, context, facts);
+    const { traffic, ownProcess, faulted } = await ask();
+    expect({ ownProcess, faulted }).toEqual({ ownProcess: false, faulted: false });
+    expect(traffic?.sent).toHaveLength(33);
+    expect([traffic?.sent[0], traffic?.sent[32]]).toEqual([
+      { subject: 'pier.0', count: 2 },
+      { subject: '', count: 8 },
+    ]);
+    await running.stop();
+  });
+
   it('stops the service when it does not start, and throws why', async () => {
     const harbour = new Harbour();
     const { context, ask } = place();

@@ -77,12 +77,12 @@ export function writesRegistry(subjects: Subjects): BusRights {
   });
 }
 
-/** Its own inbox, and answering the launcher's questions and orders. */
+/** Its own inbox, and responding to the launcher and the dashboard. */
 function aboutItself({ cluster }: Subjects, service: string, node?: string): BusRights {
   const instance = node === undefined ? '*' : subjectToken(node);
   return {
     // Not by `allow_responses`: the broker remembers every subject that it has allowed so, and searches them all.
-    publish: [repliesTo('orrery')],
+    publish: [repliesTo('orrery'), repliesTo('dashboard')],
     subscribe: [
       `_INBOX.${subjectToken(userNameOf(service, node))}.>`,
       ...['status', 'control', 'chaos'].map((topic) => `${cluster}.${topic}.${subjectToken(service)}.${instance}`),

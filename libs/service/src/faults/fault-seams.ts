@@ -1,5 +1,6 @@
 import type { Bus, Log, LogEntry } from '@orrery/bus';
 import { type Disk, type DiskFile, holdTime } from '@orrery/runtime';
+import { TrafficCounter } from '../instance/traffic-counter.ts';
 import type { ServiceContext } from '../service.ts';
 import type { FaultHooks } from './fault-hooks.ts';
 import type { FaultOrders } from './fault-orders.ts';
@@ -14,6 +15,7 @@ export class FaultSeams {
   hooks: FaultHooks | undefined;
   /** What the service gets in place of the plain context. */
   readonly context: ServiceContext;
+  readonly traffic = new TrafficCounter();
   private orders: Promise<FaultOrders> | undefined;
 
   /** `config` is the service's own. */
@@ -47,10 +49,14 @@ export class FaultSeams {
   }
 
   private busOn(bus: Bus): Bus {
+    const sender = (subject: string) => {
+      this.traffic.countSent(subject);
+      return this.hooks?.bus ?? bus;
+    };
     return {
-      publish: (subject, data) => (this.hooks?.bus ?? bus).publish(subject, data),
-      request: (subject, data, options) => (this.hooks?.bus ?? bus).request(subject, data, options),
-      requestMany: (subject, data, options) => (this.hooks?.bus ?? bus).requestMany(subject, data, options),
+      publish: (subject, data) => sender(subject).publish(subject, data),
+      request: (subject, data, options) => sender(subject).request(subject, data, options),
+      requestMany: (subject, data, options) => sender(subject).requestMany(subject, data, options),
       subscribe: (subject, handler, options) =>
         bus.subscribe(subject, (got) => (this.hooks ? this.hooks.bus.deliver(got, handler) : handler(got)), options),
       serve: (subject, handler, options) =>
@@ -71,7 +77,10 @@ export class FaultSeams {
   private logOn(log: Log, name: string): Log {
     const ask = <T>(work: () => Promise<T>) => (this.hooks ? this.hooks.bus.askBroker(name, work) : work());
     return {
-      append: (entry, previous) => (this.hooks ? ask(() => log.append(entry, previous)) : log.append(entry, previous)),
+      append: (entry, previous) => {
+        this.traffic.appended += 1;
+        return this.hooks ? ask(() => log.append(entry, previous)) : log.append(entry, previous);
+      },
       lastPosition: () => ask(() => log.lastPosition()),
       firstPosition: () => ask(() => log.firstPosition()),
       entryAt: (position) => ask(() => log.entryAt(position)),
@@ -83,13 +92,17 @@ export class FaultSeams {
   private followerOn(source: AsyncIterable<LogEntry>, signal: AbortSignal): AsyncIterator<LogEntry> {
     const entries = source[Symbol.asyncIterator]();
     let faulty: FaultyFollower | undefined;
+    const counted = (result: IteratorResult<LogEntry>) => {
+      if (!result.done) this.traffic.consumed += 1;
+      return result;
+    };
     const arrived = (result: IteratorResult<LogEntry>) => {
-      if (this.hooks === undefined) return result;
+      if (this.hooks === undefined) return counted(result);
       faulty = this.hooks.follower(result, entries, signal);
-      return faulty.next();
+      return faulty.next().then(counted);
     };
     return {
-      next: () => (faulty ? faulty.next() : entries.next().then(arrived)),
+      next: () => (faulty ? faulty.next().then(counted) : entries.next().then(arrived)),
       return: async () => (await (faulty ?? entries).return?.()) ?? { done: true, value: undefined },
     };
   }

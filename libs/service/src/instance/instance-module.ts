@@ -29,7 +29,7 @@ export function instanceModule(
       {
         provide: InstanceStatus,
         inject: [ModulesContainer],
-        useFactory: (modules: ModulesContainer) => new InstanceStatus(facts, modules, seams.plain.bus),
+        useFactory: (modules: ModulesContainer) => new InstanceStatus(facts, modules, seams),
       },
       {
         provide: InstanceOrders,

@@ -1,6 +1,6 @@
 import type { ModulesContainer } from '@nestjs/core';
-import type { Bus } from '@orrery/bus';
 import type { statusv1 } from '@orrery/proto';
+import type { FaultSeams } from '../faults/fault-seams.ts';
 import { MetricsRegistry } from '../metrics/metrics-registry.ts';
 import type { HealthCheck, Replica } from '../service.ts';
 import { isLeader, providersOf } from './providers-of.ts';
@@ -8,7 +8,7 @@ import { isLeader, providersOf } from './providers-of.ts';
 /** What an instance is, beside how it is doing. */
 export type InstanceFacts = Pick<
   statusv1.StatusResponse,
-  'service' | 'instance' | 'version' | 'processId' | 'startedAtMs'
+  'service' | 'instance' | 'version' | 'processId' | 'startedAtMs' | 'ownProcess'
 >;
 
 /** How an instance is doing, by its health checks: any provider with `checkName` and `health()`. */
@@ -19,7 +19,7 @@ export class InstanceStatus {
   constructor(
     private readonly facts: InstanceFacts,
     private readonly modules: ModulesContainer,
-    private readonly bus: Pick<Bus, 'consumedPosition'>,
+    private readonly seams: Pick<FaultSeams, 'plain' | 'traffic' | 'hooks'>,
   ) {}
 
   read(): statusv1.StatusResponse {
@@ -28,11 +28,13 @@ export class InstanceStatus {
       const problem = part.health();
       return { name: part.checkName, healthy: problem === undefined, message: problem ?? '' };
     });
-    const { starting } = this;
+    const { starting, seams } = this;
     const progress = {
       leader: providers.find(isLeader)?.isLeader,
       revision: providers.find(isReplica)?.appliedRevision,
-      consumedRevision: this.bus.consumedPosition?.(),
+      consumedRevision: seams.plain.bus.consumedPosition?.(),
+      traffic: seams.traffic.read(),
+      faulted: seams.hooks !== undefined,
     };
     const healthy = !starting && checks.every((check) => check.healthy);
     return { ...this.facts, ...progress, starting, healthy, checks };
