@@ -19,6 +19,8 @@ export { readAuthorizationConfiguration } from './authorization/configuration/re
 export type { ApiServerConfig } from './config/api-server-config.ts';
 export { machineFiles } from './config/read-file.driver.ts';
 export { chooseContainer, waitingText } from './node-proxy/container-choice.ts';
+export { decryptHistory, startPastApiServer } from './past/lazy-past.ts';
+export type { PastApiServer, PastEndpoint } from './past/past-api-server.ts';
 export type { EtcdConfig } from './storage/etcd/etcd-config.ts';
 export { type EtcdUrl, EtcdUrlError, parseEtcdUrl } from './storage/etcd/etcd-url.ts';
 export type { LocalWebhooks } from './webhooks/local-webhooks.ts';

@@ -1,7 +1,10 @@
 export * from './diff.ts';
 export * from './field-changes.ts';
 export * from './history.ts';
+export * from './kinds.ts';
 export * from './mask-secrets.ts';
 export * from './moment.ts';
+export { diffText } from './text/diff-text.ts';
+export { whyText } from './text/why-text.ts';
 export { isUserRequest } from './why/cause-graph.ts';
 export * from './why/why.ts';

@@ -136,7 +136,8 @@ export class ObjectCache {
     });
   }
 
-  private async fill(): Promise<void> {
+  /** Loads the newest state from the store. Without `start`, the cache then stays as it is. */
+  async fill(): Promise<void> {
     for (;;) {
       try {
         const { revision, items } = await this.readAll();

@@ -67,6 +67,11 @@ export class Encryption {
     return new EncryptedStore(store, this.vault, this.host.timers);
   }
 
+  /** The plain text of a stored value. Throws `UntransformableObjectError`. */
+  async reveal(key: string, stored: Uint8Array): Promise<Uint8Array> {
+    return (await this.vault.reveal(key, stored)).data;
+  }
+
   /** A bus whose registry log the API server can read. */
   busBefore(bus: Bus): Bus {
     return withRevealedLog(bus, this.vault);

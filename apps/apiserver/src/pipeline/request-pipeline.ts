@@ -52,7 +52,7 @@ export interface PipelineSteps {
   /** Without it nothing is written down. */
   readonly audit: AuditTrail | undefined;
   readonly impersonation: Impersonation;
-  readonly flowGate: FlowGate;
+  readonly flowGate: Pick<FlowGate, 'pass'>;
   readonly authorizer: Authorizer;
   readonly deadline: RequestDeadline;
   /** Without it, writes are stored without their causes. */

@@ -84,17 +84,8 @@ export class ResourceHandler {
     }
   }
 
-  represent({ request, target, info, stored }: ResourceContext): Representation {
-    const { query } = request;
-    const accept = request.header('accept');
-    return representationOf({
-      info,
-      stored,
-      form: info.custom === undefined ? negotiate(accept) : negotiateCustom(accept, target.verb),
-      clock: this.parts.clock,
-      includeObject: includeObjectOf(query),
-      pretty: booleanParameter(query, 'pretty') ?? false,
-    });
+  represent(context: ResourceContext): Representation {
+    return representationFor(context, this.parts.clock);
   }
 
   private async create(context: ResourceContext): Promise<ApiResponse> {
@@ -179,6 +170,20 @@ export class ResourceHandler {
     await this.parts.deleter.deleteAll(context, chosen, deletionOptionsOf(context));
     return representation.list(chosen, { resourceVersion: '' });
   }
+}
+
+/** The form of response that the request asks for. Ages in tables are measured by `clock`. */
+export function representationFor({ request, target, info, stored }: ResourceContext, clock: Clock): Representation {
+  const { query } = request;
+  const accept = request.header('accept');
+  return representationOf({
+    info,
+    stored,
+    form: info.custom === undefined ? negotiate(accept) : negotiateCustom(accept, target.verb),
+    clock,
+    includeObject: includeObjectOf(query),
+    pretty: booleanParameter(query, 'pretty') ?? false,
+  });
 }
 
 function includeObjectOf(query: URLSearchParams): 'None' | 'Metadata' | 'Object' {

@@ -30,7 +30,7 @@ export class PathRoutes {
     private readonly serverAddress: string,
     private readonly health: HealthRoutes,
     private readonly openApi: OpenApiEndpoints,
-    private readonly issuer: IssuerDiscovery,
+    private readonly issuer: Pick<IssuerDiscovery, 'answer'>,
     private readonly metricsText: () => string,
   ) {}
 

@@ -91,7 +91,7 @@ export class ScaleHandler {
   }
 }
 
-function scaleResponse({ info }: ResourceContext, { object }: CachedObject): ApiResponse {
+export function scaleResponse({ info }: ResourceContext, { object }: CachedObject): ApiResponse {
   return jsonResponse(scaleOf(object, info.custom?.scale));
 }
 

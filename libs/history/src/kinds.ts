@@ -1,0 +1,119 @@
+import { type CustomResourceDefinition, ResourceTable } from '@orrery/api/objects';
+import { type History, HistoryError, type ObjectRef, refText } from './history.ts';
+import { objectOf } from './mask-secrets.ts';
+
+/** What the objects of a kind are stored as. All versions share it, and so do the two groups of Events. */
+export interface StoredResource {
+  readonly group: string;
+  readonly resource: string;
+  readonly namespaced: boolean;
+}
+
+interface NamedResource {
+  readonly stored: StoredResource;
+  /** Plural, singular, kind and short names, in lower case. */
+  readonly names: readonly string[];
+  readonly group: string;
+  readonly versions: readonly string[];
+}
+
+/** Changes that are searched for deleted CRDs, and for names to suggest. */
+const searchedMax = 2_000;
+const suggestionsMax = 3;
+const definitions = { group: 'apiextensions.k8s.io', resource: 'customresourcedefinitions' };
+
+/**
+ * The resource that kubectl would take `kind` for: `po`, `Deployment`, `deployments.apps`, `deployments.v1.apps`. Built-in kinds come first, then the CRDs
+ * that exist at the revision `at`, then those of other times. Throws `HistoryError`.
+ */
+export async function resolveKind(history: History, kind: string, at: number): Promise<StoredResource> {
+  const [name = '', ...rest] = kind.toLowerCase().split('.');
+  const qualifier = rest.join('.');
+  const isMeant = ({ names, group, versions }: NamedResource): boolean =>
+    names.includes(name) &&
+    (qualifier === '' ||
+      `${group}.`.startsWith(`${qualifier}.`) ||
+      versions.some((version) => `${version}.${group}` === qualifier || (group === '' && version === qualifier)));
+  const builtIn = builtInResources();
+  const all = builtIn.some(isMeant) ? builtIn : [...builtIn, ...(await customResources(history, at))];
+  const found = all.find(isMeant);
+  if (found) return found.stored;
+  const near = all.filter(({ names }) => names.some((one) => isNear(name, one)));
+  const suggestions = near.map(({ names: [plural], group }) => [plural, group].filter(Boolean).join('.'));
+  throw new HistoryError('invalid', `the recording has no resource type ${JSON.stringify(kind)}${hint(suggestions)}`);
+}
+
+/** The object that `KIND/NAME` means at the revision `at`, where it exists or has existed. Throws `HistoryError`, with suggestions for a near miss. */
+export async function resolveObject(history: History, text: string, namespace: string, at: number): Promise<ObjectRef> {
+  const [, kind, name] = /^([^/]+)\/([^/]+)$/.exec(text) ?? [];
+  if (kind === undefined || name === undefined) {
+    throw new HistoryError('invalid', `${JSON.stringify(text)} is not KIND/NAME, such as deployment/web`);
+  }
+  const { group, resource, namespaced } = await resolveKind(history, kind, at);
+  const ref = { group, resource, namespace: namespaced ? namespace : '', name };
+  if ((await history.changes({ ...ref, upTo: at, limit: 1, newestFirst: true })).length > 0) return ref;
+  if ((await history.objectsAt(at, ref)).length > 0) return ref;
+  const [later] = await history.changes({ ...ref, after: at, limit: 1 });
+  const problem = later
+    ? `did not exist at revision ${at}: its first write is revision ${later.revision}`
+    : `is not in the recording${hint(await nearObjects(history, ref, kind, at))}`;
+  throw new HistoryError('not-recorded', `${refText(ref)} ${problem}`);
+}
+
+function builtInResources(): NamedResource[] {
+  return ResourceTable.builtIn()
+    .all()
+    .map(({ storage, namespaced, resource, singular, kind, shortNames, group, version }) => ({
+      stored: { group: storage.group, resource: storage.resource, namespaced },
+      names: [resource, singular, kind.toLowerCase(), ...shortNames],
+      group,
+      versions: [version],
+    }));
+}
+
+async function customResources(history: History, at: number): Promise<NamedResource[]> {
+  const current = await history.objectsAt(at, definitions);
+  const changed = await history.changes({ ...definitions, limit: searchedMax, newestFirst: true });
+  const byName = Map.groupBy([...current, ...changed], ({ name }) => name);
+  return [...byName.values()].flatMap(([version]) => {
+    const { spec } = ((version && objectOf(version)) ?? {}) as Partial<CustomResourceDefinition>;
+    if (spec?.names === undefined) return [];
+    const { group, scope, versions } = spec;
+    const { plural, kind, singular = kind, shortNames = [] } = spec.names;
+    return {
+      stored: { group, resource: plural, namespaced: scope === 'Namespaced' },
+      names: [plural, singular, kind, ...shortNames].map((name) => name.toLowerCase()),
+      group,
+      versions: versions.map(({ name }) => name),
+    };
+  });
+}
+
+/** As arguments of `orrery why`: the same name in other namespaces, then similar names in this one, then in others. */
+async function nearObjects(history: History, wanted: ObjectRef, kind: string, at: number): Promise<string[]> {
+  const { group, resource } = wanted;
+  const known = [
+    ...(await history.objectsAt(at, { group, resource })),
+    ...(await history.changes({ group, resource, upTo: at, limit: searchedMax, newestFirst: true })),
+  ];
+  const rank = ({ namespace, name }: ObjectRef) => (name === wanted.name ? 0 : namespace === wanted.namespace ? 1 : 2);
+  return known
+    .filter(({ name }) => isNear(wanted.name, name))
+    .sort((one, other) => rank(one) - rank(other))
+    .map(({ namespace, name }) => `${kind}/${name}${namespace === wanted.namespace ? '' : ` -n ${namespace}`}`);
+}
+
+function hint(suggestions: readonly string[]): string {
+  const shown = [...new Set(suggestions)].slice(0, suggestionsMax);
+  return shown.length === 0 ? '' : `; did you mean ${shown.join(' or ')}?`;
+}
+
+/** `typed` is the beginning of `name`, or differs from it by a typo: one short stretch between a common beginning and end. */
+function isNear(typed: string, name: string): boolean {
+  if (typed.length > 1 && name.startsWith(typed)) return true;
+  const [shorter, longer] = [Math.min(typed.length, name.length), Math.max(typed.length, name.length)];
+  let [head, tail] = [0, 0];
+  while (head < shorter && typed[head] === name[head]) head += 1;
+  while (head + tail < shorter && typed.at(-1 - tail) === name.at(-1 - tail)) tail += 1;
+  return longer - head - tail <= Math.min(2, longer / 2 + 0.5) && longer > 2;
+}
