@@ -33,7 +33,7 @@ export const apiServerService: Service<ApiServerConfig> = {
   follows: 'everything',
   rights: (subjects) => ({
     publish: [subjects.kv(), `${subjects.cluster}.kv.>`, endsStreamsOf('storage'), repliesTo()],
-    subscribe: [subjects.apiOfAll()],
+    subscribe: [subjects.apiOfAll(), subjects.snapshot()],
   }),
   settings: apiServerSettings,
   module: serviceModule(async () => (await import('./apiserver.module.ts')).ApiServerModule),

@@ -43,6 +43,16 @@ export class Subjects {
     return `${this.cluster}.backup`;
   }
 
+  /** All stored objects, streamed by any API server to the recorder. */
+  snapshot(): string {
+    return `${this.cluster}.snapshot`;
+  }
+
+  /** Queries of the cluster's past, to the recorder. */
+  history(): string {
+    return `${this.cluster}.history`;
+  }
+
   /** Requests of one user to any API server; the broker lets a user publish to its own subject only. */
   api(user: string): string {
     return `${this.cluster}.api.${subjectToken(user)}`;

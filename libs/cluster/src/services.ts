@@ -8,6 +8,7 @@ import { kubeProxyService } from '@orrery/kube-proxy';
 import { kubeletService } from '@orrery/kubelet';
 import { metricsServerService } from '@orrery/metrics-server';
 import { podNetworkService } from '@orrery/pod-network';
+import { recorderService } from '@orrery/recorder';
 import { schedulerService } from '@orrery/scheduler';
 import { storageService } from '@orrery/storage';
 import { volumeProvisionerService } from '@orrery/volume-provisioner';
@@ -22,6 +23,7 @@ export const services = {
   'cloud-controller-manager': cloudControllerManagerService,
   'ingress-controller': ingressControllerService,
   'metrics-server': metricsServerService,
+  recorder: recorderService,
   'container-runtime': containerRuntimeService,
   'pod-network': podNetworkService,
   kubelet: kubeletService,

@@ -17,6 +17,7 @@ const known = Object.keys({
   addOns: true,
   volumeProvisioner: true,
   simulatedBackends: true,
+  recorder: true,
   controllers: true,
   patience: true,
   settings: true,

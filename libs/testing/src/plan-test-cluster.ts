@@ -16,14 +16,19 @@ export function planTestCluster(
   options: TestClusterOptions,
   { nodes, certificates, apiPorts, etcd }: TestClusterFacts,
 ): ServicePlan[] {
-  const { services, storageReplicas = 1, apiServers = 1, controllers = ['*'] } = options;
+  const { storageReplicas = 1, apiServers = 1, controllers = ['*'] } = options;
   const { addOns, volumeProvisioner, simulatedBackends } = options;
   const shape = { containers: 'simulated' as const, nodes, storageReplicas, apiPort: apiPorts[0] ?? 0, etcd };
-  const choices = { controllers: [...controllers], addOns, volumeProvisioner, simulatedBackends };
+  const choices = { controllers: [...controllers], addOns, volumeProvisioner, simulatedBackends, recorder: {} };
   return planCluster({ ...shape, ...choices }, clusterLayout('/orrery'), certificates, options.moreServices)
-    .filter(({ service, definition }) => definition !== undefined || (services?.includes(service) ?? true))
+    .filter(({ service, definition }) => definition !== undefined || isWanted(service, options))
     .map((plan) => adapted(plan, options, apiPorts.length > 0))
     .flatMap((plan) => (plan.service === 'apiserver' ? replicas(plan, apiServers, apiPorts) : [plan]));
+}
+
+function isWanted(service: ServicePlan['service'], { services, recorder = false }: TestClusterOptions): boolean {
+  const isNamed = services?.includes(service);
+  return service === 'recorder' ? recorder || isNamed === true : (isNamed ?? true);
 }
 
 /** No sockets and no grace period for namespaces unless asked for, and the settings that the test wants. */

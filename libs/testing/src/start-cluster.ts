@@ -73,6 +73,7 @@ export async function assembleCluster(options: TestClusterOptions, keep: KeepMod
         );
   const cluster = new TestCluster({
     plans,
+    recorder: { ...options.settings?.recorder },
     certificates,
     seed,
     time: virtualTime,

@@ -48,6 +48,8 @@ export interface TestClusterOptions {
    * `unreachable`, with `addOns` `healthy`.
    */
   readonly simulatedBackends?: SimulatedBackendMode;
+  /** The recorder runs from the start, as `recorder-1`. Default: from the first use of the cluster's recording, or if `services` names it. */
+  readonly recorder?: boolean;
   /** Names of the controllers that run: `*` for all, `-name` for all but one, as upstream's `--controllers`. Default `['*']`. */
   readonly controllers?: readonly string[];
   /** In virtual time, the timeout of a start and of `settle`, and the default of `waitFor` and `waitForAll`. Default `5m`. */

@@ -11,6 +11,7 @@ import { type Bus, busUserName, Subjects } from '@orrery/bus';
 import { type ApiWatcher, BusApiClient, createInformers, type Informer, type Informers } from '@orrery/client';
 import { type ClusterCertificates, InProcessLinks, launchInProcess, type ServicePlan, services } from '@orrery/cluster';
 import type { PluginSockets } from '@orrery/grpc/plugins';
+import { type History, type Retention, saveRecording } from '@orrery/history';
 import type { Kind, Operator, RunningOperator } from '@orrery/operator';
 import {
   type Disk,
@@ -38,11 +39,14 @@ import { Simulation, type SimulationRule } from './simulate.ts';
 import { Supervisor } from './supervisor.ts';
 import type { TestBroker } from './test-broker.driver.ts';
 import { TestChaos } from './test-chaos.ts';
+import { recorderPlan, settledHistory } from './test-recording.ts';
 import { isServed, type ReconcilerFactory, TestedControllers } from './tested-controllers.ts';
 import { ClusterWaits, callerOf, type ObjectWait, type WaitOptions } from './waits/cluster-waits.ts';
 
 export interface TestClusterParts {
   readonly plans: readonly ServicePlan[];
+  /** The settings of a recorder that starts on first use. */
+  readonly recorder?: Partial<Retention>;
   readonly certificates: ClusterCertificates;
   readonly seed: number;
   /** `undefined`: real time. */
@@ -119,9 +123,13 @@ export class TestCluster {
   private readonly informers: Informers;
   private readonly controllers: TestedControllers = new TestedControllers(this);
   private readonly simulation = new Simulation(this);
+  /** Grows by the services that start on first use. */
+  private readonly plans: ServicePlan[];
+  private recorderStart: Promise<void> | undefined;
   private etcdClosed: Promise<void> | undefined;
 
   constructor(private readonly parts: TestClusterParts) {
+    this.plans = [...parts.plans];
     this.diskOf = new Map(parts.disks);
     this.host = this.hostOf('test');
     this.bus = parts.bus;
@@ -145,7 +153,7 @@ export class TestCluster {
     const supervised = { crash: (unit: string) => this.crash(unit), launch: (unit: string) => this.launch(unit) };
     this.supervisor = new Supervisor(supervised, this.host.timers, this.log);
     const planned = () =>
-      parts.plans.map((plan) => ({ unit: plan.unit, service: plan.definition ?? services[plan.service] }));
+      this.plans.map((plan) => ({ unit: plan.unit, service: plan.definition ?? services[plan.service] }));
     this.chaos = new TestChaos(this, planned, parts.seed);
   }
 
@@ -164,7 +172,7 @@ export class TestCluster {
 
   /** Names of all services, as `stop` and `start` take them: `storage-1`, `kubelet-node-1`. */
   get units(): string[] {
-    return this.parts.plans.map(({ unit }) => unit);
+    return this.plans.map(({ unit }) => unit);
   }
 
   /** Starts a service, or does nothing where it runs. Resolves too when it crashes meanwhile. */
@@ -204,7 +212,7 @@ export class TestCluster {
   async startAll(): Promise<void> {
     const stageOf = ({ service }: ServicePlan): number => earlyStages[service] ?? 2;
     for (const stage of [0, 1, 2]) {
-      await this.startSideBySide(this.parts.plans.filter((plan) => stageOf(plan) === stage).map(({ unit }) => unit));
+      await this.startSideBySide(this.plans.filter((plan) => stageOf(plan) === stage).map(({ unit }) => unit));
     }
     await this.settle(this.informers.start());
   }
@@ -327,7 +335,7 @@ export class TestCluster {
     await this.settle(this.controllers.stop());
     await this.settle(this.informers.stop());
     for (const connection of this.connections.splice(0)) await connection.close();
-    for (const { unit } of [...this.parts.plans].reverse()) await this.stop(unit);
+    for (const { unit } of [...this.plans].reverse()) await this.stop(unit);
     // Killed by a fault, and still starting.
     for (const life of this.lives.values()) life.end();
     await this.bus.close();
@@ -385,6 +393,22 @@ export class TestCluster {
     return this.past.digests();
   }
 
+  /** The cluster's past, up to date at each query. Starts the recorder on first use, which then reads the log from its beginning. */
+  async recording(): Promise<History> {
+    if (!this.plans.some(({ service }) => service === 'recorder')) {
+      const plan = recorderPlan(this.parts.recorder ?? {});
+      this.plans.push(plan);
+      this.recorderStart = this.start(plan.unit);
+    }
+    await this.recorderStart;
+    return settledHistory(this.bus, this.subjects, (work) => this.settle(work));
+  }
+
+  /** Writes the cluster's past to one file, with Secret values masked, for `orrery dashboard FILE`. */
+  async saveRecording(file: string): Promise<void> {
+    await saveRecording(await this.recording(), file);
+  }
+
   /** An informer that has synced. */
   async informer<T extends ApiObject>(type: ResourceType<T>): Promise<Informer<T>> {
     const informer = this.informers.for(type);
@@ -420,7 +444,7 @@ export class TestCluster {
   }
 
   private plan(unit: string): ServicePlan {
-    const plan = this.parts.plans.find((candidate) => candidate.unit === unit);
+    const plan = this.plans.find((candidate) => candidate.unit === unit);
     if (!plan) throw new Error(`there is no "${unit}" in this cluster; there are ${this.units.join(', ')}`);
     return plan;
   }

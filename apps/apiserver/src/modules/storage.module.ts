@@ -10,6 +10,7 @@ import { EtcdCompaction } from '../storage/etcd/etcd-compaction.ts';
 import { EtcdRegistryFeed } from '../storage/etcd/etcd-registry-feed.ts';
 import { EtcdStorage } from '../storage/etcd/etcd-storage.ts';
 import type { KeyValueStore } from '../storage/key-value-store.ts';
+import { SnapshotServer } from '../storage/snapshot-server.ts';
 import { StorageConnection } from '../storage/storage-connection.ts';
 import { SERVER_CONFIG } from './server-config.ts';
 
@@ -21,6 +22,8 @@ export interface EtcdParts {
 }
 
 const ETCD_STORAGE = token<EtcdStorage | undefined>('ETCD_STORAGE');
+/** Below encryption at rest. */
+const RAW_STORE = token<KeyValueStore>('RAW_STORE');
 export const ETCD = token<EtcdParts | undefined>('ETCD');
 export const ENCRYPTION = token<Encryption | undefined>('ENCRYPTION');
 export const STORE = token<KeyValueStore>('STORE');
@@ -41,13 +44,13 @@ export const STORE = token<KeyValueStore>('STORE');
       ({ encryption }, host, metrics) => encryption && new Encryption(encryption, host, metrics),
     ),
     provide(
-      STORE,
-      [ETCD_STORAGE, ENCRYPTION, StorageMetrics, CONTEXT],
-      (etcd, encryption, metrics, { bus, subjects, host }) => {
-        const store = etcd?.store ?? new BusKeyValueStore(new StorageConnection(bus, subjects, host), metrics);
-        return encryption?.storeBefore(store) ?? store;
-      },
+      RAW_STORE,
+      [ETCD_STORAGE, StorageMetrics, CONTEXT],
+      (etcd, metrics, { bus, subjects, host }) =>
+        etcd?.store ?? new BusKeyValueStore(new StorageConnection(bus, subjects, host), metrics),
     ),
+    provide(STORE, [RAW_STORE, ENCRYPTION], (store, encryption) => encryption?.storeBefore(store) ?? store),
+    provideClass(SnapshotServer, [RAW_STORE, CONTEXT]),
     provide(
       ObjectCache,
       [STORE, ENCRYPTION, CONTEXT],

@@ -22,7 +22,7 @@ export type { ServicePlan } from './service-plan.ts';
 export interface ClusterShape
   extends Pick<
     PlannedCluster,
-    'proxyMode' | 'kubeletConfiguration' | 'cloudProvider' | 'addOns' | 'simulatedBackends'
+    'proxyMode' | 'kubeletConfiguration' | 'cloudProvider' | 'addOns' | 'simulatedBackends' | 'recorder'
   > {
   readonly containers: 'runc' | 'simulated';
   readonly nodes: readonly string[];

@@ -11,6 +11,7 @@ const launcher: BusService = {
     publish: [
       ...['status', 'control', 'chaos'].map((topic) => `${subjects.cluster}.${topic}.>`),
       subjects.backup(),
+      subjects.history(),
       endsStreamsOf(),
     ],
     subscribe: [],

@@ -28,6 +28,8 @@ export interface PlannedCluster {
   readonly kubeletConfiguration?: Readonly<Record<string, unknown>>;
   /** URL of an HTTP cloud provider, or `none`. Left out: the machine is the cloud of real nodes. */
   readonly cloudProvider?: string;
+  /** The recorder runs, with these limits or its defaults. Left out: it does not. */
+  readonly recorder?: { readonly bytesMax?: number; readonly ageMaxMs?: number };
   readonly network: ClusterNetwork;
   readonly layout: ClusterLayout;
   readonly certificates: ClusterCertificates;

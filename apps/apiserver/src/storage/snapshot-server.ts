@@ -1,0 +1,48 @@
+import { isEncrypted, spliceResourceVersion } from '@orrery/api';
+import type { Subscription } from '@orrery/bus';
+import { encodeMessage, historyv1, registryv1 } from '@orrery/proto';
+import { parseRegistryKey, REGISTRY_PREFIX } from '@orrery/registry-log';
+import type { ServiceContext } from '@orrery/service';
+import type { KeyValueStore, StoredValue } from './key-value-store.ts';
+
+const pageSize = 500;
+
+/** Streams all objects to the recorder, as the registry log would have them. `store` is below encryption, so that ciphertext stays ciphertext. */
+export class SnapshotServer {
+  private subscription: Subscription | undefined;
+
+  constructor(
+    private readonly store: KeyValueStore,
+    private readonly context: ServiceContext,
+  ) {}
+
+  async onApplicationBootstrap(): Promise<void> {
+    const { bus, subjects } = this.context;
+    this.subscription = await bus.serveMany(subjects.snapshot(), ({ data }) => this.pages(data), {
+      queue: 'apiserver',
+    });
+  }
+
+  async beforeApplicationShutdown(): Promise<void> {
+    await this.subscription?.stop();
+  }
+
+  private async *pages(request: Uint8Array): AsyncIterable<Uint8Array> {
+    const revision = await this.store.currentRevision();
+    yield encodeMessage(historyv1.SnapshotPage, { revision, objects: [] });
+    if (historyv1.SnapshotRequest.decode(request).revisionOnly) return;
+    for (let from = REGISTRY_PREFIX, more = true; more; ) {
+      const page = await this.store.page({ prefix: REGISTRY_PREFIX, from, limit: pageSize, revision });
+      yield encodeMessage(historyv1.SnapshotPage, { revision, objects: page.items.flatMap(eventOf) });
+      from = `${page.items.at(-1)?.key}\0`;
+      more = page.more;
+    }
+  }
+}
+
+function eventOf({ key, value, modRevision: revision }: StoredValue): registryv1.Event[] {
+  const ref = parseRegistryKey(Buffer.from(key).toString('latin1'));
+  if (ref === undefined) return [];
+  const object = isEncrypted(value) ? value : spliceResourceVersion(value, revision);
+  return [registryv1.Event.fromPartial({ ...ref, revision, type: registryv1.Event_Type.TYPE_ADDED, object })];
+}

@@ -1,0 +1,14 @@
+import { repliesTo } from '@orrery/bus';
+import { type Service, serviceModule } from '@orrery/service';
+import { defaultRecorderConfig, type RecorderConfig } from './recorder-config.ts';
+
+export { defaultRecorderConfig, type RecorderConfig } from './recorder-config.ts';
+
+/** Records the registry log, and serves the cluster's past to administrators. */
+export const recorderService: Service<RecorderConfig> = {
+  name: 'recorder',
+  follows: 'everything',
+  rights: (subjects) => ({ publish: [subjects.snapshot(), repliesTo()], subscribe: [subjects.history()] }),
+  settings: ({ recorder }) => recorder && { ...defaultRecorderConfig, ...recorder },
+  module: serviceModule(async () => (await import('./recorder.module.ts')).RecorderModule),
+};

@@ -1,0 +1,36 @@
+import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import { encodeFrame, FrameKind } from './frames.ts';
+
+/** A block is written once its records have this size. It is the unit of compression, and of reading. */
+export const blockBytes = 256 * 1024;
+/** Above a full block plus the largest message of the bus. */
+const blockBytesMax = 16 * 1024 * 1024;
+const lengthBytes = 4;
+
+/** Versions of objects resemble each other so much that the fastest level is enough. */
+const compression = { params: { [constants.ZSTD_c_compressionLevel]: 1 } };
+
+/** A frame of records, each behind its length, compressed together. */
+export function encodeBlock(records: readonly Uint8Array[]): Buffer {
+  const plain = Buffer.allocUnsafe(records.reduce((sum, { length }) => sum + lengthBytes + length, 0));
+  let at = 0;
+  for (const record of records) {
+    at = plain.writeUInt32LE(record.length, at);
+    plain.set(record, at);
+    at += record.length;
+  }
+  return encodeFrame(FrameKind.block, zstdCompressSync(plain, compression));
+}
+
+/** The records share one buffer. Throws where the payload is not a block. */
+export function decodeBlock(payload: Uint8Array): Buffer[] {
+  const plain = zstdDecompressSync(payload, { maxOutputLength: blockBytesMax, chunkSize: blockBytes + 64 * 1024 });
+  const records: Buffer[] = [];
+  for (let at = 0; at < plain.length; ) {
+    const start = at + lengthBytes;
+    at = start + plain.readUInt32LE(at);
+    if (at > plain.length) throw new RangeError('a record is longer than its block');
+    records.push(plain.subarray(start, at));
+  }
+  return records;
+}

@@ -1,0 +1,114 @@
+import { registryv1 } from '@orrery/proto';
+import { type Event, eventOf } from '../events.ts';
+import { type Change, type History, HistoryError, type Moment, type ObjectVersion, type Span } from '../history.ts';
+import { isSecret, maskSecrets, objectOf } from '../mask-secrets.ts';
+import { type Range, rangesOf, spanOf } from '../spans.ts';
+import { type ByteSource, damaged, encodeFrame, FrameKind, frameHeaderBytes, readPayload } from './frames.ts';
+import { readSummary, type Segment, sealedBytes } from './segment.ts';
+import { SegmentHistory } from './segment-history.ts';
+import { lastState } from './segment-reader.ts';
+import { type EventBatches, type SegmentFile, SegmentWriter } from './segment-writer.ts';
+
+/** An exported recording is this line, sealed segments, and an `end` frame. */
+const format = 'orrery recording ';
+const signature = Buffer.from(`${format}v1\n`);
+const pageSize = 2_000;
+/** In place of a Secret that cannot be parsed. To readers it is encrypted. */
+const maskedCiphertext = Buffer.from('k8s:enc:masked');
+
+/** Reads the segments' summaries only. Throws `HistoryError` for a truncated or foreign file. */
+export async function readRecordingFile(name: string, file: ByteSource & { readonly size: number }): Promise<History> {
+  const head = Buffer.from(await file.read(0, signature.length));
+  if (!head.equals(signature)) {
+    const isNewer = head.length === signature.length && head.toString('latin1').startsWith(format);
+    throw new HistoryError(
+      'damaged',
+      `${name} is ${isNewer ? 'a recording of another release' : 'not an Orrery recording'}`,
+    );
+  }
+  let end = file.size - frameHeaderBytes;
+  if (!(await readPayload(file, FrameKind.end, end, frameHeaderBytes))) throw damaged(name, 'it is truncated');
+  const segments: Segment[] = [];
+  do {
+    const summary = await readSummary(file, end);
+    if (!summary || summary.last.revision > (segments.at(-1)?.first.revision ?? summary.last.revision)) {
+      throw damaged(name, `no valid segment ends at byte ${end}`);
+    }
+    const start = end - sealedBytes(summary);
+    const read = (offset: number, length: number) => file.read(start + offset, length);
+    segments.push({ ...summary, name, open: async () => ({ read, close: async () => undefined }) });
+    end = start;
+  } while (end > signature.length);
+  return new SegmentHistory(segments.reverse());
+}
+
+/** Writes all of `history` to an empty file, with Secret values masked, and returns what the file covers. */
+export async function writeRecordingFile(history: History, file: SegmentFile): Promise<Span> {
+  const span = await history.span();
+  await file.append(signature);
+  const output = new Export(history, file);
+  for (const range of rangesOf(span)) await output.copy(range);
+  return output.finish();
+}
+
+class Export {
+  private writer: SegmentWriter | undefined;
+  private readonly written: Range[] = [];
+
+  constructor(
+    private readonly history: History,
+    private readonly file: SegmentFile,
+  ) {}
+
+  async copy({ first, last }: Range): Promise<void> {
+    let writer = await this.startSegment(first, [(await this.history.objectsAt(first.revision)).map(masked)]);
+    while (writer.last.revision < last.revision) {
+      const after = writer.last.revision;
+      const changes = await this.history.changes({ after, upTo: last.revision, limit: pageSize });
+      // Changes that retention has removed meanwhile would look like revisions that changed nothing.
+      const { first: oldest } = await this.history.span();
+      if (oldest.revision > last.revision) return;
+      if (oldest.revision > after) return this.copy({ first: oldest, last });
+      for (const event of denseEvents(writer.last, changes, changes.length < pageSize ? last : undefined)) {
+        if (writer.isFull) writer = await this.startSegment(writer.last, lastState(writer));
+        writer.add(event);
+        if (writer.hasFullBlock) await writer.flush();
+      }
+    }
+  }
+
+  async finish(): Promise<Span> {
+    await this.seal();
+    await this.file.append(encodeFrame(FrameKind.end));
+    return spanOf(this.written);
+  }
+
+  private async startSegment(moment: Moment, objects: EventBatches): Promise<SegmentWriter> {
+    await this.seal();
+    this.writer = await SegmentWriter.create('export', this.file, moment, objects);
+    return this.writer;
+  }
+
+  private async seal(): Promise<void> {
+    if (this.writer) this.written.push(await this.writer.seal());
+  }
+}
+
+/** One event for each revision behind `after`, up to `end` or the last change. Revisions that changed no object get the next known time. */
+function* denseEvents(after: Moment, changes: readonly Change[], end: Moment | undefined): Generator<Event> {
+  let revision = after.revision + 1;
+  const empty = (commitTimeMs: number) => registryv1.Event.fromPartial({ revision, commitTimeMs });
+  for (const change of changes) {
+    for (; revision < change.revision; revision++) yield empty(change.timeMs);
+    yield masked(change);
+    revision++;
+  }
+  for (; end && revision <= end.revision; revision++) yield empty(end.timeMs);
+}
+
+function masked(version: ObjectVersion): Event {
+  if (!isSecret(version)) return eventOf(version);
+  const secret = objectOf(version);
+  const object = secret ? Buffer.from(JSON.stringify(maskSecrets(version, secret))) : maskedCiphertext;
+  return eventOf({ ...version, object });
+}

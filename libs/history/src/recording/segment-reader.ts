@@ -1,0 +1,136 @@
+import { registryv1 } from '@orrery/proto';
+import type { Milliseconds } from '@orrery/runtime';
+import { changesObject, type Event, isSelected } from '../events.ts';
+import type { Selection } from '../history.ts';
+import { decodeBlock } from './blocks.ts';
+import { damaged, FrameKind, readPayload } from './frames.ts';
+import { isCount, recordCount, type Segment } from './segment.ts';
+import { type BlockEntry, candidates, decodeIndex, indexBytes, type SegmentIndex } from './segment-index.ts';
+
+/** One query's access to a segment, which must not write a block meanwhile. The file is opened only if it is needed. Throws `HistoryError`. */
+export class SegmentReader {
+  private file: ReturnType<Segment['open']> | undefined;
+
+  constructor(
+    private readonly segment: Segment,
+    private readonly indexCache = new Map<Segment, SegmentIndex>(),
+  ) {}
+
+  /** The last write of each object that existed at the revision, in batches. */
+  async *objectsAt(revision: number, selection: Selection): AsyncGenerator<Event[]> {
+    const index = await this.index();
+    const end = this.recordAfter(revision);
+    const records = candidates(index, selection, 0, end).filter((record) => (index.replacedBy[record] ?? 0) >= end);
+    for await (const events of this.events(index, records)) yield events.filter((one) => isSelected(one, selection));
+  }
+
+  /** In batches. `after` is exclusive, `upTo` inclusive. */
+  async *changes(after: number, upTo: number, selection: Selection, newestFirst: boolean): AsyncGenerator<Event[]> {
+    const index = await this.index();
+    const records = candidates(index, selection, this.recordAfter(after), this.recordAfter(upTo));
+    for await (const events of this.events(index, newestFirst ? records.reverse() : records)) {
+      yield events.filter((event) => changesObject(event) && isSelected(event, selection));
+    }
+  }
+
+  /** Of a revision behind the checkpoint. */
+  async eventAt(revision: number): Promise<Event | undefined> {
+    for await (const [event] of this.events(await this.index(), [this.recordAfter(revision - 1)])) return event;
+    return undefined;
+  }
+
+  /** The checkpoint's revision where no change is that old. */
+  async revisionAt(timeMs: Milliseconds): Promise<number> {
+    const { objectCount, first, unsealed } = this.segment;
+    const index = await this.index();
+    const block = index.blocks.findLast((entry) => entry.firstRecord >= objectCount && entry.timeMs <= timeMs);
+    const isOldEnough = (record: Uint8Array) => this.decode(record).commitTimeMs <= timeMs;
+    const found = unsealed?.pending.findLast(isOldEnough) ?? (block && (await this.block(block)).findLast(isOldEnough));
+    return found ? this.decode(found).revision : first.revision;
+  }
+
+  async index(): Promise<SegmentIndex> {
+    const { segment } = this;
+    const known = segment.unsealed?.index ?? this.indexCache.get(segment);
+    if (known) return known;
+    const bytes = indexBytes(segment.blockCount, recordCount(segment));
+    const index = decodeIndex(await this.payload(FrameKind.index, segment.dataBytes, bytes), segment.blockCount);
+    const fits = ({ offset, bytes }: BlockEntry) =>
+      [offset, bytes].every(isCount) && offset + bytes <= segment.dataBytes;
+    if (!index.blocks.every(fits)) throw damaged(segment.name, 'its index points outside of it');
+    this.indexCache.set(segment, index);
+    return index;
+  }
+
+  async close(): Promise<void> {
+    // The query has thrown the error of a failed open.
+    await this.file?.then(
+      (file) => file.close(),
+      () => undefined,
+    );
+  }
+
+  private recordAfter(revision: number): number {
+    const { first, last, objectCount } = this.segment;
+    return objectCount + Math.min(Math.max(revision, first.revision), last.revision) - first.revision;
+  }
+
+  /** One batch for each block. `records` ascend or descend. */
+  private async *events(index: SegmentIndex, records: readonly number[]): AsyncGenerator<Event[]> {
+    for (let next = 0; next < records.length; ) {
+      const { firstRecord, stored } = await this.blockWith(index, records[next] as number);
+      const events: Event[] = [];
+      for (; next < records.length; next++) {
+        const record = stored[(records[next] as number) - firstRecord];
+        if (record === undefined) break;
+        // A copy, or each object would keep its whole block in memory.
+        events.push(this.decode(Buffer.from(record)));
+      }
+      if (events.length === 0) throw damaged(this.segment.name, 'a record of its index is missing');
+      yield events;
+    }
+  }
+
+  private async blockWith({ blocks, tags }: SegmentIndex, record: number) {
+    const pending = this.segment.unsealed?.pending ?? [];
+    const firstPending = tags.length - pending.length;
+    const block = record < firstPending ? blocks.findLast(({ firstRecord }) => firstRecord <= record) : undefined;
+    if (block === undefined) return { firstRecord: firstPending, stored: pending };
+    return { firstRecord: block.firstRecord, stored: await this.block(block) };
+  }
+
+  private async block({ offset, bytes }: BlockEntry): Promise<Uint8Array[]> {
+    const payload = await this.payload(FrameKind.block, offset, bytes);
+    try {
+      return decodeBlock(payload);
+    } catch (error) {
+      throw damaged(this.segment.name, 'a block cannot be decompressed', error);
+    }
+  }
+
+  private async payload(kind: FrameKind, offset: number, bytes: number): Promise<Buffer> {
+    this.file ??= this.segment.open();
+    const payload = await readPayload(await this.file, kind, offset, bytes);
+    if (payload !== undefined) return payload;
+    const { name, first, last } = this.segment;
+    throw damaged(name, `wrong checksum between revisions ${first.revision} and ${last.revision}`);
+  }
+
+  private decode(record: Uint8Array): Event {
+    try {
+      return registryv1.Event.decode(record);
+    } catch (error) {
+      throw damaged(this.segment.name, 'a record cannot be decoded', error);
+    }
+  }
+}
+
+/** The state at the segment's end, for the checkpoint of the next one. */
+export async function* lastState(segment: Segment): AsyncGenerator<Event[]> {
+  const reader = new SegmentReader(segment);
+  try {
+    yield* reader.objectsAt(segment.last.revision, {});
+  } finally {
+    await reader.close();
+  }
+}

@@ -1,0 +1,80 @@
+import { type Bus, type BusRights, endsStreamsOf, isUnanswered, NoResponderError, type Subjects } from '@orrery/bus';
+import { encodeMessage, historyv1 } from '@orrery/proto';
+import { errorMessage, type Milliseconds } from '@orrery/runtime';
+import { changeOf, versionOf } from '../events.ts';
+import {
+  type Change,
+  type ChangeQuery,
+  type History,
+  HistoryError,
+  type Moment,
+  type ObjectVersion,
+  type Selection,
+  type Span,
+} from '../history.ts';
+import { spanOf } from '../spans.ts';
+
+const Method = historyv1.Query_Method;
+/** A query may wait for a checkpoint of a large cluster. */
+const timeoutMs = 15_000;
+
+/** In one response; the client requests the rest. */
+export const changesPerResponseMax = 2_000;
+
+/** The NATS permissions of a `RemoteHistory`. They give access to every object, Secrets included: for administrators only. */
+export function queriesHistory(subjects: Subjects): BusRights {
+  return { publish: [subjects.history(), endsStreamsOf('recorder')], subscribe: [] };
+}
+
+/** A running cluster's past, from its recorder. Each call sees the writes that were acknowledged before it, unless the recorder is seconds behind. */
+export class RemoteHistory implements History {
+  constructor(
+    private readonly bus: Pick<Bus, 'request'>,
+    private readonly subjects: Subjects,
+  ) {}
+
+  async span(): Promise<Span> {
+    const { bounds } = await this.query({ method: Method.METHOD_SPAN });
+    return spanOf(bounds.flatMap((first, at) => (at % 2 === 0 ? [{ first, last: bounds[at + 1] as Moment }] : [])));
+  }
+
+  async revisionAt(timeMs: Milliseconds): Promise<number> {
+    return (await this.query({ method: Method.METHOD_REVISION_AT, timeMs })).revision;
+  }
+
+  async objectsAt(revision: number, selection: Selection = {}): Promise<ObjectVersion[]> {
+    return (await this.query({ ...selection, method: Method.METHOD_OBJECTS_AT, revision })).events.map(versionOf);
+  }
+
+  async changeAt(revision: number): Promise<Change | undefined> {
+    return (await this.query({ method: Method.METHOD_CHANGE_AT, revision })).events.map(changeOf)[0];
+  }
+
+  async changes(query: ChangeQuery): Promise<Change[]> {
+    const found: Change[] = [];
+    for (let rest = query; ; ) {
+      const { events } = await this.query({ ...rest, method: Method.METHOD_CHANGES, revision: rest.upTo });
+      found.push(...events.map(changeOf));
+      const last = events[changesPerResponseMax - 1]?.revision;
+      if (last === undefined || found.length >= query.limit) return found;
+      const bound = query.newestFirst ? { upTo: last - 1 } : { after: last };
+      rest = { ...rest, ...bound, limit: query.limit - found.length };
+    }
+  }
+
+  private async query(query: Partial<historyv1.Query>): Promise<historyv1.QueryResponse> {
+    const response = historyv1.QueryResponse.decode(await this.request(historyv1.Query.fromPartial(query)));
+    if (response.errorReason === '') return response;
+    throw new HistoryError(response.errorReason as HistoryError['reason'], response.errorMessage);
+  }
+
+  private async request(query: historyv1.Query): Promise<Uint8Array> {
+    try {
+      return await this.bus.request(this.subjects.history(), encodeMessage(historyv1.Query, query), { timeoutMs });
+    } catch (cause) {
+      if (!isUnanswered(cause)) throw cause;
+      const problem = cause instanceof NoResponderError ? 'is not running' : `did not respond: ${errorMessage(cause)}`;
+      throw new HistoryError('unavailable', `the cluster's history is unavailable: the recorder ${problem}`, { cause });
+    }
+  }
+}

@@ -1,0 +1,13 @@
+import type { Bus, Subjects } from '@orrery/bus';
+import type { ServicePlan } from '@orrery/cluster';
+import { type History, RemoteHistory, type Retention } from '@orrery/history';
+
+/** For a cluster that was planned without it. */
+export function recorderPlan(settings: Partial<Retention>): ServicePlan {
+  return { service: 'recorder', unit: 'recorder-1', instance: 'recorder-1', role: 'recorder', settings };
+}
+
+/** The recorder's `History`, for a cluster in which a request may need virtual time to pass. */
+export function settledHistory(bus: Bus, subjects: Subjects, settle: <R>(work: Promise<R>) => Promise<R>): History {
+  return new RemoteHistory({ request: (...request) => settle(bus.request(...request)) }, subjects);
+}
