@@ -74,7 +74,7 @@ export class Controller {
   private readonly stopping = new AbortController();
   private readonly logger: Logger;
   private readonly reconciler: ReconcilerInstance;
-  private readonly causes = new RunCauses();
+  private readonly causes: RunCauses;
   private readonly problems: ProblemLog;
   private readonly stuckRuns: StuckRuns;
   private readonly runs = new Set<Run>();
@@ -88,6 +88,7 @@ export class Controller {
     const { name, retryDelayMax } = this.settings;
     this.logger = host.logger.child({ controller: name });
     this.reconciler = byKey(parts, this.settings);
+    this.causes = new RunCauses(host.clock);
     this.problems = new ProblemLog(name, this.logger, parts.onProblem);
     this.stuckRuns = new StuckRuns(host.timers, (key) => this.problems.stuck(key));
     this.circles = new WriteCircles(this.reconciler instanceof ObjectSync, (...found) =>
@@ -218,7 +219,7 @@ export class Controller {
       this.queue.forget(run.key);
       this.problems.succeeded(run.id);
       if (outcome?.kind !== 'requeue-after') return 'success';
-      this.causes.passOn(run.id, run.cause, 'timer');
+      this.causes.passOn(run.id, run.cause, 'timer', outcome.delay);
       this.queue.addAfter(run.key, outcome.delay);
       return 'requeue_after';
     } catch (error) {

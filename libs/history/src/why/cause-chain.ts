@@ -1,10 +1,10 @@
-import type { Change } from '../history.ts';
+import { type Change, refText } from '../history.ts';
 import { type CauseGraph, isUserRequest } from './cause-graph.ts';
 
 /** Writes that one search reads. */
 const readMax = 20_000;
-/** A run's trigger says why it happened then, its subject only what it was about. */
-const costs = { trigger: 1, subject: 50 };
+/** A run's trigger says why it happened then, what it built on only how its object came to be. */
+const costs = { trigger: 1, base: 50 };
 const triggerChainMax = 40;
 
 interface Way {
@@ -24,12 +24,13 @@ async function search(graph: CauseGraph, last: Change, links: 'triggers' | 'all'
   // Links lead to lower revisions, so the highest open one has its final cost, and the first request found is the newest.
   for (let way = takeNewest(open); way !== undefined && graph.size < readMax; way = takeNewest(open)) {
     if (isUserRequest(way.change.cause)) return changesOf(way);
-    for (const { change, kind } of await graph.linksOf(way.change)) {
-      if (kind === 'subject' && links === 'triggers') continue;
-      const cost = way.cost + costs[kind];
-      if (cost < (open.get(change.revision)?.cost ?? Number.POSITIVE_INFINITY))
-        open.set(change.revision, { change, cost, next: way });
-    }
+    const reach = (changes: readonly Change[], cost: number): void => {
+      for (const change of changes)
+        if (cost < (open.get(change.revision)?.cost ?? Number.POSITIVE_INFINITY))
+          open.set(change.revision, { change, cost, next: way });
+    };
+    reach(await graph.triggersOf(way.change), way.cost + costs.trigger);
+    if (links === 'all') reach(await graph.basesOf(way.change), way.cost + costs.base);
   }
   return undefined;
 }
@@ -38,12 +39,29 @@ async function search(graph: CauseGraph, last: Change, links: 'triggers' | 'all'
 export async function chainOfTriggers(graph: CauseGraph, last: Change, known: ReadonlySet<number>): Promise<Change[]> {
   const chain = [last];
   for (let change = last; chain.length < triggerChainMax; chain.unshift(change)) {
-    const links = await graph.linksOf(change);
-    const trigger = links.find(({ kind }) => kind === 'trigger')?.change;
+    const [trigger] = await graph.triggersOf(change);
     if (trigger === undefined || known.has(trigger.revision)) break;
     change = trigger;
   }
   return chain;
+}
+
+/** What else led to a write of the chain: the newest trigger that is about no object of the chain, and its own triggers. Oldest first, and added to `known`. */
+export async function sideChain(
+  graph: CauseGraph,
+  change: Change,
+  chain: readonly Change[],
+  known: Set<number>,
+): Promise<Change[]> {
+  // Changes that only happened to share a run with the chain's are noise. Those that a timer waited out are not.
+  if (!change.cause?.delayedBy && change.cause?.triggers.some((revision) => known.has(revision))) return [];
+  const objects = new Set(chain.map(refText));
+  const trigger = (await graph.triggersOf(change)).find(
+    (one) => !objects.has(refText(one)) && !known.has(one.revision),
+  );
+  const side = trigger === undefined ? [] : await chainOfTriggers(graph, trigger, known);
+  for (const { revision } of side) known.add(revision);
+  return side;
 }
 
 function takeNewest(open: Map<number, Way>): Way | undefined {

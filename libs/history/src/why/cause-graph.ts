@@ -1,14 +1,8 @@
-import type { Cause, Change, History } from '../history.ts';
+import { isRoutine } from '../diff.ts';
+import { type Cause, type Change, type History, refOf } from '../history.ts';
 import { objectOf } from '../mask-secrets.ts';
 
-/** A way from a write back to an earlier one. */
-export interface Link {
-  readonly change: Change;
-  /** `trigger`: that change started the run. `subject`: it wrote the version of the object that the run was for. */
-  readonly kind: 'trigger' | 'subject';
-}
-
-/** A controller that also runs in kube-system's service accounts declares itself, so these are the components that do not. */
+/** Kubernetes' own users. A service account may be anybody's. */
 const componentUser = /^system:(?!admin$|serviceaccount:)/;
 
 /** Did a person or a client ask for this, with no known earlier write behind it? */
@@ -28,29 +22,30 @@ export class CauseGraph {
     return this.read.size;
   }
 
-  /** Triggers first, the newest one first. */
-  async linksOf(change: Change): Promise<Link[]> {
-    const { cause, revision } = change;
-    if (cause === undefined) return [];
-    const earlier = (revisions: readonly number[]) =>
-      this.changes(revisions.filter((one) => one > 0 && one < revision));
-    const triggers = await earlier(cause.triggers.toSorted((one, other) => other - one));
-    // Whoever last wrote a Node has little to do with what becomes of it.
-    const subjects = (await earlier([cause.subject])).filter(
-      ({ group, resource }) => group !== '' || resource !== 'nodes',
+  /** The changes that started the write's run, the newest first. */
+  async triggersOf(change: Change): Promise<Change[]> {
+    const { triggers = [], inferred = false } = change.cause ?? {};
+    const found = await this.earlier(
+      change,
+      triggers.toSorted((one, other) => other - one),
     );
-    return [
-      ...(cause.inferred ? likeliest(change, triggers) : triggers).map((one) => ({
-        change: one,
-        kind: 'trigger' as const,
-      })),
-      ...subjects.map((one) => ({ change: one, kind: 'subject' as const })),
-    ];
+    return inferred ? likeliest(change, found) : found;
   }
 
-  private async changes(revisions: readonly number[]): Promise<Change[]> {
+  /** What the write built on: its subject, and the version that it replaced. Whoever last wrote a Node or a Lease has little to do with what follows. */
+  async basesOf(change: Change): Promise<Change[]> {
+    const isTelling = ({ group, resource }: Change) =>
+      !isRoutine({ group, resource }) && (group !== '' || resource !== 'nodes');
+    const query = { ...refOf(change), upTo: change.revision - 1, limit: 1, newestFirst: true };
+    const replaced = change.type !== 'ADDED' && isTelling(change) ? await this.history.changes(query) : [];
+    for (const one of replaced) this.read.set(one.revision, one);
+    const subjects = await this.earlier(change, [change.cause?.subject ?? 0]);
+    return [...subjects.filter(isTelling), ...replaced];
+  }
+
+  private async earlier(later: Change, revisions: readonly number[]): Promise<Change[]> {
     const found: Change[] = [];
-    for (const revision of revisions) {
+    for (const revision of revisions.filter((one) => one > 0 && one < later.revision)) {
       if (!this.read.has(revision)) this.read.set(revision, await this.history.changeAt(revision));
       const change = this.read.get(revision);
       if (change) found.push(change);

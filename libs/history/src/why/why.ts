@@ -2,7 +2,7 @@ import type { Milliseconds } from '@orrery/runtime';
 import { type FieldChange, fieldChanges } from '../field-changes.ts';
 import { type Cause, type Change, type History, type ObjectRef, refOf, refText } from '../history.ts';
 import { objectOf } from '../mask-secrets.ts';
-import { chainFromUser, chainOfTriggers } from './cause-chain.ts';
+import { chainFromUser, chainOfTriggers, sideChain } from './cause-chain.ts';
 import { CauseGraph } from './cause-graph.ts';
 import { lastWrite, versionBefore } from './last-write.ts';
 
@@ -18,7 +18,7 @@ export interface WhyStep extends ObjectRef {
   readonly fields: readonly FieldChange[];
   /** Writes just before this one, by the same writer to the same object, that are left out. */
   readonly repeats: number;
-  /** Where the step before only created the object of this run: the writes that triggered the run, oldest first. A node's loss is found here. */
+  /** Writes outside the chain that also led to this one, oldest first. A node's loss is found here. */
   readonly triggeredBy: readonly WhyStep[];
 }
 
@@ -51,9 +51,7 @@ export async function why(history: History, ref: ObjectRef, { field, at }: WhyOp
   const steps: WhyStep[] = [];
   for (const [change, repeats] of withoutRepeats(chain)) {
     const triggeredBy: WhyStep[] = [];
-    const isTriggered = change.cause?.triggers.some((revision) => known.has(revision));
-    const side = isTriggered ? [] : (await chainOfTriggers(graph, change, known)).slice(0, -1);
-    for (const { revision } of side) known.add(revision);
+    const side = await sideChain(graph, change, chain, known);
     for (const [other, count] of withoutRepeats(side)) triggeredBy.push(await stepOf(history, other, count));
     steps.push({ ...(await stepOf(history, change, repeats)), triggeredBy });
   }
