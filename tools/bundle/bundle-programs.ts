@@ -9,6 +9,7 @@ import { dirname, join, resolve } from 'node:path';
 import { type BuildOptions, build } from 'esbuild';
 import { packagesIn } from '../format/workspaces.ts';
 import { asciiScripts } from './ascii-source.ts';
+import { bundlePage } from './bundle-page.ts';
 import { commonOptions } from './common-options.ts';
 import { checkout, type Destination, programsFolder } from './destination.ts';
 import { builtInsPreamble, completedNodeModules } from './node-20/older-node.ts';
@@ -37,6 +38,7 @@ export async function bundlePrograms(destination: Destination): Promise<void> {
     splitting: true,
     plugins: [...plugins, placesOfModules(join(root, programsFolder)), asciiScripts],
   });
+  await bundlePage(destination);
   if (destination.isRelease) await bundleHelpers(destination, Object.keys(metafile.inputs));
   else removeOldParts(outdir, Object.keys(metafile.outputs));
 }

@@ -77,7 +77,7 @@ function buildTarget(root: string): TargetConfiguration {
     cache: true,
     dependsOn: ['generate', '^build'],
     inputs: ['source', '^source'],
-    outputs: ['{projectRoot}/dist/**/*', '!{projectRoot}/dist/from-bundle/**', '!{projectRoot}/dist/programs/**'],
+    outputs: ['{projectRoot}/dist/**/*', '!{projectRoot}/dist/from-bundle/**', '!{projectRoot}/dist/{programs,page}/**'],
   };
 }
 
@@ -93,6 +93,7 @@ const bundle: TargetConfiguration = {
   ],
   outputs: [
     '{projectRoot}/dist/programs/*.{js,map}',
+    '{workspaceRoot}/apps/dashboard/dist/page',
     '{workspaceRoot}/apps/*/dist/from-bundle/*',
     '{workspaceRoot}/libs/*/dist/from-bundle/*',
     '{workspaceRoot}/node_modules/.cache/orrery/product',

@@ -33,6 +33,7 @@ export const debianPackages = [
     why: 'the API tests run on a real etcd too, and storage is compared with it',
   },
   { name: 'etcd-client', program: 'etcdctl', for: 'test', why: "storage answers etcd's own command line" },
+  { name: 'chromium', program: 'chromium', for: 'test', why: 'the browser tests of the dashboard' },
   { name: 'procps', program: 'ps', for: 'test', why: 'lists processes, as on systems without /proc' },
   { name: 'nftables', program: 'nft', for: 'test', why: 'the proxy mode nftables' },
   { name: 'curl', program: 'curl', for: 'run', why: 'a part of the example images' },

@@ -19,6 +19,7 @@ export {
 export { type ClusterSource, clusterSource } from './api/cluster-source.ts';
 export type { Discovery, ServedResource } from './api/discovery.ts';
 export * from './api/http-api-client.ts';
+export { HttpsTransport } from './api/https-transport.driver.ts';
 export * from './api/kind-facts.ts';
 export * from './api/kubeconfig.ts';
 export type { FileReader } from './api/kubeconfig-entry.ts';

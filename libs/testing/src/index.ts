@@ -12,6 +12,7 @@ export { startCluster, testStorage } from './start-cluster.ts';
 export type * from './test-chaos.ts';
 export * from './test-cluster.ts';
 export * from './test-cluster-options.ts';
+export type { Dashboard, DashboardOptions } from './test-dashboard.ts';
 export * from './test-reconciler/reconciler-test.ts';
 export * from './test-reconciler/test-reconciler.ts';
 export type { ReconcilerFactory } from './tested-controllers.ts';

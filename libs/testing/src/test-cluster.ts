@@ -39,6 +39,7 @@ import { Simulation, type SimulationRule } from './simulate.ts';
 import { Supervisor } from './supervisor.ts';
 import type { TestBroker } from './test-broker.driver.ts';
 import { TestChaos } from './test-chaos.ts';
+import { type Dashboard, type DashboardOptions, TestDashboard } from './test-dashboard.ts';
 import { recorderPlan, settledHistory } from './test-recording.ts';
 import { isServed, type ReconcilerFactory, TestedControllers } from './tested-controllers.ts';
 import { ClusterWaits, callerOf, type ObjectWait, type WaitOptions } from './waits/cluster-waits.ts';
@@ -126,6 +127,7 @@ export class TestCluster {
   /** Grows by the services that start on first use. */
   private readonly plans: ServicePlan[];
   private recorderStart: Promise<void> | undefined;
+  private readonly dashboards = new TestDashboard(this);
   private etcdClosed: Promise<void> | undefined;
 
   constructor(private readonly parts: TestClusterParts) {
@@ -331,6 +333,7 @@ export class TestCluster {
   }
 
   private async stopAll(): Promise<void> {
+    await this.dashboards.close();
     await this.chaos.close();
     await this.settle(this.controllers.stop());
     await this.settle(this.informers.stop());
@@ -407,6 +410,11 @@ export class TestCluster {
   /** Writes the cluster's past to one file, with Secret values masked, for `orrery dashboard FILE`. */
   async saveRecording(file: string): Promise<void> {
     await saveRecording(await this.recording(), file);
+  }
+
+  /** Serves the dashboard on a free loopback port until the cluster is closed. Each call returns a new one-time address. */
+  dashboard(options: DashboardOptions = {}): Promise<Dashboard> {
+    return this.dashboards.open(options);
   }
 
   /** An informer that has synced. */

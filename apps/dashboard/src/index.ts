@@ -1,0 +1,2 @@
+export { busUserApi, httpsUserApi } from './access/user-api.ts';
+export { DashboardServer } from './dashboard-server.driver.ts';

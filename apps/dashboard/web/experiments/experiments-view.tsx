@@ -1,0 +1,5 @@
+import { Page } from '../design/index.ts';
+
+export function ExperimentsView() {
+  return <Page title="Experiments" />;
+}

@@ -1,0 +1,31 @@
+import { computed } from '@preact/signals';
+import { status } from '../connection/index.ts';
+import { isDisconnected } from '../connection/live.ts';
+import { Icon } from '../design/index.ts';
+
+const apiProblem = computed(() => status.value?.apiProblem);
+const historyProblem = computed(() => status.value?.historyProblem);
+
+export function Banners() {
+  if (isDisconnected.value)
+    return <Banner title="The dashboard is unreachable." detail="What you see may be out of date. Reconnecting…" />;
+  return (
+    <>
+      {apiProblem.value && (
+        <Banner title="The API server is unreachable." detail="Live objects may be out of date. Retrying…" />
+      )}
+      {historyProblem.value && <Banner title="History is unavailable:" detail={historyProblem.value} />}
+    </>
+  );
+}
+
+function Banner({ title, detail }: { readonly title: string; readonly detail: string }) {
+  return (
+    <div class="banner" role="alert">
+      <Icon name="warning" />
+      <span>
+        <strong>{title}</strong> {detail}
+      </span>
+    </div>
+  );
+}

@@ -1,0 +1,4 @@
+export * from './commands.ts';
+export * from './links.ts';
+export * from './moment.ts';
+export * from './route.ts';
