@@ -1,4 +1,4 @@
-import { CoalescedSync } from '@orrery/client';
+import { CoalescedSync, withCause } from '@orrery/client';
 import type { Manager } from '@orrery/service';
 import type { DnsCaches } from './dns-caches.ts';
 import type { DnsConfig } from './dns-config.ts';
@@ -26,7 +26,8 @@ export class ClusterDns {
     const { services, slices, settings, listers } = this.caches;
     const { api, host } = cluster;
     const publishing = new CoalescedSync(
-      () => publishKubeDns(api, listers, { ...config, ports: server.ports }),
+      (triggers) =>
+        publishKubeDns(withCause(api, { controller: 'dns', triggers }), listers, { ...config, ports: server.ports }),
       host.timers,
       host.logger,
     );

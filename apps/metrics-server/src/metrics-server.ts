@@ -1,5 +1,5 @@
 import { APIService } from '@orrery/api/objects';
-import { CoalescedSync } from '@orrery/client';
+import { CoalescedSync, withCause } from '@orrery/client';
 import type { HealthCheck, Manager } from '@orrery/service';
 import type { MetricsListener } from './metrics-api/metrics-listener.driver.ts';
 import { apiServiceKey, register, unregister } from './metrics-api/registration.ts';
@@ -22,7 +22,17 @@ export class MetricsServer implements HealthCheck {
     const { timers, logger } = cluster.host;
     const registrations = informers.for(APIService, { fieldSelector: `metadata.name=${apiServiceKey.name}` });
     const current = () => registrations.lister.get(apiServiceKey);
-    const sync = new CoalescedSync(() => register(api, current(), this.config.address, listener.port), timers, logger);
+    const sync = new CoalescedSync(
+      (triggers) =>
+        register(
+          withCause(api, { controller: 'metrics-server', triggers }),
+          current(),
+          this.config.address,
+          listener.port,
+        ),
+      timers,
+      logger,
+    );
     await startup.open(
       () => listener.start(),
       () => listener.stop(),

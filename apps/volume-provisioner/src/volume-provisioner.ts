@@ -1,5 +1,5 @@
 import { claimClass, PersistentVolumeClaim, StorageClass } from '@orrery/api/objects';
-import { CoalescedSync } from '@orrery/client';
+import { CoalescedSync, withCause } from '@orrery/client';
 import { holdTime } from '@orrery/runtime';
 import type { Manager } from '@orrery/service';
 import { install, keepDefaultClass } from './classes/default-class.ts';
@@ -27,9 +27,10 @@ export class VolumeProvisioner {
     await startup.run(informers);
     if (config.installs) {
       const keeping = new CoalescedSync(
-        async () => {
-          await install(api, classes.lister.list());
-          await keepDefaultClass(api, classes.lister.list());
+        async (triggers) => {
+          const caused = withCause(api, { controller: 'volume-provisioner', triggers });
+          await install(caused, classes.lister.list());
+          await keepDefaultClass(caused, classes.lister.list());
         },
         host.timers,
         host.logger,

@@ -16,6 +16,7 @@ import {
   createInformers,
   type Informer,
   type Informers,
+  withCause,
 } from '@orrery/client';
 import type { Host, Milliseconds } from '@orrery/runtime';
 import { Startup } from '@orrery/service';
@@ -96,13 +97,12 @@ export class EntranceKeeper {
       connections: new BackendConnections(host.timers),
     });
     this.writer = new PlanWriter(this.source.kind, {
-      api,
       events,
       services,
       slices,
       advertiseAddress: config.advertiseAddress,
     });
-    this.sync = new CoalescedSync(() => this.apply(), host.timers, host.logger);
+    this.sync = new CoalescedSync((triggers) => this.apply(triggers), host.timers, host.logger);
   }
 
   async start(): Promise<void> {
@@ -133,7 +133,7 @@ export class EntranceKeeper {
     );
   }
 
-  private async apply(): Promise<void> {
+  private async apply(triggers: readonly number[]): Promise<void> {
     const { clock, timers } = this.context.host;
     if (this.restEnd > clock.monotonic()) await timers.sleep(this.restEnd - clock.monotonic());
     const begun = clock.monotonic();
@@ -141,9 +141,10 @@ export class EntranceKeeper {
     const plan = this.source.plan(this.references);
     const bound = await this.ports.keep(plan.entrances);
     this.restEnd = begun + Math.min((clock.monotonic() - begun) * restFactor, restMax);
-    await this.writer.write(plan, bound);
+    const api = withCause(this.context.api, { controller: 'ingress-controller', triggers });
+    await this.writer.write(api, plan, bound);
     if (this.hasClass) return;
-    await this.context.api.create(this.source.ownClass.type, this.source.ownClass.draft).catch((error: unknown) => {
+    await api.create(this.source.ownClass.type, this.source.ownClass.draft).catch((error: unknown) => {
       if (!isAlreadyExists(error)) throw error;
     });
     this.hasClass = true;

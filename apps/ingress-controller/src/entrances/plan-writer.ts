@@ -18,7 +18,6 @@ import type { Entrance, Plan, Warning } from './entrance.ts';
 import { type EntranceKind, entranceKindOf, entranceService, entranceSlice } from './entrance-objects.ts';
 
 interface WriterContext {
-  readonly api: ApiClient;
   readonly events: EventRecorder;
   /** With the index `entrance`, by `entranceKindOf`. */
   readonly services: Lister<Service>;
@@ -40,10 +39,11 @@ export class PlanWriter {
 
   /** A write that fails keeps no other from being done; the first failure is thrown at the end. */
   async write(
+    api: ApiClient,
     { entrances, statuses, warnings }: Plan,
     bound: ReadonlyMap<Entrance, ReadonlyMap<number, number>>,
   ): Promise<void> {
-    const { api, services } = this.context;
+    const { services } = this.context;
     this.tell(warnings);
     const wanted = new Set(entrances.map(({ key }) => keyText(key)));
     const unused = services
@@ -53,7 +53,7 @@ export class PlanWriter {
       ...[...bound].map(
         ([entrance, ports]) =>
           () =>
-            this.publish(entrance, ports),
+            this.publish(api, entrance, ports),
       ),
       ...unused.map((service) => () => api.delete(Service, keyOf(service))),
       ...statuses
@@ -81,25 +81,26 @@ export class PlanWriter {
     this.told = new Set(byId.keys());
   }
 
-  private async publish(entrance: Entrance, boundPorts: ReadonlyMap<number, number>): Promise<void> {
+  private async publish(api: ApiClient, entrance: Entrance, boundPorts: ReadonlyMap<number, number>): Promise<void> {
     const { services, slices, advertiseAddress } = this.context;
     const { key } = entrance;
     const service = await this.ensure(
+      api,
       Service,
       services.get(key),
       entranceService(this.kind, entrance, services.get(key)),
     );
     if (service)
-      await this.ensure(EndpointSlice, slices.get(key), entranceSlice(key, service, advertiseAddress, boundPorts));
+      await this.ensure(api, EndpointSlice, slices.get(key), entranceSlice(key, service, advertiseAddress, boundPorts));
   }
 
   /** `undefined` where the name belongs to somebody else's object, or to one that is going. */
   private async ensure<T extends ApiObject>(
+    api: ApiClient,
     type: ResourceType<T>,
     present: T | undefined,
     wanted: Draft<T>,
   ): Promise<T | undefined> {
-    const { api } = this.context;
     if (!present) return api.create(type, wanted);
     if (entranceKindOf(present) !== this.kind || isTerminating(present)) return undefined;
     return contains(present, wanted) ? present : api.patch(type, keyOf(present), { type: 'merge', body: wanted });

@@ -10,6 +10,7 @@ import {
 } from '@orrery/api/objects';
 import type { ApiClient } from '@orrery/client';
 import { type Clock, formatTime } from '@orrery/runtime';
+import { schedulingFor } from '../framework/scheduling-cause.ts';
 import { isIdle } from './claims-in-question.ts';
 import type { ExtendedResourceClaim } from './extended-resource-claim.ts';
 
@@ -42,20 +43,23 @@ export class ClaimWriter {
     const newest = await this.api.get(ResourceClaim, keyOf(claim));
     if (newest?.metadata.uid !== claim.metadata.uid || !isIdle(newest, pod)) return;
     const { allocation: _, reservedFor: __, devices: ___, ...status } = newest.status;
-    await this.api.updateStatus(ResourceClaim, { ...newest, status });
+    await schedulingFor(this.api, pod).updateStatus(ResourceClaim, { ...newest, status });
   }
 
   /** Stores the claim for a pod's extended resources, without devices yet. */
-  create({ claim: { metadata, spec } }: ExtendedResourceClaim): Promise<ResourceClaim> {
+  create({ claim: { metadata, spec } }: ExtendedResourceClaim, pod: Pod): Promise<ResourceClaim> {
     const { namespace, generateName, annotations, ownerReferences } = metadata;
     const given = { namespace, generateName, annotations, ownerReferences };
-    return this.api.create(ResourceClaim, { metadata: { ...given, finalizers: [deviceProtection] }, spec });
+    return schedulingFor(this.api, pod).create(ResourceClaim, {
+      metadata: { ...given, finalizers: [deviceProtection] },
+      spec,
+    });
   }
 
   /** The kubelet learns of that claim from the pod's status. */
   async announce(pod: Pod, status: Pod['status']['extendedResourceClaimStatus'] | null): Promise<void> {
     const body = { metadata: { uid: pod.metadata.uid }, status: { extendedResourceClaimStatus: status } };
-    await this.api.patch(Pod, keyOf(pod), { type: 'merge', body }, { subresource: 'status' });
+    await schedulingFor(this.api, pod).patch(Pod, keyOf(pod), { type: 'merge', body }, { subresource: 'status' });
   }
 
   /** Undoes `announce` and `create`. The claim goes last: while it exists, the pod is not bound. */
@@ -66,9 +70,9 @@ export class ClaimWriter {
     if (newest?.metadata.uid !== pod.metadata.uid || newest.spec.nodeName) return;
     await this.announce(pod, null);
     const metadata = { resourceVersion, finalizers: finalizers.filter((one) => one !== deviceProtection) };
-    await this.api.patch(ResourceClaim, keyOf(claim), { type: 'merge', body: { metadata } });
+    await schedulingFor(this.api, pod).patch(ResourceClaim, keyOf(claim), { type: 'merge', body: { metadata } });
     if (!claim.metadata.deletionTimestamp)
-      await this.api.delete(ResourceClaim, keyOf(claim), { preconditions: { uid } });
+      await schedulingFor(this.api, pod).delete(ResourceClaim, keyOf(claim), { preconditions: { uid } });
   }
 
   private async write(claim: ResourceClaim, pod: Pod, allocation?: AllocationResult): Promise<ResourceClaim> {
@@ -80,9 +84,9 @@ export class ClaimWriter {
       throw new ClaimGoneError(claim, 'deallocated elsewhere');
     }
     if (isReservedForPod(claim, pod)) return claim;
-    const guarded = allocation === undefined ? claim : await this.protect(claim);
+    const guarded = allocation === undefined ? claim : await this.protect(claim, pod);
     const { name, uid } = pod.metadata;
-    return this.api.updateStatus(ResourceClaim, {
+    return schedulingFor(this.api, pod).updateStatus(ResourceClaim, {
       ...guarded,
       status: {
         ...status,
@@ -94,11 +98,11 @@ export class ClaimWriter {
     });
   }
 
-  private async protect(claim: ResourceClaim): Promise<ResourceClaim> {
+  private async protect(claim: ResourceClaim, pod: Pod): Promise<ResourceClaim> {
     const { finalizers = [] } = claim.metadata;
     if (finalizers.includes(deviceProtection)) return claim;
     const metadata = { ...claim.metadata, finalizers: [...finalizers, deviceProtection] };
-    return this.api.update(ResourceClaim, { ...claim, metadata });
+    return schedulingFor(this.api, pod).update(ResourceClaim, { ...claim, metadata });
   }
 }
 

@@ -211,7 +211,7 @@ export class DynamicResources implements Plugin {
     for (const claim of claims)
       reserved.push(await cached(this.writer.reserve(claim, pod, allocations[wanting.indexOf(claim)])));
     if (extended === undefined) return reserved;
-    const created = await cached(this.writer.create(extended));
+    const created = await cached(this.writer.create(extended, pod));
     reserved.push(await cached(this.writer.reserve(created, pod, allocations.at(-1))));
     const { requestMappings } = extended;
     await this.writer.announce(pod, {

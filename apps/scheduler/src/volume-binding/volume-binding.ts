@@ -10,6 +10,7 @@ import {
 import type { ApiClient, Informers } from '@orrery/client';
 import type { NodeInfo, PodInfo } from '../cluster-cache/node-info.ts';
 import { forGood, type Plugin, type PluginContext, type PodOpinion, wakeUp } from '../framework/plugin.ts';
+import { schedulingFor } from '../framework/scheduling-cause.ts';
 import { whenPodLeaves } from '../framework/wake-ups.ts';
 import { BoundClaims } from './bound-claims.ts';
 import { type ClaimLookup, claimLookupOf } from './claim-lookup.ts';
@@ -68,7 +69,7 @@ export class VolumeBinding implements Plugin {
       },
       preBind: async ({ node }, signal) => {
         if (held === undefined) return;
-        await this.write(held, signal);
+        await this.write(schedulingFor(this.api, pod), held, signal);
         await this.boundClaims.all(held, node, signal);
         this.letGo(held);
       },
@@ -93,13 +94,13 @@ export class VolumeBinding implements Plugin {
   }
 
   /** Tells the binder which volume a claim is to have, and provisioners where one is wanted. */
-  private async write({ bindings, provisions }: NodeVolumes, signal: AbortSignal): Promise<void> {
+  private async write(api: ApiClient, { bindings, provisions }: NodeVolumes, signal: AbortSignal): Promise<void> {
     for (const { volume } of bindings) {
-      const { metadata } = await this.api.update(PersistentVolume, volume);
+      const { metadata } = await api.update(PersistentVolume, volume);
       await this.informers.for(PersistentVolume).caughtUp(metadata.resourceVersion, signal);
     }
     for (const claim of provisions) {
-      const { metadata } = await this.api.update(PersistentVolumeClaim, claim);
+      const { metadata } = await api.update(PersistentVolumeClaim, claim);
       await this.informers.for(PersistentVolumeClaim).caughtUp(metadata.resourceVersion, signal);
     }
   }

@@ -1,4 +1,5 @@
 import { errorMessage, type Logger, type Timers, WorkLoop } from '@orrery/runtime';
+import { noteTrigger } from '../cause/current-trigger.ts';
 
 /** Waits between a failed synchronization and the next attempt. */
 const retryDelayMs = 1_000;
@@ -6,11 +7,13 @@ const retryDelayMs = 1_000;
 /** A `WorkLoop` for a synchronization that throws when it fails: it needs no start, has no interval, and keeps the last error for health checks. */
 export class CoalescedSync {
   private readonly loop: WorkLoop;
+  private triggers: number[] = [];
   /** Why the last synchronization failed. */
   problem: string | undefined;
 
+  /** `sync` gets the revisions whose handlers requested it, for `withCause`. */
   constructor(
-    private readonly sync: () => Promise<void>,
+    private readonly sync: (triggers: readonly number[]) => Promise<void>,
     timers: Timers,
     private readonly logger: Logger,
   ) {
@@ -20,6 +23,7 @@ export class CoalescedSync {
 
   /** Something has changed. */
   request(): void {
+    noteTrigger(this.triggers);
     this.loop.wake();
   }
 
@@ -34,11 +38,14 @@ export class CoalescedSync {
   }
 
   private async attempt(): Promise<boolean> {
+    const { triggers } = this;
+    this.triggers = [];
     try {
-      await this.sync();
+      await this.sync(triggers);
       this.problem = undefined;
       return true;
     } catch (error) {
+      if (this.triggers.length === 0) this.triggers = triggers;
       this.problem = errorMessage(error);
       this.logger.error('synchronization failed', { error });
       return false;

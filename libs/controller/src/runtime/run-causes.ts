@@ -1,4 +1,4 @@
-import { currentTrigger, triggersMax, type WriteCause } from '@orrery/client';
+import { noteTrigger, triggersMax, type WriteCause } from '@orrery/client';
 import type { Clock, Milliseconds } from '@orrery/runtime';
 
 type Reason = Pick<WriteCause, 'triggers' | 'delayedBy'>;
@@ -16,13 +16,11 @@ export class RunCauses {
 
   constructor(private readonly clock: Clock) {}
 
-  /** Call it from the change handler that queues the key. Of many changes, the first and the newest are kept. */
+  /** Call it from the change handler that queues the key. */
   note(id: string): void {
-    const revision = currentTrigger();
-    if (revision === 0) return;
-    const triggers = this.queued.get(id);
-    if (triggers === undefined) this.queued.set(id, [revision]);
-    else if (!triggers.includes(revision) && triggers.push(revision) > triggersMax) triggers.splice(1, 1);
+    const triggers = this.queued.get(id) ?? [];
+    noteTrigger(triggers);
+    if (triggers.length > 0) this.queued.set(id, triggers);
   }
 
   /** For the run that begins now. */
