@@ -8,6 +8,7 @@ import { help } from './command-line/help.ts';
 import { timeoutFlag, timeoutOf } from './command-line/timeout-flag.ts';
 import { typesCommand } from './crd-types/types-command.ts';
 import { envtestFlags } from './envtest/envtest-flags.ts';
+import { historyCommands } from './history/history-commands.ts';
 import { instanceCommands } from './instance-commands.ts';
 import { joinFlags, nodeFlags, tokenFlags } from './node-bootstrap/join-flags.ts';
 import { statusCommand } from './status/status-command.ts';
@@ -91,6 +92,7 @@ export const commands: readonly Command[] = [
         terminal,
       ),
   }),
+  ...historyCommands,
   ...instanceCommands,
   command({
     name: 'token create',

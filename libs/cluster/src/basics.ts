@@ -4,6 +4,7 @@ export { clusterName } from './cluster-plan/cluster-name.ts';
 export { machineIp, machineIpv6, nodeCidr, nodeCidrIpv6, nodeNames } from './cluster-plan/node-hosts.ts';
 export { UsageError } from './cluster-plan/usage-error.ts';
 export { beginsWith, topicOf, topics } from './events/topics.ts';
+export { kubeconfig } from './kubeconfig/kubeconfig.ts';
 export { CannotKillError, type Unit, type UnitStatus } from './launcher/unit.ts';
 export {
   endWithParent,

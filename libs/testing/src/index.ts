@@ -1,4 +1,14 @@
 export { ManifestError } from '@orrery/cluster';
+export {
+  type Cause,
+  type Diff,
+  type FieldChange,
+  HistoryError,
+  type ObjectDiff,
+  type When,
+  type Why,
+  type WhyStep,
+} from '@orrery/history';
 export { ConditionNotMetError } from '@orrery/runtime';
 export type { ApplyOptions, Manifests } from './apply-manifests.ts';
 export type { LogsOptions } from './container-logs.ts';
@@ -13,6 +23,7 @@ export type * from './test-chaos.ts';
 export * from './test-cluster.ts';
 export * from './test-cluster-options.ts';
 export type { Dashboard, DashboardOptions } from './test-dashboard.ts';
+export type { ClusterDiffOptions, ClusterWhyOptions, PastCluster, Printable } from './test-past.ts';
 export * from './test-reconciler/reconciler-test.ts';
 export * from './test-reconciler/test-reconciler.ts';
 export type { ReconcilerFactory } from './tested-controllers.ts';

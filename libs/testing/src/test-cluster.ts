@@ -11,7 +11,7 @@ import { type Bus, busUserName, Subjects } from '@orrery/bus';
 import { type ApiWatcher, BusApiClient, createInformers, type Informer, type Informers } from '@orrery/client';
 import { type ClusterCertificates, InProcessLinks, launchInProcess, type ServicePlan, services } from '@orrery/cluster';
 import type { PluginSockets } from '@orrery/grpc/plugins';
-import { type History, type Retention, saveRecording } from '@orrery/history';
+import { type Diff, type History, type Retention, saveRecording, type When, type Why } from '@orrery/history';
 import type { Kind, Operator, RunningOperator } from '@orrery/operator';
 import {
   type Disk,
@@ -40,6 +40,13 @@ import { Supervisor } from './supervisor.ts';
 import type { TestBroker } from './test-broker.driver.ts';
 import { TestChaos } from './test-chaos.ts';
 import { type Dashboard, type DashboardOptions, TestDashboard } from './test-dashboard.ts';
+import {
+  type ClusterDiffOptions,
+  type ClusterWhyOptions,
+  type PastCluster,
+  type Printable,
+  TestPast,
+} from './test-past.ts';
 import { recorderPlan, settledHistory } from './test-recording.ts';
 import { isServed, type ReconcilerFactory, TestedControllers } from './tested-controllers.ts';
 import { ClusterWaits, callerOf, type ObjectWait, type WaitOptions } from './waits/cluster-waits.ts';
@@ -111,6 +118,7 @@ export class TestCluster {
   private readonly admin: BusApiClient;
   private readonly waits: ClusterWaits;
   private readonly past: RegistryHistory;
+  private readonly recorded: TestPast;
   private readonly keeper: ClusterKeeper;
   private readonly bus: Bus;
   private readonly host: Host;
@@ -140,6 +148,12 @@ export class TestCluster {
     this.raw = new RawApi(this.bus, this.subjects, (work) => this.settle(work));
     this.informers = createInformers({ api: this.api, bus: this.bus, subjects: this.subjects, host: this.host });
     this.past = new RegistryHistory(this.bus, this.subjects);
+    this.recorded = new TestPast({
+      recording: () => this.recording(),
+      apiServer: parts.plans.find((plan) => plan.service === 'apiserver')?.settings,
+      clock: this.host.clock,
+      logger: this.log.child({ unit: 'past' }),
+    });
     this.waits = new ClusterWaits({
       time: parts.time,
       patience: durationOf('patience', parts.patience),
@@ -334,6 +348,7 @@ export class TestCluster {
 
   private async stopAll(): Promise<void> {
     await this.dashboards.close();
+    await this.recorded.close();
     await this.chaos.close();
     await this.settle(this.controllers.stop());
     await this.settle(this.informers.stop());
@@ -405,6 +420,26 @@ export class TestCluster {
     }
     await this.recorderStart;
     return settledHistory(this.bus, this.subjects, (work) => this.settle(work));
+  }
+
+  /** The cluster as it was at a revision, a time, or a duration ago by its own clock: `412`, `'10m'`. Rejects with `HistoryError`. */
+  at(when: When): Promise<PastCluster> {
+    return this.recorded.at(when);
+  }
+
+  /** The objects and fields that changed between two moments, with Secret values masked. Rejects with `HistoryError`. */
+  diff(from: When, to: When = 'now', options: ClusterDiffOptions = {}): Promise<Printable<Diff>> {
+    return this.recorded.diff(from, to, options);
+  }
+
+  /** The chain of writes from a user's request to an object's last change or deletion, or to that of one field. Rejects with `HistoryError`. */
+  why<T extends ApiObject>(
+    type: ResourceType<T>,
+    key: LookupKey,
+    field?: string,
+    options: ClusterWhyOptions = {},
+  ): Promise<Printable<Why>> {
+    return this.recorded.why(type, key, field, options);
   }
 
   /** Writes the cluster's past to one file, with Secret values masked, for `orrery dashboard FILE`. */

@@ -295,7 +295,7 @@ function tellParent(message: LauncherMessage): void {
   if (process.connected) process.send?.(message);
 }
 
-/** `/status`, `/obstacles`, `/protocol-version`, `/ready`, `/shutdown`, `/events/QUERY`, `/backup/FILE`, `/stop/UNIT`, `/start/UNIT`, `/kill/UNIT`, `/step-down/UNIT`, `/log-level/UNIT/LEVEL`, `/chaos/SUBJECT/BASE64`. */
+/** `/status`, `/obstacles`, `/protocol-version`, `/ready`, `/shutdown`, `/events/QUERY`, `/backup/FILE`, `/stop/UNIT`, `/start/UNIT`, `/kill/UNIT`, `/step-down/UNIT`, `/log-level/UNIT/LEVEL`, `/chaos/SUBJECT/BASE64`, `/history/BASE64`. */
 async function answer(
   path: string,
   launcher: ClusterLauncher,
@@ -329,6 +329,8 @@ async function answer(
       return launcher.unitOrMachine(unit ?? '').kill();
     case 'chaos':
       return (await import('../chaos/relay.ts')).relay(launcher, unit ?? '', level);
+    case 'history':
+      return (await import('../history/relay-query.ts')).relayQuery(launcher, unit ?? '');
     case 'step-down':
       return launcher.order(unit ?? '', { $case: 'leaveLeadership', value: {} });
     case 'log-level':

@@ -1,0 +1,24 @@
+import type { Flags } from '../command-line/command.ts';
+
+/** Where a command reads the past from, beside `--name` and `--data`. */
+export const sourceFlags = {
+  file: { value: 'RECORDING', about: 'read a saved recording instead of a cluster' },
+} satisfies Flags;
+
+export const readFlags = {
+  ...sourceFlags,
+  'encryption-provider-config': { value: 'FILE', about: "decrypt objects with this file (default: the cluster's)" },
+} satisfies Flags;
+
+export const diffFlags = {
+  namespace: { short: 'n', value: 'NAMESPACE', about: 'only objects in this namespace' },
+  kind: { value: 'KIND', about: 'only objects of this kind, as kubectl names it' },
+  all: { about: 'include Leases and Events' },
+  ...readFlags,
+} satisfies Flags;
+
+export const whyFlags = {
+  namespace: { short: 'n', value: 'NAMESPACE', default: 'default', about: "the object's namespace" },
+  at: { value: 'WHEN', default: 'now', about: 'explain the last write up to this moment' },
+  ...readFlags,
+} satisfies Flags;

@@ -1,0 +1,32 @@
+import { diff, diffText, resolveKind, resolveObject, why, whyText } from '@orrery/history';
+import type { Call } from '../command-line/command.ts';
+import type { diffFlags, whyFlags } from './history-flags.ts';
+import { withHistory } from './with-history.ts';
+
+/** `orrery diff`. */
+export function printDiff(call: Call<typeof diffFlags>): Promise<void> {
+  const { values, operands, terminal } = call;
+  const [fromWhen = '', toWhen = 'now'] = operands;
+  return withHistory(call, async ({ history, revisionOf }) => {
+    const [from, to] = [await revisionOf(fromWhen), await revisionOf(toWhen)];
+    const kind = values.kind === undefined ? undefined : await resolveKind(history, values.kind, to);
+    const changes = await diff(history, from, to, {
+      ...(kind && { group: kind.group, resource: kind.resource }),
+      // As for kubectl, a namespace means nothing to a cluster-scoped kind.
+      ...(values.namespace !== undefined && kind?.namespaced !== false && { namespace: values.namespace }),
+      ...(values.all && { all: true }),
+    });
+    terminal.result(changes, diffText(changes, terminal.paint));
+  });
+}
+
+/** `orrery why`. */
+export function printWhy(call: Call<typeof whyFlags>): Promise<void> {
+  const { values, operands, terminal } = call;
+  const [object = '', field] = operands;
+  return withHistory(call, async ({ history, revisionOf }) => {
+    const at = await revisionOf(values.at);
+    const chain = await why(history, await resolveObject(history, object, values.namespace, at), { field, at });
+    terminal.result(chain, whyText(chain, terminal.paint));
+  });
+}

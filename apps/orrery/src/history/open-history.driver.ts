@@ -1,0 +1,70 @@
+import { existsSync } from 'node:fs';
+import { Subjects } from '@orrery/bus';
+import { clusterName, type UnitStatus, UsageError } from '@orrery/cluster/basics';
+import { type History, HistoryError, openRecording, RemoteHistory } from '@orrery/history';
+import { askAdmin, isRunning, SocketPathError } from '../admin/admin-socket.driver.ts';
+import { type Cluster, chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
+import type { Call } from '../command-line/command.ts';
+import type { UpOptions } from '../command-line/command-line.ts';
+import { quoted } from '../terminal/quoted.ts';
+import type { sourceFlags } from './history-flags.ts';
+import { queryTimeoutMs, type RelayedResponse } from './relay-query.ts';
+
+/** A history, and what is known about its cluster. */
+export interface HistorySource {
+  readonly history: History;
+  /** The cluster runs, so the history reaches the present. */
+  readonly isLive: boolean;
+  /** Of the cluster's last start; `undefined` for a file. */
+  readonly options: UpOptions | undefined;
+}
+
+const recorder = 'recorder-1';
+/** Longer than the launcher waits for the recorder. */
+const launcherTimeoutMs = queryTimeoutMs + 5_000;
+
+/** The history that a command line means: a file, a running cluster's recorder, or a stopped one's directory. Throws `UsageError` and `HistoryError`. */
+export async function openHistory({ values }: Call<typeof sourceFlags>): Promise<HistorySource> {
+  if (values.file !== undefined) {
+    if (values.name !== undefined || values.data !== undefined) {
+      throw new UsageError('choose either a recording with --file, or a cluster with --name or --data');
+    }
+    return { history: await openRecording(values.file), isLive: false, options: undefined };
+  }
+  const cluster = chosenCluster(values);
+  const isLive = await isRunning(cluster.adminSocket).catch((error: unknown) => {
+    // A data directory can be read where no cluster could run from it.
+    if (error instanceof SocketPathError) return false;
+    throw error;
+  });
+  const history = isLive ? throughLauncher(cluster) : await ofStopped(cluster);
+  return { history, isLive, options: lastOptions(cluster) };
+}
+
+function ofStopped(cluster: Cluster): Promise<History> {
+  if (existsSync(cluster.service(recorder))) return openRecording(cluster.service(recorder));
+  const problem = lastOptions(cluster)
+    ? `the cluster in ${cluster.root} has no history: it ran without the recorder`
+    : `there is no cluster in ${cluster.root}; orrery list shows the clusters, and --file reads a saved recording`;
+  throw new HistoryError('unavailable', problem);
+}
+
+function throughLauncher(cluster: Cluster): History {
+  const request = async (_subject: string, query: Uint8Array): Promise<Uint8Array> => {
+    const path = `/history/${Buffer.from(query).toString('base64url')}`;
+    const response = await askAdmin<RelayedResponse>(cluster.adminSocket, path, launcherTimeoutMs);
+    if ('base64' in response) return Buffer.from(response.base64, 'base64url');
+    throw new HistoryError('unavailable', await explanation(cluster, response.problem));
+  };
+  return new RemoteHistory({ request }, new Subjects(clusterName));
+}
+
+/** What is on disk is not read unasked: its end would pass for the present. */
+async function explanation(cluster: Cluster, problem: string): Promise<string> {
+  const units = await askAdmin<UnitStatus[]>(cluster.adminSocket, '/status', launcherTimeoutMs);
+  const state = units.some(({ service }) => service === 'recorder')
+    ? `the recorder ${problem}; see orrery status, or start it with orrery start ${recorder}`
+    : 'the cluster runs without the recorder; restart it without "--without recorder" to record its history';
+  const directory = cluster.service(recorder);
+  return existsSync(directory) ? `${state}\nTo read what it recorded earlier: --file ${quoted(directory)}` : state;
+}

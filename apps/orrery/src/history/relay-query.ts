@@ -1,0 +1,24 @@
+import { type Bus, isUnanswered, NoResponderError, type Subjects } from '@orrery/bus';
+import { errorMessage, type Milliseconds } from '@orrery/runtime';
+
+/** The recorder's response, or why there is none. */
+export type RelayedResponse = { readonly base64: string } | { readonly problem: string };
+
+/** A query may wait for a checkpoint of a large cluster. */
+export const queryTimeoutMs: Milliseconds = 15_000;
+
+/** The launcher's response to `/history/BASE64`: it sends the query on its bus, which may be inside its process. */
+export async function relayQuery(
+  { bus, subjects }: { readonly bus: Bus; readonly subjects: Subjects },
+  base64: string,
+): Promise<RelayedResponse> {
+  try {
+    const data = await bus.request(subjects.history(), Buffer.from(base64, 'base64url'), { timeoutMs: queryTimeoutMs });
+    return { base64: Buffer.from(data.buffer, data.byteOffset, data.length).toString('base64url') };
+  } catch (error) {
+    if (!isUnanswered(error)) throw error;
+    return {
+      problem: error instanceof NoResponderError ? 'is not running' : `did not respond: ${errorMessage(error)}`,
+    };
+  }
+}

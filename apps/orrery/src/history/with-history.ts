@@ -1,0 +1,48 @@
+import { type History, resolveMoment } from '@orrery/history';
+import { errorMessage, type Host, MemoryLogger, systemHost } from '@orrery/runtime';
+import type { Call } from '../command-line/command.ts';
+import type { readFlags } from './history-flags.ts';
+import { type HistorySource, openHistory } from './open-history.driver.ts';
+
+/** A history as the commands read it. */
+export interface OpenHistory {
+  /** Decrypted, as far as there are keys. */
+  readonly history: History;
+  readonly runtimeConfig: readonly string[] | undefined;
+  readonly host: Host;
+  /** Durations count back from now while the cluster runs, otherwise from the end of the recording. */
+  revisionOf(when: string): Promise<number>;
+}
+
+const loggedMax = 100;
+
+/** Does `work` on the history that the command line means. Throws `UsageError` and `HistoryError`. */
+export async function withHistory<T>(
+  call: Call<typeof readFlags>,
+  work: (open: OpenHistory) => Promise<T>,
+): Promise<T> {
+  const source = await openHistory(call);
+  const { history, isLive, options } = source;
+  // Clients get errors in their responses; the terminal is theirs.
+  const host = systemHost({ dataFolder: '.', logger: new MemoryLogger([], {}, loggedMax) });
+  const revisionOf = (when: string) => resolveMoment(history, when, isLive ? host.clock.now() : undefined);
+  const decrypted = await decrypt(call, source, host);
+  try {
+    return await work({ history: decrypted ?? history, runtimeConfig: options?.runtimeConfig, host, revisionOf });
+  } finally {
+    await decrypted?.close();
+  }
+}
+
+/** The cluster's own configuration may have been moved since: then everything else can still be read. */
+async function decrypt({ values, terminal }: Call<typeof readFlags>, { history, options }: HistorySource, host: Host) {
+  const given = values['encryption-provider-config'];
+  const path = given ?? options?.apiFiles?.['encryption-provider-config'];
+  if (path === undefined) return undefined;
+  const { decryptHistory } = await import('@orrery/apiserver');
+  return decryptHistory(history, path, host).catch((error: unknown) => {
+    if (given !== undefined) throw error;
+    terminal.warn(`encrypted objects cannot be read: ${errorMessage(error)}`);
+    return undefined;
+  });
+}
