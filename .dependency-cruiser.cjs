@@ -69,7 +69,10 @@ module.exports = {
       severity: 'error',
       from: {
         path: '^(apps|libs)/',
-        pathNot: '^(apps/apiserver|apps/kubelet/src/static-pods|libs/custom-resource|libs/api)/',
+        pathNot: [
+          '^(apps/apiserver|apps/kubelet/src/static-pods|libs/custom-resource|libs/api)/',
+          '^apps/dashboard/src/objects/sources/upstream-columns\\.ts$',
+        ],
       },
       to: { path: '^libs/api/src/index\\.ts$' },
     },

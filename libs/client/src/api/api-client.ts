@@ -68,6 +68,8 @@ export interface WriteOptions {
   readonly fieldManager?: string;
   /** What becomes of unknown fields. `Strict` refuses the request; `Warn`, the default, drops them with a process warning; `Ignore` drops them. */
   readonly fieldValidation?: 'Strict' | 'Warn' | 'Ignore';
+  /** The server runs admission and validation, and returns the result without storing it. */
+  readonly dryRun?: boolean;
 }
 
 export interface PatchOptions extends WriteOptions {

@@ -241,8 +241,9 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
   }
 
   private writeQuery(options: WriteOptions | undefined, force = false): string {
-    const { fieldManager = this.fieldManager, fieldValidation } = options ?? {};
-    return queryText({ fieldManager, fieldValidation, force: force ? 'true' : undefined });
+    const { fieldManager = this.fieldManager, fieldValidation, dryRun } = options ?? {};
+    const flags = { force: force ? 'true' : undefined, dryRun: dryRun ? 'All' : undefined };
+    return queryText({ fieldManager, fieldValidation, ...flags });
   }
 
   private kindOf<T extends ApiObject>(type: ResourceType<T>): string | undefined {

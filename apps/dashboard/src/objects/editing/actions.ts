@@ -1,0 +1,66 @@
+import { type ApiObject, isForbidden, isNotFound, ResourceTable, SelfSubjectAccessReview } from '@orrery/api/objects';
+import type { ApiClient } from '@orrery/client';
+import { isSecret } from '@orrery/history';
+import { formatTime, type Milliseconds } from '@orrery/runtime';
+import { badRequest } from '../problem.ts';
+import type { Action, Kind, ObjectAddress, ObjectState } from '../protocol.ts';
+import { existing, fieldManager, shownError } from './edit-object.ts';
+
+const restartable = new Set(['deployments.apps', 'statefulsets.apps', 'daemonsets.apps']);
+
+/** The actions that the kind has, and whether the user may take them. */
+export async function actionsOf(api: ApiClient, kind: Kind, address: ObjectAddress): Promise<ObjectState['actions']> {
+  const may = async (action: Action, verb: string, subresource?: string) => {
+    const { group, resource } = kind;
+    const resourceAttributes = { group, resource, subresource, verb, namespace: address.namespace, name: address.name };
+    const review = await api.create(SelfSubjectAccessReview, { metadata: {}, spec: { resourceAttributes } });
+    return [action, review.status?.allowed === true] as const;
+  };
+  const reviews = [
+    ...((await isScalable(api, kind, address)) ? [may('scale', 'patch', 'scale')] : []),
+    ...(kind.verbs.includes('patch') ? [may('edit', 'patch')] : []),
+    ...(kind.verbs.includes('delete') ? [may('delete', 'delete')] : []),
+    ...(restartable.has(kind.id) ? [may('restart', 'patch')] : []),
+  ];
+  return Object.fromEntries(await Promise.all(reviews));
+}
+
+async function isScalable(api: ApiClient, kind: Kind, address: ObjectAddress): Promise<boolean> {
+  const builtIn = ResourceTable.builtIn().find(kind.group, kind.version, kind.resource);
+  if (builtIn) return builtIn.subresources.some(({ name }) => name === 'scale');
+  try {
+    await api.getSubresource(kind, address, 'scale');
+    return true;
+  } catch (error) {
+    if (isNotFound(error) || isForbidden(error)) return false;
+    throw error;
+  }
+}
+
+export async function scale(api: ApiClient, kind: Kind, address: ObjectAddress, replicas: number): Promise<void> {
+  await api.patch(
+    kind,
+    address,
+    { type: 'merge', body: { spec: { replicas } } },
+    { subresource: 'scale', fieldManager },
+  );
+}
+
+/** As `kubectl rollout restart` does. */
+export async function restart(api: ApiClient, kind: Kind, address: ObjectAddress, nowMs: Milliseconds): Promise<void> {
+  if (!restartable.has(kind.id)) throw badRequest(`A ${kind.kind} cannot be restarted.`);
+  const { spec } = (await existing(api, kind, address)) as ApiObject & { spec?: { paused?: boolean } };
+  if (spec?.paused) throw badRequest('A paused Deployment cannot be restarted. Resume it first.');
+  const metadata = { annotations: { 'kubectl.kubernetes.io/restartedAt': formatTime(nowMs) } };
+  await api.patch(kind, address, { type: 'merge', body: { spec: { template: { metadata } } } }, { fieldManager });
+}
+
+/** Deletes the object that the user saw, and not a successor of the same name. */
+export async function remove(api: ApiClient, kind: Kind, address: ObjectAddress, uid: string): Promise<void> {
+  const secret = isSecret(kind) ? await existing(api, kind, address) : undefined;
+  try {
+    await api.delete(kind, address, { propagationPolicy: 'Background', preconditions: { uid } });
+  } catch (error) {
+    throw shownError(kind, error, [secret]);
+  }
+}

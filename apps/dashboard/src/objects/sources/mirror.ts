@@ -1,0 +1,89 @@
+import { ApiError, type ApiObject, isExpired, isForbidden, isMethodNotAllowed } from '@orrery/api/objects';
+import type { ApiWatcher } from '@orrery/client';
+import { backoffDelay, sleepOrStop, type Timers } from '@orrery/runtime';
+import { ProblemError, problemOf } from '../problem.ts';
+import type { Kind, Problem } from '../protocol.ts';
+
+export type Lister = Pick<ApiWatcher, 'list' | 'watch'>;
+
+export interface MirrorOptions<T> {
+  readonly kind: Kind;
+  readonly namespace: string;
+  readonly fieldSelector?: string;
+  /** What is kept of an object. */
+  project(object: ApiObject): T;
+  /** Replaces everything. The first page of the first list comes ahead, as not `complete`. */
+  listed(items: readonly T[], complete: boolean): void;
+  changed(item: T, deleted: boolean): void;
+  /** Holds until the next `listed`. */
+  failed(problem: Problem): void;
+}
+
+const firstPageSize = 500;
+const pageSize = 2000;
+const objectsMax = 200_000;
+/** For kinds that cannot be watched, and users who may only list. */
+const pollIntervalMs = 3000;
+const backoff = { initialMs: 250, maxMs: 5000 };
+
+/** Lists and watches until `signal` aborts. */
+export async function mirror<T>(api: Lister, timers: Timers, options: MirrorOptions<T>, signal: AbortSignal) {
+  let failures = 0;
+  for (let isFirst = true; !signal.aborted; isFirst = false) {
+    try {
+      const resourceVersion = await list(api, options, isFirst, signal);
+      failures = 0;
+      await watch(api, timers, options, resourceVersion, signal);
+      await sleepOrStop(timers, pollIntervalMs, signal);
+    } catch (error) {
+      if (signal.aborted) return;
+      if (!isExpired(error)) options.failed(problemOf(error));
+      await sleepOrStop(timers, backoffDelay(backoff, failures++), signal);
+    }
+  }
+}
+
+async function list<T>(api: Lister, options: MirrorOptions<T>, isFirst: boolean, signal: AbortSignal) {
+  const { kind, namespace, fieldSelector } = options;
+  const items: T[] = [];
+  let next: string | undefined;
+  for (;;) {
+    const limit = next === undefined ? firstPageSize : pageSize;
+    const page = await api.list<ApiObject>(kind, { namespace, fieldSelector, limit, continue: next });
+    signal.throwIfAborted();
+    for (const object of page.items) items.push(options.project(object));
+    if (items.length > objectsMax) {
+      const message = `There are more than ${objectsMax} ${kind.resource}. Choose a namespace.`;
+      throw new ProblemError({ reason: 'invalid', message });
+    }
+    if (!page.metadata.continue) {
+      options.listed(items, true);
+      return page.metadata.resourceVersion;
+    }
+    if (isFirst && next === undefined) options.listed(items, false);
+    next = page.metadata.continue;
+  }
+}
+
+/** Returns where watching is not possible. */
+async function watch<T>(api: Lister, timers: Timers, options: MirrorOptions<T>, from: string, signal: AbortSignal) {
+  const { kind, namespace, fieldSelector } = options;
+  let resourceVersion = from;
+  try {
+    while (kind.verbs.includes('watch') && !signal.aborted) {
+      for await (const event of await api.watch<ApiObject>(kind, {
+        namespace,
+        fieldSelector,
+        resourceVersion,
+        signal,
+      })) {
+        if (event.type === 'ERROR') throw new ApiError(event.object);
+        resourceVersion = event.object.metadata.resourceVersion;
+        if (event.type !== 'BOOKMARK') options.changed(options.project(event.object), event.type === 'DELETED');
+      }
+      await sleepOrStop(timers, backoff.initialMs, signal);
+    }
+  } catch (error) {
+    if (!isForbidden(error) && !isMethodNotAllowed(error)) throw error;
+  }
+}

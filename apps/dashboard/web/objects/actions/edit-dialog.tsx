@@ -1,0 +1,94 @@
+import { useEffect, useRef, useState } from 'preact/hooks';
+import type { EditResult, Problem, ShownObject } from '../../../src/objects/protocol.ts';
+import { call, problemOf } from '../../connection/index.ts';
+import { countText, Dialog, toast } from '../../design/index.ts';
+import { ChangedFields } from '../changed-fields.tsx';
+import { addressOf } from '../links.ts';
+import { yamlText } from '../yaml-lines.ts';
+import type { DialogProps } from './action-dialog.tsx';
+import { showDiff, showEditor } from './code-mirror.ts';
+import { ProblemNote } from './problem-note.tsx';
+
+/** The status has a subresource of its own, and changes all the time. */
+function editable(object: ShownObject): string {
+  return yamlText({ ...object, status: undefined } as ShownObject);
+}
+
+/** Edit, review the result of a dry run, apply. */
+export function EditDialog({ target, object, latest, state, onClose }: DialogProps) {
+  const [original, setOriginal] = useState(() => editable(object));
+  const [edited, setEdited] = useState(original);
+  const [review, setReview] = useState<EditResult>();
+  const [problem, setProblem] = useState<Problem>();
+  const [isBusy, setBusy] = useState(false);
+  const isChanged = edited !== original;
+
+  const submit = async () => {
+    if (isBusy || !isChanged) return;
+    setBusy(true);
+    const request = { ...addressOf(target), original, edited, dryRun: review === undefined };
+    const outcome = await call('objects.edit', request).catch((error) => ({ problem: problemOf(error) }));
+    setBusy(false);
+    setProblem(outcome.problem);
+    if (outcome.problem || request.dryRun) setReview(outcome.problem ? undefined : outcome.value);
+    else {
+      toast(`Applied your changes to ${target.name}.`);
+      onClose();
+    }
+  };
+  const restart = () => {
+    setOriginal(editable(latest));
+    setEdited(editable(latest));
+    setProblem(undefined);
+  };
+  const isSecret = state.kind.id === 'secrets';
+  const hint = review
+    ? `Dry run: ${countText(review.fields.length, 'field')} would change, after defaults and admission.`
+    : `Only the fields that you change are written.${isSecret ? ' Masked values stay; set new ones under stringData.' : ''}`;
+  return (
+    // biome-ignore lint/a11y/noStaticElementInteractions: Escape must not discard an edit
+    <div onKeyDown={(event) => event.key === 'Escape' && isChanged && event.preventDefault()}>
+      <Dialog wide title={`${review ? 'Review' : 'Edit'} ${state.kind.kind} ${target.name}`} onClose={onClose}>
+        <Editor key={original} text={original} isHidden={review !== undefined} onChange={setEdited} onSubmit={submit} />
+        {review && <Diff result={review} />}
+        {review && isSecret && <ChangedFields fields={review.fields} />}
+        {problem && (
+          <ProblemNote problem={problem}>
+            {problem.reason === 'conflict' && (
+              <button type="button" class="button" onClick={restart}>
+                Discard my changes and load the newest version
+              </button>
+            )}
+          </ProblemNote>
+        )}
+        <div class="row">
+          <span class="muted spacer">{hint}</span>
+          <button type="button" class="button" onClick={review ? () => setReview(undefined) : onClose}>
+            {review ? 'Back' : 'Cancel'}
+          </button>
+          <button type="button" class="button primary" disabled={isBusy || !isChanged} onClick={submit}>
+            {review ? 'Apply' : 'Review changes'}
+          </button>
+        </div>
+      </Dialog>
+    </div>
+  );
+}
+
+function Editor(props: { text: string; isHidden: boolean; onChange(text: string): void; onSubmit(): void }) {
+  const host = useRef<HTMLDivElement>(null);
+  const current = useRef(props);
+  current.current = props;
+  useEffect(
+    () =>
+      host.current ? showEditor(host.current, props.text, props.onChange, () => current.current.onSubmit()) : undefined,
+    [],
+  );
+  return <div ref={host} class="objects-editor" hidden={props.isHidden} />;
+}
+
+function Diff({ result: { before, after } }: { readonly result: EditResult }) {
+  const host = useRef<HTMLDivElement>(null);
+  useEffect(() => (host.current ? showDiff(host.current, editable(before), editable(after)) : undefined), [after]);
+  return <div ref={host} class="objects-editor" />;
+}

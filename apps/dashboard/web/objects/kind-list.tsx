@@ -1,0 +1,89 @@
+import { useState } from 'preact/hooks';
+import type { Kind } from '../../src/objects/protocol.ts';
+import { navigate, param, useCommands } from '../navigation/index.ts';
+import { listHref, pluralOf } from './links.ts';
+import { useAtMoment } from './use-moment.ts';
+
+/** Built-in resources in the order in which they are offered. All others come under "More". */
+const sections = Object.entries({
+  Workloads: ['pods', 'deployments', 'replicasets', 'statefulsets', 'daemonsets', 'jobs', 'cronjobs'],
+  Cluster: ['nodes', 'namespaces', 'events', 'customresourcedefinitions'],
+  Network: ['services', 'endpointslices', 'ingresses', 'networkpolicies'],
+  Configuration: ['configmaps', 'secrets', 'horizontalpodautoscalers', 'poddisruptionbudgets', 'resourcequotas'],
+  Storage: ['persistentvolumeclaims', 'persistentvolumes', 'storageclasses'],
+  Access: ['serviceaccounts', 'roles', 'rolebindings', 'clusterroles', 'clusterrolebindings'],
+});
+
+function grouped(kinds: readonly Kind[]): [string, Kind[]][] {
+  const builtIn = kinds.filter(({ custom }) => !custom);
+  const known = sections.map(([title, resources]): [string, Kind[]] => [
+    title,
+    resources.flatMap((resource) => builtIn.filter((kind) => kind.resource === resource)),
+  ]);
+  const sorted = kinds.toSorted((a, b) => a.kind.localeCompare(b.kind));
+  const custom = Map.groupBy(
+    sorted.filter(({ custom }) => custom),
+    ({ group }) => group,
+  );
+  const more = sorted.filter((kind) => !kind.custom && !known.some(([, members]) => members.includes(kind)));
+  const all: [string, Kind[]][] = [...known.slice(0, 2), ...custom, ...known.slice(2), ['More', more]];
+  return all.filter(([, members]) => members.length > 0);
+}
+
+export function KindList({ current }: { readonly current: string }) {
+  const kinds = useAtMoment('objects.kinds', {}).data ?? [];
+  const [filter, setFilter] = useState('');
+  const word = filter.trim().toLowerCase();
+  const exact = kinds.filter(({ shortNames }) => shortNames.includes(word));
+  const groups = grouped(
+    exact.length > 0 ? exact : kinds.filter(({ id, kind }) => `${id} ${kind.toLowerCase()}`.includes(word)),
+  );
+  const hrefOf = ({ id }: Kind) => listHref(id, { namespace: param('namespace') });
+  useCommands(
+    kinds.map((kind) => ({
+      title: `${pluralOf(kind)} (${kind.group || 'core'})`,
+      group: 'List',
+      run: () => navigate(hrefOf(kind)),
+    })),
+  );
+  const onKeyDown = ({ key }: KeyboardEvent) => {
+    const first = groups[0]?.[1][0];
+    if (key !== 'Enter' || !first) return;
+    navigate(hrefOf(first));
+    setFilter('');
+  };
+  return (
+    <nav class="objects-kinds" aria-label="Kinds">
+      <input
+        class="input"
+        type="search"
+        aria-label="Filter kinds"
+        placeholder="Filter kinds"
+        value={filter}
+        onInput={({ currentTarget }) => setFilter(currentTarget.value)}
+        onKeyDown={onKeyDown}
+      />
+      <div>
+        {groups.map(([title, members]) => (
+          <section key={title}>
+            <div class="eyebrow truncate" title={title}>
+              {title}
+            </div>
+            {members.map((kind) => (
+              <a
+                key={kind.id}
+                class="truncate"
+                href={hrefOf(kind)}
+                title={kind.id}
+                aria-current={kind.id === current ? 'page' : undefined}
+              >
+                {pluralOf(kind)}
+              </a>
+            ))}
+          </section>
+        ))}
+        {groups.length === 0 && word !== '' && <p class="muted">No kind matches.</p>}
+      </div>
+    </nav>
+  );
+}
