@@ -19,6 +19,27 @@ export const views: readonly View[] = [
     Component: lazy(async () => (await import('./objects/objects-view.tsx')).ObjectsView),
   },
   {
+    name: 'changes',
+    title: 'Changes',
+    keys: 'g c',
+    isOffered: () => hasHistory.value,
+    Component: lazy(async () => (await import('./history/changes-view.tsx')).ChangesView),
+  },
+  {
+    name: 'diff',
+    title: 'Diff',
+    keys: 'g d',
+    isOffered: () => hasHistory.value,
+    Component: lazy(async () => (await import('./history/diff-view.tsx')).DiffView),
+  },
+  {
+    name: 'why',
+    title: 'Why',
+    keys: 'g w',
+    isOffered: () => hasHistory.value,
+    Component: lazy(async () => (await import('./history/why-view.tsx')).WhyView),
+  },
+  {
     name: 'experiments',
     title: 'Experiments',
     keys: 'g e',

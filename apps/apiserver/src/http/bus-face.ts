@@ -96,6 +96,7 @@ function requestOf(request: apiv1.Request, user: string, signal: AbortSignal): A
     'content-type': request.contentType,
     accept: request.accept,
     traceparent: request.traceParent,
+    'user-agent': request.userAgent,
     [causeHeader]: request.cause,
   };
   return {

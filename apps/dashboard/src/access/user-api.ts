@@ -8,13 +8,14 @@ const userAgent = 'orrery-dashboard';
 const clientOptions = { fieldManager: userAgent, attemptsMax: 2 };
 const busTimeoutMs = 10_000;
 
-export function httpsUserApi(access: ClusterAccess, timers: Timers): UserApi {
+export function httpsUserApi(credentials: ClusterAccess, timers: Timers): UserApi {
+  const access = { ...credentials, userAgent };
   const raw = new HttpsTransport(access);
   return { client: new RestApiClient(raw, timers, clientOptions), raw, access, close: () => raw.close() };
 }
 
 /** For a test cluster, whose own connection may act as any user. */
 export function busUserApi(bus: Bus, subjects: Subjects, user: string, timers: Timers): UserApi {
-  const raw = new BusApiTransport(bus, subjects.api(user), timers, busTimeoutMs);
+  const raw = new BusApiTransport(bus, subjects.api(user), timers, busTimeoutMs, userAgent);
   return { client: new RestApiClient(raw, timers, clientOptions), raw, access: undefined, close: () => undefined };
 }

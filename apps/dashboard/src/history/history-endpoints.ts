@@ -1,9 +1,82 @@
-import { call, count, historyOf } from '../endpoint/index.ts';
+import { checkedRevision, diff, type Moment, refOf, resolveMoment, why } from '@orrery/history';
+import {
+  type Context,
+  call,
+  count,
+  type FeedContext,
+  feed,
+  flag,
+  historyOf,
+  moment,
+  objectRef,
+  optional,
+  poll,
+  text,
+} from '../endpoint/index.ts';
+import { activityMarks, timeOf } from './activity.ts';
+import { ChangeLog, type ChangePage, stepFrom } from './change-log.ts';
+import { fieldList, waterfallOf } from './writes.ts';
+
+const activityIntervalMs = 1000;
+const changesIntervalMs = 250;
+const stepsMax = 100;
+const diffObjectsMax = 300;
+const diffFieldsMax = 40;
 
 export const historyEndpoints = {
-  'history.time': call({ revision: count }, async ({ revision }, context) => {
+  'history.time': call({ revision: count }, ({ revision }, context) => timeOf(historyOf(context), revision)),
+
+  'history.resolve': call({ when: text }, ({ when }, context) => resolve(when, context)),
+
+  'history.step': call({ from: count, steps: count, isBack: flag }, ({ from, steps, isBack }, context) =>
+    stepFrom(historyOf(context), from, Math.min(Math.max(steps, 1), stepsMax) * (isBack ? -1 : 1)),
+  ),
+
+  'history.activity': feed({}, (_, context: FeedContext<Moment[]>) => {
     const history = historyOf(context);
-    const [change] = await history.changes({ upTo: revision, limit: 1, newestFirst: true });
-    return change?.timeMs ?? (await history.span()).first.timeMs;
+    return poll(context, activityIntervalMs, async () => activityMarks(history, await history.span()));
+  }),
+
+  'history.changes': feed(
+    { at: moment, all: flag, search: text },
+    async ({ at, ...filter }, context: FeedContext<ChangePage>) => {
+      const history = historyOf(context);
+      const log = new ChangeLog(history, filter);
+      if (at !== 'live') return context.send(await log.upTo(at, context.signal));
+      await poll(context, changesIntervalMs, async () =>
+        log.upTo((await history.span()).last.revision, context.signal),
+      );
+    },
+  ),
+
+  'history.diff': call({ from: text, at: moment, all: flag }, async ({ from, at, all }, context) => {
+    const history = historyOf(context);
+    const [first, last] = [await resolve(from, context), await revisionOf(at, context)];
+    const { objects } = await diff(history, first, last, { all });
+    return {
+      from: { revision: first, timeMs: await timeOf(history, first) },
+      to: { revision: last, timeMs: await timeOf(history, last) },
+      counts: [...Map.groupBy(objects, ({ type }) => type)].map(([type, { length }]) => ({ type, count: length })),
+      objects: objects
+        .slice(0, diffObjectsMax)
+        .map((object) => ({ ...object, ...fieldList(object.fields, diffFieldsMax) })),
+      objectsOmitted: Math.max(0, objects.length - diffObjectsMax),
+    };
+  }),
+
+  'history.why': call({ ...objectRef, field: optional(text), at: moment }, async (input, context) => {
+    const at = await revisionOf(input.at, context);
+    const { origin, steps } = await why(historyOf(context), refOf(input), { field: input.field, at });
+    return { origin, steps: waterfallOf(steps) };
   }),
 };
+
+/** In a recording, durations count back from its end. */
+function resolve(when: string, context: Context): Promise<number> {
+  return resolveMoment(historyOf(context), when, context.session.api && context.host.clock.now());
+}
+
+async function revisionOf(at: number | 'live', context: Context): Promise<number> {
+  const span = await historyOf(context).span();
+  return at === 'live' ? span.last.revision : checkedRevision(span, at);
+}

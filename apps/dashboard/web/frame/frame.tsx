@@ -5,6 +5,7 @@ import { useErrorBoundary } from 'preact/hooks';
 import { isAdmin, isRecording, problemOf, status } from '../connection/index.ts';
 import { session, signOut } from '../connection/session.ts';
 import { Empty, Failure, Icon, type IconName, Logo, Page, Toasts, theme, toggleTheme } from '../design/index.ts';
+import { TimeSlider } from '../history/time-slider.tsx';
 import { href, navigate, path, useCommands } from '../navigation/index.ts';
 import { Banners } from './banners.tsx';
 import { Overlays, overlay } from './overlays.tsx';
@@ -34,6 +35,7 @@ export function Frame({ views }: { readonly views: readonly View[] }) {
         <Banners />
         <Content key={current?.name} view={current} />
       </main>
+      <TimeSlider />
       <Overlays />
       <Toasts />
     </div>

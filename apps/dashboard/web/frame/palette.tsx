@@ -1,14 +1,17 @@
 import { useEffect, useState } from 'preact/hooks';
+import { hasHistory } from '../connection/index.ts';
 import { Dialog } from '../design/index.ts';
-import { type Command, commands } from '../navigation/index.ts';
+import { jump } from '../history/travel.ts';
+import { type Command, commands, href, navigate } from '../navigation/index.ts';
 
 export function Palette({ onClose }: { onClose(): void }) {
   const [query, setQuery] = useState('');
   const [index, setIndex] = useState(0);
   const words = query.toLowerCase().split(/\s+/);
-  const matches = commands.value.filter(({ group, title }) =>
+  const named = commands.value.filter(({ group, title }) =>
     words.every((word) => `${group} ${title}`.toLowerCase().includes(word)),
   );
+  const matches = [...timeCommands(query.trim()), ...named, ...searchCommands(query.trim())];
   const selected = Math.min(index, matches.length - 1);
   useEffect(() => {
     document.getElementById(`command-${selected}`)?.scrollIntoView({ block: 'nearest' });
@@ -31,7 +34,7 @@ export function Palette({ onClose }: { onClose(): void }) {
         class="input palette-input"
         role="combobox"
         aria-label="Search"
-        aria-expanded={matches.length > 0}
+        aria-expanded="true"
         aria-controls="commands"
         aria-activedescendant={selected < 0 ? undefined : `command-${selected}`}
         placeholder="An object, a view, a command, or a time such as 10m"
@@ -42,7 +45,7 @@ export function Palette({ onClose }: { onClose(): void }) {
         }}
         onKeyDown={onKeyDown}
       />
-      <div id="commands" class="palette-list" role="listbox" aria-label="Results" hidden={matches.length === 0}>
+      <div id="commands" class="palette-list" role="listbox" aria-label="Results">
         {matches.map((command, at) => (
           // biome-ignore lint/a11y/useKeyWithClickEvents: the combobox handles the keys
           <div
@@ -59,9 +62,18 @@ export function Palette({ onClose }: { onClose(): void }) {
           </div>
         ))}
       </div>
-      {matches.length === 0 && <p class="muted">Nothing matches.</p>}
     </Dialog>
   );
+}
+
+function timeCommands(when: string): Command[] {
+  const isTime = hasHistory.value && /^(#?\d|start$)/.test(when);
+  return isTime ? [{ group: 'Time', title: `Go to ${when}`, run: () => void jump(when) }] : [];
+}
+
+function searchCommands(q: string): Command[] {
+  const views = q === '' ? [] : hasHistory.value ? ['objects', 'changes'] : ['objects'];
+  return views.map((view) => ({ group: 'Search', title: `${q} in ${view}`, run: () => navigate(href([view], { q })) }));
 }
 
 export function Keys({ keys }: { readonly keys: string | undefined }) {

@@ -1,5 +1,5 @@
 import { computed, effect, signal } from '@preact/signals';
-import { call, isRecording, lastRevision, status } from '../connection/index.ts';
+import { call, hasHistory, isRecording, lastRevision, status } from '../connection/index.ts';
 import { param, setParams } from './route.ts';
 
 export type Moment = number | 'live';
@@ -18,7 +18,7 @@ export function setMoment(to: Moment): void {
 const pastTimeMs = signal<number | undefined>(undefined);
 effect(() => {
   const revision = moment.value;
-  if (revision === 'live') return;
+  if (revision === 'live' || !hasHistory.value) return;
   const show = (timeMs?: number) => {
     if (moment.peek() === revision) pastTimeMs.value = timeMs;
   };

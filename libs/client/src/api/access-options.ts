@@ -25,6 +25,7 @@ export async function accessOptions(
     ...(clientCertificate && { cert: clientCertificate, key: clientKey }),
     ...(username && { auth: `${username}:${password}` }),
     headers: {
+      ...(access.userAgent && { 'user-agent': access.userAgent }),
       ...headers,
       ...(bearerToken && { authorization: `Bearer ${bearerToken}` }),
       ...(impersonate && impersonationHeaders(impersonate)),

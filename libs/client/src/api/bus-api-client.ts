@@ -49,6 +49,7 @@ export class BusApiTransport implements ApiTransport {
     private readonly subject: string,
     private readonly timers: Timers,
     private readonly timeoutMs: Milliseconds,
+    private readonly userAgent = '',
   ) {}
 
   async send(request: ApiTransportRequest): Promise<ApiTransportResponse> {
@@ -77,7 +78,7 @@ export class BusApiTransport implements ApiTransport {
     try {
       const data = encodeMessage(
         apiv1.Request,
-        apiv1.Request.fromPartial({ method, path, contentType, accept, body, cause }),
+        apiv1.Request.fromPartial({ method, path, contentType, accept, body, cause, userAgent: this.userAgent }),
       );
       const signal = limit?.signal ?? options.signal;
       // Also a server that has nothing to tell shows that it lives.

@@ -54,6 +54,8 @@ export interface ClusterAccess extends UserAccess {
   readonly insecureSkipTlsVerify?: boolean;
   /** `http://`, `https://` or `socks5://`; `false` for none. Default: as `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY` say. */
   readonly proxyUrl?: string | false;
+  /** The header `User-Agent`. Default: none. */
+  readonly userAgent?: string;
   /** The cluster's extension `client.authentication.k8s.io/exec`, for a credential plugin with `provideClusterInfo`. */
   readonly pluginConfig?: unknown;
 }

@@ -1,0 +1,110 @@
+import './history.css';
+import type { ObjectRef } from '@orrery/history';
+import type { FieldList, Write } from '../../src/history/writes.ts';
+import { Badge, countText, Icon } from '../design/index.ts';
+import { objectHref, param, setParams, whyHref } from '../navigation/index.ts';
+
+const types = {
+  ADDED: ['ok', 'created'],
+  MODIFIED: ['info', 'updated'],
+  DELETED: ['bad', 'deleted'],
+  REPLACED: ['warn', 'replaced'],
+} as const;
+
+export function TypeBadge({ type, count }: { readonly type: keyof typeof types; readonly count?: number }) {
+  const [tone, word] = types[type];
+  return <Badge tone={tone}>{count === undefined ? word : `${count.toLocaleString('en')} ${word}`}</Badge>;
+}
+
+/** Leads to the object as it was at that revision. */
+export function ObjectLink({ object, kind, at }: { object: ObjectRef; kind: string; at: number | undefined }) {
+  return (
+    <a class="write-object" href={objectHref(object, { at })}>
+      <span class="muted">{kind}</span> {object.namespace && `${object.namespace}/`}
+      {object.name}
+    </a>
+  );
+}
+
+export function WrittenObject({ write }: { readonly write: Write }) {
+  return <ObjectLink object={write} kind={write.kind} at={write.revision - (write.type === 'DELETED' ? 1 : 0)} />;
+}
+
+export function Writer({ write: { cause, isUserRequest } }: { readonly write: Write }) {
+  if (!cause) return <span class="muted">cause not recorded</span>;
+  const { user, userAgent, controller, verb, subresource, delayedBy, inferred, reconcileId } = cause;
+  const client = controller === '' && userAgent.split(' ')[0];
+  const details = [
+    client,
+    `${verb} ${subresource}`.trim(),
+    delayedBy && `after a ${delayedBy}`,
+    inferred && 'inferred',
+  ];
+  return (
+    <div
+      class="writer"
+      title={[user, userAgent, reconcileId && `reconcileID ${reconcileId}`].filter(Boolean).join('\n')}
+    >
+      <div class={isUserRequest ? 'writer-name is-user' : 'writer-name'}>
+        {isUserRequest && <Icon name="user" />}
+        <span class="truncate">{controller || user}</span>
+      </div>
+      <div class="muted truncate">{details.filter(Boolean).join(' · ')}</div>
+    </div>
+  );
+}
+
+/** Each path leads to the cause of that field. */
+export function Fields({ of, at, max }: { of: ObjectRef & FieldList; at: number | undefined; max?: number }) {
+  const shown = of.fields.slice(0, max);
+  const omitted = of.fieldsOmitted + of.fields.length - shown.length;
+  if (shown.length === 0) return null;
+  return (
+    <ul class="fields mono">
+      {shown.map(({ path, before, after }) => (
+        <li key={path}>
+          <a href={whyHref(of, { field: path, at })}>{path}</a> {before !== undefined && <del>{before}</del>}
+          {before !== undefined && after !== undefined && ' → '}
+          {after !== undefined && <ins>{after}</ins>}
+        </li>
+      ))}
+      {omitted > 0 && <li>and {countText(omitted, 'more field')}</li>}
+    </ul>
+  );
+}
+
+export function RoutineSwitch() {
+  return (
+    <label class="check">
+      <input
+        type="checkbox"
+        checked={param('all') !== undefined}
+        onChange={({ currentTarget }) => setParams({ all: currentTarget.checked ? 1 : undefined })}
+      />
+      Leases and Events
+    </label>
+  );
+}
+
+/** A parameter of the address, set by Enter. */
+export function ParamForm({ name, label, example }: { name: string; label: string; example: string }) {
+  const submit = (event: SubmitEvent): void => {
+    event.preventDefault();
+    setParams({ [name]: String(new FormData(event.target as HTMLFormElement).get(name)).trim() });
+  };
+  return (
+    <form onSubmit={submit}>
+      <label class="check">
+        {label}
+        <input
+          key={param(name)}
+          class="input mono"
+          size={26}
+          name={name}
+          defaultValue={param(name)}
+          placeholder={example}
+        />
+      </label>
+    </form>
+  );
+}
