@@ -1,10 +1,16 @@
+import { experimentEndpoints } from './experiments/experiment-endpoints.ts';
 import { historyEndpoints } from './history/history-endpoints.ts';
 import { objectEndpoints } from './objects/object-endpoints.ts';
+import { orreryEndpoints } from './orrery/orrery-endpoints.ts';
 import { statusEndpoints } from './status/status-endpoints.ts';
+import { workloadEndpoints } from './workloads/workload-endpoints.ts';
 
 /** Everything that the page can request, by name. The page takes its types from here. */
 export const endpoints = {
   ...statusEndpoints,
+  ...orreryEndpoints,
+  ...experimentEndpoints,
+  ...workloadEndpoints,
   ...historyEndpoints,
   ...objectEndpoints,
 };

@@ -8,7 +8,7 @@ export const views: readonly View[] = [
     name: 'orrery',
     title: 'Orrery',
     keys: 'g s',
-    isOffered: () => hasBus.value,
+    isOffered: () => hasBus.value || hasHistory.value,
     Component: lazy(async () => (await import('./orrery/orrery-view.tsx')).OrreryView),
   },
   {

@@ -14,6 +14,7 @@ export function mortalBus(bus: Bus, life: Life): Bus {
     serve: (subject, handler, options) => life.ask(() => bus.serve(subject, handler, options)),
     serveMany: (subject, handler, options) => life.ask(() => bus.serveMany(subject, handler, options)),
     log: async (name, options) => mortalLog(await life.ask(() => bus.log(name, options)), life),
+    consumedPosition: () => bus.consumedPosition?.(),
     onReconnect: (listener) => bus.onReconnect(() => life.run(listener)),
     flush: () => life.ask(() => bus.flush()),
     close: () => life.ask(() => bus.close()),

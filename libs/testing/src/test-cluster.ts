@@ -135,7 +135,7 @@ export class TestCluster {
   /** Grows by the services that start on first use. */
   private readonly plans: ServicePlan[];
   private recorderStart: Promise<void> | undefined;
-  private readonly dashboards = new TestDashboard(this);
+  private readonly dashboards = new TestDashboard(this, () => this.plans);
   private etcdClosed: Promise<void> | undefined;
 
   constructor(private readonly parts: TestClusterParts) {

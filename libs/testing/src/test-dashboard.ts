@@ -1,4 +1,5 @@
 import { readKubeconfig } from '@orrery/client';
+import type { ServicePlan } from '@orrery/cluster';
 import { busUserApi, DashboardServer, httpsUserApi } from '@orrery/dashboard';
 import { RemoteHistory } from '@orrery/history';
 import { SystemTimers } from '@orrery/runtime';
@@ -23,7 +24,10 @@ export class TestDashboard {
   private readonly timers = new SystemTimers();
   private started: Promise<[DashboardServer, TestConnection]> | undefined;
 
-  constructor(private readonly cluster: TestCluster) {}
+  constructor(
+    private readonly cluster: TestCluster,
+    private readonly plans: () => readonly ServicePlan[],
+  ) {}
 
   async open({ user, path = '/' }: DashboardOptions): Promise<Dashboard> {
     if (!path.startsWith('/')) throw new TypeError(`dashboard: path must start with "/", but is "${path}"`);
@@ -49,7 +53,10 @@ export class TestDashboard {
     // Not that of `recording()`, whose queries move virtual time.
     const history = new RemoteHistory(connection.bus, connection.subjects);
     const host = { ...connection.host, timers: this.timers };
-    const server = new DashboardServer({ name: 'test', host, history, cluster: connection });
+    const readLog = async (unit: string) =>
+      this.cluster.log.lines.flatMap(({ fields, ...line }) => (fields.unit === unit ? [{ ...fields, ...line }] : []));
+    const cluster = { ...connection, units: this.plans(), readLog };
+    const server = new DashboardServer({ name: 'test', host, history, cluster });
     await server.listen();
     return [server, connection];
   }

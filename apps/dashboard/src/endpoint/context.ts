@@ -31,6 +31,16 @@ export interface ClusterBus {
   readonly subjects: Subjects;
   /** With the cluster's timers, which may be virtual. */
   readonly host: Host;
+  readonly units?: readonly PlannedUnit[] | undefined;
+  /** The fields of the last lines that an instance has logged. Left out where logs are out of reach. */
+  readonly readLog?: ((unit: string) => Promise<readonly Readonly<Record<string, unknown>>[]>) | undefined;
+}
+
+/** An instance in the cluster's plan. For a service of nodes `instance` is the node, otherwise the same as `unit`. */
+export interface PlannedUnit {
+  readonly unit: string;
+  readonly service: string;
+  readonly instance: string;
 }
 
 /** What every handler gets. */

@@ -1,5 +1,113 @@
-import { Page } from '../design/index.ts';
+import type { ExperimentDetails, Experiments } from '../../src/experiments/experiment-views.ts';
+import { useCall, useFeed } from '../connection/index.ts';
+import { Badge, durationText, Empty, Loaded, Page, type Tone, timeText } from '../design/index.ts';
+import { href, moment, objectHref, path } from '../navigation/index.ts';
+import './experiments.css';
+import { Story, Timeline } from './timeline.tsx';
+
+const tones: Readonly<Record<string, Tone>> = { Passed: 'ok', Failed: 'bad', Inconclusive: 'warn', Running: 'info' };
 
 export function ExperimentsView() {
-  return <Page title="Experiments" />;
+  const name = path.value[1] || undefined;
+  const at = moment.value;
+  const live = useFeed('experiments.live', at === 'live' ? { name } : undefined);
+  const past = useCall('experiments.past', at === 'live' ? undefined : { name, revision: at });
+  return (
+    <Page title="Experiments" subtitle="Faults are injected while probes check that the cluster stays steady.">
+      <Loaded remote={at === 'live' ? live : past}>
+        {(found) =>
+          found.rows.length > 0 ? <List {...found} name={name} /> : <NoExperiments isLive={at === 'live'} />
+        }
+      </Loaded>
+    </Page>
+  );
+}
+
+function NoExperiments({ isLive }: { isLive: boolean }) {
+  if (!isLive) return <Empty title="No experiments">There were no Experiment objects at this moment.</Empty>;
+  return (
+    <Empty title="No experiments yet">
+      <p>Start the controller, and apply a built-in experiment or your own:</p>
+      <pre class="experiment-commands">
+        {'orrery chaos controller &\norrery chaos library scheduler-gone | kubectl apply -f -'}
+      </pre>
+    </Empty>
+  );
+}
+
+function List({ rows, chosen, name }: Experiments & { name: string | undefined }) {
+  return (
+    <div class="experiments">
+      <nav class="experiment-list" aria-label="Experiments">
+        {rows.map((row) => (
+          <a
+            key={row.name}
+            href={href(['experiments', row.name])}
+            aria-current={row.name === chosen?.name ? 'page' : undefined}
+          >
+            <strong class="truncate">{row.name}</strong>
+            <Badge tone={tones[row.phase]}>{row.phase}</Badge>
+            <span class="muted">{row.question}</span>
+          </a>
+        ))}
+      </nav>
+      {chosen ? (
+        <Details experiment={chosen} />
+      ) : (
+        <Empty title="Not found">There is no Experiment {name} at this moment.</Empty>
+      )}
+    </div>
+  );
+}
+
+function Details({ experiment }: { experiment: ExperimentDetails }) {
+  const { name, question, phase, reason, runs, schedule, result } = experiment;
+  const facts = [
+    runs > 0 && `run ${runs}`,
+    result &&
+      Math.abs(result.from) < 8e15 &&
+      `at ${timeText(result.from)} for ${durationText(result.to - result.from)}`,
+    result && `seed ${result.seed}`,
+    schedule && `schedule ${schedule}`,
+  ];
+  const waiting =
+    phase === 'Running' ? 'The timeline appears with the verdict.' : 'It waits for orrery chaos controller.';
+  return (
+    <article class="experiment card">
+      <div class="row">
+        <h2>{name}</h2>
+        <span class="muted spacer">{facts.filter(Boolean).join(', ')}</span>
+        <a href={objectHref({ group: 'chaos.orrery.local', resource: 'experiments', namespace: '', name })}>
+          Open the object
+        </a>
+      </div>
+      <p>{question}</p>
+      <p class={`experiment-verdict ${tones[phase] ?? ''}`}>
+        <strong>{phase}.</strong> {reason || waiting}
+      </p>
+      {result ? (
+        <>
+          <h3 class="eyebrow">Timeline</h3>
+          <Timeline result={result} />
+          {result.lesson && <p class="muted">{String(result.lesson)}</p>}
+          <h3 class="eyebrow">What happened</h3>
+          <Story result={result} />
+        </>
+      ) : (
+        <>
+          <Plan title="Faults" lines={experiment.faults} />
+          <Plan title="Probes" lines={experiment.probes} />
+        </>
+      )}
+    </article>
+  );
+}
+
+function Plan({ title, lines }: { title: string; lines: readonly string[] }) {
+  return (
+    <>
+      <h3 class="eyebrow">{title}</h3>
+      <pre class="experiment-commands">{lines.join('\n')}</pre>
+    </>
+  );
 }
