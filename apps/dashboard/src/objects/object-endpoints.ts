@@ -22,9 +22,10 @@ import {
 import { remove, restart, scale } from './editing/actions.ts';
 import { editObject } from './editing/edit-object.ts';
 import { pastObject, watchObject } from './object-state.ts';
-import { findOwners } from './owners/find-owners.ts';
+import { findOwners, type OwnerSource } from './owners/find-owners.ts';
 import { badRequest, outcomeOf } from './problem.ts';
-import type { Kind, ListWindow, ObjectState, OwnerTree } from './protocol.ts';
+import type { Kind, ListWindow, ObjectState, OwnerTree, SearchResult } from './protocol.ts';
+import { searchKinds } from './search.ts';
 import { LiveObjects } from './sources/live-objects.ts';
 import { type PastMoment, PastObjects } from './sources/past-objects.ts';
 import { versionsOf } from './versions.ts';
@@ -54,7 +55,7 @@ const listQuery = {
 };
 
 const kindsIntervalMs = 3000;
-const treeFrameMs = 250;
+const slowFrameMs = 250;
 const ageIntervalMs = 1000;
 const namespacesMax = 2000;
 
@@ -67,7 +68,7 @@ export const objectEndpoints = {
 
   /** `null` for a user who may not list them. */
   'objects.namespaces': feed({}, async (_, context: FeedContext<string[] | null>) => {
-    const frames = new Frames(context, treeFrameMs);
+    const frames = new Frames(context, slowFrameMs);
     const store = await liveOf(context).rows(Namespace.resource, '', frames.changed, context.signal);
     await frames.run(() =>
       store.problem?.reason === 'forbidden' ? null : store.loading ? undefined : namesOf(store.all()),
@@ -91,6 +92,13 @@ export const objectEndpoints = {
     past(context, query.at, async (then) => (await then.rows(query.kind, query.namespace)).window(query, then.nowMs)),
   ),
 
+  'objects.search': feed({ search: text, namespace: segment }, (input, context: FeedContext<SearchResult>) =>
+    show(context, slowFrameMs, (changed) => searchKinds(input, liveSource(context, changed))),
+  ),
+  'objects.searchAt': call({ search: text, namespace: segment, at: count }, (input, context) =>
+    past(context, input.at, async (then) => (await searchKinds(input, then))()),
+  ),
+
   'objects.object': feed(address, (input, context: FeedContext<ObjectState>) =>
     show(context, undefined, (changed) => watchObject(input, { ...context, live: liveOf(context), changed })),
   ),
@@ -99,15 +107,7 @@ export const objectEndpoints = {
   ),
 
   'objects.tree': feed(address, (input, context: FeedContext<OwnerTree>) =>
-    show(context, treeFrameMs, (changed) => {
-      const live = liveOf(context);
-      return findOwners(input, {
-        nowMs: context.host.clock.now(),
-        kinds: () => live.kinds(),
-        get: (kind, namespace, name) => live.api.get<ApiObject>(kind, { namespace, name }),
-        rows: (kind, namespace) => live.rows(kind, namespace, changed, context.signal),
-      });
-    }),
+    show(context, slowFrameMs, (changed) => findOwners(input, liveSource(context, changed))),
   ),
   'objects.treeAt': call({ ...address, at: count }, (input, context) =>
     past(context, input.at, async (then) => (await findOwners(input, then))()),
@@ -142,6 +142,16 @@ function liveOf(context: Context): LiveObjects {
   liveBySession.set(session, live);
   session.signal.addEventListener('abort', () => live.close(), { once: true });
   return live;
+}
+
+function liveSource(context: Context, changed: () => void): OwnerSource {
+  const live = liveOf(context);
+  return {
+    nowMs: context.host.clock.now(),
+    kinds: () => live.kinds(),
+    get: (kind, namespace, name) => live.api.get<ApiObject>(kind, { namespace, name }),
+    rows: (kind, namespace) => live.rows(kind, namespace, changed, context.signal),
+  };
 }
 
 function kindOf({ kind }: { readonly kind: string }, context: Context): Promise<Kind> {

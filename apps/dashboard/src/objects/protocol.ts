@@ -74,6 +74,18 @@ export interface ListWindow {
   readonly rows: readonly ListRow[];
 }
 
+export interface SearchResult {
+  readonly kinds: readonly {
+    readonly kind: Kind;
+    readonly count: number;
+    /** The first of them. */
+    readonly matches: readonly (Omit<ListRow, 'cells'> & { readonly status: string })[];
+  }[];
+  readonly loading: boolean;
+  /** Kinds that could not be listed. */
+  readonly unreadable: readonly string[];
+}
+
 export interface ShownObject {
   readonly apiVersion: string;
   readonly kind: string;
@@ -146,28 +158,6 @@ export interface OwnerTree {
   readonly unreadable: readonly string[];
 }
 
-export interface ChangedField {
-  readonly path: string;
-  readonly before?: unknown;
-  readonly after?: unknown;
-}
-
-export interface VersionEntry {
-  readonly revision: number;
-  readonly type: 'ADDED' | 'MODIFIED' | 'DELETED';
-  readonly timeMs: number;
-  readonly writer: string;
-  /** The first of `fieldCount`. */
-  readonly fields: readonly ChangedField[];
-  readonly fieldCount: number;
-}
-
-export interface Versions {
-  /** Newest first. */
-  readonly versions: readonly VersionEntry[];
-  readonly more: boolean;
-}
-
 export interface EditRequest extends ObjectAddress {
   /** The YAML that the editor was opened with. Only what differs from it is written. */
   readonly original: string;
@@ -178,7 +168,8 @@ export interface EditRequest extends ObjectAddress {
 export interface EditResult {
   readonly before: ShownObject;
   readonly after: ShownObject;
-  readonly fields: readonly ChangedField[];
+  /** The paths of the changed fields, masked ones too. */
+  readonly fields: readonly string[];
 }
 
 /** Expected failures are values, so that the page can show each cause. */

@@ -64,6 +64,13 @@ export function KindList({ current }: { readonly current: string }) {
         onKeyDown={onKeyDown}
       />
       <div>
+        <a
+          class="objects-all"
+          href={listHref('all', { namespace: param('namespace'), q: param('q') })}
+          aria-current={current === 'all' ? 'page' : undefined}
+        >
+          Search all kinds
+        </a>
         {groups.map(([title, members]) => (
           <section key={title}>
             <div class="eyebrow truncate" title={title}>
@@ -77,7 +84,7 @@ export function KindList({ current }: { readonly current: string }) {
                 title={kind.id}
                 aria-current={kind.id === current ? 'page' : undefined}
               >
-                {pluralOf(kind)}
+                {kind.kind === 'CustomResourceDefinition' ? 'CRDs' : pluralOf(kind)}
               </a>
             ))}
           </section>

@@ -178,15 +178,18 @@ function moveOf(key: string, page: number): number | undefined {
   return moves[key as keyof typeof moves];
 }
 
-function columnsOf({ columns }: ListWindow, isWide: boolean, hasNamespace: boolean): Column[] {
+function columnsOf({ kind, columns }: ListWindow, isWide: boolean, hasNamespace: boolean): Column[] {
+  const isShownAsDot = (name: string) => kind.id === 'events' && name === 'Type';
   const shown: Column[] = columns.flatMap((column, index) =>
-    column.wide && !isWide ? [] : { ...column, text: ({ cells }: ListRow) => cells[index] ?? '' },
+    !isWide && (column.wide || isShownAsDot(column.name))
+      ? []
+      : { ...column, text: ({ cells }: ListRow) => cells[index] ?? '' },
   );
   if (hasNamespace) shown.splice(1, 0, { name: 'Namespace', description: '', text: ({ namespace }) => namespace });
   return shown;
 }
 
-const characterWidth = 7.2;
+const characterWidth = 7.5;
 const columnWidthMax = 420;
 
 /** Columns grow to fit the rows that were seen, and never shrink, so that scrolling does not move them. */
@@ -194,10 +197,10 @@ function useTemplate(columns: readonly Column[], rows: readonly ListRow[]): stri
   const widths = useRef(new Map<string, number>()).current;
   const tracks = columns.map(({ name, text }) => {
     const length = Math.max(
-      name.length * 1.15 + 2,
+      name.length * 1.1 + 1,
       ...rows.map((row) => text(row).length + (name === 'Name' || name === 'Reason' ? 3 : 0)),
     );
-    const width = Math.max(widths.get(name) ?? 0, Math.min(Math.ceil(length * characterWidth) + 24, columnWidthMax));
+    const width = Math.max(widths.get(name) ?? 0, Math.min(Math.ceil(length * characterWidth) + 28, columnWidthMax));
     widths.set(name, width);
     return `minmax(${Math.min(width, Math.max(160, width / 2))}px, ${width}fr)`;
   });

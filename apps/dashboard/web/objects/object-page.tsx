@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 import type { Action, ObjectState } from '../../src/objects/protocol.ts';
 import { hasHistory, isRecording } from '../connection/index.ts';
 import { Badge, Empty, Failure, Loading, Page, Tabs } from '../design/index.ts';
-import { moment, navigate, objectHref, param, useCommands, whyHref } from '../navigation/index.ts';
+import { moment, navigate, objectHref, param, useCommands } from '../navigation/index.ts';
 import { ActionDialog } from './actions/action-dialog.tsx';
 import { addressOf, listHref, pluralOf } from './links.ts';
 import { objectTabs, type TabProps } from './object-tabs.ts';
@@ -43,11 +43,6 @@ export function ObjectPage({ target }: { readonly target: ObjectRef }) {
   );
   const buttons = (
     <>
-      {hasHistory.value && props && (
-        <a class="button" href={whyHref(target)}>
-          Why
-        </a>
-      )}
       {offered.map(({ action, title }) => (
         <button
           key={action}

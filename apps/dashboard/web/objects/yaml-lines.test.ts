@@ -39,7 +39,7 @@ describe('YAML of an object', () => {
     }));
     const roundTrip = (spec: unknown) => {
       const object = { apiVersion: 'v1', kind: 'Thing', metadata: { name: 'a' }, spec };
-      expect(JSON.stringify(readYaml(yamlText(object)).value)).toBe(JSON.stringify(object));
+      expect(JSON.parse(JSON.stringify(readYaml(yamlText(object)).value))).toEqual(object);
     };
     fc.assert(fc.property(value, roundTrip), { seed: 31, numRuns: 2000 });
   });
@@ -55,8 +55,8 @@ describe('YAML of an object', () => {
     const written = yamlLines(pod).filter(({ writers }) => writers.length > 0);
     expect(written.map(({ path, writers }) => [path, ...writers.map(({ manager }) => manager)])).toEqual([
       ['spec.containers[1].name', 'kubectl', 'helm'],
-      ['spec.containers[1].image', 'kubectl'],
       ['spec.containers[1].args[0]', 'helm'],
+      ['spec.containers[1].image', 'kubectl'],
     ]);
   });
 });

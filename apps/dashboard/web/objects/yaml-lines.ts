@@ -62,6 +62,7 @@ function addChildren(
     return;
   }
   const entries = Object.entries(value).filter(([, child]) => child !== undefined);
+  if (path !== '') entries.sort(([a], [b]) => (sortKey(a) < sortKey(b) ? -1 : 1));
   for (const [index, [name, child]] of entries.entries()) {
     const step = /^[\w$-]+$/.test(name) ? `${path === '' ? '' : '.'}${name}` : `[${JSON.stringify(name)}]`;
     const head = { lead: index === 0 ? firstLead : indent, key: `${scalarText(name)}:`, path: path + step };
@@ -71,6 +72,11 @@ function addChildren(
       addChildren(lines, child, `${indent}  `, `${indent}  `, head.path, childClaims);
     } else addScalar(lines, child, head, `${indent}  `, childClaims);
   }
+}
+
+/** Alphabetical as in kubectl, but what names a thing comes first. */
+function sortKey(name: string): string {
+  return name === 'name' || name === 'namespace' || name === 'type' ? ` ${name}` : `~${name}`;
 }
 
 function addScalar(

@@ -3,7 +3,7 @@ import type { Milliseconds } from '@orrery/runtime';
 import { outcomeOf } from '../problem.ts';
 import type { Kind, ObjectAddress, OwnerTree } from '../protocol.ts';
 import type { RowStore } from '../rows/row-store.ts';
-import { printerOf } from '../sources/kinds.ts';
+import { commonKinds, printerOf } from '../sources/kinds.ts';
 import { type Member, ownerTree } from './owner-tree.ts';
 
 /** The present, or a revision. */
@@ -14,36 +14,14 @@ export interface OwnerSource {
   rows(kindId: string, namespace: string): Promise<RowStore>;
 }
 
-/** The API cannot be queried by owner, so these kinds and the custom ones are searched for dependents. */
-const dependentKinds = new Set([
-  'pods',
-  'replicasets.apps',
-  'deployments.apps',
-  'statefulsets.apps',
-  'daemonsets.apps',
-  'controllerrevisions.apps',
-  'jobs.batch',
-  'cronjobs.batch',
-  'services',
-  'endpointslices.discovery.k8s.io',
-  'ingresses.networking.k8s.io',
-  'configmaps',
-  'secrets',
-  'serviceaccounts',
-  'persistentvolumeclaims',
-  'resourceclaims.resource.k8s.io',
-  'horizontalpodautoscalers.autoscaling',
-  'poddisruptionbudgets.policy',
-]);
-const customKindsMax = 24;
 const ownersMax = 10;
 
 /** The result gives the tree as it is at each call. */
 export async function findOwners(address: ObjectAddress, source: OwnerSource): Promise<() => OwnerTree> {
   const kinds = await source.kinds();
   const line = await ownersOf(source, kinds, address);
-  const custom = kinds.filter(({ custom, group }) => custom && !group.endsWith('metrics.k8s.io'));
-  const searched = [...kinds.filter(({ id }) => dependentKinds.has(id)), ...custom.slice(0, customKindsMax)].filter(
+  const common = commonKinds(kinds);
+  const searched = common.searched.filter(
     ({ namespaced }) => line.length > 0 && (namespaced || address.namespace === ''),
   );
   const found = await Promise.all(searched.map(({ id }) => outcomeOf(() => source.rows(id, address.namespace))));
@@ -59,7 +37,7 @@ export async function findOwners(address: ObjectAddress, source: OwnerSource): P
   return () => ({
     root: ownerTree(line.map(current), stores),
     loading: stores.some(({ loading }) => loading),
-    unreadable: [...searched.filter(isUnreadable), ...custom.slice(customKindsMax)].map(({ id }) => id),
+    unreadable: [...searched.filter(isUnreadable), ...common.skipped].map(({ id }) => id),
   });
 }
 

@@ -53,6 +53,10 @@ export class RowStore {
     return this.owned.get(uid) ?? [];
   }
 
+  matching(search: string): readonly Row[] {
+    return this.ordered({ search, sort: '' }).rows;
+  }
+
   window(query: ListQuery, nowMs: Milliseconds): ListWindow {
     const { rows, tones } = this.ordered(query);
     const count = Math.min(query.count, windowRowsMax);

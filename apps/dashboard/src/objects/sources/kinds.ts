@@ -38,6 +38,37 @@ export function storedKinds(definitions: readonly CustomResourceDefinition[]): K
   return kindsOf([...builtIn, ...custom]);
 }
 
+const commonIds = [
+  'deployments.apps',
+  'pods',
+  'replicasets.apps',
+  'statefulsets.apps',
+  'daemonsets.apps',
+  'controllerrevisions.apps',
+  'jobs.batch',
+  'cronjobs.batch',
+  'services',
+  'endpointslices.discovery.k8s.io',
+  'ingresses.networking.k8s.io',
+  'nodes',
+  'namespaces',
+  'configmaps',
+  'secrets',
+  'serviceaccounts',
+  'persistentvolumeclaims',
+  'resourceclaims.resource.k8s.io',
+  'horizontalpodautoscalers.autoscaling',
+  'poddisruptionbudgets.policy',
+];
+const customKindsMax = 24;
+
+/** The API cannot be queried across kinds, so searches and owner trees look at the common built-in kinds and the custom ones. */
+export function commonKinds(kinds: readonly Kind[]): { readonly searched: Kind[]; readonly skipped: Kind[] } {
+  const builtIn = commonIds.flatMap((id) => kinds.filter((kind) => kind.id === id));
+  const custom = kinds.filter(({ custom, group }) => custom && !group.endsWith('metrics.k8s.io'));
+  return { searched: [...builtIn, ...custom.slice(0, customKindsMax)], skipped: custom.slice(customKindsMax) };
+}
+
 export function unknownKind(id: string, when: string): ProblemError {
   return new ProblemError({ reason: 'not-found', message: `The cluster has no resource "${id}"${when}.` });
 }

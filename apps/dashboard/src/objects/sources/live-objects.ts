@@ -27,13 +27,13 @@ interface LiveRows {
 const lingerMs = 30_000;
 /** When there are so many, the unused ones are released at once. */
 const listsMax = 96;
-const discoveryAgeMaxMs = 3000;
+const discoveryAgeMaxMs = 2000;
 
 /** The objects as one user sees them now: everything is read with that user's permissions. */
 export class LiveObjects {
   readonly api: RestApiClient;
   private readonly lists = new Map<string, LiveRows>();
-  private discovery: { readonly atMs: number; readonly kinds: Promise<Kind[]> } | undefined;
+  private discovery: { readonly kinds: Promise<Kind[]>; readonly expiry: Timer } | undefined;
 
   constructor(
     private readonly user: UserApi,
@@ -43,9 +43,10 @@ export class LiveObjects {
   }
 
   kinds(): Promise<Kind[]> {
-    const atMs = this.host.clock.monotonic();
-    if (!this.discovery || atMs - this.discovery.atMs >= discoveryAgeMaxMs)
-      this.discovery = { atMs, kinds: this.api.discover().then(({ resources }) => kindsOf(resources)) };
+    this.discovery ??= {
+      kinds: this.api.discover().then(({ resources }) => kindsOf(resources)),
+      expiry: this.host.timers.after(discoveryAgeMaxMs, () => this.forgetKinds()),
+    };
     return this.discovery.kinds;
   }
 
@@ -53,7 +54,7 @@ export class LiveObjects {
     const find = async () => (await this.kinds()).find((kind) => kind.id === id);
     const known = await find();
     if (known) return known;
-    this.discovery = undefined;
+    this.forgetKinds();
     const kind = await find();
     if (!kind) throw unknownKind(id, '');
     return kind;
@@ -89,6 +90,7 @@ export class LiveObjects {
   }
 
   close(): void {
+    this.forgetKinds();
     for (const key of this.lists.keys()) this.release(key);
   }
 
@@ -126,6 +128,11 @@ export class LiveObjects {
       list.stop.signal,
     ).catch((error) => update(false, { reason: 'internal', message: errorMessage(error) }));
     return list;
+  }
+
+  private forgetKinds(): void {
+    this.discovery?.expiry.cancel();
+    this.discovery = undefined;
   }
 
   private makeRoom(): void {

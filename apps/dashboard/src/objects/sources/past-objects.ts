@@ -12,8 +12,8 @@ interface PastRows {
   revision: number | undefined;
 }
 
-/** Enough for the kinds of one owner tree. */
-const storesMax = 48;
+/** Enough for the kinds of one search or owner tree. */
+const storesMax = 64;
 /** Up to so many changes are applied to a list; after more it is loaded again. */
 const stepChangesMax = 500;
 /** Going back takes one query for each changed object. */

@@ -2,7 +2,6 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import type { EditResult, Problem, ShownObject } from '../../../src/objects/protocol.ts';
 import { call, problemOf } from '../../connection/index.ts';
 import { countText, Dialog, toast } from '../../design/index.ts';
-import { ChangedFields } from '../changed-fields.tsx';
 import { addressOf } from '../links.ts';
 import { yamlText } from '../yaml-lines.ts';
 import type { DialogProps } from './action-dialog.tsx';
@@ -51,7 +50,11 @@ export function EditDialog({ target, object, latest, state, onClose }: DialogPro
       <Dialog wide title={`${review ? 'Review' : 'Edit'} ${state.kind.kind} ${target.name}`} onClose={onClose}>
         <Editor key={original} text={original} isHidden={review !== undefined} onChange={setEdited} onSubmit={submit} />
         {review && <Diff result={review} />}
-        {review && isSecret && <ChangedFields fields={review.fields} />}
+        {review && isSecret && (
+          <p>
+            The diff cannot show masked values. These fields change: <code>{review.fields.join(', ')}</code>
+          </p>
+        )}
         {problem && (
           <ProblemNote problem={problem}>
             {problem.reason === 'conflict' && (

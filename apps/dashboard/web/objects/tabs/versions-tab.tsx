@@ -1,14 +1,8 @@
 import { lastRevision, useCall } from '../../connection/index.ts';
-import { Badge, Empty, Loaded, timeText } from '../../design/index.ts';
+import { Empty, Loaded, timeText } from '../../design/index.ts';
+import { Fields, TypeBadge, Writer } from '../../history/write-parts.tsx';
 import { moment, objectHref, whyHref } from '../../navigation/index.ts';
-import { ChangedFields } from '../changed-fields.tsx';
 import type { TabProps } from '../object-tabs.ts';
-
-const types = {
-  ADDED: { title: 'Created', tone: 'ok' },
-  MODIFIED: { title: 'Changed', tone: 'info' },
-  DELETED: { title: 'Deleted', tone: 'bad' },
-} as const;
 
 export function VersionsTab({ target, object }: TabProps) {
   // The recorder may be behind the watch.
@@ -20,21 +14,25 @@ export function VersionsTab({ target, object }: TabProps) {
           <Empty title="No recorded versions">This object was last written before the recording begins.</Empty>
         ) : (
           <ol class="card objects-versions">
-            {versions.map(({ revision, type, timeMs, writer, fields, fieldCount }) => (
-              <li key={revision}>
-                <div class="row">
-                  <Badge tone={types[type].tone}>{types[type].title}</Badge>
-                  <a class="number" href={objectHref(target, { at: revision, tab: 'yaml' })}>
-                    Revision {revision}
+            {versions.map((write) => (
+              <li key={write.revision}>
+                <div>
+                  <a class="number" href={objectHref(target, { at: write.revision, tab: 'yaml' })}>
+                    Revision {write.revision}
                   </a>
-                  <span class="muted number">{timeText(timeMs)}</span>
-                  <span class="spacer truncate">{writer}</span>
-                  <a href={whyHref(target, { at: revision })} aria-label={`Why revision ${revision}`}>
-                    Why
-                  </a>
+                  <div class="muted number">{timeText(write.timeMs)}</div>
                 </div>
-                {fields.length > 0 && <ChangedFields fields={fields} />}
-                {fieldCount > fields.length && <p class="muted">and {fieldCount - fields.length} more fields</p>}
+                <Writer write={write} />
+                <div>
+                  {write.fields.length > 0 ? (
+                    <Fields of={write} at={write.revision} />
+                  ) : (
+                    <TypeBadge type={write.type} />
+                  )}
+                </div>
+                <a href={whyHref(target, { at: write.revision })} aria-label={`Why revision ${write.revision}`}>
+                  Why
+                </a>
               </li>
             ))}
             {more && (

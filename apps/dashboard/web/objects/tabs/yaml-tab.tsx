@@ -37,13 +37,13 @@ export function YamlTab({ target, object, state }: TabProps) {
       <section class="card mono objects-yaml" aria-label="YAML" tabIndex={0}>
         {lines.slice(0, limit).map((line, index) => {
           const [writer] = line.writers;
-          const isRepeated = writer === previous;
+          const isRepeated = writer === undefined || writer === previous;
           previous = writer ?? previous;
           const colour = writer ? `writer-${managers.indexOf(writer.manager) % writerColours}` : '';
           return (
             <div key={index} class={`objects-line ${colour}`}>
               <span class={isRepeated ? 'objects-writer repeated' : 'objects-writer'}>
-                {writer && <Writer target={target} line={line} />}
+                {line.path !== undefined && line.value !== '' && <Writer target={target} line={line} />}
               </span>
               <code>
                 {line.lead}
@@ -69,8 +69,12 @@ function Writer({ target, line: { path, writers } }: { readonly target: ObjectRe
   const title = writers.map(({ manager, operation, time }) => `${manager}: ${operation} ${time ?? ''}`).join('\n');
   if (!hasHistory.value) return <span title={title}>{name}</span>;
   return (
-    <a href={whyHref(target, { field: path })} title={title} aria-label={`${name} wrote ${path}. Why?`}>
-      {name}
+    <a
+      href={whyHref(target, { field: path })}
+      title={title}
+      aria-label={name ? `${name} wrote ${path}. Why?` : `Why? ${path}`}
+    >
+      {name ?? 'Why?'}
     </a>
   );
 }
