@@ -13,6 +13,7 @@ import { apiReads } from './api-reads.bench.ts';
 import { apiWatches } from './api-watches.bench.ts';
 import { stopAllClusters } from './cluster/orrery-cluster.ts';
 import { coldStart } from './cold-start.bench.ts';
+import { history } from './history.bench.ts';
 import { idleMemory } from './idle-memory.bench.ts';
 import { ingress } from './ingress.bench.ts';
 import { nodeFull, nodeLatency, nodeSimulated } from './node.bench.ts';
@@ -48,6 +49,7 @@ const benchmarks: readonly Benchmark[] = [
   apiMemory,
   requestCost,
   storageSpeed,
+  history,
   ingress,
   ...serviceBenchmarks,
   unmeasured,

@@ -49,6 +49,7 @@ const particulars: Readonly<Record<string, Partial<Component>>> = {
   apiserver: { serves: { port: ports.api, to: 'anybody' }, haReplicas: 3 },
   'controller-manager': { haReplicas: 2 },
   scheduler: { haReplicas: 2 },
+  recorder: { isNumbered: true, isDurable: true },
   dns: { serves: { to: 'components' } },
   'metrics-server': { serves: { to: 'apiserver' } },
   // It connects to the addresses of pods, to which only nodes have routes.

@@ -86,6 +86,7 @@ function plansOf(choices: Choices, { certificates }: Secrets): ServicePlan[] {
     nodes: replicasOf('node', choices),
     storageReplicas: replicasOf('storage', choices).length,
     apiPort: ports.api,
+    recorder: {},
   };
   const layout = clusterLayout(isReal ? nodesFolder : dataFolder);
   const plans = planCluster(shape, layout, certificates);

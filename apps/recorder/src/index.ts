@@ -2,7 +2,7 @@ import { repliesTo } from '@orrery/bus';
 import { type Service, serviceModule } from '@orrery/service';
 import { defaultRecorderConfig, type RecorderConfig } from './recorder-config.ts';
 
-export { defaultRecorderConfig, type RecorderConfig } from './recorder-config.ts';
+export type { RecorderConfig } from './recorder-config.ts';
 
 /** Records the registry log, and serves the cluster's past to administrators. */
 export const recorderService: Service<RecorderConfig> = {

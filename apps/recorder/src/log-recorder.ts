@@ -1,5 +1,5 @@
 import { isUnanswered, type Log, LogExpiredError, openRegistryLog, SlowConsumerError } from '@orrery/bus';
-import type { Recording } from '@orrery/history';
+import { HistoryError, type Recording } from '@orrery/history';
 import { registryv1 } from '@orrery/proto';
 import { Backoff, DiskFullError, errorMessage, type Milliseconds, sleepOrStop, type Timer } from '@orrery/runtime';
 import type { HealthCheck, ServiceContext } from '@orrery/service';
@@ -16,10 +16,13 @@ const catchUpTimeoutMs = 2_000;
 /** Appends the registry log to the recording. No failure stops it: it reports the problem, and resumes with backoff. */
 export class LogRecorder implements HealthCheck {
   readonly checkName = 'recording';
-  private problem: string | undefined;
+  /** Why the log is not consumed, and why what was consumed is not on disk. */
+  private readonly problems = new Map<'consume' | 'flush', string>();
   /** The recording is known to be this cluster's, up to its last revision. */
   private isVerified = false;
   private isOpen = false;
+  /** Of the last checkpoint that this process has taken. */
+  private snapshotRevision: number | undefined;
   private log: Log | undefined;
   private running: Promise<void> | undefined;
   private flushTimer: Timer | undefined;
@@ -48,14 +51,15 @@ export class LogRecorder implements HealthCheck {
   }
 
   health(): string | undefined {
-    return this.problem;
+    return this.problems.get('consume') ?? this.problems.get('flush');
   }
 
   /** Waits briefly until the revision is recorded; by default, or if it is in the future, the store's current one. */
   async catchUp(wanted = Number.POSITIVE_INFINITY): Promise<void> {
     if (this.has(wanted)) return;
     const revision = Math.min(wanted, await this.currentRevision());
-    if (this.has(revision) || this.stopping.signal.aborted || (this.problem && this.recording.last)) return;
+    if (this.has(revision) || this.stopping.signal.aborted || (this.problems.has('consume') && this.recording.last))
+      return;
     await new Promise<void>((resolve) => {
       const end = (): void => {
         timer.cancel();
@@ -91,7 +95,9 @@ export class LogRecorder implements HealthCheck {
       try {
         await this.record();
       } catch (error) {
-        if (!signal.aborted && !(error instanceof SlowConsumerError)) this.report(error);
+        // Opening cuts the newest segment at its first damaged block.
+        if (error instanceof HistoryError) this.isOpen = false;
+        if (!signal.aborted && !(error instanceof SlowConsumerError)) this.report('consume', error);
       }
       await sleepOrStop(this.context.host.timers, this.backoff.next(), signal);
     }
@@ -102,6 +108,7 @@ export class LogRecorder implements HealthCheck {
     if (!this.isOpen) await this.recording.open();
     this.isOpen = true;
     await this.recording.maintain();
+    this.recover('flush');
     this.log ??= await openRegistryLog(this.context.bus, this.context.subjects);
     if (await this.resume(this.log)) return;
     this.isVerified = false;
@@ -112,7 +119,9 @@ export class LogRecorder implements HealthCheck {
   /** Continues the recording if the log has its last change too. `false`: it needs a checkpoint, or was of another past and is now empty. */
   private async resume(log: Log): Promise<boolean> {
     const { last } = this.recording;
-    const recorded = last && (await this.recording.eventAt(last.revision));
+    // Only the empty store was saved before a crash: the log may still have the rest.
+    if (last?.revision === firstRevision) await this.recording.clear();
+    const recorded = last && (await this.recording.eventAt(last.revision).catch(unlessDamaged));
     if (!recorded) return false;
     const { revision } = recorded;
     // A broker that lost entries gets them again, but a store that was restored from a backup does not.
@@ -174,7 +183,9 @@ export class LogRecorder implements HealthCheck {
     await this.snapshots.read(this.stopping.signal, async ({ revision, objects }) => {
       if (revision < (this.recording.last?.revision ?? 0)) await this.startAfresh();
       const after = this.recording.last?.revision ?? revision;
+      if (revision === this.snapshotRevision && revision === this.recording.last?.revision) return;
       await this.recording.checkpoint({ revision, timeMs: clock.now() }, objects);
+      this.snapshotRevision = revision;
       if (after < revision) logger.warn('the registry log has expired, the recording has a gap', { after, revision });
     });
     return this.recording.last?.revision ?? 0;
@@ -193,35 +204,41 @@ export class LogRecorder implements HealthCheck {
     try {
       await this.recording.flush();
       this.backoff.reset();
-      this.recover();
+      this.recover('flush');
     } catch (error) {
-      this.report(error);
+      this.report('flush', error);
       if (this.stopping.signal.aborted) return;
       this.flushTimer ??= this.context.host.timers.after(flushDelayMs, () => void this.flush());
     }
   }
 
   private noteProgress(): void {
-    if (!this.isVerified) this.recover();
+    this.recover('consume');
     this.isVerified = true;
     for (const { revision, end } of this.waiting) if (this.has(revision)) end();
   }
 
-  private report(error: unknown): void {
+  private report(step: 'consume' | 'flush', error: unknown): void {
     const problem = problemOf(error);
-    if (problem !== this.problem) this.context.host.logger.warn('cannot record history', { problem, error });
-    this.problem = problem;
+    if (![...this.problems.values()].includes(problem))
+      this.context.host.logger.warn('cannot record history', { problem, error });
+    this.problems.set(step, problem);
   }
 
-  private recover(): void {
-    if (this.problem !== undefined) this.context.host.logger.info('recording history again');
-    this.problem = undefined;
+  private recover(step: 'consume' | 'flush'): void {
+    if (this.problems.delete(step) && this.problems.size === 0)
+      this.context.host.logger.info('recording history again');
   }
 }
 
 function problemOf(error: unknown): string {
   if (error instanceof DiskFullError) return 'the disk is full: history is not recorded until there is space';
   return `${isUnanswered(error) ? 'waiting for the API server or NATS' : 'history is not recorded'}: ${errorMessage(error)}`;
+}
+
+function unlessDamaged(error: unknown): undefined {
+  if (error instanceof HistoryError) return undefined;
+  throw error;
 }
 
 function isSameChange(logged: registryv1.Event, recorded: registryv1.Event): boolean {

@@ -18,6 +18,7 @@ const known = Object.keys({
   volumeProvisioner: true,
   simulatedBackends: true,
   recorder: true,
+  recordingDirectory: true,
   controllers: true,
   patience: true,
   settings: true,
@@ -30,6 +31,7 @@ export function checkOptions(options: TestClusterOptions): void {
   const unknown = Object.keys(options).find((name) => !known.includes(name));
   if (unknown !== undefined) throw new TypeError(`startCluster has no option "${unknown}"; it has ${known.join(', ')}`);
   if (options.patience !== undefined) durationOf('patience', options.patience);
+  if (typeof (options.recordingDirectory ?? '') !== 'string') throw new TypeError('recordingDirectory must be a path');
   const { nodes = 1, simulatedBackends = 'healthy' } = options;
   if (simulatedBackends !== 'healthy' && simulatedBackends !== 'unreachable')
     throw new TypeError(`simulatedBackends is "healthy" or "unreachable", not ${JSON.stringify(simulatedBackends)}`);

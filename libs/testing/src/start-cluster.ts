@@ -12,6 +12,7 @@ import { checkOptions } from './check-options.ts';
 import { type KeepMode, keepMode } from './cluster-keeper.driver.ts';
 import { EtcdCluster } from './etcd-cluster.driver.ts';
 import { etcdDataOn } from './etcd-disk.ts';
+import { recordingDirectory } from './failure-recordings.driver.ts';
 import { freePort } from './free-port.driver.ts';
 import { planTestCluster } from './plan-test-cluster.ts';
 import { silentClusterCertificates } from './silent-cluster-certificates.ts';
@@ -35,7 +36,8 @@ function certificatesFor(nodes: readonly string[], bus: 'memory' | 'nats'): Prom
  * at the end of the test.
  */
 export async function startCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
-  return assembleCluster(options, keepMode());
+  const directory = recordingDirectory(options.recordingDirectory);
+  return assembleCluster({ ...options, ...(directory && { recordingDirectory: directory }) }, keepMode());
 }
 
 /** A cluster that may be kept open listens from its start: its certificates cannot be replaced later. */
@@ -73,6 +75,7 @@ export async function assembleCluster(options: TestClusterOptions, keep: KeepMod
         );
   const cluster = new TestCluster({
     plans,
+    recordingDirectory: options.recordingDirectory,
     recorder: { ...options.settings?.recorder },
     certificates,
     seed,

@@ -1,5 +1,6 @@
 import type * as chaos from '@orrery/chaos';
 import type { Experiment } from '@orrery/chaos';
+import { newRecordingFile } from './failure-recordings.driver.ts';
 import type { TestCluster } from './test-cluster.ts';
 
 export type {
@@ -36,6 +37,7 @@ export class TestChaos {
     private readonly cluster: TestCluster,
     private readonly planned: () => readonly Planned[],
     private readonly seed: number,
+    private readonly recordingDirectory?: string,
   ) {}
 
   /** Resolves when the fault has begun; at once where it has `after`. Its chances follow from the cluster's seed. */
@@ -70,10 +72,21 @@ export class TestChaos {
     return injected;
   }
 
-  /** Runs an experiment, or the ready one of that name, to its verdict. It has to end within the cluster's `patience`. */
-  async run(experiment: chaos.NamedExperiment | string): Promise<chaos.ExperimentResult> {
+  /**
+   * Runs an experiment, or the ready one of that name, to its verdict. It has to end within the cluster's `patience`. `recording` is the file that gets the
+   * cluster's history afterwards; by default a new one in `recordingDirectory`, unless the experiment passes.
+   */
+  async run(
+    experiment: chaos.NamedExperiment | string,
+    options: { readonly recording?: string } = {},
+  ): Promise<chaos.ExperimentResult & { readonly recording?: string }> {
     const { chaos } = await this.loaded();
-    return this.cluster.settle(this.track(chaos.run(experiment, { signal: this.closing.signal })));
+    const result = await this.cluster.settle(this.track(chaos.run(experiment, { signal: this.closing.signal })));
+    const directory = result.verdict === 'Passed' || this.closing.signal.aborted ? undefined : this.recordingDirectory;
+    const recording = options.recording ?? (directory && newRecordingFile(directory));
+    if (!recording) return result;
+    await this.cluster.saveRecording(recording);
+    return { ...result, recording };
   }
 
   /** The HTML page of a result. */

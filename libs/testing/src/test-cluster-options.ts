@@ -50,6 +50,11 @@ export interface TestClusterOptions {
   readonly simulatedBackends?: SimulatedBackendMode;
   /** The recorder runs from the start, as `recorder-1`. Default: from the first use of the cluster's recording, or if `services` names it. */
   readonly recorder?: boolean;
+  /**
+   * A failed wait or experiment saves the cluster's recording in this directory, and names the file. Default: the environment variable
+   * `ORRERY_RECORDING_DIR`, else nothing is saved.
+   */
+  readonly recordingDirectory?: string;
   /** Names of the controllers that run: `*` for all, `-name` for all but one, as upstream's `--controllers`. Default `['*']`. */
   readonly controllers?: readonly string[];
   /** In virtual time, the timeout of a start and of `settle`, and the default of `waitFor` and `waitForAll`. Default `5m`. */

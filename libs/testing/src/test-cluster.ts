@@ -32,6 +32,7 @@ import { ClusterKeeper, type KeepMode } from './cluster-keeper.driver.ts';
 import { containerLogs, type LogsOptions } from './container-logs.ts';
 import type { EtcdCluster } from './etcd-cluster.driver.ts';
 import { etcdUnit, keepEtcdData } from './etcd-disk.ts';
+import { attachRecording } from './failure-recordings.driver.ts';
 import { mortalBus } from './mortal-bus.ts';
 import { RawApi } from './raw-api.ts';
 import { RegistryHistory } from './registry-history.ts';
@@ -55,6 +56,8 @@ export interface TestClusterParts {
   readonly plans: readonly ServicePlan[];
   /** The settings of a recorder that starts on first use. */
   readonly recorder?: Partial<Retention>;
+  /** Where failures save the recording. */
+  readonly recordingDirectory?: string | undefined;
   readonly certificates: ClusterCertificates;
   readonly seed: number;
   /** `undefined`: real time. */
@@ -170,7 +173,7 @@ export class TestCluster {
     this.supervisor = new Supervisor(supervised, this.host.timers, this.log);
     const planned = () =>
       this.plans.map((plan) => ({ unit: plan.unit, service: plan.definition ?? services[plan.service] }));
-    this.chaos = new TestChaos(this, planned, parts.seed);
+    this.chaos = new TestChaos(this, planned, parts.seed, parts.recordingDirectory);
   }
 
   /** The cluster's clock; throws in a cluster that runs in real time. */
@@ -343,7 +346,9 @@ export class TestCluster {
 
   /** Ends everything. Nothing of the cluster is left, not even a timer. */
   async close(): Promise<void> {
-    await this.keeper.close(await this.waits.stop(), () => this.stopAll());
+    const abandoned = await this.waits.stop();
+    await this.attachRecording(abandoned.at(-1));
+    await this.keeper.close(abandoned, () => this.stopAll());
   }
 
   private async stopAll(): Promise<void> {
@@ -476,9 +481,16 @@ export class TestCluster {
     try {
       return await this.waits.forObjects({ ...wait, timeout });
     } catch (error) {
+      await this.attachRecording(error);
       await this.keeper.afterFailure(error);
       throw error;
     }
+  }
+
+  private async attachRecording(error: unknown): Promise<void> {
+    const directory = this.parts.recordingDirectory;
+    if (directory && error instanceof Error)
+      await attachRecording(error, directory, (file) => this.saveRecording(file));
   }
 
   private withWebhooks(plan: ServicePlan): ServicePlan {

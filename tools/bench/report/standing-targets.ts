@@ -20,6 +20,8 @@ export const standingTargets = {
   watchP99Ms: { atMost: 150 },
   plainPodsPerSecond: { atLeast: 10_000 },
   spreadPodsPerSecond: { atLeast: 3_000 },
+  historyLookupMs: { atMost: 100 },
+  historyCostPercent: { atMost: 5 },
   ingressShareOfHaproxy: { atLeast: 0.5 },
 } satisfies Record<string, Target>;
 

@@ -25,6 +25,8 @@ export const clusterFlags = {
     value: 'URL',
     about: 'store objects in etcd:\netcd://HOST:PORT[,HOST:PORT…][/PREFIX][?ca=FILE&cert=FILE&key=FILE]',
   },
+  'history-size': { value: 'SIZE', about: 'disk space for recorded history (default 256Mi)' },
+  'history-age': { value: 'DURATION', about: 'how long history is kept (default 24h); off: --without recorder' },
   'etcd-port': { value: 'N', about: 'serve the etcd API on 127.0.0.1:N; certificates are in the data directory' },
   'controller-manager-port': {
     value: 'N',

@@ -3,6 +3,7 @@ import type { ProxyMode, SimulatedBackendMode } from '@orrery/service';
 import type { Values } from '../command-line/command.ts';
 import { listed, oneOf, wholeNumber } from '../command-line/option-values.ts';
 import { type ApiFiles, apiFileFlags } from './api-files.ts';
+import { type RecorderOptions, recorderOptions } from './history-options.ts';
 import type { clusterFlags } from './up-flags.ts';
 
 type UpValues = Values<typeof clusterFlags>;
@@ -20,6 +21,7 @@ export interface UpOptions {
   /** See `PlannedCluster`. */
   readonly addOns?: boolean;
   readonly simulatedBackends?: SimulatedBackendMode;
+  readonly recorder?: RecorderOptions;
   readonly nodes: number;
   readonly storageReplicas: number;
   /** `etcd://…`: an etcd cluster keeps the objects, and no storage service runs. Default: our own storage. */
@@ -103,6 +105,7 @@ function singleOptions(values: UpValues): UpOptions {
     processes: values.processes,
     nodes: wholeNumber('nodes', values.nodes, 1, 250),
     port: wholeNumber('port', values.port ?? '6443', 0, 65_535),
+    recorder: recorderOptions(values['history-size'], values['history-age']),
     ...simulationOptions(values),
     ...controllerOptions(values),
     ...monitoringOptions(values),

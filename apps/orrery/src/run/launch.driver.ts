@@ -3,6 +3,7 @@ import { openSync, readFileSync } from 'node:fs';
 import type { ClusterLayout, UnitStatus } from '@orrery/cluster/basics';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { timedOut } from '../admin/wait-timeout.ts';
+import { recorderArguments } from '../cluster-options/history-options.ts';
 import { ownProgram } from '../clusters/own-program.ts';
 import { handOver } from '../data-folder/folder-owner.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -99,6 +100,7 @@ export function argumentsOf(options: RunOptions): string[] {
       ? ['--storage-replicas', String(options.storageReplicas)]
       : ['--storage', options.storage]),
     ...(options.etcdPort === undefined ? [] : ['--etcd-port', String(options.etcdPort)]),
+    ...recorderArguments(options.recorder),
     ...['--port', String(options.port)],
     ...(options.controllerManagerPort === undefined
       ? []

@@ -1,4 +1,4 @@
-import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 import { encodeFrame, FrameKind } from './frames.ts';
 
 /** A block is written once its records have this size. It is the unit of compression, and of reading. */
@@ -7,8 +7,8 @@ export const blockBytes = 256 * 1024;
 const blockBytesMax = 16 * 1024 * 1024;
 const lengthBytes = 4;
 
-/** Versions of objects resemble each other so much that the fastest level is enough. */
-const compression = { params: { [constants.ZSTD_c_compressionLevel]: 1 } };
+/** Versions of objects resemble each other so much that a fast level is enough. Node 20 has no Zstandard. */
+const compression = { params: { [constants.BROTLI_PARAM_QUALITY]: 1 } };
 
 /** A frame of records, each behind its length, compressed together. */
 export function encodeBlock(records: readonly Uint8Array[]): Buffer {
@@ -19,12 +19,12 @@ export function encodeBlock(records: readonly Uint8Array[]): Buffer {
     plain.set(record, at);
     at += record.length;
   }
-  return encodeFrame(FrameKind.block, zstdCompressSync(plain, compression));
+  return encodeFrame(FrameKind.block, brotliCompressSync(plain, compression));
 }
 
 /** The records share one buffer. Throws where the payload is not a block. */
 export function decodeBlock(payload: Uint8Array): Buffer[] {
-  const plain = zstdDecompressSync(payload, { maxOutputLength: blockBytesMax, chunkSize: blockBytes + 64 * 1024 });
+  const plain = brotliDecompressSync(payload, { maxOutputLength: blockBytesMax, chunkSize: blockBytes + 64 * 1024 });
   const records: Buffer[] = [];
   for (let at = 0; at < plain.length; ) {
     const start = at + lengthBytes;

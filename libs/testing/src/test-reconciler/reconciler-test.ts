@@ -39,6 +39,8 @@ export interface ReconcilerTest {
   readonly without?: readonly Fault[];
   /** Virtual time that a `check` may take to hold. Default `1m`. */
   readonly patience?: string;
+  /** A finding saves the recording of its shortest trial in this directory, and names the file. Default: `ORRERY_RECORDING_DIR`, else none. */
+  readonly recordingDirectory?: string;
   /** Default: a whole cluster with one node. */
   readonly cluster?: Pick<
     TestClusterOptions,

@@ -2,6 +2,8 @@ import { checkOptionNames, DeclarationError } from '@orrery/controller';
 import { defineOperator, type Operator, type ReconcilerSource } from '@orrery/operator';
 import { parseDuration } from '@orrery/runtime';
 import { keepMode, keepOpen } from '../cluster-keeper.driver.ts';
+import { attachRecording, recordingDirectory } from '../failure-recordings.driver.ts';
+import type { TestCluster } from '../test-cluster.ts';
 import { calm, exactly, type FaultPlan, faultPlans, mixRates, roundTrips } from './fault-plans.ts';
 import { type Fault, ReconcilerBugError, type ReconcilerReport, type ReconcilerTest } from './reconciler-test.ts';
 import { otherVersions } from './round-trip.ts';
@@ -25,6 +27,7 @@ export async function searchBugs(
   const { seed = 1, mixes = 3, replay } = test;
   const run: Run = (plan) => runTrial(operator, test, plan);
   const keep = keepMode();
+  const directory = recordingDirectory(test.recordingDirectory);
   const trials: string[] = [];
   const faults: Partial<Record<Fault, number>> = {};
   const pass: Run = async (plan) => {
@@ -32,9 +35,13 @@ export async function searchBugs(
     if (record.finding !== undefined) {
       const shortest = await shrunk(record, run);
       const bug = bugOf(operator, shortest, seed, plan.name);
-      // Only now is it known which trial is worth a look: it runs once more, in a cluster that listens.
-      if (keep)
-        await runTrial(operator, test, exactly('kept', shortest.struck), (config) => keepOpen(config, bug.message));
+      const inspect = async (cluster: TestCluster): Promise<void> => {
+        if (directory) await attachRecording(bug, directory, (file) => cluster.saveRecording(file));
+        if (keep) await keepOpen(cluster.kubeconfig ?? '', bug.message);
+      };
+      // Only now is it known which trial is worth a look: it runs once more.
+      if (keep || directory)
+        await runTrial(operator, test, exactly('kept', shortest.struck), { https: keep !== undefined, inspect });
       throw bug;
     }
     trials.push(plan.name);
@@ -90,7 +97,18 @@ function bugOf(
 }
 
 function checkTest(test: ReconcilerTest): void {
-  const known = ['steps', 'always', 'setUp', 'seed', 'mixes', 'replay', 'without', 'patience', 'cluster'];
+  const known = [
+    'steps',
+    'always',
+    'setUp',
+    'seed',
+    'mixes',
+    'replay',
+    'without',
+    'patience',
+    'recordingDirectory',
+    'cluster',
+  ];
   checkOptionNames('testReconciler', test ?? {}, known);
   const isStep = (step: unknown) => typeof Reflect.get(Object(step), 'act') === 'function';
   if (!Array.isArray(test?.steps) || test.steps.length === 0 || !test.steps.every(isStep)) {

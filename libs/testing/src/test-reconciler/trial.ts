@@ -20,21 +20,21 @@ const hastyPause: Milliseconds = 1;
 const restTimeout: Milliseconds = 300_000;
 const changesMax = 1000;
 
-/** Lives through the test's steps once, in a cluster of its own, with the faults of `plan`. `inspect` gets the kubeconfig before the cluster closes. */
+/** Lives through the test's steps once, in a cluster of its own, with the faults of `plan`. `inspection` gets the cluster before it closes. */
 export async function runTrial(
   operator: Operator,
   test: ReconcilerTest,
   plan: FaultPlan,
-  inspect?: (kubeconfig: string) => Promise<void>,
+  inspection?: { readonly https: boolean; inspect(cluster: TestCluster): Promise<void> },
 ): Promise<TrialRecord> {
-  const options = { ...test.cluster, seed: test.seed, ...(inspect && { https: true }) };
+  const options = { ...test.cluster, seed: test.seed, https: inspection?.https ?? false };
   const cluster = await assembleCluster({ ...options, time: 'virtual', storage: 'orrery' }, undefined);
   try {
     await cluster.install(operator);
     await test.setUp?.(cluster);
     const record = new TrialRecord(plan, test.without ?? [], cluster.time);
     await new Trial(operator, test, cluster, record).run();
-    await inspect?.(cluster.kubeconfig ?? '');
+    await inspection?.inspect(cluster);
     return record;
   } finally {
     await cluster.close();

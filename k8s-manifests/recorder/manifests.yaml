@@ -1,0 +1,126 @@
+# Written by `npm run manifests` from tools/deploy.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: recorder
+  labels:
+    app.kubernetes.io/name: recorder
+    app.kubernetes.io/part-of: orrery
+automountServiceAccountToken: false
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: recorder
+  labels:
+    app.kubernetes.io/name: recorder
+    app.kubernetes.io/part-of: orrery
+spec:
+  replicas: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: recorder
+      app.kubernetes.io/part-of: orrery
+  serviceName: recorder
+  ordinals:
+    start: 1
+  podManagementPolicy: Parallel
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: recorder
+        app.kubernetes.io/part-of: orrery
+    spec:
+      serviceAccountName: recorder
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        fsGroup: 65532
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: recorder
+          image: orrery.local/recorder:0.1.0
+          args:
+            - /etc/orrery/recorder.json
+          startupProbe:
+            httpGet:
+              path: /livez
+              port: 8080
+            timeoutSeconds: 5
+            periodSeconds: 2
+            failureThreshold: 150
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: 8080
+            timeoutSeconds: 5
+            periodSeconds: 2
+          livenessProbe:
+            httpGet:
+              path: /livez
+              port: 8080
+            timeoutSeconds: 5
+            failureThreshold: 6
+          resources:
+            requests:
+              cpu: 50m
+              memory: 128Mi
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+          volumeMounts:
+            - name: config
+              mountPath: /etc/orrery
+              readOnly: true
+            - name: data
+              mountPath: /var/lib/orrery
+            - name: tmp
+              mountPath: /tmp
+      volumes:
+        - name: config
+          secret:
+            secretName: recorder
+        - name: tmp
+          emptyDir: {}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes:
+          - ReadWriteOnce
+        resources:
+          requests:
+            storage: 4Gi
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: recorder
+  labels:
+    app.kubernetes.io/name: recorder
+    app.kubernetes.io/part-of: orrery
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: recorder
+      app.kubernetes.io/part-of: orrery
+  maxUnavailable: 1
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: recorder
+  labels:
+    app.kubernetes.io/name: recorder
+    app.kubernetes.io/part-of: orrery
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: recorder
+      app.kubernetes.io/part-of: orrery
+  policyTypes:
+    - Ingress
