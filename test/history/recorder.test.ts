@@ -1,6 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { afterAll, afterEach, describe, expect, it } from '@jest/globals';
 import { ConfigMap, isEncrypted, Secret } from '@orrery/api/objects';
 import { serviceUsers } from '@orrery/bus';
 import { busServices } from '@orrery/cluster';
@@ -191,6 +192,23 @@ describe('a failure saves the recording', () => {
 
     expect(await namesInFileOf(cluster.waitForAll(ConfigMap, () => false, { timeout: '1s' }))).toEqual(['a']);
     expect(readdirSync(join(directory, 'waits'))).toHaveLength(1);
+  });
+
+  it('of an experiment', async () => {
+    await start({ recordingDirectory: directory });
+    const a = await create('a');
+
+    const { verdict, recording = '' } = await cluster.chaos.run({
+      metadata: { name: 'outage' },
+      spec: {
+        question: 'Can clients write while the only API server is cut off?',
+        probes: [{ kind: 'writes', tolerate: '1s' }],
+        faults: [{ kind: 'cut', service: 'apiserver', duration: '30s' }],
+      },
+    });
+
+    expect(verdict).toBe('Failed');
+    expect(await namesAt(await openRecording(recording), a)).toEqual(['a']);
   });
 
   it('of testReconciler', async () => {

@@ -1,6 +1,5 @@
-import type { Subscription } from '@orrery/bus';
 import { type History, HistoryError, type Recording, respondToQuery } from '@orrery/history';
-import type { ServiceContext } from '@orrery/service';
+import { type ServiceContext, Startup } from '@orrery/service';
 import type { LogRecorder } from './log-recorder.ts';
 
 /** Bounds the memory of responses; further queries wait. */
@@ -8,7 +7,7 @@ const concurrencyMax = 32;
 
 /** Serves the recording to `RemoteHistory` clients. */
 export class HistoryServer {
-  private subscription: Subscription | undefined;
+  private readonly startup = new Startup();
 
   constructor(
     private readonly recording: Recording,
@@ -18,15 +17,17 @@ export class HistoryServer {
 
   async onApplicationBootstrap(): Promise<void> {
     const { bus, subjects } = this.context;
-    this.subscription = await bus.serve(
-      subjects.history(),
-      ({ data }) => respondToQuery(data, (revision) => this.historyWith(revision)),
-      { concurrencyMax },
+    await this.startup.open(
+      () =>
+        bus.serve(subjects.history(), ({ data }) => respondToQuery(data, (revision) => this.historyWith(revision)), {
+          concurrencyMax,
+        }),
+      (subscription) => subscription.stop(),
     );
   }
 
   async beforeApplicationShutdown(): Promise<void> {
-    await this.subscription?.stop();
+    await this.startup.stop();
   }
 
   private async historyWith(revision: number | undefined): Promise<History> {

@@ -52,6 +52,7 @@ const equipped: Readonly<Record<string, Start>> = {
     ),
   'container-runtime': (context, signal) => started('container-runtime', context, signal, new InProcessLinks()),
   dns: (context, signal) => startService(services.dns, dnsSettings, context, facts, signal),
+  recorder: (context, signal) => startService(services.recorder, {}, context, facts, signal),
   'ingress-controller': (context, signal) =>
     startService(services['ingress-controller'], ingressSettings, context, facts, signal),
   'cloud-controller-manager': (context, signal) =>

@@ -1,15 +1,14 @@
 import { isEncrypted, spliceResourceVersion } from '@orrery/api';
-import type { Subscription } from '@orrery/bus';
 import { encodeMessage, historyv1, registryv1 } from '@orrery/proto';
 import { parseRegistryKey, REGISTRY_PREFIX } from '@orrery/registry-log';
-import type { ServiceContext } from '@orrery/service';
+import { type ServiceContext, Startup } from '@orrery/service';
 import type { KeyValueStore, StoredValue } from './key-value-store.ts';
 
 const pageSize = 500;
 
 /** Streams all objects to the recorder, as the registry log would have them. `store` is below encryption, so that ciphertext stays ciphertext. */
 export class SnapshotServer {
-  private subscription: Subscription | undefined;
+  private readonly startup = new Startup();
 
   constructor(
     private readonly store: KeyValueStore,
@@ -18,13 +17,17 @@ export class SnapshotServer {
 
   async onApplicationBootstrap(): Promise<void> {
     const { bus, subjects } = this.context;
-    this.subscription = await bus.serveMany(subjects.snapshot(), ({ data }) => this.pages(data), {
-      queue: 'apiserver',
-    });
+    await this.startup.open(
+      () =>
+        bus.serveMany(subjects.snapshot(), ({ data }) => this.pages(data), {
+          queue: 'apiserver',
+        }),
+      (subscription) => subscription.stop(),
+    );
   }
 
   async beforeApplicationShutdown(): Promise<void> {
-    await this.subscription?.stop();
+    await this.startup.stop();
   }
 
   private async *pages(request: Uint8Array): AsyncIterable<Uint8Array> {

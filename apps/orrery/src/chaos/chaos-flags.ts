@@ -11,5 +11,6 @@ export const seedFlags = {
 
 export const experimentFlags = {
   ...seedFlags,
+  recording: { value: 'FILE', about: "afterwards, save the cluster's history for orrery dashboard FILE" },
   report: { value: 'FILE', about: 'write an HTML report' },
 } satisfies Flags;

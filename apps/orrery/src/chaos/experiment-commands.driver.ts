@@ -16,6 +16,7 @@ import {
   reportPage,
 } from '@orrery/chaos';
 import { UsageError } from '@orrery/cluster/basics';
+import { saveRecording } from '@orrery/history';
 import { plain } from '@orrery/runtime';
 import { stringify } from 'yaml';
 import type { Call } from '../command-line/command.ts';
@@ -57,11 +58,17 @@ export async function run(call: Call<typeof experimentFlags>): Promise<void> {
       throw new UsageError(`--report takes one Experiment, and ${word} has ${experiments.length}`);
     accessSync(dirname(values.report), constants.W_OK);
   }
-  await withChaos(call, async (chaos, signal) => {
+  if (values.recording !== undefined) accessSync(dirname(values.recording), constants.W_OK);
+  await withChaos(call, async (chaos, signal, history) => {
+    // A cluster without a recorder fails here, and not after the run.
+    if (values.recording !== undefined) await history.span();
     for (const { metadata, spec } of experiments) {
       await runOne(chaos, { metadata, spec: { ...spec, seed: seed ?? spec.seed } }, call, signal);
-      if (signal.aborted) return;
+      if (signal.aborted) break;
     }
+    if (values.recording === undefined) return;
+    await saveRecording(history, values.recording);
+    call.terminal.note(plain(`saved the cluster's history in ${values.recording}`));
   });
 }
 

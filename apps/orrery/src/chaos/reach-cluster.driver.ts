@@ -3,11 +3,13 @@ import { Chaos, type ChaosCluster, clusterOnBus, type ServiceInstance, serviceIn
 import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
 import { services, UsageError } from '@orrery/cluster';
 import type { UnitStatus } from '@orrery/cluster/basics';
+import { type History, RemoteHistory } from '@orrery/history';
 import { type Host, type LogFields, type Logger, plain, systemHost } from '@orrery/runtime';
 import type { ServiceFile } from '@orrery/service';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { type Cluster, chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
+import { historyThroughLauncher } from '../history/open-history.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { firstDocumentOf } from '../user-files/user-files.driver.ts';
 import type { reachFlags } from './chaos-flags.ts';
@@ -20,17 +22,18 @@ interface BusFile extends Pick<ServiceFile<unknown>, 'cluster' | 'bus'> {
 
 interface Reached {
   readonly cluster: ChaosCluster;
+  readonly history: History;
   close(): Promise<void> | void;
 }
 
 /** Does `work` on the cluster that the command line means. The first SIGINT or SIGTERM aborts its signal; a second one ends the process. */
 export async function withChaos<T>(
   { values, terminal }: Call<typeof reachFlags>,
-  work: (chaos: Chaos, signal: AbortSignal) => Promise<T>,
+  work: (chaos: Chaos, signal: AbortSignal, history: History) => Promise<T>,
 ): Promise<T> {
   const host = systemHost({ dataFolder: '.', logger: warningsOn(terminal) });
   const file = values['bus-file'];
-  const { cluster, close } = await (file === undefined
+  const { cluster, history, close } = await (file === undefined
     ? throughLauncher(chosenCluster(values), host)
     : overBus(file, host));
   const interrupted = new AbortController();
@@ -40,7 +43,7 @@ export async function withChaos<T>(
   };
   process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
   try {
-    return await work(new Chaos(cluster), interrupted.signal);
+    return await work(new Chaos(cluster), interrupted.signal, history);
   } finally {
     interrupt();
     await close();
@@ -61,7 +64,7 @@ async function throughLauncher(place: Cluster, host: Host): Promise<Reached> {
     const { base64, refusal } = await askAdmin<RelayedReply>(adminSocket, path);
     return { data: base64 === undefined ? undefined : Buffer.from(base64, 'base64url'), refusal };
   };
-  return { cluster: { host, api, instances, ask }, close: () => api.close() };
+  return { cluster: { host, api, instances, ask }, history: historyThroughLauncher(place), close: () => api.close() };
 }
 
 async function overBus(path: string, host: Host): Promise<Reached> {
@@ -78,7 +81,12 @@ async function overBus(path: string, host: Host): Promise<Reached> {
   });
   const { timers, clock, ids, random, logger } = host;
   const bus = await NatsBus.connect({ ...access, timers, clock, ids, random, logger });
-  return { cluster: clusterOnBus({ host, bus, subjects: new Subjects(cluster) }, instances), close: () => bus.close() };
+  const subjects = new Subjects(cluster);
+  return {
+    cluster: clusterOnBus({ host, bus, subjects }, instances),
+    history: new RemoteHistory(bus, subjects),
+    close: () => bus.close(),
+  };
 }
 
 function serviceNamed(name: string): BusService | undefined {

@@ -29,6 +29,7 @@ describe('the command line', () => {
         processes: false,
         containers: 'auto',
         addOns: true,
+        recorder: {},
         nodes: 1,
         storageReplicas: 1,
         port: 6443,

@@ -37,7 +37,7 @@ export async function openHistory({ values }: Call<typeof sourceFlags>): Promise
     if (error instanceof SocketPathError) return false;
     throw error;
   });
-  const history = isLive ? throughLauncher(cluster) : await ofStopped(cluster);
+  const history = isLive ? historyThroughLauncher(cluster) : await ofStopped(cluster);
   return { history, isLive, options: lastOptions(cluster) };
 }
 
@@ -49,7 +49,8 @@ function ofStopped(cluster: Cluster): Promise<History> {
   throw new HistoryError('unavailable', problem);
 }
 
-function throughLauncher(cluster: Cluster): History {
+/** Of a running cluster. */
+export function historyThroughLauncher(cluster: Cluster): History {
   const request = async (_subject: string, query: Uint8Array): Promise<Uint8Array> => {
     const path = `/history/${Buffer.from(query).toString('base64url')}`;
     const response = await askAdmin<RelayedResponse>(cluster.adminSocket, path, launcherTimeoutMs);

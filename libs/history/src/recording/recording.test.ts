@@ -1,3 +1,4 @@
+import { beforeAll, describe, expect, it } from '@jest/globals';
 import { Subjects } from '@orrery/bus';
 import { registryv1 } from '@orrery/proto';
 import { DiskFullError, MemoryDisk, type Random, SeededRandom, virtualHost } from '@orrery/runtime';
