@@ -52,12 +52,18 @@ function connect(terminal: Xterm, run: ShellQuery, onExit: () => void): () => vo
     const line = `\x1b[33m${text.replace(/\p{Cc}/gu, ' ')}\x1b[0m\r\n`;
     terminal.write(line);
   };
+  // A simulated container has no terminal that would add a carriage return to each line feed.
+  terminal.options.convertEol = true;
+  const show = (bytes: string): void => {
+    if (bytes.includes('\r')) terminal.options.convertEol = false;
+    terminal.write(Uint8Array.from(bytes, (one) => one.charCodeAt(0)));
+  };
   const sendSize = (): void => feed.send({ columns: terminal.cols, rows: terminal.rows });
   note(`${run.pod}/${run.container}: ${run.command.at(-1)}`);
   const feed = subscribe('workloads.shell', run, {
     once: true,
     onMessage: (message) => {
-      if (message.type === 'output') terminal.write(Uint8Array.from(atob(message.base64), (one) => one.charCodeAt(0)));
+      if (message.type === 'output') show(atob(message.base64));
       else if (message.type === 'exit') note(message.failure ?? 'exited with code 0');
       else sendSize();
     },
