@@ -123,9 +123,12 @@ it("leads from a pod back to the user's request, also for one field", async () =
   );
   await checkScreen(page, 'why');
 
+  await page.getByRole('link', { name: 'Open object' }).click();
+  await page.locator('.tabs').getByRole('link', { name: 'Why' }).click();
   await page.getByLabel('Field').fill('spec.nodeName');
   await page.keyboard.press('Enter');
   await writers.last().filter({ hasText: 'scheduler' }).waitFor();
+  await checkScreen(page, 'why-tab');
 
   await page.getByRole('navigation', { name: 'Views' }).getByRole('link', { name: 'Why' }).click();
   await page.getByText('Pick a write').waitFor();

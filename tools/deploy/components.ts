@@ -31,7 +31,7 @@ export interface NodeAccess {
   readonly sharesMounts?: boolean;
 }
 
-export const ports = { bus: 4222, busRoutes: 6222, api: 6443, kubelet: 10_250 };
+export const ports = { bus: 4222, busRoutes: 6222, api: 6443, kubelet: 10_250, dashboard: 6480 };
 export const configFolder = '/etc/orrery';
 export const dataFolder = '/var/lib/orrery';
 /** Where the services of real nodes meet: a folder of the outer machine, at this path in their containers. */
@@ -51,6 +51,8 @@ const particulars: Readonly<Record<string, Partial<Component>>> = {
   scheduler: { haReplicas: 2 },
   recorder: { isNumbered: true, isDurable: true },
   dns: { serves: { to: 'components' } },
+  // Plain HTTP: users come through `kubectl port-forward`, which no NetworkPolicy applies to.
+  dashboard: { serves: { port: ports.dashboard, to: 'components' } },
   'metrics-server': { serves: { to: 'apiserver' } },
   // It connects to the addresses of pods, to which only nodes have routes.
   'ingress-controller': { onNode: { rights: 'none' } },

@@ -87,6 +87,7 @@ function plansOf(choices: Choices, { certificates }: Secrets): ServicePlan[] {
     storageReplicas: replicasOf('storage', choices).length,
     apiPort: ports.api,
     recorder: {},
+    dashboardPort: ports.dashboard,
   };
   const layout = clusterLayout(isReal ? nodesFolder : dataFolder);
   const plans = planCluster(shape, layout, certificates);
@@ -96,6 +97,7 @@ function plansOf(choices: Choices, { certificates }: Secrets): ServicePlan[] {
   const planned = { ...shape, network: realNetwork, layout, certificates, apiRights };
   return plans.map((plan) => {
     const { instance } = plan;
+    if (plan.service === 'dashboard') return plan;
     const service: AnyService = services[plan.service];
     const index = plans.filter((other) => other.service === plan.service).indexOf(plan);
     const settings = service.settings?.(planned, { instance, index, node: service.perNode ? instance : '' });
@@ -151,6 +153,17 @@ function inContainer({ service, settings, instance }: ServicePlan, { containers,
     case 'kubelet':
       if (containers === 'runc') return { cgroupRoot: cgroup };
       return { nodeIp: '$(ADDRESS)', https: { ...settings.https, bindAddress: '0.0.0.0', port: ports.kubelet } };
+    case 'dashboard': {
+      const apiServer = {
+        ...settings.apiServer,
+        server: `https://apiserver:${ports.api}`,
+        tlsServerName: 'kubernetes',
+      };
+      const access = { bindAddress: '0.0.0.0', acceptsBearerTokens: true };
+      // The pods of a Deployment have generated names, so only the numbered instances can be addressed.
+      const units = settings.units?.filter(({ service, unit, instance }) => unit !== instance || isNumbered(service));
+      return { ...access, apiServer, units, clusterName: namespace, logDirectory: undefined };
+    }
     case 'pod-network':
       return { alwaysTunnels: true };
     case 'container-runtime':
@@ -159,6 +172,10 @@ function inContainer({ service, settings, instance }: ServicePlan, { containers,
     default:
       return {};
   }
+}
+
+function isNumbered(service: string): boolean {
+  return components.some(({ name, isNumbered }) => name === service && isNumbered);
 }
 
 function passwordOf(user: string, { passwordKey }: Secrets): string {

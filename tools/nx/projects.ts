@@ -77,7 +77,11 @@ function buildTarget(root: string): TargetConfiguration {
     cache: true,
     dependsOn: ['generate', '^build'],
     inputs: ['source', '^source'],
-    outputs: ['{projectRoot}/dist/**/*', '!{projectRoot}/dist/from-bundle/**', '!{projectRoot}/dist/{programs,page}/**'],
+    outputs: [
+      '{projectRoot}/dist/**/*',
+      '!{projectRoot}/dist/from-bundle/**',
+      '!{projectRoot}/dist/{programs,page}/**',
+    ],
   };
 }
 

@@ -4,7 +4,7 @@
  *   node tools/nx/typecheck.ts apps/dns
  */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 const root = join(import.meta.dirname, '../..');
@@ -22,4 +22,6 @@ const config = {
 };
 writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
 const compiler = join(root, 'node_modules/typescript/bin/tsc');
-process.exitCode = spawnSync(process.execPath, [compiler, '-p', folder], { stdio: 'inherit' }).status ?? 1;
+// A page has its own configuration, with the DOM.
+for (const checked of [folder, join(root, project, 'web')].filter((path) => existsSync(path)))
+  process.exitCode ||= spawnSync(process.execPath, [compiler, '-p', checked], { stdio: 'inherit' }).status ?? 1;

@@ -1,3 +1,42 @@
+import { basename, dirname } from 'node:path';
+import { endsStreamsOf } from '@orrery/bus';
+import { type Service, serviceModule } from '@orrery/service';
+import type { DashboardConfig } from './dashboard-config.ts';
+
 export { busUserApi, httpsUserApi } from './access/user-api.ts';
+export { type DashboardConfig, defaultDashboardPort } from './dashboard-config.ts';
 export { DashboardServer } from './dashboard-server.driver.ts';
 export { serveRecording } from './serve-recording.ts';
+
+/** The web UI. It has no user in the API: each session brings its own credentials. */
+export const dashboardService: Service<DashboardConfig> = {
+  name: 'dashboard',
+  rights: (subjects) => ({
+    publish: [
+      subjects.history(),
+      endsStreamsOf('recorder'),
+      `${subjects.cluster}.status.>`,
+      `${subjects.cluster}.chaos.>`,
+    ],
+    subscribe: [subjects.dashboard()],
+  }),
+  settings: ({ dashboardPort, apiPort, certificates, layout }) =>
+    dashboardPort === undefined
+      ? undefined
+      : {
+          port: dashboardPort,
+          apiServer: {
+            server: `https://127.0.0.1:${apiPort}`,
+            certificateAuthority: certificates.authority.certificate,
+          },
+          clusterName: nameOf(layout.root),
+          logDirectory: layout.logs,
+        },
+  module: serviceModule(async () => (await import('./dashboard.module.ts')).DashboardModule),
+};
+
+/** A cluster in `shop/.orrery` is called `shop`. */
+function nameOf(dataDirectory: string): string {
+  const name = basename(dataDirectory);
+  return name.startsWith('.') ? basename(dirname(dataDirectory)) : name;
+}

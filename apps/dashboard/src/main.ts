@@ -1,1 +1,4 @@
-export {};
+import { runService } from '@orrery/service';
+import { dashboardService } from './index.ts';
+
+await runService(dashboardService);

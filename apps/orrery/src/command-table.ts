@@ -7,6 +7,7 @@ import { followFlags, following } from './command-line/follow-flags.ts';
 import { help } from './command-line/help.ts';
 import { timeoutFlag, timeoutOf } from './command-line/timeout-flag.ts';
 import { typesCommand } from './crd-types/types-command.ts';
+import { dashboardCommand } from './dashboard/dashboard-command.ts';
 import { envtestFlags } from './envtest/envtest-flags.ts';
 import { historyCommands } from './history/history-commands.ts';
 import { instanceCommands } from './instance-commands.ts';
@@ -60,6 +61,7 @@ export const commands: readonly Command[] = [
     run: async (call) => (await import('./list/list-command.ts')).list(call),
   }),
   statusCommand,
+  dashboardCommand,
   command({
     name: 'doctor',
     summary: 'check what this host can run, and print fixes',

@@ -53,6 +53,11 @@ export class Subjects {
     return `${this.cluster}.history`;
   }
 
+  /** Requests for a sign-in address, to the dashboard. */
+  dashboard(): string {
+    return `${this.cluster}.dashboard`;
+  }
+
   /** Requests of one user to any API server; the broker lets a user publish to its own subject only. */
   api(user: string): string {
     return `${this.cluster}.api.${subjectToken(user)}`;

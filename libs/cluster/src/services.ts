@@ -2,6 +2,7 @@ import { apiServerService } from '@orrery/apiserver';
 import { cloudControllerManagerService } from '@orrery/cloud-controller-manager';
 import { containerRuntimeService } from '@orrery/container-runtime';
 import { controllerManagerService } from '@orrery/controller-manager';
+import { dashboardService } from '@orrery/dashboard';
 import { dnsService } from '@orrery/dns';
 import { ingressControllerService } from '@orrery/ingress-controller';
 import { kubeProxyService } from '@orrery/kube-proxy';
@@ -24,6 +25,7 @@ export const services = {
   'ingress-controller': ingressControllerService,
   'metrics-server': metricsServerService,
   recorder: recorderService,
+  dashboard: dashboardService,
   'container-runtime': containerRuntimeService,
   'pod-network': podNetworkService,
   kubelet: kubeletService,

@@ -8,6 +8,8 @@ export {
   type ClusterDiffOptions,
   type ClusterWhyOptions,
   ConditionNotMetError,
+  type Dashboard,
+  type DashboardOptions,
   type Diff,
   type ExperimentResult,
   type ExperimentSpec,

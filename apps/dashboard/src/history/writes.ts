@@ -37,6 +37,8 @@ export interface WaterfallStep extends Write {
 
 const valueLengthMax = 240;
 const writeFieldsMax = 6;
+/** Fields that change along with others, and are listed last. */
+const incidental = /([gG]eneration|Time)$/;
 
 export async function writeOfChange(history: History, change: Change): Promise<Write> {
   const query = { ...refOf(change), upTo: change.revision - 1, limit: 1, newestFirst: true };
@@ -54,7 +56,10 @@ export function waterfallOf(steps: readonly WhyStep[], isTrigger = false): Water
 }
 
 export function fieldList(changes: readonly FieldChange[], fieldsMax: number): FieldList {
-  const fields = changes.slice(0, fieldsMax).map(({ path, before, after }) => ({
+  const ranked = changes.toSorted(
+    (one, other) => Number(incidental.test(one.path)) - Number(incidental.test(other.path)),
+  );
+  const fields = ranked.slice(0, fieldsMax).map(({ path, before, after }) => ({
     path,
     ...(before !== undefined && { before: shortJson(before) }),
     ...(after !== undefined && { after: shortJson(after) }),

@@ -2,6 +2,7 @@ import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useLayoutEffect, useRef } from 'preact/hooks';
 import type { Problem, Remote } from '../connection/index.ts';
+import { sentence } from './format.ts';
 import { Icon, Logo } from './icons.tsx';
 
 export type Tone = 'neutral' | 'ok' | 'warn' | 'bad' | 'info' | 'accent';
@@ -70,7 +71,7 @@ const titles: Readonly<Record<Problem['reason'], string>> = {
 };
 
 export function Failure({ problem }: { readonly problem: Problem }) {
-  return <Empty title={titles[problem.reason]}>{problem.message}</Empty>;
+  return <Empty title={titles[problem.reason]}>{sentence(problem.message)}</Empty>;
 }
 
 /** The result of `useCall` or `useFeed`, or else its problem, or a spinner. */

@@ -27,3 +27,8 @@ export function timeText(timeMs: number): string {
 export function countText(count: number, noun: string): string {
   return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
 }
+
+/** Errors of the command line begin in lower case. Only a plain word is capitalized, since a message may begin with a name. */
+export function sentence(message: string): string {
+  return message.replace(/^(the|no|nothing|revision) /, (word) => word.charAt(0).toUpperCase() + word.slice(1));
+}

@@ -1,7 +1,7 @@
 import { computed } from '@preact/signals';
 import { status } from '../connection/index.ts';
 import { isDisconnected } from '../connection/live.ts';
-import { Icon } from '../design/index.ts';
+import { Icon, sentence } from '../design/index.ts';
 
 const apiProblem = computed(() => status.value?.apiProblem);
 const historyProblem = computed(() => status.value?.historyProblem);
@@ -14,7 +14,7 @@ export function Banners() {
       {apiProblem.value && (
         <Banner title="The API server is unreachable." detail="Live objects may be out of date. Retrying…" />
       )}
-      {historyProblem.value && <Banner title="History is unavailable:" detail={historyProblem.value} />}
+      {historyProblem.value && <Banner title={`${sentence(historyProblem.value)}.`} detail="Retrying…" />}
     </>
   );
 }

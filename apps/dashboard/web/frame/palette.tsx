@@ -37,7 +37,7 @@ export function Palette({ onClose }: { onClose(): void }) {
         aria-expanded="true"
         aria-controls="commands"
         aria-activedescendant={selected < 0 ? undefined : `command-${selected}`}
-        placeholder="An object, a view, a command, or a time such as 10m"
+        placeholder="A pod, a view, a command, or a time such as 10m"
         value={query}
         onInput={({ currentTarget }) => {
           setQuery(currentTarget.value);
@@ -73,7 +73,11 @@ function timeCommands(when: string): Command[] {
 
 function searchCommands(q: string): Command[] {
   const views = q === '' ? [] : hasHistory.value ? ['objects', 'changes'] : ['objects'];
-  return views.map((view) => ({ group: 'Search', title: `${q} in ${view}`, run: () => navigate(href([view], { q })) }));
+  return views.map((view) => ({
+    group: 'Search',
+    title: `“${q}” in ${view === 'objects' ? 'pods' : view}`,
+    run: () => navigate(href([view], { q })),
+  }));
 }
 
 export function Keys({ keys }: { readonly keys: string | undefined }) {

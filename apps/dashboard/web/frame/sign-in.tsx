@@ -22,7 +22,7 @@ export function SignIn() {
           <TokenForm />
         ) : (
           <>
-            <p class="muted">Each link signs in one browser. For a new one, run:</p>
+            <p class="muted">For a new link, run:</p>
             <pre>orrery dashboard</pre>
           </>
         )}

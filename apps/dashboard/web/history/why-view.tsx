@@ -17,13 +17,13 @@ export function WhyView() {
   const subtitle = `${object.resource} ${object.namespace && `${object.namespace}/`}${object.name}`;
   return (
     <Page title="Why" subtitle={subtitle} actions={actions}>
-      <Why key={subtitle} object={object} />
+      <Why key={subtitle} target={object} />
     </Page>
   );
 }
 
 /** Also a tab of the object page. */
-export function Why({ object: { group, resource, namespace, name } }: { readonly object: ObjectRef }) {
+export function Why({ target: { group, resource, namespace, name } }: { readonly target: ObjectRef }) {
   const input = { group, resource, namespace, name, field: param('field'), at: moment.value };
   const why = useCall('history.why', input, moment.value === 'live' ? lastRevision.value : undefined);
   return (
@@ -44,7 +44,8 @@ function summaryOf({ origin, steps }: OutputOf<'history.why'>): string {
   if (origin === 'unknown' || !first || !last) return 'What came before the first write is not recorded.';
   const start = origin === 'user' ? `A request by ${writer}` : `A write by ${writer}, on its own initiative,`;
   if (chain.length === 1) return `${start} did this directly.`;
-  return `${start} led here in ${countText(chain.length, 'write')} and ${durationText(last.timeMs - first.timeMs)}.`;
+  const duration = last.timeMs > first.timeMs ? ` and ${durationText(last.timeMs - first.timeMs)}` : '';
+  return `${start} led here in ${countText(chain.length, 'write')}${duration}.`;
 }
 
 function Waterfall({ steps }: OutputOf<'history.why'>) {

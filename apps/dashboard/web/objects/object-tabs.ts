@@ -2,6 +2,7 @@ import type { ObjectRef } from '@orrery/history';
 import type { ComponentType } from 'preact';
 import type { ObjectState, ShownObject } from '../../src/objects/protocol.ts';
 import { hasHistory } from '../connection/index.ts';
+import { lazy } from '../design/index.ts';
 import { workloadTabs } from '../workloads/workload-tabs.ts';
 import { EventsTab } from './tabs/events-tab.tsx';
 import { OverviewTab } from './tabs/overview-tab.tsx';
@@ -33,5 +34,11 @@ export const objectTabs: readonly ObjectTab[] = [
   { name: 'owners', title: 'Owner tree', isOffered: ({ state }) => !state.deleted, Component: OwnersTab },
   { name: 'events', title: 'Events', isOffered: ({ state }) => state.kind.id !== 'events', Component: EventsTab },
   { name: 'versions', title: 'Versions', isOffered: () => hasHistory.value, Component: VersionsTab },
+  {
+    name: 'why',
+    title: 'Why',
+    isOffered: () => hasHistory.value,
+    Component: lazy<TabProps>(async () => (await import('../history/why-view.tsx')).Why),
+  },
   ...workloadTabs,
 ];

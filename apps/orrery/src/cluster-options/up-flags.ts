@@ -28,6 +28,10 @@ export const clusterFlags = {
   'history-size': { value: 'SIZE', about: 'disk space for recorded history (default 256Mi)' },
   'history-age': { value: 'DURATION', about: 'how long history is kept (default 24h); off: --without recorder' },
   'etcd-port': { value: 'N', about: 'serve the etcd API on 127.0.0.1:N; certificates are in the data directory' },
+  'dashboard-port': {
+    value: 'N',
+    about: "the dashboard's port (default 6480, or a free one); off: --without dashboard",
+  },
   'controller-manager-port': {
     value: 'N',
     about:

@@ -37,6 +37,8 @@ export interface UpOptions {
   /** Where metrics and health are served; 0: nowhere. Default: upstream's ports, where containers are real or services have processes of their own. */
   readonly controllerManagerPort?: number;
   readonly schedulerPort?: number;
+  /** 0: a free one. */
+  readonly dashboardPort?: number;
   /** Addresses of DNS servers that pods ask first. Default: the machine's own. */
   readonly clusterDns?: readonly string[];
   readonly dualStack?: boolean;
@@ -165,12 +167,16 @@ function cloudOption(cloudProvider: string | undefined): Pick<UpOptions, 'cloudP
   throw new UsageError(`--cloud-provider must be none or a URL with http or https, not "${cloudProvider}"`);
 }
 
-function monitoringOptions(values: UpValues): Pick<UpOptions, 'controllerManagerPort' | 'schedulerPort'> {
-  const portOf = (option: 'controller-manager-port' | 'scheduler-port'): number | undefined =>
+function monitoringOptions(
+  values: UpValues,
+): Pick<UpOptions, 'controllerManagerPort' | 'schedulerPort' | 'dashboardPort'> {
+  const portOf = (option: 'controller-manager-port' | 'scheduler-port' | 'dashboard-port'): number | undefined =>
     values[option] === undefined ? undefined : wholeNumber(option, values[option], 0, 65_535);
   const controllerManagerPort = portOf('controller-manager-port');
   const schedulerPort = portOf('scheduler-port');
+  const dashboardPort = portOf('dashboard-port');
   return {
+    ...(dashboardPort !== undefined && { dashboardPort }),
     ...(controllerManagerPort !== undefined && { controllerManagerPort }),
     ...(schedulerPort !== undefined && { schedulerPort }),
   };

@@ -105,6 +105,7 @@ export function argumentsOf(options: RunOptions): string[] {
     ...(options.controllerManagerPort === undefined
       ? []
       : ['--controller-manager-port', String(options.controllerManagerPort)]),
+    ...(options.dashboardPort === undefined ? [] : ['--dashboard-port', String(options.dashboardPort)]),
     ...(options.schedulerPort === undefined ? [] : ['--scheduler-port', String(options.schedulerPort)]),
     ...(options.controllers === undefined ? [] : [`--controllers=${options.controllers.join()}`]),
     ...(options.terminatedPodGcThreshold === undefined

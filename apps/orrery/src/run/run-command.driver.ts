@@ -23,6 +23,7 @@ import {
   Readiness,
   type ServicePlan,
 } from '@orrery/cluster';
+import { defaultDashboardPort } from '@orrery/dashboard';
 import {
   createLogger,
   type Disk,
@@ -213,6 +214,7 @@ function planner(
     ...options,
     nodes,
     apiPort: options.port,
+    dashboardPort: options.dashboardPort ?? defaultDashboardPort,
     monitoringPorts: monitoringPorts(options),
     api,
     scheduler,
@@ -253,7 +255,7 @@ function certificateNames(
 export async function serveUntilStopped(
   launcher: ClusterLauncher,
   readiness: Readiness,
-  { root, adminSocket }: ClusterLayout,
+  { root, adminSocket, kubeconfig }: ClusterLayout,
   host: Host,
   afterStart: () => Promise<void>,
   servicePods?: ServicePods,
@@ -268,7 +270,9 @@ export async function serveUntilStopped(
   const launched = launcher.start().then(afterStart);
   const ready = launched.then(() => readiness.reached());
   servicePods?.start(launched, ready);
-  const admin = await serveAdmin(adminSocket, (path) => answer(path, launcher, host, readiness, ready, stop));
+  const admin = await serveAdmin(adminSocket, (path) =>
+    answer(path, launcher, host, readiness, ready, stop, kubeconfig),
+  );
   const progress = host.timers.every(progressInterval, () => {
     readiness.obstacles().then(
       (obstacles) => tellParent({ obstacles }),
@@ -295,7 +299,7 @@ function tellParent(message: LauncherMessage): void {
   if (process.connected) process.send?.(message);
 }
 
-/** `/status`, `/obstacles`, `/protocol-version`, `/ready`, `/shutdown`, `/events/QUERY`, `/backup/FILE`, `/stop/UNIT`, `/start/UNIT`, `/kill/UNIT`, `/step-down/UNIT`, `/log-level/UNIT/LEVEL`, `/chaos/SUBJECT/BASE64`, `/history/BASE64`. */
+/** `/status`, `/obstacles`, `/protocol-version`, `/ready`, `/shutdown`, `/events/QUERY`, `/backup/FILE`, `/stop/UNIT`, `/start/UNIT`, `/kill/UNIT`, `/step-down/UNIT`, `/log-level/UNIT/LEVEL`, `/dashboard/USER`, `/chaos/SUBJECT/BASE64`, `/history/BASE64`. */
 async function answer(
   path: string,
   launcher: ClusterLauncher,
@@ -303,6 +307,7 @@ async function answer(
   readiness: Readiness,
   ready: Promise<void>,
   stop: () => void,
+  kubeconfig: string,
 ): Promise<unknown> {
   const [, verb, unit, level = ''] = path.split('/').map(decodeURIComponent);
   switch (verb) {
@@ -331,6 +336,8 @@ async function answer(
       return (await import('../chaos/relay.ts')).relay(launcher, unit ?? '', level);
     case 'history':
       return (await import('../history/relay-query.ts')).relayQuery(launcher, unit ?? '');
+    case 'dashboard':
+      return (await import('../dashboard/relay-sign-in.driver.ts')).relaySignIn(launcher, kubeconfig, unit ?? '');
     case 'step-down':
       return launcher.order(unit ?? '', { $case: 'leaveLeadership', value: {} });
     case 'log-level':

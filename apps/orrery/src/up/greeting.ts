@@ -15,6 +15,8 @@ export interface GreetingFacts {
   readonly logs: string;
   /** Pods have no network of this machine: their services can only be reached through the API. */
   readonly simulated: boolean;
+  /** A one-time address. */
+  readonly dashboard?: string | undefined;
   /** Manifest of the example, where it is at hand. */
   readonly example: string | undefined;
   /** Where the commands will be typed. */
@@ -29,7 +31,7 @@ export interface GreetingFacts {
 
 /** Where the cluster is, and commands to try, which can be pasted into a shell as they are. */
 export function greeting(facts: GreetingFacts): string {
-  const { tookMs, mode, kubeconfig, logs, currentFolder, isWindows } = facts;
+  const { tookMs, mode, kubeconfig, logs, dashboard, currentFolder, isWindows } = facts;
   // PowerShell would run an unquoted value as a command.
   const choice = isWindows
     ? `$env:KUBECONFIG = ${quotedForPowerShell(kubeconfig, 'always')}`
@@ -43,7 +45,7 @@ then, for example
 
 ${[...kubectlCommands(facts), commandOn(facts, 'status'), commandOn(facts, 'down')].map((line) => `  ${line}`).join('\n')}
 
-Logs are in ${shown(logs, currentFolder)}.`;
+${dashboard === undefined ? '' : `The dashboard is at ${dashboard}\n`}Logs are in ${shown(logs, currentFolder)}.`;
 }
 
 function kubectlCommands({ example, currentFolder, simulated, isWindows }: GreetingFacts): string[] {

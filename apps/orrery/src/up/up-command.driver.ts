@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { machineCniFolder, onProcessEnd } from '@orrery/cluster/basics';
 import { plainLines } from '@orrery/runtime';
-import { isRunning } from '../admin/admin-socket.driver.ts';
+import { askAdmin, isRunning } from '../admin/admin-socket.driver.ts';
 import { WaitTimeoutError } from '../admin/wait-timeout.ts';
 import { chooseMode, containerWarnings, type Mode } from '../cluster-options/mode-choice.ts';
 import type { upFlags } from '../cluster-options/up-flags.ts';
@@ -28,6 +28,8 @@ import { optionsOf, ownerOf, withPort } from './up-choices.ts';
 // Loaded where needed: whatever this process loads delays the cluster's own.
 const userKubeconfig = () => import('../kubeconfig/user-kubeconfig.driver.ts');
 const stopping = () => import('../down/down-command.driver.ts');
+
+const dashboardTimeoutMs = 3000;
 
 /** Starts a cluster in the background, waits until its nodes are ready, and says what to try. */
 export async function up({ values, operands, terminal }: Call<typeof upFlags>): Promise<void> {
@@ -57,13 +59,28 @@ export async function up({ values, operands, terminal }: Call<typeof upFlags>): 
   const ending = ephemeral && !values.detach && pid !== undefined ? stayUntilSignal(pid) : undefined;
 
   const { name, root: data, kubeconfig } = cluster;
-  const text = greeting({ ...placeOf(cluster), tookMs, mode: modeOf(options), simulated: containers === 'simulated' });
+  const dashboard = values.json ? undefined : await dashboardAddress(cluster);
+  const text = greeting({
+    ...placeOf(cluster),
+    tookMs,
+    mode: modeOf(options),
+    simulated: containers === 'simulated',
+    dashboard,
+  });
   terminal.result(
     { name, server: `https://127.0.0.1:${options.port}`, port: options.port, kubeconfig, context, data, pid, owner },
     plainLines(text).replace('ready', terminal.paint('green', 'ready')),
     ...(owner === undefined ? [] : [ending ? 'Press Ctrl-C to stop it.' : `It stops when process ${owner} exits.`]),
   );
   if ((await ending) === 'signal') await (await stopping()).down(data, false, terminal);
+}
+
+/** `undefined` where it does not run: `orrery dashboard` says why. */
+function dashboardAddress({ adminSocket }: Cluster): Promise<string | undefined> {
+  return askAdmin<{ url: string }>(adminSocket, '/dashboard/', dashboardTimeoutMs).then(
+    ({ url }) => url,
+    () => undefined,
+  );
 }
 
 export async function checkVacant(cluster: Cluster, ephemeral: boolean): Promise<void> {

@@ -22,7 +22,13 @@ export type { ServicePlan } from './service-plan.ts';
 export interface ClusterShape
   extends Pick<
     PlannedCluster,
-    'proxyMode' | 'kubeletConfiguration' | 'cloudProvider' | 'addOns' | 'simulatedBackends' | 'recorder'
+    | 'proxyMode'
+    | 'kubeletConfiguration'
+    | 'cloudProvider'
+    | 'addOns'
+    | 'simulatedBackends'
+    | 'recorder'
+    | 'dashboardPort'
   > {
   readonly containers: 'runc' | 'simulated';
   readonly nodes: readonly string[];
@@ -155,7 +161,17 @@ export function planCluster(
       all.filter(({ perNode }) => perNode).flatMap((service) => planOnNode(service, planned, node)),
     ),
   ];
-  return leaveOut(shape.topology ? plans.map(behindLoadBalancer) : plans, shape.without ?? [], all);
+  return shownInDashboard(leaveOut(shape.topology ? plans.map(behindLoadBalancer) : plans, shape.without ?? [], all));
+}
+
+/** The dashboard's settings depend on the rest of the plan. */
+function shownInDashboard(plans: ServicePlan[]): ServicePlan[] {
+  return plans.map((plan) => {
+    if (plan.service !== 'dashboard') return plan;
+    const units = plans.map(({ unit, service, instance }) => ({ unit, service, instance }));
+    const hasHistory = plans.some(({ service }) => service === 'recorder');
+    return { ...plan, settings: { ...plan.settings, units, hasHistory } };
+  });
 }
 
 /** Throws `UsageError`. */

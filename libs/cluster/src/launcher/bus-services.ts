@@ -12,6 +12,7 @@ const launcher: BusService = {
       ...['status', 'control', 'chaos'].map((topic) => `${subjects.cluster}.${topic}.>`),
       subjects.backup(),
       subjects.history(),
+      subjects.dashboard(),
       endsStreamsOf(),
     ],
     subscribe: [],

@@ -1,0 +1,20 @@
+import { Module } from '@nestjs/common';
+import { CONFIG, CONTEXT, provide, provideClass, type Token } from '@orrery/service';
+import { ClusterDashboard, siteOf } from './cluster-dashboard.ts';
+import type { DashboardConfig } from './dashboard-config.ts';
+import { DashboardServer } from './dashboard-server.driver.ts';
+
+const DASHBOARD_CONFIG: Token<DashboardConfig> = CONFIG;
+
+/** The server responds to browsers; the cluster dashboard opens its port, and issues sign-in addresses on the bus. */
+@Module({
+  providers: [
+    provide(
+      DashboardServer,
+      [DASHBOARD_CONFIG, CONTEXT],
+      (config, context) => new DashboardServer(siteOf(config, context)),
+    ),
+    provideClass(ClusterDashboard, [DASHBOARD_CONFIG, CONTEXT, DashboardServer]),
+  ],
+})
+export class DashboardModule {}
