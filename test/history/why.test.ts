@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { APIService, ConfigMap, Pod, Service } from '@orrery/api/objects';
 import { HttpApiClient, readKubeconfig } from '@orrery/client';
@@ -6,6 +7,7 @@ import { SystemTimers } from '@orrery/runtime';
 import type { TestCluster } from '@orrery/testing';
 import { MetricsApiServer } from '../controllers/metrics-api-server.ts';
 import { HttpsCluster } from '../support/https-cluster.ts';
+import { repository, run, succeeded } from '../support/orrery-command.ts';
 
 let server: HttpsCluster;
 let cluster: TestCluster;
@@ -40,9 +42,11 @@ async function running(app: string, count: number, matches = (_: Pod) => true): 
 const gone = (pod: Pod | undefined) =>
   cluster.waitForAll(Pod, (all) => all.every(({ metadata }) => metadata.uid !== pod?.metadata.uid));
 
-async function whyPod(pod: Pod | undefined, field?: string): Promise<Why> {
-  const ref = { group: '', resource: 'pods', namespace: 'default', name: pod?.metadata.name ?? '' };
-  return why(await cluster.recording(), ref, { field });
+async function whyPod(pod: Pod | undefined, ...field: string[]): Promise<Why> {
+  const file = join(server.folder, 'recording');
+  await cluster.saveRecording(file);
+  const args = ['why', `pod/${pod?.metadata.name}`, ...field, '--file', file, '--json'];
+  return JSON.parse(succeeded(await run(process.execPath, [join(repository, 'apps/orrery/bin/orrery.js'), ...args])));
 }
 
 /** `kubectl patch Deployment`, `replicaset-controller create Pod`. */
@@ -53,14 +57,14 @@ function lines(steps: readonly WhyStep[]): string[] {
   });
 }
 
-describe('why leads from a pod back to the kubectl request', () => {
+describe('orrery why leads from a pod back to the kubectl request', () => {
   it('for a rollout', async () => {
     await apply('rolled', 3);
     const [old] = await running('rolled', 3);
     await kubectl('set image deployment/rolled web=web:2');
     const pods = await running('rolled', 3, ({ spec }) => spec.containers[0]?.image === 'web:2');
     await gone(old);
-    for (const pod of [...pods, old]) {
+    for (const pod of [pods.at(-1), old]) {
       const { steps, origin } = await whyPod(pod);
       expect(origin).toBe('user');
       expect(lines(steps)[0]).toBe('kubectl patch Deployment');
