@@ -8,8 +8,9 @@ import { standingTargets } from './report/standing-targets.ts';
 /** `ORRERY_HISTORY_SCALE=0.05` tries the benchmark in seconds. */
 const scale = Number(process.env.ORRERY_HISTORY_SCALE ?? 1);
 const revisions = Math.ceil(1_000_000 * scale);
-const pods = Math.ceil(3_000 * scale);
-const rounds = scale < 1 ? 1 : 5;
+const pods = Math.ceil(2_000 * scale);
+/** No further round begins after it. */
+const roundsTimeMs = 100_000 * scale;
 const variants: readonly Variant[] = ['neither', 'causes', 'causes and recorder'];
 
 export const history: Benchmark = {
@@ -24,7 +25,7 @@ export const history: Benchmark = {
 async function costFigures({ progress }: Bench): Promise<Figure[]> {
   const script = fileURLToPath(new URL('./history/measure-run.ts', import.meta.url));
   const best = new Map<Variant, number>();
-  for (let round = 0; round < rounds; round++) {
+  for (const started = performance.now(); performance.now() - started < roundsTimeMs; ) {
     for (const variant of variants) {
       const result: RunResult = JSON.parse(await runProgram(process.execPath, [script, variant, String(pods)]));
       best.set(variant, Math.max(best.get(variant) ?? 0, result.podsPerSecond));

@@ -24,7 +24,12 @@ export async function lookupFigures(revisions: number, { folder, progress }: Ben
   await recording.close();
   const figures: Figure[] = [
     { name: 'history: open the recording', value: await timed(() => recording.open()), unit: 'ms' },
-    { name: 'history: disk space per revision', value: recording.bytes / revisions, unit: 'bytes' },
+    {
+      name: 'history: disk space per revision',
+      value: recording.bytes / revisions,
+      unit: 'bytes',
+      note: 'pods that differ only in name and uid',
+    },
   ];
   for (const [name, query] of Object.entries(queries)) {
     const times: number[] = [];
