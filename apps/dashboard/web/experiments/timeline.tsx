@@ -126,6 +126,6 @@ function outcomeOf({ targets, strikes }: Result['rounds'][number]): string {
   return `${targets.join(', ') || 'no target'}, ${strikes} struck`;
 }
 
-export function secondsOf(ms: number): string {
+function secondsOf(ms: number): string {
   return `${(ms / 1000).toFixed(1)} s`;
 }

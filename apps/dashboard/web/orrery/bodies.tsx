@@ -77,7 +77,7 @@ export function InstanceBody({ instance, rate, ...choice }: Choice & { instance:
       kind={leader === false ? `${kind} body-standby` : kind}
       name={unit}
       condition={conditionOf(instance)}
-      detail={[role, rate].filter(Boolean).join(' · ')}
+      detail={[role, kind !== 'storage' && rate].filter(Boolean).join(' · ')}
       isLabelAbove={kind === 'storage' && choice.place.y < -30}
     >
       {leader && (

@@ -91,7 +91,7 @@ export class Sparks {
     context.lineCap = 'round';
     for (const { lane, sparks } of this.streams.values()) {
       context.strokeStyle = context.fillStyle = flowColor(lane.flow.kind);
-      for (const share of sparks) drawSpark(context, lane.curve, share);
+      for (const share of sparks) drawSpark(context, lane, share);
     }
   }
 }
@@ -109,18 +109,20 @@ function lengthOf({ from, to }: Curve): number {
   return Math.hypot(to.x - from.x, to.y - from.y);
 }
 
-function drawSpark(context: CanvasRenderingContext2D, curve: Curve, share: number): void {
+function drawSpark(context: CanvasRenderingContext2D, { curve, flow }: Lane, share: number): void {
+  // Heartbeats never stop, and should not outshine the work.
+  const radius = flow.kind === 'raft' ? 1.4 : 2.7;
   const head = pointOn(curve, share);
   const end = pointOn(curve, Math.max(0, share - tailLength / lengthOf(curve)));
   const alpha = Math.min(1, share * 8, (1 - share) * 8);
   context.globalAlpha = alpha * 0.35;
-  context.lineWidth = 2.4;
+  context.lineWidth = radius;
   context.beginPath();
   context.moveTo(end.x, end.y);
   context.lineTo(head.x, head.y);
   context.stroke();
   context.globalAlpha = alpha;
   context.beginPath();
-  context.arc(head.x, head.y, 2.6, 0, 2 * Math.PI);
+  context.arc(head.x, head.y, radius, 0, 2 * Math.PI);
   context.fill();
 }

@@ -25,7 +25,7 @@ export class InstanceController {
     return controlv1.Response.encode({}).finish();
   }
 
-  /** The broker lets only the administrator's user publish here. */
+  /** The broker lets only the launcher and the dashboard publish here. */
   @BusRequest('chaos.{service}.{instance}', { whileStarting: true })
   chaos(data: Uint8Array): Promise<Uint8Array> {
     return this.seams.answer(data);
