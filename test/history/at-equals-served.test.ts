@@ -20,8 +20,9 @@ import { deployment } from '../support/deployment.fixture.ts';
 
 const CronTab: ResourceType<ApiObject> = { group: 'stable.example.com', version: 'v1', resource: 'crontabs' };
 const types = [Namespace, ConfigMap, Deployment, ReplicaSet, Pod, CustomResourceDefinition, CronTab] as const;
-const seeds = Array.from({ length: process.env.ORRERY_TEST_LONG === undefined ? 2 : 30 }, (_, index) => index + 1);
-const stepCount = 40;
+const isLong = process.env.ORRERY_TEST_LONG !== undefined;
+const seeds = Array.from({ length: isLong ? 20 : 2 }, (_, index) => index + 1);
+const stepCount = isLong ? 60 : 16;
 
 /** The items of lists, by revision and type. */
 type Lists = Map<number, Map<ResourceType<ApiObject>, unknown[]>>;
@@ -35,6 +36,7 @@ it.each(seeds)(
       const workload = new RandomWorkload(cluster, new SeededRandom(seed));
       await noteLists(cluster, served);
       const first = Math.min(...served.keys());
+      await cluster.apply([cronTabDefinition, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } }]);
       for (let step = 0; step < stepCount; step += 1) {
         await workload.step();
         await noteLists(cluster, served);

@@ -1,0 +1,118 @@
+/** @needs linux, kubectl */
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { orreryScript, User } from '../support/command-user.ts';
+
+jest.setTimeout(60_000);
+
+const user = new User();
+const named = '--name=dev';
+const encryption = `kind: EncryptionConfiguration
+apiVersion: apiserver.config.k8s.io/v1
+resources: [{resources: [secrets], providers: [{aesgcm: {keys: [{name: a, secret: "${Buffer.alloc(32).toString('base64')}"}]}}]}]
+`;
+const replicas = ['kubectl', 'get', 'deployment', 'web', '-o', 'jsonpath={.spec.replicas}'];
+/** The revision before `web` was scaled from 1 to 2. */
+let before: string;
+
+const outcomeOf = (...args: string[]) => user.start(orreryScript, ...args).ended;
+const leftovers = () => readdirSync(user.home).filter((name) => name.startsWith('orrery-at-'));
+
+beforeAll(async () => {
+  writeFileSync(join(user.home, 'keys.yaml'), encryption);
+  await user.orrery('up', 'dev', '--bus=memory', '--kubeconfig-merge', '--encryption-provider-config=keys.yaml');
+  await user.run('kubectl', 'create', 'deployment', 'web', '--image=web');
+  const secret = ['secret', 'generic', 'key', '--from-literal=word=sesame', '-ojsonpath={.metadata.resourceVersion}'];
+  before = await user.run('kubectl', 'create', ...secret);
+  await user.run('kubectl', 'scale', 'deployment', 'web', '--replicas=2');
+});
+afterAll(() => user.leave());
+
+describe('a running cluster', () => {
+  it('is read by kubectl as it was, decrypted, and nothing is left behind', async () => {
+    const output = await user.orrery(
+      'at',
+      before,
+      named,
+      '--',
+      'sh',
+      '-c',
+      `${replicas.join(' ')}; kubectl get secret key -oyaml`,
+    );
+    expect(output).toMatch(new RegExp(`^1apiVersion.*word: ${btoa('sesame')}`, 's'));
+    expect(leftovers()).toEqual([]);
+    expect(readdirSync(join(user.home, '.kube/cache/discovery'))).toHaveLength(1);
+  });
+
+  it("passes on the client's exit code, and signals to it", async () => {
+    const script = 'trap "exit 7" TERM; echo started; while :; do sleep 0.05; done';
+    const running = user.start(orreryScript, 'at', 'now', named, '--', 'sh', '-c', script);
+    await running.prints(/started/);
+    expect((await running.stop('SIGTERM')).exitCode).toBe(7);
+    expect(leftovers()).toEqual([]);
+  });
+
+  it('is served until Ctrl-C without a command', async () => {
+    const running = user.start(orreryScript, 'at', before, named, '--json');
+    const { revision, kubeconfig } = JSON.parse(await running.prints(/\{.*\}\n/));
+    expect(revision).toBe(Number(before));
+    expect(await user.run('kubectl', '--kubeconfig', kubeconfig, ...replicas.slice(1))).toBe('1');
+    expect((await running.stop('SIGINT')).exitCode).toBe(0);
+    expect(existsSync(kubeconfig)).toBe(false);
+  });
+
+  it("prints the newest write, with users' text escaped", async () => {
+    await user.run('kubectl', 'annotate', 'deployment', 'web', 'note=\u001b[2J\u009b\u202e');
+    const changes = await user.orrery('diff', before, '-n', 'default', '--kind', 'deploy', named);
+    expect(changes).toContain('    spec.replicas: 1 → 2\n');
+    expect(changes).toContain(String.raw`note: (none) → "\u001b[2J\u009b\u202e"`);
+  });
+
+  it('has its history while the API server is down', async () => {
+    await user.orrery('stop', 'apiserver-1', named);
+    const { steps } = JSON.parse(await user.orrery('why', 'deploy/web', 'spec.replicas', named, '--json'));
+    expect(steps).toMatchObject([{ cause: { user: 'kubernetes-admin', subresource: 'scale' } }]);
+    await user.orrery('recording', 'save', 'run.orrery', named);
+    await user.orrery('start', 'apiserver-1', named);
+  });
+
+  it('says so when the recorder is down', async () => {
+    await user.orrery('stop', 'recorder-1', named);
+    const { exitCode, stderr } = await outcomeOf('diff', '1s', named);
+    expect(exitCode).toBe(1);
+    expect(stderr).toMatch(/the recorder is not running.*orrery start recorder-1\n.*--file \S+recorder-1\n$/);
+  });
+});
+
+describe('without a running cluster', () => {
+  beforeAll(() => user.orrery('down', named));
+
+  it('reads the data directory', async () => {
+    expect(await user.orrery('why', 'deploy/web', 'spec.replicas', named)).toMatch(
+      /● \S+ #\d+ kubernetes-admin \(kubectl\S+\) scaled Deployment default\/web\n +spec.replicas: 1 → 2\n/,
+    );
+  });
+
+  it('reads a saved recording, in which encrypted objects stay encrypted', async () => {
+    const script = `${replicas.join(' ')}; kubectl get secrets`;
+    const outcome = await outcomeOf('at', before, '--file=run.orrery', '--', 'sh', '-c', script);
+    expect(outcome).toMatchObject({ exitCode: 1, stdout: '1', stderr: expect.stringContaining('is encrypted') });
+  });
+
+  it.each([
+    ['diff 1h --file=run.orrery', 1, /is before the recording, which covers revision 1 /],
+    ['diff soon --file=run.orrery', 1, /"soon" is not a point in time: use a revision/],
+    ['diff start --file=cut.orrery', 1, /cut.orrery .*truncated/],
+    ['diff start --file=keys.yaml', 1, /keys.yaml is not an Orrery recording/],
+    ['diff start --name=other', 1, /there is no cluster in /],
+    ['diff start --file=run.orrery --name=dev', 2, /choose either/],
+    ['at now --file=run.orrery -- no-such-client', 127, /cannot run no-such-client: command not found/],
+  ])('orrery %s fails with one line', async (args, code, message) => {
+    writeFileSync(join(user.home, 'cut.orrery'), readFileSync(join(user.home, 'run.orrery')).subarray(0, -100));
+    const { exitCode, stdout, stderr } = await outcomeOf(...args.split(' '));
+    expect({ exitCode, stdout }).toEqual({ exitCode: code, stdout: '' });
+    expect(stderr).toMatch(/^orrery: [^\n]*\n$/);
+    expect(stderr).toMatch(message);
+  });
+});
