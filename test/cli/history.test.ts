@@ -107,6 +107,7 @@ describe('without a running cluster', () => {
     ['diff start --file=keys.yaml', 1, /keys.yaml is not an Orrery recording/],
     ['diff start --name=other', 1, /there is no cluster in /],
     ['diff start --file=run.orrery --name=dev', 2, /choose either/],
+    ['recording save typo/run --file=run.orrery', 2, /there is no directory typo/],
     ['at now --file=run.orrery -- no-such-client', 127, /cannot run no-such-client: command not found/],
   ])('orrery %s fails with one line', async (args, code, message) => {
     writeFileSync(join(user.home, 'cut.orrery'), readFileSync(join(user.home, 'run.orrery')).subarray(0, -100));

@@ -39,6 +39,6 @@ export const historyCommands: readonly Command[] = [
     summary: "save a cluster's history as one file, with Secret values masked",
     examples: ['orrery recording save run.orrery'],
     flags: sourceFlags,
-    run: async (call) => (await import('./save-command.ts')).save(call),
+    run: async (call) => (await import('./save-command.driver.ts')).save(call),
   }),
 ];

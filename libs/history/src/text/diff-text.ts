@@ -5,7 +5,7 @@ import { changeStyles, fieldText, type Paint, unpainted } from './field-text.ts'
 
 const signs: Readonly<Record<ObjectDiff['type'], string>> = { ADDED: '+', MODIFIED: '~', REPLACED: '±', DELETED: '-' };
 
-/** One line for each object, one for each of its changed fields, and a summary. */
+/** One line for each object, one for each of its changed fields but a node's heartbeats, and a summary. */
 export function diffText({ from, to, objects }: Diff, paint: Paint = unpainted): string {
   const counts = Object.keys(signs).flatMap((type) => {
     const { length } = objects.filter((object) => object.type === type);
@@ -19,6 +19,8 @@ function objectLines(object: ObjectDiff, paint: Paint): string[] {
   const { type, fields } = object;
   const head = paint(changeStyles[type === 'REPLACED' ? 'MODIFIED' : type], `${signs[type]} ${plain(refText(object))}`);
   if (type === 'MODIFIED' && fields.length === 0) return [`${head} ${paint('dim', '(encrypted)')}`];
+  const telling = fields.filter(({ path }) => !path.endsWith('.lastHeartbeatTime'));
+  if (fields.length > 0 && telling.length === 0) return [`${head} ${paint('dim', '(heartbeat)')}`];
   const remark = type === 'REPLACED' ? ` ${paint('dim', '(deleted and created again)')}` : '';
-  return [head + remark, ...fields.map((field) => `    ${fieldText(field, paint)}`)];
+  return [head + remark, ...telling.map((field) => `    ${fieldText(field, paint)}`)];
 }
