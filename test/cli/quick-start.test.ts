@@ -33,6 +33,7 @@ it('loads no service before a command needs one', () => {
 it.each([
   ['events', 'events', []],
   ['types', 'writeTypes', []],
+  ['why', 'printWhy', []],
   ['storage', 'storageBackup', ['apps/storage']],
 ])('orrery %s loads only the services that it needs', (_, name, services) => {
   const apps = packagesLoadedWith(partExporting(name)).filter((path) => path.startsWith('apps/'));

@@ -1,7 +1,10 @@
 /** @needs kubectl */
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import {
   type ApiObject,
@@ -111,6 +114,30 @@ describe('cluster.at', () => {
   });
 });
 
+describe('the HTTPS port of a past cluster', () => {
+  const get = async (withCredentials: boolean) => {
+    const config = await past.kubeconfig();
+    const field = (name: string) => new RegExp(`${name}: (.*)`).exec(config)?.[1] ?? '';
+    const pem = (name: string) => Buffer.from(field(`${name}-data`), 'base64');
+    const options = {
+      agent: false,
+      ca: pem('certificate-authority'),
+      ...(withCredentials && { cert: pem('client-certificate'), key: pem('client-key') }),
+      headers: { accept: 'application/vnd.kubernetes.protobuf' },
+    };
+    const [response] = await once(request(`${field('server')}/api/v1/pods`, options).end(), 'response');
+    return { status: response.statusCode, body: await text(response) };
+  };
+
+  it('serves protobuf', async () => {
+    expect(await get(true)).toEqual({ status: 200, body: expect.stringMatching(/^k8s.*PodList.*web-/s) });
+  });
+
+  it('rejects clients without its credentials', async () => {
+    expect((await get(false)).status).toBe(401);
+  });
+});
+
 describe('kubectl on a past cluster', () => {
   const kubectl = async (args: string) => {
     const env = { ...process.env, HOME: folder, KUBECONFIG: join(folder, 'kubeconfig') };
@@ -159,9 +186,9 @@ describe('cluster.diff and cluster.why', () => {
 });
 
 describe('KIND/NAME', () => {
-  const resolve = async (text: string, namespace = 'default') => {
+  const resolve = async (typed: string, namespace = 'default') => {
     const history = await cluster.recording();
-    return resolveObject(history, text, namespace, (await history.span()).last.revision);
+    return resolveObject(history, typed, namespace, (await history.span()).last.revision);
   };
 
   it.each([
@@ -173,8 +200,8 @@ describe('KIND/NAME', () => {
     ['cm/settings', 'configmaps'],
     ['ct/nightly', 'crontabs'],
     ['crontab.stable/nightly', 'crontabs'],
-  ])('resolves %s', async (text, resource) => {
-    expect(await resolve(text)).toMatchObject({ resource, namespace: resource === 'nodes' ? '' : 'default' });
+  ])('resolves %s', async (typed, resource) => {
+    expect(await resolve(typed)).toMatchObject({ resource, namespace: resource === 'nodes' ? '' : 'default' });
   });
 
   it.each([
@@ -184,8 +211,8 @@ describe('KIND/NAME', () => {
     ['deploy/wbe', 'default', 'is not in the recording; did you mean deploy/web?'],
     ['deploy/web', 'shop', 'did you mean deploy/web -n default?'],
     ['pod/web', 'default', 'did you mean pod/web-'],
-  ])('rejects %s in %s', async (text, namespace, message) => {
-    await expect(resolve(text, namespace)).rejects.toThrow(message);
+  ])('rejects %s in %s', async (typed, namespace, message) => {
+    await expect(resolve(typed, namespace)).rejects.toThrow(message);
   });
 
   it('takes both groups of Events for one resource', async () => {
@@ -197,8 +224,8 @@ describe('KIND/NAME', () => {
     const random = new SeededRandom(1);
     const pieces = ['/', '/', '.', 'po', 'ct', 'v1', 'apps', 'web', '', ' ', '*', '\0', '\ud800', '__proto__'];
     for (let round = 0; round < 200; round += 1) {
-      const text = Array.from({ length: random.integer(6) }, () => pieces[random.integer(pieces.length)]).join('');
-      await expect(resolve(text)).rejects.toMatchObject({ name: 'HistoryError' });
+      const typed = Array.from({ length: random.integer(6) }, () => pieces[random.integer(pieces.length)]).join('');
+      await expect(resolve(typed)).rejects.toMatchObject({ name: 'HistoryError' });
     }
   });
 });
