@@ -13,6 +13,7 @@ import { apiReads } from './api-reads.bench.ts';
 import { apiWatches } from './api-watches.bench.ts';
 import { stopAllClusters } from './cluster/orrery-cluster.ts';
 import { coldStart } from './cold-start.bench.ts';
+import { dashboard } from './dashboard.bench.ts';
 import { history } from './history.bench.ts';
 import { idleMemory } from './idle-memory.bench.ts';
 import { ingress } from './ingress.bench.ts';
@@ -51,6 +52,7 @@ const benchmarks: readonly Benchmark[] = [
   storageSpeed,
   history,
   ingress,
+  dashboard,
   ...serviceBenchmarks,
   unmeasured,
 ];

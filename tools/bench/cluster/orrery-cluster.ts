@@ -54,6 +54,11 @@ export class OrreryCluster implements AsyncDisposable {
     return readKubeconfig(readFileSync(join(this.folder, 'kubeconfig'), 'utf8'));
   }
 
+  /** Signs in one browser. */
+  async dashboardUrl(): Promise<string> {
+    return JSON.parse(await runProgram(process.execPath, [orrery, 'dashboard', '--json', '--data', this.folder])).url;
+  }
+
   get launcherProcessId(): number {
     return this.processId('launcher');
   }

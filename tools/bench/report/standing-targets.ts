@@ -23,6 +23,10 @@ export const standingTargets = {
   historyLookupMs: { atMost: 100 },
   historyCostPercent: { atMost: 5 },
   ingressShareOfHaproxy: { atLeast: 0.5 },
+  frameP99Ms: { atMost: 33 },
+  tabMb: { atMost: 300 },
+  writeToPixelP99Ms: { atMost: 100 },
+  firstLoadKb: { atMost: 150 },
 } satisfies Record<string, Target>;
 
 /** `ours` divided by `theirs`; not measured unless both are. */
