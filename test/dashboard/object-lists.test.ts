@@ -112,6 +112,18 @@ it('discovers CRDs with their columns, and at a past revision knows those of the
   expect(await page.getByRole('link', { name: 'Planets' }).count()).toBe(0);
 });
 
+it('keeps the rows while the API server is down, says so, and catches up', async () => {
+  await cluster.apply(configMap('outage-a'));
+  const page = await open('/objects/configmaps?q=outage');
+  await expectRows(page, ['outage-a']);
+  await cluster.stop('apiserver-1');
+  await page.getByText('Out of date').waitFor();
+  await expectRows(page, ['outage-a']);
+  await cluster.start('apiserver-1');
+  await cluster.apply(configMap('outage-b'));
+  await expectRows(page, ['outage-a', 'outage-b']);
+});
+
 it('lets a user work who may only read one namespace', async () => {
   const rbac = 'rbac.authorization.k8s.io';
   const metadata = { name: 'reader', namespace: 'shop' };

@@ -69,7 +69,7 @@ export function KindList({ current }: { readonly current: string }) {
           href={listHref('all', { namespace: param('namespace'), q: param('q') })}
           aria-current={current === 'all' ? 'page' : undefined}
         >
-          Search all kinds
+          Search across kinds
         </a>
         {groups.map(([title, members]) => (
           <section key={title}>

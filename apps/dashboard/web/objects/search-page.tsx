@@ -10,14 +10,14 @@ export function SearchPage() {
   const [namespace, search] = [param('namespace') ?? '', param('q') ?? ''];
   const box = useRef<HTMLInputElement>(null);
   useEffect(() => box.current?.focus(), []);
-  useCommands([{ title: 'Search all kinds', group: 'Objects', keys: '/', run: () => box.current?.select() }]);
+  useCommands([{ title: 'Search across kinds', group: 'Objects', keys: '/', run: () => box.current?.select() }]);
   const actions = (
     <>
       <input
         ref={box}
         class="input objects-search"
         type="search"
-        aria-label="Search all kinds"
+        aria-label="Search across kinds"
         placeholder="Search, or label=value"
         value={search}
         onInput={({ currentTarget }) => setParams({ q: currentTarget.value })}
@@ -26,7 +26,7 @@ export function SearchPage() {
     </>
   );
   return (
-    <Page title="Search" subtitle="Workloads, nodes, networking, configuration and custom resources" actions={actions}>
+    <Page title="Search" subtitle="Common kinds and custom resources" actions={actions}>
       {search.trim() === '' ? (
         <Empty title="What are you looking for?">Type a part of a name, a status, or a label such as app=web.</Empty>
       ) : (

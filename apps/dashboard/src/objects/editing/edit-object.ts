@@ -22,8 +22,12 @@ export async function editObject(api: ApiClient, kind: Kind, request: EditReques
     const options = { fieldManager, fieldValidation: 'Strict', dryRun: request.dryRun } as const;
     try {
       const after = await api.patch<ApiObject>(kind, request, { type: 'merge', body: { ...patch, metadata } }, options);
-      const fields = fieldChanges({ ...request, ...kind }, current, after).map(({ path }) => path);
-      return { before: maskSecrets(kind, current), after: maskSecrets(kind, after), fields };
+      const paths = fieldChanges({ ...request, ...kind }, current, after).map(({ path }) => path);
+      return {
+        before: maskSecrets(kind, current),
+        after: maskSecrets(kind, after),
+        fields: paths.filter((path) => path !== 'metadata.generation'),
+      };
     } catch (error) {
       if (!isConflict(error) || attempt === attemptsMax) throw shownError(kind, error, [current, patch]);
     }

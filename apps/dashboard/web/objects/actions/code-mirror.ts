@@ -64,5 +64,6 @@ const theme = EditorView.theme({
   '.cm-activeLine': { background: 'color-mix(in srgb, var(--brass) 8%, transparent)' },
   '&.cm-merge-b .cm-changedLine': { background: 'var(--ok-soft)' },
   '.cm-deletedChunk': { background: 'var(--bad-soft)' },
+  '.cm-collapsedLines:before, .cm-collapsedLines:after': { content: 'none' },
   '.cm-collapsedLines': { background: 'var(--raised)', color: 'var(--muted)' },
 });

@@ -8,28 +8,33 @@ import type { DialogProps } from './action-dialog.tsx';
 import { showDiff, showEditor } from './code-mirror.ts';
 import { ProblemNote } from './problem-note.tsx';
 
-/** The status has a subresource of its own, and changes all the time. */
+/** Without what the server changes by itself. */
 function editable(object: ShownObject): string {
-  return yamlText({ ...object, status: undefined } as ShownObject);
+  return yamlText({
+    ...object,
+    metadata: { ...object.metadata, generation: undefined },
+    status: undefined,
+  } as ShownObject);
 }
 
 /** Edit, review the result of a dry run, apply. */
 export function EditDialog({ target, object, latest, state, onClose }: DialogProps) {
   const [original, setOriginal] = useState(() => editable(object));
   const [edited, setEdited] = useState(original);
-  const [review, setReview] = useState<EditResult>();
+  const [review, setReview] = useState<EditResult & { readonly edited: string }>();
   const [problem, setProblem] = useState<Problem>();
   const [isBusy, setBusy] = useState(false);
   const isChanged = edited !== original;
 
   const submit = async () => {
     if (isBusy || !isChanged) return;
+    // What is applied is what was reviewed, even if the user typed on during the dry run.
     setBusy(true);
-    const request = { ...addressOf(target), original, edited, dryRun: review === undefined };
+    const request = { ...addressOf(target), original, edited: review?.edited ?? edited, dryRun: review === undefined };
     const outcome = await call('objects.edit', request).catch((error) => ({ problem: problemOf(error) }));
     setBusy(false);
     setProblem(outcome.problem);
-    if (outcome.problem || request.dryRun) setReview(outcome.problem ? undefined : outcome.value);
+    if (outcome.problem || request.dryRun) setReview(outcome.problem ? undefined : { ...outcome.value, edited });
     else {
       toast(`Applied your changes to ${target.name}.`);
       onClose();
