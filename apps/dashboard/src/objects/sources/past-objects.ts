@@ -18,6 +18,8 @@ const storesMax = 64;
 const stepChangesMax = 500;
 /** Going back takes one query for each changed object. */
 const stepBackObjectsMax = 20;
+/** The dashboard may share its process with the control plane. */
+const rowsPerTurn = 500;
 const idleMaxMs = 120_000;
 const definitions = { group: 'apiextensions.k8s.io', resource: 'customresourcedefinitions' };
 
@@ -41,7 +43,9 @@ export class PastObjects {
     const result = this.turn.then(async () => {
       const span = await this.history.span();
       const [last] = await this.history.changes({ upTo: checkedRevision(span, revision), limit: 1, newestFirst: true });
-      return read(new PastMoment(this.history, this.stores, span, revision, last?.timeMs ?? span.first.timeMs));
+      return read(
+        new PastMoment(this.history, this.timers, this.stores, span, revision, last?.timeMs ?? span.first.timeMs),
+      );
     });
     this.turn = Promise.allSettled([result]);
     return result;
@@ -56,6 +60,7 @@ export class PastObjects {
 export class PastMoment {
   constructor(
     readonly history: History,
+    private readonly timers: Timers,
     private readonly stores: BoundedMap<string, PastRows>,
     private readonly span: Span,
     readonly revision: number,
@@ -87,7 +92,12 @@ export class PastMoment {
     const selection = { group: kind.group, resource: kind.resource, ...(namespace !== '' && { namespace }) };
     if (from !== this.revision && !(await this.step(rows.store, selection, from))) {
       const versions = await this.history.objectsAt(this.revision, selection);
-      rows.store.replace(versions.map((version) => this.rowOf(rows.store, version)));
+      const printed: Row[] = [];
+      for (const version of versions) {
+        printed.push(this.rowOf(rows.store, version));
+        if (printed.length % rowsPerTurn === 0) await new Promise<void>((resolve) => this.timers.soon(resolve));
+      }
+      rows.store.replace(printed);
       rows.store.loading = false;
     }
     rows.revision = this.revision;
