@@ -38,7 +38,7 @@ export function YamlTab({ target, object, state }: TabProps) {
         {lines.slice(0, limit).map((line, index) => {
           const [writer] = line.writers;
           const isRepeated = writer === undefined || writer === previous;
-          previous = writer ?? previous;
+          previous = writer;
           const colour = writer ? `writer-${managers.indexOf(writer.manager) % writerColours}` : '';
           return (
             <div key={index} class={`objects-line ${colour}`}>
