@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { Subjects } from '@orrery/bus';
 import { clusterName, type UnitStatus, UsageError } from '@orrery/cluster/basics';
 import { type History, HistoryError, openRecording, RemoteHistory } from '@orrery/history';
 import { askAdmin, isRunning, SocketPathError } from '../admin/admin-socket.driver.ts';
 import { type Cluster, chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
-import type { UpOptions } from '../command-line/command-line.ts';
+import { launcherFolder } from '../data-folder/launcher-folder.driver.ts';
 import { quoted } from '../terminal/quoted.ts';
 import type { sourceFlags } from './history-flags.ts';
 import { queryTimeoutMs, type RelayedResponse } from './relay-query.ts';
@@ -15,8 +16,9 @@ export interface HistorySource {
   readonly history: History;
   /** The cluster runs, so the history reaches the present. */
   readonly isLive: boolean;
-  /** Of the cluster's last start; `undefined` for a file. */
-  readonly options: UpOptions | undefined;
+  /** As of the cluster's last start; unknown for a file. */
+  readonly runtimeConfig?: readonly string[] | undefined;
+  readonly encryptionPath?: string | undefined;
 }
 
 const recorder = 'recorder-1';
@@ -29,7 +31,7 @@ export async function openHistory({ values }: Call<typeof sourceFlags>): Promise
     if (values.name !== undefined || values.data !== undefined) {
       throw new UsageError('choose either a recording with --file, or a cluster with --name or --data');
     }
-    return { history: await openRecording(values.file), isLive: false, options: undefined };
+    return { history: await openRecording(values.file), isLive: false };
   }
   const cluster = chosenCluster(values);
   const isLive = await isRunning(cluster.adminSocket).catch((error: unknown) => {
@@ -38,7 +40,10 @@ export async function openHistory({ values }: Call<typeof sourceFlags>): Promise
     throw error;
   });
   const history = isLive ? historyThroughLauncher(cluster) : await ofStopped(cluster);
-  return { history, isLive, options: lastOptions(cluster) };
+  const { runtimeConfig, apiFiles } = lastOptions(cluster) ?? {};
+  const typedPath = apiFiles?.['encryption-provider-config'];
+  const encryptionPath = typedPath && isLive ? resolve(await launcherFolder(cluster.root), typedPath) : typedPath;
+  return { history, isLive, runtimeConfig, encryptionPath };
 }
 
 function ofStopped(cluster: Cluster): Promise<History> {

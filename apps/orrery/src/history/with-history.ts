@@ -22,27 +22,27 @@ export async function withHistory<T>(
   work: (open: OpenHistory) => Promise<T>,
 ): Promise<T> {
   const source = await openHistory(call);
-  const { history, isLive, options } = source;
+  const { history, isLive, runtimeConfig } = source;
   // Clients get errors in their responses; the terminal is theirs.
   const host = systemHost({ dataFolder: '.', logger: new MemoryLogger([], {}, loggedMax) });
   const revisionOf = (when: string) => resolveMoment(history, when, isLive ? host.clock.now() : undefined);
   const decrypted = await decrypt(call, source, host);
   try {
-    return await work({ history: decrypted ?? history, runtimeConfig: options?.runtimeConfig, host, revisionOf });
+    return await work({ history: decrypted ?? history, runtimeConfig, host, revisionOf });
   } finally {
     await decrypted?.close();
   }
 }
 
 /** The cluster's own configuration may have been moved since: then everything else can still be read. */
-async function decrypt({ values, terminal }: Call<typeof readFlags>, { history, options }: HistorySource, host: Host) {
+async function decrypt({ values, terminal }: Call<typeof readFlags>, source: HistorySource, host: Host) {
   const given = values['encryption-provider-config'];
-  const path = given ?? options?.apiFiles?.['encryption-provider-config'];
+  const path = given ?? source.encryptionPath;
   if (path === undefined) return undefined;
   const { decryptHistory } = await import('@orrery/apiserver');
-  return decryptHistory(history, path, host).catch((error: unknown) => {
+  return decryptHistory(source.history, path, host).catch((error: unknown) => {
     if (given !== undefined) throw error;
-    terminal.warn(`encrypted objects cannot be read: ${errorMessage(error)}`);
+    terminal.warn(`encrypted objects cannot be read without --encryption-provider-config: ${errorMessage(error)}`);
     return undefined;
   });
 }
