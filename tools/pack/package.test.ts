@@ -19,9 +19,19 @@ describe('the installed package', () => {
     expect(await project.testExample('node-test')).toMatch(/ pass [1-9]\d*\n. fail 0\n/);
   });
 
+  it("serves a test cluster's dashboard", async () => {
+    const script = `import { startCluster } from 'orrery/controller';
+      const cluster = await startCluster();
+      console.log((await fetch((await cluster.dashboard()).origin + '/assets/main.js')).status);
+      await cluster.close();`;
+    expect(await project.run(process.execPath, ['--input-type=module', '-e', script])).toMatch(/200/);
+  });
+
   it('runs a cluster from the command line', async () => {
     expect(await orrery('up', '--bus=memory', '--port=0', `--owner=${process.pid}`)).toMatch(/ready/);
     expect(await orrery('events', 'registry.core.nodes')).toMatch(/ADDED +nodes node-1/);
+    const { url } = JSON.parse(await orrery('dashboard', '--json'));
+    expect((await fetch(new URL('/assets/main.js', url))).status).toBe(200);
     expect(await orrery('down')).toMatch(/stopped/);
   });
 });

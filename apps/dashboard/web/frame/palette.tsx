@@ -37,7 +37,7 @@ export function Palette({ onClose }: { onClose(): void }) {
         aria-expanded="true"
         aria-controls="commands"
         aria-activedescendant={selected < 0 ? undefined : `command-${selected}`}
-        placeholder="A pod, a view, a command, or a time such as 10m"
+        placeholder="An object, a view, a command, or a time such as 10m"
         value={query}
         onInput={({ currentTarget }) => {
           setQuery(currentTarget.value);
@@ -75,7 +75,7 @@ function searchCommands(q: string): Command[] {
   const views = q === '' ? [] : hasHistory.value ? ['objects', 'changes'] : ['objects'];
   return views.map((view) => ({
     group: 'Search',
-    title: `“${q}” in ${view === 'objects' ? 'pods' : view}`,
+    title: `“${q}” in ${view}`,
     run: () => navigate(href([view], { q })),
   }));
 }
