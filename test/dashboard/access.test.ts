@@ -110,7 +110,7 @@ it('gives history only to administrators, and takes it away with their binding',
   expect((await send('/api/history.diff', diff, session)).body.data).toBeDefined();
 
   const closed = once(await connect(session), 'close');
-  await cluster.api.delete(ClusterRoleBinding, { name: 'jane' });
+  await cluster.api.delete(ClusterRoleBinding, { namespace: '', name: 'jane' });
   await closed;
   expect((await send('/api/history.diff', diff, session)).body).toEqual(denied);
 });

@@ -9,7 +9,7 @@ import { checkScreen, useBrowser } from './browser.ts';
 const browser = useBrowser();
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await startCluster({ https: true });
+  cluster = await startCluster({ time: 'real', https: true });
 });
 afterAll(() => cluster.close());
 

@@ -20,7 +20,7 @@ describe('the installed package', () => {
   });
 
   it("serves a test cluster's dashboard", async () => {
-    const script = `import { startCluster } from 'orrery/controller';
+    const script = `import { startCluster } from 'orrery/testing';
       const cluster = await startCluster();
       console.log((await fetch((await cluster.dashboard()).origin + '/assets/main.js')).status);
       await cluster.close();`;
@@ -30,7 +30,7 @@ describe('the installed package', () => {
   it('runs a cluster from the command line', async () => {
     expect(await orrery('up', '--bus=memory', '--port=0', `--owner=${process.pid}`)).toMatch(/ready/);
     expect(await orrery('events', 'registry.core.nodes')).toMatch(/ADDED +nodes node-1/);
-    const { url } = JSON.parse(await orrery('dashboard', '--json'));
+    const [url] = (await orrery('dashboard', '--no-open')).split('\n');
     expect((await fetch(new URL('/assets/main.js', url))).status).toBe(200);
     expect(await orrery('down')).toMatch(/stopped/);
   });
