@@ -8,7 +8,7 @@ import { containerStatusesOf, getRequest, listPods, podSelectionOf } from './wor
 const streamsMax = 30;
 const tailLines = 200;
 /** Of one batch; the oldest lines are dropped. */
-const linesMax = 2_000;
+const linesMax = streamsMax * tailLines;
 const batchInterval: Milliseconds = 100;
 const retryDelay: Milliseconds = 2_000;
 const silenceMaxMs: Milliseconds = 24 * 3_600_000;

@@ -56,6 +56,7 @@ export function FaultControls({ aim, instances }: ControlsProps) {
           Kill
         </button>
       </div>
+      {isSilent && <p class="muted orrery-note">Pause and Kill need an instance that responds.</p>}
       {sharesProcess && (
         <p class="muted orrery-note">
           Services share one process here, so none can be killed, and a pause holds only messages and writes. Use{' '}

@@ -23,6 +23,14 @@ export const tilt = 0.79;
 export const orbits = { raft: 66, api: 152, services: 268, nodes: 384, rim: 456 } as const;
 
 const turn = 2 * Math.PI;
+/** Where clients are. */
+const corners = [
+  { x: -385, y: -322 },
+  { x: 385, y: -322 },
+  { x: -385, y: 322 },
+];
+/** The line of the first client should not seem to come from a service. */
+const clientAngles = corners.slice(0, 1).map(({ x, y }) => Math.atan2(y / tilt, x));
 
 export function onOrbit(orbit: number, angle: number): Point {
   return { x: orbit * Math.cos(angle), y: orbit * tilt * Math.sin(angle) };
@@ -50,14 +58,14 @@ export function placeBodies({ instances, nodes, belt, clients }: Picture): Map<s
     turn / 4,
   );
   const services = idsOf((service) => service !== 'storage' && service !== 'apiserver');
-  const serviceAngles = spread(services, orbits.services, 13, clearestStart(services.length, apiAngles, -turn * 0.45));
+  const serviceAngles = spread(
+    services,
+    orbits.services,
+    13,
+    clearestStart(services.length, [...apiAngles, ...clientAngles], -turn * 0.45),
+  );
   const outer = [...nodes.map(({ name }) => `node/${name}`), ...(belt ? ['belt'] : [])];
   spread(outer, orbits.nodes, 18, clearestStart(outer.length, [...apiAngles, ...serviceAngles], -turn * 0.08));
-  const corners = [
-    { x: -385, y: -322 },
-    { x: 385, y: -322 },
-    { x: -385, y: 322 },
-  ];
   for (const [index, corner] of corners.entries()) {
     if (index < clients.length) places.set(`client/${clients[index]}`, { ...corner, radius: 7 });
   }

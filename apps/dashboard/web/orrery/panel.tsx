@@ -58,7 +58,7 @@ function Overview({ picture, select }: Omit<PanelProps, 'selected'>) {
     ...picture.nodes.map((node) => ({ id: `node/${node.name}`, name: node.name, ...conditionOfNode(node) })),
   ].filter(({ tone }) => tone === 'bad' || tone === 'warn');
   const leaders = picture.instances.filter(({ leader }) => leader);
-  const requests = sumOf(flows, ({ to }) => to === 'api');
+  const requests = sumOf(flows, ({ from, to }) => (isLive ? to : from) === 'api');
   const mostWrites = writers?.users[0]?.writes ?? 1;
   return (
     <>
