@@ -117,7 +117,7 @@ it('keeps the rows while the API server is down, says so, and catches up', async
   const page = await open('/objects/configmaps?q=outage');
   await expectRows(page, ['outage-a']);
   await cluster.stop('apiserver-1');
-  await page.getByText('Out of date').waitFor();
+  await page.getByText('Out of date:').waitFor();
   await expectRows(page, ['outage-a']);
   await cluster.start('apiserver-1');
   await cluster.apply(configMap('outage-b'));

@@ -7,7 +7,14 @@ import type { Browser, Page } from 'playwright-core';
 import { launchChromium } from '../screenshot/chromium.ts';
 import { examplePod } from './cluster/example-objects.ts';
 import { OrreryCluster } from './cluster/orrery-cluster.ts';
-import { loadedBytes, pastListsMs, scrollFrames, tabMegabytes, writeToPixelMs } from './dashboard/page-probes.ts';
+import {
+  loadedBytes,
+  pastListsMs,
+  scrollFrames,
+  tabMegabytes,
+  withCpuMs,
+  writeToPixelMs,
+} from './dashboard/page-probes.ts';
 import { createMany, endpointOf } from './http/api-load.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
 import { standingTargets } from './report/standing-targets.ts';
@@ -49,7 +56,7 @@ export const dashboard: Benchmark = {
           target: standingTargets.firstLoadKb,
         },
         ...(await opening(page)),
-        ...(await whileWriting(api, () => liveList(browser, page, api))),
+        ...(await whileWriting(api, () => liveList(browser, page, api, bench))),
         ...(await pastList(page, api)),
       ];
     } finally {
@@ -71,8 +78,11 @@ async function opening(page: Page): Promise<Figure[]> {
   ];
 }
 
-async function liveList(browser: Browser, page: Page, api: HttpApiClient): Promise<Figure[]> {
-  const { frames, blank } = await scrollFrames(page, scrollMs);
+async function liveList(browser: Browser, page: Page, api: HttpApiClient, { progress }: Bench): Promise<Figure[]> {
+  const [{ frames, blank }, cpuMs] = await withCpuMs(page, () => scrollFrames(page, scrollMs));
+  progress(
+    `frames: p50 ${median(frames).toFixed(1)} ms, with ${(cpuMs / frames.length).toFixed(1)} ms of the page's CPU each`,
+  );
   const latencies: number[] = [];
   for (let index = 0; index < markedWrites; index++)
     latencies.push(await writeToPixelMs(page, `Mark${index}`, () => setReason(api, 0, `Mark${index}`)));

@@ -70,6 +70,21 @@ export function pastListsMs(page: Page, revisions: readonly number[]): Promise<n
   })()`);
 }
 
+/** The CPU time of the page's main thread during `work`. Unlike frame times, it hardly depends on the host's load. */
+export async function withCpuMs<T>(page: Page, work: () => Promise<T>): Promise<[T, number]> {
+  const session = await page.context().newCDPSession(page);
+  await session.send('Performance.enable', { timeDomain: 'threadTicks' });
+  const usedMs = async () => {
+    const { metrics } = await session.send('Performance.getMetrics');
+    return 1000 * (metrics.find(({ name }) => name === 'TaskDuration')?.value ?? Number.NaN);
+  };
+  const beforeMs = await usedMs();
+  const result = await work();
+  const spentMs = (await usedMs()) - beforeMs;
+  await session.detach();
+  return [result, spentMs];
+}
+
 /** Of the largest renderer process. */
 export async function tabMegabytes(browser: Browser): Promise<number> {
   const session = await browser.newBrowserCDPSession();

@@ -2,9 +2,9 @@
 // biome-ignore-all lint/a11y/useFocusableInteractive: the grid has the focus, and names its active row
 // biome-ignore-all lint/a11y/useKeyWithClickEvents: the grid handles the keys
 import type { RefObject } from 'preact';
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { ListRow, ListWindow } from '../../src/objects/protocol.ts';
-import { navigate, setParams } from '../navigation/index.ts';
+import { navigate, param, setParams } from '../navigation/index.ts';
 import { addressHref } from './links.ts';
 import { Dot } from './status.tsx';
 
@@ -55,13 +55,12 @@ export function ListGrid({ list, grid, sort, isWide, hasNamespace, onRange }: Gr
   const columns = columnsOf(list, isWide, hasNamespace);
   const template = useTemplate(columns, list.rows);
   const rowAt = (index: number) => list.rows[index - list.offset];
-  const hrefOf = (row: ListRow) => addressHref({ ...row, kind: list.kind.id });
   const onKeyDown = (event: KeyboardEvent) => {
     const element = grid.current;
     if (!element || event.target !== element || event.metaKey || event.ctrlKey || event.altKey) return;
     const row = rowAt(active);
     const move = moveOf(event.key, screenRows - 2);
-    if (event.key === 'Enter' && row) navigate(hrefOf(row));
+    if (event.key === 'Enter' && row) navigate(addressHref({ ...row, kind: list.kind.id }));
     if (move === undefined) return;
     event.preventDefault();
     const next = Math.max(0, Math.min(active + move, list.matching - 1));
@@ -74,8 +73,6 @@ export function ListGrid({ list, grid, sort, isWide, hasNamespace, onRange }: Gr
   };
   const start = Math.max(0, Math.min(first, list.matching - screenRows) - 2);
   const indexes = Array.from({ length: Math.min(screenRows + 4, list.matching - start) }, (_, index) => start + index);
-  const linked =
-    columns.find(({ name }) => name === 'Name') ?? columns.find(({ name }) => name === 'Reason') ?? columns[0];
   return (
     <div
       ref={grid}
@@ -85,7 +82,7 @@ export function ListGrid({ list, grid, sort, isWide, hasNamespace, onRange }: Gr
       aria-label={list.kind.resource}
       aria-rowcount={list.matching + 1}
       aria-activedescendant={indexes.includes(active) && rowAt(active) ? `row-${active}` : undefined}
-      style={{ '--columns': template }}
+      style={template}
       onScroll={({ currentTarget }) => setFirst(Math.floor(currentTarget.scrollTop / rowHeight))}
       onKeyDown={onKeyDown}
     >
@@ -94,41 +91,67 @@ export function ListGrid({ list, grid, sort, isWide, hasNamespace, onRange }: Gr
           <Heading key={column.name} column={column} sort={sort} />
         ))}
       </div>
-      <div
-        class="objects-body"
-        role="rowgroup"
-        style={{ height: `${list.matching * rowHeight}px`, paddingTop: `${start * rowHeight}px` }}
-      >
-        {indexes.map((index) => {
-          const row = rowAt(index);
-          if (!row) return <div key={index} class="objects-row objects-pending" />;
-          const open = ({ target }: MouseEvent) =>
-            !(target as Element).closest('a') && getSelection()?.isCollapsed && navigate(hrefOf(row));
-          return (
-            <div
-              key={index}
-              id={`row-${index}`}
-              class={`objects-row ${row.tone}`}
-              role="row"
-              aria-rowindex={index + 2}
-              aria-selected={index === active}
-              onClick={open}
-            >
-              {columns.map((column) => (
-                <Cell
-                  key={column.name}
-                  name={column.name}
-                  text={column.text(row)}
-                  row={row}
-                  href={column === linked ? hrefOf(row) : undefined}
-                />
-              ))}
-            </div>
-          );
-        })}
+      <div class="objects-body" role="rowgroup" style={{ height: `${list.matching * rowHeight}px` }}>
+        {indexes.map((index) => (
+          <Row
+            key={index}
+            index={index}
+            row={rowAt(index)}
+            kind={list.kind.id}
+            columns={columns}
+            isActive={index === active}
+          />
+        ))}
       </div>
     </div>
   );
+}
+
+/** Rendered again only when it changes, and laid out independently of the others. */
+function Row({
+  index,
+  row,
+  kind,
+  columns,
+  isActive,
+}: {
+  index: number;
+  row: ListRow | undefined;
+  kind: string;
+  columns: readonly Column[];
+  isActive: boolean;
+}) {
+  const at = param('at');
+  return useMemo(() => {
+    const style = { top: `${index * rowHeight}px` };
+    if (!row) return <div class="objects-row objects-pending" style={style} />;
+    const href = addressHref({ ...row, kind });
+    const linked =
+      columns.find(({ name }) => name === 'Name') ?? columns.find(({ name }) => name === 'Reason') ?? columns[0];
+    const open = ({ target }: MouseEvent) =>
+      !(target as Element).closest('a') && getSelection()?.isCollapsed && navigate(href);
+    return (
+      <div
+        id={`row-${index}`}
+        class={`objects-row ${row.tone}`}
+        style={style}
+        role="row"
+        aria-rowindex={index + 2}
+        aria-selected={isActive}
+        onClick={open}
+      >
+        {columns.map((column) => (
+          <Cell
+            key={column.name}
+            name={column.name}
+            text={column.text(row)}
+            row={row}
+            href={column === linked ? href : undefined}
+          />
+        ))}
+      </div>
+    );
+  }, [JSON.stringify(row), columns.map(({ name }) => name).join(), isActive, at]);
 }
 
 function Cell({ name, text, row, href }: { name: string; text: string; row: ListRow; href: string | undefined }) {
@@ -193,7 +216,7 @@ const characterWidth = 7.5;
 const columnWidthMax = 420;
 
 /** Columns grow to fit the rows that were seen, and never shrink, so that scrolling does not move them. */
-function useTemplate(columns: readonly Column[], rows: readonly ListRow[]): string {
+function useTemplate(columns: readonly Column[], rows: readonly ListRow[]) {
   const widths = useRef(new Map<string, number>()).current;
   const tracks = columns.map(({ name, text }) => {
     const length = Math.max(
@@ -202,7 +225,10 @@ function useTemplate(columns: readonly Column[], rows: readonly ListRow[]): stri
     );
     const width = Math.max(widths.get(name) ?? 0, Math.min(Math.ceil(length * characterWidth) + 28, columnWidthMax));
     widths.set(name, width);
-    return `minmax(${Math.min(width, Math.max(160, width / 2))}px, ${width}fr)`;
+    return { width, widthMin: Math.min(width, Math.max(160, width / 2)) };
   });
-  return tracks.join(' ');
+  return {
+    '--columns': tracks.map(({ width, widthMin }) => `minmax(${widthMin}px, ${width}fr)`).join(' '),
+    '--width': `${tracks.reduce((sum, { widthMin }) => sum + widthMin, 0)}px`,
+  };
 }
