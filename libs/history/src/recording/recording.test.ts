@@ -167,7 +167,7 @@ it.each([1, 2, 3, 4, 5, 6])(
       async () => disk.freeUp(),
       () => recorder.reopen(),
       () => {
-        disk.crash({ torn: random });
+        disk.crash({ tornTail: random });
         return recorder.reopen();
       },
     ];
