@@ -12,6 +12,7 @@ import {
   ReplicaSet,
   type ResourceType,
 } from '@orrery/api/objects';
+import type { BusApiClient } from '@orrery/client';
 import { collectionPath } from '@orrery/client';
 import { SeededRandom } from '@orrery/runtime';
 import { startCluster, type TestCluster } from '@orrery/testing';
@@ -111,13 +112,13 @@ class RandomWorkload {
       apply(CronTab, { kind: 'CronTab', spec: { cronSpec: '* * * * *', replicas: value } }),
       apply(CronTab, { kind: 'CronTab', spec: { cronSpec: `${value} * * * *` } }),
       () => api.delete<ApiObject>(this.oneOf([ConfigMap, Deployment, CronTab]), key),
-      () => api.deleteCollection(Pod, { namespace: key.namespace }),
+      () => (api as BusApiClient).deleteCollection(Pod, { namespace: key.namespace }),
       () => api.create(Namespace, { metadata: { name: 'shop' } }),
       () => api.create(CustomResourceDefinition, definition),
       () =>
         value === 0
-          ? api.delete(CustomResourceDefinition, definition.metadata as { name: string })
-          : api.delete(Namespace, { name: 'shop' }),
+          ? api.delete(CustomResourceDefinition, { namespace: '', name: definition.metadata.name ?? '' })
+          : api.delete(Namespace, { namespace: '', name: 'shop' }),
     ]);
     await this.cluster.settle(request()).catch((error: unknown) => {
       // A missing namespace or CRD, or a name that is taken.

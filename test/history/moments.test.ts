@@ -45,10 +45,11 @@ it.each([
   ['1h', /is before the recording, which covers revision \d+ \(2026-/],
   ['2562047h', /is before the recording/],
   ['999999', /revision 999999 is after the recording/],
+  ['2040-01-01T00:00:00Z', /2040-01-01T00:00:00Z is after the recording/],
   ['yesterday', /"yesterday" is not a point in time: use a revision/],
   ['', /is not a point in time/],
 ])('rejects %j', async (when, message) => {
-  await expect(resolveMoment(history, when)).rejects.toThrow(message);
+  await expect(resolveMoment(history, when, cluster.time.now())).rejects.toThrow(message);
 });
 
 it('lists what differs between two revisions, in either direction, without values of Secrets', async () => {

@@ -52,7 +52,7 @@ beforeAll(async () => {
   await api.patch(Deployment, key('web'), { type: 'merge', body: { spec: { replicas: 1 } } });
   await api.patch(Secret, key('token'), { type: 'merge', body: { stringData: { word: 'other' } } });
   await api.delete(ConfigMap, key('settings'));
-  await api.delete(CustomResourceDefinition, cronTabDefinition.metadata);
+  await api.delete(CustomResourceDefinition, { namespace: '', name: cronTabDefinition.metadata.name ?? '' });
   await cluster.time.advance(2 * 60_000);
   past = await cluster.at(metadata.resourceVersion ?? '');
   writeFileSync(join(folder, 'kubeconfig'), await past.kubeconfig());
@@ -83,7 +83,11 @@ describe('cluster.at', () => {
   it('sends the initial events of a watch, and ends it on close', async () => {
     const watched = await cluster.at(past.revision);
     const names: string[] = [];
-    for await (const event of await watched.api.watch(Deployment, { namespace: 'default' })) {
+    for await (const event of await watched.api.watch(Deployment, {
+      namespace: 'default',
+      resourceVersion: '0',
+      signal: new AbortController().signal,
+    })) {
       if (event.type !== 'ADDED') continue;
       names.push(event.object.metadata.name);
       void watched.close();

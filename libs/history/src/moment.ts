@@ -17,6 +17,8 @@ export async function resolveMoment(history: History, when: When, nowMs?: Millis
     throw new HistoryError('invalid', `${JSON.stringify(text)} is not a point in time: use ${forms}`);
   }
   if (timeMs < span.first.timeMs) throw notRecorded(`${formatTime(timeMs)} is before the recording`, span);
+  if (timeMs > Math.max(nowMs ?? Number.POSITIVE_INFINITY, span.last.timeMs))
+    throw notRecorded(`${formatTime(timeMs)} is after the recording`, span);
   const gap = span.gaps.find(({ after, before }) => timeMs > after.timeMs && timeMs < before.timeMs);
   if (gap) throw inGap(formatTime(timeMs), gap);
   return history.revisionAt(timeMs);

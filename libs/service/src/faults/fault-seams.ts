@@ -1,7 +1,7 @@
 import type { Bus, Log, LogEntry } from '@orrery/bus';
 import { type Disk, type DiskFile, holdTime } from '@orrery/runtime';
-import { TrafficCounter } from '../instance/traffic-counter.ts';
 import type { ServiceContext } from '../service.ts';
+import { TrafficCounter } from '../traffic/traffic-counter.ts';
 import type { FaultHooks } from './fault-hooks.ts';
 import type { FaultOrders } from './fault-orders.ts';
 import type { FaultyFollower } from './faulty-follower.ts';
