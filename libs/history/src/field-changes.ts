@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { ApiObject } from '@orrery/api/objects';
+import { type ApiObject, isRecord } from '@orrery/api/objects';
 import { HistoryError, type ObjectRef } from './history.ts';
 import { maskSecrets } from './mask-secrets.ts';
 
@@ -13,8 +13,6 @@ export interface FieldChange {
 
 /** A key of a map, or of a list item its index, `name` or `type`. */
 export type FieldPath = readonly string[];
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** They change with every write. */
 const bookkeeping = new Set(['metadata.resourceVersion', 'metadata.managedFields']);
@@ -56,7 +54,7 @@ export function valueAt(root: unknown, path: FieldPath): unknown {
       value =
         value.find((item) => itemKey !== undefined && item[itemKey] === key) ??
         (/^\d+$/.test(key) ? value[Number(key)] : undefined);
-    } else value = isFields(value) && Object.hasOwn(value, key) ? value[key] : undefined;
+    } else value = isRecord(value) && Object.hasOwn(value, key) ? value[key] : undefined;
   }
   return value;
 }
@@ -74,7 +72,7 @@ function changedPaths(before: unknown, after: unknown, steps: FieldPath, path: s
 
 /** Each key with its part of a path; `undefined` for values that are compared as a whole. */
 function childrenOf(before: unknown, after: unknown): [key: string, text: string][] | undefined {
-  if (isFields(before) && isFields(after)) {
+  if (isRecord(before) && isRecord(after)) {
     return Object.keys({ ...before, ...after }).map((key) => [
       key,
       plainKey.test(key) ? `.${key}` : `[${JSON.stringify(key)}]`,
@@ -94,11 +92,7 @@ const comparedItemsMax = 400;
 /** The field that tells the items apart, if there is one. */
 function itemKeyOf(items: readonly unknown[]): string | undefined {
   return itemKeys.find((key) => {
-    const names = items.map((item) => (isFields(item) ? item[key] : undefined));
+    const names = items.map((item) => (isRecord(item) ? item[key] : undefined));
     return names.every((name) => typeof name === 'string') && new Set(names).size === items.length;
   });
-}
-
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

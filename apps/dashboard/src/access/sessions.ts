@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { type Clock, type Milliseconds, systemIds } from '@orrery/runtime';
+import { BoundedMap, type Clock, type Milliseconds, systemIds } from '@orrery/runtime';
 import { problemOf, RequestError, type Session, type UserApi } from '../endpoint/index.ts';
 import { type Identity, identify } from './identity.ts';
 
@@ -24,7 +24,10 @@ interface Entry {
 
 /** One-time tokens, and the sessions that they become. Both are kept by digest, and only in memory. */
 export class Sessions {
-  private readonly tokens = new Map<string, { readonly credentials: Credentials; readonly expiresMs: Milliseconds }>();
+  private readonly tokens = new BoundedMap<
+    string,
+    { readonly credentials: Credentials; readonly expiresMs: Milliseconds }
+  >(tokensMax);
   private readonly entries = new Map<string, Entry>();
 
   /** `clock` is the real one. */
@@ -33,7 +36,6 @@ export class Sessions {
   issueToken(credentials: Credentials): string {
     const token = this.secret();
     this.tokens.set(digest(token), { credentials, expiresMs: this.clock.now() + tokenLifeMs });
-    for (const key of [...this.tokens.keys()].slice(0, -tokensMax)) this.tokens.delete(key);
     return token;
   }
 
