@@ -48,7 +48,7 @@ export async function readPayload(
 
 /** A copy, since typed arrays must be aligned. */
 export function numbersOf(payload: Uint8Array): Float64Array {
-  return new Float64Array(Uint8Array.from(payload).buffer, 0, payload.length >>> 3);
+  return new Float64Array(new Uint8Array(payload).buffer, 0, payload.length >>> 3);
 }
 
 export function bytesOf({ buffer, byteOffset, byteLength }: ArrayBufferView): Buffer {

@@ -1,4 +1,4 @@
-import { BoundedMap, type Milliseconds, Turns } from '@orrery/runtime';
+import { type Milliseconds, Turns } from '@orrery/runtime';
 import { changeOf, changesObject, type Event, keyOf, versionOf } from '../events.ts';
 import {
   type Change,
@@ -11,17 +11,14 @@ import {
 } from '../history.ts';
 import { checkedRevision } from '../moment.ts';
 import { spanOf } from '../spans.ts';
+import { IndexCache } from './index-cache.ts';
 import { isCount, type Segment } from './segment.ts';
-import type { SegmentIndex } from './segment-index.ts';
 import { SegmentReader } from './segment-reader.ts';
-
-/** About a million revisions, at 8 bytes each. */
-const cachedIndexesMax = 128;
 
 /** The queries of `History`, over segments. */
 export class SegmentHistory implements History {
   private readonly turns = new Turns();
-  private readonly indexCache = new BoundedMap<Segment, SegmentIndex>(cachedIndexesMax);
+  private readonly indexCache = new IndexCache();
 
   /** Oldest first. They change only inside `exclusively`, except that the last one may gain pending records. */
   constructor(protected readonly segments: Segment[]) {}

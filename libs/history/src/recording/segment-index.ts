@@ -44,6 +44,26 @@ export function candidates({ tags }: SegmentIndex, selection: Selection, from: n
   return records;
 }
 
+/** Objects that only share a tag with the wanted ones. Once one record has shown that, the blocks of the object's other records need not be read. */
+export class OtherObjects {
+  private readonly records = new Set<number>();
+
+  constructor(private readonly index: SegmentIndex) {}
+
+  /** With the records that replace it. */
+  add(record: number): void {
+    for (let at = record; at !== notReplaced && !this.records.has(at); at = this.index.replacedBy[at] ?? notReplaced) {
+      this.records.add(at);
+    }
+  }
+
+  /** Finds older records too, if they are asked for from the newest to the oldest. */
+  includes(record: number): boolean {
+    if (this.records.has(this.index.replacedBy[record] ?? notReplaced)) this.records.add(record);
+    return this.records.has(record);
+  }
+}
+
 export function indexBytes(blocks: number, records: number): number {
   return frameHeaderBytes + blocks * blockEntryBytes + records * 8;
 }

@@ -4,8 +4,16 @@ import { changesObject, type Event, isSelected } from '../events.ts';
 import type { Selection } from '../history.ts';
 import { decodeBlock } from './blocks.ts';
 import { damaged, FrameKind, readPayload } from './frames.ts';
+import { IndexCache } from './index-cache.ts';
 import { isCount, recordCount, type Segment } from './segment.ts';
-import { type BlockEntry, candidates, decodeIndex, indexBytes, type SegmentIndex } from './segment-index.ts';
+import {
+  type BlockEntry,
+  candidates,
+  decodeIndex,
+  indexBytes,
+  OtherObjects,
+  type SegmentIndex,
+} from './segment-index.ts';
 
 /** One query's access to a segment, which must not write a block meanwhile. The file is opened only if it is needed. Throws `HistoryError`. */
 export class SegmentReader {
@@ -13,7 +21,7 @@ export class SegmentReader {
 
   constructor(
     private readonly segment: Segment,
-    private readonly indexCache = new Map<Segment, SegmentIndex>(),
+    private readonly indexCache = new IndexCache(),
   ) {}
 
   /** The last write of each object that existed at the revision, in batches. */
@@ -21,21 +29,21 @@ export class SegmentReader {
     const index = await this.index();
     const end = this.recordAfter(revision);
     const records = candidates(index, selection, 0, end).filter((record) => (index.replacedBy[record] ?? 0) >= end);
-    for await (const events of this.events(index, records)) yield events.filter((one) => isSelected(one, selection));
+    yield* this.events(index, records, selection);
   }
 
   /** In batches. `after` is exclusive, `upTo` inclusive. */
   async *changes(after: number, upTo: number, selection: Selection, newestFirst: boolean): AsyncGenerator<Event[]> {
     const index = await this.index();
     const records = candidates(index, selection, this.recordAfter(after), this.recordAfter(upTo));
-    for await (const events of this.events(index, newestFirst ? records.reverse() : records)) {
-      yield events.filter((event) => changesObject(event) && isSelected(event, selection));
+    for await (const events of this.events(index, newestFirst ? records.reverse() : records, selection)) {
+      yield events.filter(changesObject);
     }
   }
 
   /** Of a revision behind the checkpoint. */
   async eventAt(revision: number): Promise<Event | undefined> {
-    for await (const [event] of this.events(await this.index(), [this.recordAfter(revision - 1)])) return event;
+    for await (const [event] of this.events(await this.index(), [this.recordAfter(revision - 1)], {})) return event;
     return undefined;
   }
 
@@ -58,7 +66,7 @@ export class SegmentReader {
     const fits = ({ offset, bytes }: BlockEntry) =>
       [offset, bytes].every(isCount) && offset + bytes <= segment.dataBytes;
     if (!index.blocks.every(fits)) throw damaged(segment.name, 'its index points outside of it');
-    this.indexCache.set(segment, index);
+    this.indexCache.add(segment, index);
     return index;
   }
 
@@ -75,18 +83,30 @@ export class SegmentReader {
     return objectCount + Math.min(Math.max(revision, first.revision), last.revision) - first.revision;
   }
 
-  /** One batch for each block. `records` ascend or descend. */
-  private async *events(index: SegmentIndex, records: readonly number[]): AsyncGenerator<Event[]> {
+  /** The selected ones, in one batch for each block. `records` ascend or descend. */
+  private async *events(
+    index: SegmentIndex,
+    records: readonly number[],
+    selection: Selection,
+  ): AsyncGenerator<Event[]> {
+    const others = new OtherObjects(index);
     for (let next = 0; next < records.length; ) {
-      const { firstRecord, stored } = await this.blockWith(index, records[next] as number);
-      const events: Event[] = [];
-      for (; next < records.length; next++) {
-        const record = stored[(records[next] as number) - firstRecord];
-        if (record === undefined) break;
-        // A copy, or each object would keep its whole block in memory.
-        events.push(this.decode(Buffer.from(record)));
+      if (others.includes(records[next] as number)) {
+        next++;
+        continue;
       }
-      if (events.length === 0) throw damaged(this.segment.name, 'a record of its index is missing');
+      const { firstRecord, stored } = await this.blockWith(index, records[next] as number);
+      const [events, first]: [Event[], number] = [[], next];
+      for (; next < records.length; next++) {
+        const record = records[next] as number;
+        const bytes = stored[record - firstRecord];
+        if (bytes === undefined) break;
+        // A copy, or each object would keep its whole block in memory.
+        const event = this.decode(Buffer.from(bytes));
+        if (isSelected(event, selection)) events.push(event);
+        else others.add(record);
+      }
+      if (next === first) throw damaged(this.segment.name, 'a record of its index is missing');
       yield events;
     }
   }
