@@ -6,8 +6,7 @@ import { type Range, rangesOf, spanOf } from '../spans.ts';
 import { type ByteSource, damaged, encodeFrame, FrameKind, frameHeaderBytes, readPayload } from './frames.ts';
 import { readSummary, type Segment, sealedBytes } from './segment.ts';
 import { SegmentHistory } from './segment-history.ts';
-import { lastState } from './segment-reader.ts';
-import { type EventBatches, type SegmentFile, SegmentWriter } from './segment-writer.ts';
+import { type SegmentFile, SegmentWriter, type State } from './segment-writer.ts';
 
 /** An exported recording is this line, sealed segments, and an `end` frame. */
 const format = 'orrery recording ';
@@ -70,7 +69,7 @@ class Export {
       if (oldest.revision > last.revision) return;
       if (oldest.revision > after) return this.copy({ first: oldest, last });
       for (const event of denseEvents(writer.last, changes, changes.length < pageSize ? last : undefined)) {
-        if (writer.isFull) writer = await this.startSegment(writer.last, lastState(writer));
+        if (writer.isFull) writer = await this.startSegment(writer.last, writer);
         writer.add(event);
         if (writer.hasFullBlock) await writer.flush();
       }
@@ -83,7 +82,7 @@ class Export {
     return spanOf(this.written);
   }
 
-  private async startSegment(moment: Moment, objects: EventBatches): Promise<SegmentWriter> {
+  private async startSegment(moment: Moment, objects: State): Promise<SegmentWriter> {
     await this.seal();
     this.writer = await SegmentWriter.create('export', this.file, moment, objects);
     return this.writer;

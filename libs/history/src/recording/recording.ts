@@ -3,8 +3,7 @@ import type { Event } from '../events.ts';
 import type { Moment } from '../history.ts';
 import { readSummary, type Segment, type SegmentSummary, sealedBytes } from './segment.ts';
 import { SegmentHistory } from './segment-history.ts';
-import { lastState } from './segment-reader.ts';
-import { type EventBatches, SegmentWriter } from './segment-writer.ts';
+import { SegmentWriter, type State } from './segment-writer.ts';
 
 /** The oldest segments are removed beyond either limit. The newest always stays, even if its checkpoint alone is larger. */
 export interface Retention {
@@ -69,7 +68,7 @@ export class Recording extends SegmentHistory {
   }
 
   /** Continues from this state, which is not older than `last`. The revisions in between become a gap. */
-  checkpoint(moment: Moment, objects: EventBatches): Promise<void> {
+  checkpoint(moment: Moment, objects: State): Promise<void> {
     invariant(moment.revision >= (this.last?.revision ?? 0), `a checkpoint at ${moment.revision} goes back`);
     return this.exclusively(() => this.startSegment(moment, objects));
   }
@@ -94,7 +93,7 @@ export class Recording extends SegmentHistory {
   async maintain(): Promise<void> {
     await this.flush();
     const writer = this.active?.writer;
-    if (writer && this.isComplete(writer)) await this.checkpoint(writer.last, lastState(writer));
+    if (writer && this.isComplete(writer)) await this.checkpoint(writer.last, writer);
   }
 
   /** Removes everything, oldest first, so that an interruption leaves a valid recording. */
@@ -119,7 +118,7 @@ export class Recording extends SegmentHistory {
   }
 
   /** Each file is synced before the next one exists, so a power cut can tear only the newest. */
-  private async startSegment({ revision, timeMs }: Moment, objects: EventBatches): Promise<void> {
+  private async startSegment({ revision, timeMs }: Moment, objects: State): Promise<void> {
     const previous = this.active;
     const summary = await previous?.writer.seal();
     await previous?.file.sync();

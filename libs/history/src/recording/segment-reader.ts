@@ -41,6 +41,11 @@ export class SegmentReader {
     }
   }
 
+  /** The bytes of the records, which ascend, in batches. Each keeps its whole block in memory. */
+  async *stored(records: readonly number[]): AsyncGenerator<Uint8Array[]> {
+    for await (const { stored } of this.batches(await this.index(), records)) yield stored;
+  }
+
   /** Of a revision behind the checkpoint. */
   async eventAt(revision: number): Promise<Event | undefined> {
     for await (const [event] of this.events(await this.index(), [this.recordAfter(revision - 1)], {})) return event;
@@ -90,24 +95,37 @@ export class SegmentReader {
     selection: Selection,
   ): AsyncGenerator<Event[]> {
     const others = new OtherObjects(index);
+    for await (const { first, stored } of this.batches(index, records, others)) {
+      // A copy, or each object would keep its whole block in memory. One for all, since each buffer adds to the next garbage collection.
+      const copy = Buffer.concat(stored);
+      const events: Event[] = [];
+      let end = 0;
+      for (const [at, { length }] of stored.entries()) {
+        end += length;
+        const event = this.decode(copy.subarray(end - length, end));
+        if (isSelected(event, selection)) events.push(event);
+        else others.add(records[first + at] as number);
+      }
+      yield events;
+    }
+  }
+
+  /** The bytes of `records`, from the position `first` on, for each block. Reads no block only for one of `others`. */
+  private async *batches(index: SegmentIndex, records: readonly number[], others?: OtherObjects) {
     for (let next = 0; next < records.length; ) {
-      if (others.includes(records[next] as number)) {
+      if (others?.includes(records[next] as number)) {
         next++;
         continue;
       }
-      const { firstRecord, stored } = await this.blockWith(index, records[next] as number);
-      const [events, first]: [Event[], number] = [[], next];
+      const block = await this.blockWith(index, records[next] as number);
+      const [first, stored]: [number, Uint8Array[]] = [next, []];
       for (; next < records.length; next++) {
-        const record = records[next] as number;
-        const bytes = stored[record - firstRecord];
+        const bytes = block.stored[(records[next] as number) - block.firstRecord];
         if (bytes === undefined) break;
-        // A copy, or each object would keep its whole block in memory.
-        const event = this.decode(Buffer.from(bytes));
-        if (isSelected(event, selection)) events.push(event);
-        else others.add(record);
+        stored.push(bytes);
       }
-      if (next === first) throw damaged(this.segment.name, 'a record of its index is missing');
-      yield events;
+      if (stored.length === 0) throw damaged(this.segment.name, 'a record of its index is missing');
+      yield { first, stored };
     }
   }
 
@@ -142,15 +160,5 @@ export class SegmentReader {
     } catch (error) {
       throw damaged(this.segment.name, 'a record cannot be decoded', error);
     }
-  }
-}
-
-/** The state at the segment's end, for the checkpoint of the next one. */
-export async function* lastState(segment: Segment): AsyncGenerator<Event[]> {
-  const reader = new SegmentReader(segment);
-  try {
-    yield* reader.objectsAt(segment.last.revision, {});
-  } finally {
-    await reader.close();
   }
 }

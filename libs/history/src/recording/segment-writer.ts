@@ -6,9 +6,12 @@ import { blockBytes, decodeBlock, encodeBlock } from './blocks.ts';
 import { decodeFrame, encodeFrame, FrameKind, frameHeaderBytes, numbersOf } from './frames.ts';
 import { encodeSummary, type Segment, type SegmentSummary } from './segment.ts';
 import { type BlockEntry, encodeIndex, notReplaced, tagOf } from './segment-index.ts';
+import { SegmentReader } from './segment-reader.ts';
 
 export type SegmentFile = Pick<DiskFile, 'size' | 'read' | 'append' | 'truncate'>;
 export type EventBatches = AsyncIterable<readonly Event[]> | Iterable<readonly Event[]>;
+/** The objects of a checkpoint: as given, or those at the end of another segment. */
+export type State = EventBatches | SegmentWriter;
 
 /** A query reads at most one segment's changes. These limits grow with the checkpoint, so that copying it stays a fraction of the work. */
 const changesMax = 32_768;
@@ -42,14 +45,9 @@ export class SegmentWriter implements Segment {
   ) {}
 
   /** Appends a checkpoint to the file. */
-  static async create(name: string, file: SegmentFile, moment: Moment, objects: EventBatches): Promise<SegmentWriter> {
+  static async create(name: string, file: SegmentFile, moment: Moment, state: State): Promise<SegmentWriter> {
     const writer = new SegmentWriter(name, file, file.size);
-    for await (const batch of objects) {
-      for (const event of batch) {
-        writer.addRecord({ ...event, cause: undefined });
-        if (writer.hasFullBlock) await writer.flush();
-      }
-    }
+    await (state instanceof SegmentWriter ? writer.copyObjects(state) : writer.addObjects(state));
     await writer.flush();
     await writer.write(encodeFrame(FrameKind.checkpoint, Float64Array.of(moment.revision, moment.timeMs)));
     writer.endCheckpoint(moment);
@@ -123,6 +121,33 @@ export class SegmentWriter implements Segment {
     await this.cutTail();
     await this.file.append(Buffer.concat([encodeIndex(this.unsealed.index), encodeSummary(summary)]));
     return summary;
+  }
+
+  private async addObjects(objects: EventBatches): Promise<void> {
+    for await (const batch of objects) {
+      for (const event of batch) {
+        this.addRecord({ ...event, cause: undefined });
+        if (this.hasFullBlock) await this.flush();
+      }
+    }
+  }
+
+  /** Without decoding them, which in a large cluster takes seconds, on a thread that may be the API server's too. */
+  private async copyObjects(source: SegmentWriter): Promise<void> {
+    const objects = [...source.current].sort(([, a], [, b]) => a - b);
+    const { pending, index } = this.unsealed;
+    for await (const batch of new SegmentReader(source).stored(objects.map(([, record]) => record))) {
+      for (const bytes of batch) {
+        const [key, record] = objects[index.tags.length] as [string, number];
+        this.current.set(key, index.tags.length);
+        index.tags.push(source.unsealed.index.tags[record] as number);
+        index.replacedBy.push(notReplaced);
+        pending.push(bytes);
+        this.pendingTimes.push(0);
+        this.plainBytes.all += bytes.length;
+        if (this.hasFullBlock) await this.flush();
+      }
+    }
   }
 
   private addRecord(event: Event): void {
