@@ -52,7 +52,8 @@ export function ListGrid({ list, grid, sort, isWide, hasNamespace, onRange }: Gr
   const count = (Math.ceil(screenRows / step) + 3) * step;
   useLayoutEffect(() => onRange({ offset, count }), [offset, count]);
 
-  const columns = columnsOf(list, isWide, hasNamespace);
+  const names = list.columns.map(({ name }) => name).join();
+  const columns = useMemo(() => columnsOf(list, isWide, hasNamespace), [list.kind.id, names, isWide, hasNamespace]);
   const template = useTemplate(columns, list.rows);
   const rowAt = (index: number) => list.rows[index - list.offset];
   const onKeyDown = (event: KeyboardEvent) => {
@@ -122,6 +123,7 @@ function Row({
   isActive: boolean;
 }) {
   const at = param('at');
+  const content = useMemo(() => JSON.stringify(row), [row]);
   return useMemo(() => {
     const style = { top: `${index * rowHeight}px` };
     if (!row) return <div class="objects-row objects-pending" style={style} />;
@@ -151,7 +153,7 @@ function Row({
         ))}
       </div>
     );
-  }, [JSON.stringify(row), columns.map(({ name }) => name).join(), isActive, at]);
+  }, [content, columns, isActive, at]);
 }
 
 function Cell({ name, text, row, href }: { name: string; text: string; row: ListRow; href: string | undefined }) {
@@ -218,6 +220,10 @@ const columnWidthMax = 420;
 /** Columns grow to fit the rows that were seen, and never shrink, so that scrolling does not move them. */
 function useTemplate(columns: readonly Column[], rows: readonly ListRow[]) {
   const widths = useRef(new Map<string, number>()).current;
+  return useMemo(() => templateOf(columns, rows, widths), [columns, rows]);
+}
+
+function templateOf(columns: readonly Column[], rows: readonly ListRow[], widths: Map<string, number>) {
   const tracks = columns.map(({ name, text }) => {
     const length = Math.max(
       name.length * 1.1 + 1,

@@ -31,8 +31,15 @@ export class RowOrder {
   }
 
   change(before: Row | undefined, after: Row | undefined): void {
-    if (before && this.count(before, -1)) this.rows.splice(this.placeOf(before), 1);
-    if (after && this.count(after, 1)) this.rows.splice(this.placeOf(after), 0, after);
+    const removed = before && this.count(before, -1) ? before : undefined;
+    const added = after && this.count(after, 1) ? after : undefined;
+    // Most changes leave a row in its place, and a splice moves all the rows behind it.
+    if (removed && added && this.sortValue(removed) === this.sortValue(added)) {
+      this.rows[this.placeOf(removed)] = added;
+      return;
+    }
+    if (removed) this.rows.splice(this.placeOf(removed), 1);
+    if (added) this.rows.splice(this.placeOf(added), 0, added);
   }
 
   /** Returns whether the row is listed. */
