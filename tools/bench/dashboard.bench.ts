@@ -16,6 +16,7 @@ import {
   writeToPixelMs,
 } from './dashboard/page-probes.ts';
 import { createMany, endpointOf } from './http/api-load.ts';
+import { profiledRun } from './profile/profiled-run.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
 import { standingTargets } from './report/standing-targets.ts';
 import { median, percentile } from './report/statistics.ts';
@@ -56,7 +57,9 @@ export const dashboard: Benchmark = {
           target: standingTargets.firstLoadKb,
         },
         ...(await opening(page)),
-        ...(await whileWriting(api, () => liveList(browser, page, api, bench))),
+        ...(await profiledRun('live list', cluster, bench, () =>
+          whileWriting(api, () => liveList(browser, page, api, bench)),
+        )),
         ...(await pastList(page, api)),
       ];
     } finally {

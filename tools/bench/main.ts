@@ -14,7 +14,7 @@ import { apiWatches } from './api-watches.bench.ts';
 import { stopAllClusters } from './cluster/orrery-cluster.ts';
 import { coldStart } from './cold-start.bench.ts';
 import { dashboard } from './dashboard.bench.ts';
-import { history } from './history.bench.ts';
+import { historyCost, historyLookups } from './history.bench.ts';
 import { idleMemory } from './idle-memory.bench.ts';
 import { ingress } from './ingress.bench.ts';
 import { nodeFull, nodeLatency, nodeSimulated } from './node.bench.ts';
@@ -50,7 +50,8 @@ const benchmarks: readonly Benchmark[] = [
   apiMemory,
   requestCost,
   storageSpeed,
-  history,
+  historyLookups,
+  historyCost,
   ingress,
   dashboard,
   ...serviceBenchmarks,
