@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 
 process.chdir(join(dirname(fileURLToPath(import.meta.url)), '..', '..'));
 rmSync('libs/proto/src/generated', { recursive: true, force: true });
-for (const part of ['orrery', 'cri', 'etcd', 'plugins']) {
+for (const part of ['orrery', 'cri', 'etcd', 'plugins', 'otlp']) {
   // Through a shell: on Windows the command is `buf.cmd`.
   execSync(`${join('node_modules', '.bin', 'buf')} generate --template tools/generate/buf.gen.${part}.yaml`, {
     stdio: 'inherit',
