@@ -88,7 +88,7 @@ export const components: readonly Component[] = [
   },
   {
     name: 'node',
-    programs: ['kubelet', 'container-runtime'],
+    programs: ['kubelet', 'container-runtime', 'log-collector'],
     ...eachNode,
     containers: 'simulated',
     serves: { to: 'apiserver' },

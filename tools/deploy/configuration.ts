@@ -87,6 +87,7 @@ function plansOf(choices: Choices, { certificates }: Secrets): ServicePlan[] {
     storageReplicas: replicasOf('storage', choices).length,
     apiPort: ports.api,
     recorder: {},
+    logCollector: {},
     dashboardPort: ports.dashboard,
   };
   const layout = clusterLayout(isReal ? nodesFolder : dataFolder);
@@ -164,6 +165,9 @@ function inContainer({ service, settings, instance }: ServicePlan, { containers,
       const units = settings.units?.filter(({ service, unit, instance }) => unit !== instance || isNumbered(service));
       return { ...access, apiServer, units, clusterName: namespace, logDirectory: undefined };
     }
+    case 'log-collector':
+      // Services in containers log to standard error, which the outer cluster collects.
+      return { serviceLogsFolder: undefined };
     case 'pod-network':
       return { alwaysTunnels: true };
     case 'container-runtime':

@@ -23,7 +23,7 @@ function manifest(name: string) {
 export function busyVolumes(path: string) {
   return {
     name: 'volumes',
-    options: { volumeProvisioner: true, settings: { apiserver: { encryption: { path } } } },
+    options: { volumeProvisioner: true, logCollector: true, settings: { apiserver: { encryption: { path } } } },
     work,
   };
 }

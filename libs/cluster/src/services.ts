@@ -7,6 +7,7 @@ import { dnsService } from '@orrery/dns';
 import { ingressControllerService } from '@orrery/ingress-controller';
 import { kubeProxyService } from '@orrery/kube-proxy';
 import { kubeletService } from '@orrery/kubelet';
+import { logCollectorService } from '@orrery/log-collector';
 import { metricsServerService } from '@orrery/metrics-server';
 import { podNetworkService } from '@orrery/pod-network';
 import { recorderService } from '@orrery/recorder';
@@ -31,4 +32,5 @@ export const services = {
   kubelet: kubeletService,
   'kube-proxy': kubeProxyService,
   'volume-provisioner': volumeProvisionerService,
+  'log-collector': logCollectorService,
 };

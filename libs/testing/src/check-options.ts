@@ -18,6 +18,7 @@ const known = Object.keys({
   volumeProvisioner: true,
   simulatedBackends: true,
   recorder: true,
+  logCollector: true,
   recordingDirectory: true,
   controllers: true,
   patience: true,

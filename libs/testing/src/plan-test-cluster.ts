@@ -20,7 +20,13 @@ export function planTestCluster(
   const { addOns, volumeProvisioner, simulatedBackends } = options;
   const shape = { containers: 'simulated' as const, nodes, storageReplicas, apiPort: apiPorts[0] ?? 0, etcd };
   const choices = { controllers: [...controllers], addOns, volumeProvisioner, simulatedBackends, recorder: {} };
-  return planCluster({ ...shape, ...choices }, clusterLayout('/orrery'), certificates, options.moreServices)
+  const logCollector = options.logCollector || options.services?.includes('log-collector') ? {} : undefined;
+  return planCluster(
+    { ...shape, ...choices, logCollector },
+    clusterLayout('/orrery'),
+    certificates,
+    options.moreServices,
+  )
     .filter(({ service, definition }) => definition !== undefined || isWanted(service, options))
     .map((plan) => adapted(plan, options, apiPorts.length > 0))
     .flatMap((plan) => (plan.service === 'apiserver' ? replicas(plan, apiServers, apiPorts) : [plan]));
@@ -28,6 +34,7 @@ export function planTestCluster(
 
 function isWanted(service: ServicePlan['service'], { services, recorder = false }: TestClusterOptions): boolean {
   const isNamed = services?.includes(service);
+  if (service === 'log-collector') return true;
   return service === 'recorder' ? recorder || isNamed === true : (isNamed ?? true);
 }
 
@@ -42,6 +49,8 @@ function adapted(plan: ServicePlan, { settings = {} }: TestClusterOptions, socke
       return withSettings(plan, sockets ? {} : { streaming: undefined }, settings[plan.service]);
     case 'kubelet':
       return withSettings(plan, sockets ? {} : { https: undefined }, settings[plan.service]);
+    case 'log-collector':
+      return withSettings(plan, { serviceLogsFolder: undefined }, settings[plan.service]);
     default:
       return withSettings(plan, settings[plan.service]);
   }

@@ -50,6 +50,8 @@ export interface TestClusterOptions {
   readonly simulatedBackends?: SimulatedBackendMode;
   /** The recorder runs from the start, as `recorder-1`. Default: from the first use of the cluster's recording, or if `services` names it. */
   readonly recorder?: boolean;
+  /** Each node has a log collector; `settings['log-collector']` names its destinations. Default: only if `services` names it. */
+  readonly logCollector?: boolean;
   /**
    * A failed wait or experiment saves the cluster's recording in this directory, and names the file. Default: the environment variable
    * `ORRERY_RECORDING_DIR`, else nothing is saved.

@@ -33,9 +33,11 @@ afterAll(async () => {
 /** As `orrery up --bus memory` has the service. */
 function started(service: string, place: Omit<ServiceContext, 'instance'>, signal: AbortSignal, own = links) {
   const shape = { containers: 'simulated' as const, nodes: [node], storageReplicas: 1, apiPort: 0, dashboardPort: 0 };
-  const plan = planCluster({ ...shape, volumeProvisioner: true }, clusterLayout('/orrery'), cluster.certificates).find(
-    (candidate) => candidate.service === service,
-  );
+  const plan = planCluster(
+    { ...shape, volumeProvisioner: true, logCollector: {} },
+    clusterLayout('/orrery'),
+    cluster.certificates,
+  ).find((candidate) => candidate.service === service);
   if (!plan) throw new Error(`no ${service} is planned`);
   return launchInProcess(plan, { ...place, instance: `${plan.instance}-tried` }, own, facts, signal);
 }

@@ -1,6 +1,7 @@
 import type { Flags } from '../command-line/command.ts';
 import { timeoutFlag } from '../command-line/timeout-flag.ts';
 import { apiFileOptions } from './api-files.ts';
+import { logFlags } from './log-options.ts';
 
 /** Flags that shape a cluster: `up` hands them to `run`. */
 export const clusterFlags = {
@@ -27,6 +28,7 @@ export const clusterFlags = {
   },
   'history-size': { value: 'SIZE', about: 'disk space for recorded history (default 256Mi)' },
   'history-age': { value: 'DURATION', about: 'how long history is kept (default 24h); off: --without recorder' },
+  ...logFlags,
   'etcd-port': { value: 'N', about: 'serve the etcd API on 127.0.0.1:N; certificates are in the data directory' },
   'dashboard-port': {
     value: 'N',

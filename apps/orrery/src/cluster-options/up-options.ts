@@ -4,6 +4,7 @@ import type { Values } from '../command-line/command.ts';
 import { listed, oneOf, wholeNumber } from '../command-line/option-values.ts';
 import { type ApiFiles, apiFileFlags } from './api-files.ts';
 import { type RecorderOptions, recorderOptions } from './history-options.ts';
+import { type LogOptions, logOptions } from './log-options.ts';
 import type { clusterFlags } from './up-flags.ts';
 
 type UpValues = Values<typeof clusterFlags>;
@@ -22,6 +23,8 @@ export interface UpOptions {
   readonly addOns?: boolean;
   readonly simulatedBackends?: SimulatedBackendMode;
   readonly recorder?: RecorderOptions;
+  /** Where logs are shipped. */
+  readonly logs?: LogOptions;
   readonly nodes: number;
   readonly storageReplicas: number;
   /** `etcd://…`: an etcd cluster keeps the objects, and no storage service runs. Default: our own storage. */
@@ -108,6 +111,7 @@ function singleOptions(values: UpValues): UpOptions {
     nodes: wholeNumber('nodes', values.nodes, 1, 250),
     port: wholeNumber('port', values.port ?? '6443', 0, 65_535),
     recorder: recorderOptions(values['history-size'], values['history-age']),
+    ...logOptions(values),
     ...simulationOptions(values),
     ...controllerOptions(values),
     ...monitoringOptions(values),

@@ -4,6 +4,7 @@ import type { ClusterLayout, UnitStatus } from '@orrery/cluster/basics';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { timedOut } from '../admin/wait-timeout.ts';
 import { recorderArguments } from '../cluster-options/history-options.ts';
+import { logArguments } from '../cluster-options/log-options.ts';
 import { ownProgram } from '../clusters/own-program.ts';
 import { handOver } from '../data-folder/folder-owner.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -101,6 +102,7 @@ export function argumentsOf(options: RunOptions): string[] {
       : ['--storage', options.storage]),
     ...(options.etcdPort === undefined ? [] : ['--etcd-port', String(options.etcdPort)]),
     ...recorderArguments(options.recorder),
+    ...logArguments(options.logs),
     ...['--port', String(options.port)],
     ...(options.controllerManagerPort === undefined
       ? []

@@ -53,6 +53,7 @@ import { writeNewFile } from '../storage/backup-file.driver.ts';
 import { apiChoices } from './api-choices.driver.ts';
 import { etcdChoice } from './etcd-choice.driver.ts';
 import { kubeletChoice } from './kubelet-choice.ts';
+import { logChoice } from './log-choice.ts';
 import { checkProxyMode } from './proxy-choice.ts';
 import { schedulerChoices } from './scheduler-choices.driver.ts';
 
@@ -213,6 +214,7 @@ function planner(
   const shape = {
     ...options,
     nodes,
+    logCollector: logChoice(options.logs),
     apiPort: options.port,
     dashboardPort: options.dashboardPort ?? defaultDashboardPort,
     monitoringPorts: monitoringPorts(options),

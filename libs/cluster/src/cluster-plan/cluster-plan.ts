@@ -28,6 +28,7 @@ export interface ClusterShape
     | 'addOns'
     | 'simulatedBackends'
     | 'recorder'
+    | 'logCollector'
     | 'dashboardPort'
   > {
   readonly containers: 'runc' | 'simulated';

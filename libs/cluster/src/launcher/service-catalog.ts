@@ -70,6 +70,10 @@ function configOf(plan: ServicePlan, service: AnyService, host: Host, links: InP
       const { simulated, nodeName } = plan.settings;
       return Promise.resolve({ ...plan.settings, ...(simulated && { sockets: links.pluginSockets(nodeName) }) });
     }
+    case 'log-collector': {
+      const { simulated, nodeName } = plan.settings;
+      return Promise.resolve({ ...plan.settings, ...(simulated && { podLogs: links.nodeDisk(nodeName, 'logs') }) });
+    }
     default:
       return configured(service, plan.settings, host);
   }

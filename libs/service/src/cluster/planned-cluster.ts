@@ -30,6 +30,8 @@ export interface PlannedCluster {
   readonly cloudProvider?: string;
   /** The recorder runs, with these limits or its defaults. Left out: it does not. */
   readonly recorder?: { readonly bytesMax?: number; readonly ageMaxMs?: number };
+  /** Each node has a log collector, with these settings for its destinations. Left out: none has. */
+  readonly logCollector?: object;
   /** The dashboard runs, on this port if it is free. Left out: it does not. */
   readonly dashboardPort?: number;
   readonly network: ClusterNetwork;

@@ -1,0 +1,19 @@
+import type { ServiceContext } from '@orrery/service';
+import type { Destination } from './destinations/destination.ts';
+import type { HttpTarget } from './destinations/http-target.ts';
+import type { LogCollectorConfig } from './log-collector-config.ts';
+
+/** The destinations that `config` names. The code of each is loaded only where it is used. */
+export async function destinationsOf(config: LogCollectorConfig, { host }: ServiceContext): Promise<Destination[]> {
+  const { elasticsearch, otlp, loki } = config;
+  const endpointOf = async (target: HttpTarget) =>
+    new (await import('./destinations/http-endpoint.driver.ts')).HttpEndpoint(target, host);
+  const destinations: Destination[] = [];
+  if (elasticsearch) {
+    const { Elasticsearch } = await import('./destinations/elasticsearch.ts');
+    destinations.push(new Elasticsearch(await endpointOf(elasticsearch), elasticsearch.index));
+  }
+  if (otlp) destinations.push(new (await import('./destinations/otlp.ts')).Otlp(await endpointOf(otlp)));
+  if (loki) destinations.push(new (await import('./destinations/loki.ts')).Loki(await endpointOf(loki)));
+  return destinations;
+}

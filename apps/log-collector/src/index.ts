@@ -1,0 +1,23 @@
+import { type Service, serviceModule } from '@orrery/service';
+import { type LogCollectorConfig, type LogCollectorSettings, logCollectorUser } from './log-collector-config.ts';
+
+export type { LogCollectorConfig, LogCollectorSettings, LogShipping } from './log-collector-config.ts';
+export { readLogShipping } from './read-log-shipping.ts';
+
+/** Ships the logs of its node's containers. The collector of the first node also ships the logs of Orrery's services. */
+export const logCollectorService: Service<LogCollectorConfig, LogCollectorSettings> = {
+  name: 'log-collector',
+  perNode: true,
+  user: logCollectorUser,
+  apiRights: [{ verbs: ['list', 'watch'], apiGroups: [''], resources: ['pods'] }],
+  follows: [{ group: '', resource: 'pods', ofNode: true }],
+  settings: ({ logCollector, layout, containers }, { node, index }) =>
+    logCollector && {
+      ...logCollector,
+      nodeName: node,
+      podLogsFolder: layout.node(node).podLogs,
+      simulated: containers === 'simulated',
+      ...(index === 0 && { serviceLogsFolder: layout.logs }),
+    },
+  module: serviceModule(async () => (await import('./log-collector.module.ts')).LogCollectorModule),
+};

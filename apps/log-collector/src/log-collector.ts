@@ -1,0 +1,50 @@
+import { Pod } from '@orrery/api/objects';
+import type { Host } from '@orrery/runtime';
+import type { HealthCheck, Manager } from '@orrery/service';
+import type { Destination } from './destinations/destination.ts';
+import { diskLogFiles } from './files/disk-log-files.ts';
+import { HostLogFiles } from './files/host-log-files.driver.ts';
+import type { LogCollectorConfig } from './log-collector-config.ts';
+import { Pipeline } from './pipeline.ts';
+import { KnownPods } from './tailing/known-pods.ts';
+
+/** Runs the pipeline on the node's files, and feeds it the node's pods. */
+export class LogCollector implements HealthCheck {
+  readonly checkName = 'log collector';
+
+  constructor(
+    private readonly config: LogCollectorConfig,
+    private readonly manager: Manager,
+    private readonly destinations: Destination[],
+    private readonly host: Host,
+  ) {}
+
+  async onApplicationBootstrap(): Promise<void> {
+    const { config, destinations, host } = this;
+    const { nodeName, podLogs, podLogsFolder, serviceLogsFolder } = config;
+    const { informers, startup, metrics } = this.manager;
+    const informer = informers.for(Pod, { fieldSelector: `spec.nodeName=${nodeName}`, route: nodeName });
+    const pods = new KnownPods();
+    const files = {
+      pods: podLogs ? diskLogFiles(podLogs) : new HostLogFiles(podLogsFolder),
+      services: serviceLogsFolder === undefined ? undefined : new HostLogFiles(serviceLogsFolder),
+    };
+    const pipeline = new Pipeline({ ...config, files, pods, destinations, host, metrics });
+    for (const destination of destinations) await startup.run(destination);
+    // Before the informer: the logs of services matter most while the API server is down.
+    await startup.run(pipeline);
+    await startup.run(
+      informer.onChange(({ previous, current }) => {
+        pods.observe(previous, current);
+        pipeline.discover();
+      }),
+    );
+    await startup.run(informers);
+    pods.hasSynced = true;
+  }
+
+  /** A destination that is down does not make the collector unhealthy: a restart would not help. */
+  health(): string | undefined {
+    return this.manager.informers.problem;
+  }
+}

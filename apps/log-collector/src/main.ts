@@ -1,0 +1,4 @@
+import { runService } from '@orrery/service';
+import { logCollectorService } from './index.ts';
+
+await runService(logCollectorService);

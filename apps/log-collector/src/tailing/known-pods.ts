@@ -1,0 +1,55 @@
+import type { Pod } from '@orrery/api/objects';
+import { BoundedMap } from '@orrery/runtime';
+
+export type Labels = Readonly<Record<string, string>>;
+
+const deletedPodsMax = 1_000;
+
+/** The node's pods by the name of their log directory, and the labels of the last deleted ones. */
+export class KnownPods {
+  /** Until then, an unknown pod may only be late. */
+  hasSynced = false;
+  private readonly present = new Map<string, Pod>();
+  private readonly deleted = new BoundedMap<string, Labels>(deletedPodsMax);
+  private changed = new Set<string>();
+
+  observe(previous: Pod | undefined, current: Pod | undefined): void {
+    if (previous) this.present.delete(folderOf(previous));
+    if (current) this.present.set(folderOf(current), current);
+    if (previous && previous.metadata.uid !== current?.metadata.uid)
+      this.deleted.set(folderOf(previous), previous.metadata.labels ?? noLabels);
+    if (current) this.changed.add(folderOf(current));
+  }
+
+  /** `undefined` for an unknown pod. */
+  labelsOf(folder: string): Labels | undefined {
+    const pod = this.present.get(folder);
+    return pod ? (pod.metadata.labels ?? noLabels) : this.deleted.get(folder);
+  }
+
+  /** The logs of the pod's running containers, below its directory. A runtime may create one only with its first line. */
+  expectedLogs(folder: string): string[] {
+    const {
+      containerStatuses = [],
+      initContainerStatuses = [],
+      ephemeralContainerStatuses = [],
+    } = this.present.get(folder)?.status ?? {};
+    return [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses]
+      .filter(({ state }) => state?.running)
+      .map(({ name, restartCount }) => `${name}/${restartCount ?? 0}.log`);
+  }
+
+  /** The directories of the pods that have changed since the last call. */
+  takeChanged(): ReadonlySet<string> {
+    const { changed } = this;
+    this.changed = new Set();
+    return changed;
+  }
+}
+
+const noLabels: Labels = {};
+
+/** The directory of a static pod has the UID that the kubelet gave it, not that of its mirror pod. */
+function folderOf({ metadata: { namespace, name, uid, annotations } }: Pod): string {
+  return `${namespace}_${name}_${annotations?.['kubernetes.io/config.mirror'] ?? uid}`;
+}
