@@ -17,6 +17,7 @@ import { dashboard } from './dashboard.bench.ts';
 import { historyCost, historyLookups } from './history.bench.ts';
 import { idleMemory } from './idle-memory.bench.ts';
 import { ingress } from './ingress.bench.ts';
+import { logCollector } from './log-collector.bench.ts';
 import { nodeFull, nodeLatency, nodeSimulated } from './node.bench.ts';
 import { podLatency } from './pod-latency.bench.ts';
 import { realPods } from './real-pods.bench.ts';
@@ -54,6 +55,7 @@ const benchmarks: readonly Benchmark[] = [
   historyCost,
   ingress,
   dashboard,
+  logCollector,
   ...serviceBenchmarks,
   unmeasured,
 ];

@@ -21,7 +21,7 @@ export interface PipelineOptions
 const discoveryInterval: Milliseconds = 1_000;
 /** Hundreds of simulated nodes share one process, and their logs do not outlive it. */
 const paces = { onDisk: { readMs: 250, checkpointMs: 1_000 }, inMemory: { readMs: 1_000, checkpointMs: 10_000 } };
-/** How long a stop waits for destinations that work. */
+/** How long a stop, or a reader without a disk, waits for destinations that work. */
 const drainTimeout: Milliseconds = 2_000;
 
 /**
@@ -40,6 +40,7 @@ export class Pipeline {
   private checkpointedAt: Milliseconds = 0;
   /** Offsets or cursors have moved since the last checkpoint. */
   private isDirty = false;
+  private isDiskFailing = false;
 
   constructor(private readonly options: PipelineOptions) {
     const { host, destinations, files, bufferBytesMax = 256 * 2 ** 20, multiline = true } = options;
@@ -96,11 +97,13 @@ export class Pipeline {
     await this.reading.stop();
     try {
       await this.tails.read((records) => this.accept(records));
-      await this.accept(this.tails.flush());
+      const rest = this.tails.flush();
+      if (rest.length > 0) await this.accept(rest);
       await this.drain();
     } finally {
       await Promise.all(this.shippers.map((shipper) => shipper.stop()));
-      await this.checkpoint().finally(() => this.tails.close());
+      await this.tails.close();
+      if (this.isDirty) await this.checkpoint().catch((error: unknown) => this.goOnWithoutDisk(error));
     }
   }
 
@@ -131,7 +134,24 @@ export class Pipeline {
 
   private async checkpointIfDue(): Promise<void> {
     const sinceMs = Math.abs(this.options.host.clock.now() - this.checkpointedAt);
-    if (this.buffer.mustSave || (this.isDirty && sinceMs >= this.pace.checkpointMs)) await this.checkpoint();
+    if (!this.buffer.mustSave && !(this.isDirty && sinceMs >= this.pace.checkpointMs)) return;
+    try {
+      await this.checkpoint();
+      this.isDiskFailing = false;
+    } catch (error) {
+      await this.goOnWithoutDisk(error);
+    }
+  }
+
+  /** Logs matter most on a node in trouble. Destinations that work get a moment to take what is in memory; then the oldest of it is dropped. */
+  private async goOnWithoutDisk(error: unknown): Promise<void> {
+    const { logger, clock } = this.options.host;
+    if (!this.isDiskFailing) logger.warn('log checkpoint not written', { error });
+    this.isDiskFailing = true;
+    this.isDirty = true;
+    this.checkpointedAt = clock.now();
+    if (this.buffer.mustSave) await this.drain();
+    this.buffer.freeMemory();
   }
 
   /** Never while a tail reads: its offset must match the buffer's end. */

@@ -23,6 +23,8 @@ export const standingTargets = {
   historyLookupMs: { atMost: 100 },
   historyCostPercent: { atMost: 5 },
   ingressShareOfHaproxy: { atLeast: 0.5 },
+  logLinesPerSecond: { atLeast: 50_000 },
+  logCollectorMb: { atMost: 100 },
   frameP99Ms: { atMost: 33 },
   tabMb: { atMost: 300 },
   writeToPixelP99Ms: { atMost: 100 },

@@ -113,6 +113,11 @@ export class RecordBuffer {
     }
   }
 
+  /** Instead of `save`, where that fails. */
+  freeMemory(): void {
+    while (this.mustSave) this.dropOldest();
+  }
+
   /** Stores a checkpoint with `write`, then removes the files that it has made obsolete. */
   async commit(write: () => Promise<void>): Promise<void> {
     const obsolete = [...this.obsolete];
