@@ -131,6 +131,52 @@ spec:
               mountPath: /var/lib/orrery
             - name: tmp
               mountPath: /tmp
+        - name: log-collector
+          image: orrery.local/log-collector:0.1.0
+          args:
+            - /etc/orrery/log-collector-node-$(INDEX).json
+          env:
+            - name: INDEX
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
+          startupProbe:
+            httpGet:
+              path: /livez
+              port: 8082
+            timeoutSeconds: 5
+            periodSeconds: 2
+            failureThreshold: 150
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: 8082
+            timeoutSeconds: 5
+            periodSeconds: 2
+          livenessProbe:
+            httpGet:
+              path: /livez
+              port: 8082
+            timeoutSeconds: 5
+            failureThreshold: 6
+          resources:
+            requests:
+              cpu: 50m
+              memory: 128Mi
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+          volumeMounts:
+            - name: config
+              mountPath: /etc/orrery
+              readOnly: true
+            - name: data
+              mountPath: /var/lib/orrery
+            - name: tmp
+              mountPath: /tmp
       volumes:
         - name: config
           secret:

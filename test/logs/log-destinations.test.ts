@@ -156,7 +156,7 @@ it('verifies the server, presents a client certificate, and reads credentials fo
   };
   const authority = await CertificateAuthority.create('logs');
   const ca = authority.keyPair.certificate;
-  const { certificate: cert, key } = await authority.issue({ commonName: 'logs', names: ['127.0.0.1'] });
+  const { certificate: cert, key } = await authority.issue({ commonName: 'receiver', names: ['127.0.0.1'] });
   const client = await authority.issue({ commonName: 'collector' });
   const own = { certFile: file('cert', client.certificate), keyFile: file('key', client.key) };
   const send = async (target: Partial<HttpTarget>, between?: () => void) => {

@@ -1,0 +1,148 @@
+# Written by `npm run manifests` from tools/deploy.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: log-collector
+  labels:
+    app.kubernetes.io/name: log-collector
+    app.kubernetes.io/part-of: orrery
+automountServiceAccountToken: false
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: log-collector
+  labels:
+    app.kubernetes.io/name: log-collector
+    app.kubernetes.io/part-of: orrery
+spec:
+  replicas: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: log-collector
+      app.kubernetes.io/part-of: orrery
+  serviceName: log-collector
+  ordinals:
+    start: 1
+  podManagementPolicy: Parallel
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: log-collector
+        app.kubernetes.io/part-of: orrery
+    spec:
+      serviceAccountName: log-collector
+      enableServiceLinks: false
+      securityContext:
+        runAsUser: 0
+        seccompProfile:
+          type: RuntimeDefault
+      affinity:
+        podAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/name: node-host
+                  app.kubernetes.io/part-of: orrery
+              matchLabelKeys:
+                - apps.kubernetes.io/pod-index
+      containers:
+        - name: log-collector
+          image: orrery.local/log-collector:0.1.0
+          command:
+            - on-node
+            - node-$(INDEX)
+            - "0"
+            - 18086 19086
+            - node
+            - /opt/orrery/apps/orrery/dist/programs/log-collector.js
+          args:
+            - /etc/orrery/log-collector-node-$(INDEX).json
+          env:
+            - name: INDEX
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
+          startupProbe:
+            httpGet:
+              path: /livez
+              port: 18086
+            timeoutSeconds: 5
+            periodSeconds: 2
+            failureThreshold: 150
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: 18086
+            timeoutSeconds: 5
+            periodSeconds: 5
+          livenessProbe:
+            httpGet:
+              path: /livez
+              port: 18086
+            timeoutSeconds: 5
+            failureThreshold: 6
+          resources:
+            requests:
+              cpu: 50m
+              memory: 128Mi
+          securityContext:
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop:
+                - ALL
+              add:
+                - SYS_ADMIN
+          volumeMounts:
+            - name: config
+              mountPath: /etc/orrery
+              readOnly: true
+            - name: data
+              mountPath: /var/lib/orrery
+            - name: tmp
+              mountPath: /tmp
+            - name: nodes
+              mountPath: /var/lib/orrery-nodes
+              mountPropagation: HostToContainer
+      volumes:
+        - name: nodes
+          hostPath:
+            path: /var/lib/orrery-nodes/orrery
+            type: DirectoryOrCreate
+        - name: config
+          secret:
+            secretName: log-collector
+        - name: tmp
+          emptyDir: {}
+        - name: data
+          emptyDir: {}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: log-collector
+  labels:
+    app.kubernetes.io/name: log-collector
+    app.kubernetes.io/part-of: orrery
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: log-collector
+      app.kubernetes.io/part-of: orrery
+  maxUnavailable: 1
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: log-collector
+  labels:
+    app.kubernetes.io/name: log-collector
+    app.kubernetes.io/part-of: orrery
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: log-collector
+      app.kubernetes.io/part-of: orrery
+  policyTypes:
+    - Ingress
