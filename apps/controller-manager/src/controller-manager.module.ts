@@ -16,7 +16,6 @@ const MANAGER_CONFIG: Token<ControllerManagerConfig> = CONFIG;
       user: managerUser,
       kubeconfig,
       monitoring,
-      isInstrumented: true,
     })),
     provide(Leadership, [MANAGER_CONFIG, Manager], ({ leaderElect }, manager) =>
       manager.leadership({ lease: managerLease, leaderElect }),

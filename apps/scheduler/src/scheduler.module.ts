@@ -26,7 +26,7 @@ const PROFILES = token<Profile[]>('PROFILES');
     provide(CONFIGURATION, [SCHEDULER_CONFIG], configurationOf),
     provide(Manager, [CONTEXT, SCHEDULER_CONFIG, CONFIGURATION], (context, config, { clientConnection }) => {
       const { kubeconfig = clientConnection.kubeconfig, monitoring } = config;
-      return new Manager(context, { user: 'system:kube-scheduler', kubeconfig, monitoring, isInstrumented: true });
+      return new Manager(context, { user: 'system:kube-scheduler', kubeconfig, monitoring });
     }),
     provide(Leadership, [SCHEDULER_CONFIG, CONFIGURATION, Manager], (config, { leaderElection }, manager) => {
       const {

@@ -8,6 +8,7 @@ export * from './manager/leadership.ts';
 export * from './manager/manager.ts';
 export * from './manager/provide-manager.ts';
 export * from './metrics/client-metrics.ts';
+export * from './metrics/durations.ts';
 export * from './metrics/leader-metrics.ts';
 export * from './metrics/metrics-registry.ts';
 export * from './metrics/process-metrics.driver.ts';

@@ -20,7 +20,7 @@ export interface RunningService {
   readonly name: string;
   readonly instance: string;
   status(): statusv1.StatusResponse;
-  /** What its `Measured` providers have counted, in the Prometheus text format. */
+  /** Its registry and those of its `Measured` providers, in the Prometheus text format. */
   metrics(): string;
   /** Ends what the service does, in the reverse order of its start. May be called twice. */
   stop(): Promise<void>;

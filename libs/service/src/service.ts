@@ -15,6 +15,8 @@ export interface ServiceContext {
   readonly instance: string;
   /** The process that is played for the service, as in a test cluster. Left out: faults act on the real one. */
   readonly process?: ProcessControl;
+  /** The instance's registry, which `startService` creates. It has the metrics of the bus and the process; the service adds its own. */
+  readonly metrics?: MetricsRegistry;
 }
 
 /** How faults reach the process of a service. */

@@ -1,5 +1,5 @@
 import type { ResourceCatalog, ResourceTable } from '@orrery/api';
-import { type MetricsRegistry, registerProcessMetrics } from '@orrery/service';
+import type { MetricsRegistry } from '@orrery/service';
 import type { ObjectCache } from '../cache/object-cache.ts';
 
 /** What the server itself and its cache show, under upstream's names. */
@@ -23,7 +23,6 @@ export function registerServerMetrics(registry: MetricsRegistry, resources: Reso
     },
     () => parts().map(({ group, resource, part }) => [[group, resource], part.listenerCount]),
   );
-  registerProcessMetrics(registry);
 }
 
 function isServed(table: ResourceTable, group: string, resource: string): boolean {

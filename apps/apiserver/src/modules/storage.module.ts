@@ -1,6 +1,15 @@
 import { Module } from '@nestjs/common';
 import { ResourceTable, servedRows } from '@orrery/api';
-import { CONTEXT, HOST, MetricsRegistry, provide, provideClass, type ServiceContext, token } from '@orrery/service';
+import {
+  CONTEXT,
+  HOST,
+  METRICS,
+  MetricsRegistry,
+  provide,
+  provideClass,
+  type ServiceContext,
+  token,
+} from '@orrery/service';
 import { ObjectCache } from '../cache/object-cache.ts';
 import { DefinitionCatalog, withDefinitionRules } from '../custom-resources/definition-catalog.ts';
 import { Encryption } from '../encryption/encryption.ts';
@@ -31,7 +40,7 @@ export const STORE = token<KeyValueStore>('STORE');
 /** The stored objects: our storage service or etcd, encryption at rest, the watch cache, and the resources that are served. */
 @Module({
   providers: [
-    provideClass(MetricsRegistry, []),
+    provide(MetricsRegistry, [METRICS], (registry) => registry),
     provide(StorageMetrics, [MetricsRegistry, HOST], (metrics, { clock }) => new StorageMetrics(metrics, clock)),
     provide(
       ETCD_STORAGE,

@@ -9,6 +9,7 @@ import type { ExperimentResult, FaultRound, Happening, ProbeRecord, Verdict } fr
 import { playFault } from '../faults/injection.ts';
 import { RunningProbes } from '../probes/running-probes.ts';
 import { Happenings } from './happenings.ts';
+import { ProgressReports } from './progress-reports.ts';
 import { Stage } from './stage.ts';
 
 export interface RunOptions {
@@ -63,10 +64,14 @@ export class ExperimentRun {
   async run(): Promise<ExperimentResult> {
     const { clock } = this.cluster.host;
     this.from = clock.now();
+    const { metadata, spec } = this.experiment;
+    const reports = new ProgressReports(this.cluster, metadata.name, () =>
+      this.probes.tracks.map(({ state }) => state),
+    );
+    reports.start();
     const outcome = await this.conduct().catch((error: unknown) => this.ended('Inconclusive', messageOf(error)));
     const to = clock.now();
-    await this.clear();
-    const { metadata, spec } = this.experiment;
+    await Promise.all([reports.end(outcome.verdict), this.clear()]);
     const { question, lesson = '', seed = 1 } = spec;
     const rounds = this.rounds.toSorted((one, other) => one.from - other.from);
     const { from, happenings } = this;

@@ -1,5 +1,5 @@
 import { formatDuration, type Milliseconds } from '@orrery/runtime';
-import type { ProbeAnswer, ProbeRecord } from '../description/result.ts';
+import type { ProbeAnswer, ProbeRecord, ProbeState } from '../description/result.ts';
 
 /** Changes of its answer that a probe keeps; after them only the newest is replaced. They go into an object's status. */
 const answersMax = 100;
@@ -41,6 +41,10 @@ export class ProbeTrack {
 
   get isViolated(): boolean {
     return this.violation !== undefined;
+  }
+
+  get state(): ProbeState {
+    return this.isViolated ? 'violated' : (this.answers.at(-1)?.state ?? 'unknown');
   }
 
   /** The last question was put at `time` or later, and all was well. */

@@ -34,6 +34,14 @@ export interface ActiveFault extends Fault {
   timer?: Timer;
 }
 
+/** The faults of one kind since the instance started. */
+export interface FaultTally {
+  readonly kind: string;
+  readonly active: number;
+  readonly begun: number;
+  readonly strikes: number;
+}
+
 /** Ended faults whose strikes can still be asked for. */
 const endedMax = 64;
 
@@ -41,6 +49,8 @@ const endedMax = 64;
 export class ActiveFaults {
   private readonly active = new Map<string, ActiveFault>();
   private recentlyEnded: FaultState[] = [];
+  /** By kind. */
+  private readonly totals = new Map<string, { begun: number; endedStrikes: number }>();
   private readonly closed = new AbortController();
   private readonly sleepers = new Set<() => void>();
   private change = Promise.withResolvers<void>();
@@ -98,7 +108,10 @@ export class ActiveFaults {
     fault.timer?.cancel();
     fault.timer = timers.after(order.durationMs, () => this.finish(fault));
     fault.endsAt = clock.monotonic() + order.durationMs;
-    if (!this.has(fault.id)) this.log('fault begins', fault);
+    if (!this.has(fault.id)) {
+      this.totalOf(fault).begun += 1;
+      this.log('fault begins', fault);
+    }
     this.active.set(fault.id, fault);
     this.onChange();
     return fault;
@@ -112,6 +125,14 @@ export class ActiveFaults {
 
   states(): FaultState[] {
     return [...this.active.values()].map((fault) => this.stateOf(fault));
+  }
+
+  tallies(): FaultTally[] {
+    return [...this.totals].map(([kind, { begun, endedStrikes }]) => {
+      const active = this.of(kind as HookKind);
+      const strikes = active.reduce((sum, fault) => sum + fault.strikes, endedStrikes);
+      return { kind, active: active.length, begun, strikes };
+    });
   }
 
   /** Holds the instance's messages and writes back for `duration`, or until `signal` aborts. */
@@ -147,11 +168,18 @@ export class ActiveFaults {
   private finish(fault: ActiveFault): void {
     fault.timer?.cancel();
     this.active.delete(fault.id);
+    this.totalOf(fault).endedStrikes += fault.strikes;
     this.recentlyEnded = [...this.recentlyEnded, { ...this.stateOf(fault), remainingMs: 0 }].slice(-endedMax);
     fault.ended.abort();
     this.log('fault ends', fault);
     this.onChange();
     this.announce();
+  }
+
+  private totalOf({ kind }: ActiveFault): { begun: number; endedStrikes: number } {
+    const total = this.totals.get(kind) ?? { begun: 0, endedStrikes: 0 };
+    this.totals.set(kind, total);
+    return total;
   }
 
   private announce(): void {

@@ -6,4 +6,6 @@ export const faultLimits = {
   activeMax: 32,
   /** Memory that its faults hold together. */
   megabytesMax: 2048,
+  /** A running experiment reports its progress at this interval, in milliseconds. */
+  progressInterval: 5_000,
 } as const;

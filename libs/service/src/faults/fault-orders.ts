@@ -3,8 +3,10 @@ import { holdTime, type Milliseconds, sleepOrStop } from '@orrery/runtime';
 import { OrderRefusedError } from '../order-refused-error.ts';
 import type { ProcessControl } from '../service.ts';
 import { type ActiveFault, ActiveFaults, hookKinds } from './active-faults.ts';
+import { ExperimentMetrics } from './experiment-metrics.ts';
 import { FaultHooks } from './fault-hooks.ts';
 import { faultLimits } from './fault-limits.ts';
+import { registerFaultMetrics } from './fault-metrics.ts';
 import type { FaultSeams } from './fault-seams.ts';
 import { ownProcess } from './own-process.driver.ts';
 
@@ -14,6 +16,7 @@ const cpuPeriod: Milliseconds = 100;
 /** Carries out what comes on an instance's chaos subject. */
 export class FaultOrders {
   private readonly faults: ActiveFaults;
+  private experiments: ExperimentMetrics | undefined;
 
   constructor(private readonly seams: FaultSeams) {
     const { host, instance } = seams.plain;
@@ -21,6 +24,7 @@ export class FaultOrders {
       seams.hooks = this.faults.size > 0 ? hooks : undefined;
     });
     const hooks = new FaultHooks(this.faults, seams.plain);
+    registerFaultMetrics(seams.metrics, this.faults);
   }
 
   /** Throws `OrderRefusedError`. */
@@ -54,6 +58,10 @@ export class FaultOrders {
         const { killContainers } = await holdTime(plain.host.timers, import('./kill-containers.ts'));
         return { containersKilled: await killContainers(config, order.value) };
       }
+      case 'progress':
+        this.experiments ??= new ExperimentMetrics(this.seams.metrics, plain.host.clock);
+        this.experiments.note(order.value);
+        return {};
       default:
         throw new OrderRefusedError('this release does not know the order');
     }

@@ -1,5 +1,8 @@
 import type { Bus, Log, LogEntry } from '@orrery/bus';
 import { type Disk, type DiskFile, holdTime } from '@orrery/runtime';
+import { BusMetrics } from '../metrics/bus-metrics.ts';
+import { MetricsRegistry } from '../metrics/metrics-registry.ts';
+import { RegistryLogMetrics } from '../metrics/registry-log-metrics.ts';
 import type { ServiceContext } from '../service.ts';
 import { TrafficCounter } from '../traffic/traffic-counter.ts';
 import type { FaultHooks } from './fault-hooks.ts';
@@ -8,7 +11,7 @@ import type { FaultyFollower } from './faulty-follower.ts';
 
 /**
  * The places where faults enter a service: its bus, disk and clock. Each asks whether `hooks` is set, and otherwise passes the call on. The code of the faults
- * is loaded with the first order.
+ * is loaded with the first order. The bus is measured here too, as the service sees it: with its faults.
  */
 export class FaultSeams {
   /** Set while a fault is active. */
@@ -16,6 +19,10 @@ export class FaultSeams {
   /** What the service gets in place of the plain context. */
   readonly context: ServiceContext;
   readonly traffic = new TrafficCounter();
+  readonly metrics = new MetricsRegistry();
+  private readonly busMetrics: BusMetrics;
+  private readonly logMetrics: RegistryLogMetrics;
+  private readonly forgetReconnects: () => void;
   private orders: Promise<FaultOrders> | undefined;
 
   /** `config` is the service's own. */
@@ -26,8 +33,12 @@ export class FaultSeams {
     const { bus, host } = plain;
     const { clock } = host;
     const now = () => (this.hooks ? clock.now() + this.hooks.clockOffset() : clock.now());
+    this.busMetrics = new BusMetrics(this.metrics, clock);
+    this.logMetrics = new RegistryLogMetrics(this.metrics, clock, bus, this.traffic);
+    this.forgetReconnects = bus.onReconnect(() => this.busMetrics.reconnects.add());
     this.context = {
       ...plain,
+      metrics: this.metrics,
       bus: this.busOn(bus),
       host: { ...host, clock: { now, monotonic: clock.monotonic.bind(clock) }, disk: this.diskOn(host.disk) },
     };
@@ -44,19 +55,26 @@ export class FaultSeams {
 
   /** Ends all faults and refuses further ones, so that `stop` can end the service in good order. */
   async close(stop: () => Promise<void>): Promise<void> {
+    this.forgetReconnects();
     if (this.orders) (await this.orders).close();
     await stop();
   }
 
   private busOn(bus: Bus): Bus {
+    const { busMetrics } = this;
     const sender = (subject: string) => {
       this.traffic.countSent(subject);
       return this.hooks?.bus ?? bus;
     };
     return {
-      publish: (subject, data) => sender(subject).publish(subject, data),
-      request: (subject, data, options) => sender(subject).request(subject, data, options),
-      requestMany: (subject, data, options) => sender(subject).requestMany(subject, data, options),
+      publish: (subject, data) => {
+        busMetrics.countPublished(subject);
+        sender(subject).publish(subject, data);
+      },
+      request: (subject, data, options) =>
+        busMetrics.request(subject, () => sender(subject).request(subject, data, options)),
+      requestMany: (subject, data, options) =>
+        busMetrics.stream(subject, sender(subject).requestMany(subject, data, options)),
       subscribe: (subject, handler, options) =>
         bus.subscribe(subject, (got) => (this.hooks ? this.hooks.bus.deliver(got, handler) : handler(got)), options),
       serve: (subject, handler, options) =>
@@ -75,34 +93,48 @@ export class FaultSeams {
   }
 
   private logOn(log: Log, name: string): Log {
+    const metrics = name === this.plain.subjects.registryLog() ? this.logMetrics : undefined;
     const ask = <T>(work: () => Promise<T>) => (this.hooks ? this.hooks.bus.askBroker(name, work) : work());
     return {
       append: (entry, previous) => {
         this.traffic.appended += 1;
+        metrics?.appending(entry);
         return this.hooks ? ask(() => log.append(entry, previous)) : log.append(entry, previous);
       },
       lastPosition: () => ask(() => log.lastPosition()),
       firstPosition: () => ask(() => log.firstPosition()),
       entryAt: (position) => ask(() => log.entryAt(position)),
-      follow: (options) => ({ [Symbol.asyncIterator]: () => this.followerOn(log.follow(options), options.signal) }),
+      follow: (options) => ({
+        [Symbol.asyncIterator]: () => this.followerOn(log.follow(options), options.signal, metrics),
+      }),
     };
   }
 
   /** A follower waits for its next entry long before a fault begins, so the entry is looked at when it comes. */
-  private followerOn(source: AsyncIterable<LogEntry>, signal: AbortSignal): AsyncIterator<LogEntry> {
+  private followerOn(
+    source: AsyncIterable<LogEntry>,
+    signal: AbortSignal,
+    metrics: RegistryLogMetrics | undefined,
+  ): AsyncIterator<LogEntry> {
     const entries = source[Symbol.asyncIterator]();
     let faulty: FaultyFollower | undefined;
     const counted = (result: IteratorResult<LogEntry>) => {
-      if (!result.done) this.traffic.consumed += 1;
+      if (result.done) return result;
+      this.traffic.consumed += 1;
+      metrics?.consumed(result.value);
       return result;
+    };
+    const failed = (error: unknown): never => {
+      metrics?.consumerFailed(error);
+      throw error;
     };
     const arrived = (result: IteratorResult<LogEntry>) => {
       if (this.hooks === undefined) return counted(result);
       faulty = this.hooks.follower(result, entries, signal);
-      return faulty.next().then(counted);
+      return faulty.next().then(counted, failed);
     };
     return {
-      next: () => (faulty ? faulty.next().then(counted) : entries.next().then(arrived)),
+      next: () => (faulty ? faulty.next().then(counted, failed) : entries.next().then(arrived, failed)),
       return: async () => (await (faulty ?? entries).return?.()) ?? { done: true, value: undefined },
     };
   }

@@ -2,6 +2,8 @@ import type { ModulesContainer } from '@nestjs/core';
 import type { statusv1 } from '@orrery/proto';
 import type { FaultSeams } from '../faults/fault-seams.ts';
 import { MetricsRegistry } from '../metrics/metrics-registry.ts';
+import { registerProcessMetrics } from '../metrics/process-metrics.driver.ts';
+import { registerStatusMetrics } from '../metrics/status-metrics.ts';
 import type { HealthCheck, Replica } from '../service.ts';
 import { isLeader, providersOf } from './providers-of.ts';
 
@@ -19,8 +21,11 @@ export class InstanceStatus {
   constructor(
     private readonly facts: InstanceFacts,
     private readonly modules: ModulesContainer,
-    private readonly seams: Pick<FaultSeams, 'plain' | 'traffic' | 'hooks'>,
-  ) {}
+    private readonly seams: Pick<FaultSeams, 'plain' | 'traffic' | 'hooks' | 'metrics'>,
+  ) {
+    registerStatusMetrics(seams.metrics, () => this.read());
+    registerProcessMetrics(seams.metrics);
+  }
 
   read(): statusv1.StatusResponse {
     const providers = providersOf(this.modules);
@@ -45,7 +50,7 @@ export class InstanceStatus {
     const registries = providersOf(this.modules).flatMap((part) =>
       'metrics' in part && part.metrics instanceof MetricsRegistry ? [part.metrics] : [],
     );
-    return [...new Set(registries)].map((registry) => registry.text()).join('');
+    return [...new Set([this.seams.metrics, ...registries])].map((registry) => registry.text()).join('');
   }
 }
 

@@ -9,7 +9,6 @@ import {
 import { clientMetrics } from '../metrics/client-metrics.ts';
 import { registerLeaderMetrics } from '../metrics/leader-metrics.ts';
 import { MetricsRegistry } from '../metrics/metrics-registry.ts';
-import { registerProcessMetrics } from '../metrics/process-metrics.driver.ts';
 import { Monitoring, type MonitoringConfig } from '../monitoring/monitoring.ts';
 import type { CertificateHolder, HealthCheck, Measured, ServiceContext } from '../service.ts';
 import { Startup } from '../startup.ts';
@@ -21,8 +20,6 @@ export interface ManagerOptions {
   /** Path of a kubeconfig: the service then uses that cluster, over HTTPS. */
   readonly kubeconfig?: string | undefined;
   readonly fieldManager?: string;
-  /** Adds the metrics of the API client and of the process, as upstream's control plane has them. */
-  readonly isInstrumented?: boolean;
   /** Where `serveMonitoring` listens. */
   readonly monitoring?: MonitoringConfig | undefined;
 }
@@ -32,12 +29,12 @@ export interface ManagerOptions {
  * application shuts down, it stops every part that was started with `startup`, and closes the connection last.
  */
 export class Manager implements Measured, CertificateHolder<Pick<ManagerOptions, 'monitoring'>> {
-  readonly metrics = new MetricsRegistry();
+  readonly metrics: MetricsRegistry;
   readonly startup = new Startup();
   readonly cluster: ClusterSource;
   /** Started by the service, once it has requested all that it needs. */
   readonly informers: Informers;
-  private readonly observer: ApiObserver | undefined;
+  private readonly observer: ApiObserver;
   private monitoringConfig: MonitoringConfig | undefined;
   private monitoring: Monitoring | undefined;
 
@@ -45,9 +42,9 @@ export class Manager implements Measured, CertificateHolder<Pick<ManagerOptions,
     private readonly context: ServiceContext,
     private readonly options: ManagerOptions,
   ) {
-    const { user, kubeconfig, fieldManager, isInstrumented, monitoring } = options;
-    this.observer = isInstrumented ? clientMetrics(this.metrics, context.host.clock) : undefined;
-    if (isInstrumented) registerProcessMetrics(this.metrics);
+    const { user, kubeconfig, fieldManager, monitoring } = options;
+    this.metrics = context.metrics ?? new MetricsRegistry();
+    this.observer = clientMetrics(this.metrics, context.host.clock);
     this.cluster = clusterSource(
       { ...context, ...(fieldManager && { fieldManager }) },
       user,

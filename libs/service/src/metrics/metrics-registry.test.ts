@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { MetricsRegistry } from './metrics-registry.ts';
+import { MetricsRegistry, seriesMax } from './metrics-registry.ts';
 
 describe('metrics', () => {
   it('are written in the Prometheus text format', () => {
@@ -55,4 +55,12 @@ size{of="a"} NaN
     for (let index = 0; index < 30_000; index += 1) counter.of(String(index)).add();
     expect(registry.text().split('\n').length).toBeLessThan(20_010);
   });
+});
+
+it('prints a histogram that has as many series as it may', () => {
+  const registry = new MetricsRegistry();
+  const buckets = Array.from({ length: 12 }, (_, bound) => bound);
+  const histogram = registry.histogram({ name: 'wide', help: '', labels: ['id'], buckets });
+  for (let id = 0; id < seriesMax; id++) histogram.of(String(id)).observe(1);
+  expect(registry.text().endsWith(`wide_count{id="${seriesMax - 1}"} 1\n`)).toBe(true);
 });

@@ -18,7 +18,7 @@ interface Metric {
 
 /** All metrics of a server, in the Prometheus text format. One that is asked for again goes on counting. */
 export class MetricsRegistry {
-  private readonly metrics: Metric[] = [];
+  private readonly metrics = new Map<string, Metric>();
   private readonly series = new Map<string, Series<Value> | Series<Histogram>>();
 
   counter(options: MetricOptions): Series<Value> {
@@ -34,13 +34,13 @@ export class MetricsRegistry {
     return this.known(options, () => new Series(options, 'histogram', () => new Histogram(options.buckets)));
   }
 
-  /** A metric whose values are read when somebody asks for them; `at`, in milliseconds, is for values that are not of now. */
+  /** A metric whose values are read when somebody asks for them; `at`, in milliseconds, is for values that are not of now. Replaces one of that name. */
   computed(
     type: 'counter' | 'gauge',
     options: MetricOptions,
     read: () => Iterable<readonly [labels: LabelValues, value: number, at?: number]>,
   ): void {
-    this.metrics.push({
+    this.metrics.set(options.name, {
       options,
       type,
       *lines() {
@@ -54,9 +54,10 @@ export class MetricsRegistry {
 
   text(): string {
     const lines: string[] = [];
-    for (const metric of this.metrics) {
+    for (const metric of this.metrics.values()) {
       const { name, help } = metric.options;
-      lines.push(`# HELP ${name} ${escaped(help)}`, `# TYPE ${name} ${metric.type}`, ...metric.lines());
+      lines.push(`# HELP ${name} ${escaped(help)}`, `# TYPE ${name} ${metric.type}`);
+      for (const line of metric.lines()) lines.push(line);
     }
     return `${lines.join('\n')}\n`;
   }
@@ -66,7 +67,7 @@ export class MetricsRegistry {
     if (known !== undefined) return known as S;
     const made = make();
     this.series.set(name, made);
-    this.metrics.push(made);
+    this.metrics.set(name, made);
     return made;
   }
 }
@@ -88,7 +89,7 @@ export class Series<V extends { lines(options: MetricOptions, labels: LabelValue
 
   /** The value for these labels; the same again for the same labels. */
   of(...labels: string[]): V {
-    const key = labels.join('\0');
+    const key = labels.length === 1 ? (labels[0] as string) : labels.join('\0');
     const known = this.values.get(key);
     if (known !== undefined) return known.value;
     if (this.values.size >= seriesMax) return this.overflow;
@@ -150,8 +151,10 @@ export class Histogram {
   observe(value: number): void {
     this.sum += value;
     this.count += 1;
-    const bucket = this.buckets.findIndex((bound) => value <= bound);
-    if (bucket >= 0) this.counts[bucket] = (this.counts[bucket] ?? 0) + 1;
+    const { buckets, counts } = this;
+    let bucket = 0;
+    while (bucket < buckets.length && !(value <= (buckets[bucket] as number))) bucket += 1;
+    if (bucket < buckets.length) counts[bucket] = (counts[bucket] as number) + 1;
   }
 
   *lines({ name, labels: names = [] }: MetricOptions, labels: LabelValues): Iterable<string> {

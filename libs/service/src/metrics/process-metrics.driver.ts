@@ -1,4 +1,5 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
+import { getHeapStatistics } from 'node:v8';
 import { kubernetesVersion } from '../version.ts';
 import type { MetricsRegistry } from './metrics-registry.ts';
 
@@ -43,13 +44,21 @@ export function registerProcessMetrics(registry: MetricsRegistry): void {
     { name: 'process_start_time_seconds', help: 'Start time of the process since unix epoch in seconds.' },
     () => [[[], performance.timeOrigin / 1_000]],
   );
-  registry.computed('gauge', { name: 'process_open_fds', help: 'Number of open file descriptors.' }, openFiles);
+  registry.computed('gauge', { name: 'process_open_fds', help: 'Number of open file descriptors.' }, () =>
+    fromProc(() => readdirSync('/proc/self/fd').length),
+  );
+  registry.computed('gauge', { name: 'process_max_fds', help: 'Limit of open file descriptors.' }, () =>
+    fromProc(() => Number(/^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1] ?? Infinity)),
+  );
+  registry.computed('gauge', { name: 'nodejs_heap_size_used_bytes', help: 'Used size of the V8 heap.' }, () => [
+    [[], getHeapStatistics().used_heap_size],
+  ]);
 }
 
 /** Only Linux tells. */
-function openFiles(): [labels: [], value: number][] {
+function fromProc(read: () => number): [labels: [], value: number][] {
   try {
-    return [[[], readdirSync('/proc/self/fd').length]];
+    return [[[], read()]];
   } catch {
     return [];
   }

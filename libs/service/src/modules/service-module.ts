@@ -1,6 +1,7 @@
 import type { DynamicModule, Type } from '@nestjs/common';
 import type { Bus, Subjects } from '@orrery/bus';
 import type { Host } from '@orrery/runtime';
+import { MetricsRegistry } from '../metrics/metrics-registry.ts';
 import type { ServiceContext } from '../service.ts';
 import { token } from './providers.ts';
 
@@ -9,7 +10,8 @@ export const HOST = token<Host>('HOST');
 export const BUS = token<Bus>('BUS');
 export const SUBJECTS = token<Subjects>('SUBJECTS');
 export const INSTANCE = token<string>('INSTANCE');
-/** The four above together. */
+export const METRICS = token<MetricsRegistry>('METRICS');
+/** The five above together. */
 export const CONTEXT = token<ServiceContext>('CONTEXT');
 /** Injection token of the service's own configuration. A module gives it its type: `const DNS_CONFIG: Token<DnsConfig> = CONFIG`. */
 export const CONFIG: symbol = Symbol('CONFIG');
@@ -25,6 +27,7 @@ export function contextProviders<Config>(
     { provide: BUS, useValue: context.bus },
     { provide: SUBJECTS, useValue: context.subjects },
     { provide: INSTANCE, useValue: context.instance },
+    { provide: METRICS, useValue: context.metrics ?? new MetricsRegistry() },
     { provide: CONTEXT, useValue: context },
   ];
 }
