@@ -1,8 +1,16 @@
 import type { Bus, Subjects } from '@orrery/bus';
 import type { Watching, WatchRequest, WatchSink } from '@orrery/kv';
+import type { raftv1 } from '@orrery/proto';
 import { decodeMessage, encodedEntry, encodeMessage, Raft, type RaftStatus, votersOnly } from '@orrery/raft';
 import type { Host } from '@orrery/runtime';
-import { type CertificateHolder, type HealthCheck, type Leader, type Replica, Startup } from '@orrery/service';
+import {
+  type CertificateHolder,
+  type HealthCheck,
+  type Leader,
+  MetricsRegistry,
+  type Replica,
+  Startup,
+} from '@orrery/service';
 import { GradualFreeing } from './compaction/gradual-freeing.ts';
 import { TAKEN_FOR_ANOTHER } from './consensus/mistaken-identity.ts';
 import { RaftNode } from './consensus/raft-node.ts';
@@ -10,7 +18,8 @@ import { SnapshotKeeper } from './consensus/snapshot-keeper.ts';
 import { type DataFolder, openDataFolder } from './data-folder/open-data-folder.ts';
 import { MemberFaces } from './faces/member-faces.ts';
 import { LeaderDuties } from './leader-duties/leader-duties.ts';
-import { measuredLog } from './metrics/measured-log.ts';
+import { measuredApply, measuredLog } from './metrics/measured-log.ts';
+import { PeerTraffic } from './metrics/peer-traffic.ts';
 import { replicatedState } from './request-executor/replicated-state.ts';
 import { StateMachine } from './state-machine/state-machine.ts';
 import {
@@ -50,6 +59,7 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
   readonly checkName = 'storage';
   #startup = new Startup();
   #running: Running | undefined;
+  readonly #traffic: PeerTraffic;
 
   constructor(
     private config: StorageConfig,
@@ -57,7 +67,10 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
     private readonly bus: Bus,
     private readonly subjects: Subjects,
     private readonly observer: MemberObserver = {},
-  ) {}
+    private readonly registry = new MetricsRegistry(),
+  ) {
+    this.#traffic = new PeerTraffic(registry);
+  }
 
   onApplicationBootstrap(): Promise<void> {
     return this.start();
@@ -95,7 +108,7 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
     await startup.run(snapshots);
     // Messages may come at once: everything that they wake is there.
     await startup.open(
-      () => this.bus.subscribe(this.subjects.raft(this.config.member), ({ data }) => node.receive(decodeMessage(data))),
+      () => this.bus.subscribe(this.subjects.raft(this.config.member), ({ data }) => this.#receive(node, data)),
       (transport) => transport.stop(),
     );
     // Only after the node, which answers the requests that still wait.
@@ -104,6 +117,18 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
     await startup.run(duties);
     await startup.run(node);
     await startup.run({ start: () => faces.start() });
+  }
+
+  #receive(node: RaftNode, data: Uint8Array): void {
+    const message = decodeMessage(data);
+    this.#traffic.countReceived(message.from, data.length);
+    node.receive(message);
+  }
+
+  #send(message: raftv1.Message): void {
+    const data = encodeMessage(message);
+    this.#traffic.countSent(message.to, data.length);
+    this.bus.publish(this.subjects.raft(message.to), data);
   }
 
   /** Changes that were not acknowledged may or may not be found after the next start. With `handOver` a leader has another one lead before. */
@@ -143,6 +168,12 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
   /** Name of the leader as this member knows it; empty where it knows none. */
   get leader(): string {
     return this.#running?.node.leader ?? '';
+  }
+
+  /** The other members. */
+  get peers(): string[] {
+    const { voters = [], learners = [] } = this.#running?.node.configuration ?? {};
+    return [...voters, ...learners].filter((member) => member !== this.config.member);
   }
 
   /** What Raft knows; `undefined` while the member does not run. */
@@ -211,8 +242,12 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
       tickMs,
       patienceTicks: Math.ceil(PATIENCE_MS / tickMs),
       autoPromote: config.autoPromote ?? false,
-      send: (message) => bus.publish(subjects.raft(message.to), encodeMessage(message)),
-      apply: (entry) => state.applyEntry(entry),
+      send: (message) => this.#send(message),
+      apply: measuredApply(
+        (entry) => state.applyEntry(entry),
+        clock,
+        () => faces.metrics.backendCommit,
+      ),
       onProgress: () => {
         duties.wake();
         faces.wake();
@@ -232,6 +267,7 @@ export class StorageMember implements HealthCheck, Leader, Replica, CertificateH
       logger,
       bus,
       subjects,
+      registry: this.registry,
       node,
       state: replicatedState(state, timers),
       store: state.store,

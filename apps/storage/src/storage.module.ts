@@ -1,7 +1,8 @@
 import { Module } from '@nestjs/common';
 import { BusServer } from '@orrery/bus/nest';
-import { CONFIG, CONTEXT, provide, type Token } from '@orrery/service';
+import { CONFIG, CONTEXT, METRICS, provide, provideClass, type Token } from '@orrery/service';
 import { BackupController } from './backup/backup.controller.ts';
+import { PeerProber } from './metrics/peer-prober.ts';
 import type { StorageConfig } from './storage-config.ts';
 import { StorageMember } from './storage-member.ts';
 
@@ -16,10 +17,11 @@ const STORAGE_CONFIG: Token<StorageConfig> = CONFIG;
   providers: [
     provide(
       StorageMember,
-      [STORAGE_CONFIG, CONTEXT, BusServer],
-      (config, { host, bus, subjects }, server) =>
-        new StorageMember(config, host, bus, subjects, { failed: () => void server.leaveQueues() }),
+      [STORAGE_CONFIG, CONTEXT, BusServer, METRICS],
+      (config, { host, bus, subjects }, server, registry) =>
+        new StorageMember(config, host, bus, subjects, { failed: () => void server.leaveQueues() }, registry),
     ),
+    provideClass(PeerProber, [StorageMember, CONTEXT, METRICS]),
   ],
 })
 export class StorageModule {}

@@ -1,6 +1,6 @@
 import { type GrpcHandler, type GrpcServer, serveGrpc } from '@orrery/grpc';
 import { storagev1 } from '@orrery/proto';
-import { type Logger, type Milliseconds, type Random, sleepOrStop, type Timers } from '@orrery/runtime';
+import { type Clock, type Logger, type Milliseconds, type Random, sleepOrStop, type Timers } from '@orrery/runtime';
 import { counted } from '../metrics/counted-handler.ts';
 import type { EtcdMetrics } from '../metrics/etcd-metrics.ts';
 import { peerUrlOf } from '../request-executor/member-urls.ts';
@@ -31,6 +31,7 @@ export interface EtcdFaceParts {
   readonly executor: RequestExecutor;
   readonly watches: MemberWatches;
   readonly metrics: EtcdMetrics;
+  readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
   readonly logger: Logger;
@@ -132,7 +133,10 @@ export class EtcdFace {
       ...healthService(() => health() === undefined, timers),
     ];
     return new Map(
-      methods.map(([path, handler]) => [path, forLearners(path, counted(path, handler, metrics), isLearner)]),
+      methods.map(([path, handler]) => [
+        path,
+        forLearners(path, counted(path, handler, metrics, this.parts.clock), isLearner),
+      ]),
     );
   }
 

@@ -1,6 +1,7 @@
 import type { Bus, Subjects } from '@orrery/bus';
 import { type FrozenStore, type KvStore, Quota } from '@orrery/kv';
 import type { Host, Logger, Milliseconds } from '@orrery/runtime';
+import type { MetricsRegistry } from '@orrery/service';
 import { BackupService } from '../backup/backup-service.ts';
 import { EtcdFace } from '../etcd-face/etcd-face.ts';
 import { ETCD_CLUSTER_VERSION, ETCD_VERSION } from '../etcd-face/etcd-version.ts';
@@ -13,6 +14,7 @@ import { memberStatus } from '../request-executor/member-status.ts';
 import type { ReplicatedState } from '../request-executor/replicated-state.ts';
 import { type LeaseTimes, RequestExecutor } from '../request-executor/request-executor.ts';
 import { ELECTION_TIMEOUT_MS, type EtcdFaceConfig, type StorageConfig } from '../storage-config.ts';
+import { countBusRequest } from './bus-request-counter.ts';
 
 export interface MemberFacesParts {
   readonly config: StorageConfig;
@@ -20,6 +22,7 @@ export interface MemberFacesParts {
   readonly logger: Logger;
   readonly bus: Bus;
   readonly subjects: Subjects;
+  readonly registry: MetricsRegistry;
   readonly node: Consensus;
   readonly state: ReplicatedState;
   readonly store: KvStore;
@@ -49,7 +52,7 @@ export class MemberFaces {
     const { clock, timers } = host;
     this.#quota = new Quota(config.quotaBytes);
     this.watches = new MemberWatches(store, timers);
-    this.metrics = new EtcdMetrics(() => this.#facts());
+    this.metrics = new EtcdMetrics(() => this.#facts(), parts.registry);
     this.#executor = new RequestExecutor({
       ...parts,
       member,
@@ -58,7 +61,14 @@ export class MemberFaces {
       random: host.random,
       quota: this.#quota,
     });
-    this.#bus = new KeyValueService({ member, bus, subjects, executor: this.#executor });
+    this.#bus = new KeyValueService({
+      member,
+      bus,
+      subjects,
+      executor: this.#executor,
+      clock,
+      served: (served) => countBusRequest(this.metrics, served),
+    });
     const readBarrier = (): Promise<unknown> => node.readBarrier();
     this.backups = new BackupService({ timers, logger, readBarrier, freeze });
     if (config.etcd === undefined) return;
@@ -69,6 +79,7 @@ export class MemberFaces {
       executor: this.#executor,
       watches: this.watches,
       metrics: this.metrics,
+      clock,
       timers,
       random: host.random,
       logger,

@@ -1,4 +1,6 @@
 import type { Bus, Subjects, Subscription } from '@orrery/bus';
+import type { storagev1 } from '@orrery/proto';
+import type { Clock } from '@orrery/runtime';
 import type { RequestExecutor } from '../request-executor/request-executor.ts';
 import { decodeStorageRequest } from '../state-machine/put-request.ts';
 import { encodeResponse } from './encode-response.ts';
@@ -8,6 +10,17 @@ export interface KeyValueServiceParts {
   readonly bus: Bus;
   readonly subjects: Subjects;
   readonly executor: RequestExecutor;
+  readonly clock: Clock;
+  /** Called for each request, before its reply is sent. */
+  served(served: ServedRequest): void;
+}
+
+export interface ServedRequest {
+  readonly request: storagev1.Request;
+  readonly response: storagev1.Response;
+  readonly requestBytes: number;
+  readonly responseBytes: number;
+  readonly seconds: number;
 }
 
 const CONCURRENCY_MAX = 8_192;
@@ -33,8 +46,13 @@ export class KeyValueService {
 
   /** `mayForward`: false for what another member has forwarded, so that no request goes in circles. */
   async #serve(data: Uint8Array, mayForward: boolean): Promise<Uint8Array> {
+    const { clock, served } = this.parts;
+    const startedAt = clock.monotonic();
     const request = decodeStorageRequest(data);
     const response = await this.parts.executor.execute(request, { mayForward, encoded: data });
-    return encodeResponse(response);
+    const reply = encodeResponse(response);
+    const seconds = (clock.monotonic() - startedAt) / 1000;
+    served({ request, response, requestBytes: data.length, responseBytes: reply.length, seconds });
+    return reply;
   }
 }

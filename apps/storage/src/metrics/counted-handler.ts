@@ -1,8 +1,9 @@
 import type { GrpcHandler, GrpcStream } from '@orrery/grpc';
+import type { Clock } from '@orrery/runtime';
 import type { EtcdMetrics } from './etcd-metrics.ts';
 
-/** The handler, with its messages counted. */
-export function counted(path: string, handler: GrpcHandler, metrics: EtcdMetrics): GrpcHandler {
+/** The handler, with its messages counted and its unary calls timed. */
+export function counted(path: string, handler: GrpcHandler, metrics: EtcdMetrics, clock: Clock): GrpcHandler {
   if (handler.kind === 'stream') {
     return { kind: 'stream', handle: (stream) => handler.handle(new CountedStream(path, stream, metrics)) };
   }
@@ -10,9 +11,14 @@ export function counted(path: string, handler: GrpcHandler, metrics: EtcdMetrics
     kind: 'unary',
     handle: async (request, call) => {
       metrics.countReceived(request.length);
-      const answer = await handler.handle(request, call);
-      metrics.countAnswer(path, answer.length);
-      return answer;
+      const startedAt = clock.monotonic();
+      try {
+        const answer = await handler.handle(request, call);
+        metrics.countAnswer(path, answer.length);
+        return answer;
+      } finally {
+        metrics.timeCall(path, (clock.monotonic() - startedAt) / 1000);
+      }
     },
   };
 }

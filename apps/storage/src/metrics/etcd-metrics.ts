@@ -1,4 +1,5 @@
-import { type Histogram, MetricsRegistry, type Series, type Value } from '@orrery/service';
+import { grpcCodeName } from '@orrery/grpc';
+import { defaultBuckets, type Histogram, MetricsRegistry, type Series, type Value } from '@orrery/service';
 
 /** What the metrics show of a member at the moment when somebody asks. */
 export interface MemberFacts {
@@ -29,8 +30,9 @@ const DISK_BUCKETS = Array.from({ length: 14 }, (_, power) => 0.001 * 2 ** power
  * counterpart here is left out rather than shown as 0.
  */
 export class EtcdMetrics {
-  readonly #registry = new MetricsRegistry();
+  readonly #registry: MetricsRegistry;
   readonly walFsync: Histogram;
+  readonly backendCommit: Histogram;
   readonly leaderChanges: Value;
   readonly failedProposals: Value;
   readonly #receivedBytes: Value;
@@ -40,14 +42,20 @@ export class EtcdMetrics {
   /** What one answered request counts as, by the path of its method. */
   readonly #operations: ReadonlyMap<string, readonly Value[]>;
   readonly #callsByPath = new Map<string, (readonly Value[])[]>();
+  readonly #handlingByPath = new Map<string, Histogram>();
+  readonly #handling: Series<Histogram>;
   readonly #calls: { readonly started: Series<Value>; readonly handled: Series<Value> };
 
-  constructor(read: () => MemberFacts) {
-    const registry = this.#registry;
+  constructor(read: () => MemberFacts, registry = new MetricsRegistry()) {
+    this.#registry = registry;
     const counter = (name: string, help: string): Value => registry.counter({ name, help }).of();
     const disk = (name: string, help: string): Histogram =>
       registry.histogram({ name, help, buckets: DISK_BUCKETS }).of();
     this.walFsync = disk('etcd_disk_wal_fsync_duration_seconds', 'Time that syncs of the write-ahead log took.');
+    this.backendCommit = disk(
+      'etcd_disk_backend_commit_duration_seconds',
+      'Time that the store took to apply a committed entry.',
+    );
     this.leaderChanges = counter(
       'etcd_server_leader_changes_seen_total',
       'Changes of the leader that this member saw.',
@@ -85,6 +93,12 @@ export class EtcdMetrics {
         labels: [...call, 'grpc_code'],
       }),
     };
+    this.#handling = registry.histogram({
+      name: 'grpc_server_handling_seconds',
+      help: 'Time that unary calls took.',
+      labels: call,
+      buckets: defaultBuckets,
+    });
     this.#showFacts(read);
   }
 
@@ -114,13 +128,23 @@ export class EtcdMetrics {
     for (const value of values) value.add();
   }
 
+  /** A unary call has ended. */
+  timeCall(path: string, seconds: number): void {
+    let histogram = this.#handlingByPath.get(path);
+    if (histogram === undefined) {
+      histogram = this.#handling.of('unary', ...path.split('/').slice(1));
+      this.#handlingByPath.set(path, histogram);
+    }
+    histogram.observe(seconds);
+  }
+
   /** Looked up once for each method and status, not for each call. Only paths that are served come here. */
   #beginCounting(path: string, kind: 'unary' | 'stream', code: number): readonly Value[] {
     const [, service = '', method = ''] = path.split('/');
     const type = kind === 'unary' ? 'unary' : method === 'Snapshot' ? 'server_stream' : 'bidi_stream';
     const values = [
       this.#calls.started.of(type, service, method),
-      this.#calls.handled.of(type, service, method, CODE_NAMES[code] ?? `Code(${code})`),
+      this.#calls.handled.of(type, service, method, grpcCodeName(code)),
     ];
     const byCode = this.#callsByPath.get(path) ?? [];
     byCode[code] = values;
@@ -192,24 +216,4 @@ const SHOWN: readonly Shown[] = [
   ['etcd_debugging_mvcc_watcher_total', 'gauge', 'Watches that are open.', (facts) => facts.watches.watchers],
   ['etcd_debugging_mvcc_watch_stream_total', 'gauge', 'Streams with watches.', (facts) => facts.watches.streams],
   ['etcd_debugging_mvcc_slow_watcher_total', 'gauge', 'Watches that are behind.', (facts) => facts.watches.slow],
-];
-
-const CODE_NAMES = [
-  'OK',
-  'Canceled',
-  'Unknown',
-  'InvalidArgument',
-  'DeadlineExceeded',
-  'NotFound',
-  'AlreadyExists',
-  'PermissionDenied',
-  'ResourceExhausted',
-  'FailedPrecondition',
-  'Aborted',
-  'OutOfRange',
-  'Unimplemented',
-  'Internal',
-  'Unavailable',
-  'DataLoss',
-  'Unauthenticated',
 ];

@@ -1,3 +1,4 @@
+import type { raftv1 } from '@orrery/proto';
 import type { Clock } from '@orrery/runtime';
 import type { Histogram } from '@orrery/service';
 import type { WriteAheadLog } from '../wal/write-ahead-log.ts';
@@ -15,5 +16,19 @@ export function measuredLog(
       await log.append(write);
       seconds().observe((clock.monotonic() - start) / 1000);
     },
+  };
+}
+
+/** `apply`, with the time measured that the store takes for each committed entry of the log. */
+export function measuredApply<Result>(
+  apply: (entry: raftv1.Entry) => Result,
+  clock: Clock,
+  seconds: () => Histogram,
+): (entry: raftv1.Entry) => Result {
+  return (entry) => {
+    const start = clock.monotonic();
+    const result = apply(entry);
+    seconds().observe((clock.monotonic() - start) / 1000);
+    return result;
   };
 }

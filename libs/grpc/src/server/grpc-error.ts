@@ -44,7 +44,12 @@ export function asGrpcError(error: unknown): GrpcError {
 /** An error in the words of Go's gRPC, which events and statuses quote; other errors give their message. */
 export function describeGrpcError(error: unknown): string {
   if (!(error instanceof GrpcError)) return errorMessage(error);
-  const [name = 'unknown'] = Object.entries(GrpcCode).find(([, code]) => code === error.code) ?? [];
-  const spelled = name === 'cancelled' ? 'Canceled' : name.charAt(0).toUpperCase() + name.slice(1);
-  return `rpc error: code = ${spelled} desc = ${error.message}`;
+  return `rpc error: code = ${grpcCodeName(error.code)} desc = ${error.message}`;
+}
+
+/** As Go's gRPC spells it: `NotFound`. */
+export function grpcCodeName(code: number): string {
+  const [name = 'unknown'] = Object.entries(GrpcCode).find(([, known]) => known === code) ?? [];
+  if (name === 'ok') return 'OK';
+  return name === 'cancelled' ? 'Canceled' : name.charAt(0).toUpperCase() + name.slice(1);
 }

@@ -4,7 +4,7 @@ import { storagev1 } from '@orrery/proto';
 const { Error_Code: Code } = storagev1;
 
 /** The status that etcd's clients know an error by: api/v3rpc/rpctypes. They look at the text as well, which is etcd's already. */
-const GRPC_CODES: Record<storagev1.Error_Code, GrpcCode> = {
+export const GRPC_CODES: Record<storagev1.Error_Code, GrpcCode> = {
   [Code.CODE_UNSPECIFIED]: GrpcCode.unknown,
   [Code.CODE_UNAVAILABLE]: GrpcCode.unavailable,
   [Code.CODE_COMPACTED]: GrpcCode.outOfRange,
