@@ -22,6 +22,7 @@ import type { SandboxSettings } from './pod-workers/sandbox-config.ts';
 import { StatusWriter } from './pod-workers/status-writer.ts';
 import type { ProbeNetwork } from './probes/probe-network.ts';
 import { bytesOf } from './resources/resource-amount.ts';
+import { kubeletDurations } from './stats/kubelet-durations.ts';
 import { PodCounters } from './stats/pod-counters.ts';
 import { ProbeMetrics } from './stats/probe-metrics.ts';
 import { startUpkeep } from './upkeep/node-upkeep.ts';
@@ -80,8 +81,12 @@ export async function startNodeParts(base: NodeBase): Promise<NodeParts> {
   const sockets = config.volumes.sockets ?? new MemoryPluginSockets();
   const equipment = await startEquipment(startup, { ...shared, machine, sockets, nodeName });
   const upkeep = await startUpkeep({ config, host, cri, events, objects, startup });
-  const volumes = new PodVolumes({ ...shared, nodeName, node, driver: config.volumes, signal: startup.signal });
+  const volumes = new PodVolumes(
+    { ...shared, nodeName, node, driver: config.volumes, signal: startup.signal },
+    base.metrics,
+  );
   await startup.run(volumes);
+  const durations = kubeletDurations(base.metrics, host.clock);
   const context: NodeContext = {
     ...shared,
     runtime: new PodRuntime(cri),
@@ -92,6 +97,7 @@ export async function startNodeParts(base: NodeBase): Promise<NodeParts> {
     probeNetwork: config.probeNetwork ?? (await hostProbeNetwork(config.networkNamespace)),
     probeMetrics: new ProbeMetrics(),
     counters: new PodCounters(base.metrics),
+    durations,
     podLogs: config.podLogs,
     sandbox: sandboxSettings(base, driver),
     nodeIp: config.nodeIp,
@@ -99,7 +105,16 @@ export async function startNodeParts(base: NodeBase): Promise<NodeParts> {
     hardware: equipment.hardware,
     claimedDevices: equipment.claimedDevices,
     requests,
-    cgroups: new PodCgroups({ tree, root: config.cgroupRoot, driver, policy, capacity, allocatable, requests }),
+    cgroups: new PodCgroups({
+      tree,
+      root: config.cgroupRoot,
+      driver,
+      policy,
+      capacity,
+      allocatable,
+      requests,
+      durations: durations.cgroups,
+    }),
     capacity,
     machineHosts: facts.hosts,
     allocatable,

@@ -1,3 +1,4 @@
+import { timeLeft } from '@orrery/certificates';
 import type { Host } from '@orrery/runtime';
 import type { CertificateHolder } from '@orrery/service';
 import type { KubeletConfig, KubeletHttpsConfig } from './kubelet-config.ts';
@@ -10,8 +11,14 @@ import { KubeletApi } from './server/kubelet-api.ts';
 import { kubeletConfiguration } from './server/kubelet-configuration.ts';
 import type { KubeletServer } from './server/kubelet-server.driver.ts';
 import { ServicePodLogs } from './server/service-pod-logs.ts';
+import { registerNodeGauges } from './stats/kubelet-metrics.ts';
 import { NodeStats } from './stats/node-stats.ts';
 import { UsageReader } from './stats/usage-reader.ts';
+
+const servingCertificateTtl = {
+  name: 'kubelet_certificate_manager_server_ttl_seconds',
+  help: 'Time until the serving certificate expires',
+};
 
 /** The kubelet's own API: logs, exec, stats and metrics, over HTTPS where that is configured. */
 export class NodeServer implements CertificateHolder<Pick<KubeletConfig, 'https'>> {
@@ -28,7 +35,7 @@ export class NodeServer implements CertificateHolder<Pick<KubeletConfig, 'https'
   }
 
   async serve(
-    { config, host, startup, api, cri, machine, facts, pods }: NodeBase,
+    { config, host, startup, api, cri, machine, facts, pods, metrics }: NodeBase,
     context: NodeContext,
     workers: PodWorkers,
   ): Promise<Served> {
@@ -44,6 +51,15 @@ export class NodeServer implements CertificateHolder<Pick<KubeletConfig, 'https'
       pods: () => kubeletApi.currentPods(),
     };
     const stats = new NodeStats(source, context.probeMetrics);
+    registerNodeGauges(metrics, {
+      nodeName: config.nodeName,
+      pods: () => workers.inRuntime(),
+      volumeStats: () => workers.list().flatMap(({ metadata }) => context.volumes.stats(metadata.uid)),
+      volumes: () => context.volumes.counts(),
+    });
+    metrics.computed('gauge', servingCertificateTtl, () =>
+      this.https ? [[[], timeLeft(this.https, host.clock.now()) / 1000]] : [],
+    );
     const configuration = kubeletConfiguration(config, Number(context.capacity.pods));
     const servicePods = new ServicePodLogs(pods.lister, config.serviceLogsFolder);
     const kubeletApi: KubeletApi = new KubeletApi(context, workers, stats, configuration, servicePods);

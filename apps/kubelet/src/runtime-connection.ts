@@ -19,7 +19,11 @@ export class RuntimeConnection {
   open(): Promise<Cri> {
     const { config, manager } = this;
     return manager.startup.open(
-      async () => withNodeSecurity(withOperationCounters(await config.cri.connect(), manager.metrics), config),
+      async () =>
+        withNodeSecurity(
+          withOperationCounters(await config.cri.connect(), manager.metrics, manager.cluster.host.clock),
+          config,
+        ),
       (connection) => connection.close(),
     );
   }

@@ -17,6 +17,7 @@ export function isAuthorityDue(keyPair: KeyPair, now: Milliseconds): boolean {
   return timeLeft(keyPair, now) < authorityLifetime / 3;
 }
 
-function timeLeft({ certificate }: KeyPair, now: Milliseconds): Milliseconds {
+/** Negative once it has expired. */
+export function timeLeft({ certificate }: KeyPair, now: Milliseconds): Milliseconds {
   return new X509Certificate(certificate).validToDate.getTime() - now;
 }

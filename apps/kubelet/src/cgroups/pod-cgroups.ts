@@ -1,5 +1,6 @@
 import type { Pod } from '@orrery/api/objects';
 import type * as cri from '@orrery/proto/cri';
+import type { Durations } from '@orrery/service';
 import type { NodeRequests } from '../admission/node-requests.ts';
 import type { NodePolicy } from '../configuration/node-policy.ts';
 import { qosClass } from '../pod-lifecycle/qos-class.ts';
@@ -16,6 +17,7 @@ export interface PodCgroupsOptions {
   readonly capacity: Readonly<Record<string, string>>;
   readonly allocatable: Readonly<Record<string, string>>;
   readonly requests: NodeRequests;
+  readonly durations: Durations;
 }
 
 /**
@@ -61,17 +63,20 @@ export class PodCgroups {
 
   /** A pod that only the runtime remembers has no class any more: it is looked for in each. */
   async remove(pod: Pod): Promise<void> {
-    const { tree, root } = this.options;
+    const { tree, root, durations } = this.options;
+    if (!tree) return;
     for (const quality of pod.status.qosClass ? [pod.status.qosClass] : ['Guaranteed', 'Burstable', 'BestEffort']) {
-      await tree?.remove(this.named(cgroupParent({ ...pod, status: { qosClass: quality } }, root)));
+      const path = this.named(cgroupParent({ ...pod, status: { qosClass: quality } }, root));
+      await durations.time(() => tree.remove(path), 'destroy');
     }
   }
 
   /** The pod's own first: from then on those above it are not empty. */
   private async write(pod: Pod, limits: cri.LinuxContainerResources): Promise<void> {
-    const { root, policy, capacity, allocatable } = this.options;
+    const { tree, root, policy, capacity, allocatable, durations } = this.options;
     const hugepageLimits = allHugePageLimits(limits.hugepageLimits, capacity);
-    await this.set(cgroupParent(pod, root), { ...limits, hugepageLimits, pidsMax: policy.podPidsLimit });
+    const setOwn = () => this.set(cgroupParent(pod, root), { ...limits, hugepageLimits, pidsMax: policy.podPidsLimit });
+    await (tree ? durations.time(setOwn, this.written.has(pod.metadata.uid) ? 'update' : 'create') : setOwn());
     this.written.set(pod.metadata.uid, limits);
     const reserved = policy.reserved.get('memory')?.toNumber();
     const allPods = {

@@ -81,7 +81,7 @@ export class Evictions {
     if (limited.length === 0) return;
     const evictions = (await this.parts.meter.consumption(limited, true)).map((consumption) => {
       const message = storageExcess(consumption);
-      return message && this.evict(consumption.pod, { message });
+      return message && this.evict(consumption.pod, 'ephemeralpodfs.limit', { message });
     });
     await Promise.all(evictions);
   }
@@ -105,7 +105,11 @@ export class Evictions {
     if (!victim) return false;
     evicted.add(victim.pod.metadata.uid);
     const graceSecondsMax = need.graceMs > 0 ? this.context.policy.eviction.podGraceSecondsMax : 0;
-    await this.evict(victim.pod, { message: evictionMessage(victim, need), graceSecondsMax, isDisruption: true });
+    await this.evict(victim.pod, need.signal, {
+      message: evictionMessage(victim, need),
+      graceSecondsMax,
+      isDisruption: true,
+    });
     return true;
   }
 
@@ -124,9 +128,10 @@ export class Evictions {
     return need;
   }
 
-  private async evict(pod: Pod, failure: Omit<PodFailure, 'reason'>): Promise<void> {
+  private async evict(pod: Pod, signal: string, failure: Omit<PodFailure, 'reason'>): Promise<void> {
     const graceSecondsMax = failure.graceSecondsMax || 1;
     this.context.events.event(pod, 'Warning', 'Evicted', failure.message);
+    this.context.counters.podEvicted(signal);
     const ended = this.parts.workers.fail(pod, { ...failure, reason: 'Evicted', graceSecondsMax });
     await waitAtMost(this.context.host.timers, graceSecondsMax * 1000 + cleanupTimeout, ended, this.stopping.signal);
   }

@@ -13,6 +13,7 @@ import type { NodeHardware } from '../hardware/node-hardware.ts';
 import type { ImagePuller } from '../images/image-puller.ts';
 import type { NodeState } from '../node/node-state.ts';
 import type { ProbeNetwork } from '../probes/probe-network.ts';
+import type { KubeletDurations } from '../stats/kubelet-durations.ts';
 import type { PodCounters } from '../stats/pod-counters.ts';
 import type { ProbeMetrics } from '../stats/probe-metrics.ts';
 import type { PodFolders } from '../volumes/pod-folders.ts';
@@ -39,6 +40,7 @@ export interface NodeContext {
   readonly probeNetwork: ProbeNetwork;
   readonly probeMetrics: ProbeMetrics;
   readonly counters: PodCounters;
+  readonly durations: KubeletDurations;
   readonly podLogs: Disk;
   readonly sandbox: SandboxSettings;
   readonly policy: NodePolicy;

@@ -21,7 +21,13 @@ import {
 } from '../pod-lifecycle/pod-shape.ts';
 import { podStatus } from '../pod-lifecycle/pod-status.ts';
 import { withPastRounds } from '../pod-lifecycle/restart-rounds.ts';
-import { currentSandbox, newestContainer, type RuntimePod, runningContainers } from '../pod-lifecycle/runtime-pod.ts';
+import {
+  currentSandbox,
+  emptyRuntimePod,
+  newestContainer,
+  type RuntimePod,
+  runningContainers,
+} from '../pod-lifecycle/runtime-pod.ts';
 import { adoptedVerdicts, PodProbes } from '../probes/pod-probes.ts';
 import type { PodAllocations } from '../resize/pod-allocations.ts';
 import { PodResizer } from '../resize/pod-resizer.ts';
@@ -84,6 +90,11 @@ export class PodWorker {
   private silentSince: Milliseconds = 0;
   private running: Promise<void> | undefined;
   private readonly alarm: Alarm;
+  /** When this kubelet first saw a pod that is new to the node, until the pod runs; on the monotonic clock. */
+  private firstSeenAt: Milliseconds | undefined;
+  private hasSynced = false;
+  /** What the runtime had at the last look. */
+  inRuntime = emptyRuntimePod;
   private readonly retries = new RetryDelays<'sync' | 'volumes' | 'sandbox' | 'resize'>();
 
   constructor(
@@ -95,6 +106,7 @@ export class PodWorker {
     this.latest = pod;
     this.isOver = isTerminalPhase(pod.status.phase);
     this.isAdmitted = links.admission === undefined;
+    if (!this.isAdmitted) this.firstSeenAt = context.host.clock.monotonic();
     this.failure = adoptedFailure(pod);
     this.alarm = new Alarm(context.host, wake);
     this.resizer = new PodResizer(context, pod);
@@ -177,7 +189,9 @@ export class PodWorker {
     while (this.wanted && !this.stopped) {
       this.wanted = false;
       try {
-        await this.sync();
+        const operation = this.isEnding ? 'kill' : this.hasSynced ? 'sync' : 'create';
+        this.hasSynced = true;
+        await this.context.durations.podWorker.time(() => this.sync(), operation);
         this.retries.succeeded('sync');
       } catch (error) {
         this.context.host.logger.warn('pod sync failed', { pod: this.pod.metadata.name, error });
@@ -203,6 +217,7 @@ export class PodWorker {
 
   private async read(): Promise<RuntimePod> {
     const runtime = await this.context.runtime.read(this.pod.metadata.uid);
+    this.inRuntime = runtime;
     this.killer.keepOnly(runningContainers(runtime));
     return runtime;
   }
@@ -444,6 +459,10 @@ export class PodWorker {
       failure: this.failure,
     });
     this.isOver = isTerminalPhase(status.phase);
+    if (this.firstSeenAt !== undefined && status.phase !== 'Pending' && !ended) {
+      this.context.durations.podStart.since(this.firstSeenAt);
+      this.firstSeenAt = undefined;
+    }
     // Others take the end of a pod as the sign that its devices are free: it is told when the pod has been wound up.
     if (this.isOver && !ended && this.context.claimedDevices.holders().includes(this.pod.metadata.uid)) return;
     if (this.isOver) this.links.allocations.release(this.pod.metadata.uid);

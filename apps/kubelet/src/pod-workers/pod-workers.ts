@@ -6,6 +6,7 @@ import { podGracePeriodAnnotation, podNameLabel, podNamespaceLabel } from '../cr
 import type { PodFailure } from '../pod-lifecycle/pod-failure.ts';
 import { isTerminalPhase } from '../pod-lifecycle/pod-shape.ts';
 import { asGranted } from '../pod-lifecycle/pod-size.ts';
+import type { RuntimePod } from '../pod-lifecycle/runtime-pod.ts';
 import { PodAllocations } from '../resize/pod-allocations.ts';
 import type { NodeContext } from './node-context.ts';
 import { PodSources } from './pod-sources.ts';
@@ -31,10 +32,9 @@ export class PodWorkers {
     private readonly pods: Informer<Pod>,
     private readonly nodes: Lister<Node>,
   ) {
-    const { cri, host } = context;
     this.allocations = new PodAllocations(context, (uid) => this.wake(uid));
     this.admission = new NodeAdmission(context, nodes, this.allocations, (pod, failure) => this.fail(pod, failure));
-    this.runtimeEvents = new RuntimeEvents(cri, host.timers, host.logger, (uid) => this.runtimeChanged(uid));
+    this.runtimeEvents = new RuntimeEvents(context, (uid) => this.runtimeChanged(uid));
   }
 
   /** Resolves when all pods that the API and the runtime know have a worker. The informer must have been started. */
@@ -66,6 +66,11 @@ export class PodWorkers {
   /** The pods that have a worker. */
   list(): Pod[] {
     return [...this.workers.values()].map((worker) => worker.currentPod);
+  }
+
+  /** What the runtime had of each pod at its last sync. */
+  inRuntime(): RuntimePod[] {
+    return [...this.workers.values()].map((worker) => worker.inRuntime);
   }
 
   /** The pods that the node has taken and that have not ended, in their granted sizes. */

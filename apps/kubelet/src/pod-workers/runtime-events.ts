@@ -2,8 +2,11 @@ import { type Cri, CriError } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import type { Logger, Milliseconds, Timer, Timers } from '@orrery/runtime';
 import { podUidLabel } from '../cri/pod-labels.ts';
+import type { NodeContext } from './node-context.ts';
 
 const relistInterval: Milliseconds = 1_000;
+/** Beside a stream of events, as upstream's evented PLEG: a runtime drops events when its buffer is full. */
+const resyncInterval: Milliseconds = 300_000;
 const reconnectDelay: Milliseconds = 500;
 /** CRI-O with its events switched off ends each stream at once, without an error. */
 const emptyStreamsMax = 5;
@@ -18,15 +21,22 @@ export class RuntimeEvents {
   /** State of each sandbox and container at the last list, by id. */
   private listed = new Map<string, { uid: string; state: number }>();
   private running: Promise<void> | undefined;
+  /** On the monotonic clock. */
+  private listedAt: Milliseconds | undefined;
+  private readonly cri: Cri;
+  private readonly timers: Timers;
+  private readonly logger: Logger;
 
   constructor(
-    private readonly cri: Cri,
-    private readonly timers: Timers,
-    private readonly logger: Logger,
+    private readonly context: Pick<NodeContext, 'cri' | 'host' | 'durations'>,
     private readonly changed: (podUid: string | undefined) => void,
-  ) {}
+  ) {
+    this.cri = context.cri;
+    ({ timers: this.timers, logger: this.logger } = context.host);
+  }
 
   start(): void {
+    this.relistTimer ??= this.timers.every(resyncInterval, () => void this.relist());
     this.running ??= this.follow();
   }
 
@@ -49,6 +59,7 @@ export class RuntimeEvents {
       } catch (error) {
         if (signal.aborted) return;
         if (error instanceof CriError && error.code === 'unimplemented') {
+          this.relistTimer?.cancel();
           this.relistTimer = this.timers.every(relistInterval, () => void this.relist());
           return;
         }
@@ -74,6 +85,10 @@ export class RuntimeEvents {
   }
 
   private async relist(): Promise<void> {
+    const { host, durations } = this.context;
+    const startedAt = host.clock.monotonic();
+    if (this.listedAt !== undefined) durations.relistInterval.since(this.listedAt);
+    this.listedAt = startedAt;
     try {
       const [sandboxes, containers] = await Promise.all([
         this.cri.listPodSandbox({ filter: undefined }),
@@ -88,6 +103,7 @@ export class RuntimeEvents {
     } catch (error) {
       this.logger.debug('runtime not listed', { error });
     }
+    durations.relist.since(startedAt);
   }
 }
 

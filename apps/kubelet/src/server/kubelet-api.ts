@@ -6,7 +6,6 @@ import { type LogOptions, type LogWatch, readLog } from '../logs/log-reader.ts';
 import { currentSandbox, type RuntimeContainer } from '../pod-lifecycle/runtime-pod.ts';
 import type { NodeContext } from '../pod-workers/node-context.ts';
 import type { PodWorkers } from '../pod-workers/pod-workers.ts';
-import { kubeletMetrics } from '../stats/kubelet-metrics.ts';
 import type { NodeStats } from '../stats/node-stats.ts';
 import { containerLogPath, podLogFolder } from '../volumes/pod-folders.ts';
 import { KubeletApiError } from './kubelet-api-error.ts';
@@ -170,14 +169,8 @@ export class KubeletApi {
   }
 
   /** The node's metrics in the Prometheus text format. */
-  async metrics(): Promise<string> {
-    const gauges = kubeletMetrics({
-      ...(await this.inRuntime()),
-      nodeName: this.context.sandbox.nodeHostname,
-      pods: this.workers.list(),
-      volumes: this.workers.list().flatMap(({ metadata }) => this.context.volumes.stats(metadata.uid)),
-    });
-    return gauges + this.context.counters.text();
+  metrics(): string {
+    return this.context.counters.text();
   }
 
   private async inRuntime(): Promise<{ sandboxes: cri.PodSandbox[]; containers: cri.Container[] }> {

@@ -115,7 +115,7 @@ export class KubeletServer {
         endJson(response, await this.api.summary());
         return;
       case 'metrics':
-        end(response, 200, await this.api.metrics(), metricsMediaType);
+        end(response, 200, this.api.metrics(), metricsMediaType);
         return;
       case 'resourceMetrics':
         end(response, 200, await this.api.stats.resources(), metricsMediaType);

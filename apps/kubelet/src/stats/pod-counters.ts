@@ -45,6 +45,11 @@ export class PodCounters {
     }
   }
 
+  /** `signal` is the threshold's, or that of a pod's own limit. */
+  podEvicted(signal: string): void {
+    this.count('evictions', 'Pods that this kubelet has evicted', { eviction_signal: signal });
+  }
+
   text(): string {
     return this.registry.text();
   }

@@ -1,3 +1,4 @@
+import type { MetricsRegistry } from '@orrery/service';
 import type { PluginHandler } from '../plugins/plugin-watcher.ts';
 import { keepTrying } from './keep-trying.ts';
 import { ServiceAccountTokens } from './service-account-tokens.ts';
@@ -11,8 +12,9 @@ import { localPlugin } from './sources/local.ts';
 import { nfsPlugin } from './sources/nfs.ts';
 import { projectedPlugin } from './sources/projected.ts';
 import { secretPlugin } from './sources/secret.ts';
+import { StorageOperations } from './storage-operations.ts';
 import type { PodContext, ReadyVolumes, VolumePlugin, VolumeTools } from './volume-plugin.ts';
-import { type VolumeStats, VolumesOfPod } from './volumes-of-pod.ts';
+import { type VolumeCount, type VolumeStats, VolumesOfPod } from './volumes-of-pod.ts';
 
 const sources = [
   projectedPlugin,
@@ -33,9 +35,11 @@ export class PodVolumes {
   private readonly tools: VolumeTools;
   private readonly csi: CsiPlugin;
   private readonly plugins: readonly VolumePlugin[];
+  private readonly operations: StorageOperations;
 
-  constructor(node: Omit<VolumeTools, 'tokens'>) {
+  constructor(node: Omit<VolumeTools, 'tokens'>, metrics: MetricsRegistry) {
     const { api, host } = node;
+    this.operations = new StorageOperations(metrics, host.clock);
     const signal = host.death ? AbortSignal.any([node.signal, host.death]) : node.signal;
     this.tools = { ...node, signal, tokens: new ServiceAccountTokens(api, host.clock) };
     this.csi = new CsiPlugin(this.tools, () => {
@@ -64,7 +68,7 @@ export class PodVolumes {
    */
   setUp(context: PodContext, wake: () => void): Promise<ReadyVolumes | undefined> {
     const { uid } = context.pod.metadata;
-    const pod = this.pods.get(uid) ?? new VolumesOfPod(this.tools, this.plugins);
+    const pod = this.pods.get(uid) ?? new VolumesOfPod(this.tools, this.plugins, this.operations);
     this.pods.set(uid, pod);
     return pod.setUp(context, wake);
   }
@@ -77,16 +81,25 @@ export class PodVolumes {
   /** Removes the pod's folder. Throws while a driver has not let go of a volume there. */
   async tearDown(podUid: string): Promise<void> {
     const { driver, folders, tokens } = this.tools;
-    await this.pods.get(podUid)?.end();
+    const pod = this.pods.get(podUid);
+    await pod?.end();
     this.pods.delete(podUid);
-    for (const plugin of this.plugins) await plugin.tearDown?.(podUid);
-    await driver.remove(folders.pod(podUid));
+    // All volumes of a pod go together, so each is observed with the time of all.
+    const plugins = (pod?.counts() ?? []).map(({ plugin }) => plugin);
+    await this.operations.measure(plugins, 'volume_unmount', async () => {
+      for (const plugin of this.plugins) await plugin.tearDown?.(podUid);
+      await driver.remove(folders.pod(podUid));
+    });
     tokens.forget(podUid);
   }
 
   /** Tears down, in the background, the volumes of a pod that has no worker: their driver may need the node's other pods to start first. */
   abandon(podUid: string): void {
     keepTrying(this.tools, { podUid }, () => this.tearDown(podUid));
+  }
+
+  counts(): VolumeCount[] {
+    return [...this.pods.values()].flatMap((pod) => pod.counts());
   }
 
   stats(podUid: string): VolumeStats[] {

@@ -11,6 +11,8 @@ import type { VolumeDriver } from './volume-driver.ts';
 
 /** One source of volumes. Each step may be repeated, also by a kubelet that has started anew; a pod has one step under way at a time. */
 export interface VolumePlugin {
+  /** Upstream's, for metrics: `kubernetes.io/empty-dir`. */
+  readonly name: string;
   matches(order: VolumeOrder): boolean;
   setUp(order: VolumeOrder): Promise<ReadyVolume>;
   /** Brings a volume that is set up to what the API says now. */

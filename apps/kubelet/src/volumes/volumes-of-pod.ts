@@ -3,6 +3,7 @@ import { describeGrpcError } from '@orrery/grpc/plugins';
 import { formatTime, type Milliseconds } from '@orrery/runtime';
 import { ClaimedVolumes } from './claimed-volumes.ts';
 import type { VolumeUsage } from './mounter.ts';
+import type { StorageOperations } from './storage-operations.ts';
 import { VolumeError, VolumePendingError, VolumeStepError } from './volume-error.ts';
 import {
   isBlock,
@@ -23,6 +24,12 @@ export interface VolumeStats extends VolumeUsage {
   readonly pvcRef?: { readonly name: string; readonly namespace: string };
 }
 
+/** A volume that a pod needs. */
+export interface VolumeCount {
+  readonly plugin: string;
+  readonly isSetUp: boolean;
+}
+
 /** Less than the time between two refreshes, so that each of them measures. */
 const statsAgeMax: Milliseconds = 50_000;
 
@@ -30,6 +37,8 @@ const statsAgeMax: Milliseconds = 50_000;
 export class VolumesOfPod {
   private readonly ready = new Map<string, ReadyVolume>();
   private readonly made = new Map<string, { readonly plugin: VolumePlugin; readonly order: VolumeOrder }>();
+  /** The plugin's name for each volume whose set-up has been tried. */
+  private readonly tried = new Map<string, string>();
   private readonly measured = new Map<string, VolumeStats>();
   private readonly ending = new AbortController();
   private pod: Pod | undefined;
@@ -41,6 +50,7 @@ export class VolumesOfPod {
   constructor(
     private readonly tools: VolumeTools,
     private readonly plugins: readonly VolumePlugin[],
+    private readonly operations: StorageOperations,
   ) {}
 
   async setUp(context: PodContext, wake: () => void): Promise<ReadyVolumes | undefined> {
@@ -76,6 +86,10 @@ export class VolumesOfPod {
   stats(): VolumeStats[] {
     this.measureIfDue();
     return [...this.measured.values()];
+  }
+
+  counts(): VolumeCount[] {
+    return [...this.tried].map(([name, plugin]) => ({ plugin, isSetUp: this.ready.has(name) }));
   }
 
   /** What the downward API shows of a pod is written as soon as it changes. */
@@ -124,7 +138,11 @@ export class VolumesOfPod {
     }
     const plugin = this.plugins.find((one) => one.matches(order));
     if (plugin === undefined) throw new VolumeError('no volume plugin matched');
-    this.ready.set(volume.name, await plugin.setUp(order));
+    this.tried.set(volume.name, plugin.name);
+    this.ready.set(
+      volume.name,
+      await this.operations.measure([plugin.name], 'volume_mount', () => plugin.setUp(order)),
+    );
     this.made.set(volume.name, { plugin, order });
   }
 

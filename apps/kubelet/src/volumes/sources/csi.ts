@@ -5,6 +5,7 @@ import { sourcesOf, type VolumeOrder, type VolumePlugin, type VolumeTools } from
 
 /** Volumes of CSI drivers. The work is in `../csi`, which is loaded when the node meets its first driver or volume. */
 export class CsiPlugin implements VolumePlugin, PluginHandler {
+  readonly name = 'kubernetes.io/csi';
   private loading: Promise<CsiVolumes> | undefined;
 
   /** `progressed` is called when a driver or an attachment has come. */

@@ -6,6 +6,7 @@ import type { VolumeOrder, VolumePlugin, VolumeTools } from '../volume-plugin.ts
 /** A folder that lives as long as its pod: on disk, in memory or in huge pages. A volume without a source is one. */
 export function emptyDirPlugin({ driver, folders }: VolumeTools): VolumePlugin {
   return {
+    name: 'kubernetes.io/empty-dir',
     matches: ({ volume }) => volume.emptyDir !== undefined || Object.keys(volume).length === 1,
     async setUp(order) {
       const { pod, volume } = order;

@@ -15,6 +15,7 @@ const wanted: Record<string, { kind: PathKind; text: string }> = {
 /** A path of the node, as it is: it keeps its owners, and stays when the pod goes. */
 export function hostPathPlugin({ driver, folders }: VolumeTools): VolumePlugin {
   return {
+    name: 'kubernetes.io/host-path',
     matches: (order) => sourcesOf(order).hostPath !== undefined,
     async setUp(order) {
       const { path: named = '', type = '' } = sourcesOf(order).hostPath ?? {};

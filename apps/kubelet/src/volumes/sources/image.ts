@@ -5,6 +5,7 @@ import type { ReadyVolumes, VolumePlugin } from '../volume-plugin.ts';
 /** The files of an image. The runtime mounts them; the pull waits for the pod's sandbox, and its failures are those of a container. */
 export function imagePlugin(): VolumePlugin {
   return {
+    name: 'kubernetes.io/image',
     matches: ({ volume }) => volume.image !== undefined,
     setUp: async ({ volume: { image } }) => ({
       kind: 'image',

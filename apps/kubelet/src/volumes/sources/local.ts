@@ -27,6 +27,7 @@ export function localPlugin({ driver, folders, node }: VolumeTools): VolumePlugi
   }
 
   return {
+    name: 'kubernetes.io/local-volume',
     matches: ({ claimed }) => claimed?.volume.spec.local !== undefined,
     async setUp(order) {
       const { volume, readOnly = false } = order.claimed ?? {};

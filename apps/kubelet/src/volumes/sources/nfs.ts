@@ -3,6 +3,7 @@ import { nameOf, sourcesOf, type VolumePlugin, type VolumeTools } from '../volum
 /** An export of an NFS server, mounted for each pod. The server decides about owners, so `fsGroup` changes nothing. */
 export function nfsPlugin({ driver, folders }: VolumeTools): VolumePlugin {
   return {
+    name: 'kubernetes.io/nfs',
     matches: (order) => sourcesOf(order).nfs !== undefined,
     async setUp(order) {
       const { pod, claimed, signal } = order;

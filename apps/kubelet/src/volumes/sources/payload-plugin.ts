@@ -34,6 +34,7 @@ export function payloadPlugin({ driver, folders }: VolumeTools, source: PayloadS
   }
 
   return {
+    name: `kubernetes.io/${source.folder}`,
     matches: ({ volume }) => volume[source.field] !== undefined,
     async setUp(order) {
       await refresh(order);
