@@ -8,6 +8,7 @@ import { ConfigMap, EndpointSlice, Service } from '@orrery/api/objects';
 import { BusApiClient } from '@orrery/client';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import packet from 'dns-packet';
+import { metricValues } from '../cluster/services/metric-values.ts';
 import { loopbackDns } from '../support/obedient-machine.ts';
 
 const kubeDns = { namespace: 'kube-system', name: 'kube-dns' };
@@ -198,6 +199,31 @@ describe('other names', () => {
     }
     expect(times).toEqual([20, 8, 20]);
     expect(outside.asked.filter((name) => name === 'kept.test')).toHaveLength(2);
+  });
+
+  it("are counted under CoreDNS' names, as are names of the cluster", async () => {
+    const unit = cluster.units.find((one) => one.startsWith('dns')) ?? '';
+    const before = metricValues(cluster.metrics(unit));
+    await client().resolve4('counted.test');
+    await client().resolve4('counted.test');
+    await expect(client().resolveSrv(`missing.${svc}`)).rejects.toThrow('ENOTFOUND');
+    const grown = [...metricValues(cluster.metrics(unit))]
+      .map(([series, value]) => [series, value - (before.get(series) ?? 0)] as const)
+      .filter(([series, by]) => by > 0 && /^coredns_\w+_(total|count)\b/.test(series))
+      .map(([series, by]) => [series.replace(/server="dns:..:53",zones?="\.",?|to="[\d.:]+",/, ''), by]);
+    expect(Object.fromEntries(grown)).toEqual({
+      'coredns_dns_requests_total{proto="udp",type="A"}': 2,
+      'coredns_dns_requests_total{proto="udp",type="SRV"}': 1,
+      'coredns_dns_responses_total{rcode="NOERROR"}': 2,
+      'coredns_dns_responses_total{rcode="NXDOMAIN"}': 1,
+      'coredns_dns_request_duration_seconds_count{}': 3,
+      'coredns_dns_request_size_bytes_count{proto="udp"}': 3,
+      'coredns_dns_response_size_bytes_count{proto="udp"}': 3,
+      'coredns_cache_requests_total{}': 2,
+      'coredns_cache_misses_total{}': 1,
+      'coredns_cache_hits_total{type="success"}': 1,
+      'coredns_proxy_request_duration_seconds_count{proxy_name="forward",rcode="NOERROR"}': 1,
+    });
   });
 
   it('do not hold up 10,000 questions for the cluster while their resolver is silent', async () => {

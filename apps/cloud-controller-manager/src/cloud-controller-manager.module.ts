@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common';
 import { Node } from '@orrery/api/objects';
 import { ApiEventRecorder } from '@orrery/client';
-import { ControllerRuntime } from '@orrery/controller';
+import { ControllerMetrics, ControllerRuntime } from '@orrery/controller';
 import { systemProcesses } from '@orrery/runtime';
 import { CONFIG, Manager, provide, provideClass, provideManager, type Token, token } from '@orrery/service';
 import type { Cloud } from './cloud.ts';
@@ -9,6 +9,7 @@ import { type CloudConfig, cloudUser } from './cloud-config.ts';
 import { CloudControllers } from './cloud-controllers.ts';
 import { HttpCloud } from './http-cloud/http-cloud.driver.ts';
 import { MachineCloud } from './machine-cloud/machine-cloud.ts';
+import { measuredCloud } from './measured-cloud.ts';
 import { CloudNodeReconciler } from './nodes/cloud-node.reconciler.ts';
 import { NodeRouteReconciler } from './routes/node-route.reconciler.ts';
 import { balancedServices, ServiceReconciler } from './services/service.reconciler.ts';
@@ -22,8 +23,14 @@ const ROUTE_RECONCILER = token<NodeRouteReconciler | undefined>('ROUTE_RECONCILE
 @Module({
   providers: [
     provideManager(CLOUD_CONFIG, ({ kubeconfig }) => ({ user: cloudUser, kubeconfig })),
-    provide(ControllerRuntime, [Manager], ({ cluster }) => new ControllerRuntime(cluster)),
-    provide(CLOUD, [CLOUD_CONFIG, Manager, ControllerRuntime], cloudOf),
+    provide(
+      ControllerRuntime,
+      [Manager],
+      ({ cluster, metrics }) => new ControllerRuntime(cluster, { metrics: new ControllerMetrics(metrics) }),
+    ),
+    provide(CLOUD, [CLOUD_CONFIG, Manager, ControllerRuntime], (config, manager, runtime) =>
+      measuredCloud(cloudOf(config, manager, runtime), manager.metrics, manager.cluster.host.clock),
+    ),
     provide(
       ServiceReconciler,
       [CLOUD, ControllerRuntime, Manager],

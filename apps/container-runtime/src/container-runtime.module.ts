@@ -1,8 +1,9 @@
 import { Module } from '@nestjs/common';
-import { CONFIG, HOST, provide, provideClass, type Token, token } from '@orrery/service';
+import { CONFIG, HOST, METRICS, provide, provideClass, type Token, token } from '@orrery/service';
 import type { ContainerRuntimeConfig } from './container-runtime.config.ts';
 import { ContainerRuntime } from './container-runtime.service.ts';
 import { CriService } from './cri-service/cri-service.ts';
+import { measuredCri } from './cri-service/measured-cri.ts';
 import type { RuntimeDriver } from './cri-service/runtime-driver.ts';
 import { createDriver } from './drivers.ts';
 import type { StreamingServer } from './streaming/streaming-server.ts';
@@ -23,8 +24,9 @@ const STREAMING = token<StreamingServer | undefined>('STREAMING');
     provideClass(CriService, [HOST, DRIVER, STREAMING]),
     provide(
       ContainerRuntime,
-      [RUNTIME_CONFIG, CriService, STREAMING],
-      ({ endpoint }, cri, streaming) => new ContainerRuntime(endpoint, cri, streaming),
+      [RUNTIME_CONFIG, CriService, STREAMING, METRICS, HOST],
+      ({ endpoint }, cri, streaming, metrics, { clock }) =>
+        new ContainerRuntime(endpoint, cri, streaming, measuredCri(cri, metrics, clock)),
     ),
   ],
 })

@@ -1,5 +1,5 @@
 import type { BeforeApplicationShutdown, OnApplicationBootstrap } from '@nestjs/common';
-import type { CriEndpoint } from '@orrery/cri';
+import type { Cri, CriEndpoint } from '@orrery/cri';
 import { Startup } from '@orrery/service';
 import type { CriService } from './cri-service/cri-service.ts';
 import type { StreamingServer } from './streaming/streaming-server.ts';
@@ -12,13 +12,15 @@ export class ContainerRuntime implements OnApplicationBootstrap, BeforeApplicati
     private readonly endpoint: CriEndpoint,
     private readonly cri: CriService,
     private readonly streaming: StreamingServer | undefined,
+    /** What clients get of `cri`. */
+    private readonly served: Cri,
   ) {}
 
   async onApplicationBootstrap(): Promise<void> {
     await this.startup.run(this.cri);
     if (this.streaming) await this.startup.run(this.streaming);
     await this.startup.open(
-      () => this.endpoint.serve(this.cri),
+      () => this.endpoint.serve(this.served),
       (served) => served.stop(),
     );
   }

@@ -1,7 +1,8 @@
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { SystemClock } from '@orrery/runtime';
+import type { MetricsRegistry } from '@orrery/service';
 import type { Credentials, Sessions } from './access/sessions.ts';
 import type { Endpoint } from './endpoint/index.ts';
 import type { DashboardSite, SiteParts } from './http/dashboard-site.driver.ts';
@@ -25,6 +26,22 @@ export class DashboardServer {
     this.server.on('upgrade', (request, socket, head) =>
       this.serve(request, (site) => site.upgrade(request, socket, head)),
     );
+  }
+
+  /** Counts requests and connections in `registry` from now on. A WebSocket is a connection only. */
+  measureIn(registry: MetricsRegistry): this {
+    const requests = registry.counter({
+      name: 'orrery_dashboard_requests_total',
+      help: 'HTTP requests that the dashboard has responded to.',
+      labels: ['code'],
+    });
+    this.server.prependListener('request', (_, response: ServerResponse) =>
+      response.on('finish', () => requests.of(String(response.statusCode)).add()),
+    );
+    registry.computed('gauge', { name: 'orrery_dashboard_connections', help: 'Open connections of browsers.' }, () => [
+      [[], this.sockets.size],
+    ]);
+    return this;
   }
 
   /** Port 0 picks a free one. */

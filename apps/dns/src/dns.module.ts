@@ -4,6 +4,8 @@ import { ClusterDns } from './cluster-dns.ts';
 import { DnsCaches } from './dns-caches.ts';
 import { type DnsConfig, dnsUser } from './dns-config.ts';
 import { Forwarder } from './forwarding/forwarder.ts';
+import { ForwardMetrics } from './metrics/forward-metrics.ts';
+import { QueryMetrics } from './metrics/query-metrics.ts';
 import { DnsServer } from './server/dns-server.driver.ts';
 import { Responder } from './server/responder.ts';
 import { ClusterZone } from './zone/cluster-zone.ts';
@@ -19,7 +21,8 @@ const DNS_CONFIG: Token<DnsConfig> = CONFIG;
     provide(
       Forwarder,
       [DNS_CONFIG, HOST, Manager],
-      (config, host, { startup }) => new Forwarder(config, host, startup.signal),
+      (config, host, { startup, metrics }) =>
+        new Forwarder(config, host, startup.signal, new ForwardMetrics(metrics, host.clock)),
     ),
     provide(
       Responder,
@@ -28,8 +31,9 @@ const DNS_CONFIG: Token<DnsConfig> = CONFIG;
     ),
     provide(
       DnsServer,
-      [DNS_CONFIG, Responder, HOST],
-      ({ bindAddress }, responder, host) => new DnsServer(bindAddress, responder, host),
+      [DNS_CONFIG, Responder, HOST, Manager],
+      ({ bindAddress }, responder, host, { metrics }) =>
+        new DnsServer(bindAddress, responder, host, new QueryMetrics(metrics, host.clock)),
     ),
     provideClass(ClusterDns, [DNS_CONFIG, Manager, DnsCaches, Forwarder, Responder, DnsServer]),
   ],

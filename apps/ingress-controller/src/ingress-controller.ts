@@ -3,6 +3,7 @@ import { CoalescedSync } from '@orrery/client';
 import type { Manager, Startup } from '@orrery/service';
 import type { ControllerContext, EntranceKeeper } from './entrances/entrance-keeper.ts';
 import { gatewayGroup, type IngressConfig } from './ingress-config.ts';
+import { ProxyMetrics } from './proxy/proxy-metrics.ts';
 
 const gatewayResources = ['gatewayclasses', 'gateways', 'httproutes', 'referencegrants'];
 
@@ -13,9 +14,15 @@ export class IngressController {
   private readonly context: ControllerContext;
   private readonly parts = new Map<'ingresses' | 'gateways', EntranceKeeper>();
 
-  constructor(config: IngressConfig, { cluster, informers, startup }: Manager) {
+  constructor(config: IngressConfig, { cluster, informers, startup, metrics }: Manager) {
     this.startup = startup;
-    this.context = { config, api: cluster.api, host: cluster.host, informers };
+    this.context = {
+      config,
+      api: cluster.api,
+      host: cluster.host,
+      informers,
+      metrics: new ProxyMetrics(metrics, cluster.host.clock),
+    };
   }
 
   async onApplicationBootstrap(): Promise<void> {

@@ -14,6 +14,7 @@ import { MetricsListener } from './metrics-api/metrics-listener.driver.ts';
 import { MetricsServer } from './metrics-server.ts';
 import type { MetricsServerConfig } from './metrics-server-config.ts';
 import { KubeletScraper } from './usage/kubelet-scraper.ts';
+import { measuredScrapes } from './usage/measured-scrapes.ts';
 import { NodeUsages } from './usage/node-usages.ts';
 
 const SERVER_CONFIG: Token<MetricsServerConfig> = CONFIG;
@@ -25,8 +26,12 @@ const SERVER_CONFIG: Token<MetricsServerConfig> = CONFIG;
     provideClass(KubeletScraper, [SERVER_CONFIG]),
     provide(
       NodeUsages,
-      [KubeletScraper, HOST],
-      (scraper, host) => new NodeUsages((node) => scraper.scrape(node), host),
+      [KubeletScraper, HOST, Manager],
+      (scraper, host, { metrics }) =>
+        new NodeUsages(
+          measuredScrapes((node) => scraper.scrape(node), metrics, host.clock),
+          host,
+        ),
     ),
     provide(MetricsApi, [Manager, NodeUsages], ({ cluster }, usages) => new MetricsApi(cluster.api, usages)),
     provideClass(MetricsListener, [SERVER_CONFIG, MetricsApi]),

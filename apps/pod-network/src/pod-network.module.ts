@@ -2,7 +2,7 @@ import { Module } from '@nestjs/common';
 import { createInformers } from '@orrery/client';
 import { type IpFamily, IptablesPacketFilter, type PacketFilter } from '@orrery/packet-filter';
 import { type Host, inNetwork, systemProcesses } from '@orrery/runtime';
-import { CONFIG, HOST, Manager, provide, provideManager, type Token, token } from '@orrery/service';
+import { CONFIG, Durations, HOST, Manager, provide, provideManager, type Token, token } from '@orrery/service';
 import { PolicyEnforcer } from './network-policy/policy-enforcer.ts';
 import { IpNodeNetwork } from './node-network/ip-node-network.ts';
 import { type AgentParts, PodNetworkAgent } from './pod-network-agent/pod-network-agent.ts';
@@ -16,21 +16,41 @@ const NETWORKS = token<Networks>('NETWORKS');
 const AGENT = token<PodNetworkAgent | undefined>('AGENT');
 /** Only in the mode `bridge`: another network plugin brings its own. */
 const POLICY_ENFORCER = token<PolicyEnforcer | undefined>('POLICY_ENFORCER');
+const syncDurations = {
+  name: 'orrery_pod_network_sync_duration_seconds',
+  help: "Time to bring the node's routes, or its rules for NetworkPolicies, up to date.",
+  labels: ['part', 'result'],
+};
 
 /** The agent connects the node's pods, and the enforcer applies NetworkPolicies to them. */
 @Module({
   providers: [
     provideManager(NETWORK_CONFIG, ({ kubeconfig }) => ({ user: 'system:pod-network', kubeconfig })),
     provide(NETWORKS, [NETWORK_CONFIG, HOST], networksOf),
-    provide(AGENT, [NETWORK_CONFIG, NETWORKS, Manager, HOST], (config, networks, { informers }, host) =>
-      config.mode === 'none' ? undefined : new PodNetworkAgent(config, { ...networks, informers, host }),
+    provide(Durations, [Manager, HOST], ({ metrics }, { clock }) => new Durations(metrics, clock, syncDurations)),
+    provide(
+      AGENT,
+      [NETWORK_CONFIG, NETWORKS, Manager, HOST, Durations],
+      (config, networks, { informers }, host, durations) =>
+        config.mode === 'none' ? undefined : new PodNetworkAgent(config, { ...networks, informers, host, durations }),
     ),
-    provide(POLICY_ENFORCER, [NETWORK_CONFIG, NETWORKS, Manager], (config, { packetFilters }, { cluster }) => {
-      if (config.mode !== 'bridge') return undefined;
-      const { api, host } = cluster;
-      // Informers of its own: the agent must not wait for them.
-      return new PolicyEnforcer(config, createInformers(cluster), packetFilters, host, createInformers({ api, host }));
-    }),
+    provide(
+      POLICY_ENFORCER,
+      [NETWORK_CONFIG, NETWORKS, Manager, Durations],
+      (config, { packetFilters }, { cluster }, durations) => {
+        if (config.mode !== 'bridge') return undefined;
+        const { api, host } = cluster;
+        // Informers of its own: the agent must not wait for them.
+        return new PolicyEnforcer(
+          config,
+          createInformers(cluster),
+          packetFilters,
+          host,
+          durations,
+          createInformers({ api, host }),
+        );
+      },
+    ),
   ],
 })
 export class PodNetworkModule {}

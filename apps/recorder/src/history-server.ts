@@ -1,6 +1,7 @@
 import { type History, HistoryError, type Recording, respondToQuery } from '@orrery/history';
 import { type ServiceContext, Startup } from '@orrery/service';
 import type { LogRecorder } from './log-recorder.ts';
+import type { RecorderMetrics } from './recorder-metrics.ts';
 
 /** Bounds the memory of responses; further queries wait. */
 const concurrencyMax = 32;
@@ -13,21 +14,23 @@ export class HistoryServer {
     private readonly recording: Recording,
     private readonly recorder: LogRecorder,
     private readonly context: ServiceContext,
+    private readonly metrics: RecorderMetrics,
   ) {}
 
   async onApplicationBootstrap(): Promise<void> {
     const { bus, subjects } = this.context;
     await this.startup.open(
-      () =>
-        bus.serve(subjects.history(), ({ data }) => respondToQuery(data, (revision) => this.historyWith(revision)), {
-          concurrencyMax,
-        }),
+      () => bus.serve(subjects.history(), ({ data }) => this.respond(data), { concurrencyMax }),
       (subscription) => subscription.stop(),
     );
   }
 
   async beforeApplicationShutdown(): Promise<void> {
     await this.startup.stop();
+  }
+
+  private respond(query: Uint8Array): Promise<Uint8Array> {
+    return this.metrics.queries.timeResult(() => respondToQuery(query, (revision) => this.historyWith(revision)));
   }
 
   private async historyWith(revision: number | undefined): Promise<History> {

@@ -1,9 +1,10 @@
 import { Module } from '@nestjs/common';
 import { Recording } from '@orrery/history';
-import { CONFIG, CONTEXT, HOST, provide, provideClass, type Token } from '@orrery/service';
+import { CONFIG, CONTEXT, HOST, METRICS, provide, provideClass, type Token } from '@orrery/service';
 import { HistoryServer } from './history-server.ts';
 import { LogRecorder } from './log-recorder.ts';
 import { defaultRecorderConfig, type RecorderConfig } from './recorder-config.ts';
+import { RecorderMetrics } from './recorder-metrics.ts';
 import { StoreSnapshots } from './store-snapshots.ts';
 
 const RECORDER_CONFIG: Token<RecorderConfig> = CONFIG;
@@ -18,7 +19,8 @@ const RECORDER_CONFIG: Token<RecorderConfig> = CONFIG;
     ),
     provideClass(StoreSnapshots, [CONTEXT]),
     provideClass(LogRecorder, [Recording, StoreSnapshots, CONTEXT]),
-    provideClass(HistoryServer, [Recording, LogRecorder, CONTEXT]),
+    provideClass(RecorderMetrics, [METRICS, HOST, Recording]),
+    provideClass(HistoryServer, [Recording, LogRecorder, CONTEXT, RecorderMetrics]),
   ],
 })
 export class RecorderModule {}

@@ -1,14 +1,15 @@
 import { CustomResourceDefinition, PersistentVolume, PersistentVolumeClaim } from '@orrery/api/objects';
 import { ApiEventRecorder, type ClusterSource } from '@orrery/client';
-import { ControllerRuntime, isConditionTrue } from '@orrery/controller';
+import { ControllerMetrics, ControllerRuntime, isConditionTrue } from '@orrery/controller';
 import { serviceClient, unixPluginSockets } from '@orrery/grpc/plugins';
 import { ControllerDefinition } from '@orrery/proto/csi';
 import type { Milliseconds } from '@orrery/runtime';
-import type { Startup } from '@orrery/service';
+import type { MetricsRegistry, Startup } from '@orrery/service';
 import { ProvisionReconciler } from './claims/provision.reconciler.ts';
 import { ReclaimReconciler } from './claims/reclaim.reconciler.ts';
 import { ResizeReconciler } from './claims/resize.reconciler.ts';
 import { CapacityReconciler } from './classes/capacity.reconciler.ts';
+import { measuredController } from './driver/measured-controller.ts';
 import { NodeDriver } from './driver/node-driver.ts';
 import { serveDriver } from './driver/serve-driver.ts';
 import { SnapshotReconciler } from './snapshots/snapshot.reconciler.ts';
@@ -24,6 +25,7 @@ export async function startProvisioning(
   startup: Startup,
   config: VolumeProvisionerConfig,
   context: ClusterSource,
+  registry: MetricsRegistry,
 ): Promise<void> {
   const { api, host } = context;
   const { sockets = unixPluginSockets } = config;
@@ -35,10 +37,11 @@ export async function startProvisioning(
     timeoutMs,
     signal: startup.signal,
   });
-  const driver = new NodeDriver(config.nodeName, controller);
+  const driver = new NodeDriver(config.nodeName, measuredController(controller, registry, host.clock));
   const events = new ApiEventRecorder(api, host, { component: driverName, hostName: config.nodeName });
 
-  const runtime = new ControllerRuntime(context);
+  const metrics = new ControllerMetrics(registry);
+  const runtime = new ControllerRuntime(context, { metrics });
   const { informers } = runtime;
   const claims = informers.for(PersistentVolumeClaim).lister;
   const volumes = informers.for(PersistentVolume).lister;
@@ -54,7 +57,7 @@ export async function startProvisioning(
   const hasSnapshots = () =>
     definitions.lister.list().some(({ status }) => isConditionTrue(status.conditions, 'Established'));
   await startWhen(startup, host, [definitions], hasSnapshots, (parts) => {
-    const snapshots = new ControllerRuntime(context);
+    const snapshots = new ControllerRuntime(context, { metrics });
     snapshots.register(new SnapshotReconciler(snapshots.informers, claims, volumes, driver));
     snapshots.register(new SnapshotContentReconciler(snapshots.informers, driver));
     return parts.run(snapshots);

@@ -50,7 +50,7 @@ export class VolumeProvisioner {
       () => hasVolumes || classes.lister.list().some(isAskedFor),
       async (parts) => {
         const { startProvisioning } = await holdTime(host.timers, import('./start-provisioning.ts'));
-        await startProvisioning(parts, config, cluster);
+        await startProvisioning(parts, config, cluster, this.manager.metrics);
       },
     );
   }

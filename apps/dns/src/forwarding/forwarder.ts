@@ -1,6 +1,7 @@
 import { FileDisk, type Host, type Milliseconds } from '@orrery/runtime';
 import { codeOf, codes } from '../messages/message-layout.ts';
 import type { Query } from '../messages/query.ts';
+import type { ForwardMetrics } from '../metrics/forward-metrics.ts';
 import { askResolver } from './ask-resolver.driver.ts';
 import { ReplyCache } from './reply-cache.ts';
 import {
@@ -31,6 +32,7 @@ export class Forwarder {
     private readonly config: { readonly resolvConf?: string; readonly serviceIp: string },
     private readonly host: Host,
     private readonly stopping: AbortSignal,
+    private readonly metrics: ForwardMetrics,
   ) {
     this.cache = new ReplyCache(host.clock);
     stopping.addEventListener('abort', () => {
@@ -51,7 +53,9 @@ export class Forwarder {
 
   /** The reply for the client; `undefined` where no resolver has one. */
   async forward(query: Query): Promise<Buffer | undefined> {
-    const reply = this.cache.get(query) ?? (await this.askInTurn(query, this.cache));
+    const cached = this.cache.get(query);
+    this.metrics.countLookup(cached);
+    const reply = cached ?? (await this.askInTurn(query, this.cache));
     reply?.writeUInt16BE(query.message.readUInt16BE(0));
     return reply;
   }
@@ -60,7 +64,9 @@ export class Forwarder {
     const resolvers = resolversFor(query.name, this.byDomain) ?? (await this.ofMachine());
     const rank = (resolver: Resolver) => Number(this.silent.has(textOf(resolver)));
     for (const resolver of resolvers.toSorted((a, b) => rank(a) - rank(b))) {
-      if (this.stopping.aborted || this.pending.size >= pendingMax) break;
+      const isFull = this.pending.size >= pendingMax;
+      if (isFull) this.metrics.rejects.add();
+      if (this.stopping.aborted || isFull) break;
       const reply = resolver.address === this.config.serviceIp ? undefined : await this.ask(resolver, query);
       if (reply === undefined || [codes.serverFailure, codes.refused].includes(codeOf(reply))) continue;
       cache.put(query, reply);
@@ -70,14 +76,16 @@ export class Forwarder {
   }
 
   private async ask(resolver: Resolver, query: Query): Promise<Buffer | undefined> {
-    const { ids, timers, logger } = this.host;
+    const { ids, clock, timers, logger } = this.host;
     const attempt = new AbortController();
     const timer = timers.after(patience, () => attempt.abort());
     // A client that knew the id could forge the reply that other clients get from the cache.
     const message = Buffer.concat([ids.bytes(2), query.message.subarray(2)]);
     this.pending.add(attempt);
+    const startedAt = clock.monotonic();
     try {
       const reply = await askResolver(resolver, { ...query, message }, attempt.signal);
+      this.metrics.countReply(resolver, reply, startedAt);
       this.silent.delete(textOf(resolver));
       return reply;
     } catch (error) {

@@ -25,6 +25,15 @@ export function questionOf(message: Buffer): Buffer {
   return message.subarray(headerBytes, endOfName(message, headerBytes) + 4);
 }
 
+/** The type of the first question; `undefined` for a message without a whole one. */
+export function questionTypeOf(message: Buffer): number | undefined {
+  try {
+    return message.readUInt16BE(endOfName(message, headerBytes));
+  } catch {
+    return undefined;
+  }
+}
+
 /** Where each record of a message with one question has its time to live. */
 export function ttlOffsets(message: Buffer): number[] {
   const offsets: number[] = [];

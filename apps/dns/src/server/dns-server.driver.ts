@@ -5,6 +5,7 @@ import { type Host, listenAt, type Milliseconds } from '@orrery/runtime';
 import { Startup } from '@orrery/service';
 import type { Transport } from '../messages/query.ts';
 import { framed, unframed } from '../messages/tcp-frames.ts';
+import type { QueryMetrics } from '../metrics/query-metrics.ts';
 import type { Responder } from './responder.ts';
 
 /** Further connections are closed at once. */
@@ -24,6 +25,7 @@ export class DnsServer {
     private readonly bindAddress: string,
     private readonly responder: Responder,
     private readonly host: Host,
+    private readonly metrics: QueryMetrics,
   ) {}
 
   async start(): Promise<void> {
@@ -79,8 +81,11 @@ export class DnsServer {
   }
 
   private async answerDatagram(socket: UdpSocket, message: Buffer, { port, address }: RemoteInfo): Promise<void> {
+    const startedAt = this.host.clock.monotonic();
     const reply = await this.responder.respond(message, 'udp');
-    if (reply) socket.send(reply, port, address);
+    if (!reply) return;
+    this.metrics.count(message, reply, 'udp', startedAt);
+    socket.send(reply, port, address);
   }
 
   /** One query after the other, so that a client that does not read piles up nothing. */
@@ -89,8 +94,10 @@ export class DnsServer {
     socket.setTimeout(idleTimeout, () => socket.destroy()).on('error', this.lost);
     try {
       for await (const message of unframed(socket)) {
+        const startedAt = this.host.clock.monotonic();
         const reply = await this.responder.respond(message, 'tcp');
         if (!reply) return;
+        this.metrics.count(message, reply, 'tcp', startedAt);
         await new Promise((written) => socket.write(framed(reply), written));
       }
     } finally {

@@ -23,6 +23,7 @@ import { Startup } from '@orrery/service';
 import type { IngressConfig } from '../ingress-config.ts';
 import { PolicyGate } from '../network-policy/policy-gate.ts';
 import { BackendConnections } from '../proxy/backend-connections.driver.ts';
+import type { ProxyMetrics } from '../proxy/proxy-metrics.ts';
 import { EndpointPools, serviceOf } from '../references/endpoint-pools.ts';
 import { References } from '../references/references.ts';
 import type { Plan } from './entrance.ts';
@@ -36,6 +37,7 @@ export interface ControllerContext {
   readonly host: Host;
   /** Of the resources that the service follows in the registry log. */
   readonly informers: Informers;
+  readonly metrics: ProxyMetrics;
 }
 
 /** Ingresses or Gateways. */
@@ -95,6 +97,7 @@ export class EntranceKeeper {
       host,
       pools: this.pools,
       connections: new BackendConnections(host.timers),
+      metrics: context.metrics,
     });
     this.writer = new PlanWriter(this.source.kind, {
       events,

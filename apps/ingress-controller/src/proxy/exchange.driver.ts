@@ -122,6 +122,8 @@ export class Exchange {
     const lines = Object.entries(headers).flatMap(([name, values]) =>
       [values].flat().map((value) => `${name}: ${value}\r\n`),
     );
+    // For the metrics: the response is written past it.
+    this.client.response.statusCode = 101;
     client.write(`HTTP/1.1 101 Switching Protocols\r\n${lines.join('')}\r\n`, 'latin1');
     pipeline(client, endpoint, client, () => closeAfterWrites(client));
   }

@@ -17,12 +17,14 @@ import { RouteTable } from '../routing/route-table.ts';
 import { type BackendConnections, headerBytesMax, headersMax } from './backend-connections.driver.ts';
 import { answer, closeAfterWrites, Exchange, type Request, type Response } from './exchange.driver.ts';
 import { restored, serveNormalized } from './lenient-requests.driver.ts';
+import { clientClosed, type ProxyMetrics } from './proxy-metrics.ts';
 
 /** What all ports share. */
 export interface ProxyContext {
   readonly host: Host;
   readonly pools: Pick<EndpointPools, 'of'>;
   readonly connections: BackendConnections;
+  readonly metrics: ProxyMetrics;
 }
 
 /** Of one port; further ones are closed at once. */
@@ -63,7 +65,13 @@ export class ProxyPort {
     this.server.on('error', (error) => context.host.logger.warn('a port of the proxy has failed', { error }));
     this.server.on('connection', (socket: Socket) => {
       this.sockets.add(socket);
-      socket.on('error', () => socket.destroy()).on('close', () => this.sockets.delete(socket));
+      context.metrics.connections.add();
+      socket
+        .on('error', () => socket.destroy())
+        .on('close', () => {
+          this.sockets.delete(socket);
+          context.metrics.connections.add(-1);
+        });
     });
     this.server.on('request', (request, response) => this.serve(restored(request), response));
     this.server.on('upgrade', (request, socket, rest) => this.upgrade(restored(request), socket, rest));
@@ -154,13 +162,21 @@ export class ProxyPort {
   }
 
   private serve(request: Request, response: Response, upgrading?: Duplex): void {
-    const { host, pools, connections } = this.context;
+    const { host, pools, connections, metrics } = this.context;
     const head = requestHead(request.method ?? 'GET', request.url ?? '', request.headers);
     const arrival = { scheme: this.place.scheme, port: this.place.port, client: request.socket.remoteAddress ?? '' };
     const decision = head
       ? decide(head, this.table.routeOf(head), arrival, host.random.next())
       : { status: 400, text: 'the host or the path is malformed' };
+    const ended = metrics.begin('status' in decision ? undefined : decision.service);
+    response.on('close', () => ended(statusSent(response)));
     if ('status' in decision) answer(response, decision);
     else new Exchange({ request, response, upgrading }, decision, connections, host).start(pools.of(decision.service));
   }
+}
+
+/** A response without a body is written to the HTTP/2 stream itself. */
+function statusSent(response: Response): number {
+  if ('stream' in response) return Number(response.stream.sentHeaders?.[':status'] ?? clientClosed);
+  return response.headersSent || response.statusCode === 101 ? response.statusCode : clientClosed;
 }

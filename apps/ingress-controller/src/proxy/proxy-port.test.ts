@@ -7,8 +7,10 @@ import tls from 'node:tls';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { CertificateAuthority } from '@orrery/certificates';
 import { VirtualTime, virtualHost } from '@orrery/runtime';
+import { MetricsRegistry } from '@orrery/service';
 import type { Certificate, Route } from '../routing/route.ts';
 import { BackendConnections } from './backend-connections.driver.ts';
+import { ProxyMetrics } from './proxy-metrics.ts';
 import { ProxyPort } from './proxy-port.driver.ts';
 
 const loopback = '127.0.0.1';
@@ -24,8 +26,10 @@ const routes: Route[] = [
   },
 ];
 const grpc = { ':method': 'POST', 'content-type': 'application/grpc' };
+let registry = new MetricsRegistry();
 
 afterEach(() => {
+  registry = new MetricsRegistry();
   for (const one of opened.splice(0)) one.close();
 });
 
@@ -42,7 +46,10 @@ const echo = () => serving(async (request, response) => response.end(`${request.
 async function proxyTo(ports: number[], scheme: 'http' | 'https' = 'http'): Promise<ProxyPort> {
   const connections = new BackendConnections(host.timers);
   const of = () => ({ endpoints: ports.map((port) => ({ host: loopback, port })), speaksHttp2: false, turn: 0 });
-  const proxy = new ProxyPort({ scheme, port: 80 }, { host, connections, pools: { of } });
+  const proxy = new ProxyPort(
+    { scheme, port: 80 },
+    { host, connections, pools: { of }, metrics: new ProxyMetrics(registry, host.clock) },
+  );
   opened.push(proxy, connections);
   proxy.route([{ port: 80, hostname: '', routes }]);
   await proxy.listen(loopback);
@@ -135,6 +142,34 @@ describe.each([
     ports[0] = await serving(() => time.advance('1m'));
     expect(await ask(proxy)).toMatch(/^504/);
   });
+});
+
+it('counts requests by Service and status, also those whose client has left', async () => {
+  const counted = () =>
+    registry
+      .text()
+      .match(/(?<=^orrery_ingress_requests_total).*/gm)
+      ?.sort();
+  const proxy = await proxyTo([await echo()]);
+  for (const ask of [overHttp1, overHttp2]) for (const method of ['GET', 'HEAD']) await ask(proxy, method);
+  await text(sending(proxy, 'GET / HTTP/1.1\r\nhost: a/b\r\nconnection: close\r\n\r\n'));
+  const server = http.createServer();
+  const client = sending(await proxyTo([await listening(server)]), 'GET / HTTP/1.1\r\nhost: a\r\n\r\n');
+  const [, response] = await once(server, 'request');
+  client.destroy();
+  await once(response, 'close');
+  expect(counted()).toEqual([
+    '{namespace="",service="",code="400"} 1',
+    '{namespace="a",service="b",code="200"} 4',
+    '{namespace="a",service="b",code="499"} 1',
+  ]);
+});
+
+it('keeps the series of the latest 1,000 Services', () => {
+  const metrics = new ProxyMetrics(registry, host.clock);
+  for (let index = 0; index <= 1_000; index++) metrics.begin({ namespace: 'a', name: `s${index}`, port: 80 })(200);
+  expect(registry.text().match(/^orrery_ingress_requests_total/gm)).toHaveLength(1_000);
+  expect(registry.text()).not.toContain('"s0"');
 });
 
 it('ends the request of a client that has left', async () => {

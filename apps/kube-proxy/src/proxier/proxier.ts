@@ -10,6 +10,7 @@ import type { ActiveConfig } from '../kube-proxy-config.ts';
 import { dataPlane } from '../modes/data-planes.ts';
 import { proxyModeObstacle } from '../modes/mode-obstacle.ts';
 import type { NodePrograms } from '../node-programs/node-programs.ts';
+import { ChangeMetrics } from './change-metrics.ts';
 import type { ServiceChanges } from './service-changes.ts';
 import { settleIn } from './settle-in.ts';
 
@@ -27,6 +28,7 @@ export class Proxier {
   private readonly sync: CoalescedSync;
   /** Follows each `sync`. It starts programs for which neither rules nor the start should wait. */
   private readonly followUp: CoalescedSync;
+  private readonly metrics: ChangeMetrics;
   private intervalsPassed = 0;
   private settling: Promise<void> | undefined;
 
@@ -38,7 +40,8 @@ export class Proxier {
     private readonly status: ProxyStatus,
     private readonly httpPorts: HttpPorts,
   ) {
-    const { timers, logger } = manager.cluster.host;
+    const { clock, timers, logger } = manager.cluster.host;
+    this.metrics = new ChangeMetrics(manager.metrics, clock, clusterCidrsOf(config).map(familyOf));
     this.sync = new CoalescedSync(() => this.apply(), timers, logger);
     this.followUp = new CoalescedSync(() => this.afterRules(), timers, logger);
   }
@@ -49,7 +52,7 @@ export class Proxier {
     const { cluster, informers, startup } = this.manager;
     await this.openPlanes();
     for (const part of [informers, this.httpPorts, this.followUp, sync]) await startup.run(part);
-    await this.changes.follow(startup, () => sync.request());
+    await this.changes.follow(startup, this.metrics, () => sync.request());
     await startup.open(
       async () => cluster.host.timers.every(ruleCheckInterval, () => this.check()),
       (timer) => timer.cancel(),
@@ -67,7 +70,7 @@ export class Proxier {
     const obstacle = await proxyModeObstacle(config.mode, programs.processes);
     if (obstacle) throw new Error(obstacle);
     const parts = { programs, logger: this.manager.cluster.host.logger, onLoss: () => this.sync.request() };
-    for (const clusterCidr of [config.clusterCidr, config.secondClusterCidr ?? []].flat()) {
+    for (const clusterCidr of clusterCidrsOf(config)) {
       const plane = await dataPlane(config.mode, { ...parts, clusterCidr, packetFilter: config.packetFilter });
       this.planes.set(familyOf(clusterCidr), plane);
       await this.manager.startup.run(plane);
@@ -84,6 +87,7 @@ export class Proxier {
   private async apply(): Promise<void> {
     const { changes } = this;
     const planes = [...this.planes].map(([family, plane]) => ({ family, plane, nodeIp: changes.nodeIp(family) }));
+    const written = this.metrics.taken();
     for (const [service, key] of changes.take()) {
       const byFamily = planes.map(({ family }) => changes.ports(key, family));
       for (const [index, { plane, nodeIp }] of planes.entries()) plane.set(service, byFamily[index] ?? [], nodeIp);
@@ -94,7 +98,12 @@ export class Proxier {
     // One family's failure does not hold up the other.
     const errors: unknown[] = [];
     for (const { family, plane } of planes)
-      await this.status.measure(family, () => plane.commit()).catch((error) => errors.push(error));
+      await this.status
+        .measure(family, () => plane.commit())
+        .then(
+          () => written(family),
+          (error) => errors.push(error),
+        );
     if (errors.length > 0) throw errors[0];
     this.followUp.request();
   }
@@ -134,4 +143,8 @@ export class Proxier {
       });
     return ports.filter(({ port }) => port > 0);
   }
+}
+
+function clusterCidrsOf({ clusterCidr, secondClusterCidr }: ActiveConfig): string[] {
+  return [clusterCidr, secondClusterCidr ?? []].flat();
 }

@@ -5,6 +5,7 @@ import type { IpFamily } from '@orrery/packet-filter';
 import type { Startup } from '@orrery/service';
 import { type RoutedPort, routedPorts } from '../endpoints/routed-ports.ts';
 import { addressesIn } from '../service-ports/addresses.ts';
+import type { ChangeMetrics } from './change-metrics.ts';
 
 const sliceIndexes = { service: (slice: EndpointSlice) => [textOf(serviceOf(slice))] };
 
@@ -25,7 +26,7 @@ export class ServiceChanges {
   }
 
   /** The first `take` after this call has all services: rules made from a part would cut the others off. */
-  async follow(startup: Startup, onChange: () => void): Promise<void> {
+  async follow(startup: Startup, metrics: ChangeMetrics, onChange: () => void): Promise<void> {
     const note = ({ namespace = '', name }: { namespace?: string; name: string }): void => {
       this.changed.set(textOf({ namespace, name }), { namespace, name });
       onChange();
@@ -34,9 +35,15 @@ export class ServiceChanges {
       for (const { metadata } of this.services.lister.list()) note(metadata);
     };
     noteAll();
-    await startup.run(this.services.onChange(({ previous, current = previous }) => current && note(current.metadata)));
+    await startup.run(
+      this.services.onChange(({ previous, current = previous }) => {
+        metrics.serviceChanged();
+        if (current) note(current.metadata);
+      }),
+    );
     await startup.run(
       this.slices.onChange(({ previous, current }) => {
+        metrics.sliceChanged(previous, current);
         for (const slice of [previous, current]) if (slice) note(serviceOf(slice));
       }),
     );

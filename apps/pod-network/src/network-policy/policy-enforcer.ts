@@ -2,7 +2,7 @@ import { EndpointSlice, Namespace, NetworkPolicy, Node, Pod, podCidrsOf } from '
 import { CoalescedSync, type Informer, type Informers, type Lister } from '@orrery/client';
 import { type IpFamily, type PacketFilter, type RuleKeeper, ruleCheckInterval } from '@orrery/packet-filter';
 import type { Host } from '@orrery/runtime';
-import { Startup } from '@orrery/service';
+import { type Durations, Startup } from '@orrery/service';
 import type { PodNetworkConfig } from '../pod-network-config.ts';
 import { builtInPorts, internalIpOf } from './built-in-ports.ts';
 import { type Isolation, planIsolation } from './plan-isolation.ts';
@@ -30,13 +30,14 @@ export class PolicyEnforcer {
     private readonly informers: Informers,
     packetFilters: ReadonlyMap<IpFamily, PacketFilter>,
     private readonly host: Host,
+    durations: Durations,
     /** For what the service does not consume from the registry log. */
     private readonly watches = informers,
   ) {
     this.policies = informers.for(NetworkPolicy);
     this.node = informers.for(Node, { fieldSelector: `metadata.name=${config.nodeName}` });
     this.rules = new Map([...packetFilters].map(([family, filter]) => [family, policyKeeper(filter)]));
-    this.sync = new CoalescedSync(() => this.apply(), host.timers, host.logger);
+    this.sync = new CoalescedSync(() => durations.timeResult(() => this.apply(), 'policies'), host.timers, host.logger);
   }
 
   async onApplicationBootstrap(): Promise<void> {

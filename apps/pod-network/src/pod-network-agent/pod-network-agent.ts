@@ -2,7 +2,7 @@ import { Node, podCidrsOf } from '@orrery/api/objects';
 import { CoalescedSync, type Informer, type Informers } from '@orrery/client';
 import { familyOf, type IpFamily, type PacketFilter, type RuleKeeper, ruleCheckInterval } from '@orrery/packet-filter';
 import type { Host } from '@orrery/runtime';
-import { inEachFamily, Startup } from '@orrery/service';
+import { type Durations, inEachFamily, Startup } from '@orrery/service';
 import { gatewayInterface, gatewayOf, inFamily } from '../addresses/addresses.ts';
 import { cniConfiguration, cniFile } from '../cni-configuration/cni-configuration.ts';
 import { loopbackRules, masqueradingKeeper, masqueradingRules } from '../masquerading/masquerading.ts';
@@ -27,6 +27,8 @@ export interface AgentParts {
   readonly machineNetwork: NodeNetwork;
   readonly packetFilters: ReadonlyMap<IpFamily, PacketFilter>;
   readonly host: Host;
+  /** Of synchronizations, by part and result. */
+  readonly durations: Durations;
 }
 
 const noBridgeFilter =
@@ -68,7 +70,11 @@ export class PodNetworkAgent {
     this.nodes = parts.informers.for(Node);
     this.rules = new Map([...parts.packetFilters].map(([family, filter]) => [family, masqueradingKeeper(filter)]));
     this.routes = new RouteKeeper(parts.network, [...this.rules.keys()], parts.host.logger);
-    this.sync = new CoalescedSync(() => this.apply(), parts.host.timers, parts.host.logger);
+    this.sync = new CoalescedSync(
+      () => parts.durations.timeResult(() => this.apply(), 'routes'),
+      parts.host.timers,
+      parts.host.logger,
+    );
   }
 
   async onApplicationBootstrap(): Promise<void> {
