@@ -18,6 +18,7 @@ export interface LogShipping {
 }
 
 export interface LogCollectorSettings extends LogShipping {
+  /** The node whose pods are watched. */
   readonly nodeName: string;
   /** The kubelet's `podLogsDir`. */
   readonly podLogsFolder: string;

@@ -4,6 +4,7 @@ import { Node } from '@orrery/api/objects';
 import { UsageError } from '@orrery/cluster/basics';
 import { FileDisk, SystemTimers } from '@orrery/runtime';
 import { within } from '../admin/wait-timeout.ts';
+import { logArguments, logOptions } from '../cluster-options/log-options.ts';
 import { chosenCluster } from '../clusters/known-clusters.driver.ts';
 import { lastStart } from '../clusters/last-start.driver.ts';
 import type { Call, Values } from '../command-line/command.ts';
@@ -23,12 +24,16 @@ import {
   writeCredentials,
 } from '../node-bootstrap/node-credentials.ts';
 import { launchCommand } from '../run/launch.driver.ts';
+import { logChoice } from '../run/log-choice.ts';
 import { checkVacant } from '../up/up-command.driver.ts';
 
 /** Makes this machine a node of a cluster elsewhere, in the background, and waits until it is Ready. */
 export async function join({ values, operands: [address = ''], terminal }: Call<typeof joinFlags>): Promise<void> {
   const server = serverUrl(address);
   const timeoutMs = timeoutOf(values);
+  const { logs } = logOptions(values);
+  // Before the token is used.
+  logChoice(logs);
   const place = chosenCluster(values);
   const { root } = place;
   const disk = new FileDisk(root);
@@ -52,7 +57,7 @@ export async function join({ values, operands: [address = ''], terminal }: Call<
   await ensureExampleImages(place);
   const chosen = values['node-ip'] === undefined ? [] : [`--node-ip=${values['node-ip']}`];
   const deadline = { timeoutMs, awaited: 'the node to be Ready; its services keep trying until orrery down' };
-  const pid = await launchCommand(place, ['run-node', ...chosen], deadline, terminal);
+  const pid = await launchCommand(place, ['run-node', ...chosen, ...logArguments(logs)], deadline, terminal);
   terminal.result(
     { node, server, data: root, pid },
     `this host is the node ${node} of ${server}; its data is in ${root}`,

@@ -5,7 +5,7 @@ import type { ClusterCertificates, PlannedCluster } from '@orrery/service';
 import type { NodeFacts } from './join-objects.ts';
 import type { NodeCredentials } from './node-credentials.ts';
 
-const nodeServices = ['container-runtime', 'pod-network', 'kubelet', 'kube-proxy'] as const;
+const nodeServices = ['container-runtime', 'pod-network', 'kubelet', 'kube-proxy', 'log-collector'] as const;
 
 /** The services of a joined machine: those of a single node, but they follow the API over HTTPS. */
 export function planNode(
@@ -13,6 +13,7 @@ export function planNode(
   { node, authority, serving, server }: Required<NodeCredentials>,
   addresses: readonly string[],
   layout: ClusterLayout,
+  logCollector?: PlannedCluster['logCollector'],
 ): ServicePlan[] {
   const cluster: PlannedCluster = {
     ...facts,
@@ -27,9 +28,10 @@ export function planNode(
     // The services of a node read no other keys.
     certificates: { authority: { certificate: authority }, kubelets: { [node]: serving } } as ClusterCertificates,
     apiRights: {},
+    logCollector,
   };
   return nodeServices
-    .filter((name) => !facts.without?.includes(name))
+    .filter((name) => name === 'log-collector' || !facts.without?.includes(name))
     .flatMap((name) => planOnNode(services[name] as AnyService, cluster, node))
     .map((plan) => fromAfar(plan, facts, layout));
 }
@@ -47,6 +49,8 @@ function fromAfar(plan: ServicePlan, { network }: NodeFacts, { kubeconfig }: Clu
         settings: { ...plan.settings, kubeconfig, ...(serviceIp && { nameServer: { address, serviceIp } }) },
       };
     case 'kube-proxy':
+      return { ...plan, settings: { ...plan.settings, kubeconfig } };
+    case 'log-collector':
       return { ...plan, settings: { ...plan.settings, kubeconfig } };
     default:
       return plan;

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { ConfigMap } from '@orrery/api/objects';
 import { ClusterLauncher, completeNodes, Readiness } from '@orrery/cluster';
 import { type Disk, type HelperProcesses, type Host, type Milliseconds, nextBackoffDelay } from '@orrery/runtime';
+import type { UpOptions } from '../cluster-options/up-options.ts';
 import type { LastStart } from '../clusters/last-start.driver.ts';
 import { prepareMachineNetwork } from '../machine-network/machine-network.driver.ts';
 import { withApi } from '../node-bootstrap/cluster-discovery.ts';
@@ -16,6 +17,7 @@ import {
   writeCredentials,
 } from '../node-bootstrap/node-credentials.ts';
 import { planNode } from '../node-bootstrap/plan-node.ts';
+import { logChoice } from './log-choice.ts';
 import { checkProxyMode } from './proxy-choice.ts';
 import { becomeLauncher, serveUntilStopped } from './run-command.driver.ts';
 
@@ -26,7 +28,7 @@ const lookIntervalMax: Milliseconds = 60_000;
 /** Runs the services of a joined machine in this process until it is asked to stop. Without `nodeIps` the node follows the machine's address. */
 export async function runNode(
   root: string,
-  nodeIps: readonly string[] | undefined,
+  { nodeIps, logs }: Pick<UpOptions, 'nodeIps' | 'logs'>,
   helper: HelperProcesses,
 ): Promise<void> {
   const { parts, disk, startedAt, exit } = await becomeLauncher(root, helper);
@@ -35,15 +37,16 @@ export async function runNode(
   if (!stored) throw new JoinError(`${root} contains no node; orrery join creates one`);
   const facts = await readFacts(stored, host);
   await checkProxyMode(facts.proxyMode, helper);
+  const logCollector = logs && logChoice(logs);
   const planned = async (known: NodeCredentials) => {
     const addresses = nodeIps ?? (await addressesTowards(facts.network));
     checkNodeAddresses(addresses, facts.network);
     const credentials = await renewedCredentials(known, addresses, host);
     if (!isDeepStrictEqual(credentials, known)) await writeCredentials(disk, credentials);
-    return { credentials, plans: planNode(facts, credentials, addresses, layout) };
+    return { credentials, plans: planNode(facts, credentials, addresses, layout, logCollector) };
   };
   let current = await planned(stored);
-  await noteStart(disk, stored, facts);
+  await noteStart(disk, stored, facts, logs);
   await prepareMachineNetwork(helper, root, facts.network);
 
   const launcher = new ClusterLauncher({ ...parts, plans: current.plans, bus: 'memory', processes: false });
@@ -66,18 +69,20 @@ async function readFacts(credentials: NodeCredentials, { timers }: Host): Promis
   return JSON.parse(found.data.facts);
 }
 
-/** Tells `orrery down` what it has to take away. */
+/** Tells `orrery down` what it has to take away, and `orrery upgrade` what to start again. */
 function noteStart(
   disk: Disk,
   { server, node }: NodeCredentials,
   { network: { ipv6, cni } }: NodeFacts,
+  logs: UpOptions['logs'],
 ): Promise<void> {
-  const start: LastStart = {
+  const start: LastStart & Pick<UpOptions, 'logs'> = {
     containers: 'runc',
     nodes: 1,
     dualStack: ipv6 !== undefined,
     cni,
     joined: { server, node },
+    logs,
   };
   return disk.writeFile('cluster.json', Buffer.from(`${JSON.stringify(start)}\n`));
 }

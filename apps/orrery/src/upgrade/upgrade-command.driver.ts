@@ -3,6 +3,7 @@ import { ProcessRecords } from '@orrery/cluster/basics';
 import { FileDisk } from '@orrery/runtime';
 import { AdminError, askAdmin, isRunning } from '../admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
+import { logArguments } from '../cluster-options/log-options.ts';
 import { type Cluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import { lastStart } from '../clusters/last-start.driver.ts';
 import { readStartNote } from '../clusters/start-note.driver.ts';
@@ -38,7 +39,7 @@ export async function upgrade(cluster: Cluster, timeoutMs: number, terminal: Ter
   // The services of a joined machine share one process.
   if (isJoined) await records.end('launcher', 'SIGTERM');
   const args = isJoined
-    ? ['run-node', ...(options.nodeIps ? [`--node-ip=${options.nodeIps.join()}`] : [])]
+    ? ['run-node', ...(options.nodeIps ? [`--node-ip=${options.nodeIps.join()}`] : []), ...logArguments(options.logs)]
     : ['run', ...argumentsOf(options), '--take-over'];
   const pid = await launchCommand(cluster, args, { timeoutMs, awaited: 'the upgrade, which goes on' }, terminal);
   const seconds = ((performance.now() - begun) / 1000).toFixed(1);

@@ -1,0 +1,42 @@
+import { afterAll, expect, it, jest } from '@jest/globals';
+import { succeeded } from '../support/orrery-command.ts';
+import { retried, TestMachine } from '../support/test-machine.ts';
+import { webPod } from '../support/web.fixture.ts';
+
+jest.setTimeout(180_000);
+
+const [first, second] = [new TestMachine(), new TestMachine()];
+/** Prints the bodies of requests, and exits after a pod's line. */
+const receiver = `require('http').createServer(async (request, response) => {
+  const body = await require('stream/consumers').text(request);
+  console.log(body);
+  response.writeHead(204).end(() => body.includes('"pod":"web"') && process.exit());
+}).listen(3100, '127.0.0.1')`;
+
+afterAll(() => Promise.all([first.remove(), second.remove()]));
+
+it("ships the logs of a joined host's pods and services", async () => {
+  await Promise.all([first.start(), second.start()]);
+  await second.plugInto(first, 'eth0', 1500);
+  for (const [at, machine] of [first, second].entries())
+    await machine.shell(
+      `ip address add 198.18.1.${at + 1}/24 dev eth0; ${retried('ip -brief address show eth0 | grep UP')}`,
+    );
+  await first.up('--node-ip', '198.18.1.1');
+  const invitation = succeeded(await first.orrery('token', 'create'))
+    .trim()
+    .split(' ')
+    .slice(1);
+  succeeded(await second.orrery(...invitation, '--node-name=second', '--log-loki=http://127.0.0.1:3100'));
+  await first.apply(webPod('web', 'second'));
+
+  const bodies = succeeded(await second.run([process.execPath, '-e', receiver]))
+    .trim()
+    .split('\n');
+  const streams = bodies.flatMap((body) => JSON.parse(body).streams);
+  expect(streams).toContainEqual({
+    stream: { node: 'second', namespace: 'default', pod: 'web', container: 'web', stream: 'stdout' },
+    values: [[expect.any(String), 'web', { label_app: 'web' }]],
+  });
+  expect(streams.map(({ stream }) => stream.orrery_service)).toContain('kubelet-second');
+});
