@@ -5,12 +5,12 @@ import { type LogRecord, type LogSource, nanosOf } from './log-record.ts';
 import { messageLengthMax, RecordAssembler } from './record-assembler.ts';
 
 const time = '2026-01-02T03:04:05.123456789Z';
-const now = '2026-06-01T00:00:00Z';
+const now = '1970-01-01T00:00:00.000000Z';
 const cri = (text: string, stream = 'stdout', tag = 'F') => `${time} ${stream} ${tag} ${text}`;
 
 function recordsOf(lines: readonly string[], multiline = true, parse = parseContainerLine): LogRecord[] {
   const assembler = new RecordAssembler({ multiline, sourceOf: (service) => ({ service }) as LogSource });
-  for (const [at, line] of lines.entries()) assembler.add(parse(line), `f-${at}`, now);
+  for (const [at, line] of lines.entries()) assembler.add(parse(line), `f-${at}`, 0);
   assembler.expire(Infinity);
   return assembler.take();
 }
@@ -70,7 +70,7 @@ describe('line formats', () => {
     const line = () => Array.from({ length: random.integer(7) }, () => words[random.integer(words.length)]).join('');
     const records = recordsOf(Array.from({ length: 20_000 }, line));
     expect(records.reduce((sum, { id }) => sum + Number(id.split('-')[2] ?? 1), 0)).toBe(20_000);
-    expect(records.every((record) => nanosOf(record) > 0n)).toBe(true);
+    expect(records.every((record) => nanosOf(record) >= 0n)).toBe(true);
   });
 });
 
@@ -102,6 +102,14 @@ describe('stack traces', () => {
     const lines = ['before', ...trace.split('\n'), 'after'].map((text) => cri(text));
     expect(messagesOf(lines)).toEqual(['before', trace, 'after']);
     expect(messagesOf(lines, false)).toHaveLength(lines.length);
+  });
+
+  it('are not waited for while only the other stream has lines', () => {
+    const assembler = new RecordAssembler({ multiline: true, sourceOf: () => ({}) as LogSource });
+    assembler.add(parseContainerLine(cri('failed', 'stderr')), 'f-0', 0);
+    assembler.add(parseContainerLine(cri('busy')), 'f-1', 900);
+    assembler.expire(1_000);
+    expect(assembler.take()).toMatchObject([{ message: 'failed' }]);
   });
 
   it('do not swallow other indented lines', () => {

@@ -1,4 +1,4 @@
-import type { Milliseconds } from '@orrery/runtime';
+import { formatMicroTime, type Milliseconds } from '@orrery/runtime';
 import type { Line } from './line-formats.ts';
 import { fieldsOf, type LogRecord, type LogSource } from './log-record.ts';
 import { stateAfter, stateOf, type TraceState } from './stack-traces.ts';
@@ -18,6 +18,8 @@ interface Draft {
   readonly service: string | undefined;
   message: string;
   lines: number;
+  /** When its last line was read. */
+  readAt: Milliseconds;
   state: TraceState;
 }
 
@@ -48,10 +50,10 @@ export class RecordAssembler {
     return (events.stdout ?? events.stderr ?? partials.stdout ?? partials.stderr) !== undefined;
   }
 
-  /** `now` is the time of a line that has none. */
-  add(line: Line, id: string, now: string): void {
+  /** A line without a time gets `now`. */
+  add(line: Line, id: string, now: Milliseconds): void {
     const { state } = this;
-    const { time = now, stream, service, text } = line;
+    const { time = formatMicroTime(now), stream, service, text } = line;
     state.rank = time === state.lastTime ? state.rank + 1 : 0;
     state.lastTime = time;
     const draft = state.partials[stream] ?? {
@@ -62,25 +64,28 @@ export class RecordAssembler {
       service,
       message: '',
       lines: 0,
+      readAt: now,
       state: 'plain',
     };
     draft.message += text;
     draft.lines += 1;
+    draft.readAt = now;
     const goesOn = line.isPartial && draft.message.length < messageLengthMax;
     state.partials[stream] = goesOn ? draft : undefined;
     if (!goesOn) this.addWhole(draft, line.fields);
   }
 
-  /** Gives up waiting where no line has come for too long. */
-  expire(idleMs: Milliseconds): void {
+  /** Gives up waiting in a stream that has had no line for too long before `now`. */
+  expire(now: Milliseconds): void {
     const { partials, events } = this.state;
     for (const stream of ['stdout', 'stderr'] as const) {
       const partial = partials[stream];
-      if (partial && idleMs >= partialTimeout) {
+      if (partial && now - partial.readAt >= partialTimeout) {
         partials[stream] = undefined;
         this.addWhole(partial, undefined);
       }
-      if (events[stream] && idleMs >= eventTimeout) this.finishEvent(stream);
+      const event = events[stream];
+      if (event && now - event.readAt >= eventTimeout) this.finishEvent(stream);
     }
   }
 
@@ -103,6 +108,7 @@ export class RecordAssembler {
       event.message += `\n${message}`;
       event.lines += draft.lines;
       event.state = next;
+      event.readAt = draft.readAt;
       return;
     }
     this.finishEvent(stream);

@@ -71,7 +71,8 @@ export class RotatingLog {
     this.current = found.own ?? found.next;
     if (found.own) await found.next?.file.close();
     if (found.own || file === '') return;
-    onGap();
+    // Logs in memory end with their process.
+    if (!files.isInMemory) onGap();
     this.position = { file: '', offset: 0, line: 0 };
   }
 

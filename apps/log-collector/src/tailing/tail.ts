@@ -1,4 +1,4 @@
-import { BoundedMap, type Clock, formatMicroTime, type Milliseconds } from '@orrery/runtime';
+import { BoundedMap, type Clock, type Milliseconds } from '@orrery/runtime';
 import type { LogFiles } from '../files/log-files.ts';
 import { parseContainerLine, parseServiceLine } from '../records/line-formats.ts';
 import type { LogRecord, LogSource } from '../records/log-record.ts';
@@ -40,7 +40,7 @@ export class Tail {
   private readonly assembler: RecordAssembler;
   private readonly sources: BoundedMap<string | undefined, LogSource> = new BoundedMap(servicesMax);
   private labels: Labels | undefined;
-  private lastLineAt: Milliseconds;
+  private readonly foundAt: Milliseconds;
 
   constructor(
     private readonly options: TailOptions,
@@ -50,7 +50,7 @@ export class Tail {
     this.path = path;
     this.folder = path.slice(0, Math.max(0, path.indexOf('/')));
     this.labels = labels;
-    this.lastLineAt = clock.now();
+    this.foundAt = clock.now();
     this.log = new RotatingLog({ files, path, salt: `${nodeName}/${path}`, onGap }, position);
     const sourceOf = (service: string | undefined) => this.sources.get(service) ?? this.newSource(service);
     this.assembler = new RecordAssembler({ multiline, sourceOf }, assembler);
@@ -70,7 +70,7 @@ export class Tail {
     if (this.folder === '') return true;
     const labels = pods.labelsOf(this.folder) ?? this.labels;
     if (labels !== this.labels) this.sources.clear();
-    if (labels === undefined && pods.hasSynced && clock.now() - this.lastLineAt >= labelsTimeout) this.labels = {};
+    if (labels === undefined && pods.hasSynced && clock.now() - this.foundAt >= labelsTimeout) this.labels = {};
     else this.labels = labels;
     return this.labels !== undefined;
   }
@@ -83,18 +83,18 @@ export class Tail {
   async read(isFinal: boolean): Promise<LogRecord[] | undefined> {
     const chunk = await this.log.read(isFinal);
     if (!chunk) return undefined;
-    this.lastLineAt = this.options.clock.now();
-    const now = formatMicroTime(this.lastLineAt);
+    const now = this.options.clock.now();
     const parse = this.folder === '' ? parseServiceLine : parseContainerLine;
     const prefix = `${chunk.file}-`;
     let number = chunk.firstLine;
     for (const line of chunk.lines) this.assembler.add(parse(line), prefix + number++, now);
+    this.assembler.expire(now);
     return this.assembler.take();
   }
 
   /** The records that have waited long enough for more lines, or `all`. */
   expire(all: boolean): LogRecord[] {
-    this.assembler.expire(all ? Infinity : this.options.clock.now() - this.lastLineAt);
+    this.assembler.expire(all ? Infinity : this.options.clock.now());
     return this.assembler.take();
   }
 
