@@ -13,7 +13,7 @@ cluster.routing.allocation.disk.threshold_enabled: false
 `;
 const jvmOptions = ['-Xms384m', '-Xmx384m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
 
-/** The `opensearch` on `PATH`, on the loopback of a test machine. It does not run as root. */
+/** The `opensearch` on `PATH`, on the loopback of a test machine. It refuses to run as root, and as another user cannot create a missing `plugins` directory in its installation. */
 export class OpenSearch {
   private readonly folder = mkdtempSync(join(tmpdir(), 'orrery-opensearch-'));
 
@@ -36,7 +36,7 @@ export class OpenSearch {
 
   async ready(): Promise<void> {
     const wait = `until curl -fs "$1/_cluster/health?wait_for_status=yellow"; do
-      kill -0 $(cat "$2/pid") || { cat "$2/output" >&2; exit 1; }; sleep 0.5; done`;
+      kill -0 $(cat "$2/pid") || { rm "$2/pid"; cat "$2/output" >&2; exit 1; }; sleep 0.5; done`;
     await this.machine.shell(wait, openSearchUrl, this.folder);
   }
 

@@ -1,4 +1,6 @@
 import { runService } from '@orrery/service';
 import { logCollectorService } from './index.ts';
+import { keepHeapSmall } from './small-heap.driver.ts';
 
+keepHeapSmall();
 await runService(logCollectorService);

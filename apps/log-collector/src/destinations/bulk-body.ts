@@ -25,31 +25,49 @@ export const indexTemplate = {
   },
 };
 
-/** A `create` action and a document for each record. */
-export function bulkBody(records: readonly LogRecord[], index: string, form: DocumentForm): Uint8Array {
-  const body = new Body(records.length * 512);
-  let day = '-';
-  let action = '';
-  let lastSource: LogSource | undefined;
-  let metadata = '';
-  for (const { id, time, rank = 0, stream, message, fields, source } of records) {
-    if (!time.startsWith(day)) {
-      day = time.slice(0, 10);
-      const name = index
-        .replaceAll('%Y', day.slice(0, 4))
-        .replaceAll('%m', day.slice(5, 7))
-        .replaceAll('%d', day.slice(8));
-      action = `{"create":{"_index":${JSON.stringify(name)},"_id":"`;
+/** Builds the bodies of bulk requests in one buffer, which the next body overwrites. What records share is encoded once. */
+export class BulkBody {
+  private buffer = Buffer.alloc(0);
+  private length = 0;
+
+  constructor(private readonly index: string) {}
+
+  /** A `create` action and a document for each record. */
+  of(records: readonly LogRecord[], form: DocumentForm): Uint8Array {
+    this.length = 0;
+    let day = '-';
+    let action = this.buffer;
+    let lastSource: LogSource | undefined;
+    let metadata = this.buffer;
+    for (const { id, time, rank = 0, stream, message, fields, source } of records) {
+      if (!time.startsWith(day)) {
+        day = time.slice(0, 10);
+        action = Buffer.from(`{"create":{"_index":${JSON.stringify(this.indexOf(day))},"_id":"`);
+      }
+      if (source !== lastSource) metadata = Buffer.from(`,${metadataOf(source, form)}\n`);
+      lastSource = source;
+      // With `fields`, the message is valid JSON on one line. Copying it keeps large numbers exact.
+      const json = fields && form === 'full' ? `,"json":${message}` : '';
+      const own = `${id}"}}\n{"@timestamp":"${time}","rank":${rank},"stream":"${stream}","message":${JSON.stringify(message)}${json}`;
+      this.add(action, own, metadata);
     }
-    if (source !== lastSource) metadata = metadataOf(source, form);
-    lastSource = source;
-    // With `fields`, the message is valid JSON on one line. Copying it keeps large numbers exact.
-    const json = fields && form === 'full' ? `,"json":${message}` : '';
-    body.add(
-      `${action}${id}"}}\n{"@timestamp":"${time}","rank":${rank},"stream":"${stream}","message":${JSON.stringify(message)}${json},${metadata}\n`,
-    );
+    return this.buffer.subarray(0, this.length);
   }
-  return body.bytes();
+
+  private indexOf(day: string): string {
+    const [year = '', month = '', date = ''] = day.split('-');
+    return this.index.replaceAll('%Y', year).replaceAll('%m', month).replaceAll('%d', date);
+  }
+
+  private add(before: Uint8Array, text: string, after: Uint8Array): void {
+    const needed = this.length + before.length + 3 * text.length + after.length;
+    if (needed > this.buffer.length) this.buffer = Buffer.concat([this.buffer], Math.ceil(1.5 * needed));
+    this.buffer.set(before, this.length);
+    this.length += before.length;
+    this.length += this.buffer.write(text, this.length);
+    this.buffer.set(after, this.length);
+    this.length += after.length;
+  }
 }
 
 /** The end of a document, with the field names of Fluent Bit's Kubernetes filter. */
@@ -72,36 +90,4 @@ function metadataOf(
       : { labels: Object.fromEntries(pairs.map(([key, value]) => [key.replaceAll('.', '_'), value])) }),
   };
   return JSON.stringify({ kubernetes }).slice(1);
-}
-
-/** Collects text as bytes in small steps: one string of a megabyte would stay in the heap until a full collection. */
-class Body {
-  private buffer: Buffer;
-  private length = 0;
-  private text = '';
-
-  constructor(bytesExpected: number) {
-    this.buffer = Buffer.allocUnsafe(bytesExpected);
-  }
-
-  add(text: string): void {
-    this.text += text;
-    if (this.text.length >= 16 * 1024) this.write();
-  }
-
-  bytes(): Uint8Array {
-    this.write();
-    return this.buffer.subarray(0, this.length);
-  }
-
-  private write(): void {
-    const needed = this.length + 3 * this.text.length;
-    if (needed > this.buffer.length) {
-      const grown = Buffer.allocUnsafe(Math.ceil(1.5 * needed));
-      this.buffer.copy(grown, 0, 0, this.length);
-      this.buffer = grown;
-    }
-    this.length += this.buffer.write(this.text, this.length);
-    this.text = '';
-  }
 }

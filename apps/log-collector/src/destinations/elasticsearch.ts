@@ -1,5 +1,5 @@
 import type { LogRecord } from '../records/log-record.ts';
-import { bulkBody, type DocumentForm, defaultIndex, indexTemplate } from './bulk-body.ts';
+import { BulkBody, type DocumentForm, defaultIndex, indexTemplate } from './bulk-body.ts';
 import type { Delivery, Destination } from './destination.ts';
 import { afterFailure, combined, type Endpoint, isSuccess, reasonOf } from './endpoint.ts';
 
@@ -21,12 +21,14 @@ const query = { filter_path: 'errors,items.*.status,items.*.error.type,items.*.e
 /** The bulk API of Elasticsearch and OpenSearch. Documents are created under the record's id, so a repeated record is a conflict and no duplicate. */
 export class Elasticsearch implements Destination {
   readonly name = 'elasticsearch';
+  private readonly body: BulkBody;
   private needsTemplate: boolean;
 
   constructor(
     private readonly endpoint: Endpoint,
     private readonly index = defaultIndex,
   ) {
+    this.body = new BulkBody(index);
     this.needsTemplate = index === defaultIndex;
   }
 
@@ -63,7 +65,7 @@ export class Elasticsearch implements Destination {
 
   private async bulk(records: readonly LogRecord[], form: DocumentForm, signal: AbortSignal): Promise<Delivery> {
     const request = { path: '/_bulk', query, contentType: 'application/x-ndjson' };
-    const response = await this.endpoint.request({ ...request, body: bulkBody(records, this.index, form) }, signal);
+    const response = await this.endpoint.request({ ...request, body: this.body.of(records, form) }, signal);
     // Documents fail one by one, so 400 for the whole request is a problem of the URL or the server.
     if (response.status === 400) return { retry: records, reason: reasonOf(response) };
     if (!isSuccess(response.status)) return afterFailure(response, records, (part) => this.bulk(part, form, signal));

@@ -48,18 +48,21 @@ function parseDockerLine(line: string): Line | undefined {
 
 const rfc3339 = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/;
 /** The last conversion: most lines share their second with the line before. */
-let last = { local: '', zone: '', utc: '' };
+let last = { local: '', zone: '', utc: '-' };
 
 /** containerd and CRI-O write local time. */
 function utcTime(text: unknown): string | undefined {
-  const match = typeof text === 'string' ? rfc3339.exec(text) : null;
+  if (typeof text !== 'string') return undefined;
+  // The usual case allocates nothing.
+  if (text.endsWith('Z') && text.startsWith(last.utc) && rfc3339.test(text)) return text;
+  const match = rfc3339.exec(text);
   if (!match) return undefined;
-  const [whole, local = '', fraction = '', zone = ''] = match;
+  const [, local = '', fraction = '', zone = ''] = match;
   if (local !== last.local || zone !== last.zone) {
     const at = parseTime(local + zone) ?? -1;
     // Destinations store nanoseconds since 1970 in 63 bits.
     if (!(at >= 0 && at < 9e12)) return undefined;
     last = { local, zone, utc: formatTime(at).slice(0, -1) };
   }
-  return zone === 'Z' && local === last.utc ? whole : `${last.utc}${fraction}Z`;
+  return `${last.utc}${fraction}Z`;
 }
