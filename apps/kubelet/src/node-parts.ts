@@ -16,6 +16,7 @@ import type { Machine, MachineFacts } from './node/machine.ts';
 import { nodeAllocatable } from './node/node-allocatable.ts';
 import { initialNodeState } from './node/node-state.ts';
 import { nodeCapacity } from './node/node-status.ts';
+import { ContainerLogLinks } from './pod-workers/container-log-links.ts';
 import { parseResolvConf } from './pod-workers/dns-config.ts';
 import type { NodeContext } from './pod-workers/node-context.ts';
 import type { SandboxSettings } from './pod-workers/sandbox-config.ts';
@@ -27,6 +28,7 @@ import { PodCounters } from './stats/pod-counters.ts';
 import { ProbeMetrics } from './stats/probe-metrics.ts';
 import { startUpkeep } from './upkeep/node-upkeep.ts';
 import { CachedObjects } from './volumes/cached-objects.ts';
+import { NodeLogFolder } from './volumes/node-log-folder.ts';
 import { PodFolders } from './volumes/pod-folders.ts';
 import { PodVolumes } from './volumes/pod-volumes.ts';
 
@@ -67,12 +69,16 @@ export async function startNodeParts(base: NodeBase): Promise<NodeParts> {
   const statuses = new StatusWriter(api, host.timers, host.logger);
   const objects = new CachedObjects(api, host.clock);
   const folders = new PodFolders(config.folder);
+  const logFolder = new NodeLogFolder(config.folder, config.podLogsFolder);
+  const logLinks = new ContainerLogLinks(logFolder, config.volumes, host.logger);
+  await logLinks.restore(cri);
   const shared = {
     host,
     api,
     cri,
     events,
     folders,
+    logFolder,
     objects,
     policy,
     state: initialNodeState(),
@@ -99,6 +105,7 @@ export async function startNodeParts(base: NodeBase): Promise<NodeParts> {
     counters: new PodCounters(base.metrics),
     durations,
     podLogs: config.podLogs,
+    logLinks,
     sandbox: sandboxSettings(base, driver),
     nodeIp: config.nodeIp,
     nodeIpv6: config.nodeIpv6,

@@ -14,6 +14,7 @@ import { ServicePodLogs } from './server/service-pod-logs.ts';
 import { registerNodeGauges } from './stats/kubelet-metrics.ts';
 import { NodeStats } from './stats/node-stats.ts';
 import { UsageReader } from './stats/usage-reader.ts';
+import { NodeLogFolder } from './volumes/node-log-folder.ts';
 
 const servingCertificateTtl = {
   name: 'kubelet_certificate_manager_server_ttl_seconds',
@@ -75,10 +76,10 @@ export class NodeServer implements CertificateHolder<Pick<KubeletConfig, 'https'
 async function kubeletServer(
   https: KubeletHttpsConfig,
   api: KubeletApi,
-  { podLogsFolder, networkNamespace }: KubeletConfig,
+  { folder, podLogsFolder, networkNamespace }: KubeletConfig,
   host: Host,
   access: ClientAccess,
 ): Promise<KubeletServer> {
   const { KubeletServer: Server } = await import('./server/kubelet-server.driver.ts');
-  return new Server(https, api, podLogsFolder, host, access, networkNamespace);
+  return new Server(https, api, new NodeLogFolder(folder, podLogsFolder), host, access, networkNamespace);
 }

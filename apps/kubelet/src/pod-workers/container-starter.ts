@@ -81,6 +81,7 @@ export class ContainerStarter {
       step = 'RunContainerError';
       await cri.startContainer({ containerId });
       events.containerEvent(pod, container.name, 'Normal', 'Started', 'Container started');
+      await this.context.logLinks.add({ ...containerConfiguration, id: containerId });
       this.runPostStart(order, containerId);
       return { kind: 'started', containerId };
     } catch (error) {

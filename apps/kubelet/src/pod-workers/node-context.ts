@@ -19,6 +19,7 @@ import type { ProbeMetrics } from '../stats/probe-metrics.ts';
 import type { PodFolders } from '../volumes/pod-folders.ts';
 import type { PodVolumes } from '../volumes/pod-volumes.ts';
 import type { VolumeDriver } from '../volumes/volume-driver.ts';
+import type { ContainerLogLinks } from './container-log-links.ts';
 import type { SandboxSettings } from './sandbox-config.ts';
 import type { StatusWriter } from './status-writer.ts';
 
@@ -42,6 +43,7 @@ export interface NodeContext {
   readonly counters: PodCounters;
   readonly durations: KubeletDurations;
   readonly podLogs: Disk;
+  readonly logLinks: ContainerLogLinks;
   readonly sandbox: SandboxSettings;
   readonly policy: NodePolicy;
   readonly state: NodeState;

@@ -52,6 +52,7 @@ export class PodTerminator {
     await this.context.cgroups
       .remove(pod)
       .catch((error: unknown) => this.context.host.logger.warn('cgroup not removed', { pod: name, error }));
+    await this.context.logLinks.keepOnly(uid, []);
     await podLogs.remove(podLogFolder(namespace, name, uid));
   }
 
@@ -60,11 +61,13 @@ export class PodTerminator {
     const { cri, podLogs } = this.context;
     const { name: podName, namespace = '', uid } = pod.metadata;
     const names = new Set(runtime.containers.map(({ name }) => name));
+    const kept = new Set(runtime.containers.map(({ id }) => id));
     for (const name of names) {
       const runs = runtime.containers.filter((container) => container.name === name);
       for (const old of runs.slice(1 + endedRunsKept)) {
         if (old.state === 'running') continue;
         await ignoreMissing(cri.removeContainer({ containerId: old.id }));
+        kept.delete(old.id);
         const folder = podLogFolder(namespace, podName, uid);
         const logs = (await podLogs.list(`${folder}/${name}`)).map((file) => `${name}/${file}`);
         // Rotated logs begin with the log's name.
@@ -72,6 +75,7 @@ export class PodTerminator {
           if (log.startsWith(containerLogPath(name, old.restartCount))) await podLogs.remove(`${folder}/${log}`);
       }
     }
+    await this.context.logLinks.keepOnly(uid, [...kept]);
     for (const sandbox of runtime.sandboxes.slice(1)) {
       const inUse = runtime.containers.some((container) => container.sandboxId === sandbox.id);
       if (!sandbox.ready && !inUse) await ignoreMissing(cri.removePodSandbox({ podSandboxId: sandbox.id }));

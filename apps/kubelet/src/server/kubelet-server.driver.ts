@@ -12,6 +12,7 @@ import { errorMessage, type Host, listenAt, type Milliseconds } from '@orrery/ru
 import { proxiedHeaderBytesMax, UpgradeAwareMessage } from '@orrery/runtime/http';
 import { modernCiphers } from '@orrery/service';
 import type { KubeletHttpsConfig } from '../kubelet-config.ts';
+import type { NodeLogFolder } from '../volumes/node-log-folder.ts';
 import type { ClientAccess } from './client-access.ts';
 import type { KubeletApi } from './kubelet-api.ts';
 import { KubeletApiError } from './kubelet-api-error.ts';
@@ -34,7 +35,7 @@ export class KubeletServer {
   constructor(
     private config: KubeletHttpsConfig,
     private readonly api: KubeletApi,
-    private readonly podLogsFolder: string,
+    private readonly logFolder: NodeLogFolder,
     private readonly host: Host,
     private readonly access: ClientAccess,
     private readonly networkNamespace?: string,
@@ -130,7 +131,7 @@ export class KubeletServer {
         await this.sendLogs(wanted, response);
         return;
       case 'nodeLogs':
-        return sendNodeLogs(this.podLogsFolder, wanted, response);
+        return sendNodeLogs(this.logFolder, wanted, response);
       case 'runningPods':
         return endJson(response, await this.api.runningPods());
       case 'run':
@@ -148,7 +149,7 @@ export class KubeletServer {
   private async sendLogs(wanted: Extract<KubeletRequest, { kind: 'logs' }>, response: ServerResponse): Promise<void> {
     const gone = new AbortController();
     response.once('close', () => gone.abort());
-    const changed = (path: string, signal: AbortSignal) => fileChanged(resolvePath(this.podLogsFolder, path), signal);
+    const changed = (path: string, signal: AbortSignal) => fileChanged(resolvePath(this.logFolder.pods, path), signal);
     const lines = await this.api.logs(wanted.path, wanted.options, changed, gone.signal);
     response.writeHead(200, { 'content-type': 'text/plain' });
     response.flushHeaders();

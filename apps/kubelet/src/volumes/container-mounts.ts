@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import type { Container, Pod } from '@orrery/api/objects';
 import { mountPropagations } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
@@ -26,10 +27,18 @@ export interface MountsInput {
 /** All mounts of one container. Throws `ContainerConfigError`. */
 export async function containerMounts(input: MountsInput): Promise<cri.Mount[]> {
   const mounts: cri.Mount[] = [];
+  const nested: cri.Mount[] = [];
   for (const [index, volumeMount] of (input.container.volumeMounts ?? []).entries()) {
-    mounts.push(await mountOfVolume(input, volumeMount, index));
+    const own = await mountOfVolume(input, volumeMount, index);
+    mounts.push(own);
+    const volume = input.volumes.get(volumeMount.name);
+    if (volume?.kind !== 'folder' || !volume.below) continue;
+    if (posix.normalize(subPathOf(volumeMount, input.environment)).replace(/\/$/, '') !== '.') continue;
+    const containerPath = posix.join(own.containerPath, volume.below.name);
+    nested.push({ ...own, hostPath: volume.below.path, containerPath });
   }
-  const mounted = (path: string) => mounts.some(({ containerPath }) => containerPath === path);
+  const mounted = (path: string) => mounts.some(({ containerPath }) => posix.resolve(containerPath) === path);
+  mounts.push(...nested.filter(({ containerPath }) => !mounted(containerPath)));
   if (input.hostsFile && !mounted('/etc/hosts')) mounts.push(mount(input.hostsFile, '/etc/hosts', false));
   const messagePath = input.container.terminationMessagePath ?? '/dev/termination-log';
   if (messagePath !== '' && !mounted(messagePath)) mounts.push(mount(input.terminationMessageFile, messagePath, false));
@@ -67,12 +76,20 @@ async function mountOfVolume(input: MountsInput, volumeMount: VolumeMount, index
       `failed to resolve recursive read-only mode: volume "${name}" requested recursive read-only mode, but it is not supported by the runtime`,
     );
   }
-  const hostPath = subPath === '' ? volume.path : await partOfVolume(input, volumeMount, index, volume, subPath);
+  const [folder, part] = folderWith(volume, subPath);
+  const hostPath = part === '' ? folder.path : await partOfVolume(input, volumeMount, index, folder, part);
   return {
     ...mount(hostPath, containerPath, readOnly || volume.readOnly, mountPropagation),
     recursiveReadOnly: recursiveReadOnly !== 'Disabled' && input.hasRecursiveReadOnly,
     selinuxRelabel: volume.isOfPod === true,
   };
+}
+
+/** The folder that really holds `subPath`, and the path in it. */
+function folderWith(volume: ReadyFolder, subPath: string): [ReadyFolder, string] {
+  const [first, ...rest] = posix.normalize(subPath).split('/');
+  const { below } = volume;
+  return below && below.name === first ? [{ ...volume, path: below.path }, rest.join('/')] : [volume, subPath];
 }
 
 function subPathOf({ subPath = '', subPathExpr }: VolumeMount, environment: ReadonlyMap<string, string>): string {

@@ -1,4 +1,17 @@
-import { chmod, chown, lstat, mkdir, open, readdir, realpath, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import {
+  chmod,
+  chown,
+  lstat,
+  mkdir,
+  open,
+  readdir,
+  readlink,
+  realpath,
+  rm,
+  stat,
+  symlink,
+  writeFile,
+} from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
 import { unixPluginSockets } from '@orrery/grpc/plugins';
 import { type Processes, systemProcesses } from '@orrery/runtime';
@@ -6,7 +19,7 @@ import { writeAtomically } from './atomic-payload.driver.ts';
 import { HostMounter } from './host-mounter.driver.ts';
 import { handleOnly, isMissing, isRoot, mayMount, pathOf, unlessMissing } from './machine-files.driver.ts';
 import type { Mounter } from './mounter.ts';
-import type { FolderOptions, PathKind, PayloadFile, VolumeDriver } from './volume-driver.ts';
+import type { FolderOptions, Links, PathKind, PayloadFile, VolumeDriver } from './volume-driver.ts';
 
 export interface HostVolumesOptions {
   /** The kubelet's own folder. With it, folders in shared memory below it are links into one file system, `memory`. */
@@ -17,10 +30,24 @@ export interface HostVolumesOptions {
   readonly simulated?: boolean;
 }
 
+const hostLinks: Links = {
+  async make(path, target) {
+    const present = await readlink(path).catch(() => undefined);
+    if (present === target) return;
+    if (present === undefined) await mkdir(dirname(path), { recursive: true });
+    else await rm(path);
+    await symlink(target, path);
+  },
+  async remove(path) {
+    if ((await unlessMissing(lstat(path)))?.isSymbolicLink()) await rm(path, { force: true });
+  },
+};
+
 /** Volumes on the machine's own file system. Folders in memory need root; without it they are ordinary folders. */
 export class HostVolumes implements VolumeDriver {
   readonly sockets = unixPluginSockets;
   readonly mounter: Mounter | undefined;
+  readonly links: Links | undefined;
   private readonly mounts: HostMounter;
   private readonly mayMount = mayMount();
   private sharedMemory: Promise<void> | undefined;
@@ -28,6 +55,7 @@ export class HostVolumes implements VolumeDriver {
   constructor(private readonly options: HostVolumesOptions = {}) {
     this.mounts = new HostMounter(options.processes ?? systemProcesses);
     this.mounter = this.mayMount && !options.simulated ? this.mounts : undefined;
+    this.links = options.simulated ? undefined : hostLinks;
   }
 
   async makeFolder(path: string, options: FolderOptions = {}): Promise<void> {

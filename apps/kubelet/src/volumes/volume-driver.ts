@@ -24,10 +24,19 @@ export interface FolderOptions {
 
 export type PathKind = 'missing' | 'folder' | 'file' | 'socket' | 'characterDevice' | 'blockDevice';
 
+export interface Links {
+  /** Makes a symbolic link and the folders on its way, in place of an earlier link. */
+  make(path: string, target: string): Promise<void>;
+  /** Nothing happens to what is missing, or is no link. */
+  remove(path: string): Promise<void>;
+}
+
 /** What pods' volumes need of the machine's file system. Paths are absolute. */
 export interface VolumeDriver {
   /** Absent on a node whose pods are simulated: its remote volumes are empty folders. */
   readonly mounter?: Mounter | undefined;
+  /** Absent on a node whose pods are simulated: it has no `/var/log`. */
+  readonly links?: Links | undefined;
   /** Absent on a node that takes no plugins. */
   readonly sockets?: PluginSockets | undefined;
   /** Makes the folder and those on its way; nothing happens to one that has contents. */

@@ -5,6 +5,7 @@ import type { FieldContext } from '../environment/field-reference.ts';
 import type { ObjectSource } from '../environment/object-source.ts';
 import type { ClaimedVolume } from './claimed-volumes.ts';
 import type { VolumeUsage } from './mounter.ts';
+import type { NodeLogFolder } from './node-log-folder.ts';
 import type { PodFolders } from './pod-folders.ts';
 import type { ServiceAccountTokens } from './service-account-tokens.ts';
 import type { VolumeDriver } from './volume-driver.ts';
@@ -43,6 +44,8 @@ export interface ReadyFolder {
   readonly readOnly: boolean;
   /** The node has made it for this pod alone. */
   readonly isOfPod?: boolean;
+  /** A folder from elsewhere that is mounted over the entry `name`. */
+  readonly below?: { readonly name: string; readonly path: string };
 }
 
 export type ReadyVolume =
@@ -64,6 +67,7 @@ export interface VolumeTools {
   readonly node: Informer<Node>;
   readonly driver: VolumeDriver;
   readonly folders: PodFolders;
+  readonly logFolder: NodeLogFolder;
   readonly objects: ObjectSource;
   readonly tokens: ServiceAccountTokens;
   /** Aborts when the kubelet stops. */

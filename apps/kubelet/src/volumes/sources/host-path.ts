@@ -13,17 +13,18 @@ const wanted: Record<string, { kind: PathKind; text: string }> = {
 };
 
 /** A path of the node, as it is: it keeps its owners, and stays when the pod goes. */
-export function hostPathPlugin({ driver, folders }: VolumeTools): VolumePlugin {
+export function hostPathPlugin({ driver, folders, logFolder }: VolumeTools): VolumePlugin {
   return {
     name: 'kubernetes.io/host-path',
     matches: (order) => sourcesOf(order).hostPath !== undefined,
     async setUp(order) {
       const { path: named = '', type = '' } = sourcesOf(order).hostPath ?? {};
-      const path = pathOnNode(named, folders.root);
+      const logs = driver.links && (await logFolder.volumeOf(named, driver));
+      const path = logs?.path ?? pathOnNode(named, folders.root);
       // Plugins count on these, which a node without pods and plugins has not made yet.
       if (path === folders.pods() || path === `${folders.root}/plugins`) await driver.makeFolder(path);
       if (type !== '') await checkType(driver, path, type);
-      return { kind: 'folder', path, readOnly: order.claimed?.readOnly ?? false };
+      return { ...logs, kind: 'folder', path, readOnly: order.claimed?.readOnly ?? false };
     },
   };
 }
