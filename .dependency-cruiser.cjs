@@ -20,6 +20,7 @@ const layers = [
     'libs/operator',
     'libs/registry-log',
     'libs/history',
+    'libs/log-search',
     'libs/chaos',
   ],
   // Every app is a service but the command line.

@@ -8,9 +8,10 @@ afterAll(() => user.leave());
 
 it('an ephemeral cluster outlives the subshell that starts it, and goes when the script is killed [needs ps]', async () => {
   const script = user.start('sh', '-c', 'echo "$("$ORRERY" up --detach --ephemeral --port 0 --json | cat)"; read line');
-  const { owner, kubeconfig, data } = JSON.parse(await script.prints(/.*\n/));
+  const { owner, kubeconfig, data, dashboard } = JSON.parse(await script.prints(/.*\n/));
   const getNodes = () => user.run('kubectl', '--kubeconfig', kubeconfig, 'get', 'nodes');
   expect(owner).toBe(script.child.pid);
+  expect((await fetch(dashboard)).status).toBe(200);
   expect(await getNodes()).toMatch(/node-1 +Ready/);
 
   await script.stop('SIGKILL');

@@ -1,5 +1,6 @@
 import { experimentEndpoints } from './experiments/experiment-endpoints.ts';
 import { historyEndpoints } from './history/history-endpoints.ts';
+import { logEndpoints } from './logs/log-endpoints.ts';
 import { objectEndpoints } from './objects/object-endpoints.ts';
 import { orreryEndpoints } from './orrery/orrery-endpoints.ts';
 import { statusEndpoints } from './status/status-endpoints.ts';
@@ -13,6 +14,7 @@ export const endpoints = {
   ...workloadEndpoints,
   ...historyEndpoints,
   ...objectEndpoints,
+  ...logEndpoints,
 };
 
 export type Endpoints = typeof endpoints;

@@ -14,7 +14,9 @@ export const dashboardService: Service<DashboardConfig> = {
   rights: (subjects) => ({
     publish: [
       subjects.history(),
-      endsStreamsOf('recorder'),
+      // Of the recorder, and of each node's log collector.
+      endsStreamsOf(),
+      `${subjects.cluster}.logs.>`,
       `${subjects.cluster}.status.>`,
       `${subjects.cluster}.chaos.>`,
     ],

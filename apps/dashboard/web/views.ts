@@ -19,6 +19,13 @@ export const views: readonly View[] = [
     Component: lazy(async () => (await import('./objects/objects-view.tsx')).ObjectsView),
   },
   {
+    name: 'logs',
+    title: 'Logs',
+    keys: 'g l',
+    isOffered: () => hasBus.value,
+    Component: lazy(async () => (await import('./logs/logs-view.tsx')).LogsView),
+  },
+  {
     name: 'changes',
     title: 'Changes',
     keys: 'g c',

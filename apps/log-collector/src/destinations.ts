@@ -2,13 +2,16 @@ import type { ServiceContext } from '@orrery/service';
 import type { Destination } from './destinations/destination.ts';
 import type { HttpTarget } from './destinations/http-target.ts';
 import type { LogCollectorConfig } from './log-collector-config.ts';
+import { recentLogs } from './recent/recent-logs.ts';
 
 /** The destinations that `config` names. The code of each is loaded only where it is used. */
-export async function destinationsOf(config: LogCollectorConfig, { host }: ServiceContext): Promise<Destination[]> {
-  const { elasticsearch, otlp, loki } = config;
+export async function destinationsOf(config: LogCollectorConfig, context: ServiceContext): Promise<Destination[]> {
+  const { elasticsearch, otlp, loki, recentBytesMax = 64 * 2 ** 20 } = config;
+  const { host } = context;
   const endpointOf = async (target: HttpTarget) =>
     new (await import('./destinations/http-endpoint.driver.ts')).HttpEndpoint(target, host);
   const destinations: Destination[] = [];
+  if (recentBytesMax > 0) destinations.push(recentLogs(context, recentBytesMax));
   if (elasticsearch) {
     const { Elasticsearch } = await import('./destinations/elasticsearch.ts');
     destinations.push(new Elasticsearch(await endpointOf(elasticsearch), elasticsearch.index));

@@ -11,6 +11,7 @@ export const logCollectorService: Service<LogCollectorConfig, LogCollectorSettin
   user: logCollectorUser,
   apiRights: [{ verbs: ['list', 'watch'], apiGroups: [''], resources: ['pods'] }],
   follows: [{ group: '', resource: 'pods', ofNode: true }],
+  rights: (subjects, node = '') => ({ publish: [], subscribe: [subjects.logs(node)] }),
   settings: ({ logCollector, layout, containers }, { node, index }) =>
     logCollector && {
       ...logCollector,

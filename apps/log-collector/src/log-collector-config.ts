@@ -13,6 +13,8 @@ export interface LogShipping {
   readonly loki?: HttpTarget;
   /** Disk space for records that a destination has not acknowledged; beyond it, the oldest are dropped. Default: 256 MiB. */
   readonly bufferBytesMax?: number;
+  /** Disk space for the newest lines, which `orrery logs` and the dashboard search; 0 keeps none. Default: 64 MiB. */
+  readonly recentBytesMax?: number;
   /** Joins the lines of a stack trace into one record. Default: true. */
   readonly multiline?: boolean;
 }

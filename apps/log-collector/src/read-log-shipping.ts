@@ -9,10 +9,17 @@ const bufferBytesMin = 2 ** 20;
 
 /** Validates a user's document, and resolves its paths against `folder`. Throws an error that names the field and no credential. */
 export function readLogShipping(document: unknown, folder: string): LogShipping {
-  const fields = fieldsOf(document, 'the configuration', [...destinations, 'bufferBytesMax', 'multiline']);
-  const { bufferBytesMax = bufferBytesMin, multiline = true } = fields;
+  const fields = fieldsOf(document, 'the configuration', [
+    ...destinations,
+    'bufferBytesMax',
+    'recentBytesMax',
+    'multiline',
+  ]);
+  const { bufferBytesMax = bufferBytesMin, recentBytesMax = 0, multiline = true } = fields;
   if (!Number.isSafeInteger(bufferBytesMax) || Number(bufferBytesMax) < bufferBytesMin)
     throw new Error(`bufferBytesMax must be a number of bytes, at least ${bufferBytesMin}`);
+  if (!Number.isSafeInteger(recentBytesMax) || (recentBytesMax !== 0 && Number(recentBytesMax) < bufferBytesMin))
+    throw new Error(`recentBytesMax must be 0 or a number of bytes, at least ${bufferBytesMin}`);
   if (typeof multiline !== 'boolean') throw new Error('multiline must be true or false');
   const targets = destinations
     .filter((name) => name in fields)

@@ -11,6 +11,7 @@ import { dashboardCommand } from './dashboard/dashboard-command.ts';
 import { envtestFlags } from './envtest/envtest-flags.ts';
 import { historyCommands } from './history/history-commands.ts';
 import { instanceCommands } from './instance-commands.ts';
+import { isSearch, searchFlags } from './logs/search-flags.ts';
 import { joinFlags, nodeFlags, tokenFlags } from './node-bootstrap/join-flags.ts';
 import { statusCommand } from './status/status-command.ts';
 import { restoreChoices, restoreFlags, snapshotFlags } from './storage/storage-flags.ts';
@@ -70,11 +71,19 @@ export const commands: readonly Command[] = [
   command({
     name: 'logs',
     operands: ['[SERVICE]'],
-    summary: 'print the logs of a service, an instance or the whole cluster',
-    examples: ['orrery logs scheduler -f', 'orrery logs kubelet-node-1 --name dev --tail 20'],
-    flags: followFlags,
-    run: async ({ values, operands, terminal }) =>
-      (await import('./logs/logs-command.ts')).logs(chosenCluster(values), operands[0], following(values), terminal),
+    summary: "print the logs of a service, an instance or all of them; or search the pods' recent logs",
+    examples: [
+      'orrery logs scheduler -f',
+      'orrery logs kubelet-node-1 --name dev --tail 20',
+      'orrery logs -l app=web --search timeout --since 10m',
+      'orrery logs --pods -f --json',
+    ],
+    flags: { ...followFlags, ...searchFlags },
+    run: async ({ values, operands: [service], terminal }) => {
+      const [cluster, lines] = [chosenCluster(values), following(values)];
+      if (!isSearch(values)) return (await import('./logs/logs-command.ts')).logs(cluster, service, lines, terminal);
+      await (await import('./logs/search-command.ts')).searchLogs(cluster, service, values, lines, terminal);
+    },
   }),
   command({
     name: 'events',

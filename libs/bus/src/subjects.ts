@@ -53,6 +53,11 @@ export class Subjects {
     return `${this.cluster}.history`;
   }
 
+  /** Searches of one node's recent logs, to its log collector. */
+  logs(node: string): string {
+    return `${this.cluster}.logs.${subjectToken(node)}`;
+  }
+
   /** Requests for a sign-in address, to the dashboard. */
   dashboard(): string {
     return `${this.cluster}.dashboard`;

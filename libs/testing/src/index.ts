@@ -9,6 +9,7 @@ export {
   type Why,
   type WhyStep,
 } from '@orrery/history';
+export { type LogLine, type LogPage, type LogQuery, LogQueryError, type UnavailableNode } from '@orrery/log-search';
 export { ConditionNotMetError } from '@orrery/runtime';
 export type { ApplyOptions, Manifests } from './apply-manifests.ts';
 export type { LogsOptions } from './container-logs.ts';

@@ -12,6 +12,7 @@ import { type ApiWatcher, BusApiClient, createInformers, type Informer, type Inf
 import { type ClusterCertificates, InProcessLinks, launchInProcess, type ServicePlan, services } from '@orrery/cluster';
 import type { PluginSockets } from '@orrery/grpc/plugins';
 import { type Diff, type History, type Retention, saveRecording, type When, type Why } from '@orrery/history';
+import type { LogLine, LogPage, LogQuery } from '@orrery/log-search';
 import type { Kind, Operator, RunningOperator } from '@orrery/operator';
 import {
   type Disk,
@@ -41,6 +42,7 @@ import { Supervisor } from './supervisor.ts';
 import type { TestBroker } from './test-broker.driver.ts';
 import { TestChaos } from './test-chaos.ts';
 import { type Dashboard, type DashboardOptions, TestDashboard } from './test-dashboard.ts';
+import { TestLogSearch } from './test-log-search.ts';
 import {
   type ClusterDiffOptions,
   type ClusterWhyOptions,
@@ -122,6 +124,7 @@ export class TestCluster {
   private readonly waits: ClusterWaits;
   private readonly past: RegistryHistory;
   private readonly recorded: TestPast;
+  private readonly logSearch: TestLogSearch;
   private readonly keeper: ClusterKeeper;
   private readonly bus: Bus;
   private readonly host: Host;
@@ -164,6 +167,12 @@ export class TestCluster {
       changes: () => this.past.lastChanges(),
       problems: () => this.controllers.problems,
     });
+    const collectors = parts.plans.filter(({ service }) => service === 'log-collector').map(({ instance }) => instance);
+    this.logSearch = new TestLogSearch(
+      { bus: this.bus, subjects: this.subjects, host: this.host },
+      collectors,
+      this.waits,
+    );
     this.keeper = new ClusterKeeper(parts.keep, parts.kubeconfig);
     this.kubeconfig = parts.kubeconfig;
     this.apiPorts = parts.apiPorts;
@@ -406,6 +415,16 @@ export class TestCluster {
     return this.settle(containerLogs(this.api, (node) => this.nodeDisk(node, 'logs'), key, options));
   }
 
+  /** Searches the recent logs of all pods, deleted ones included. Needs `logCollector`, which takes up to two seconds to store a line: see `waitForLog`. */
+  searchLogs(query: LogQuery = {}): Promise<LogPage> {
+    return this.logSearch.search(query);
+  }
+
+  /** Waits until a stored line matches, moving virtual time as needed, and returns the newest. Needs `logCollector`. Rejects with `ConditionNotMetError`. */
+  async waitForLog(query: LogQuery, options: WaitOptions = {}): Promise<LogLine> {
+    return this.logSearch.waitFor(query, this.timeoutOf(options));
+  }
+
   /** The changes of objects so far, as the lines of `orrery events`: all, or those below a subject such as `registry.core.pods`. */
   events(subject = 'registry'): Promise<string[]> {
     return this.past.lines(subject);
@@ -476,8 +495,7 @@ export class TestCluster {
   }
 
   private async wait<T extends ApiObject>(wait: Omit<ObjectWait<T>, 'timeout'>, options: WaitOptions): Promise<T[]> {
-    const given = options.timeout ?? (this.parts.time && this.parts.patience);
-    const timeout = given === undefined ? Number.POSITIVE_INFINITY : durationOf('timeout', given);
+    const timeout = this.timeoutOf(options);
     try {
       return await this.waits.forObjects({ ...wait, timeout });
     } catch (error) {
@@ -485,6 +503,11 @@ export class TestCluster {
       await this.keeper.afterFailure(error);
       throw error;
     }
+  }
+
+  private timeoutOf(options: WaitOptions): number {
+    const given = options.timeout ?? (this.parts.time && this.parts.patience);
+    return given === undefined ? Number.POSITIVE_INFINITY : durationOf('timeout', given);
   }
 
   private async attachRecording(error: unknown): Promise<void> {

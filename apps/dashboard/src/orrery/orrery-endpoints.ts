@@ -146,7 +146,7 @@ async function writersNow({ history, host }: Context): Promise<Writers | undefin
   }
 }
 
-function logLineOf(line: Readonly<Record<string, unknown>>): ServiceLogLine {
+export function logLineOf(line: Readonly<Record<string, unknown>>): ServiceLogLine {
   const { time = '', level = '', message, unit: _unit, service: _service, instance: _instance, ...others } = line;
   const shown = Object.entries(others).map(([name, value]) => [name, value instanceof Error ? value.message : value]);
   const whole = `${plain(String(message))} ${plainFields(Object.fromEntries(shown))}`.trim();

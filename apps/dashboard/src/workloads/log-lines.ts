@@ -29,7 +29,11 @@ export class LogLines {
     const line = whole.length > lineLengthMax ? `${whole.slice(0, lineLengthMax)}…` : whole;
     const [head = '', seconds, fraction = ''] = timestamp.exec(line) ?? [];
     if (seconds) this.time = `${seconds}.${fraction.padEnd(9, '0')}Z`;
-    const text = line.slice(head.length).replace(/\r$/, '').replace(colors, '');
-    return { time: this.time, text: text.split('\t').map(plain).join('\t') };
+    return { time: this.time, text: visibleText(line.slice(head.length)) };
   }
+}
+
+/** One line without its colours, and with other control characters spelled out. */
+export function visibleText(line: string): string {
+  return line.replace(/\r$/, '').replace(colors, '').split('\t').map(plain).join('\t');
 }

@@ -47,7 +47,11 @@ function inOrder(files: readonly (readonly LogLine[])[]): LogLine[] {
 }
 
 /** Tells a misspelled service from one that has logged nothing yet. */
-async function checkService(service: string, logged: ReadonlySet<string>, { adminSocket }: Cluster): Promise<void> {
+export async function checkService(
+  service: string,
+  logged: ReadonlySet<string>,
+  { adminSocket }: Cluster,
+): Promise<void> {
   const isAmong = (units: Iterable<string>): boolean => [...units].some((unit) => isUnitOf(unit, service));
   if (isAmong(logged)) return;
   const running = (await isRunning(adminSocket)) ? await askAdmin<UnitStatus[]>(adminSocket, '/status') : [];

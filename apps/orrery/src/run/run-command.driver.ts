@@ -301,7 +301,7 @@ function tellParent(message: LauncherMessage): void {
   if (process.connected) process.send?.(message);
 }
 
-/** `/status`, `/obstacles`, `/protocol-version`, `/ready`, `/shutdown`, `/events/QUERY`, `/backup/FILE`, `/stop/UNIT`, `/start/UNIT`, `/kill/UNIT`, `/step-down/UNIT`, `/log-level/UNIT/LEVEL`, `/dashboard/USER`, `/chaos/SUBJECT/BASE64`, `/history/BASE64`. */
+/** `/status`, `/obstacles`, `/protocol-version`, `/ready`, `/shutdown`, `/events/QUERY`, `/backup/FILE`, `/stop/UNIT`, `/start/UNIT`, `/kill/UNIT`, `/step-down/UNIT`, `/log-level/UNIT/LEVEL`, `/dashboard/USER`, `/chaos/SUBJECT/BASE64`, `/history/BASE64`, `/logs/SEARCH`. */
 async function answer(
   path: string,
   launcher: ClusterLauncher,
@@ -338,6 +338,8 @@ async function answer(
       return (await import('../chaos/relay.ts')).relay(launcher, unit ?? '', level);
     case 'history':
       return (await import('../history/relay-query.ts')).relayQuery(launcher, unit ?? '');
+    case 'logs':
+      return (await import('../logs/relay-search.ts')).relaySearch(launcher, host, JSON.parse(unit ?? ''));
     case 'dashboard':
       return (await import('../dashboard/relay-sign-in.driver.ts')).relaySignIn(launcher, kubeconfig, unit ?? '');
     case 'step-down':

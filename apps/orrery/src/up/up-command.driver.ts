@@ -59,7 +59,7 @@ export async function up({ values, operands, terminal }: Call<typeof upFlags>): 
   const ending = ephemeral && !values.detach && pid !== undefined ? stayUntilSignal(pid) : undefined;
 
   const { name, root: data, kubeconfig } = cluster;
-  const dashboard = values.json ? undefined : await dashboardAddress(cluster);
+  const dashboard = await dashboardAddress(cluster);
   const text = greeting({
     ...placeOf(cluster),
     tookMs,
@@ -67,8 +67,9 @@ export async function up({ values, operands, terminal }: Call<typeof upFlags>): 
     simulated: containers === 'simulated',
     dashboard,
   });
+  const server = `https://127.0.0.1:${options.port}`;
   terminal.result(
-    { name, server: `https://127.0.0.1:${options.port}`, port: options.port, kubeconfig, context, data, pid, owner },
+    { name, server, port: options.port, kubeconfig, context, data, pid, owner, dashboard },
     plainLines(text).replace('ready', terminal.paint('green', 'ready')),
     ...(owner === undefined ? [] : [ending ? 'Press Ctrl-C to stop it.' : `It stops when process ${owner} exits.`]),
   );

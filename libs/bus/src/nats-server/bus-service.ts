@@ -14,8 +14,8 @@ export interface BusService {
   readonly actsAs?: readonly string[];
   /** What it follows in the registry log. Left out: nothing. */
   readonly follows?: 'everything' | readonly FollowedResource[];
-  /** What else it may use on the bus. */
-  rights?(subjects: Subjects): BusRights;
+  /** What else it may use on the bus; `node` for one that runs on each. */
+  rights?(subjects: Subjects, node?: string): BusRights;
 }
 
 export interface FollowedResource {
@@ -57,7 +57,7 @@ export function rightsOf(subjects: Subjects, service: BusService, node?: string)
     user === undefined ? NOTHING : callsApi(subjects, user.replace('{node}', node ?? '')),
     ...actsAs.map((other) => callsApi(subjects, other)),
     follows === undefined ? NOTHING : followsIn(subjects, follows, node),
-    service.rights?.(subjects) ?? NOTHING,
+    service.rights?.(subjects, node) ?? NOTHING,
   );
 }
 

@@ -9,7 +9,7 @@ const launcher: BusService = {
   follows: 'everything',
   rights: (subjects) => ({
     publish: [
-      ...['status', 'control', 'chaos'].map((topic) => `${subjects.cluster}.${topic}.>`),
+      ...['status', 'control', 'chaos', 'logs'].map((topic) => `${subjects.cluster}.${topic}.>`),
       subjects.backup(),
       subjects.history(),
       subjects.dashboard(),

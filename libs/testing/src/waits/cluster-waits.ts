@@ -85,7 +85,8 @@ export class ClusterWaits {
     return Promise.all(abandoned.map((explain) => explain('condition not met when the cluster was closed')));
   }
 
-  private async within<R>(work: Promise<R>, timeout: Milliseconds): Promise<R> {
+  /** Rejects with `ConditionNotMetError` after `timeout`, in virtual or real time. */
+  async within<R>(work: Promise<R>, timeout: Milliseconds): Promise<R> {
     let isDone = false;
     const note = (): void => {
       isDone = true;
