@@ -60,11 +60,13 @@ describe('the cause of a write', () => {
     const [created, bound, started] = events.filter(({ uid }) => uid === pod?.uid);
     expect(bound?.cause).toMatchObject({
       controller: 'default-scheduler',
+      reconcileId: expect.stringMatching(/^[0-9a-f-]{36}$/),
       subresource: 'binding',
       triggers: [created?.revision],
     });
     expect(started?.cause).toMatchObject({
       controller: 'kubelet',
+      reconcileId: expect.stringMatching(/^[0-9a-f-]{36}$/),
       user: 'system:node:node-1',
       triggers: [bound?.revision],
     });

@@ -19,6 +19,7 @@ import { idleMemory } from './idle-memory.bench.ts';
 import { ingress } from './ingress.bench.ts';
 import { logCollector } from './log-collector.bench.ts';
 import { nodeFull, nodeLatency, nodeSimulated } from './node.bench.ts';
+import { observabilityCost } from './observability.bench.ts';
 import { podLatency } from './pod-latency.bench.ts';
 import { realPods } from './real-pods.bench.ts';
 import type { Benchmark } from './report/figure.ts';
@@ -53,6 +54,7 @@ const benchmarks: readonly Benchmark[] = [
   storageSpeed,
   historyLookups,
   historyCost,
+  observabilityCost,
   ingress,
   dashboard,
   logCollector,

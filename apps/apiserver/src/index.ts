@@ -18,6 +18,7 @@ export { AuthorizationConfigurationError } from './authorization/configuration/a
 export { readAuthorizationConfiguration } from './authorization/configuration/read-authorization-configuration.ts';
 export type { ApiServerConfig } from './config/api-server-config.ts';
 export { machineFiles } from './config/read-file.driver.ts';
+export { readTracingConfiguration } from './config/read-tracing-configuration.ts';
 export { chooseContainer, waitingText } from './node-proxy/container-choice.ts';
 export { decryptHistory, startPastApiServer } from './past/lazy-past.ts';
 export type { PastApiServer, PastEndpoint } from './past/past-api-server.ts';
@@ -36,5 +37,6 @@ export const apiServerService: Service<ApiServerConfig> = {
     subscribe: [subjects.apiOfAll(), subjects.snapshot()],
   }),
   settings: apiServerSettings,
+  tracing: ({ tracing }) => tracing,
   module: serviceModule(async () => (await import('./apiserver.module.ts')).ApiServerModule),
 };

@@ -24,5 +24,6 @@ export const controllerManagerService: Service<ControllerManagerConfig> = {
     serviceAccountKey: cluster.certificates.serviceAccountKey,
     ...plannedMonitoring(cluster, 'controller-manager'),
   }),
+  tracing: ({ tracing }) => tracing,
   module: serviceModule(async () => (await import('./controller-manager.module.ts')).ControllerManagerModule),
 };

@@ -1,8 +1,10 @@
 import { type Service, type ServiceProcess, serviceModule } from '@orrery/service';
+import { readTracing } from './configuration/read-tracing.ts';
 import type { KubeletConfig } from './kubelet-config.ts';
 import { configureKubelet, type KubeletSettings, kubeletSettings } from './kubelet-settings.ts';
 
 export { readNodePolicy } from './configuration/node-policy.ts';
+export { readTracing } from './configuration/read-tracing.ts';
 export type { KubeletConfig, KubeletHttpsConfig } from './kubelet-config.ts';
 export type { KubeletSettings } from './kubelet-settings.ts';
 export { readLog } from './logs/log-reader.ts';
@@ -26,6 +28,7 @@ export const kubeletService: Service<KubeletConfig, KubeletSettings> = {
   ],
   settings: (cluster, { node }) => kubeletSettings(cluster, node),
   configure: configureKubelet,
+  tracing: ({ configuration, tracing }) => readTracing(configuration) ?? tracing,
   module: serviceModule(async () => (await import('./kubelet.module.ts')).KubeletModule),
 };
 

@@ -1,6 +1,7 @@
 import type { Service } from '@orrery/api/objects';
 import type { CriEndpoint } from '@orrery/cri';
 import type { Disk, Milliseconds } from '@orrery/runtime';
+import type { TracingConfig } from '@orrery/service';
 import type { Machine } from './node/machine.ts';
 import type { ProbeNetwork } from './probes/probe-network.ts';
 import type { VolumeDriver } from './volumes/volume-driver.ts';
@@ -15,6 +16,8 @@ export interface KubeletConfig {
   readonly kubeconfig?: string;
   /** Upstream's `KubeletConfiguration`; docs/reference/node.md lists the fields that count. */
   readonly configuration?: Readonly<Record<string, unknown>>;
+  /** Exports spans over OTLP. Default: none are recorded. */
+  readonly tracing?: TracingConfig;
   /** A new node is tainted until a cloud controller manager has initialized it. */
   readonly hasCloudProvider?: boolean;
   /** File of the node's network namespace, where the kubelet listens. Default: that of this process. */

@@ -16,6 +16,7 @@ export interface KubeletSettings
     | 'nodeIpv6'
     | 'kubeconfig'
     | 'configuration'
+    | 'tracing'
     | 'hasCloudProvider'
     | 'labels'
     | 'folder'

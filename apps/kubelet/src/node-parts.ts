@@ -19,6 +19,7 @@ import { nodeCapacity } from './node/node-status.ts';
 import { ContainerLogLinks } from './pod-workers/container-log-links.ts';
 import { parseResolvConf } from './pod-workers/dns-config.ts';
 import type { NodeContext } from './pod-workers/node-context.ts';
+import { SyncCauses } from './pod-workers/pod-cause.ts';
 import type { SandboxSettings } from './pod-workers/sandbox-config.ts';
 import { StatusWriter } from './pod-workers/status-writer.ts';
 import type { ProbeNetwork } from './probes/probe-network.ts';
@@ -100,6 +101,7 @@ export async function startNodeParts(base: NodeBase): Promise<NodeParts> {
     images: upkeep.puller,
     volumes,
     statuses,
+    syncCauses: new SyncCauses(host, nodeName),
     probeNetwork: config.probeNetwork ?? (await hostProbeNetwork(config.networkNamespace)),
     probeMetrics: new ProbeMetrics(),
     counters: new PodCounters(base.metrics),

@@ -14,5 +14,6 @@ export const schedulerService: Service<SchedulerConfig, SchedulerSettings> = {
   follows: 'everything',
   settings: (cluster) => ({ leaderElect: true, ...plannedMonitoring(cluster, 'scheduler') }),
   configure: readSettings,
+  tracing: ({ tracing }) => tracing,
   module: serviceModule(async () => (await import('./scheduler.module.ts')).SchedulerModule),
 };

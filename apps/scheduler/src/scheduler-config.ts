@@ -1,4 +1,4 @@
-import type { MonitoringConfig } from '@orrery/service';
+import type { MonitoringConfig, TracingConfig } from '@orrery/service';
 import type { SchedulerConfiguration } from './configuration/configuration-types.ts';
 import type { PluginFactory } from './framework/plugin.ts';
 
@@ -14,6 +14,8 @@ export interface SchedulerSettings {
   readonly config?: string;
   /** Plugins of users: names, as `config` may use them, with the paths of modules whose default export is a `Plugin` class. */
   readonly plugins?: Readonly<Record<string, string>>;
+  /** Exports spans over OTLP. Default: none are recorded. */
+  readonly tracing?: TracingConfig;
   /** Serves `/metrics`, `/healthz` and `/configz`. Default: nothing listens. */
   readonly monitoring?: MonitoringConfig;
 }

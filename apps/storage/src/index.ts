@@ -20,5 +20,6 @@ export const storageService: Service<StorageConfig> = {
   }),
   replicas: ({ storageReplicas }) => storageReplicas,
   settings: storageSettings,
+  tracing: ({ tracing }) => tracing,
   module: serviceModule(async () => (await import('./storage.module.ts')).StorageModule),
 };

@@ -1,3 +1,4 @@
+import type { TracingConfig } from '@orrery/service';
 export interface StorageConfig {
   /** This member's name: one of `members`, unless it joins. */
   readonly member: string;
@@ -19,6 +20,8 @@ export interface StorageConfig {
   readonly log?: LogConfig;
   /** How the data folder is called in messages to the operator; the disk itself comes with the host. */
   readonly dataFolder?: string;
+  /** Exports spans over OTLP. Default: none are recorded. */
+  readonly tracing?: TracingConfig;
   /** Serve etcd's clients as well. Absent: only the bus. */
   readonly etcd?: EtcdFaceConfig;
 }

@@ -1,3 +1,4 @@
+import { expect, test } from '@jest/globals';
 import { encodeMessage } from './encode-message.ts';
 import { AnyValue, anyValue, keyValues, unixNanos } from './otlp.ts';
 

@@ -5,6 +5,7 @@ import type { Ids } from './random/ids.ts';
 import type { Random } from './random/random.ts';
 import type { Clock } from './time/clock.ts';
 import type { Timers } from './time/timers.ts';
+import type { SpanRecorder } from './trace/span-recorder.ts';
 
 /** Everything nondeterministic that a service may touch. One object a process, handed to every service in it. */
 export interface Host {
@@ -13,6 +14,8 @@ export interface Host {
   readonly random: Random;
   readonly ids: Ids;
   readonly logger: Logger;
+  /** Left out: tracing is off. */
+  readonly spans?: SpanRecorder;
   /** The service's own folder. */
   readonly disk: Disk;
   /** Starts programs. A host without it leaves that to `systemProcesses`. */

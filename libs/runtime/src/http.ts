@@ -2,5 +2,6 @@ export * from './http/bounded-request.ts';
 export * from './http/header-limits.ts';
 export * from './http/http-connections.ts';
 export * from './http/proxy-rules.ts';
+export { systemCas } from './http/system-cas.ts';
 export * from './http/upgrade-aware-message.ts';
 export { hostOf, isLoopback, portOf } from './http/url-address.ts';

@@ -44,4 +44,5 @@ export * from './time/system-timers.ts';
 export * from './time/timers.ts';
 export * from './time/timestamp.ts';
 export * from './time/virtual-time.ts';
+export * from './trace/span-recorder.ts';
 export * from './virtual-host.ts';

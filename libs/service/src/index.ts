@@ -22,5 +22,6 @@ export * from './service.ts';
 export * from './service-flags.driver.ts';
 export * from './service-process.ts';
 export * from './startup.ts';
+export * from './tracing/tracing-config.ts';
 export { onUncaughtError } from './uncaught-errors.driver.ts';
 export * from './version.ts';

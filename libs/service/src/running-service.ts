@@ -1,3 +1,4 @@
+import type { TracingConfig } from './tracing/tracing-config.ts';
 import 'reflect-metadata';
 import type { DynamicModule, INestMicroservice, LoggerService } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
@@ -43,11 +44,20 @@ export async function startService<Config>(
   const ownProcess = facts.ownProcess === true || context.process !== undefined;
   const instanceFacts = { ...facts, service: service.name, instance, startedAtMs, ownProcess };
   const seams = new FaultSeams(context, config);
+  const tracingConfig = service.tracing?.(config);
+  const tracing =
+    tracingConfig && (await holdTime(host.timers, startTracing(tracingConfig, service.name, seams.context)));
   const { app, status } = await holdTime(
     host.timers,
-    createApplication(service.module(config, seams.context), seams, instanceFacts, logger),
+    createApplication(service.module(config, tracing?.context ?? seams.context), seams, instanceFacts, logger),
   );
-  const stop = once(() => seams.close(() => app.close()));
+  const stop = once(async () => {
+    try {
+      await seams.close(() => app.close());
+    } finally {
+      if (tracing) await holdTime(host.timers, tracing.stop());
+    }
+  });
   try {
     await listen(app, stop, signal);
   } catch (error) {
@@ -69,6 +79,12 @@ export async function startService<Config>(
       logger.info('service stopped');
     }),
   };
+}
+
+/** Its code is loaded only where it is on. */
+async function startTracing(config: TracingConfig, service: string, context: ServiceContext) {
+  const { InstanceTracing } = await import('./tracing/instance-tracing.driver.ts');
+  return new InstanceTracing(config, service, context);
 }
 
 interface Application {

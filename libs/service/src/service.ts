@@ -3,6 +3,7 @@ import type { Bus, BusService, Subjects } from '@orrery/bus';
 import type { Host, Milliseconds } from '@orrery/runtime';
 import type { ApiRights, PlannedCluster, PlannedInstance } from './cluster/planned-cluster.ts';
 import type { MetricsRegistry } from './metrics/metrics-registry.ts';
+import type { TracingConfig } from './tracing/tracing-config.ts';
 
 /** All that a service gets from outside. The same for a process of its own and for one process with everything. */
 export interface ServiceContext {
@@ -45,10 +46,12 @@ export interface Service<Config, Settings = Config> extends BusService {
   settings?(cluster: PlannedCluster, instance: PlannedInstance): Settings | undefined;
   /** Makes the configuration, which may hold live objects, from the settings. Left out: they are the same. */
   configure?(settings: Settings, host: Host): Config | Promise<Config>;
+  /** Where the instance exports what it records with `host.spans`. Only a service that has this gets a cluster's `tracing` in its settings. */
+  tracing?(config: Config): TracingConfig | undefined;
 }
 
 /** As much of a service as is needed to start it where its configuration is at hand. */
-export type Startable<Config> = Pick<Service<Config, unknown>, 'name' | 'module'>;
+export type Startable<Config> = Pick<Service<Config, unknown>, 'name' | 'module' | 'tracing'>;
 
 /** A provider that takes part in the service's health, found by this token-less contract: `health()` on any provider. */
 export interface HealthCheck {

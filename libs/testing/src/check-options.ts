@@ -2,6 +2,7 @@ import type { GroupVersionResource, ObjectKey } from '@orrery/api/objects';
 import { kindFactsOf } from '@orrery/client';
 import { checkOptionNames, checkResourceType } from '@orrery/controller';
 import { type Milliseconds, parseDuration } from '@orrery/runtime';
+import { tracingTo } from '@orrery/service';
 import type { TestClusterOptions } from './test-cluster-options.ts';
 
 const known = Object.keys({
@@ -20,6 +21,7 @@ const known = Object.keys({
   recorder: true,
   logCollector: true,
   recordingDirectory: true,
+  otlpEndpoint: true,
   controllers: true,
   patience: true,
   settings: true,
@@ -33,6 +35,7 @@ export function checkOptions(options: TestClusterOptions): void {
   if (unknown !== undefined) throw new TypeError(`startCluster has no option "${unknown}"; it has ${known.join(', ')}`);
   if (options.patience !== undefined) durationOf('patience', options.patience);
   if (typeof (options.recordingDirectory ?? '') !== 'string') throw new TypeError('recordingDirectory must be a path');
+  if (options.otlpEndpoint !== undefined) tracingTo(options.otlpEndpoint);
   const { nodes = 1, simulatedBackends = 'healthy' } = options;
   if (simulatedBackends !== 'healthy' && simulatedBackends !== 'unreachable')
     throw new TypeError(`simulatedBackends is "healthy" or "unreachable", not ${JSON.stringify(simulatedBackends)}`);

@@ -1,5 +1,6 @@
 import type { EtcdConfig } from '@orrery/apiserver';
 import { type ClusterCertificates, clusterLayout, planCluster, type ServicePlan } from '@orrery/cluster';
+import { tracingTo } from '@orrery/service';
 import type { TestClusterOptions } from './test-cluster-options.ts';
 
 export interface TestClusterFacts {
@@ -20,9 +21,10 @@ export function planTestCluster(
   const { addOns, volumeProvisioner, simulatedBackends } = options;
   const shape = { containers: 'simulated' as const, nodes, storageReplicas, apiPort: apiPorts[0] ?? 0, etcd };
   const choices = { controllers: [...controllers], addOns, volumeProvisioner, simulatedBackends, recorder: {} };
+  const tracing = options.otlpEndpoint === undefined ? undefined : tracingTo(options.otlpEndpoint);
   const logCollector = options.logCollector || options.services?.includes('log-collector') ? {} : undefined;
   return planCluster(
-    { ...shape, ...choices, logCollector },
+    { ...shape, ...choices, logCollector, tracing },
     clusterLayout('/orrery'),
     certificates,
     options.moreServices,

@@ -57,6 +57,8 @@ export interface TestClusterOptions {
    * `ORRERY_RECORDING_DIR`, else nothing is saved.
    */
   readonly recordingDirectory?: string;
+  /** Exports a trace of every write to this OTLP receiver: `http://localhost:4318`, `grpc://localhost:4317`. `close` sends the last spans. Default: no tracing. */
+  readonly otlpEndpoint?: string;
   /** Names of the controllers that run: `*` for all, `-name` for all but one, as upstream's `--controllers`. Default `['*']`. */
   readonly controllers?: readonly string[];
   /** In virtual time, the timeout of a start and of `settle`, and the default of `waitFor` and `waitForAll`. Default `5m`. */

@@ -22,6 +22,7 @@ export const standingTargets = {
   spreadPodsPerSecond: { atLeast: 3_000 },
   historyLookupMs: { atMost: 100 },
   historyCostPercent: { atMost: 5 },
+  observabilityCostPercent: { atMost: 2 },
   ingressShareOfHaproxy: { atLeast: 0.5 },
   logLinesPerSecond: { atLeast: 50_000 },
   logCollectorMb: { atMost: 100 },

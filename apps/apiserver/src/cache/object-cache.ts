@@ -222,6 +222,7 @@ export class ObjectCache {
   }
 
   private apply(event: registryv1.Event, revision: number): void {
+    if (event.cause?.trace) this.host.spans?.noteWrite(revision, event.cause.trace);
     const type = eventType(event.type);
     if (type !== undefined) {
       const { group, resource, namespace, name } = event;

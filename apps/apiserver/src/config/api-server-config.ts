@@ -1,4 +1,4 @@
-import type { ApiRights, SimulatedBackendMode } from '@orrery/service';
+import type { ApiRights, SimulatedBackendMode, TracingConfig } from '@orrery/service';
 import type { AdmissionSelection } from '../admission/plugin-selection.ts';
 import type { AuditBackendsConfig } from '../audit/audit-backends.ts';
 import type { AuditPolicy } from '../audit/audit-policy.ts';
@@ -46,6 +46,8 @@ export interface ApiServerConfig {
   readonly audit?: AuditConfig;
   /** Stores the cause of each request's write with it, for `orrery why`. Default true. */
   readonly recordsCauses?: boolean;
+  /** Exports spans over OTLP. Default: none are recorded. */
+  readonly tracing?: TracingConfig;
   /** How objects are encrypted where they are kept. Default: not at all. */
   readonly encryption?: EncryptionConfig;
   /** How the API server identifies itself to extension API servers; without it those take every request for an anonymous one. */

@@ -34,6 +34,7 @@ import {
 } from '../request-info/request-info.ts';
 import { requestSubject } from '../request-info/request-subject.ts';
 import type { RequestDeadline } from './request-deadline.ts';
+import { endRequestSpan, startRequestSpan } from './request-spans.ts';
 import type { WriteCauses } from './write-causes.ts';
 
 /** Answers requests for resources, and for everything else. */
@@ -70,6 +71,8 @@ interface Exchange {
   readonly notes: RequestNotes;
   /** Milliseconds since the epoch. */
   readonly receivedAt: number;
+  /** The same by the finer clock of spans, where tracing is on. */
+  readonly startedAt: number | undefined;
   /** Headers that its answer carries whatever it is. */
   readonly headers: Record<string, string>;
 }
@@ -87,7 +90,7 @@ export class RequestPipeline {
     private readonly resources: ResourceCatalog & Pick<DefinitionCatalog, 'findNewest'>,
     private readonly steps: PipelineSteps,
     private readonly routes: RequestRoutes,
-    private readonly host: Pick<Host, 'clock' | 'ids' | 'logger' | 'timers'>,
+    private readonly host: Pick<Host, 'clock' | 'ids' | 'logger' | 'timers' | 'spans'>,
   ) {}
 
   async handle(request: ApiRequest): Promise<ApiResponse> {
@@ -97,9 +100,18 @@ export class RequestPipeline {
     const receivedAt = this.host.clock.now();
     const authorizedAs = requestSubject(target, request.query);
     const notes = new RequestNotes(new RequestTurn(this.host));
-    const exchange: Exchange = { target, authorizedAs, auditId, notes, receivedAt, headers };
+    const exchange: Exchange = {
+      target,
+      authorizedAs,
+      auditId,
+      notes,
+      receivedAt,
+      startedAt: this.host.spans?.now(),
+      headers,
+    };
     const finish = this.steps.metrics.begin(target, request.method, request.query, notes);
     const response = await this.negotiated(request, exchange);
+    if (notes.span) endRequestSpan(notes.span, response.status);
     return finish({ ...withWarnings(response, notes), headers: { ...response.headers, ...headers } });
   }
 
@@ -165,15 +177,18 @@ export class RequestPipeline {
     authenticated: UserInfo,
     record: AuditRecord | undefined,
   ): Promise<ApiResponse> {
-    const { authorizedAs, headers } = exchange;
+    const { target, authorizedAs, headers, notes, startedAt } = exchange;
     const impersonated = await this.steps.impersonation.apply(authenticated, request);
     if (impersonated !== undefined) record?.actsAs(impersonated);
     const user = impersonated ?? authenticated;
+    const cause = target.kind === 'resource' ? this.steps.causes?.of(request, target, user) : undefined;
+    const { spans } = this.host;
+    notes.span = spans && startRequestSpan(spans, { request, target, user, cause, startedAt });
     const queuedAt = this.host.clock.now();
     return this.steps.flowGate.pass(request, authorizedAs, user, headers, async () => {
-      exchange.notes.waited(queuedAt, this.host.clock.now());
+      notes.waited(queuedAt, this.host.clock.now());
       await this.authorize(exchange, user);
-      return this.route(request, exchange, user);
+      return this.route(request, exchange, user, cause);
     });
   }
 
@@ -184,7 +199,12 @@ export class RequestPipeline {
     if (refusal !== undefined) throw refused(authorizedAs, refusal);
   }
 
-  private async route(request: ApiRequest, { target, notes }: Exchange, user: UserInfo): Promise<ApiResponse> {
+  private async route(
+    request: ApiRequest,
+    { target, notes }: Exchange,
+    user: UserInfo,
+    cause: ResourceContext['cause'],
+  ): Promise<ApiResponse> {
     const remote = this.routes.remote(request, user);
     if (remote !== undefined) return remote;
     if (target.kind === 'path') return this.routes.path(request, target, user);
@@ -194,7 +214,6 @@ export class RequestPipeline {
     if (info.deprecationWarning !== undefined) notes.warn(info.deprecationWarning);
     for (const warning of info.custom?.warnings ?? []) notes.warn(warning);
     const stored = this.storedForm(info);
-    const cause = this.steps.causes?.of(request, target, user);
     const onSent = this.steps.causes?.watcher(request, target, user);
     return this.routes.resource({ request, target, info, stored, user, notes, cause, onSent });
   }

@@ -11,14 +11,13 @@ import {
   spliceResourceVersion,
   storageKey,
 } from '@orrery/api';
-import type { registryv1 } from '@orrery/proto';
 import { CachedObject } from '../cache/cached-object.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { ObjectVersions } from '../custom-resources/object-versions.ts';
+import { causedWrite, type WriteOrigin } from '../storage/caused-write.ts';
 import type { KeyValueStore, LeaseId, StoredValue, WriteOutcome } from '../storage/key-value-store.ts';
 import type { ObjectLeases } from '../storage/object-leases.ts';
 import { LeaseNotFoundError } from '../storage/storage-errors.ts';
-import { causeBeside } from '../storage/stored-cause.ts';
 
 /** An object as it stands, in the version of its address; `object` is the caller's own copy. */
 export interface CurrentObject {
@@ -77,7 +76,7 @@ export class ObjectStore {
       return this.versions.serveOne(stored, new CachedObject(key, 0, value));
     }
     const writing = this.withLease(options, (lease) =>
-      this.store.create(key, value, lease, causeBeside(options.cause)),
+      causedWrite('create', key, options, (beside) => this.store.create(key, value, lease, beside)),
     );
     const outcome = await (options.ttlSeconds === undefined ? writing : this.tracked(key, writing));
     if (!outcome.succeeded) throw alreadyExists(stored, name);
@@ -164,7 +163,9 @@ export class ObjectStore {
     if (current === undefined) throw new Error(`nothing stands at ${key} that could be kept or deleted`);
     if (change.kind === 'keep') return { result: { object: current, outcome: 'unchanged' } };
     if (options.dryRun) return { result: { object: current, outcome: 'deleted' } };
-    const outcome = await this.store.delete(key, current.revision, causeBeside(options.cause));
+    const outcome = await causedWrite('delete', key, options, (beside) =>
+      this.store.delete(key, current.revision, beside),
+    );
     if (!outcome.succeeded) return { moved: outcome.current };
     return { result: { object: current, outcome: 'deleted' } };
   }
@@ -188,7 +189,9 @@ export class ObjectStore {
       return { result: { object: new CachedObject(key, revision, bytes), outcome } };
     }
     const written = await this.withLease(options, (lease) =>
-      this.store.update(key, value, revision, lease, causeBeside(options.cause)),
+      causedWrite(revision === 0 ? 'create' : 'update', key, options, (beside) =>
+        this.store.update(key, value, revision, lease, beside),
+      ),
     );
     if (!written.succeeded) return { moved: written.current };
     const bytes = spliceResourceVersion(value, written.revision);
@@ -210,12 +213,11 @@ export class ObjectStore {
   }
 }
 
-export interface WriteOptions {
+export interface WriteOptions extends WriteOrigin {
   /** Do everything but write. */
   readonly dryRun: boolean;
   /** The object goes by itself about this long after its last write. */
   readonly ttlSeconds?: number;
-  readonly cause?: registryv1.Cause | undefined;
 }
 
 /** Older releases stored zero values that are the same as none: left in, they would count as changes. */

@@ -1,5 +1,5 @@
 import { noPause, type Pause } from '@orrery/api';
-import type { Milliseconds } from '@orrery/runtime';
+import type { Milliseconds, RecordedSpan } from '@orrery/runtime';
 import type { RequestTurn } from './request-turn.ts';
 
 /** Characters of all warnings of a response, and of each once they are more than that: upstream's limits. */
@@ -12,6 +12,8 @@ export class RequestNotes {
   readonly annotations = new Map<string, string>();
   /** Spent in the queue of flow control and in admission webhooks: not the server's own latency. */
   waitedMs: Milliseconds = 0;
+  /** Of a request that is traced, once its user is known. */
+  span: RecordedSpan | undefined;
   readonly yieldIfBusy: Pause;
   private waitedUntil: Milliseconds = 0;
   private cutsWarnings = false;

@@ -28,9 +28,14 @@ const eventTtlSeconds = 3_600;
 
 /** Options of a write from the query. */
 export function writeOptionsOf(context: ResourceContext): WriteOptions {
-  const { stored, request, cause } = context;
+  const { stored, request, cause, notes } = context;
   const isEvent = stored.group === '' && stored.resource === 'events';
-  return { dryRun: dryRunOf(request.query.getAll('dryRun')), cause, ...(isEvent && { ttlSeconds: eventTtlSeconds }) };
+  return {
+    dryRun: dryRunOf(request.query.getAll('dryRun')),
+    cause,
+    span: notes.span,
+    ...(isEvent && { ttlSeconds: eventTtlSeconds }),
+  };
 }
 
 /** The `CreateOptions` of a request, as admission webhooks see them. */

@@ -101,8 +101,9 @@ export class BusKeyValueStore implements KeyValueStore {
       success: [{ operation: operationOn(keyBytes) }, ...beside.map(besideOf)],
       failure: [{ operation: { $case: 'range', value: storagev1.RangeRequest.fromPartial({ key: keyBytes }) } }],
     };
+    const traceParent = beside.find((one) => one.traceParent !== undefined)?.traceParent;
     const { value } = await this.metrics.timed(name, key, () =>
-      this.connection.call({ $case: 'txn', value: transaction }, 'txn'),
+      this.connection.call({ $case: 'txn', value: transaction }, 'txn', traceParent),
     );
     if (value.succeeded) return { succeeded: true, revision: value.revision };
     const found = value.results[0]?.result;

@@ -39,6 +39,8 @@ export interface BesideKey {
   readonly key: string;
   /** `undefined`: the key is deleted. */
   readonly value: Uint8Array | undefined;
+  /** Of a traced write's cause: the parent of the spans that storage records for the transaction. */
+  readonly traceParent?: string;
 }
 
 /**

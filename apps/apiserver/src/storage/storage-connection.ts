@@ -42,8 +42,12 @@ export class StorageConnection {
     this.route = new StorageRoute(bus, subjects, host);
   }
 
-  async call<Case extends Result['$case']>(operation: Operation, expected: Case): Promise<Answer<Case>> {
-    const request = encodeMessage(storagev1.Request, { requestId: this.host.ids.uuid(), operation });
+  async call<Case extends Result['$case']>(
+    operation: Operation,
+    expected: Case,
+    traceParent?: string,
+  ): Promise<Answer<Case>> {
+    const request = encodeMessage(storagev1.Request, { requestId: this.host.ids.uuid(), operation, traceParent });
     const giveUpAt = this.host.clock.monotonic() + patienceMs;
     const backoff = new Backoff(retryBackoff, this.host.random);
     const isList = operation.$case === 'range' && operation.value.rangeEnd.length > 0;

@@ -1,10 +1,12 @@
 import type { KeyPair } from '@orrery/certificates';
 import type { Milliseconds } from '@orrery/runtime';
-import type { MonitoringConfig } from '@orrery/service';
+import type { MonitoringConfig, TracingConfig } from '@orrery/service';
 
 export interface ControllerManagerConfig {
   /** As kube-controller-manager's `--controllers`: `*` for all, `name` for one, `-name` for all but one. Default: all. */
   readonly controllers?: readonly string[];
+  /** Exports spans over OTLP. Default: none are recorded. */
+  readonly tracing?: TracingConfig;
   /** Range of pod addresses; each node gets a /24 of it. */
   readonly clusterCidr: string;
   /** PEM, published in every namespace as `kube-root-ca.crt`. */

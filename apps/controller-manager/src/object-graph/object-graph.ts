@@ -218,6 +218,7 @@ export class ObjectGraph {
     for await (const { data, position } of log.follow({ after: this.revision, signal })) {
       if (signal.aborted) return;
       const read = readRegistryEvent(data, position);
+      if (read.event.cause?.trace) this.context.host.spans?.noteWrite(position, read.event.cause.trace);
       if (read.isEncrypted) await this.applyEncrypted(read);
       else this.apply(read);
       this.revision = position;

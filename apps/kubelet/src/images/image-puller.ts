@@ -1,7 +1,7 @@
 import type { Container, Pod } from '@orrery/api/objects';
 import { type Cri, CriError, describeCriError } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
-import { type Clock, errorMessage, type Milliseconds } from '@orrery/runtime';
+import { type Clock, errorMessage, type Milliseconds, type RecordedSpan } from '@orrery/runtime';
 import { imageSpec } from '../cri/cri-values.ts';
 import type { PodEvents } from '../events/pod-events.ts';
 import { afterRetry, type BackOffEntry, imagePullLimits, retryAt } from '../pod-lifecycle/restart-back-off.ts';
@@ -45,8 +45,14 @@ export class ImagePuller {
     private readonly access?: ImageAccess,
   ) {}
 
-  /** Takes the next step for the container's image. Never waits for a pull: `wake` is called when one ends. */
-  async prepare(pod: Pod, container: Container, sandbox: cri.PodSandboxConfig, wake: () => void): Promise<ImageState> {
+  /** Takes the next step for the container's image. Never waits for a pull: `wake` is called when one ends. Its span is a child of `parent`. */
+  async prepare(
+    pod: Pod,
+    container: Container,
+    sandbox: cri.PodSandboxConfig,
+    wake: () => void,
+    parent?: RecordedSpan,
+  ): Promise<ImageState> {
     const problem = nameProblem(container.image ?? '');
     if (problem) {
       this.events.containerEvent(pod, container.name, 'Warning', 'InspectFailed', problem);
@@ -78,7 +84,11 @@ export class ImagePuller {
       const failed = this.stillBackingOff(pod, container, pull, pull.outcome);
       if (failed) return failed;
     }
-    this.startPull(pod, container, image, sandbox, ofPod, wake);
+    const span = parent?.child({ name: 'pull image', attributes: { 'container.image.name': image } });
+    this.startPull(pod, container, image, sandbox, ofPod, (hasFailed) => {
+      span?.end(hasFailed ? 'ErrImagePull' : undefined);
+      wake();
+    });
     return { kind: 'pulling' };
   }
 
@@ -115,7 +125,7 @@ export class ImagePuller {
     image: string,
     sandbox: cri.PodSandboxConfig,
     ofPod: Map<string, Pull>,
-    wake: () => void,
+    ended: (hasFailed: boolean) => void,
   ): void {
     const pull: Pull = { outcome: undefined, backOff: ofPod.get(image)?.backOff, isTold: false };
     ofPod.set(image, pull);
@@ -144,7 +154,7 @@ export class ImagePuller {
         pull.backOff = afterRetry(pull.backOff, failedAt, failedAt, imagePullLimits);
         pull.outcome = { error: text, failedAt };
       }
-      wake();
+      ended('error' in pull.outcome);
     });
     this.drain();
   }

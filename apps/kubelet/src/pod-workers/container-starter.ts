@@ -1,6 +1,6 @@
 import type { Container, Pod } from '@orrery/api/objects';
 import { CriError, describeCriError } from '@orrery/cri';
-import { errorMessage, type Milliseconds } from '@orrery/runtime';
+import { errorMessage, type Milliseconds, type RecordedSpan } from '@orrery/runtime';
 import { ContainerConfigError } from '../environment/container-config-error.ts';
 import { containerEnvironment } from '../environment/container-environment.ts';
 import type { WaitingReason } from '../pod-lifecycle/container-statuses.ts';
@@ -30,6 +30,8 @@ export interface StartOrder {
   /** Where the target of an ephemeral container is looked up. */
   readonly runtime: RuntimePod;
   readonly volumes: ReadyVolumes;
+  /** Of a sync that is traced. */
+  readonly syncSpan: RecordedSpan | undefined;
 }
 
 export type StartOutcome =
@@ -57,7 +59,9 @@ export class ContainerStarter {
     const { pod, container, sandbox } = order;
     const { images, events, cri } = this.context;
     const config = sandboxConfig(pod, sandbox.attempt, this.context.sandbox);
-    const image = await prepareImages(container, order.volumes, (one) => images.prepare(pod, one, config, this.wake));
+    const image = await prepareImages(container, order.volumes, (one) =>
+      images.prepare(pod, one, config, this.wake, order.syncSpan),
+    );
     if (image.kind === 'pulling') return { kind: 'pulling' };
     if (image.kind === 'failed') {
       return { kind: 'failed', waiting: { reason: image.reason, message: image.message }, retryAt: image.retryAt };

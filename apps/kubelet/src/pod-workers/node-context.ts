@@ -20,6 +20,7 @@ import type { PodFolders } from '../volumes/pod-folders.ts';
 import type { PodVolumes } from '../volumes/pod-volumes.ts';
 import type { VolumeDriver } from '../volumes/volume-driver.ts';
 import type { ContainerLogLinks } from './container-log-links.ts';
+import type { SyncCauses } from './pod-cause.ts';
 import type { SandboxSettings } from './sandbox-config.ts';
 import type { StatusWriter } from './status-writer.ts';
 
@@ -38,6 +39,7 @@ export interface NodeContext {
   readonly folders: PodFolders;
   readonly objects: ObjectSource;
   readonly statuses: StatusWriter;
+  readonly syncCauses: SyncCauses;
   readonly probeNetwork: ProbeNetwork;
   readonly probeMetrics: ProbeMetrics;
   readonly counters: PodCounters;

@@ -1,12 +1,12 @@
 import { isConflict, isNotFound, Pod } from '@orrery/api/objects';
-import type { ApiClient } from '@orrery/client';
+import { type ApiClient, withCause } from '@orrery/client';
 import { isCriNotFound } from '@orrery/cri';
 import { findContainer, initContainersOf, isSidecar } from '../pod-lifecycle/pod-shape.ts';
 import { type RuntimeContainer, type RuntimePod, runningContainers } from '../pod-lifecycle/runtime-pod.ts';
 import { containerLogPath, podLogFolder } from '../volumes/pod-folders.ts';
 import type { ContainerKiller } from './container-killer.ts';
 import type { NodeContext } from './node-context.ts';
-import { actingOn } from './pod-cause.ts';
+import { podCause } from './pod-cause.ts';
 
 /** Ended runs of a container that are kept for `kubectl logs --previous`. */
 const endedRunsKept = 1;
@@ -84,10 +84,10 @@ export class PodTerminator {
 }
 
 /** The object has served its purpose: removes it for good, unless it is another one by now. */
-export async function deleteFromApi(api: ApiClient, pod: Pod): Promise<void> {
+export async function deleteFromApi(api: ApiClient, pod: Pod, cause = podCause(pod)): Promise<void> {
   const { name, namespace = '', uid } = pod.metadata;
   try {
-    await actingOn(api, pod).delete(Pod, { namespace, name }, { gracePeriodSeconds: 0, preconditions: { uid } });
+    await withCause(api, cause).delete(Pod, { namespace, name }, { gracePeriodSeconds: 0, preconditions: { uid } });
   } catch (error) {
     if (!isNotFound(error) && !isConflict(error)) throw error;
   }

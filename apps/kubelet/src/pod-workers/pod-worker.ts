@@ -1,6 +1,7 @@
 import type { Pod, PodStatus } from '@orrery/api/objects';
 import { simulatedRuntimeName } from '@orrery/api/simulation';
-import { type Milliseconds, parseTime } from '@orrery/runtime';
+import type { WriteCause } from '@orrery/client';
+import { errorTypeOf, type Milliseconds, parseTime } from '@orrery/runtime';
 import type { NodeAdmission } from '../admission/node-admission.ts';
 import {
   type KillAction,
@@ -89,6 +90,8 @@ export class PodWorker {
   /** When the sync began, or last reported; on the monotonic clock. */
   private silentSince: Milliseconds = 0;
   private running: Promise<void> | undefined;
+  /** Of the sync that runs, or ran last. */
+  private cause: WriteCause | undefined;
   private readonly alarm: Alarm;
   /** When this kubelet first saw a pod that is new to the node, until the pod runs; on the monotonic clock. */
   private firstSeenAt: Milliseconds | undefined;
@@ -188,13 +191,17 @@ export class PodWorker {
   private async run(): Promise<void> {
     while (this.wanted && !this.stopped) {
       this.wanted = false;
+      this.cause = this.context.syncCauses.begin(this.latest);
+      const { span, reconcileId: reconcileID } = this.cause;
       try {
         const operation = this.isEnding ? 'kill' : this.hasSynced ? 'sync' : 'create';
         this.hasSynced = true;
         await this.context.durations.podWorker.time(() => this.sync(), operation);
         this.retries.succeeded('sync');
+        span?.end();
       } catch (error) {
-        this.context.host.logger.warn('pod sync failed', { pod: this.pod.metadata.name, error });
+        span?.end(errorTypeOf(error));
+        this.context.host.logger.warn('pod sync failed', { pod: this.pod.metadata.name, reconcileID, error });
         this.alarm.after(this.retries.failed('sync'));
       }
     }
@@ -330,8 +337,10 @@ export class PodWorker {
   }
 
   private async createSandbox(attempt: number): Promise<boolean> {
+    const span = this.cause?.span?.child({ name: 'start sandbox' });
     const isThere =
       (await this.context.claimedDevices.prepare(this.pod)) && (await startSandbox(this.context, this.pod, attempt));
+    span?.end(isThere ? undefined : 'FailedCreatePodSandBox');
     if (isThere) this.retries.succeeded('sandbox');
     else this.alarm.after(this.retries.failed('sandbox'));
     return isThere;
@@ -351,6 +360,14 @@ export class PodWorker {
     }
     // The hook may wait for the network, which network policies open only to a pod whose address is reported.
     if (container.lifecycle?.postStart && this.knownStatus().podIP !== this.podIp(runtime)) this.report(runtime, false);
+    const span = this.cause?.span?.child({
+      name: 'start container',
+      attributes: {
+        'k8s.container.name': container.name,
+        'k8s.container.restart_count': restartCount,
+        'container.image.name': container.image,
+      },
+    });
     const outcome = await this.starter.start({
       pod: this.pod,
       container,
@@ -359,9 +376,12 @@ export class PodWorker {
       runtime,
       volumes: this.volumes,
       isResizing: this.resizer.progress !== undefined,
+      syncSpan: this.cause?.span,
     });
     const failure = outcome.kind === 'failed' ? outcome.waiting.reason : undefined;
     if (outcome.kind !== 'pulling') this.context.counters.containerStarted(this.pod, container.name, failure);
+    if (outcome.kind === 'started') span?.set({ 'container.id': outcome.containerId });
+    if (outcome.kind !== 'pulling') span?.end(failure);
     switch (outcome.kind) {
       case 'failed':
         // A run that the runtime could not start counts as a crash.
@@ -419,7 +439,7 @@ export class PodWorker {
     if (!isLeaving) return;
     if (!this.isGone) {
       await statuses.flushed(pod.metadata.uid);
-      await deleteFromApi(this.context.api, pod);
+      await deleteFromApi(this.context.api, pod, this.cause);
     }
     this.stopped = true;
     this.alarm.stop();
@@ -467,7 +487,7 @@ export class PodWorker {
     if (this.isOver && !ended && this.context.claimedDevices.holders().includes(this.pod.metadata.uid)) return;
     if (this.isOver) this.links.allocations.release(this.pod.metadata.uid);
     this.context.counters.statusChanged(statuses.current(this.pod.metadata.uid) ?? this.pod.status, status);
-    statuses.set(this.pod, status);
+    statuses.set(this.pod, status, this.cause);
   }
 
   /** What this kubelet last reported, with the conditions that others have written since. */

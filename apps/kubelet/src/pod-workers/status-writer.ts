@@ -1,18 +1,18 @@
 import { isNotFound, Pod, type PodStatus } from '@orrery/api/objects';
-import type { ApiClient } from '@orrery/client';
+import { type ApiClient, type WriteCause, withCause } from '@orrery/client';
 import type { Logger, Milliseconds, Timer, Timers } from '@orrery/runtime';
 import { canonicalJson } from '../pod-lifecycle/canonical-json.ts';
 import { isOwnCondition } from '../pod-lifecycle/pod-conditions.ts';
 import { isStatic } from '../pod-lifecycle/pod-shape.ts';
-import { actingOn } from './pod-cause.ts';
+import { podCause } from './pod-cause.ts';
 
 interface Entry {
   /** Of the pod that runs. */
   readonly uid: string;
   /** The object that shows the status: the pod's own, or the mirror of a static pod once there is one. */
   pod: Pod;
-  /** The version from which `wanted` was derived. */
-  seen: Pod;
+  /** The sync that came to `wanted`. */
+  cause: WriteCause;
   wanted: PodStatus;
   /** `wanted` as canonical JSON. */
   wantedText: string;
@@ -42,11 +42,13 @@ export class StatusWriter {
   ) {}
 
   /** Returns at once. */
-  set(pod: Pod, status: PodStatus): void {
+  set(pod: Pod, status: PodStatus, cause = podCause(pod)): void {
     const entry = this.entries.get(pod.metadata.uid) ?? this.newEntry(pod);
-    entry.seen = pod;
+    const text = canonicalJson(status);
+    // A status that waits to be written stays the work of the sync that first came to it.
+    if (text !== entry.wantedText || text === entry.sentText) entry.cause = cause;
     entry.wanted = status;
-    entry.wantedText = canonicalJson(status);
+    entry.wantedText = text;
     this.write(entry);
   }
 
@@ -98,7 +100,7 @@ export class StatusWriter {
     const entry: Entry = {
       uid,
       pod,
-      seen: pod,
+      cause: podCause(pod),
       wanted: sent,
       wantedText: sentText,
       sent,
@@ -127,7 +129,7 @@ export class StatusWriter {
       try {
         const body = { metadata: { uid }, status: statusPatch(entry.sent, status) };
         const patch = { type: 'strategic', body } as const;
-        const written = await actingOn(this.api, entry.seen).patch(Pod, { namespace, name }, patch, {
+        const written = await withCause(this.api, entry.cause).patch(Pod, { namespace, name }, patch, {
           subresource: 'status',
         });
         entry.written = Number(written.metadata.resourceVersion);

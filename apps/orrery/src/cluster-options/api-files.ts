@@ -6,6 +6,7 @@ export const apiFileFlags = [
   'authorization-policy-file',
   'encryption-provider-config',
   'token-auth-file',
+  'tracing-config-file',
 ] as const;
 
 export type ApiFileFlag = (typeof apiFileFlags)[number];

@@ -63,6 +63,7 @@ export const clusterFlags = {
     value: 'FILE',
     about: 'an audit Policy; logs to services/apiserver-1/audit.log in the data directory',
   },
+  'otlp-endpoint': { value: 'URL', about: 'export traces over OTLP: http://HOST:4318 or grpc://HOST:4317' },
   'scheduler-config': { value: 'FILE', about: 'a KubeSchedulerConfiguration' },
   'scheduler-plugin': { value: 'NAME=MODULE', multiple: true, about: 'load a scheduler plugin; repeatable' },
 } satisfies Flags;

@@ -63,6 +63,8 @@ export interface UpOptions {
   readonly apiFiles?: ApiFiles;
   /** A file with a `Policy` of `audit.k8s.io/v1`. Absent: no audit log. */
   readonly auditPolicy?: string;
+  /** URL of the OTLP receiver of traces. */
+  readonly otlpEndpoint?: string;
   /** A file that upstream's scheduler reads, and plugins of users as `NAME=MODULE`. */
   readonly schedulerConfig?: string;
   readonly schedulerPlugins?: readonly string[];
@@ -120,6 +122,7 @@ function singleOptions(values: UpValues): UpOptions {
     ...cloudOption(values['cloud-provider']),
     ...nodeOptions(values),
     ...apiOptions(values),
+    ...(values['otlp-endpoint'] !== undefined && { otlpEndpoint: values['otlp-endpoint'] }),
     ...schedulerOptions(values),
   };
 }

@@ -15,7 +15,7 @@ import { joiningGroup } from './bootstrap-token.ts';
 import { clusterInfoKey } from './cluster-discovery.ts';
 
 /** The choices of `orrery up` that hold for the nodes of all machines. */
-export interface NodeFacts extends Pick<PlannedCluster, 'network' | 'proxyMode' | 'kubeletConfiguration'> {
+export interface NodeFacts extends Pick<PlannedCluster, 'network' | 'proxyMode' | 'kubeletConfiguration' | 'tracing'> {
   readonly without?: readonly string[];
 }
 

@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import { isRecord } from '@orrery/api/objects';
 import { UsageError } from '@orrery/cluster/basics';
-import { readNodePolicy, readUpkeepPolicy } from '@orrery/kubelet';
+import { readNodePolicy, readTracing, readUpkeepPolicy } from '@orrery/kubelet';
 import type { PlannedCluster } from '@orrery/service';
 import type { NodeOptions } from '../cluster-options/up-options.ts';
 import { firstDocumentOf } from '../user-files/user-files.driver.ts';
@@ -25,6 +25,7 @@ export function kubeletChoice({ kubeletConfig: file }: NodeOptions): Pick<Planne
   try {
     readNodePolicy(kubeletConfiguration);
     readUpkeepPolicy(kubeletConfiguration);
+    readTracing(kubeletConfiguration);
   } catch (cause) {
     throw new UsageError(`${file}: ${(cause as Error).message}`, { cause });
   }

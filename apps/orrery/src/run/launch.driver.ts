@@ -128,6 +128,7 @@ export function argumentsOf(options: RunOptions): string[] {
     ...['--disable-admission-plugins', (options.admission?.disable ?? []).join()],
     ...Object.entries(options.apiFiles ?? {}).flatMap(([flag, file]) => [`--${flag}`, file]),
     ...(options.auditPolicy === undefined ? [] : ['--audit-policy', options.auditPolicy]),
+    ...(options.otlpEndpoint === undefined ? [] : [`--otlp-endpoint=${options.otlpEndpoint}`]),
     ...(options.schedulerConfig === undefined ? [] : ['--scheduler-config', options.schedulerConfig]),
     ...(options.schedulerPlugins ?? []).flatMap((plugin) => ['--scheduler-plugin', plugin]),
   ];

@@ -56,6 +56,7 @@ import { kubeletChoice } from './kubelet-choice.ts';
 import { logChoice } from './log-choice.ts';
 import { checkProxyMode } from './proxy-choice.ts';
 import { schedulerChoices } from './scheduler-choices.driver.ts';
+import { tracingChoice } from './tracing-choice.ts';
 
 /** How a cluster runs, after `auto` has been resolved. */
 export type RunOptions = UpOptions & Pick<Mode, 'bus' | 'containers'>;
@@ -126,6 +127,7 @@ export async function runCluster(
       proxyMode: options.proxyMode,
       without: options.without,
       ...kubeletChoice(options),
+      ...tracingChoice(options),
     };
     const cluster = {
       facts,
@@ -221,6 +223,7 @@ function planner(
     api,
     scheduler,
     ...kubeletChoice(options),
+    ...tracingChoice(options),
     ...(etcd && { etcd }),
   };
   return (certificates) => planCluster(shape, layout, certificates);

@@ -8,7 +8,7 @@ import { NominatedPods } from '../cluster-cache/nominated-pods.ts';
 import type { Extenders } from '../extender/extenders.ts';
 import type { PostFilterResult } from '../framework/plugin.ts';
 import { type Profile, takesPart } from '../framework/profile.ts';
-import { schedulingFor } from '../framework/scheduling-cause.ts';
+import { AttemptCauses, schedulingFor } from '../framework/scheduling-cause.ts';
 import type { SchedulerMetrics } from '../metrics/scheduler-metrics.ts';
 import { failureMessage, noNodesMessage } from '../scheduling-cycle/failure-message.ts';
 import { SchedulingAttempt } from '../scheduling-cycle/scheduling-attempt.ts';
@@ -47,6 +47,7 @@ export class Scheduler {
   private readonly queue: SchedulingQueue;
   private readonly follower: ClusterFollower;
   private readonly reports: PodReports;
+  private readonly causes: AttemptCauses;
   private readonly profiles: ReadonlyMap<string, Profile>;
   private readonly pods: Informer<Pod>;
   private readonly logger: Logger;
@@ -67,6 +68,7 @@ export class Scheduler {
     this.logger = host.logger.child({ component: 'scheduler' });
     this.pods = informers.for(Pod);
     const { lister: pods } = this.pods;
+    this.causes = new AttemptCauses(api, host);
     this.reports = new PodReports({ api, events, pods, clock: host.clock, logger: this.logger });
     this.queue = new SchedulingQueue(host.clock, host.timers, () => this.wake(), {
       rules: rulesOf(profiles),
@@ -140,11 +142,13 @@ export class Scheduler {
     this.turn = undefined;
   }
 
-  /** Counts work that goes on beside the next decisions. */
-  private follow(work: Promise<void>): void {
-    const followed = work
+  /** Counts the rest of an attempt, which goes on beside the next decisions. */
+  private follow({ pod }: TakenPod, work: () => Promise<void>): void {
+    const cause = this.causes.of(pod);
+    const followed = work()
       .catch((error: unknown) => this.logger.error('scheduling failed', { error }))
       .finally(() => {
+        this.causes.end(pod, cause);
         this.work.delete(followed);
         this.wake();
       });
@@ -160,15 +164,18 @@ export class Scheduler {
       this.queue.done(pod.metadata.uid);
       return undefined;
     }
+    this.causes.begin(pod, queued.attempts, queued.helpedBy);
     if (nodes.length === 0) {
       const failure = { reason: 'Unschedulable', message: noNodesMessage, nominatedNode: '' } as const;
-      this.follow(this.fail(queued, failure, nobodyInParticular));
+      this.follow(queued, () => this.fail(queued, failure, nobodyInParticular));
       return undefined;
     }
     try {
-      return this.decide(queued, profile, nodes)?.catch((error) => this.follow(this.failWithError(queued, error)));
+      return this.decide(queued, profile, nodes)?.catch((error) =>
+        this.follow(queued, () => this.failWithError(queued, error)),
+      );
     } catch (error) {
-      this.follow(this.failWithError(queued, error));
+      this.follow(queued, () => this.failWithError(queued, error));
       return undefined;
     }
   }
@@ -198,7 +205,7 @@ export class Scheduler {
     if (this.parts.extenders.for(queued.pod).length > 0) return this.askExtenders(queued, profile, attempt, feasible);
     const node = attempt.best(feasible, this.parts.host.random);
     if (feasible.length > 1) lap('Score', 'Success');
-    this.follow(this.settle(queued, attempt, node));
+    this.follow(queued, () => this.settle(queued, attempt, node));
     return undefined;
   }
 
@@ -212,7 +219,7 @@ export class Scheduler {
     const left = await extenders.filter(attempt, feasible);
     if (left.length === 0) return this.makeRoom(queued, profile, attempt);
     const scores = await extenders.scores(queued.pod, left);
-    this.follow(this.settle(queued, attempt, attempt.best(left, host.random, scores)));
+    this.follow(queued, () => this.settle(queued, attempt, attempt.best(left, host.random, scores)));
   }
 
   /** No node takes the pod as things are: plugins may change that. */
@@ -233,7 +240,7 @@ export class Scheduler {
       if (result.victims !== undefined) this.parts.metrics.preempted(result.victims);
       if (result.nominatedNode) {
         lap('PostFilter', 'Success');
-        this.follow(this.waitForRoom(queued, attempt, result));
+        this.follow(queued, () => this.waitForRoom(queued, attempt, result));
         return;
       }
       nominatedNode = result.nominatedNode ?? nominatedNode;
@@ -242,7 +249,9 @@ export class Scheduler {
     lap('PostFilter', 'Unschedulable');
     if (nominatedNode === '') this.nominated.delete(attempt.pod.uid);
     const message = [attempt.failureMessage(), ...(messages.length > 0 ? [messages.join(', ')] : [])].join(' ');
-    this.follow(this.fail(queued, { reason: 'Unschedulable', message, nominatedNode }, attempt.rejectedBy));
+    this.follow(queued, () =>
+      this.fail(queued, { reason: 'Unschedulable', message, nominatedNode }, attempt.rejectedBy),
+    );
   }
 
   /** Keeps the place for the pod. What happens while room is made counts, so that the pod is tried again as soon as it is there. */
@@ -252,7 +261,7 @@ export class Scheduler {
     { nominatedNode = '', makeRoom }: PostFilterResult,
   ): Promise<void> {
     const { pod, rejectedBy } = attempt;
-    this.parts.metrics.tried(queued, this.profileName(queued.pod), 'unschedulable');
+    this.tried(queued, 'unschedulable');
     const displaced = this.nominated.on(nominatedNode).filter(({ priority }) => priority < pod.priority);
     this.nominated.set(pod, nominatedNode);
     const failure = { reason: 'Unschedulable', message: attempt.failureMessage(), nominatedNode } as const;
@@ -302,7 +311,7 @@ export class Scheduler {
       if (!refusal) reservation.complete();
       if (!refusal && !(await this.parts.extenders.bind(pod, node))) {
         const write = () =>
-          schedulingFor(api, pod, queued.helpedBy).createSubresource(Pod, keyOf(pod), 'binding', {
+          schedulingFor(api, pod).createSubresource(Pod, keyOf(pod), 'binding', {
             apiVersion: 'v1',
             kind: 'Binding',
             metadata: { name, namespace, uid },
@@ -322,6 +331,7 @@ export class Scheduler {
       await this.fail(queued, { reason: 'Unschedulable', message, nominatedNode: '' }, new Set([plugin]));
       return;
     }
+    this.causes.of(pod)?.span?.set({ 'orrery.scheduling.result': 'scheduled', 'k8s.node.name': node });
     this.queue.done(uid);
     this.parts.metrics.scheduled(queued, this.profileName(pod));
     this.reports.scheduled(pod, node);
@@ -369,8 +379,13 @@ export class Scheduler {
 
   private fail(queued: TakenPod, failure: SchedulingFailure, rejectedBy?: ReadonlySet<string>): Promise<void> {
     const result = failure.reason === 'Unschedulable' ? 'unschedulable' : 'error';
-    this.parts.metrics.tried(queued, this.profileName(queued.pod), result);
+    this.tried(queued, result);
     this.queue.failed(queued, rejectedBy);
     return this.reports.failed(queued.pod, failure);
+  }
+
+  private tried(queued: TakenPod, result: 'unschedulable' | 'error'): void {
+    this.parts.metrics.tried(queued, this.profileName(queued.pod), result);
+    this.causes.of(queued.pod)?.span?.set({ 'orrery.scheduling.result': result });
   }
 }

@@ -67,6 +67,7 @@ export class MemberFaces {
       subjects,
       executor: this.#executor,
       clock,
+      spans: host.spans,
       served: (served) => countBusRequest(this.metrics, served),
     });
     const readBarrier = (): Promise<unknown> => node.readBarrier();

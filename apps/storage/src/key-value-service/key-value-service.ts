@@ -1,6 +1,6 @@
 import type { Bus, Subjects, Subscription } from '@orrery/bus';
-import type { storagev1 } from '@orrery/proto';
-import type { Clock } from '@orrery/runtime';
+import { storagev1 } from '@orrery/proto';
+import type { Clock, SpanRecorder } from '@orrery/runtime';
 import type { RequestExecutor } from '../request-executor/request-executor.ts';
 import { decodeStorageRequest } from '../state-machine/put-request.ts';
 import { encodeResponse } from './encode-response.ts';
@@ -10,6 +10,7 @@ export interface KeyValueServiceParts {
   readonly bus: Bus;
   readonly subjects: Subjects;
   readonly executor: RequestExecutor;
+  readonly spans?: SpanRecorder | undefined;
   readonly clock: Clock;
   /** Called for each request, before its reply is sent. */
   served(served: ServedRequest): void;
@@ -49,7 +50,17 @@ export class KeyValueService {
     const { clock, served } = this.parts;
     const startedAt = clock.monotonic();
     const request = decodeStorageRequest(data);
+    const { traceParent, operation } = request;
+    const span =
+      traceParent === undefined
+        ? undefined
+        : this.parts.spans?.start({ traceParent }, () => ({
+            name: operation?.$case ?? '',
+            kind: 'server',
+            attributes: { 'orrery.storage.forwarded': !mayForward },
+          }));
     const response = await this.parts.executor.execute(request, { mayForward, encoded: data });
+    span?.end(response.result?.$case === 'error' ? storagev1.Error_Code[response.result.value.code] : undefined);
     const reply = encodeResponse(response);
     const seconds = (clock.monotonic() - startedAt) / 1000;
     served({ request, response, requestBytes: data.length, responseBytes: reply.length, seconds });

@@ -12,6 +12,8 @@ export interface ApiTransportRequest {
   readonly body: Uint8Array;
   /** Of a write: the value of the header `Orrery-Cause`. */
   readonly cause?: string | undefined;
+  /** The value of the header `traceparent`. */
+  readonly traceParent?: string | undefined;
 }
 
 /** The whole answer. Failures of the API are answers too: `status` 404 with a `Status` as body. */

@@ -69,7 +69,7 @@ export class BusApiTransport implements ApiTransport {
   }
 
   private async *chunks(request: ApiTransportRequest, options: ApiStreamOptions = {}): Chunks {
-    const { method, path, contentType, accept = 'application/json', body, cause } = request;
+    const { method, path, contentType, accept = 'application/json', body, cause, traceParent } = request;
     const isWatch = options.silenceMaxMs !== undefined;
     const limit = isForLease(request) && !isWatch ? this.startLimit() : undefined;
     // A watch would keep its place for minutes.
@@ -78,7 +78,16 @@ export class BusApiTransport implements ApiTransport {
     try {
       const data = encodeMessage(
         apiv1.Request,
-        apiv1.Request.fromPartial({ method, path, contentType, accept, body, cause, userAgent: this.userAgent }),
+        apiv1.Request.fromPartial({
+          method,
+          path,
+          contentType,
+          accept,
+          body,
+          cause,
+          traceParent,
+          userAgent: this.userAgent,
+        }),
       );
       const signal = limit?.signal ?? options.signal;
       // Also a server that has nothing to tell shows that it lives.

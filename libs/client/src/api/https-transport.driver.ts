@@ -47,6 +47,7 @@ export class HttpsTransport implements ApiTransport {
     if (contentType !== '') headers['content-type'] = contentType;
     if (body.length > 0) headers['content-length'] = body.length;
     if (request.cause !== undefined) headers[causeHeader] = request.cause;
+    if (request.traceParent !== undefined) headers.traceparent = request.traceParent;
     const options = await accessOptions(this.access, headers, signal);
     const url = new URL(this.server.pathname.replace(/\/+$/, '').replace(/^\/+/, '/') + path, this.server);
 

@@ -80,7 +80,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
 
   async list<T extends ApiObject>(type: ResourceType<T>, options: ListOptions = {}): Promise<ObjectList<T>> {
     const accept = options.metadataOnly === true ? metadataAccept : undefined;
-    const request = { ...getRequest(chosenPath(type, options)), accept };
+    const request = { ...getRequest(chosenPath(type, options)), accept, traceParent: this.cause?.span?.traceParent() };
     const list = await this.repeated('GET', () => this.readList<T>(request));
     const kind = this.kindOf(type);
     for (const item of list.items) {
@@ -190,9 +190,10 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     path: string,
     { body, contentType = 'application/json', accept }: CallOptions = {},
   ): Promise<R> {
+    const traceParent = this.cause?.span?.traceParent();
     const request =
       body === undefined
-        ? { ...getRequest(path), method, accept }
+        ? { ...getRequest(path), method, accept, traceParent }
         : {
             method,
             path,
@@ -200,6 +201,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
             accept,
             body: encoder.encode(JSON.stringify(body)),
             cause: this.cause && causeText(this.cause),
+            traceParent,
           };
     return this.repeated(method, async () => {
       const response = await this.transport.send(request);

@@ -1,3 +1,5 @@
+import type { RecordedSpan } from '@orrery/runtime';
+
 /** Why a client writes. It is stored with each version that it writes, for `orrery why`. */
 export interface WriteCause {
   readonly controller: string;
@@ -8,6 +10,8 @@ export interface WriteCause {
   readonly subject?: number;
   /** What started the run, where no change did. */
   readonly delayedBy?: 'timer' | 'retry';
+  /** Of the run, where it is traced. The client's requests are its children. */
+  readonly span?: RecordedSpan | undefined;
 }
 
 /** Other API servers ignore it. */

@@ -55,13 +55,14 @@ export class RegistryFeed<T extends ApiObject> implements ChangeFeed<T> {
 
   /** What the log tells in plain text, up to the first change that is encrypted. */
   private async *readable(resourceVersion: string, signal: AbortSignal): AsyncIterable<ObjectChange<T>> {
-    const { bus, subjects } = this.context;
+    const { bus, subjects, host } = this.context;
     const log = await openRegistryLog(bus, subjects);
     const { route, objectName } = this.selection;
     const filter = subjects.registryOf(this.type.group, this.type.resource, route, objectName);
     try {
       for await (const { data, position } of log.follow({ after: Number(resourceVersion), filter, signal })) {
         const read = readRegistryEvent(data, position);
+        if (read.event.cause?.trace) host.spans?.noteWrite(position, read.event.cause.trace);
         if (read.isEncrypted) {
           // The watch is to go on from here: the resource's last change may be older than API servers remember.
           yield { kind: 'bookmark', resourceVersion: String(position - 1) };

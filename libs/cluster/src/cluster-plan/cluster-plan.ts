@@ -29,6 +29,7 @@ export interface ClusterShape
     | 'simulatedBackends'
     | 'recorder'
     | 'logCollector'
+    | 'tracing'
     | 'dashboardPort'
   > {
   readonly containers: 'runc' | 'simulated';
@@ -234,7 +235,10 @@ export function planOnNode(service: AnyService, cluster: PlannedCluster, node: s
 }
 
 function settingsOf(service: AnyService, cluster: PlannedCluster, instance: PlannedInstance): object | undefined {
-  return service.settings === undefined ? {} : (service.settings(cluster, instance) as object | undefined);
+  const settings = service.settings === undefined ? {} : (service.settings(cluster, instance) as object | undefined);
+  const { tracing } = cluster;
+  if (settings === undefined || service.tracing === undefined || tracing === undefined) return settings;
+  return { tracing: service.name === 'apiserver' ? tracing : { endpoint: tracing.endpoint }, ...settings };
 }
 
 /** The types of the settings belong to the services; the plan only hands them on. */

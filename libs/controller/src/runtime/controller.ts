@@ -1,4 +1,5 @@
 import {
+  ApiError,
   type ApiObject,
   keyOf,
   keyText,
@@ -17,7 +18,7 @@ import {
   type WriteCause,
   withCause,
 } from '@orrery/client';
-import { AbortedError, type Host, type Logger, type Timer } from '@orrery/runtime';
+import { AbortedError, errorTypeOf, type Host, type Logger, type Timer } from '@orrery/runtime';
 import type { ReconcileResult } from '../metrics/controller-metrics.ts';
 import { RunTimeoutError } from '../problems/problem.ts';
 import { ProblemLog } from '../problems/problem-log.ts';
@@ -34,6 +35,7 @@ import {
 } from '../reconciler/reconciler.ts';
 import type { SyncingReconciler } from '../reconciler/sync-context.ts';
 import { ObjectSync } from '../sync/object-sync.ts';
+import { startRunSpan } from '../tracing/run-span.ts';
 import { inSpan, tracedApi } from '../tracing/tracer.ts';
 import type { ControllerRuntimeOptions } from './controller-runtime.ts';
 import { RunCauses } from './run-causes.ts';
@@ -197,7 +199,10 @@ export class Controller {
     const id = keyText(key);
     const informerOf = (type: ResourceType<ApiObject>) => this.informersByType.get(typeId(type));
     const subject = revisionOf(resource && informerOf(resource)?.lister.get(key));
-    const cause = { controller, reconcileId: host.ids.uuid(), subject, ...this.causes.take(id) };
+    const reconcileId = host.ids.uuid();
+    const reason = this.causes.take(id);
+    const span = host.spans && startRunSpan(host.spans, key, { controller, reconcileId, ...reason });
+    const cause = { controller, reconcileId, subject, ...reason, ...(span && { span }) };
     const api = withCause(this.parts.api, cause);
     return { key, id, cause, api: new TrackedApi(tracer === undefined ? api : tracedApi(api, tracer), informerOf) };
   }
@@ -216,6 +221,7 @@ export class Controller {
   private async attempt(run: Run): Promise<ReconcileResult> {
     try {
       const outcome = await this.call(run);
+      run.cause.span?.end();
       this.queue.forget(run.key);
       this.problems.succeeded(run.id);
       if (outcome?.kind !== 'requeue-after') return 'success';
@@ -223,6 +229,7 @@ export class Controller {
       this.queue.addAfter(run.key, outcome.delay);
       return 'requeue_after';
     } catch (error) {
+      run.cause.span?.end(error instanceof ApiError ? error.status.reason : errorTypeOf(error));
       return this.stopping.signal.aborted ? 'error' : this.failed(run, error);
     }
   }

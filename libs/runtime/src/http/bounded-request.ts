@@ -39,8 +39,13 @@ export function sendRequest(open: () => ClientRequest, body?: Uint8Array | strin
   });
 }
 
-/** A body as text. Throws as soon as it is longer than `bytesMax`: other servers must not fill the memory. */
+/** `readBytes` as text. */
 export async function readBody(body: AsyncIterable<Uint8Array>, bytesMax: number): Promise<string> {
+  return (await readBytes(body, bytesMax)).toString('utf8');
+}
+
+/** A whole body. Throws as soon as it is longer than `bytesMax`: other servers must not fill the memory. */
+export async function readBytes(body: AsyncIterable<Uint8Array>, bytesMax: number): Promise<Buffer> {
   const pieces: Uint8Array[] = [];
   let size = 0;
   for await (const piece of body) {
@@ -48,7 +53,7 @@ export async function readBody(body: AsyncIterable<Uint8Array>, bytesMax: number
     if (size > bytesMax) throw new Error(`the answer is larger than ${bytesMax} bytes`);
     pieces.push(piece);
   }
-  return Buffer.concat(pieces, size).toString('utf8');
+  return Buffer.concat(pieces, size);
 }
 
 /** The server closed a kept connection while the request was on its way: another connection may work. */

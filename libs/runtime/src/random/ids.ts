@@ -12,4 +12,11 @@ export interface Ids {
   suffix(length: number): string;
   /** `length` unguessable bytes, for tokens and keys. */
   bytes(length: number): Uint8Array;
+  /** Only where they are seeded: another sequence, which follows from the seed and `name`. */
+  fork?(name: string): Ids;
+}
+
+/** For identifiers that only observers read: drawing them changes no name or uid of a seeded cluster. Call it once for each `name`. */
+export function idStream(ids: Ids, name: string): Ids {
+  return ids.fork?.(name) ?? ids;
 }

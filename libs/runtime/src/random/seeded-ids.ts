@@ -5,7 +5,7 @@ import { SeededRandom } from './seeded-random.ts';
 export class SeededIds implements Ids {
   private readonly random: SeededRandom;
 
-  constructor(seed: number | string) {
+  constructor(private readonly seed: number | string) {
     this.random = new SeededRandom(`ids/${seed}`);
   }
 
@@ -23,6 +23,10 @@ export class SeededIds implements Ids {
 
   bytes(length: number): Uint8Array {
     return this.filled(new Uint8Array(length));
+  }
+
+  fork(name: string): Ids {
+    return new SeededIds(`${this.seed}/${name}`);
   }
 
   private filled<Bytes extends Uint8Array>(bytes: Bytes): Bytes {

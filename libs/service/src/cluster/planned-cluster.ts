@@ -1,3 +1,4 @@
+import type { TracingConfig } from '../tracing/tracing-config.ts';
 import type { ClusterCertificates } from './cluster-certificates.ts';
 import type { ClusterLayout } from './cluster-layout.ts';
 
@@ -34,6 +35,8 @@ export interface PlannedCluster {
   readonly logCollector?: object;
   /** The dashboard runs, on this port if it is free. Left out: it does not. */
   readonly dashboardPort?: number;
+  /** Where services export spans. The sampling rate is the API server's: the others continue its traces. Left out: no tracing. */
+  readonly tracing?: TracingConfig;
   readonly network: ClusterNetwork;
   readonly layout: ClusterLayout;
   readonly certificates: ClusterCertificates;
