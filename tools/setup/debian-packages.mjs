@@ -34,6 +34,13 @@ export const debianPackages = [
   },
   { name: 'etcd-client', program: 'etcdctl', for: 'test', why: "storage answers etcd's own command line" },
   { name: 'chromium', program: 'chromium', for: 'test', why: 'the browser tests of the dashboard' },
+  {
+    name: 'prometheus',
+    program: 'promtool',
+    service: 'prometheus',
+    for: 'test',
+    why: 'scrapes test clusters, and runs the unit tests of the alert rules',
+  },
   { name: 'procps', program: 'ps', for: 'test', why: 'lists processes, as on systems without /proc' },
   { name: 'nftables', program: 'nft', for: 'test', why: 'the proxy mode nftables' },
   { name: 'curl', program: 'curl', for: 'run', why: 'a part of the example images' },

@@ -1,6 +1,6 @@
 import { timeLeft } from '@orrery/certificates';
 import type { Host } from '@orrery/runtime';
-import type { CertificateHolder } from '@orrery/service';
+import type { CertificateHolder, MetricsPages } from '@orrery/service';
 import type { KubeletConfig, KubeletHttpsConfig } from './kubelet-config.ts';
 import type { NodeBase } from './node-parts.ts';
 import type { NodeContext } from './pod-workers/node-context.ts';
@@ -22,9 +22,10 @@ const servingCertificateTtl = {
 };
 
 /** The kubelet's own API: logs, exec, stats and metrics, over HTTPS where that is configured. */
-export class NodeServer implements CertificateHolder<Pick<KubeletConfig, 'https'>> {
+export class NodeServer implements CertificateHolder<Pick<KubeletConfig, 'https'>>, MetricsPages {
   private https: KubeletHttpsConfig | undefined;
   private server: KubeletServer | undefined;
+  private api: KubeletApi | undefined;
 
   constructor({ https }: KubeletConfig) {
     this.https = https;
@@ -33,6 +34,21 @@ export class NodeServer implements CertificateHolder<Pick<KubeletConfig, 'https'
   renewCertificates({ https }: Pick<KubeletConfig, 'https'>): void {
     this.https = https;
     if (https) this.server?.renewCertificates(https);
+  }
+
+  async metricsPage(path: string): Promise<string | undefined> {
+    switch (path) {
+      case '/metrics':
+        return this.api?.metrics();
+      case '/metrics/cadvisor':
+        return this.api?.stats.cadvisor();
+      case '/metrics/resource':
+        return this.api?.stats.resources();
+      case '/metrics/probes':
+        return this.api?.stats.probes();
+      default:
+        return undefined;
+    }
   }
 
   async serve(
@@ -64,6 +80,7 @@ export class NodeServer implements CertificateHolder<Pick<KubeletConfig, 'https'
     const configuration = kubeletConfiguration(config, Number(context.capacity.pods));
     const servicePods = new ServicePodLogs(pods.lister, config.serviceLogsFolder);
     const kubeletApi: KubeletApi = new KubeletApi(context, workers, stats, configuration, servicePods);
+    this.api = kubeletApi;
     const access = new ClientAccess(api, host.clock, host.logger, config.nodeName);
     const server = this.https && (await kubeletServer(this.https, kubeletApi, config, host, access));
     this.server = server;

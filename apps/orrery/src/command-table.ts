@@ -12,6 +12,7 @@ import { envtestFlags } from './envtest/envtest-flags.ts';
 import { historyCommands } from './history/history-commands.ts';
 import { instanceCommands } from './instance-commands.ts';
 import { isSearch, searchFlags } from './logs/search-flags.ts';
+import { monitoringCommands } from './monitoring/monitoring-commands.ts';
 import { joinFlags, nodeFlags, tokenFlags } from './node-bootstrap/join-flags.ts';
 import { statusCommand } from './status/status-command.ts';
 import { restoreChoices, restoreFlags, snapshotFlags } from './storage/storage-flags.ts';
@@ -63,6 +64,7 @@ export const commands: readonly Command[] = [
   }),
   statusCommand,
   dashboardCommand,
+  ...monitoringCommands,
   command({
     name: 'doctor',
     summary: 'check what this host can run, and print fixes',

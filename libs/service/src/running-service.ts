@@ -23,6 +23,8 @@ export interface RunningService {
   status(): statusv1.StatusResponse;
   /** Its registry and those of its `Measured` providers, in the Prometheus text format. */
   metrics(): string;
+  /** What a scrape of `path` returns, such as a kubelet's `/metrics/cadvisor`; `undefined` if there is no such page. */
+  metricsPage(path: string): Promise<string | undefined>;
   /** Ends what the service does, in the reverse order of its start. May be called twice. */
   stop(): Promise<void>;
 }
@@ -74,6 +76,7 @@ export async function startService<Config>(
     instance,
     status: () => status.read(),
     metrics: () => status.metrics(),
+    metricsPage: (path) => status.metricsPage(path),
     stop: once(async () => {
       await stop();
       logger.info('service stopped');

@@ -17,8 +17,10 @@ export interface ServiceFile<Settings> {
   readonly logLevel?: 'debug' | 'info' | 'warn' | 'error';
   /** Serves `/livez` and `/readyz` over HTTP on all addresses; `/readyz/service` names the checks that fail. Left out: no port. */
   readonly probePort?: number;
-  /** Serves `/metrics` over HTTP on all addresses, without credentials. Left out: no port. */
+  /** Serves `/metrics` over HTTP, without credentials; a kubelet also `/metrics/cadvisor`, `/metrics/resource` and `/metrics/probes`. Left out: no port. */
   readonly metricsPort?: number;
+  /** Where `metricsPort` listens. Left out: on all addresses. */
+  readonly metricsAddress?: string;
   /** The service's own part, as plain data. */
   readonly settings: Settings;
 }
@@ -51,6 +53,7 @@ const rules: Record<keyof ServiceFile<unknown>, readonly [(value: unknown) => bo
   logLevel: [(level) => logLevels.includes(level), `one of ${logLevels.join(', ')}`],
   probePort: [isPort, 'a number from 0 to 65535'],
   metricsPort: [isPort, 'a number from 0 to 65535'],
+  metricsAddress: [isText, 'text'],
   settings: [isFields, 'an object'],
 };
 

@@ -39,7 +39,7 @@ export async function runService<Settings, Config>(
   if (file.probePort !== undefined)
     (await import('./health/probe-port.driver.ts')).serveProbes(file.probePort, () => running?.status());
   if (file.metricsPort !== undefined)
-    (await import('./metrics/metrics-port.driver.ts')).serveMetrics(file.metricsPort, () => running?.metrics());
+    (await import('./metrics/metrics-port.driver.ts')).serveMetrics(file, (path) => running?.metricsPage(path));
 
   const { timers, clock, ids, random } = host;
   const sharesConsumer = 'follows' in definition && definition.follows === 'everything';

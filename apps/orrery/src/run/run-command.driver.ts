@@ -47,6 +47,7 @@ import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.t
 import { keepPrivate } from '../data-folder/private-files.driver.ts';
 import { eventFeed } from '../events/event-feed.ts';
 import { prepareMachineNetwork } from '../machine-network/machine-network.driver.ts';
+import { ScrapeEndpoint } from '../monitoring/scrape-endpoint.driver.ts';
 import { checkNodeAddresses } from '../node-bootstrap/node-addresses.driver.ts';
 import { ServicePods } from '../service-pods/service-pods.ts';
 import { writeNewFile } from '../storage/backup-file.driver.ts';
@@ -275,8 +276,10 @@ export async function serveUntilStopped(
   const launched = launcher.start().then(afterStart);
   const ready = launched.then(() => readiness.reached());
   servicePods?.start(launched, ready);
+  const scrapes = new ScrapeEndpoint(launcher, host, { root, kubeconfig });
+  scrapes.start(launched);
   const admin = await serveAdmin(adminSocket, (path) =>
-    answer(path, launcher, host, readiness, ready, stop, kubeconfig),
+    answer(path, launcher, host, readiness, ready, stop, kubeconfig, scrapes),
   );
   const progress = host.timers.every(progressInterval, () => {
     readiness.obstacles().then(
@@ -295,6 +298,7 @@ export async function serveUntilStopped(
   await stopRequested;
   endProgress();
   servicePods?.stop();
+  await scrapes.stop();
   await launcher.stop();
   await admin.stop();
 }
@@ -304,7 +308,7 @@ function tellParent(message: LauncherMessage): void {
   if (process.connected) process.send?.(message);
 }
 
-/** `/status`, `/obstacles`, `/protocol-version`, `/ready`, `/shutdown`, `/events/QUERY`, `/backup/FILE`, `/stop/UNIT`, `/start/UNIT`, `/kill/UNIT`, `/step-down/UNIT`, `/log-level/UNIT/LEVEL`, `/dashboard/USER`, `/chaos/SUBJECT/BASE64`, `/history/BASE64`, `/logs/SEARCH`. */
+/** `/status`, `/obstacles`, `/protocol-version`, `/ready`, `/shutdown`, `/events/QUERY`, `/backup/FILE`, `/stop/UNIT`, `/start/UNIT`, `/kill/UNIT`, `/step-down/UNIT`, `/log-level/UNIT/LEVEL`, `/dashboard/USER`, `/monitoring/CHOICES`, `/chaos/SUBJECT/BASE64`, `/history/BASE64`, `/logs/SEARCH`. */
 async function answer(
   path: string,
   launcher: ClusterLauncher,
@@ -313,6 +317,7 @@ async function answer(
   ready: Promise<void>,
   stop: () => void,
   kubeconfig: string,
+  scrapes: ScrapeEndpoint,
 ): Promise<unknown> {
   const [, verb, unit, level = ''] = path.split('/').map(decodeURIComponent);
   switch (verb) {
@@ -345,6 +350,8 @@ async function answer(
       return (await import('../logs/relay-search.ts')).relaySearch(launcher, host, JSON.parse(unit ?? ''));
     case 'dashboard':
       return (await import('../dashboard/relay-sign-in.driver.ts')).relaySignIn(launcher, kubeconfig, unit ?? '');
+    case 'monitoring':
+      return scrapes.open(JSON.parse(unit ?? ''));
     case 'step-down':
       return launcher.order(unit ?? '', { $case: 'leaveLeadership', value: {} });
     case 'log-level':

@@ -45,6 +45,8 @@ export interface NatsServerConfigurationOptions {
   readonly member?: BrokerMember;
   /** It serves its monitoring endpoints on a free port of 127.0.0.1. */
   readonly isMonitored?: boolean;
+  /** It serves them on this port of `host` instead, without credentials. */
+  readonly httpPort?: number;
 }
 
 /** The configuration file of a nats-server, 2.9 or later. */
@@ -54,7 +56,7 @@ export function natsServerConfiguration(options: NatsServerConfigurationOptions)
     `server_name: ${nameOf(member)}`,
     `host: ${quoted(host)}`,
     `port: ${port === 0 ? -1 : port}`,
-    ...(options.isMonitored ? ['http: "127.0.0.1:-1"'] : []),
+    ...httpLines(options, host),
     `max_payload: ${maxPayloadBytes + HEADER_BYTES_MAX}`,
     `max_pending: ${16 * (maxPayloadBytes + HEADER_BYTES_MAX)}`,
     'jetstream {',
@@ -70,6 +72,11 @@ export function natsServerConfiguration(options: NatsServerConfigurationOptions)
     '}',
     '',
   ].join('\n');
+}
+
+function httpLines({ httpPort, isMonitored }: NatsServerConfigurationOptions, host: string): string[] {
+  if (httpPort !== undefined) return [`http: ${quoted(`${host}:${httpPort}`)}`];
+  return isMonitored ? ['http: "127.0.0.1:-1"'] : [];
 }
 
 function nameOf(member: BrokerMember | undefined): string {

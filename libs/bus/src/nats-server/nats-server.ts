@@ -96,6 +96,11 @@ export class NatsServer {
     return this.child?.pid;
   }
 
+  /** Of its monitoring endpoints, on 127.0.0.1; `undefined` while it does not run, and without `isMonitored`. */
+  get httpPort(): number | undefined {
+    return this.child && this.monitoringPort;
+  }
+
   /** A write error of the running server, from which only a restart recovers. */
   get storeFailure(): string | undefined {
     return this.failedWrite;
@@ -103,7 +108,7 @@ export class NatsServer {
 
   /** `undefined` where the server does not respond in time. */
   async report(timeoutMs: Milliseconds): Promise<JetStreamReport | undefined> {
-    const port = this.child && this.monitoringPort;
+    const port = this.httpPort;
     const jsz = port === undefined ? undefined : await (await probes()).readJsz(port, timeoutMs);
     return jsz && jetStreamReport(jsz, this.options.member?.name);
   }

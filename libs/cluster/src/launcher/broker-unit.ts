@@ -45,6 +45,10 @@ export class BrokerUnit implements Unit {
     this.restarts = new RestartSchedule(parts.host);
   }
 
+  get httpPort(): number | undefined {
+    return this.server.httpPort;
+  }
+
   /** Nobody has stopped it. */
   get isWanted(): boolean {
     return this.wanted;

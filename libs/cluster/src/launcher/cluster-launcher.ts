@@ -193,6 +193,11 @@ export class ClusterLauncher {
     return this.units;
   }
 
+  /** Of the units that are services. */
+  get allPlans(): readonly ServicePlan[] {
+    return [...this.plans.values()];
+  }
+
   async status(): Promise<UnitStatus[]> {
     const units = await Promise.all(this.units.map((unit) => unit.status()));
     return withLeaderCheck(withLag(units, this.revisions));

@@ -31,6 +31,8 @@ export type UnitHealth = Pick<UnitStatus, 'healthy' | 'message' | 'version' | 'l
 export interface Unit {
   readonly service: string;
   readonly instance: string;
+  /** Of a running NATS server: where it serves its monitoring endpoints, on 127.0.0.1. */
+  readonly httpPort?: number | undefined;
   /** Resolves when the unit is ready for work. */
   start(): Promise<void>;
   /** Ends the unit in good order. */

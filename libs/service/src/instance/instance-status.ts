@@ -4,7 +4,7 @@ import type { FaultSeams } from '../faults/fault-seams.ts';
 import { MetricsRegistry } from '../metrics/metrics-registry.ts';
 import { registerProcessMetrics } from '../metrics/process-metrics.driver.ts';
 import { registerStatusMetrics } from '../metrics/status-metrics.ts';
-import type { HealthCheck, Replica } from '../service.ts';
+import type { HealthCheck, MetricsPages, Replica } from '../service.ts';
 import { isLeader, providersOf } from './providers-of.ts';
 
 /** What an instance is, beside how it is doing. */
@@ -52,6 +52,16 @@ export class InstanceStatus {
     );
     return [...new Set([this.seams.metrics, ...registries])].map((registry) => registry.text()).join('');
   }
+
+  /** What a scrape of `path` returns; `undefined` if there is no such page. */
+  async metricsPage(path: string): Promise<string | undefined> {
+    const own = await providersOf(this.modules).find(hasMetricsPages)?.metricsPage(path);
+    return own ?? (path === '/metrics' ? this.metrics() : undefined);
+  }
+}
+
+function hasMetricsPages(candidate: object): candidate is MetricsPages {
+  return 'metricsPage' in candidate;
 }
 
 function isReplica(candidate: object): candidate is Replica {

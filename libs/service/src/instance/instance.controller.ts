@@ -15,8 +15,10 @@ export class InstanceController {
   ) {}
 
   @BusRequest('status.{service}.{instance}', { whileStarting: true })
-  status(): Uint8Array {
-    return statusv1.StatusResponse.encode(this.current.read()).finish();
+  status(data: Uint8Array): Uint8Array | Promise<Uint8Array> {
+    const { metricsPath } = statusv1.StatusRequest.decode(data);
+    const response = (metrics?: string) => statusv1.StatusResponse.encode({ ...this.current.read(), metrics }).finish();
+    return metricsPath === undefined ? response() : this.current.metricsPage(metricsPath).then(response);
   }
 
   @BusRequest('control.{service}.{instance}', { whileStarting: true })

@@ -1,0 +1,84 @@
+import type { ClusterLauncher, ServicePlan } from '@orrery/cluster';
+import type { Unit } from '@orrery/cluster/basics';
+import { jobOf, metricsPathsOf, serviceLabel } from '@orrery/cluster/monitoring';
+import { statusv1 } from '@orrery/proto';
+import { MetricsRegistry, registerProcessMetrics } from '@orrery/service';
+import { scrapeNats } from './scrape-nats.driver.ts';
+
+const responseTimeoutMs = 8_000;
+
+/** Something that has metrics, whether it runs or not. */
+export interface ScrapeTarget {
+  readonly service: string;
+  /** As `orrery status` shows it. */
+  readonly instance: string;
+  /** Of a service that runs on each node. */
+  readonly node?: string | undefined;
+  /** Rejects if the instance does not respond. */
+  read(path: string, signal: AbortSignal): Promise<string>;
+}
+
+/** The launcher itself, its NATS servers, and its services. */
+export function targetsOf(launcher: ClusterLauncher): ScrapeTarget[] {
+  return [
+    { service: 'launcher', instance: 'launcher', read: () => launcherMetrics(launcher) },
+    ...launcher.allUnits.filter(({ service }) => service === 'nats').map(natsTarget),
+    ...launcher.allPlans.map((plan) => serviceTarget(launcher, plan)),
+  ];
+}
+
+/** The response of Prometheus' HTTP service discovery. */
+export function targetGroups(targets: readonly ScrapeTarget[], address: string): object[] {
+  return targets.flatMap(({ service, instance, node }) =>
+    metricsPathsOf(service).map((path) => ({
+      targets: [address],
+      labels: {
+        __metrics_path__: `/instances/${instance}${path}`,
+        job: jobOf(service),
+        [serviceLabel]: service,
+        instance,
+        node,
+        metrics_path: service === 'kubelet' ? path : undefined,
+      },
+    })),
+  );
+}
+
+function serviceTarget(launcher: ClusterLauncher, { service, instance, unit, role }: ServicePlan): ScrapeTarget {
+  const read = async (metricsPath: string, signal: AbortSignal): Promise<string> => {
+    const request = statusv1.StatusRequest.encode({ metricsPath }).finish();
+    const subject = launcher.subjects.status(service, instance);
+    const response = await launcher.bus.request(subject, request, { timeoutMs: responseTimeoutMs, signal });
+    const { metrics } = statusv1.StatusResponse.decode(response);
+    if (metrics === undefined) throw new Error(`${unit} does not serve ${metricsPath} yet`);
+    return metrics;
+  };
+  return { service, instance: unit, node: typeof role === 'string' ? undefined : role.node, read };
+}
+
+function natsTarget(unit: Unit): ScrapeTarget {
+  const { service, instance } = unit;
+  const read = async (_: string, signal: AbortSignal): Promise<string> => {
+    if (unit.httpPort === undefined) throw new Error(`${instance} is not running`);
+    return scrapeNats('127.0.0.1', unit.httpPort, signal);
+  };
+  return { service, instance, read };
+}
+
+async function launcherMetrics(launcher: ClusterLauncher): Promise<string> {
+  const units = await launcher.status();
+  const registry = new MetricsRegistry();
+  registerProcessMetrics(registry);
+  const labels = ['unit'];
+  registry.computed(
+    'gauge',
+    { name: 'orrery_launcher_unit_healthy', help: '1 if orrery status shows the unit as healthy.', labels },
+    () => units.map(({ instance, healthy }) => [[instance], Number(healthy)]),
+  );
+  registry.computed(
+    'counter',
+    { name: 'orrery_launcher_restarts_total', help: 'Starts of the unit after its first one.', labels },
+    () => units.map(({ instance, restarts = 0 }) => [[instance], restarts]),
+  );
+  return registry.text();
+}

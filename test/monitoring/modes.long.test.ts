@@ -1,0 +1,63 @@
+/** @needs nats-server, prometheus, kubectl */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it, jest } from '@jest/globals';
+import { eventually } from '../support/eventually.ts';
+import { succeeded } from '../support/orrery-command.ts';
+import { itIsMonitored, MonitoredCluster } from './monitored-cluster.ts';
+
+jest.setTimeout(240_000);
+
+const simulated = '--containers=simulated';
+
+describe('a cluster with --bus memory', () => {
+  const cluster = new MonitoredCluster([simulated, '--bus=memory']);
+  itIsMonitored(cluster, ['NATS', 'several storage members']);
+
+  it('is scraped after a restart with another node, without a new configuration', async () => {
+    await cluster.down();
+    await eventually('all targets are down', async () => (await cluster.prometheus.query('max(up)'))[0]?.value === 0);
+    await cluster.up(...cluster.options, '--nodes=2');
+    expect(await cluster.instances()).toContain('kubelet-node-2');
+    await cluster.untilAllAreUp();
+  });
+
+  it('has a kubelet that the launcher does not run scraped through the API server', async () => {
+    // A second name for the kubelet of node-1.
+    const { addresses, daemonEndpoints } = JSON.parse(await cluster.run('get', 'node/node-1', '-o=json')).status;
+    const node = { apiVersion: 'v1', kind: 'Node', metadata: { name: 'far' }, status: { addresses, daemonEndpoints } };
+    writeFileSync(join(cluster.folder, 'node.json'), JSON.stringify(node));
+    await cluster.run('create', '--validate=false', '-f', join(cluster.folder, 'node.json'));
+    await cluster.untilAllAreUp('kubelet-far');
+    expect(await cluster.prometheus.query('machine_cpu_cores{job="kubelet", node="far"}')).toHaveLength(1);
+
+    await cluster.run('delete', 'node/far');
+    await cluster.untilAllAreUp();
+  });
+});
+
+describe('a cluster with --processes', () => {
+  const cluster = new MonitoredCluster([simulated, '--processes']);
+  itIsMonitored(cluster, ['several storage members']);
+
+  it('counts a restart, and finds NATS on its new monitoring port', async () => {
+    succeeded(await cluster.orrery('kill', 'nats'));
+    const restarted = 'orrery_launcher_restarts_total{unit="nats"} == 1';
+    await eventually('NATS is back', async () => (await cluster.prometheus.query(restarted)).length === 1);
+    await cluster.untilAllAreUp();
+  });
+});
+
+describe('a cluster with --topology ha', () => {
+  const cluster = new MonitoredCluster([simulated, '--topology=ha']);
+  itIsMonitored(cluster, []);
+
+  it('shows the instances of a stopped machine as down, and only those', async () => {
+    succeeded(await cluster.orrery('stop', 'machine-3'));
+    await eventually('they are down', async () => {
+      const down = (await cluster.prometheus.query('up == 0')).map(({ labels }) => labels.instance);
+      expect(down.sort()).toEqual(['apiserver-3', 'nats-3', 'storage-3']);
+      return true;
+    });
+  });
+});
