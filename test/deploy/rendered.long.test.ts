@@ -47,6 +47,16 @@ describe.each([
     expect(Object.keys(whole).filter((key) => key.startsWith('ServiceMonitor/'))).toEqual([]);
   });
 
+  it('has a monitor for NATS and for each service', () => {
+    const programsIn = (objects: object, pattern: RegExp) =>
+      new Set([...JSON.stringify(objects).matchAll(pattern)].map(([, program]) => program));
+    const deployed = programsIn(whole, /"image":"registry\.example:5000\/team\/(?!node-host)([a-z-]+):/g);
+    const monitors = kustomized('monitors');
+    expect(deployed).toContain('nats');
+    expect(programsIn(monitors, /"replacement":"([a-z-]+)","targetLabel":"orrery_service"/g)).toEqual(deployed);
+    expect(JSON.stringify(monitors)).toContain('"image":"registry.example:5000/team/orrery:');
+  });
+
   it('has a chart with the same objects [needs helm]', () => {
     const args = [
       'template',

@@ -1,7 +1,8 @@
 /** @needs nats-server, prometheus, kubectl */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, jest } from '@jest/globals';
+import { freePort } from '@orrery/testing';
 import { eventually } from '../support/eventually.ts';
 import { succeeded } from '../support/orrery-command.ts';
 import { itIsMonitored, MonitoredCluster } from './monitored-cluster.ts';
@@ -39,6 +40,21 @@ describe('a cluster with --bus memory', () => {
 describe('a cluster with --processes', () => {
   const cluster = new MonitoredCluster([simulated, '--processes']);
   itIsMonitored(cluster, ['several storage members']);
+
+  it("serves a kubelet's pages on the metrics port that a deployed kubelet has", async () => {
+    const port = await freePort();
+    succeeded(await cluster.orrery('stop', 'kubelet-node-1'));
+    const file = join(cluster.data, 'run/kubelet-node-1.json');
+    const settings = { ...JSON.parse(readFileSync(file, 'utf8')), metricsPort: port, metricsAddress: '127.0.0.1' };
+    writeFileSync(file, JSON.stringify(settings));
+    succeeded(await cluster.orrery('start', 'kubelet-node-1'));
+
+    const scrape = (path: string, address = '127.0.0.1') => fetch(`http://${address}:${port}${path}`);
+    expect(await (await scrape('/metrics')).text()).toContain('kubelet_node_name{node="node-1"} 1');
+    expect(await (await scrape('/metrics/cadvisor')).text()).toContain('machine_cpu_cores{');
+    expect((await scrape('/pods')).status).toBe(404);
+    await expect(scrape('/metrics', '127.0.0.2')).rejects.toThrow();
+  });
 
   it('counts a restart, and finds NATS on its new monitoring port', async () => {
     succeeded(await cluster.orrery('kill', 'nats'));

@@ -1,5 +1,5 @@
 import { ORRERY_VERSION } from '@orrery/service';
-import { type Choices, type Component, components, nodeHost, replicasOf, runsServices } from './components.ts';
+import { type Choices, type Component, components, nodeHost, replicasOf } from './components.ts';
 import type { Part } from './configuration.ts';
 import { baseVariables, objectsOf } from './manifests.ts';
 import { monitorsOf } from './monitors.ts';
@@ -52,14 +52,17 @@ function templateOf(component: Component): string {
   // Pods start again when their files change, as they do by the hash in the name of Kustomize's Secret.
   const annotations = { 'checksum/config': 'CHECKSUM' };
   const variables = { replicas: 'REPLICAS', registry: 'REGISTRY', nodeFolder: 'NODE_FOLDER', annotations };
-  const objects = yamlOf(...(name === nodeHost ? [] : [secret]), ...objectsOf(component, variables))
+  const objects = withExpressions([...(name === nodeHost ? [] : [secret]), ...objectsOf(component, variables)]);
+  const monitoring = withExpressions(monitorsOf(component, variables));
+  const monitors = monitoring && `{{- if $.Values.serviceMonitors }}\n---\n${monitoring}{{- end }}\n`;
+  return `{{- with index .Values.components "${name}" }}{{- if .enabled }}\n${objects}${monitors}{{- end }}{{- end }}\n`;
+}
+
+function withExpressions(objects: readonly object[]): string {
+  return yamlOf(...objects)
     .replace(
       new RegExp(Object.keys(expressions).join('|'), 'g'),
       (word) => expressions[word as keyof typeof expressions],
     )
     .replace(/REGISTRY(\S+)/g, (_, rest) => `{{ print $.Values.registry "${rest}" | quote }}`);
-  const monitors = runsServices(component)
-    ? `{{- if $.Values.serviceMonitors }}\n---\n${yamlOf(...monitorsOf(component))}{{- end }}\n`
-    : '';
-  return `{{- with index .Values.components "${name}" }}{{- if .enabled }}\n${objects}${monitors}{{- end }}{{- end }}\n`;
 }

@@ -31,7 +31,15 @@ export interface NodeAccess {
   readonly sharesMounts?: boolean;
 }
 
-export const ports = { bus: 4222, busRoutes: 6222, api: 6443, kubelet: 10_250, dashboard: 6480 };
+export const ports = {
+  bus: 4222,
+  busRoutes: 6222,
+  busMonitoring: 8222,
+  busExporter: 7777,
+  api: 6443,
+  kubelet: 10_250,
+  dashboard: 6480,
+};
 export const configFolder = '/etc/orrery';
 export const dataFolder = '/var/lib/orrery';
 /** Where the services of real nodes meet: a folder of the outer machine, at this path in their containers. */

@@ -120,7 +120,14 @@ function brokerFile(choices: Choices, secrets: Secrets): string {
   });
   const routes = brokerHostsOf(choices).map((host) => `${host}:${ports.busRoutes}`);
   const member = { name: '$HOSTNAME', routePort: ports.busRoutes, routes, password: passwordOf('routes', secrets) };
-  const server = { host: '0.0.0.0', port: ports.bus, storeFolder: dataFolder, users, tls };
+  const server = {
+    host: '0.0.0.0',
+    port: ports.bus,
+    httpPort: ports.busMonitoring,
+    storeFolder: dataFolder,
+    users,
+    tls,
+  };
   return natsServerConfiguration({ ...server, ...(routes.length > 1 && { member }) });
 }
 
@@ -138,6 +145,8 @@ function serviceFile(component: Component, plan: ServicePlan, choices: Choices, 
     },
     folder: livesOnNode ? clusterLayout(nodesFolder).service(plan.unit) : `${dataFolder}/${plan.service}`,
     ...portsOf(component, plan.service),
+    // Inner pods reach the node's other addresses. `on-node` relays to this one.
+    ...(component.onNode && { metricsAddress: '127.0.0.1' }),
     settings: { ...plan.settings, ...inContainer(plan, choices) },
   };
 }

@@ -4,46 +4,58 @@ import {
   components,
   controlPlaneOf,
   localRegistry,
+  nodeHost,
   replicasOf,
-  runsServices,
 } from './components.ts';
 import type { Part } from './configuration.ts';
 import { baseVariables, objectsOf, singleObjects, workloadKindOf } from './manifests.ts';
-import { monitorsOf } from './monitors.ts';
+import { exporterProgram, monitorsOf } from './monitors.ts';
+import { rulesAndBoards } from './rules-and-boards.ts';
 import { yamlOf } from './yaml-of.ts';
 
 type Files = Record<string, string>;
 
 const notice = '# Written by `npm run manifests` from tools/deploy.\n';
 
-/** By path below `k8s-manifests`: the base of each component, and the overlays. They lack only the Secrets. */
+/** By path below `k8s-manifests`: the base and the monitors of each component, the overlays, and the rules and boards. They lack only the Secrets. */
 export function baseFiles(): Files {
   const files = {
     ...Object.assign({}, ...components.map((one) => folderOf(one.name, objectsOf(one, baseVariables)))),
     'overlays/dev/kustomization.yaml': topologyOverlay('dev'),
     'overlays/ha/kustomization.yaml': topologyOverlay('ha'),
     ...folderOf('overlays/single', singleObjects()),
+    ...folderOf('monitoring', rulesAndBoards()),
+    ...Object.assign({}, ...components.filter(isMonitored).map(monitorBase)),
   };
   return Object.fromEntries(Object.entries(files).map(([path, text]) => [path, notice + text]));
 }
 
 /** By path below a deployment's folder, where `bases` holds `baseFiles`: an overlay for each part, one for all, and one for the monitors. */
 export function overlayFiles(parts: readonly Part[], choices: Choices): Files {
-  const { namespace, topology } = choices;
+  const { namespace, topology, registry } = choices;
   const controlPlane = parts.filter(({ component }) => controlPlaneOf(topology).includes(component));
   const others = parts.filter((part) => !controlPlane.includes(part)).map(({ component }) => component.name);
   const monitors = parts
     .map(({ component }) => component)
-    .filter(runsServices)
-    .flatMap(monitorsOf);
+    .filter(isMonitored)
+    .map(({ name }) => `../bases/monitoring/monitors/${name}`);
+  const exporterImage = { name: `${localRegistry}/${exporterProgram}`, newName: `${registry}/${exporterProgram}` };
   return {
     ...Object.assign({}, ...parts.map((part) => overlayOf(part, choices))),
     'kustomization.yaml': kustomization({
       resources: [`bases/overlays/${topology}`, ...others],
       ...adaptation(controlPlane, choices, ({ name }) => `${name}/config`),
     }),
-    ...folderOf('monitors', monitors, { namespace }),
+    'monitors/kustomization.yaml': kustomization({ namespace, resources: monitors, images: [exporterImage] }),
   };
+}
+
+function isMonitored({ name }: Component): boolean {
+  return name !== nodeHost;
+}
+
+function monitorBase(component: Component): Files {
+  return folderOf(`monitoring/monitors/${component.name}`, monitorsOf(component, baseVariables));
 }
 
 function topologyOverlay(topology: Choices['topology']): string {
@@ -88,9 +100,9 @@ function adaptation(
   return { namespace, ...(registry !== localRegistry && { images }), secretGenerator };
 }
 
-function folderOf(path: string, objects: readonly object[], fields = {}): Files {
+function folderOf(path: string, objects: readonly object[]): Files {
   return {
-    [`${path}/kustomization.yaml`]: kustomization({ ...fields, resources: ['manifests.yaml'] }),
+    [`${path}/kustomization.yaml`]: kustomization({ resources: ['manifests.yaml'] }),
     [`${path}/manifests.yaml`]: yamlOf(...objects),
   };
 }
