@@ -3,18 +3,14 @@ import { errorMessage } from '@orrery/runtime';
 import { MetricsRegistry } from './metrics-registry.ts';
 import { registerProcessMetrics } from './process-metrics.driver.ts';
 
-/** Serves `/metrics` for the life of the process: the service's pages once it has started, and the process' metrics where the service has none. */
+/** Serves `/metrics` for the life of the process: the process' own until the service has started, and then the service's pages. */
 export function serveMetrics(
   { metricsPort, metricsAddress }: { readonly metricsPort?: number; readonly metricsAddress?: string },
   ofService: (path: string) => Promise<string | undefined> | undefined,
 ): void {
   const ofProcess = new MetricsRegistry();
   registerProcessMetrics(ofProcess);
-  const page = async (path: string): Promise<string | undefined> => {
-    const own = await ofService(path);
-    if (path !== '/metrics' || own?.includes('# TYPE process_cpu_seconds_total ')) return own;
-    return (own ?? '') + ofProcess.text();
-  };
+  const page = async (path: string) => (await ofService(path)) ?? (path === '/metrics' ? ofProcess.text() : undefined);
   createServer(({ url = '' }, response) => {
     page(url.split('?')[0] ?? '').then(
       (text) =>

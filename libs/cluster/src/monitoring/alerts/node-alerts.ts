@@ -2,6 +2,7 @@ import { type Alert, constant, example, instanceOf, of, rising } from './alert.t
 
 const kubelet = instanceOf('kubelet', { node: 'node-1' });
 const claim = { ...kubelet, namespace: 'shop', persistentvolumeclaim: 'data' };
+const shipping = instanceOf('log-collector', { node: 'node-1', destination: 'loki' });
 const ofKubelet = of('kubelet');
 
 export const nodeAlerts: readonly Alert[] = [
@@ -62,5 +63,15 @@ export const nodeAlerts: readonly Alert[] = [
       example('kubelet_volume_stats_capacity_bytes', claim, constant(100)),
     ],
     firesWith: { namespace: 'shop', persistentvolumeclaim: 'data' },
+  },
+  {
+    name: 'OrreryLogsDropped',
+    expr: `sum by (cluster, node, destination) (increase(orrery_log_collector_records_dropped_total${of('log-collector')}[10m])) > 0`,
+    for: '1m',
+    severity: 'warning',
+    summary: 'Log records of {{ $labels.node }} for {{ $labels.destination }} were dropped.',
+    description: 'The destination rejected them, or the buffer was full. Check "orrery logs log-collector".',
+    examples: [example('orrery_log_collector_records_dropped_total', shipping, '0+0x15 7+0x4', constant(7))],
+    firesWith: { node: 'node-1', destination: 'loki' },
   },
 ];

@@ -1,6 +1,7 @@
 import { type Board, of, percentiles, quantile, rate } from './board.ts';
 
 const kubelet = of('kubelet');
+const collector = of('log-collector');
 
 export const nodesBoard: Board = {
   name: 'nodes',
@@ -84,6 +85,26 @@ export const nodesBoard: Board = {
         },
       },
       { title: 'Volumes', queries: { '{{state}}': `sum by (state) (volume_manager_total_volumes${kubelet})` } },
+    ],
+    'Log collector': [
+      {
+        title: 'Records',
+        unit: 'ops',
+        queries: {
+          read: rate(`orrery_log_collector_records_read_total${collector}`, 'cluster'),
+          'sent to {{destination}}': rate(`orrery_log_collector_records_sent_total${collector}`, 'destination'),
+          'dropped for {{destination}}': rate(`orrery_log_collector_records_dropped_total${collector}`, 'destination'),
+        },
+      },
+      {
+        title: 'Backlog in records',
+        queries: { '{{destination}}': `sum by (destination) (orrery_log_collector_backlog_records${collector})` },
+      },
+      {
+        title: 'Buffer',
+        unit: 'bytes',
+        queries: { '{{node}}': `topk(20, orrery_log_collector_buffer_bytes${collector})` },
+      },
     ],
   },
 };
