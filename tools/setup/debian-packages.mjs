@@ -51,6 +51,16 @@ export const debianPackages = [
     for: 'test',
     why: 'the images of the services are tried on Docker',
   },
+  { name: 'containerd', program: 'containerd', service: 'containerd', for: 'test', why: 'an external CRI runtime' },
+  { name: 'podman', program: 'podman', for: 'test', why: 'orrery image load takes images from it' },
+  { name: 'crun', program: 'crun', for: 'test', why: 'another OCI runtime' },
+  {
+    name: 'nfs-kernel-server',
+    program: 'rpc.nfsd',
+    service: 'nfs-server',
+    for: 'long',
+    why: 'NFS volumes of the guest in qemu',
+  },
   { name: 'qemu-system-x86', program: 'qemu-system-x86_64', for: 'long', why: "boots Debian's kernel, with cgroup v2" },
   // Without systemd-sysv it does not become this machine's init.
   { name: 'systemd', paths: ['/lib/systemd/systemd'], for: 'long', why: 'the init of the guest in qemu' },

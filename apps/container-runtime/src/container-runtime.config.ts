@@ -44,9 +44,11 @@ export interface RuncDriverConfig {
   readonly registries?: RegistriesConfig;
   /** Handler of a RuntimeClass → OCI runtime, by name or absolute. */
   readonly handlers?: Readonly<Record<string, string>>;
+  /** The handler of pods without a RuntimeClass. Default `runc`. */
+  readonly defaultHandler?: string;
   /** Where specifications of the Container Device Interface lie. Default `/etc/cdi` and `/var/run/cdi`. */
   readonly cdiFolders?: readonly string[];
-  /** JSON in which a user may set `registries`, `handlers` and `cdiFolders`. It need not exist. */
+  /** JSON in which a user may set `registries`, `handlers`, `defaultHandler` and `cdiFolders`. It need not exist. */
   readonly optionsFile?: string;
 }
 

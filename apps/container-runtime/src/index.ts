@@ -18,14 +18,21 @@ export {
   type SimulatedDriverSettings,
 } from './container-runtime-settings.ts';
 export * from './image-build/build-image.ts';
-export { busyboxFiles, importArchive, NoImageArchiveError, storeArchive } from './image-build/image-archives.driver.ts';
+export {
+  archivedImages,
+  busyboxFiles,
+  importArchive,
+  NoImageArchiveError,
+  storeArchive,
+} from './image-build/image-archives.driver.ts';
 export { SimulatedNetwork, type SimulatedProbeNetwork, simulatedProbeNetwork } from './simulated/simulated-network.ts';
 
 /** Runs containers, real or simulated, for the kubelet of its node. */
 export const containerRuntimeService: Service<ContainerRuntimeConfig, ContainerRuntimeSettings> = {
   name: 'container-runtime',
   perNode: true,
-  settings: (cluster, { node }) => containerRuntimeSettings(cluster, node),
+  settings: (cluster, { node }) =>
+    cluster.runtimeSocket === undefined ? containerRuntimeSettings(cluster, node) : undefined,
   configure: configureContainerRuntime,
   module: serviceModule(async () => (await import('./container-runtime.module.ts')).ContainerRuntimeModule),
 };

@@ -33,11 +33,19 @@ export interface KubeletSettings
   > {
   /** Unix socket of a CRI v1 runtime, absolute. */
   readonly criSocket: string;
+  /** The runtime is no service of the cluster, so `criSocket` is used even where all services share one process. */
+  readonly isRuntimeExternal?: boolean;
   /** The runtime's containers are simulated: they run on a machine that does not exist. */
   readonly simulated: boolean;
 }
 
 const port = 10_250;
+
+/** An external runtime also holds the user's own images, which garbage collection and disk pressure would delete. */
+const keepingImages = {
+  imageGCHighThresholdPercent: 100,
+  evictionHard: { 'memory.available': defaultEvictionHard['memory.available'] },
+};
 
 /** The settings of the kubelet of a planned node. */
 export function kubeletSettings(cluster: PlannedCluster, node: string): KubeletSettings {
@@ -50,11 +58,16 @@ export function kubeletSettings(cluster: PlannedCluster, node: string): KubeletS
   return {
     nodeName: node,
     ...(nodeIpv6 && { nodeIpv6 }),
-    configuration: { ...(real && { evictionHard: defaultEvictionHard }), ...cluster.kubeletConfiguration },
+    configuration: {
+      ...(real && { evictionHard: defaultEvictionHard }),
+      ...(cluster.runtimeSocket !== undefined && keepingImages),
+      ...cluster.kubeletConfiguration,
+    },
     hasCloudProvider: (cluster.cloudProvider ?? 'none') !== 'none',
     nodeIp: own?.address ?? (real ? network.gatewayIp : '127.0.0.1'),
     ...(own && { networkNamespace: own.namespaces.network, cgroupRoot: `/orrery/${node}` }),
     criSocket: paths.criSocket,
+    ...(cluster.runtimeSocket !== undefined && { isRuntimeExternal: true }),
     simulated: !real,
     ...(network.clusterDns && { clusterDns: network.clusterDns }),
     folder: paths.pods,
@@ -72,7 +85,7 @@ export function kubeletSettings(cluster: PlannedCluster, node: string): KubeletS
 }
 
 export function configureKubelet(
-  { criSocket, simulated, ...rest }: KubeletSettings,
+  { criSocket, isRuntimeExternal: _, simulated, ...rest }: KubeletSettings,
   { processes }: Host,
 ): KubeletConfig {
   return {

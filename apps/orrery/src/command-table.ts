@@ -154,10 +154,17 @@ export const commands: readonly Command[] = [
   }),
   command({
     name: 'image load',
-    operands: ['ARCHIVE'],
-    summary: 'load an OCI or Docker image archive into the nodes',
-    run: async ({ values, operands: [archive = ''], terminal }) =>
-      (await images()).imageLoad(chosenCluster(values).root, archive, terminal),
+    operands: ['IMAGE', '[IMAGE...]'],
+    summary: 'load images into the nodes, from Docker, Podman or archive files',
+    examples: ['orrery image load my-app:dev', 'orrery image load images.tar'],
+    flags: {
+      from: {
+        value: 'docker|podman',
+        about: 'where the images are (default: a file of that name, Docker, then Podman)',
+      },
+    },
+    run: async ({ values, operands, terminal }) =>
+      (await images()).imageLoad(chosenCluster(values).root, operands, values.from, terminal),
   }),
   command({
     name: 'backup',

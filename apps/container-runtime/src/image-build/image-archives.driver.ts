@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type ArchiveContents, readArchive } from '../images/archive-contents.driver.ts';
 import { stampOf, writeIndex } from '../images/archive-index.driver.ts';
+import { ArchiveSource } from '../images/archive-source.driver.ts';
 import type { ImageFile } from './build-image.ts';
 
 const run = promisify(execFile);
@@ -53,6 +54,11 @@ export async function storeArchive(archive: Uint8Array, reference: string, archi
   const target = archivePath(archivesFolder, reference);
   await writeFile(`${target}.new`, archive);
   await publish(target, await readArchive(`${target}.new`));
+}
+
+/** The archives in `archivesFolder` with the references that each holds, the oldest first. */
+export function archivedImages(archivesFolder: string): Promise<{ path: string; references: string[] }[]> {
+  return new ArchiveSource(archivesFolder).list();
 }
 
 /** The index first, so that no node finds the archive without it. */

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { dirname, join } from 'node:path/posix';
 import { normalizeImageReference } from '@orrery/cri';
 import { readTar } from '../tar/tar-reader.ts';
 import { type Descriptor, type ImageIndex, type ImageManifest, mediaTypes } from './image-manifest.ts';
@@ -27,9 +28,11 @@ export async function readArchive(path: string): Promise<ArchiveContents> {
   const members = new Map<string, Extent>();
   const digests = new Map<string, { digest: string; size: number }>();
   const documents = new Map<string, Buffer>();
+  const links = new Map<string, string>();
   for await (const entry of readTar(uncompressed(path))) {
-    if (entry.type !== 'file') continue;
     const name = entry.path.replace(/^\.\//, '');
+    if (entry.type === 'symlink') links.set(name, join(dirname(name), entry.linkTarget));
+    if (entry.type !== 'file') continue;
     const hash = createHash('sha256');
     const kept: Uint8Array[] = [];
     for await (const chunk of entry.content) {
@@ -40,6 +43,11 @@ export async function readArchive(path: string): Promise<ArchiveContents> {
     members.set(digest, { offset: entry.offset, size: entry.size });
     digests.set(name, { digest, size: entry.size });
     if (kept.length > 0) documents.set(name, Buffer.concat(kept));
+  }
+  // `docker save` writes a layer that occurs twice as a link to the first.
+  for (const [name, target] of links) {
+    const linked = digests.get(target);
+    if (linked) digests.set(name, linked);
   }
   const index = documents.get('index.json');
   if (index) return { ...fromLayout(JSON.parse(index.toString()) as ImageIndex), members };

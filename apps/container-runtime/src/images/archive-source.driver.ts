@@ -37,6 +37,14 @@ export class ArchiveSource implements ImageSource {
     return (await this.locate(reference))?.digest;
   }
 
+  /** The oldest first. */
+  async list(): Promise<{ path: string; references: string[] }[]> {
+    const listed = [];
+    for (const path of (await this.archives()).reverse())
+      listed.push({ path, references: [...(await this.contentsOf(path)).references.keys()] });
+    return listed;
+  }
+
   private async locate(
     reference: ImageReference,
   ): Promise<{ path: string; contents: ArchiveContents; digest: string } | undefined> {

@@ -61,6 +61,19 @@ async function openFiles(): Promise<string[]> {
 }
 
 describe('image archives [needs linux]', () => {
+  it('may have a layer as a link to its twin, as docker save writes it', async () => {
+    const manifest = [{ Config: 'config.json', RepoTags: ['twin:1'], Layers: ['b/layer.tar'] }];
+    await load(
+      writeTar([
+        { path: 'b/layer.tar', type: 'symlink', linkTarget: '../a/layer.tar' },
+        { path: 'a/layer.tar', type: 'file', content: layerOf('twin') },
+        { path: 'config.json', type: 'file', content: Buffer.from('{}') },
+        { path: 'manifest.json', type: 'file', content: Buffer.from(JSON.stringify(manifest)) },
+      ]),
+    );
+    expect(await pulls('twin')).toBe(true);
+  });
+
   it('are read only where the wanted image is, and not at all for an image that none has', async () => {
     await load(saved('a', 'b', 'c', 'wanted'));
     for (const name of ['d', 'e', 'f']) await load(saved(name));

@@ -3,7 +3,12 @@ import { decodeText } from '@orrery/runtime';
 import type { RuncDriverConfig } from '../container-runtime.config.ts';
 import { exists } from '../files/exists.driver.ts';
 
-const fields = ['handlers', 'registries', 'cdiFolders'];
+const fieldTypes = new Map([
+  ['handlers', 'object'],
+  ['defaultHandler', 'string'],
+  ['registries', 'object'],
+  ['cdiFolders', 'object'],
+]);
 
 /** The configuration with what the user's file says. */
 export async function withNodeOptions(config: RuncDriverConfig): Promise<RuncDriverConfig> {
@@ -12,8 +17,8 @@ export async function withNodeOptions(config: RuncDriverConfig): Promise<RuncDri
   try {
     const options = JSON.parse(decodeText(await readFile(path))) as object;
     for (const [name, value] of Object.entries(options)) {
-      if (!fields.includes(name)) throw new Error(`"${name}" is none of ${fields.join(', ')}`);
-      if (typeof value !== 'object') throw new Error(`"${name}" cannot be a ${typeof value}`);
+      if (!fieldTypes.has(name)) throw new Error(`"${name}" is none of ${[...fieldTypes.keys()].join(', ')}`);
+      if (typeof value !== fieldTypes.get(name)) throw new Error(`"${name}" cannot be a ${typeof value}`);
     }
     return { ...config, ...options };
   } catch (cause) {

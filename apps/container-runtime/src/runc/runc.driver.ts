@@ -103,7 +103,7 @@ class RuncDriver implements RuntimeDriver {
 
   async start({ sandboxes, containers }: KnownRecords): Promise<void> {
     await mkdir(this.runc.stateFolder, { recursive: true });
-    this.runtimes = await findHandlers(this.runc, this.config.handlers ?? {}, this.processes);
+    this.runtimes = await findHandlers(this.runc, this.config, this.processes);
     for (const id of sandboxes.keys()) this.sandboxIds.add(id);
     for (const { id, imageId, mountedImageIds = [] } of containers.values())
       this.images.hold(id, imageId, ...mountedImageIds);

@@ -1,13 +1,14 @@
 import { join } from 'node:path';
 import type { Processes } from '@orrery/runtime';
+import type { RuncDriverConfig } from '../container-runtime.config.ts';
 import { defaultHandlers, wellKnownRuntimes } from '../cri-service/runtime-handlers.ts';
 import { exists } from '../files/exists.driver.ts';
 import type { Runc } from './container-process.driver.ts';
 
-/** The OCI runtimes of this machine by the handler that a RuntimeClass names. `configured`: handler → program. */
+/** The OCI runtimes of this machine by the handler that a RuntimeClass names. */
 export async function findHandlers(
   runc: Runc,
-  configured: Readonly<Record<string, string>>,
+  { handlers: configured = {}, defaultHandler = '' }: Pick<RuncDriverConfig, 'handlers' | 'defaultHandler'>,
   processes: Processes,
 ): Promise<Map<string, Runc>> {
   const handlers = new Map(defaultHandlers.map((name) => [name, runc]));
@@ -19,7 +20,12 @@ export async function findHandlers(
     const { stdout } = await processes.run(path, ['run', '--help']);
     handlers.set(name, { path, stateFolder: `${runc.stateFolder}-${name}`, forgetsEnded: !stdout.includes('--keep') });
   }
-  return handlers;
+  const chosen = handlers.get(defaultHandler);
+  if (!chosen)
+    throw new Error(
+      `defaultHandler "${defaultHandler}" is not installed or configured; there are ${[...handlers.keys()].filter(Boolean).join(', ')}`,
+    );
+  return handlers.set('', chosen);
 }
 
 /** The file that a shell would run. */

@@ -1,8 +1,8 @@
 import type * as cri from '@orrery/proto/cri';
 
-/** CRI's timestamps are nanoseconds; 0 means never. */
+/** CRI's timestamps are nanoseconds; 0 means never. cri-dockerd sends Go's zero time instead, which is negative. */
 export function millisecondsOf(nanoseconds: bigint): number {
-  return Number(nanoseconds / 1_000_000n);
+  return nanoseconds > 0n ? Number(nanoseconds / 1_000_000n) : 0;
 }
 
 /** An image by its reference. */

@@ -12,9 +12,29 @@ export interface LogLine {
 export type LogLineParser = (line: Uint8Array) => LogLine | undefined;
 
 const space = 0x20;
+const openingBrace = 0x7b;
 
-/** Undefined for what is no log line. */
+/** Reads the CRI format, and that of Docker's `json-file` driver. Undefined for what is no log line. */
 export function parseLogLine(line: Uint8Array): LogLine | undefined {
+  return line[0] === openingBrace ? parseDockerLine(line) : parseCriLine(line);
+}
+
+/** `{"log":"text\n","stream":"stdout","time":"<RFC3339Nano>"}`. Without its line feed, the text goes on in the next line. */
+function parseDockerLine(line: Uint8Array): LogLine | undefined {
+  let entry: Record<string, unknown>;
+  try {
+    entry = JSON.parse(Buffer.from(line).toString('utf8'));
+  } catch {
+    return undefined;
+  }
+  const { log, stream, time } = entry;
+  if (typeof log !== 'string' || typeof time !== 'string' || (stream !== 'stdout' && stream !== 'stderr'))
+    return undefined;
+  const partial = !log.endsWith('\n');
+  return { time, stream, partial, text: Buffer.from(partial ? log : log.slice(0, -1), 'utf8') };
+}
+
+function parseCriLine(line: Uint8Array): LogLine | undefined {
   const first = line.indexOf(space);
   const second = first < 0 ? -1 : line.indexOf(space, first + 1);
   const third = second < 0 ? -1 : line.indexOf(space, second + 1);

@@ -66,3 +66,33 @@ describe('readLog', () => {
     expect(await read(disk, { follow: true }, watch)).toBe(`one\ntwo\nhalf\nlast\n${'new\n'.repeat(9)}`);
   });
 });
+
+describe("readLog on Docker's json-file log", () => {
+  const entry = (log: unknown, stream = 'stdout') => JSON.stringify({ log, stream, time: '2026-01-01T00:00:01.5Z' });
+
+  it('joins partial lines, and selects streams', async () => {
+    const disk = await diskWith(entry('"one" ü\n'), entry('two\n', 'stderr'), entry('thr'), entry('ee\n'));
+    expect(await read(disk, {})).toBe('"one" ü\ntwo\nthree\n');
+    expect(await read(disk, { stream: 'stderr', timestamps: true })).toBe('2026-01-01T00:00:01.5Z two\n');
+  });
+
+  it('skips entries that are cut off or have other types', async () => {
+    const whole = entry('kept\n');
+    const cut = Array.from(whole, (_, length) => whole.slice(0, length));
+    expect(await read(await diskWith(...cut, '{}', entry(1), entry('x\n', 'other'), whole), {})).toBe('kept\n');
+  });
+
+  it('follows a rotation to a file that begins with the same text', async () => {
+    const text = `${'x'.repeat(100)}\n`;
+    const disk = await diskWith(entry(text), entry(text));
+    let isRotated = false;
+    const watch: LogWatch = {
+      isLive: async () => !isRotated,
+      changed: async () => {
+        await disk.writeFile('web/0.log', Buffer.from(`${entry(text)}\n`));
+        isRotated = true;
+      },
+    };
+    expect(await read(disk, { follow: true }, watch)).toBe(text.repeat(3));
+  });
+});

@@ -13,7 +13,7 @@ export interface LogOptions {
   readonly timestamps: boolean;
   readonly follow: boolean;
   readonly stream: 'all' | 'stdout' | 'stderr';
-  /** Default: the CRI log format. */
+  /** Default: the formats of container logs. */
   readonly parse?: LogLineParser;
 }
 
@@ -50,7 +50,7 @@ export async function* readLog(
   }
 }
 
-/** The file's bytes. A file that begins otherwise than before is a new one: the log was rotated. */
+/** The file's bytes. A file that begins otherwise than before, or has shrunk, is a new one: the log was rotated. */
 async function* rawLog(
   disk: Disk,
   path: string,
@@ -70,7 +70,7 @@ async function* rawLog(
       const start = await file.read(0, headBytes);
       // Until the new file has a line, the runtime may still write to the old one.
       if (start.length > 0 || !live) {
-        if (Buffer.compare(head, start.subarray(0, head.length)) !== 0) {
+        if (file.size < offset || Buffer.compare(head, start.subarray(0, head.length)) !== 0) {
           yield* restOfRotated(disk, path, offset);
           offset = 0;
         }

@@ -1,4 +1,4 @@
-import { createReadStream, createWriteStream, statSync } from 'node:fs';
+import { createReadStream, createWriteStream, lstatSync } from 'node:fs';
 import { readdir, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
@@ -43,7 +43,10 @@ export class LogRotation {
   }
 
   private async rotate(containerId: string, path: string): Promise<void> {
-    const size = statSync(path, { throwIfNoEntry: false })?.size;
+    const file = lstatSync(path, { throwIfNoEntry: false });
+    // cri-dockerd links to Docker's own file, which only Docker can rotate.
+    if (file?.isSymbolicLink()) return;
+    const size = file?.size;
     // An earlier kubelet was killed between the two steps below.
     if (size === undefined) await this.cri.reopenContainerLog({ containerId });
     if (size === undefined || size < this.policy.bytesMax) return;

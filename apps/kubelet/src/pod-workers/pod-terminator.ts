@@ -2,7 +2,12 @@ import { isConflict, isNotFound, Pod } from '@orrery/api/objects';
 import { type ApiClient, withCause } from '@orrery/client';
 import { isCriNotFound } from '@orrery/cri';
 import { findContainer, initContainersOf, isSidecar } from '../pod-lifecycle/pod-shape.ts';
-import { type RuntimeContainer, type RuntimePod, runningContainers } from '../pod-lifecycle/runtime-pod.ts';
+import {
+  type RuntimeContainer,
+  type RuntimePod,
+  type RuntimeSandbox,
+  runningContainers,
+} from '../pod-lifecycle/runtime-pod.ts';
 import { containerLogPath, podLogFolder } from '../volumes/pod-folders.ts';
 import type { ContainerKiller } from './container-killer.ts';
 import type { NodeContext } from './node-context.ts';
@@ -13,6 +18,9 @@ const endedRunsKept = 1;
 
 /** Takes a pod off the node, step by step; every step may be repeated. */
 export class PodTerminator {
+  /** Sandboxes that this kubelet has stopped, until they are removed. */
+  private readonly stopped = new Set<string>();
+
   constructor(
     private readonly context: NodeContext,
     private readonly killer: ContainerKiller,
@@ -36,9 +44,7 @@ export class PodTerminator {
       else this.killer.announce(order);
     }
     if (running.length > 0) return false;
-    for (const sandbox of runtime.sandboxes) {
-      if (sandbox.ready) await ignoreMissing(this.context.cri.stopPodSandbox({ podSandboxId: sandbox.id }));
-    }
+    for (const sandbox of runtime.sandboxes) await this.stopSandbox(sandbox);
     return true;
   }
 
@@ -46,7 +52,7 @@ export class PodTerminator {
   async removeFromNode(pod: Pod, runtime: RuntimePod): Promise<void> {
     const { cri, podLogs } = this.context;
     for (const { id } of runtime.containers) await ignoreMissing(cri.removeContainer({ containerId: id }));
-    for (const { id } of runtime.sandboxes) await ignoreMissing(cri.removePodSandbox({ podSandboxId: id }));
+    for (const sandbox of runtime.sandboxes) await this.removeSandbox(sandbox);
     const { name, namespace = '', uid } = pod.metadata;
     // A cgroup that something else still uses must not keep the pod from going.
     await this.context.cgroups
@@ -78,8 +84,21 @@ export class PodTerminator {
     await this.context.logLinks.keepOnly(uid, [...kept]);
     for (const sandbox of runtime.sandboxes.slice(1)) {
       const inUse = runtime.containers.some((container) => container.sandboxId === sandbox.id);
-      if (!sandbox.ready && !inUse) await ignoreMissing(cri.removePodSandbox({ podSandboxId: sandbox.id }));
+      if (!sandbox.ready && !inUse) await this.removeSandbox(sandbox);
     }
+  }
+
+  /** Also one that has died: it keeps its IP address and host ports until it is stopped. */
+  private async stopSandbox({ id, ready }: RuntimeSandbox): Promise<void> {
+    if (!ready && this.stopped.has(id)) return;
+    await ignoreMissing(this.context.cri.stopPodSandbox({ podSandboxId: id }));
+    this.stopped.add(id);
+  }
+
+  private async removeSandbox(sandbox: RuntimeSandbox): Promise<void> {
+    if (!this.stopped.has(sandbox.id)) await this.stopSandbox(sandbox);
+    await ignoreMissing(this.context.cri.removePodSandbox({ podSandboxId: sandbox.id }));
+    this.stopped.delete(sandbox.id);
   }
 }
 

@@ -18,7 +18,7 @@ import type { KubeletApi } from './kubelet-api.ts';
 import { KubeletApiError } from './kubelet-api-error.ts';
 import { type KubeletRequest, parseKubeletRequest, requestUrl } from './kubelet-request.ts';
 import { sendNodeLogs } from './node-logs.driver.ts';
-import { passThrough, refuse } from './pass-through.driver.ts';
+import { passThrough, refuse, streamingUrl } from './pass-through.driver.ts';
 
 const textMediaType = 'text/plain; charset=utf-8';
 const metricsMediaType = 'text/plain; version=0.0.4; charset=utf-8';
@@ -173,7 +173,7 @@ export class KubeletServer {
         refuse(socket, 400, 'query parameter "port" is required');
         return;
       }
-      const url = new URL(await this.api.streamUrl(wanted.request));
+      const url = streamingUrl(await this.api.streamUrl(wanted.request));
       passThrough(request, socket, head, url);
     } catch (error) {
       const isMissing = error instanceof CriError && error.code === 'notFound';

@@ -2,9 +2,14 @@ import { type IncomingMessage, STATUS_CODES } from 'node:http';
 import { connect } from 'node:net';
 import type { Duplex } from 'node:stream';
 
+/** The URL in a runtime's response to `Exec`, `Attach` or `PortForward`. cri-dockerd leaves out the scheme. */
+export function streamingUrl(text: string): URL {
+  return new URL(text, 'http://localhost');
+}
+
 /** Repeats the upgrade request at `url` and joins the two connections. */
 export function passThrough(request: IncomingMessage, socket: Duplex, head: Buffer, url: URL): void {
-  const runtime = connect({ host: url.hostname, port: Number(url.port) });
+  const runtime = connect({ host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(url.port) });
   const lines = [`${request.method ?? 'GET'} ${url.pathname}${url.search} HTTP/1.1`, `Host: ${url.host}`];
   for (let i = 0; i + 1 < request.rawHeaders.length; i += 2) {
     const name = request.rawHeaders[i] ?? '';

@@ -2,7 +2,7 @@ import { createServer, request, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { passThrough } from './pass-through.driver.ts';
+import { passThrough, streamingUrl } from './pass-through.driver.ts';
 
 const servers: Server[] = [];
 
@@ -63,6 +63,18 @@ describe('passThrough', () => {
     socket.end(Buffer.alloc(32 * 1024 * 1024));
     await closed;
     expect(socket.destroyed).toBe(true);
+  });
+
+  it.each(['//127.0.0.1', '//[::ffff:127.0.0.1]'])('reaches a runtime that gives its URL as %s:PORT', async (start) => {
+    const runtime = await listen((_request, socket) => {
+      socket.resume().end('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: SPDY/3.1\r\n\r\n');
+    });
+    const url = streamingUrl(`${start}:${runtime}/cri/exec/token`);
+    const { protocol, socket } = await upgraded(
+      await listen((message, client, head) => passThrough(message, client, head, url)),
+    );
+    socket.resume().end();
+    expect(protocol).toBe('SPDY/3.1');
   });
 
   it('refuses when the runtime cannot be reached', async () => {

@@ -1,5 +1,5 @@
 import type { Pod, PodStatus } from '@orrery/api/objects';
-import { type Cri, CriError } from '@orrery/cri';
+import { type Cri, CriError, containerStates } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import { type Clock, type Milliseconds, parseTime } from '@orrery/runtime';
 import { millisecondsOf } from '../cri/cri-values.ts';
@@ -70,8 +70,14 @@ export class UsageReader {
     } catch (error) {
       if (!(error instanceof CriError) || error.code !== 'unimplemented') throw error;
     }
-    const { stats } = await source.cri.listContainerStats({ filter: undefined });
-    const byPod = Map.groupBy(stats, ({ attributes }) => attributes?.labels[podUidLabel] ?? '');
+    const [{ stats }, { containers: listed }] = await Promise.all([
+      source.cri.listContainerStats({ filter: undefined }),
+      source.cri.listContainers({ filter: undefined }),
+    ]);
+    // cri-dockerd reports containers that have exited too, under the names of their successors.
+    const running = new Set(listed.filter(({ state }) => state === containerStates.running).map(({ id }) => id));
+    const current = stats.filter(({ attributes }) => running.has(attributes?.id ?? ''));
+    const byPod = Map.groupBy(current, ({ attributes }) => attributes?.labels[podUidLabel] ?? '');
     return [...byPod].map(([uid, containers]) => ({
       attributes: { id: '', metadata: undefined, labels: { [podUidLabel]: uid }, annotations: {} },
       linux: {

@@ -18,7 +18,7 @@ export interface Mode {
 
 export type ModeOptions = Pick<
   UpOptions,
-  'bus' | 'containers' | 'nodes' | 'processes' | 'topology' | 'nodeIps' | 'cni'
+  'bus' | 'containers' | 'nodes' | 'processes' | 'topology' | 'nodeIps' | 'cni' | 'runtimeSocket'
 >;
 
 /** The best that the host can run within the options. `last` is the data folder's last start. Throws `UsageError` where the host lacks what an option needs. */
@@ -28,7 +28,7 @@ export function chooseMode(options: ModeOptions, checks: readonly HostCheck[], l
   if (options.bus === 'memory') return { bus: 'memory', containers: 'simulated' };
   const obstacles = obstaclesTo('containers', checks).map(problemAndFix);
   const [noNats] = obstaclesTo('nats', checks).map(problemAndFix);
-  if (options.containers === 'runc' || needsRealNetwork(options)) {
+  if (options.containers === 'runc' || options.runtimeSocket || needsRealNetwork(options)) {
     if (noNats) obstacles.push(`real containers need NATS, but ${noNats}`);
     if (obstacles.length > 0) throw new UsageError(obstacles.join('\n'));
     return { bus: 'nats', containers: 'runc' };
@@ -50,6 +50,7 @@ export function optionThatNeedsNats(options: ModeOptions): string | undefined {
   if (options.topology) return '--topology ha';
   if (options.processes) return '--processes';
   if (options.containers === 'runc') return '--containers runc';
+  if (options.runtimeSocket) return '--container-runtime-endpoint';
   if (needsRealNetwork(options)) return options.cni ? '--cni none' : '--node-ip';
   return undefined;
 }

@@ -53,6 +53,10 @@ export const clusterFlags = {
     value: 'URL',
     about: 'an HTTP cloud provider, or none (default: the local provider)',
   },
+  'container-runtime-endpoint': {
+    value: 'SOCKET',
+    about: 'run pods on cri-dockerd, CRI-O or containerd: unix:///run/cri-dockerd.sock',
+  },
   'kubelet-config': { value: 'FILE', about: 'a KubeletConfiguration for all nodes' },
   without: { value: 'LIST', about: 'services or instances to omit: kube-proxy,kubelet-node-2' },
   'runtime-config': { value: 'LIST', default: '', about: 'API versions to enable or disable: api/beta=true,…' },

@@ -51,6 +51,8 @@ export interface UpOptions {
   /** A URL, or `none`. */
   readonly cloudProvider?: string;
   readonly proxyMode?: ProxyMode;
+  /** See `PlannedCluster`. */
+  readonly runtimeSocket?: string;
   /** A file with a `KubeletConfiguration`. */
   readonly kubeletConfig?: string;
   /** Services and instances that do not run. */
@@ -121,6 +123,7 @@ function singleOptions(values: UpValues): UpOptions {
     ...networkOptions(values),
     ...cloudOption(values['cloud-provider']),
     ...nodeOptions(values),
+    ...runtimeOption(values),
     ...apiOptions(values),
     ...(values['otlp-endpoint'] !== undefined && { otlpEndpoint: values['otlp-endpoint'] }),
     ...schedulerOptions(values),
@@ -154,6 +157,20 @@ function nodeOptions(values: UpValues): NodeOptions {
     ...(kubeletConfig !== undefined && { kubeletConfig }),
     ...(without !== undefined && { without: listed(without) }),
   };
+}
+
+function runtimeOption(values: UpValues): Pick<UpOptions, 'runtimeSocket'> {
+  const { 'container-runtime-endpoint': endpoint, nodes, bus, containers } = values;
+  if (endpoint === undefined) return {};
+  const runtimeSocket = endpoint.replace(/^unix:\/\//, '');
+  if (!runtimeSocket.startsWith('/'))
+    throw new UsageError(`--container-runtime-endpoint must be unix:///PATH or an absolute path, not "${endpoint}"`);
+  if (Number(nodes) !== 1) throw new UsageError('--container-runtime-endpoint makes this host one node; omit --nodes');
+  if (bus === 'memory' || containers === 'simulated')
+    throw new UsageError(
+      '--container-runtime-endpoint runs real containers; omit --bus memory and --containers simulated',
+    );
+  return { runtimeSocket };
 }
 
 function networkOptions(values: UpValues): Pick<UpOptions, 'dualStack' | 'nodeIps' | 'cni'> {

@@ -11,6 +11,8 @@ export interface LastStart {
   readonly dualStack?: boolean;
   readonly nodeIps?: readonly string[];
   readonly cni?: 'none';
+  /** Of an external runtime. */
+  readonly runtimeSocket?: string;
   /** Where the folder holds only a node of a cluster on another machine. */
   readonly joined?: { readonly server: string; readonly node: string };
 }

@@ -53,6 +53,19 @@ describe('the command line', () => {
     expect(understood(['up', ...argumentsOf(options)]).options).toMatchObject({ simulatedBackends: 'unreachable' });
   });
 
+  it("hands an external runtime's socket on to the cluster's process", () => {
+    const options = understood(['up', '--container-runtime-endpoint', 'unix:///run/a.sock']).options as RunOptions;
+    expect(understood(['up', ...argumentsOf(options)]).options).toMatchObject({ runtimeSocket: '/run/a.sock' });
+  });
+
+  it.each([
+    [['tcp://localhost:1'], 'must be unix:///PATH or an absolute path'],
+    [['/run/a.sock', '--nodes', '2'], 'makes this host one node'],
+    [['/run/a.sock', '--bus', 'memory'], 'runs real containers'],
+  ])('rejects --container-runtime-endpoint %j', (args, message) => {
+    expect(() => understood(['up', '--container-runtime-endpoint', ...args])).toThrow(message);
+  });
+
   it('takes how many ended pods are kept', () => {
     const args = ['up', '--terminated-pod-gc-threshold', '0'];
     expect(understood(args)).toMatchObject({ options: { terminatedPodGcThreshold: 0 } });

@@ -1,5 +1,5 @@
 import { MemoryBroker, Subjects } from '@orrery/bus';
-import { type ClusterLayout, layoutIn, networkOf } from '@orrery/cluster';
+import { type ClusterLayout, layoutIn, machineCniFolder, networkOf } from '@orrery/cluster';
 import {
   type ContainerRuntimeSettings,
   containerRuntimeService,
@@ -13,6 +13,7 @@ import { cleanupPodNetwork, cniFile, IpNodeNetwork, podNetworkSettings } from '@
 import { createLogger, FileDisk, forEachBounded, type Host, systemHost, systemProcesses } from '@orrery/runtime';
 import { type ClusterNetwork, ORRERY_VERSION, startService } from '@orrery/service';
 import { lastStart, nodesOf } from '../clusters/last-start.driver.ts';
+import { removeExternalPods } from '../external-runtime/external-runtime.driver.ts';
 import { isClaimedByOther, machineBridge } from '../machine-network/machine-claim.driver.ts';
 import { ensureNamespaces, removeNamespaces } from '../machine-network/node-namespaces.driver.ts';
 import { closeUplink } from '../machine-network/node-uplink.ts';
@@ -22,8 +23,17 @@ import { withOwnCgroup } from '../node-bootstrap/plan-node.ts';
 const removalsMax = 16;
 const nodesAtOnceMax = 4;
 
-/** Containers, mounts and namespaces; then service rules and the network, unless they are another cluster's. */
-export async function cleanMachine(layout: ClusterLayout): Promise<void> {
+/** Containers, mounts and namespaces; then service rules and the network, unless they are another cluster's. The result says what may be left. */
+export async function cleanMachine(layout: ClusterLayout): Promise<string | undefined> {
+  const { runtimeSocket } = lastStart(layout.root) ?? {};
+  const leftovers = runtimeSocket && (await removeExternalPods(runtimeSocket, layout));
+  await cleanNodes(layout);
+  if (runtimeSocket && !(await isClaimedByOther(systemProcesses, layout.root)))
+    await new FileDisk(machineCniFolder).remove(cniFile);
+  return leftovers;
+}
+
+async function cleanNodes(layout: ClusterLayout): Promise<void> {
   const logger = createLogger({ level: 'info', file: layout.logFile('down') });
   const last = lastStart(layout.root) ?? { containers: 'runc', nodes: 1 };
   const nodes = nodesOf(last);

@@ -74,7 +74,8 @@ export async function removeNodes(layout: ClusterLayout, last: LastStart): Promi
       return mayBeLeft ? `containers and network rules may be left, because ${obstacle.detail}: ${fix}` : undefined;
     }
     // Loaded where it is needed: it brings whole services along.
-    await (await import('./clean-machine.driver.ts')).cleanMachine(layout);
+    const leftovers = await (await import('./clean-machine.driver.ts')).cleanMachine(layout);
+    if (leftovers) return leftovers;
   }
   for (const node of nodesOf(last)) await new HostVolumes().unmount(layout.node(node).pods);
   return undefined;

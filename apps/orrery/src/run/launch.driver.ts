@@ -119,6 +119,7 @@ export function argumentsOf(options: RunOptions): string[] {
     ...(options.cni === undefined ? [] : ['--cni', options.cni]),
     ...(options.dualStack ? ['--dual-stack'] : []),
     ...(options.proxyMode === undefined ? [] : ['--proxy-mode', options.proxyMode]),
+    ...(options.runtimeSocket === undefined ? [] : [`--container-runtime-endpoint=${options.runtimeSocket}`]),
     ...(options.kubeletConfig === undefined ? [] : [`--kubelet-config=${options.kubeletConfig}`]),
     ...(options.without === undefined ? [] : [`--without=${options.without.join()}`]),
     ...(options.cloudProvider === undefined ? [] : ['--cloud-provider', options.cloudProvider]),

@@ -46,6 +46,7 @@ import { claimDataFolder } from '../data-folder/data-folder.ts';
 import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.ts';
 import { keepPrivate } from '../data-folder/private-files.driver.ts';
 import { eventFeed } from '../events/event-feed.ts';
+import { checkExternalRuntime } from '../external-runtime/external-runtime.driver.ts';
 import { prepareMachineNetwork } from '../machine-network/machine-network.driver.ts';
 import { ScrapeEndpoint } from '../monitoring/scrape-endpoint.driver.ts';
 import { checkNodeAddresses } from '../node-bootstrap/node-addresses.driver.ts';
@@ -90,6 +91,7 @@ export async function runCluster(
   const network = networkOf({ ...options, nodes }, layout);
   if (options.nodeIps) checkNodeAddresses(options.nodeIps, network);
   if (options.containers === 'runc') await checkProxyMode(options.proxyMode, processes);
+  if (options.runtimeSocket) await checkExternalRuntime(options.runtimeSocket, layout);
   const planWith = planner(layout, options, nodes, host.logger);
   const names = () => certificateNames(options, nodes, network);
   const certificates = new CertificateKeeper({ disk, host, names, apiPort: options.port });
@@ -195,11 +197,12 @@ export async function becomeLauncher(root: string, helper: HelperProcesses | und
 /** Takes real nodes away that ended without `orrery down`, where the cluster is to have others now: no later `down` would know of them. */
 async function removeOtherNodes(
   layout: ClusterLayout,
-  { containers, nodes, cni }: RunOptions,
+  { containers, nodes, cni, runtimeSocket }: RunOptions,
   logger: Logger,
 ): Promise<void> {
   const last = lastStart(layout.root);
-  if (last?.containers !== 'runc' || (containers === 'runc' && nodes === last.nodes && cni === last.cni)) return;
+  if (last?.containers !== 'runc') return;
+  if (containers === 'runc' && nodes === last.nodes && cni === last.cni && runtimeSocket === last.runtimeSocket) return;
   const leftovers = await (await import('../down/down-command.driver.ts')).removeNodes(layout, last);
   if (leftovers) logger.warn('the nodes of the last start were not removed', { leftovers });
 }

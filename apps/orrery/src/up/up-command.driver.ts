@@ -154,7 +154,14 @@ async function start(
   try {
     if (options.containers === 'runc')
       await (await import('../example-images/example-images.ts')).ensureExampleImages(cluster);
-    return await launch(cluster, options, owner, { timeoutMs, awaited: 'the cluster to be ready' }, terminal);
+    const pid = await launch(cluster, options, owner, { timeoutMs, awaited: 'the cluster to be ready' }, terminal);
+    if (options.runtimeSocket)
+      await (await import('../external-runtime/runtime-images.driver.ts')).loadMissingImages(
+        options.runtimeSocket,
+        cluster.archives,
+        terminal,
+      );
+    return pid;
   } catch (error) {
     if (ephemeral || error instanceof WaitTimeoutError) await (await stopping()).stopCluster(root, terminal);
     if (ephemeral) rmSync(root, { recursive: true, force: true });

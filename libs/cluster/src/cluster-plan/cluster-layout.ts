@@ -41,3 +41,9 @@ export function layoutIn({ cni, hosts }: ClusterNetwork, layout: ClusterLayout):
   if (cni !== 'none' || hosts) return layout;
   return { ...layout, node: (name) => ({ ...layout.node(name), cniConfig: machineCniFolder }) };
 }
+
+/** An external runtime has its own socket, and reads the host's CNI configuration by default. */
+export function withExternalRuntime(layout: ClusterLayout, criSocket: string | undefined): ClusterLayout {
+  if (criSocket === undefined) return layout;
+  return { ...layout, node: (name) => ({ ...layout.node(name), criSocket, cniConfig: machineCniFolder }) };
+}

@@ -10,7 +10,7 @@ import type {
   PlannedInstance,
 } from '@orrery/service';
 import { services } from '../services.ts';
-import { layoutIn } from './cluster-layout.ts';
+import { layoutIn, withExternalRuntime } from './cluster-layout.ts';
 import { behindLoadBalancer, haReplicas, seenByReplica } from './ha-topology.ts';
 import { machineIp, machineIpv6, nodeHosts } from './node-hosts.ts';
 import type { AnyService, ServicePlan } from './service-plan.ts';
@@ -24,6 +24,7 @@ export interface ClusterShape
     PlannedCluster,
     | 'proxyMode'
     | 'kubeletConfiguration'
+    | 'runtimeSocket'
     | 'cloudProvider'
     | 'addOns'
     | 'simulatedBackends'
@@ -155,7 +156,13 @@ export function planCluster(
 ): ServicePlan[] {
   const all: readonly AnyService[] = [...Object.values<AnyService>(services), ...more];
   const network = { ...networkOf(shape, layout), ...nameServersOf(shape) };
-  const cluster = { ...shape, network, layout: layoutIn(network, layout), certificates, apiRights: apiRightsOf(all) };
+  const cluster = {
+    ...shape,
+    network,
+    layout: withExternalRuntime(layoutIn(network, layout), shape.runtimeSocket),
+    certificates,
+    apiRights: apiRightsOf(all),
+  };
   const planned = shape.etcd === undefined ? cluster : { ...cluster, storageReplicas: 0 };
   const plans = [
     ...all.filter(({ perNode }) => !perNode).flatMap((service) => planInCluster(service, planned, shape)),

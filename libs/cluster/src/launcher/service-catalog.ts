@@ -101,6 +101,7 @@ async function runtimeConfig(
 async function kubeletConfig(plan: Extract<ServicePlan, { service: 'kubelet' }>, host: Host, links: InProcessLinks) {
   const { nodeName, folder, simulated } = plan.settings;
   const config = await kubeletProcess.configure(plan.settings, host);
+  if (plan.settings.isRuntimeExternal) return config;
   const cri = links.endpoint(nodeName).seenBy(host);
   if (!simulated) return { ...config, cri };
   return {

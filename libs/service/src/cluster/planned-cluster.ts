@@ -27,6 +27,8 @@ export interface PlannedCluster {
   readonly proxyMode?: ProxyMode;
   /** A `KubeletConfiguration` for every node, parsed but not checked. */
   readonly kubeletConfiguration?: Readonly<Record<string, unknown>>;
+  /** The CRI socket of an external runtime, which the only node uses instead of the `container-runtime` service. */
+  readonly runtimeSocket?: string;
   /** URL of an HTTP cloud provider, or `none`. Left out: the machine is the cloud of real nodes. */
   readonly cloudProvider?: string;
   /** The recorder runs, with these limits or its defaults. Left out: it does not. */

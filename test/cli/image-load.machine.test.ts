@@ -1,0 +1,90 @@
+/** @needs dockerd, docker, podman, setpriv */
+import { writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { buildImage, busyboxFiles } from '@orrery/container-runtime';
+import { kubectlPath } from '../support/kubectl-versions.ts';
+import { succeeded } from '../support/orrery-command.ts';
+import { retried, TestMachine } from '../support/test-machine.ts';
+
+jest.setTimeout(120_000);
+
+const machine = new TestMachine();
+const home = dirname(machine.data);
+
+/** Both engines at their default paths, which only this machine sees. */
+const startEngines = `cd; mkdir lib; mount --bind lib /var/lib; mount -t tmpfs tmpfs /run; mount -t tmpfs tmpfs /dev/shm
+echo "{\\"deprecated-key-path\\": \\"$HOME/key.json\\"}" > daemon.json
+dockerd --config-file daemon.json --bridge none --iptables=false > docker.log 2>&1 &
+${retried('docker version')}
+docker load --input docker.tar; docker tag in-docker in-docker:other; podman load --input podman.tar`;
+const stopDocker = 'pid=$(cat /run/docker.pid) && kill $pid && timeout 60 tail --pid=$pid -f /dev/null';
+
+const load = (...args: string[]) => machine.orrery('image', 'load', ...args);
+
+beforeAll(async () => {
+  await machine.start();
+  const busybox = await busyboxFiles();
+  const repeated = { '/repeated': { content: 'twice' } };
+  for (const [engine, reference] of [
+    ['docker', 'in-docker'],
+    ['podman', 'localhost/in-podman:1'],
+  ] as const) {
+    const recipe = { reference, baseLayers: [busybox, repeated], files: repeated, isCompressed: false };
+    writeFileSync(join(home, `${engine}.tar`), buildImage({ ...recipe, entrypoint: ['/bin/echo', `from ${engine}`] }));
+  }
+  await machine.shell(startEngines);
+});
+
+afterAll(async () => {
+  await machine.run(['sh', '-c', stopDocker]);
+  await machine.remove();
+});
+
+describe('orrery image load IMAGE', () => {
+  it('takes images from Docker and Podman, and pods run them', async () => {
+    await machine.up();
+    expect(succeeded(await load('in-docker', 'in-podman:1')).split('\n')).toEqual([
+      'pods must name in-podman:1 as localhost/in-podman:1',
+      'loaded docker.io/library/in-docker:latest',
+      'loaded localhost/in-podman:1',
+      '',
+    ]);
+    const images = { docker: 'in-docker', podman: 'localhost/in-podman:1' };
+    for (const [name, image] of Object.entries(images))
+      await machine.kubectl('run', name, `--image=${image}`, '--image-pull-policy=Never', '--restart=Never');
+    for (const name of Object.keys(images))
+      expect(await machine.shell(retried('"$1" logs "$2" | grep .'), kubectlPath(), name)).toBe(`from ${name}`);
+  });
+
+  it('says what each engine responded where none has the image', async () => {
+    expect(await load('absent:1')).toMatchObject({
+      exitCode: 1,
+      stderr: 'orrery: cannot load the image absent:1\n  docker: no such image\n  podman: no such image\n',
+    });
+    expect((await load('--from', 'podman', 'in-docker')).stderr).toMatch(
+      /in-docker:latest\n {2}podman: no such image\n$/,
+    );
+  });
+
+  it('says that an engine is not installed', async () => {
+    const command = ['env', `PATH=${home}`, ...machine.orreryCommand, 'image', 'load', 'in-docker'];
+    expect((await machine.run(command)).stderr).toContain('docker: not installed\n  podman: not installed');
+  });
+
+  it("says what to do without access to Docker's socket", async () => {
+    await machine.shell('chown nobody:nogroup /run/docker.sock');
+    const restricted = ['setpriv', '--bounding-set=-dac_override', ...machine.orreryCommand];
+    const { stderr } = await machine.run([...restricted, 'image', 'load', '--from', 'docker', 'in-docker']);
+    expect(stderr).toContain('docker: permission denied; use sudo, or join the docker group');
+  });
+
+  it.each([
+    [['a;touch b'], 'is neither a file nor a valid image name'],
+    [[`in-docker@sha256:${'0'.repeat(64)}`], 'would be saved without a name'],
+    [['absent.tar'], 'absent.tar is not an image archive'],
+    [['--from', 'rkt', 'in-docker'], '--from must be'],
+  ])('rejects %j', async (args, message) => {
+    expect((await load(...args)).stderr).toContain(message);
+  });
+});
