@@ -38,7 +38,7 @@ export function containerRuntimeSettings(
             kind: 'runc',
             folder: paths.runtime,
             runcPath: 'runc',
-            cni: { binFolders: cniPluginFolders, configFolder: paths.cniConfig },
+            cni: { binFolders: cniPluginFolders, configFolder: paths.cniConfig, ...(own?.root && { root: own.root }) },
             cgroupParent: own ? `/orrery/${node}` : '/orrery',
             ...(own && { nodeNamespaces: own.namespaces }),
             archivesFolder: layout.archives,

@@ -1,5 +1,5 @@
 import type { CriEndpoint } from '@orrery/cri';
-import type { Disk } from '@orrery/runtime';
+import type { Disk, Milliseconds, NodeRootSettings } from '@orrery/runtime';
 import type { SimulatedNetwork, SimulatedService } from './simulated/simulated-network.ts';
 
 export interface ContainerRuntimeConfig {
@@ -34,7 +34,14 @@ export interface RuncDriverConfig {
   readonly folder: string;
   /** `runc` or `crun`, by name or absolute. */
   readonly runcPath: string;
-  readonly cni: { readonly binFolders: readonly string[]; readonly configFolder: string };
+  readonly cni: {
+    readonly binFolders: readonly string[];
+    readonly configFolder: string;
+    /** Plugins run in this root directory, whose `/opt/cni/bin` and `/etc/cni/net.d` are searched too. Default: the host's. */
+    readonly root?: NodeRootSettings;
+    /** For a cluster that has stopped: a sandbox is removed even if a plugin's DEL fails or takes longer than this. */
+    readonly abandonAfterMs?: Milliseconds;
+  };
   /** Cgroup of sandboxes for which the kubelet names none: `/orrery`. */
   readonly cgroupParent: string;
   /** Files of the node's namespaces, which network plugins and pods with `hostNetwork` get. Default: those of this process. */

@@ -1,5 +1,5 @@
 import { UnixSocketCriEndpoint } from '@orrery/cri';
-import { FileDisk, type Host } from '@orrery/runtime';
+import { FileDisk, type Host, NodeRoot, type NodeRootSettings } from '@orrery/runtime';
 import type { PlannedCluster } from '@orrery/service';
 import { defaultEvictionHard } from './configuration/eviction-policy.ts';
 import type { KubeletConfig } from './kubelet-config.ts';
@@ -37,6 +37,8 @@ export interface KubeletSettings
   readonly isRuntimeExternal?: boolean;
   /** The runtime's containers are simulated: they run on a machine that does not exist. */
   readonly simulated: boolean;
+  /** Where the node has hostPaths of its own. Default: all are the host's. */
+  readonly nodeRoot?: NodeRootSettings;
 }
 
 const port = 10_250;
@@ -66,6 +68,7 @@ export function kubeletSettings(cluster: PlannedCluster, node: string): KubeletS
     hasCloudProvider: (cluster.cloudProvider ?? 'none') !== 'none',
     nodeIp: own?.address ?? (real ? network.gatewayIp : '127.0.0.1'),
     ...(own && { networkNamespace: own.namespaces.network, cgroupRoot: `/orrery/${node}` }),
+    ...(own?.root && { nodeRoot: own.root }),
     criSocket: paths.criSocket,
     ...(cluster.runtimeSocket !== undefined && { isRuntimeExternal: true }),
     simulated: !real,
@@ -85,14 +88,19 @@ export function kubeletSettings(cluster: PlannedCluster, node: string): KubeletS
 }
 
 export function configureKubelet(
-  { criSocket, isRuntimeExternal: _, simulated, ...rest }: KubeletSettings,
+  { criSocket, isRuntimeExternal: _, simulated, nodeRoot, ...rest }: KubeletSettings,
   { processes }: Host,
 ): KubeletConfig {
   return {
     ...rest,
     cri: new UnixSocketCriEndpoint(criSocket),
     podLogs: new FileDisk(rest.podLogsFolder),
-    volumes: new HostVolumes({ folder: rest.folder, simulated, ...(processes && { processes }) }),
+    volumes: new HostVolumes({
+      folder: rest.folder,
+      simulated,
+      ...(processes && { processes }),
+      ...(nodeRoot && { root: new NodeRoot(nodeRoot) }),
+    }),
     ...(simulated && {
       machine: simulatedMachine,
       probeNetwork: new SimulatedProbeNetwork(new UnixSocketCriEndpoint(criSocket)),

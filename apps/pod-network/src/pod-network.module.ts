@@ -6,6 +6,7 @@ import { CONFIG, Durations, HOST, Manager, provide, provideManager, type Token, 
 import { PolicyEnforcer } from './network-policy/policy-enforcer.ts';
 import { IpNodeNetwork } from './node-network/ip-node-network.ts';
 import { type AgentParts, PodNetworkAgent } from './pod-network-agent/pod-network-agent.ts';
+import { PodRoutes } from './pod-network-agent/pod-routes.ts';
 import type { PodNetworkConfig } from './pod-network-config.ts';
 
 type Networks = Pick<AgentParts, 'network' | 'machineNetwork' | 'packetFilters'>;
@@ -16,6 +17,8 @@ const NETWORKS = token<Networks>('NETWORKS');
 const AGENT = token<PodNetworkAgent | undefined>('AGENT');
 /** Only in the mode `bridge`: another network plugin brings its own. */
 const POLICY_ENFORCER = token<PolicyEnforcer | undefined>('POLICY_ENFORCER');
+/** Only in the mode `external`, on a node that is a network namespace. */
+const POD_ROUTES = token<PodRoutes | undefined>('POD_ROUTES');
 const syncDurations = {
   name: 'orrery_pod_network_sync_duration_seconds',
   help: "Time to bring the node's routes, or its rules for NetworkPolicies, up to date.",
@@ -50,6 +53,11 @@ const syncDurations = {
           createInformers({ api, host }),
         );
       },
+    ),
+    provide(POD_ROUTES, [NETWORK_CONFIG, NETWORKS, Manager], (config, { machineNetwork }, { cluster }) =>
+      config.mode === 'external' && config.nodeHost
+        ? new PodRoutes(config, createInformers(cluster), machineNetwork, cluster.host)
+        : undefined,
     ),
   ],
 })

@@ -19,6 +19,7 @@ export * from './machine/capabilities.ts';
 export * from './machine/idle-memory.ts';
 export * from './machine/interface-counters.ts';
 export * from './machine/network-namespace.ts';
+export * from './machine/node-root.ts';
 export * from './machine/programs.ts';
 export * from './process/helper-processes.ts';
 export { nodeProgram } from './process/node-child.ts';

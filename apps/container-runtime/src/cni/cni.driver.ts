@@ -1,7 +1,17 @@
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CriError } from '@orrery/cri';
-import { decodeText, errorMessage, inNetwork, type Processes } from '@orrery/runtime';
+import {
+  decodeText,
+  errorMessage,
+  type Host,
+  inNetwork,
+  type Milliseconds,
+  NodeRoot,
+  type NodeRootSettings,
+  type Processes,
+  withDeadline,
+} from '@orrery/runtime';
 import type { SandboxRecord } from '../cri-service/records.ts';
 import { exists } from '../files/exists.driver.ts';
 import { bandwidthOf } from './bandwidth.ts';
@@ -27,19 +37,35 @@ interface Attachment {
   readonly result: CniResult;
 }
 
+interface CniOptions {
+  readonly binFolders: readonly string[];
+  readonly configFolder: string;
+  readonly root?: NodeRootSettings;
+  readonly abandonAfterMs?: Milliseconds;
+  /** Where attachments are remembered. */
+  readonly stateFolder: string;
+  /** File of the node's network namespace, where plugins run. Default: that of this process. */
+  readonly nodeNetwork: string | undefined;
+}
+
 const protocolNames = ['tcp', 'udp', 'sctp'];
 
 /** Attaches sandboxes to the pod network with the standard's plugins: the first configuration of the folder counts. */
 export class Cni {
+  private readonly root: NodeRoot | undefined;
+  private readonly binFolders: readonly string[];
+  private readonly configFolders: readonly string[];
+
   constructor(
-    private readonly binFolders: readonly string[],
-    private readonly configFolder: string,
-    /** Where attachments are remembered. */
-    private readonly stateFolder: string,
+    private readonly options: CniOptions,
     private readonly processes: Processes,
-    /** File of the node's network namespace, where plugins run. Default: that of this process. */
-    private readonly nodeNetwork?: string,
-  ) {}
+    private readonly host: Pick<Host, 'timers' | 'logger'>,
+  ) {
+    const { root, binFolders, configFolder } = options;
+    this.root = root && new NodeRoot(root);
+    this.binFolders = [...(root ? [join(root.folder, 'opt/cni/bin')] : []), ...binFolders];
+    this.configFolders = [configFolder, ...(root ? [join(root.folder, 'etc/cni/net.d')] : [])];
+  }
 
   async problem(): Promise<string | undefined> {
     return (await this.loadConfig()) ? undefined : 'cni plugin not initialized';
@@ -79,14 +105,22 @@ export class Cni {
 
   private async remember(sandbox: SandboxRecord, attachment: Attachment): Promise<void> {
     const path = this.pathOf(sandbox);
-    await mkdir(this.stateFolder, { recursive: true });
+    await mkdir(this.options.stateFolder, { recursive: true });
     await writeFile(`${path}.new`, JSON.stringify(attachment));
     await rename(`${path}.new`, path);
   }
 
   private async undo({ list, result }: Attachment, sandbox: SandboxRecord, netnsPath: string): Promise<void> {
-    for (const plugin of list.plugins.filter((one) => hasWork(one, sandbox)).reverse())
-      await this.call('DEL', plugin, { list, sandbox, netnsPath, interfaceName: 'eth0', previous: result });
+    const { abandonAfterMs } = this.options;
+    const to = { list, sandbox, netnsPath, interfaceName: 'eth0', previous: result };
+    for (const plugin of list.plugins.filter((one) => hasWork(one, sandbox)).reverse()) {
+      if (abandonAfterMs === undefined) await this.call('DEL', plugin, to);
+      else
+        await withDeadline(this.host.timers, abandonAfterMs, (signal) => this.call('DEL', plugin, to, signal)).catch(
+          (error: unknown) =>
+            this.host.logger.warn('a network plugin did not release a pod', { sandbox: sandbox.id, error }),
+        );
+    }
   }
 
   private async call(
@@ -99,6 +133,7 @@ export class Cni {
       interfaceName: string;
       previous?: CniResult;
     },
+    signal?: AbortSignal,
   ): Promise<string> {
     const { list, sandbox, netnsPath, interfaceName, previous } = to;
     const input = JSON.stringify({
@@ -114,16 +149,22 @@ export class Cni {
       }),
     });
     const { name = '', namespace = '', uid = '' } = sandbox.config.metadata ?? {};
-    const [program = '', ...args] = [...inNetwork(this.nodeNetwork), await this.findPlugin(plugin.type)];
+    const seen = (path: string) => this.root?.seenInside(path) ?? path;
+    const [program = '', ...args] = [
+      ...inNetwork(this.options.nodeNetwork),
+      ...((await this.root?.enter()) ?? []),
+      seen(await this.findPlugin(plugin.type)),
+    ];
     const { exitCode, stdout, stderr } = await this.processes.run(program, args, {
       input,
+      ...(signal && { signal }),
       env: {
         PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
         CNI_COMMAND: command,
         CNI_CONTAINERID: sandbox.id,
         CNI_NETNS: netnsPath,
         CNI_IFNAME: interfaceName,
-        CNI_PATH: this.binFolders.join(':'),
+        CNI_PATH: this.binFolders.map(seen).join(':'),
         CNI_ARGS: `IgnoreUnknown=1;K8S_POD_NAMESPACE=${namespace};K8S_POD_NAME=${name};K8S_POD_INFRA_CONTAINER_ID=${sandbox.id};K8S_POD_UID=${uid}`,
       },
     });
@@ -135,11 +176,13 @@ export class Cni {
   }
 
   private async loadConfig(): Promise<NetworkConfigList | undefined> {
-    const names = (await readdir(this.configFolder).catch(() => [])).sort();
-    for (const name of names) {
-      if (!/\.(conflist|conf|json)$/.test(name)) continue;
-      const config = parseConfig(decodeText(await readFile(join(this.configFolder, name))));
-      if (config) return config;
+    for (const folder of this.configFolders) {
+      const names = (await readdir(folder).catch(() => [])).sort();
+      for (const name of names) {
+        if (!/\.(conflist|conf|json)$/.test(name)) continue;
+        const config = parseConfig(decodeText(await readFile(join(folder, name))));
+        if (config) return config;
+      }
     }
     return undefined;
   }
@@ -153,7 +196,7 @@ export class Cni {
   }
 
   private pathOf(sandbox: SandboxRecord): string {
-    return join(this.stateFolder, `${sandbox.id}.json`);
+    return join(this.options.stateFolder, `${sandbox.id}.json`);
   }
 
   private failure(sandbox: SandboxRecord, why: string, cause?: unknown): CriError {

@@ -86,11 +86,9 @@ class RuncDriver implements RuntimeDriver {
     this.images = new ImageStore(join(folder, 'images'), archives, registry, host, processes);
     this.runc = { path: config.runcPath, stateFolder: join(folder, 'runc') };
     this.cni = new Cni(
-      config.cni.binFolders,
-      config.cni.configFolder,
-      join(folder, 'cni'),
+      { ...config.cni, stateFolder: join(folder, 'cni'), nodeNetwork: config.nodeNamespaces?.network },
       processes,
-      config.nodeNamespaces?.network,
+      host,
     );
     this.starts = new Turnstile(availableParallelism() * startsPerProcessor, startPatience, host.timers);
     this.namespaces = new SandboxNamespaces(join(folder, 'sandboxes'), processes);

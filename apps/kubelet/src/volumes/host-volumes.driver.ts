@@ -14,7 +14,7 @@ import {
 } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
 import { unixPluginSockets } from '@orrery/grpc/plugins';
-import { type Processes, systemProcesses } from '@orrery/runtime';
+import { type NodeRoot, type Processes, systemProcesses } from '@orrery/runtime';
 import { writeAtomically } from './atomic-payload.driver.ts';
 import { HostMounter } from './host-mounter.driver.ts';
 import { handleOnly, isMissing, isRoot, mayMount, pathOf, unlessMissing } from './machine-files.driver.ts';
@@ -28,6 +28,8 @@ export interface HostVolumesOptions {
   readonly processes?: Processes;
   /** The pods are simulated: no server and no device is mounted for them. */
   readonly simulated?: boolean;
+  /** Where the node has hostPaths of its own. */
+  readonly root?: NodeRoot;
 }
 
 const hostLinks: Links = {
@@ -127,6 +129,10 @@ export class HostVolumes implements VolumeDriver {
     } finally {
       await handle.close();
     }
+  }
+
+  async locate(hostPath: string): Promise<string> {
+    return (await this.options.root?.resolve(hostPath)) ?? hostPath;
   }
 
   async kindOf(path: string): Promise<PathKind> {

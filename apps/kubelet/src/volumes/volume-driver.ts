@@ -52,6 +52,8 @@ export interface VolumeDriver {
   /** The same for a file that a container has written: undefined for all but a plain file within `folder`. Left out: no file is found. */
   readInside?(folder: string, path: string, bytesMax: number): Promise<Uint8Array | undefined>;
   kindOf(path: string): Promise<PathKind>;
+  /** Where a hostPath is stored, which differs for a node with a root directory of its own. */
+  locate?(hostPath: string): Promise<string>;
   /** Where `path` below `folder` really is; undefined where symbolic links lead out of `folder`. */
   resolveInside(folder: string, path: string): Promise<string | undefined>;
   /** Names in a folder, sorted; empty where there is none. */

@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { MemoryBroker, Subjects } from '@orrery/bus';
 import { type ClusterLayout, layoutIn, machineCniFolder, networkOf } from '@orrery/cluster';
 import {
@@ -8,6 +9,7 @@ import {
 } from '@orrery/container-runtime';
 import { InProcessCriEndpoint } from '@orrery/cri';
 import { removeServiceRules } from '@orrery/kube-proxy';
+import { HostVolumes } from '@orrery/kubelet';
 import { IptablesPacketFilter } from '@orrery/packet-filter';
 import { cleanupPodNetwork, cniFile, IpNodeNetwork, podNetworkSettings } from '@orrery/pod-network';
 import { createLogger, FileDisk, forEachBounded, type Host, systemHost, systemProcesses } from '@orrery/runtime';
@@ -22,6 +24,8 @@ import { withOwnCgroup } from '../node-bootstrap/plan-node.ts';
 /** Pods that are removed at once: each mostly waits for programs of its own. */
 const removalsMax = 16;
 const nodesAtOnceMax = 4;
+/** A plugin from elsewhere may need the API server, which has stopped, to release a pod's address. */
+const foreignPluginTimeoutMs = 10_000;
 
 /** Containers, mounts and namespaces; then service rules and the network, unless they are another cluster's. The result says what may be left. */
 export async function cleanMachine(layout: ClusterLayout): Promise<string | undefined> {
@@ -44,8 +48,13 @@ async function cleanNodes(layout: ClusterLayout): Promise<void> {
     // Network plugins need a namespace to give addresses back in, also after the machine has restarted.
     if (own) await ensureNamespaces(systemProcesses, node, own);
     const settings = containerRuntimeSettings({ containers: 'runc', layout: layoutIn(network, layout), network }, node);
-    await removeContainers(last.joined ? withOwnCgroup(settings) : settings, host(`container-runtime-${node}`));
+    await removeContainers(
+      last.joined ? withOwnCgroup(settings) : settings,
+      network,
+      host(`container-runtime-${node}`),
+    );
     if (own) await removeNamespaces(systemProcesses, own);
+    if (own?.root) await shutDownRoot(own.root.folder);
     // With its configuration the node would be Ready at the next start before it has a network.
     await new FileDisk(layout.node(node).cniConfig).remove(cniFile);
   });
@@ -54,6 +63,13 @@ async function cleanNodes(layout: ClusterLayout): Promise<void> {
   if (!network.hosts) return cleanSingleNode(layout, network, node, host(`pod-network-${node}`));
   await closeUplink(systemProcesses, new FileDisk(layout.root), network);
   await new IpNodeNetwork(systemProcesses).removeLink(machineBridge);
+}
+
+/** As a reboot would: what privileged pods have mounted goes, and so does the content of /run. */
+async function shutDownRoot(folder: string): Promise<void> {
+  const files = new HostVolumes();
+  await files.unmount(folder);
+  await files.remove(join(folder, 'run'));
 }
 
 /** The rules and devices of a node that is the machine itself. */
@@ -74,7 +90,12 @@ async function cleanSingleNode(
 }
 
 /** Asks a runtime, started for this only, to remove every pod sandbox with its containers. */
-async function removeContainers({ nodeName: node, driver }: ContainerRuntimeSettings, host: Host): Promise<void> {
+async function removeContainers(
+  { nodeName: node, driver }: ContainerRuntimeSettings,
+  { cni }: ClusterNetwork,
+  host: Host,
+): Promise<void> {
+  const runc = driver as RuncDriverConfig;
   const endpoint = new InProcessCriEndpoint();
   const broker = new MemoryBroker({ timers: host.timers, logger: host.logger });
   const bus = broker.connect();
@@ -84,7 +105,7 @@ async function removeContainers({ nodeName: node, driver }: ContainerRuntimeSett
       nodeName: node,
       endpoint,
       streaming: undefined,
-      driver: driver as RuncDriverConfig,
+      driver: cni ? { ...runc, cni: { ...runc.cni, abandonAfterMs: foreignPluginTimeoutMs } } : runc,
     },
     { host, bus, subjects: new Subjects('down'), instance: node },
     { processId: process.pid, version: ORRERY_VERSION },

@@ -54,7 +54,7 @@ export async function up({ values, operands, terminal }: Call<typeof upFlags>): 
   const context = merges ? await mergeKubeconfig(cluster, terminal) : undefined;
   if (options.cni)
     terminal.note(
-      `the nodes wait for a network plugin's configuration in ${options.nodes > 1 ? cluster.node('NODE').cniConfig : machineCniFolder}`,
+      `the nodes stay NotReady until you apply a network plugin's manifests, or put its configuration in ${options.nodes > 1 ? cluster.node('NODE').cniConfig : machineCniFolder}`,
     );
   const ending = ephemeral && !values.detach && pid !== undefined ? stayUntilSignal(pid) : undefined;
 

@@ -118,7 +118,7 @@ export function networkOf(
     ...network,
     loadBalancerCidr,
     gatewayIp: machineIp,
-    hosts: nodeHosts(nodes, layout, dualStack),
+    hosts: nodeHosts(nodes, layout, dualStack, cni),
     ...(dualStack && { ipv6: { ...ipv6Network, gatewayIp: machineIpv6 } }),
   };
 }

@@ -17,13 +17,17 @@ export function nodeHosts(
   nodes: readonly string[],
   layout: ClusterLayout,
   dualStack = false,
+  cni?: 'none',
 ): Record<string, NodeHost> {
   return Object.fromEntries(
     nodes.map((node, index) => {
-      const { root } = layout.node(node);
+      const { root, pods } = layout.node(node);
       const namespaces = { network: join(root, 'net'), uts: join(root, 'uts') };
       const second = dualStack && { ipv6Address: `fd00:10:243::${index + 1}` };
-      return [node, { address: `10.243.0.${index + 1}`, ...second, namespaces }];
+      // The kubelet maps hostPaths of these names to the same directories.
+      const aliases = { '/var/lib/kubelet': pods, '/var/log': join(pods, 'var-log') };
+      const files = cni && { root: { folder: join(root, 'root'), aliases } };
+      return [node, { address: `10.243.0.${index + 1}`, ...second, namespaces, ...files }];
     }),
   );
 }

@@ -1,4 +1,5 @@
 import type { TracingConfig } from '../tracing/tracing-config.ts';
+import type { NodeRootSettings } from '@orrery/runtime';
 import type { ClusterCertificates } from './cluster-certificates.ts';
 import type { ClusterLayout } from './cluster-layout.ts';
 
@@ -95,6 +96,8 @@ export interface NodeHost {
   readonly ipv6Address?: string;
   /** Files to which its namespaces are bound. */
   readonly namespaces: { readonly network: string; readonly uts: string };
+  /** With a network plugin from elsewhere, whose files the nodes cannot share. */
+  readonly root?: NodeRootSettings;
 }
 
 /** What a user may do in the API. */

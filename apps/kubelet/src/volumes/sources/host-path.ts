@@ -20,7 +20,8 @@ export function hostPathPlugin({ driver, folders, logFolder }: VolumeTools): Vol
     async setUp(order) {
       const { path: named = '', type = '' } = sourcesOf(order).hostPath ?? {};
       const logs = driver.links && (await logFolder.volumeOf(named, driver));
-      const path = logs?.path ?? pathOnNode(named, folders.root);
+      const mapped = pathOnNode(named, folders.root);
+      const path = logs?.path ?? (await driver.locate?.(mapped)) ?? mapped;
       // Plugins count on these, which a node without pods and plugins has not made yet.
       if (path === folders.pods() || path === `${folders.root}/plugins`) await driver.makeFolder(path);
       if (type !== '') await checkType(driver, path, type);
