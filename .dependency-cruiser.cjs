@@ -59,7 +59,7 @@ module.exports = {
         pathNot: [
           '^$1/',
           '^(apps|libs)/[^/]+/src/(index|basics|objects|yaml|simulation|http|cri|etcd|nest|main)\\.ts$',
-          '^libs/(proto/src/(chaos|otlp|csi|dra|device-plugin|plugin-registration)|grpc/src/plugins|cluster/src/(events|manifests))\\.ts$',
+          '^libs/(proto/src/(chaos|otlp|csi|dra|device-plugin|plugin-registration)|grpc/src/plugins|cluster/src/(events|manifests|monitoring))\\.ts$',
         ],
       },
     },

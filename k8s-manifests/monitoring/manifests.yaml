@@ -207,6 +207,14 @@ spec:
           annotations:
             summary: The PVC {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} has less than 10 % free.
             description: Expand it, or delete data.
+        - alert: OrreryLogsDropped
+          expr: sum by (cluster, node, destination) (increase(orrery_log_collector_records_dropped_total{orrery_service="log-collector"}[10m])) > 0
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: Log records of {{ $labels.node }} for {{ $labels.destination }} were dropped.
+            description: The destination rejected them, or the buffer was full. Check "orrery logs log-collector".
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -1814,7 +1822,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max(jetstream_consumer_num_pending{cluster=\"$cluster\", orrery_service=\"nats\"})",
+              "expr": "max(jetstream_consumer_num_pending{cluster=\"$cluster\", orrery_service=\"nats\"}) or max(jetstream_stream_consumer_count{cluster=\"$cluster\", orrery_service=\"nats\"}) == 0",
               "legendFormat": "longest backlog"
             }
           ],
@@ -3134,6 +3142,166 @@ data:
           "gridPos": {
             "x": 16,
             "y": 27,
+            "w": 8,
+            "h": 8
+          }
+        },
+        {
+          "id": 16,
+          "type": "row",
+          "title": "Log collector",
+          "collapsed": false,
+          "panels": [],
+          "gridPos": {
+            "x": 0,
+            "y": 35,
+            "w": 24,
+            "h": 1
+          }
+        },
+        {
+          "id": 17,
+          "type": "timeseries",
+          "title": "Records",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "ops",
+              "min": 0
+            },
+            "overrides": []
+          },
+          "options": {
+            "legend": {
+              "showLegend": true,
+              "displayMode": "list",
+              "placement": "bottom"
+            },
+            "tooltip": {
+              "mode": "multi"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "sum by (cluster) (rate(orrery_log_collector_records_read_total{cluster=\"$cluster\", orrery_service=\"log-collector\"}[$__rate_interval]))",
+              "legendFormat": "read"
+            },
+            {
+              "refId": "B",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "sum by (destination) (rate(orrery_log_collector_records_sent_total{cluster=\"$cluster\", orrery_service=\"log-collector\"}[$__rate_interval]))",
+              "legendFormat": "sent to {{destination}}"
+            },
+            {
+              "refId": "C",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "sum by (destination) (rate(orrery_log_collector_records_dropped_total{cluster=\"$cluster\", orrery_service=\"log-collector\"}[$__rate_interval]))",
+              "legendFormat": "dropped for {{destination}}"
+            }
+          ],
+          "gridPos": {
+            "x": 0,
+            "y": 36,
+            "w": 8,
+            "h": 8
+          }
+        },
+        {
+          "id": 18,
+          "type": "timeseries",
+          "title": "Backlog in records",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "min": 0
+            },
+            "overrides": []
+          },
+          "options": {
+            "legend": {
+              "showLegend": true,
+              "displayMode": "list",
+              "placement": "bottom"
+            },
+            "tooltip": {
+              "mode": "multi"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "sum by (destination) (orrery_log_collector_backlog_records{cluster=\"$cluster\", orrery_service=\"log-collector\"})",
+              "legendFormat": "{{destination}}"
+            }
+          ],
+          "gridPos": {
+            "x": 8,
+            "y": 36,
+            "w": 8,
+            "h": 8
+          }
+        },
+        {
+          "id": 19,
+          "type": "timeseries",
+          "title": "Buffer",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "bytes",
+              "min": 0
+            },
+            "overrides": []
+          },
+          "options": {
+            "legend": {
+              "showLegend": true,
+              "displayMode": "list",
+              "placement": "bottom"
+            },
+            "tooltip": {
+              "mode": "multi"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "topk(20, orrery_log_collector_buffer_bytes{cluster=\"$cluster\", orrery_service=\"log-collector\"})",
+              "legendFormat": "{{node}}"
+            }
+          ],
+          "gridPos": {
+            "x": 16,
+            "y": 36,
             "w": 8,
             "h": 8
           }

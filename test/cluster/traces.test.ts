@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { inspect } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { ConfigMap, Deployment, Pod, Secret } from '@orrery/api/objects';
@@ -41,7 +42,7 @@ async function post(cluster: TestCluster, resource: string, object: object, trac
     traceParent,
   });
   const response = bus.requestMany(subjects.api('system:admin'), apiv1.Request.encode(request).finish());
-  await cluster.settle(Array.fromAsync(response));
+  await cluster.settle(Readable.from(response).toArray());
 }
 
 async function runPod(cluster: TestCluster, name: string, traceParent: string): Promise<void> {

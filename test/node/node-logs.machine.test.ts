@@ -96,6 +96,3 @@ it("drops the links of an earlier run's containers, and leaves the host's /var/l
   await machine.shell(retried(`[ "${links}" = "shipper_default_main-${id}.log" ]`), kubectlPath());
   expect(await hostLogs()).toBe('.\n./journal\n./journal/file\n./machine-id\n./pods\n./pods/file');
 });
-it('TEMP rsyslog', async () => {
-  await machine.shell('bash /work/team/scratch/logs/rsyslog-steps.sh "$1" "$2" > /work/team/scratch/logs/rsyslog.out 2>&1 || true', kubectlPath(), machine.data);
-});

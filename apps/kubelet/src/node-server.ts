@@ -36,7 +36,7 @@ export class NodeServer implements CertificateHolder<Pick<KubeletConfig, 'https'
     if (https) this.server?.renewCertificates(https);
   }
 
-  async metricsPage(path: string): Promise<string | undefined> {
+  async readMetricsPage(path: string): Promise<string | undefined> {
     switch (path) {
       case '/metrics':
         return this.api?.metrics();

@@ -68,7 +68,7 @@ export interface Measured {
 /** A provider whose metrics take I/O to read, or have several paths. Found as `HealthCheck` is; a service has at most one. */
 export interface MetricsPages {
   /** The whole page in the Prometheus text format; `undefined` for a path that it does not serve. */
-  metricsPage(path: string): Promise<string | undefined>;
+  readMetricsPage(path: string): Promise<string | undefined>;
 }
 
 /** A provider that leads a service of several instances, found as `HealthCheck` is. */

@@ -178,9 +178,13 @@ describe('the bus', () => {
 });
 
 describe('an experiment', () => {
+  let own: TestCluster;
+  beforeAll(async () => {
+    own = await startCluster();
+  });
+  afterAll(() => own.close());
+
   it('shows its phase, probes and verdict on the API server', async () => {
-    await using started = new AsyncDisposableStack();
-    const own = started.adopt(await startCluster(), (one) => one.close());
     const values = () => metricValues(own.metrics('apiserver-1'));
     const phase = (name: string) => values().get(`orrery_chaos_experiment_phase{experiment="slow",phase="${name}"}`);
     const faults = [{ kind: 'delay', service: 'scheduler', duration: '20s' } as const];

@@ -30,5 +30,8 @@ export function countText(count: number, noun: string): string {
 
 /** Errors of the command line begin in lower case. Only a plain word is capitalized, since a message may begin with a name. */
 export function sentence(message: string): string {
-  return message.replace(/^(the|there|no|nothing|invalid|revision) /, (word) => word.charAt(0).toUpperCase() + word.slice(1));
+  return message.replace(
+    /^(the|there|no|nothing|invalid|revision) /,
+    (word) => word.charAt(0).toUpperCase() + word.slice(1),
+  );
 }

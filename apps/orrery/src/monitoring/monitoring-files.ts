@@ -31,7 +31,8 @@ export function monitoringFiles(setup: MonitoringSetup): Record<string, string> 
 /** Prometheus resolves paths against the directory of this file. */
 function prometheusConfiguration({ cluster, scrapePort, intervalSeconds }: MonitoringSetup): object {
   const interval = `${intervalSeconds}s`;
-  const authorization = { credentials_file: 'token' };
+  // The HTTP service discovery of Prometheus 2.42 has no default for `type`.
+  const authorization = { type: 'Bearer', credentials_file: 'token' };
   return {
     global: { scrape_interval: interval, evaluation_interval: interval },
     rule_files: ['rules.yml'],

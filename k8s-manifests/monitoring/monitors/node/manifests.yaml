@@ -18,6 +18,8 @@ spec:
       port: 9080
     - name: container-runtime
       port: 9081
+    - name: log-collector
+      port: 9082
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
@@ -135,6 +137,23 @@ spec:
           regex: .*-([0-9]+)
           targetLabel: node
           replacement: node-$1
+    - port: log-collector
+      relabelings:
+        - sourceLabels:
+            - __meta_kubernetes_namespace
+          targetLabel: cluster
+        - targetLabel: orrery_service
+          replacement: log-collector
+        - sourceLabels:
+            - __meta_kubernetes_pod_name
+          regex: .*-([0-9]+)
+          targetLabel: instance
+          replacement: log-collector-node-$1
+        - sourceLabels:
+            - __meta_kubernetes_pod_name
+          regex: .*-([0-9]+)
+          targetLabel: node
+          replacement: node-$1
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -159,3 +178,4 @@ spec:
       ports:
         - port: 9080
         - port: 9081
+        - port: 9082

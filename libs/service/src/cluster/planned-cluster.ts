@@ -1,5 +1,5 @@
-import type { TracingConfig } from '../tracing/tracing-config.ts';
 import type { NodeRootSettings } from '@orrery/runtime';
+import type { TracingConfig } from '../tracing/tracing-config.ts';
 import type { ClusterCertificates } from './cluster-certificates.ts';
 import type { ClusterLayout } from './cluster-layout.ts';
 

@@ -55,13 +55,13 @@ export class InstanceStatus {
 
   /** What a scrape of `path` returns; `undefined` if there is no such page. */
   async metricsPage(path: string): Promise<string | undefined> {
-    const own = await providersOf(this.modules).find(hasMetricsPages)?.metricsPage(path);
+    const own = await providersOf(this.modules).find(hasMetricsPages)?.readMetricsPage(path);
     return own ?? (path === '/metrics' ? this.metrics() : undefined);
   }
 }
 
 function hasMetricsPages(candidate: object): candidate is MetricsPages {
-  return 'metricsPage' in candidate;
+  return 'readMetricsPage' in candidate;
 }
 
 function isReplica(candidate: object): candidate is Replica {

@@ -85,7 +85,8 @@ export const busBoard: Board = {
         needs: 'NATS',
         queries: {
           consumers: `max(jetstream_stream_consumer_count${nats})`,
-          'longest backlog': `max(jetstream_consumer_num_pending${nats})`,
+          // Services in one process read the log without a JetStream consumer.
+          'longest backlog': `max(jetstream_consumer_num_pending${nats}) or max(jetstream_stream_consumer_count${nats}) == 0`,
         },
       },
     ],

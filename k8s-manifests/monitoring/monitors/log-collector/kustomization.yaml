@@ -1,0 +1,5 @@
+# Written by `npm run manifests` from tools/deploy.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - manifests.yaml
