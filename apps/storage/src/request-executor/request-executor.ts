@@ -56,6 +56,8 @@ export class RequestExecutor {
   readonly #stopping = new AbortController();
   readonly #leader: LeaderCall;
   readonly #membership: Membership;
+  /** By request id. A client that repeats a request while the disk is slow must not double the disk's work. */
+  readonly #proposed = new Map<string, Promise<StorageResult>>();
 
   constructor(private readonly parts: RequestExecutorParts) {
     this.#leader = new LeaderCall(parts, this.#stopping.signal);
@@ -169,7 +171,14 @@ export class RequestExecutor {
 
   #propose(request: storagev1.Request, encoded?: Uint8Array): Promise<StorageResult> {
     const { node, clock } = this.parts;
-    return node.propose(encodeRequest(clock.now(), encoded ?? encodeStorageRequest(request)));
+    const { requestId } = request;
+    const earlier = this.#proposed.get(requestId);
+    if (earlier) return earlier;
+    const result = node.propose(encodeRequest(clock.now(), encoded ?? encodeStorageRequest(request)));
+    if (requestId === '') return result;
+    this.#proposed.set(requestId, result);
+    void result.then(() => this.#proposed.delete(requestId));
+    return result;
   }
 
   /** What would exceed the quota is refused, and has an alarm raised that refuses the rest until an operator has made space. */
