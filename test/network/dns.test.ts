@@ -8,6 +8,7 @@ import { ConfigMap, EndpointSlice, Service } from '@orrery/api/objects';
 import { BusApiClient } from '@orrery/client';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import packet from 'dns-packet';
+import { publishKubeDns } from '../../apps/dns/src/kube-dns/publish-kube-dns.ts';
 import { metricValues } from '../cluster/services/metric-values.ts';
 import { loopbackDns } from '../support/obedient-machine.ts';
 
@@ -275,5 +276,22 @@ describe('the Service kube-dns', () => {
     await write(cluster.api.delete(Service, kubeDns));
     await cluster.time.advance('2s');
     expect(await endpoints()).toMatchObject([{ addresses: ['10.244.0.1'] }]);
+  });
+});
+
+describe('publishing kube-dns with a cache that lacks the Service', () => {
+  const nothing = { get: () => undefined };
+  const publish = (serviceIp: string) =>
+    cluster.settle(
+      publishKubeDns(cluster.api, { services: nothing, slices: nothing } as never, {
+        serviceIp,
+        advertiseAddress: '127.0.0.1',
+        ports: { udp: udpPort, tcp: tcpPort },
+      }),
+    );
+
+  it('does not report its own cluster IP as taken', async () => {
+    const service = await cluster.settle(cluster.api.get(Service, kubeDns));
+    await expect(publish(service?.spec.clusterIP ?? '')).resolves.toBeUndefined();
   });
 });

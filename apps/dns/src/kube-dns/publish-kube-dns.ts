@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Draft, EndpointSlice, isAlreadyExists, isNotFound, Service } from '@orrery/api/objects';
+import { type Draft, EndpointSlice, isAlreadyExists, isInvalid, isNotFound, Service } from '@orrery/api/objects';
 import type { ApiClient } from '@orrery/client';
 import type { Transport } from '../messages/query.ts';
 import type { KnownObjects } from '../zone/cluster-zone.ts';
@@ -38,9 +38,15 @@ async function createService(api: ApiClient, clusterIP: string): Promise<Service
       spec: { clusterIP, ports: portsOf({ udp: 53, tcp: 53 }) },
     });
   } catch (error) {
-    if (isAlreadyExists(error)) return undefined;
+    // The cluster IP is allocated before the name is checked.
+    if (isAlreadyExists(error) || (isInvalid(error) && (await exists(api)))) return undefined;
     throw error;
   }
+}
+
+async function exists(api: ApiClient): Promise<boolean> {
+  const { namespace, name } = kubeDnsKey;
+  return (await api.list(Service, { namespace, fieldSelector: `metadata.name=${name}` })).items.length > 0;
 }
 
 function sliceOf({ metadata: { name, uid }, spec }: Service, place: ServerPlace): Draft<EndpointSlice> {
