@@ -87,7 +87,13 @@ describe('planPod', () => {
       {},
       [],
     ],
-    ['a lost sandbox is replaced', testPod(), deadSandbox(testRuntime(endedRun('web', 137))), {}, ['sandbox 1']],
+    [
+      'a lost sandbox is replaced',
+      testPod(),
+      deadSandbox(testRuntime(endedRun('web', 137))),
+      {},
+      ['killPod', 'sandbox 1'],
+    ],
     [
       'after what still runs was stopped',
       testPod(),

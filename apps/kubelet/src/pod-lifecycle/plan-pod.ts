@@ -142,7 +142,8 @@ class PodPlanner {
       this.actions.push({ kind: 'killPod' });
       return;
     }
-    const leftovers = previous?.ready || runtime.containers.some((container) => container.state === 'running');
+    // A sandbox that has died keeps its IP address and host ports until it is stopped.
+    const leftovers = previous !== undefined || runtime.containers.some((container) => container.state === 'running');
     if (leftovers) this.actions.push({ kind: 'killPod' });
     this.actions.push({ kind: 'createSandbox', attempt: previous ? previous.attempt + 1 : 0 });
   }
