@@ -16,6 +16,8 @@ export function cniConfiguration({ bridge, podCidrs, mtu, addressesFolder }: Cni
   const configuration = {
     cniVersion: '1.0.0',
     name: 'orrery',
+    // CRI-O calls CHECK, in which the bandwidth plugin 1.1 panics for a pod without limits.
+    disableCheck: true,
     plugins: [
       {
         type: 'bridge',
