@@ -101,6 +101,19 @@ it("the host has a route to a pod outside its node's CIDR for as long as the pod
   expect(await machine.fetch('http://10.244.202.2:8080/')).toBe('two');
 });
 
+it("probes come from the node, which a plugin's NetworkPolicies exempt", async () => {
+  const dropForwarded = 'nsenter --net="$1" iptables --insert FORWARD --source 10.243.0.254 --jump DROP';
+  await machine.shell(dropForwarded, join(machine.data, 'nodes/node-1/net'));
+  const probes = {
+    startupProbe: { tcpSocket: { port: 8080 }, periodSeconds: 1, failureThreshold: 60 },
+    readinessProbe: { httpGet: { port: 8080 }, periodSeconds: 1 },
+  };
+  await machine.apply(webPod('probed', 'node-1', {}, probes));
+  expect(await machine.kubectl('wait', '--for=condition=Ready', 'pod/probed', '--timeout=60s')).toContain(
+    'condition met',
+  );
+});
+
 it('down leaves nothing on the host, although the plugin fails without the API server', async () => {
   expect(await machine.state()).toContain('example-cni/mounted');
   succeeded(await machine.orrery('down'));

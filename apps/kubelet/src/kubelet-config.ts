@@ -22,6 +22,8 @@ export interface KubeletConfig {
   readonly hasCloudProvider?: boolean;
   /** File of the node's network namespace, where the kubelet listens. Default: that of this process. */
   readonly networkNamespace?: string;
+  /** All probes connect from `networkNamespace`, at the cost of a process each. Default: only those of loopback addresses. */
+  readonly probesFromNode?: boolean;
   /** The cgroup below which the node's pods are. Default `/orrery`. */
   readonly cgroupRoot?: string;
   /** Labels of the node besides the standard ones; kept up to date on an existing node. */

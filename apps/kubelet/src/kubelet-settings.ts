@@ -26,6 +26,7 @@ export interface KubeletSettings
     | 'capacity'
     | 'cgroupRoot'
     | 'networkNamespace'
+    | 'probesFromNode'
     | 'clusterDns'
     | 'clusterDomain'
     | 'nodeStatusIntervalMs'
@@ -68,7 +69,8 @@ export function kubeletSettings(cluster: PlannedCluster, node: string): KubeletS
     hasCloudProvider: (cluster.cloudProvider ?? 'none') !== 'none',
     nodeIp: own?.address ?? (real ? network.gatewayIp : '127.0.0.1'),
     ...(own && { networkNamespace: own.namespaces.network, cgroupRoot: `/orrery/${node}` }),
-    ...(own?.root && { nodeRoot: own.root }),
+    // Another plugin's NetworkPolicies exempt the node, but not the host.
+    ...(own?.root && { nodeRoot: own.root, probesFromNode: true }),
     criSocket: paths.criSocket,
     ...(cluster.runtimeSocket !== undefined && { isRuntimeExternal: true }),
     simulated: !real,

@@ -102,7 +102,7 @@ export async function startNodeParts(base: NodeBase): Promise<NodeParts> {
     volumes,
     statuses,
     syncCauses: new SyncCauses(host, nodeName),
-    probeNetwork: config.probeNetwork ?? (await hostProbeNetwork(config.networkNamespace)),
+    probeNetwork: config.probeNetwork ?? (await hostProbeNetwork(config)),
     probeMetrics: new ProbeMetrics(),
     counters: new PodCounters(base.metrics),
     durations,
@@ -145,7 +145,7 @@ function sandboxSettings({ config, policy, facts }: NodeBase, driver: NodePolicy
   };
 }
 
-async function hostProbeNetwork(networkNamespace: string | undefined): Promise<ProbeNetwork> {
+async function hostProbeNetwork({ networkNamespace, probesFromNode }: KubeletConfig): Promise<ProbeNetwork> {
   const { HostProbeNetwork } = await import('./probes/host-probe-network.driver.ts');
-  return new HostProbeNetwork(networkNamespace);
+  return new HostProbeNetwork(networkNamespace, probesFromNode);
 }

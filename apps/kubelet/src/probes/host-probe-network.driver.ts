@@ -13,13 +13,16 @@ const redirectsMax = 10;
 
 /** Probes over the machine's network, with the error texts that Go's client has. */
 export class HostProbeNetwork implements ProbeNetwork {
-  /** `nodeNetwork`: file of the node's network namespace, where that is not the machine's. */
-  constructor(private readonly nodeNetwork?: string) {}
+  /** `nodeNetwork`: file of the node's network namespace, where that is not the machine's. `isAlwaysUsed`: not only for its loopback addresses. */
+  constructor(
+    private readonly nodeNetwork?: string,
+    private readonly isAlwaysUsed = false,
+  ) {}
 
   async http(probe: HttpProbe): Promise<{ status: number; body: string }> {
     let url = new URL(`${probe.scheme.toLowerCase()}://${hostText(probe.host)}:${probe.port}${probe.path}`);
     for (let redirects = 0; redirects < redirectsMax; redirects++) {
-      const answer = await get(url, probe, await this.onNodeLoopback(probe.host, portOf(url), probe.timeoutMs));
+      const answer = await get(url, probe, await this.fromNode(probe.host, portOf(url), probe.timeoutMs));
       if (answer.location === undefined) return answer;
       const next = new URL(answer.location, url);
       if (next.hostname !== url.hostname) return answer;
@@ -29,7 +32,7 @@ export class HostProbeNetwork implements ProbeNetwork {
   }
 
   async tcp({ host, port, timeoutMs }: TcpProbe): Promise<void> {
-    const connected = await this.onNodeLoopback(host, port, timeoutMs);
+    const connected = await this.fromNode(host, port, timeoutMs);
     if (connected) return void connected.destroy();
     return new Promise((resolve, reject) => {
       const socket = connect({ host, port });
@@ -42,9 +45,10 @@ export class HostProbeNetwork implements ProbeNetwork {
     });
   }
 
-  grpc({ host, port, service, timeoutMs }: GrpcProbe): Promise<void> {
+  async grpc({ host, port, service, timeoutMs }: GrpcProbe): Promise<void> {
+    const socket = await this.fromNode(host, port, timeoutMs);
     return new Promise((resolve, reject) => {
-      const session = connectHttp2(`http://${hostText(host)}:${port}`);
+      const session = connectHttp2(`http://${hostText(host)}:${port}`, socket && { createConnection: () => socket });
       const fail = (message: string) => {
         session.destroy();
         reject(new Error(message));
@@ -72,9 +76,13 @@ export class HostProbeNetwork implements ProbeNetwork {
   }
 
   /** A probe that names a loopback address means the node's, where a pod with `hostNetwork` listens. `undefined` where the machine can connect itself. */
-  private async onNodeLoopback(host: string, port: number, timeoutMs: number): Promise<Socket | undefined> {
+  private async fromNode(host: string, port: number, timeoutMs: number): Promise<Socket | undefined> {
     const isLoopback = /^(localhost|::1|127(\.\d+){3})$/.test(host);
-    return isLoopback && this.nodeNetwork ? connectIn(this.nodeNetwork, host, port, timeoutMs) : undefined;
+    if (this.nodeNetwork === undefined || !(isLoopback || this.isAlwaysUsed)) return undefined;
+    return connectIn(this.nodeNetwork, host, port, timeoutMs).catch((cause: Error) => {
+      const code = /\bE(CONNREFUSED|HOSTUNREACH)\b/.exec(cause.message)?.[0];
+      throw code ? new Error(dialText(Object.assign(cause, { code }), host, port), { cause }) : cause;
+    });
   }
 }
 
