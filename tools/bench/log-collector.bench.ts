@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { appendFileSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -32,7 +32,7 @@ export const logCollector: Benchmark = {
     const cpuBefore = processorSeconds(collector);
     const lines = containers * linesPerContainer;
     progress(`shipping ${lines} lines`);
-    renameSync(staged, podFolder);
+    for (const name of readdirSync(staged)) renameSync(join(staged, name), join(podFolder, name));
     let peakMb = idleMb;
     for (const deadline = performance.now() + timeoutMs; sink.counted.lines < lines; await sleep(100)) {
       if (performance.now() > deadline) throw new Error(`only ${sink.counted.lines} of ${lines} lines arrived`);
@@ -67,9 +67,9 @@ async function createPod(cluster: OrreryCluster): Promise<string> {
       metadata: { namespace: 'default', name: 'orders', labels, annotations },
       spec,
     });
-    const logs = join(cluster.folder, 'nodes/node-1/logs');
+    const logs = join(cluster.folder, 'nodes/node-1/logs', `default_orders_${metadata.uid}`);
     mkdirSync(logs, { recursive: true });
-    return join(logs, `default_orders_${metadata.uid}`);
+    return logs;
   } finally {
     api.close();
   }
