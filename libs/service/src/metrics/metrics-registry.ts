@@ -77,6 +77,8 @@ export class Series<V extends { lines(options: MetricOptions, labels: LabelValue
   implements Metric
 {
   private readonly values = new Map<string, { readonly labels: LabelValues; readonly value: V }>();
+  /** A cache of `values`, label by label: joining and hashing the labels would cost more than the counting. */
+  private found = branch<V>();
   private readonly overflow: V;
 
   constructor(
@@ -89,23 +91,47 @@ export class Series<V extends { lines(options: MetricOptions, labels: LabelValue
 
   /** The value for these labels; the same again for the same labels. */
   of(...labels: string[]): V {
-    const key = labels.length === 1 ? (labels[0] as string) : labels.join('\0');
-    const known = this.values.get(key);
-    if (known !== undefined) return known.value;
-    if (this.values.size >= seriesMax) return this.overflow;
-    const value = this.make();
-    this.values.set(key, { labels, value });
-    return value;
+    let at: Branch<V> | undefined = this.found;
+    for (let index = 0; at !== undefined && index < labels.length; index++) at = at.next?.get(labels[index] as string);
+    return at?.value ?? this.find(labels);
   }
 
   /** The value for these labels is shown no more. */
   forget(...labels: string[]): void {
-    this.values.delete(labels.join('\0'));
+    if (this.values.delete(labels.join('\0'))) this.found = branch();
   }
 
   *lines(): Iterable<string> {
     for (const { labels, value } of this.values.values()) yield* value.lines(this.options, labels);
   }
+
+  private find(labels: LabelValues): V {
+    const key = labels.join('\0');
+    let value = this.values.get(key)?.value;
+    if (value === undefined) {
+      if (this.values.size >= seriesMax) return this.overflow;
+      value = this.make();
+      this.values.set(key, { labels, value });
+    }
+    let at = this.found;
+    for (const label of labels) {
+      at.next ??= new Map();
+      const next = at.next.get(label) ?? branch();
+      at.next.set(label, next);
+      at = next;
+    }
+    at.value = value;
+    return value;
+  }
+}
+
+interface Branch<V> {
+  value: V | undefined;
+  next: Map<string, Branch<V>> | undefined;
+}
+
+function branch<V>(): Branch<V> {
+  return { value: undefined, next: undefined };
 }
 
 /** What a metric is asked for once and then kept: a series that nobody has counted in is not shown. */
