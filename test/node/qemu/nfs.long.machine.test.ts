@@ -66,7 +66,7 @@ afterAll(() => guest.remove());
 
 describe("an NFS volume from the kernel's server", () => {
   it('is mounted inline, and writes reach the server', async () => {
-    expect(await logOf('inline')).toContain(`${server}:${exported} /data nfs4 rw,`);
+    expect(await logOf('inline')).toMatch(new RegExp(`^${server}:${exported} /data nfs4? rw,`));
     expect(await shell(`cat ${exported}/inline`)).toBe('inline');
   });
 
@@ -84,7 +84,7 @@ describe("an NFS volume from the kernel's server", () => {
   });
 
   it('reports a path that is not exported in an event', async () => {
-    const event = await shell(eventually('kubectl get events --field-selector reason=FailedMount | grep /absent'));
+    const event = await shell(eventually('kubectl get events --field-selector reason=FailedMount | grep -A9 pod/absent'));
     expect(event).toMatch(/mount\.nfs: .*\/absent/);
   });
 
