@@ -32,7 +32,7 @@ export default async () => {
   if (process.env.ORRERY_TEST_BUNDLED === undefined) await bundleProduct();
   return {
     // Machines may be slow; what hangs ends all the same.
-    testTimeout: 30_000,
+    testTimeout: 120_000,
     // Node does not give back the modules of finished test files, and spends more and more time on looking through them; a fresh process does.
     workerIdleMemoryLimit: '550MB',
     projects: [

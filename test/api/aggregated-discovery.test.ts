@@ -1,11 +1,9 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../support/https-cluster.ts';
 import { exchange } from '../support/https-exchange.ts';
 import type { ReadObject } from '../support/test-namespace.ts';
 import { HttpsRequests } from './https-requests.ts';
 import { coreResource, type NamedResource, namedResources } from './named-resources.ts';
-
-jest.setTimeout(30_000);
 
 const aggregated = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
 /** What client-go's discovery client sends. */

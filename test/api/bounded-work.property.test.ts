@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ResourceTable } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import fc from 'fast-check';
@@ -17,8 +17,6 @@ import { prepareCluster, send, sendLeading } from './bounded-work/send.ts';
 import { WorkCounter } from './bounded-work/work-counter.ts';
 import { pathOf } from './contract/faces/face.ts';
 import { sampleOf } from './contract/samples.ts';
-
-jest.setTimeout(60_000);
 
 /** Other requests: `ORRERY_SEED=… ORRERY_RUNS=…`. */
 const seed = Number(process.env.ORRERY_SEED ?? 20_260_101);

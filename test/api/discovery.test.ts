@@ -1,9 +1,7 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { type ReadObject, succeeded } from '../support/test-namespace.ts';
 import { coreResource, namedResources } from './named-resources.ts';
-
-jest.setTimeout(30_000);
 
 describe('discovery', () => {
   let cluster: TestCluster;

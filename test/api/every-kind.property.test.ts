@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { decodeProtobuf, encodeProtobuf } from '@orrery/api';
 import { type ApiObject, type ResourceInfo, ResourceTable } from '@orrery/api/objects';
 import { type RawAnswer, startCluster, type TestCluster } from '@orrery/testing';
@@ -9,8 +9,6 @@ import { Choices } from './every-kind/choices.ts';
 import { type Cause, heedCauses } from './every-kind/heed-causes.ts';
 import { lostFields } from './every-kind/lost-fields.ts';
 import { type Mutation, mutated, mutations } from './every-kind/mutation.ts';
-
-jest.setTimeout(30_000);
 
 /** Another history: `ORRERY_SEED=… ORRERY_RUNS=…`. A failure names the seed and the path that lead there again. */
 const seed = Number(process.env.ORRERY_SEED ?? 20_260_101);

@@ -1,8 +1,6 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { type ReadObject, TestNamespace } from '../support/test-namespace.ts';
-
-jest.setTimeout(30_000);
 
 const total = 400;
 /** Limits of pages between 1 and a tenth of all. */

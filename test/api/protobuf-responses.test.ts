@@ -1,11 +1,9 @@
 import { once } from 'node:events';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { decodeProtobuf, encodeWatchFrame, protobufMediaType as protobuf, protobufWatchMediaType } from '@orrery/api';
 import { WebSocket } from 'ws';
 import { HttpsCluster } from '../support/https-cluster.ts';
 import { type ExchangeOptions, exchange } from '../support/https-exchange.ts';
-
-jest.setTimeout(30_000);
 
 const json = 'application/json';
 /** What client-go's typed clients send. */

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { readYaml } from '@orrery/api/yaml';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import {
@@ -14,8 +14,6 @@ import {
   times,
 } from './bounded-work/costly-requests.ts';
 import { prepareCluster, send, sendLeading } from './bounded-work/send.ts';
-
-jest.setTimeout(60_000);
 
 let cluster: TestCluster;
 let names = 0;

@@ -1,10 +1,8 @@
 import { gunzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { encodeProtobuf, protobufMediaType } from '@orrery/api';
 import { HttpsCluster } from '../support/https-cluster.ts';
 import { type ExchangeOptions, exchange } from '../support/https-exchange.ts';
-
-jest.setTimeout(30_000);
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
 const limitRanges = '/api/v1/namespaces/default/limitranges';

@@ -1,10 +1,8 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../support/https-cluster.ts';
 import { OpenWatch, type WatchEvent } from '../support/https-exchange.ts';
 import type { ReadObject } from '../support/test-namespace.ts';
 import { HttpsRequests } from './https-requests.ts';
-
-jest.setTimeout(30_000);
 
 const label = 'watch-this-configmap';
 

@@ -1,9 +1,7 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { WebSocket } from 'ws';
 import { HttpsCluster } from '../support/https-cluster.ts';
 import { exchange, OpenWatch, type WatchEvent } from '../support/https-exchange.ts';
-
-jest.setTimeout(30_000);
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
 const streaming = 'sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true';

@@ -3,10 +3,8 @@ import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { orreryScript, User } from '../support/command-user.ts';
-
-jest.setTimeout(60_000);
 
 const user = new User();
 const squatter = createServer();

@@ -1,12 +1,10 @@
 /** @needs nats-server */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { processFacts } from '../../libs/cluster/src/process-records/process-facts.driver.ts';
 import { eventually } from '../support/eventually.ts';
 import { CommandLineCluster } from '../support/orrery-command.ts';
-
-jest.setTimeout(120_000);
 
 const cluster = new CommandLineCluster();
 /** While this file exists, a scheduler does not finish loading its plugin. */

@@ -1,8 +1,6 @@
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { orreryScript, User } from '../support/command-user.ts';
 import { EnvtestControlPlane } from './envtest-control-plane.ts';
-
-jest.setTimeout(90_000);
 
 const database = `
 apiVersion: apps/v1

@@ -1,10 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { User } from '../support/command-user.ts';
 import { EnvtestControlPlane } from './envtest-control-plane.ts';
-
-jest.setTimeout(60_000);
 
 describe("envtest's programs", () => {
   const user = new User();

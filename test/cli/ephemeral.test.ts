@@ -1,7 +1,5 @@
-import { afterAll, expect, it, jest } from '@jest/globals';
+import { afterAll, expect, it } from '@jest/globals';
 import { User, untilRemoved } from '../support/command-user.ts';
-
-jest.setTimeout(60_000);
 
 const user = new User();
 afterAll(() => user.leave());

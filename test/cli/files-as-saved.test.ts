@@ -1,9 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { orreryScript, User } from '../support/command-user.ts';
-
-jest.setTimeout(90_000);
 
 const experiment = (name: string, fault = 'clock') => `apiVersion: chaos.orrery.local/v1
 kind: Experiment

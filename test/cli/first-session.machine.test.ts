@@ -1,15 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { CronJob, Job } from '@orrery/api';
 import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
 import { formatTime, SystemTimers } from '@orrery/runtime';
 import { mastersRequest } from '../support/certificate-requests.fixture.ts';
 import { type Kubectl, kubectlVersions, triedKubectls } from '../support/kubectl-versions.ts';
 import { CommandLineCluster, run, succeeded } from '../support/orrery-command.ts';
-
-/** Rollouts of real containers with their graceful ends; nothing waits this long. */
-jest.setTimeout(120_000);
 
 const example = 'k8s-manifests/examples/hello.yaml';
 

@@ -1,13 +1,11 @@
 /** @needs dockerd, docker, podman, setpriv */
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { buildImage, busyboxFiles } from '@orrery/container-runtime';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { succeeded } from '../support/orrery-command.ts';
 import { retried, TestMachine } from '../support/test-machine.ts';
-
-jest.setTimeout(120_000);
 
 const machine = new TestMachine();
 const home = dirname(machine.data);

@@ -2,15 +2,13 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { CertificateAuthority } from '@orrery/certificates';
 import { FileDisk } from '@orrery/runtime';
 import { writeCredentials } from '../../apps/orrery/src/node-bootstrap/node-credentials.ts';
 import { processFacts } from '../../libs/cluster/src/process-records/process-facts.driver.ts';
 import { eventually } from '../support/eventually.ts';
 import { CommandLineCluster } from '../support/orrery-command.ts';
-
-jest.setTimeout(120_000);
 
 /** Accepts connections and never responds, as a frozen API server. */
 const silent = createServer((socket) => socket.on('error', () => socket.destroy()).resume());

@@ -1,10 +1,8 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { orreryScript, User } from '../support/command-user.ts';
 import { succeeded } from '../support/orrery-command.ts';
-
-jest.setTimeout(120_000);
 
 let user: User;
 beforeEach(() => {

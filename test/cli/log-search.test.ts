@@ -1,8 +1,6 @@
 /** @needs linux, kubectl, nats-server */
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { orreryScript, User } from '../support/command-user.ts';
-
-jest.setTimeout(90_000);
 
 const user = new User();
 const named = '--name=dev';

@@ -1,8 +1,6 @@
 import { existsSync } from 'node:fs';
-import { afterAll, expect, it, jest } from '@jest/globals';
+import { afterAll, expect, it } from '@jest/globals';
 import { orreryScript, User } from '../support/command-user.ts';
-
-jest.setTimeout(120_000);
 
 const user = new User();
 afterAll(() => user.leave());

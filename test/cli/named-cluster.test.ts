@@ -1,10 +1,8 @@
 /** @needs linux, script, bash */
 import { lstatSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { orreryScript, User } from '../support/command-user.ts';
-
-jest.setTimeout(60_000);
 
 describe('a cluster with a name', () => {
   const user = new User();

@@ -1,10 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it, jest } from '@jest/globals';
+import { afterAll, expect, it } from '@jest/globals';
 import { User } from '../support/command-user.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';
-
-jest.setTimeout(120_000);
 
 const user = new User();
 const up = 'up --bus memory --port 0';

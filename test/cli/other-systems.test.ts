@@ -2,12 +2,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { processFacts } from '../../libs/cluster/src/process-records/process-facts.driver.ts';
 import { orreryScript, User, untilRemoved } from '../support/command-user.ts';
 import { repository } from '../support/orrery-command.ts';
-
-jest.setTimeout(120_000);
 
 const emulation = pathToFileURL(join(repository, 'test/cli/other-system.fixture.mjs'));
 

@@ -1,10 +1,8 @@
 import { chmodSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Secret } from '@orrery/api/objects';
 import { ProcessCluster } from '../support/process-cluster.ts';
-
-jest.setTimeout(120_000);
 
 const secretValue = 'nobody-else-may-read-this';
 

@@ -1,10 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Pod } from '@orrery/api/objects';
 import { orreryScript, User } from '../support/command-user.ts';
-
-jest.setTimeout(120_000);
 
 /** A cluster in the home of a user of its own. */
 class Session {

@@ -1,11 +1,9 @@
 /** @needs nats-server */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { eventually } from '../support/eventually.ts';
 import { CommandLineCluster, succeeded } from '../support/orrery-command.ts';
-
-jest.setTimeout(120_000);
 
 interface Row {
   readonly instance: string;

@@ -1,9 +1,7 @@
 import { chownSync } from 'node:fs';
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { orreryScript, User } from '../support/command-user.ts';
 import { succeeded } from '../support/orrery-command.ts';
-
-jest.setTimeout(120_000);
 
 const nobody = 65_534;
 

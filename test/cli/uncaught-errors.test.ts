@@ -4,15 +4,13 @@ import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Pod } from '@orrery/api/objects';
 import { HttpApiClient, readKubeconfig } from '@orrery/client';
 import { SystemTimers } from '@orrery/runtime';
 import { freePort } from '@orrery/testing';
 import { eventually } from '../support/eventually.ts';
 import { CommandLineCluster, succeeded } from '../support/orrery-command.ts';
-
-jest.setTimeout(60_000);
 
 /** A scheduler plugin with the bug that a pod's name asks for, once for each pod. */
 const buggyPlugin = `

@@ -1,10 +1,8 @@
-import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, describe, expect, it } from '@jest/globals';
 import { ConfigMap, Deployment, Namespace, Pod, ReplicaSet } from '@orrery/api';
 import { PAYLOAD_BYTES_MAX } from '@orrery/bus';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { deployment } from '../support/deployment.fixture.ts';
-
-jest.setTimeout(120_000);
 
 const dataBytes = 1_000_000;
 const count = Math.ceil((1.2 * PAYLOAD_BYTES_MAX) / dataBytes);

@@ -7,7 +7,7 @@ import https from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import { afterAll, afterEach, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
 import {
   APIService,
   EndpointSlice,
@@ -24,8 +24,6 @@ import { kubeconfig, services } from '@orrery/cluster';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { balanced, ingress, keyFor } from '../support/ingress.fixture.ts';
 import { repository, run } from '../support/orrery-command.ts';
-
-jest.setTimeout(60_000);
 
 type AddOn = 'dns' | 'ingress-controller' | 'cloud-controller-manager' | 'metrics-server' | 'volume-provisioner';
 

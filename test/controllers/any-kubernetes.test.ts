@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { ConfigMap, Deployment, Namespace, Pod, ReplicaSet } from '@orrery/api';
 import { MemoryBroker, Subjects } from '@orrery/bus';
 import { controllerManagerService } from '@orrery/controller-manager';
@@ -9,8 +9,6 @@ import { schedulerService } from '@orrery/scheduler';
 import { type RunningService, type Startable, startService } from '@orrery/service';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { deployment } from '../support/deployment.fixture.ts';
-
-jest.setTimeout(60_000);
 
 const folder = mkdtempSync(join(tmpdir(), 'orrery-kubeconfig-'));
 const kubeconfig = join(folder, 'config');

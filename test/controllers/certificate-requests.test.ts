@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { CertificateSigningRequest, ClusterRoleBinding, type Draft } from '@orrery/api';
 import { CertificateAuthority, type KeyPair } from '@orrery/certificates';
 import { HttpApiClient, readKubeconfig } from '@orrery/client';
@@ -8,8 +8,6 @@ import { SystemTimers } from '@orrery/runtime';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { newSigningRequest } from '../../libs/certificates/src/signing-request.fixture.ts';
 import { nodeRequest } from '../support/certificate-requests.fixture.ts';
-
-jest.setTimeout(60_000);
 
 const services = ['storage', 'apiserver', 'controller-manager'] as const;
 const clientSigner = 'kubernetes.io/kube-apiserver-client';

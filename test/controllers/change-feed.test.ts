@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { ConfigMap, type ObjectKey, Pod } from '@orrery/api';
 import {
   type ChangeFeed,
@@ -15,8 +15,6 @@ import {
 } from '@orrery/client';
 import { ControllerRuntime, done, type Outcome, type ReconcileContext, Reconciler } from '@orrery/controller';
 import { startCluster, type TestCluster, type TestConnection } from '@orrery/testing';
-
-jest.setTimeout(30_000);
 
 let cluster: TestCluster;
 let connection: TestConnection;

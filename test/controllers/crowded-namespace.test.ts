@@ -1,8 +1,6 @@
-import { expect, it, jest } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { ConfigMap, Namespace } from '@orrery/api';
 import { startCluster } from '@orrery/testing';
-
-jest.setTimeout(60_000);
 
 const crowd = { namespace: '', name: 'crowd' };
 

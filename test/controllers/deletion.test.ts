@@ -1,8 +1,6 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ConfigMap, Namespace, Pod, ServiceAccount } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
-
-jest.setTimeout(60_000);
 
 const jobs = '/apis/batch/v1/namespaces/default/jobs';
 const controllers = '/api/v1/namespaces/default/replicationcontrollers';

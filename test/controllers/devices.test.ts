@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import {
   type Device,
   DeviceClass,
@@ -10,8 +10,6 @@ import {
   ServiceAccount,
 } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
-
-jest.setTimeout(60_000);
 
 const namespace = 'default';
 const driver = 'gpu.example.com';

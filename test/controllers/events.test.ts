@@ -1,9 +1,7 @@
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { ConfigMap, Event } from '@orrery/api';
 import { ApiEventRecorder } from '@orrery/client';
 import { startCluster, type TestCluster } from '@orrery/testing';
-
-jest.setTimeout(60_000);
 
 describe('an event recorder', () => {
   let cluster: TestCluster;

@@ -1,8 +1,6 @@
-import { describe, expect, it, jest } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { controllers } from '@orrery/controller-manager';
 import { prepared } from './tried-controller.ts';
-
-jest.setTimeout(60_000);
 
 /** More lives than any scenario needs: a controller that still writes then never comes to rest. */
 const livesMax = 40;

@@ -1,9 +1,7 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { APIService, type ApiObject, ConfigMap, Namespace, resourceType, Service } from '@orrery/api';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { SampleApiServer } from '../support/sample-api-server.ts';
-
-jest.setTimeout(60_000);
 
 const Flunder = resourceType<ApiObject>('wardle.example.com', 'v1alpha1', 'flunders');
 const manager = 'controller-manager-1';

@@ -1,10 +1,8 @@
-import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { APIService, Deployment, Event, HorizontalPodAutoscaler, Pod, Service } from '@orrery/api';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { deployment } from '../support/deployment.fixture.ts';
 import { MetricsApiServer } from './metrics-api-server.ts';
-
-jest.setTimeout(60_000);
 
 const key = { namespace: 'default', name: 'hello' };
 const packets = { name: 'packets' };

@@ -1,10 +1,8 @@
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { ConfigMap, isAlreadyExists } from '@orrery/api/objects';
 import { ApiUnreachableError, HttpApiClient, readKubeconfig } from '@orrery/client';
 import { SystemTimers } from '@orrery/runtime';
 import { startCluster, type TestCluster } from '@orrery/testing';
-
-jest.setTimeout(30_000);
 
 let cluster: TestCluster;
 let api: HttpApiClient;

@@ -1,9 +1,7 @@
-import { expect, it, jest } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { Deployment } from '@orrery/api/objects';
 import { startCluster } from '@orrery/testing';
 import { deployment } from '../support/deployment.fixture.ts';
-
-jest.setTimeout(60_000);
 
 it.each([1, 2, 3])('a rollout never waits for a timer (seed %i)', async (seed) => {
   const cluster = await startCluster({ seed });

@@ -1,9 +1,7 @@
-import { expect, it, jest } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { Lease } from '@orrery/api/objects';
 import { LeaderElection } from '@orrery/client';
 import { startCluster, type TestCluster } from '@orrery/testing';
-
-jest.setTimeout(60_000);
 
 const lease = { namespace: 'kube-system', name: 'test' };
 

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import {
   CSIDriver,
   CSINode,
@@ -11,8 +11,6 @@ import {
   StorageClass,
 } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
-
-jest.setTimeout(60_000);
 
 const namespace = 'default';
 const accessModes = ['ReadWriteOnce'];

@@ -1,8 +1,6 @@
-import { describe, expect, it, jest } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { controllers } from '@orrery/controller-manager';
 import { prepared } from './tried-controller.ts';
-
-jest.setTimeout(60_000);
 
 describe('a controller whose every third write is refused ends its work', () => {
   it.each(Object.keys(controllers))('%s', async (name) => {

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import {
   type ApiObject,
   Namespace,
@@ -12,8 +12,6 @@ import {
   ServiceAccount,
 } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
-
-jest.setTimeout(60_000);
 
 const manager = 'controller-manager-1';
 const labels = { app: 'web' };

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type ApiObject, ConfigMap, isConflict, type ObjectKey, resourceType } from '@orrery/api';
 import type { Informers } from '@orrery/client';
 import {
@@ -13,8 +13,6 @@ import {
 } from '@orrery/controller';
 import { MetricsRegistry } from '@orrery/service';
 import { startCluster, type TestCluster, type TestConnection } from '@orrery/testing';
-
-jest.setTimeout(60_000);
 
 type Work = (key: ObjectKey, context: ReconcileContext, run: number) => Promise<Outcome>;
 

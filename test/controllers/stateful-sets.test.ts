@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import {
   ControllerRevision,
   type Draft,
@@ -9,8 +9,6 @@ import {
   StatefulSet,
 } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
-
-jest.setTimeout(60_000);
 
 const key = { namespace: 'default', name: 'web' };
 const labels = { app: 'web' };

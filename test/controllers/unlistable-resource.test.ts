@@ -1,10 +1,8 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ConfigMap, CustomResourceDefinition, Deployment, Namespace } from '@orrery/api';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { deployment } from '../support/deployment.fixture.ts';
 import { WebhookServer } from '../support/webhook-server.ts';
-
-jest.setTimeout(60_000);
 
 const definition = 'ships.example.com';
 const ships = (version: string) => `/apis/example.com/${version}/namespaces/harbour/ships`;

@@ -1,11 +1,9 @@
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { PersistentVolume, PersistentVolumeClaim, StorageClass } from '@orrery/api/objects';
 import { ApiEventRecorder } from '@orrery/client';
 import { ControllerRuntime } from '@orrery/controller';
 import { PersistentVolumeBinderReconciler, type VolumePlugin } from '@orrery/controller-manager';
 import { startCluster, type TestCluster } from '@orrery/testing';
-
-jest.setTimeout(60_000);
 
 const binder = 'persistentvolume-binder-controller';
 const key = { namespace: 'default', name: 'data' };

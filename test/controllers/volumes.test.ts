@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import {
   type Draft,
   Event,
@@ -12,8 +12,6 @@ import {
   VolumeAttachment,
 } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
-
-jest.setTimeout(60_000);
 
 const key = { namespace: 'default', name: 'data' };
 const accessModes = ['ReadWriteOnce'];

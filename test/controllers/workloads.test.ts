@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import {
   type ApiObject,
   ConfigMap,
@@ -17,8 +17,6 @@ import {
 } from '@orrery/api/objects';
 import type { ListOptions } from '@orrery/client';
 import { startCluster, type TestCluster } from '@orrery/testing';
-
-jest.setTimeout(60_000);
 
 const key = { namespace: 'default', name: 'hello' };
 

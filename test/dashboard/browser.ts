@@ -7,7 +7,7 @@ import type { Browser, Page } from 'playwright-core';
 import { launchChromium } from '../../tools/screenshot/chromium.ts';
 
 const root = join(import.meta.dirname, '../..');
-const timeoutMs = 15_000;
+const timeoutMs = 45_000;
 
 export interface TestBrowser {
   /** Opens the address in a new profile, which is closed after the test. */

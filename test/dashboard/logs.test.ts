@@ -1,11 +1,9 @@
 /** @needs chromium */
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Pod } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { checkScreen, useBrowser } from './browser.ts';
 import { deployApp } from './workload.fixture.ts';
-
-jest.setTimeout(60_000);
 
 const browser = useBrowser();
 const hostile = '<img src=x onerror=alert(1)></span><script>alert(2)</script>';

@@ -2,11 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { parse, parseAllDocuments } from 'yaml';
 import { kubectlPath } from '../support/kubectl-versions.ts';
-
-jest.setTimeout(120_000);
 
 /** Objects by kind and name, without what only one of the tools adds: the hash of a Secret, as a name's end or as an annotation. */
 function rendered(command: string, ...args: string[]): Record<string, unknown> {

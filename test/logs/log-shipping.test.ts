@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { Pod } from '@orrery/api/objects';
 import { CertificateAuthority } from '@orrery/certificates';
 import { kubeconfig, services } from '@orrery/cluster';
@@ -12,8 +12,6 @@ import { eventually } from '../support/eventually.ts';
 import { CommandLineCluster, repository } from '../support/orrery-command.ts';
 import { BulkIndex, Receiver } from './receiver.fixture.ts';
 import { RotatedLog } from './rotated-log.fixture.ts';
-
-jest.setTimeout(120_000);
 
 let folder: string;
 let index: BulkIndex;

@@ -1,11 +1,9 @@
 /** @needs nats-server, prometheus, promtool, kubectl */
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, jest } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { run } from '../support/orrery-command.ts';
 import { itIsMonitored, MonitoredCluster } from './monitored-cluster.ts';
-
-jest.setTimeout(120_000);
 
 describe('a cluster in one process', () => {
   const cluster = new MonitoredCluster(['--containers=simulated', '--bus=nats', '--storage-replicas=3']);

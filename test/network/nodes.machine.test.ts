@@ -1,11 +1,9 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { checkBuiltInPolicies } from '../support/built-in-policies.fixture.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { succeeded } from '../support/orrery-command.ts';
 import { closeInput, retried, TestMachine, unanswered } from '../support/test-machine.ts';
 import { webPod, webService } from '../support/web.fixture.ts';
-
-jest.setTimeout(120_000);
 
 const machine = new TestMachine();
 let untouched: string;

@@ -1,9 +1,7 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { succeeded } from '../support/orrery-command.ts';
 import { retried, TestMachine } from '../support/test-machine.ts';
 import { webPod, webService } from '../support/web.fixture.ts';
-
-jest.setTimeout(120_000);
 
 const machine = new TestMachine();
 const proxy = machine.orreryCommand[1]?.replace('bin/orrery.js', 'dist/programs/kube-proxy.js') ?? '';

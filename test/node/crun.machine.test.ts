@@ -1,12 +1,10 @@
 /** @needs crun */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { retried, TestMachine } from '../support/test-machine.ts';
 import { webPod } from '../support/web.fixture.ts';
-
-jest.setTimeout(120_000);
 
 const machine = new TestMachine();
 const runtimeClass = (handler: string) => ({

@@ -1,8 +1,6 @@
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { retried, TestMachine } from '../support/test-machine.ts';
-
-jest.setTimeout(120_000);
 
 const machine = new TestMachine();
 

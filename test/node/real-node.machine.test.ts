@@ -1,12 +1,10 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { checkBuiltInPolicies, closedPolicy } from '../support/built-in-policies.fixture.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';
 import { repository, succeeded } from '../support/orrery-command.ts';
 import { retried, TestMachine } from '../support/test-machine.ts';
 import { webPod } from '../support/web.fixture.ts';
 import { claim, claimed, podWith } from './volumes/volume-objects.ts';
-
-jest.setTimeout(120_000);
 
 const machine = new TestMachine();
 

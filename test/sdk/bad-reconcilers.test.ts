@@ -1,12 +1,10 @@
-import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, describe, expect, it } from '@jest/globals';
 import { type ApiObject, ConfigMap, Deployment, resourceType, Secret } from '@orrery/api';
 import { Reconciler, type ReconcilerOptions, type SyncContext, type SyncResult } from '@orrery/controller';
 import { defineOperator } from '@orrery/operator';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { Note } from './known-bugs.ts';
 import { keyNamed } from './shop.fixture.ts';
-
-jest.setTimeout(60_000);
 
 const Missing = resourceType<ApiObject>('nowhere.example.org', 'v1', 'things');
 const forEver = () => new Promise<void>(() => {});

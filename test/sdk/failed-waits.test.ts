@@ -9,8 +9,6 @@ import { startCluster, type TestCluster, testReconciler } from '@orrery/testing'
 import { knownBugs } from './known-bugs.ts';
 import { keyNamed } from './shop.fixture.ts';
 
-jest.setTimeout(30_000);
-
 /** Jest gives this file a copy; the bundled packages read the real one. */
 const env: NodeJS.ProcessEnv = runInThisContext('process.env');
 const controlPlane = ['storage', 'apiserver'] as const;

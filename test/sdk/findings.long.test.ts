@@ -1,11 +1,9 @@
-import { expect, it, jest } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { ConfigMap, Secret } from '@orrery/api';
 import { may, Reconciler, requeueAfter, type SyncContext } from '@orrery/controller';
 import { type ReconcilerTest, type Step, testReconciler } from '@orrery/testing';
 import { knownBugs, Note } from './known-bugs.ts';
 import { Shop, shopOperator } from './shop.fixture.ts';
-
-jest.setTimeout(60_000);
 
 const { reconciler, test } = knownBugs['takes the first of two objects as a sign of both'];
 

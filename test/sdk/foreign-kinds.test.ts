@@ -9,8 +9,6 @@ import { startCluster, type TestCluster, testReconciler } from '@orrery/testing'
 import { Gear, GearV1beta1 } from './gear.golden.ts';
 import { keyNamed } from './shop.fixture.ts';
 
-jest.setTimeout(60_000);
-
 const testdata = join(import.meta.dirname, 'testdata');
 const services = ['storage', 'apiserver'] as const;
 

@@ -1,11 +1,9 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ConfigMap, Event, Namespace, Pod } from '@orrery/api';
 import { Reconciler, type SyncContext } from '@orrery/controller';
 import { defineKind, defineOperator, field, manifestsOf, type RunningOperator, Webhook } from '@orrery/operator';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { keyNamed, OldShop, Shop, shopOperator } from './shop.fixture.ts';
-
-jest.setTimeout(60_000);
 
 let cluster: TestCluster;
 let first: RunningOperator;

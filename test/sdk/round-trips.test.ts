@@ -1,9 +1,7 @@
-import { expect, it, jest } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { Conversion, defineOperator, type ObjectOf } from '@orrery/operator';
 import { type ReconcilerTest, testReconciler } from '@orrery/testing';
 import { OldShop, Shop, ShopReconciler, shopOperator } from './shop.fixture.ts';
-
-jest.setTimeout(60_000);
 
 const test: ReconcilerTest = {
   cluster: { services: ['storage', 'apiserver'] },

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';
 import { ConfigMap, Lease, Secret, ServiceAccount } from '@orrery/api';
 import { defineOperator, manifestsOf, runOperator } from '@orrery/operator';
@@ -9,8 +9,6 @@ import { MemoryLogger } from '@orrery/runtime';
 import { freePort, startCluster, type TestCluster } from '@orrery/testing';
 import { parse, stringify } from 'yaml';
 import { keyNamed, OldShop, Shop, ShopReconciler, shopOperator } from './shop.fixture.ts';
-
-jest.setTimeout(60_000);
 
 const folder = mkdtempSync(join(tmpdir(), 'orrery-test-operator-'));
 const options = { kubeconfig: join(folder, 'kubeconfig'), logger: new MemoryLogger() };

@@ -1,11 +1,9 @@
-import { expect, it, jest } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { Namespace, Node, PersistentVolumeClaim, Secret, StatefulSet } from '@orrery/api';
 import { may, Reconciler, type SyncContext } from '@orrery/controller';
 import { defineKind, field, type ObjectOf } from '@orrery/operator';
 import { startCluster, testReconciler } from '@orrery/testing';
 import { keyNamed } from './shop.fixture.ts';
-
-jest.setTimeout(60_000);
 
 const Database = defineKind({ group: 'example.org', kind: 'Database', spec: {}, status: { ready: field.integer() } });
 type Database = ObjectOf<typeof Database>;

@@ -1,8 +1,6 @@
-import { expect, it, jest } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { type ReconcilerBugError, testReconciler } from '@orrery/testing';
 import { knownBugs } from './known-bugs.ts';
-
-jest.setTimeout(60_000);
 
 const { reconciler, test } = knownBugs['takes the first of two objects as a sign of both'];
 const bugOf = (...given: Parameters<typeof testReconciler>) =>

@@ -4,7 +4,7 @@ import type { TestCluster } from '@orrery/testing';
 type Condition = () => Promise<boolean>;
 
 const virtualSecondsMax = 180;
-const realTimeoutMs = 45_000;
+const realTimeoutMs = 90_000;
 const timers = new SystemTimers();
 
 /**

@@ -1,8 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { expect, it, jest } from '@jest/globals';
-
-jest.setTimeout(120_000);
+import { expect, it } from '@jest/globals';
 
 const root = join(import.meta.dirname, '../..');
 

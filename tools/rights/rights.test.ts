@@ -1,11 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, expect, it, jest } from '@jest/globals';
+import { beforeAll, expect, it } from '@jest/globals';
 import { type AskedRequest, askedRequests } from './asked-requests.ts';
 import { isRefused, resourceName, rightsPage } from './rights-page.ts';
 import { unusedRights } from './unused-rights.ts';
-
-jest.setTimeout(60_000);
 
 let asked: AskedRequest[];
 beforeAll(async () => {

@@ -1,10 +1,7 @@
-import { describe, expect, it, jest } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { RaftWorld } from './testing/raft-world.ts';
 import { heal, RandomHistory, type Weather } from './testing/random-history.ts';
-
-/** A search takes a few seconds, on a machine with other work some more. */
-jest.setTimeout(120_000);
 
 const STEPS = 3_000;
 /** `npm run test:long` lives all histories, each run a third of them; `RAFT_HISTORIES=100` searches a hundred times as long, elsewhere than usual. */

@@ -1,8 +1,6 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { succeeded, TestNamespace } from '../../support/test-namespace.ts';
-
-jest.setTimeout(30_000);
 
 const group = '/apis/admissionregistration.k8s.io/v1';
 const deployments = 'apps/v1/deployments';

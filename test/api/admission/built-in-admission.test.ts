@@ -1,8 +1,6 @@
-import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { AdmissionCluster, mergePatch, plainPod } from '../../support/admission-cluster.ts';
 import { mastersRequest } from '../../support/certificate-requests.fixture.ts';
-
-jest.setTimeout(60_000);
 
 let admission: AdmissionCluster;
 beforeAll(async () => {

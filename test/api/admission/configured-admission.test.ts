@@ -1,8 +1,6 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ResourceQuota } from '@orrery/api';
 import { startCluster, type TestCluster } from '@orrery/testing';
-
-jest.setTimeout(60_000);
 
 const mergePatch = { contentType: 'application/merge-patch+json' };
 const strategicPatch = { contentType: 'application/strategic-merge-patch+json' };

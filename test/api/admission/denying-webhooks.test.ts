@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Pod } from '@orrery/api/objects';
 import type { TestCluster } from '@orrery/testing';
 import { HttpsCluster } from '../../support/https-cluster.ts';
@@ -8,8 +8,6 @@ import { refusal } from '../extensions/refusal.ts';
 import { allowAll, definitionOf, TestDefinition } from '../extensions/test-definition.ts';
 import { SampleWebhook } from './sample-webhook.ts';
 import { configurations, denyConfigMaps, unwantedConfigMap, webhook } from './webhook-configuration.ts';
-
-jest.setTimeout(30_000);
 
 describeWithKubectl('webhooks that deny', () => {
   let https: HttpsCluster;

@@ -1,8 +1,6 @@
-import { afterAll, afterEach, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { type WebhookAnswer, WebhookServer } from '../../support/webhook-server.ts';
-
-jest.setTimeout(60_000);
 
 const pods = '/api/v1/namespaces/default/pods';
 

@@ -1,11 +1,9 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { strategicMergePatch, TestNamespace } from '../../support/test-namespace.ts';
 import { allowAll, TestDefinition } from '../extensions/test-definition.ts';
 import { SampleWebhook } from './sample-webhook.ts';
 import { configurations, mutableConfigMap, mutateConfigMaps, webhook } from './webhook-configuration.ts';
-
-jest.setTimeout(30_000);
 
 describe('webhooks that mutate', () => {
   let cluster: TestCluster;

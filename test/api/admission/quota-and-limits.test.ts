@@ -1,8 +1,6 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ResourceQuota } from '@orrery/api/objects';
 import { AdmissionCluster, mergePatch, plainPod } from '../../support/admission-cluster.ts';
-
-jest.setTimeout(60_000);
 
 let admission: AdmissionCluster;
 beforeAll(async () => {

@@ -1,11 +1,9 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ResourceQuota } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { OpenWatch } from '../../support/https-exchange.ts';
 import { type ReadObject, succeeded, TestNamespace } from '../../support/test-namespace.ts';
 import { type Amounts, podWith, TestQuota } from '../../support/test-quota.ts';
-
-jest.setTimeout(30_000);
 
 describe('a resource quota', () => {
   let cluster: TestCluster;

@@ -1,9 +1,7 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { TestNamespace } from '../../support/test-namespace.ts';
 import { podWith, TestQuota, usualLimits } from '../../support/test-quota.ts';
-
-jest.setTimeout(30_000);
 
 const template = {
   metadata: { labels: { name: 'test' } },

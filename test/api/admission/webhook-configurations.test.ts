@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { type ReadObject, TestNamespace } from '../../support/test-namespace.ts';
 import { refusal } from '../extensions/refusal.ts';
@@ -12,8 +12,6 @@ import {
   unwantedConfigMap,
   webhook,
 } from './webhook-configuration.ts';
-
-jest.setTimeout(30_000);
 
 describe('webhook configurations', () => {
   let cluster: TestCluster;

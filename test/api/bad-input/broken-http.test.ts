@@ -1,10 +1,8 @@
 import { connect, constants as http2Constants } from 'node:http2';
 import { connect as connectTls } from 'node:tls';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { exchange } from '../../support/https-exchange.ts';
-
-jest.setTimeout(30_000);
 
 /** What is not even HTTP, or HTTP as it must not be: refused or cut off, and the server goes on. */
 describe('a connection with broken HTTP', () => {

@@ -2,11 +2,9 @@ import { chmodSync, chownSync, existsSync, mkdirSync, mkdtempSync, readFileSync,
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { freePort } from '@orrery/testing';
 import { type Outcome, repository, run, succeeded } from '../../support/orrery-command.ts';
-
-jest.setTimeout(60_000);
 
 const command = join(repository, 'apps/orrery/bin/orrery.js');
 const doctor = 'orrery doctor shows what this host can run and what is missing\n';

@@ -1,11 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { type Exchange, exchange } from '../../support/https-exchange.ts';
-
-jest.setTimeout(120_000);
 
 /** One request that is wrong in one way. */
 interface Case {

@@ -1,10 +1,8 @@
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { kubectlVersions } from '../../support/kubectl-versions.ts';
 import { type Outcome, run } from '../../support/orrery-command.ts';
-
-jest.setTimeout(60_000);
 
 const versions = kubectlVersions();
 const oldestAndNewest = [...new Set([versions.at(0), versions.at(-1)])].filter((version) => version !== undefined);

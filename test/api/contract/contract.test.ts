@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type ApiObject, type ResourceInfo, ResourceTable } from '@orrery/api/objects';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { Coverage } from './coverage.ts';
@@ -8,8 +8,6 @@ import { RawFace } from './faces/raw-face.ts';
 import { annotationOf, patchOf, untilGone, untilPatched, untilWritten, withLabel } from './life.ts';
 import { sampleOf } from './samples.ts';
 import { callSubresource } from './subresources.ts';
-
-jest.setTimeout(30_000);
 
 const resources = ResourceTable.builtIn().all();
 const stored = resources.filter(({ verbs }) => verbs.includes('get') && verbs.includes('create'));

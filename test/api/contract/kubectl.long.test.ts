@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type ApiObject, type ResourceInfo, ResourceTable } from '@orrery/api/objects';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { triedKubectls } from '../../support/kubectl-versions.ts';
@@ -6,8 +6,6 @@ import { RawFace } from './faces/raw-face.ts';
 import { KubectlCalls, type Member } from './kubectl-calls.ts';
 import { annotationOf, patchOf, untilGone, untilPatched, untilWritten, withLabel } from './life.ts';
 import { sampleOf } from './samples.ts';
-
-jest.setTimeout(60_000);
 
 const resources = ResourceTable.builtIn().all();
 const stored = resources.filter(({ verbs }) => verbs.includes('get') && verbs.includes('create'));

@@ -1,10 +1,8 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { SampleApiServer } from '../../support/sample-api-server.ts';
 import { type ReadObject, strategicMergePatch } from '../../support/test-namespace.ts';
 import { HttpsRequests } from '../https-requests.ts';
-
-jest.setTimeout(30_000);
 
 const registrations = '/apis/apiregistration.k8s.io/v1/apiservices';
 const name = 'v1alpha1.wardle.example.com';

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { CustomObjectsApi, KubeConfig, type KubernetesObject, ListWatch, Watch } from '@kubernetes/client-node';
 import type { TestCluster } from '@orrery/testing';
 import { HttpsCluster } from '../../support/https-cluster.ts';
@@ -7,8 +7,6 @@ import { type ReadObject, TestNamespace } from '../../support/test-namespace.ts'
 import { SampleWebhook } from '../admission/sample-webhook.ts';
 import { hostPortVersions } from './host-port.ts';
 import { TestDefinition } from './test-definition.ts';
-
-jest.setTimeout(30_000);
 
 const group = 'stable.example.com';
 

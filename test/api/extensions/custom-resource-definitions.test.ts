@@ -1,10 +1,8 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { ResourceRequests } from '../../support/resource-requests.ts';
 import { type ReadObject, succeeded } from '../../support/test-namespace.ts';
 import { allowAll, TestDefinition } from './test-definition.ts';
-
-jest.setTimeout(30_000);
 
 const group = 'apiextensions.k8s.io';
 

@@ -1,10 +1,8 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { OpenWatch } from '../../support/https-exchange.ts';
 import { succeeded } from '../../support/test-namespace.ts';
 import { TestDefinition } from './test-definition.ts';
-
-jest.setTimeout(30_000);
 
 describe('watches on custom resources', () => {
   let https: HttpsCluster;

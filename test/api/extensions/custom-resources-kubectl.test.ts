@@ -1,9 +1,7 @@
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { cronTabDefinition } from '../../support/cron-tab-definition.ts';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { describeWithKubectl } from '../describe-with-kubectl.ts';
-
-jest.setTimeout(90_000);
 
 const cronTab = (spec: string) => `
 apiVersion: stable.example.com/v1

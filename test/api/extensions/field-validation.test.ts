@@ -1,10 +1,8 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type RawAnswer, startCluster, type TestCluster } from '@orrery/testing';
 import { TestNamespace } from '../../support/test-namespace.ts';
 import { refusal } from './refusal.ts';
 import { allowAll, TestDefinition } from './test-definition.ts';
-
-jest.setTimeout(30_000);
 
 const text = { type: 'string' };
 const portNumber = { type: 'integer', format: 'int32' };

@@ -1,10 +1,8 @@
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { describeWithKubectl } from '../describe-with-kubectl.ts';
 import { fooSchema, preserveNestedSchema, preserveRootSchema, publishedSchema } from './published-schema.ts';
 import { allowAll, TestDefinition } from './test-definition.ts';
-
-jest.setTimeout(30_000);
 
 /** What kubectl does with the schemas that the API server publishes. */
 describeWithKubectl('kubectl and the schemas of custom resources', () => {

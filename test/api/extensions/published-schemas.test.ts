@@ -1,9 +1,7 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { fooSchema, publishedSchema, waldoSchema } from './published-schema.ts';
 import { TestDefinition } from './test-definition.ts';
-
-jest.setTimeout(30_000);
 
 describe('the published schemas', () => {
   let https: HttpsCluster;

@@ -1,9 +1,7 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { patchAnswer, WebhookServer } from '../../support/webhook-server.ts';
 import { Installer } from './installer.ts';
-
-jest.setTimeout(30_000);
 
 const namespace = 'shops';
 const sizeMax = 10;

@@ -1,8 +1,6 @@
-import { afterAll, beforeAll, describe, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { expectOperations } from './operated-resource.ts';
-
-jest.setTimeout(30_000);
 
 const flowControl = { group: 'flowcontrol.apiserver.k8s.io', version: 'v1' };
 const admission = { group: 'admissionregistration.k8s.io', version: 'v1' };

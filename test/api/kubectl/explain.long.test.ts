@@ -1,12 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type JsonSchema, openApiV2, openApiV3, ResourceTable } from '@orrery/api';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { kubectlVersions, triedKubectls } from '../../support/kubectl-versions.ts';
 import { repository, run } from '../../support/orrery-command.ts';
-
-jest.setTimeout(90_000);
 
 type Schemas = Readonly<Record<string, JsonSchema>>;
 

@@ -1,11 +1,9 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Pod } from '@orrery/api/objects';
 import type { HttpsCluster } from '../../support/https-cluster.ts';
 import { KubectlSession } from './kubectl-session.ts';
 import { guestbook, replicationController } from './manifests.ts';
 import { runningCluster, untilEndpoints } from './running-cluster.ts';
-
-jest.setTimeout(30_000);
 
 const nautilus = replicationController('update-demo-nautilus', 'nautilus:1.7', { name: 'update-demo' }, 2);
 

@@ -1,8 +1,6 @@
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { describeWithKubectl } from '../describe-with-kubectl.ts';
-
-jest.setTimeout(60_000);
 
 const deployment = (replicas: number, image = 'hello:1') => `
 apiVersion: apps/v1

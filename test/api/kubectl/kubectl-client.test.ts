@@ -1,10 +1,8 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { HttpsCluster } from '../../support/https-cluster.ts';
 import { KubectlSession } from './kubectl-session.ts';
 import { agnhostController, agnhostLabels, agnhostService, httpdDeployment, pausePod } from './manifests.ts';
 import { runningCluster, untilEndpoints } from './running-cluster.ts';
-
-jest.setTimeout(30_000);
 
 const httpd = 'docker.io/library/httpd:2.4.38-alpine';
 const busybox = 'registry.k8s.io/e2e-test-images/busybox:1.36';

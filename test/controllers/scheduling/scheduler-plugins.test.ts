@@ -1,10 +1,8 @@
-import { afterAll, beforeAll, beforeEach, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { Pod } from '@orrery/api';
 import { type Plugin, type PodOpinion, schedulerService } from '@orrery/scheduler';
 import { type RunningService, startService } from '@orrery/service';
 import { startCluster, type TestCluster } from '@orrery/testing';
-
-jest.setTimeout(30_000);
 
 const schedulerName = 'with-plugin';
 let cluster: TestCluster;

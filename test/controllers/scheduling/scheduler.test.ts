@@ -1,12 +1,10 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Node } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { eventually } from '../../support/eventually.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
 import type { ReadObject } from '../../support/test-namespace.ts';
 import { WorkloadRequests } from '../../support/workload-requests.ts';
-
-jest.setTimeout(30_000);
 
 const image = 'registry.k8s.io/pause:3.10';
 

@@ -1,9 +1,7 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Deployment, type ObjectKey, Pod, ReplicaSet, ReplicationController } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { TestNamespace } from '../../support/test-namespace.ts';
-
-jest.setTimeout(30_000);
 
 /** Half of what there is room for, as upstream takes, here on one node. */
 const manyPods = 55;

@@ -1,10 +1,8 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Namespace, Pod } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { mergePatch, strategicMergePatch, succeeded, TestNamespace } from '../../support/test-namespace.ts';
 import { podWith } from '../../support/test-quota.ts';
-
-jest.setTimeout(30_000);
 
 describe('a namespace', () => {
   let cluster: TestCluster;

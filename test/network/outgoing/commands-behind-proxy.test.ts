@@ -1,11 +1,9 @@
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { createSigningKey } from '@orrery/certificates';
 import { freePort } from '@orrery/testing';
 import { orreryScript, User } from '../../support/command-user.ts';
 import { LoopbackServers, type RecordingProxy } from './loopback-servers.ts';
-
-jest.setTimeout(90_000);
 
 let user: User;
 let servers: LoopbackServers;

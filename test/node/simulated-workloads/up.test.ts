@@ -1,9 +1,7 @@
 import { join } from 'node:path';
-import { afterAll, expect, it, jest } from '@jest/globals';
+import { afterAll, expect, it } from '@jest/globals';
 import { User } from '../../support/command-user.ts';
 import { repository } from '../../support/orrery-command.ts';
-
-jest.setTimeout(120_000);
 
 const user = new User();
 afterAll(async () => {

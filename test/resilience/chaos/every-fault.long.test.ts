@@ -1,9 +1,7 @@
-import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, describe, expect, it } from '@jest/globals';
 import { faultKinds, faultText, readyExperiment } from '@orrery/chaos';
 import { type ChaosFault, startCluster, type TestCluster } from '@orrery/testing';
 import { faultSeeds } from '../faults/fault-seeds.ts';
-
-jest.setTimeout(60_000);
 
 const services = ['storage', 'apiserver', 'controller-manager', 'scheduler', 'kubelet', 'container-runtime'];
 

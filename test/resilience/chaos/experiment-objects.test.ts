@@ -1,15 +1,13 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, describe, expect, it } from '@jest/globals';
 import { Namespace } from '@orrery/api/objects';
 import { clusterOnBus, Experiment, ExperimentController, serviceInstance } from '@orrery/chaos';
 import { services } from '@orrery/cluster';
 import { Life, mortalHost } from '@orrery/runtime';
 import { type ExperimentSpec, startCluster, type TestCluster } from '@orrery/testing';
 import { mortalBus } from '../../../libs/testing/src/mortal-bus.ts';
-
-jest.setTimeout(60_000);
 
 const key = { namespace: '', name: 'slow' };
 const spec: ExperimentSpec = {

@@ -1,12 +1,10 @@
-import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, describe, expect, it } from '@jest/globals';
 import { ApiError, ConfigMap, Deployment, Lease, Node, Pod, PodDisruptionBudget } from '@orrery/api/objects';
 import { BusApiClient } from '@orrery/client';
 import { isConditionTrue, isPodReady } from '@orrery/controller';
 import { parseTime } from '@orrery/runtime';
 import { type ChaosFault, startCluster, type TestCluster, type TestClusterOptions } from '@orrery/testing';
 import { deployment } from '../../support/deployment.fixture.ts';
-
-jest.setTimeout(60_000);
 
 const key = (name: string) => ({ namespace: 'default', name });
 const controlPlane: TestClusterOptions = { nodes: 0, services: ['storage', 'apiserver'] };

@@ -2,11 +2,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { eventually } from '../../support/eventually.ts';
 import { CommandLineCluster, repository, succeeded } from '../../support/orrery-command.ts';
-
-jest.setTimeout(120_000);
 
 describe('orrery chaos against processes', () => {
   const cluster = new CommandLineCluster();

@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, describe, expect, it } from '@jest/globals';
 import { readyExperiments } from '@orrery/chaos';
 import { startCluster, type TestCluster, type TestClusterOptions } from '@orrery/testing';
 import {
@@ -10,8 +10,6 @@ import {
   sabotaged,
   skipsSync,
 } from './sabotage.ts';
-
-jest.setTimeout(60_000);
 
 interface Case {
   readonly cluster?: TestClusterOptions;

@@ -1,10 +1,8 @@
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { ApiError, ConfigMap, Deployment } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { deployment } from '../../support/deployment.fixture.ts';
 import { untilSettled } from './until-settled.ts';
-
-jest.setTimeout(30_000);
 
 /** The disk under storage's write-ahead log is full: the API refuses to write in etcd's words, and forgets nothing. */
 describe('a full disk under storage', () => {

@@ -1,10 +1,8 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Deployment } from '@orrery/api/objects';
 import { eventually } from '../../support/eventually.ts';
 import { ProcessCluster } from '../../support/process-cluster.ts';
 import { lossesOf, noLosses } from '../../support/writers.ts';
-
-jest.setTimeout(120_000);
 
 describe('a cluster whose every process is killed at once, the launcher too', () => {
   const cluster = new ProcessCluster();

@@ -1,9 +1,7 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { eventually } from '../../support/eventually.ts';
 import { ProcessCluster, processUnits } from '../../support/process-cluster.ts';
 import { lossesOf, noLosses } from '../../support/writers.ts';
-
-jest.setTimeout(120_000);
 
 /** `kill -9` while clients write over HTTPS: the service is back by itself, catches up, and nothing acknowledged is lost. */
 describe('a service that is killed while clients write', () => {

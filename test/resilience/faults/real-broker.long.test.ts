@@ -1,4 +1,4 @@
-import { describe, expect, it, jest } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { HttpApiClient, readKubeconfig } from '@orrery/client';
 import { SystemTimers, virtualHost } from '@orrery/runtime';
 import { startCluster, type TestCluster } from '@orrery/testing';
@@ -8,8 +8,6 @@ import { areUpToDate, breaksOfAll, followersOf } from './followers.ts';
 import { contradictionsOf, ObjectLives } from './object-lives.ts';
 import { registryRecord } from './registry-record.ts';
 import { shuffled } from './shuffled.ts';
-
-jest.setTimeout(60_000);
 
 const seeds = faultSeeds([21]);
 /** Each of them goes once, in an order that the seed decides. */

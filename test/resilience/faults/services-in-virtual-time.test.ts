@@ -1,11 +1,9 @@
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Deployment } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { deployment } from '../../support/deployment.fixture.ts';
 import { lossesOf, noLosses, Writers } from '../../support/writers.ts';
 import { untilSettled } from './until-settled.ts';
-
-jest.setTimeout(60_000);
 
 /** Longer than any single request waits. */
 const longAwayMs = 20_000;

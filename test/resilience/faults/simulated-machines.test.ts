@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Deployment } from '@orrery/api/objects';
 import { Subjects } from '@orrery/bus';
 import { type ApiClient, BusApiClient } from '@orrery/client';
@@ -15,8 +15,6 @@ import { Life, MemoryDisk, MemoryLogger, SeededRandom, VirtualTime } from '@orre
 import type { RunningService } from '@orrery/service';
 import { CALM, Machine, type Program, SimulatedNetwork } from '@orrery/sim';
 import { deployment } from '../../support/deployment.fixture.ts';
-
-jest.setTimeout(120_000);
 
 const seed = 5;
 const key = { namespace: 'default', name: 'hello' };

@@ -1,8 +1,6 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ProcessCluster, processUnits } from '../../support/process-cluster.ts';
 import { lossesOf, noLosses } from '../../support/writers.ts';
-
-jest.setTimeout(120_000);
 
 describe('a service that is stopped and started again', () => {
   const cluster = new ProcessCluster();

@@ -1,12 +1,10 @@
-import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, describe, expect, it } from '@jest/globals';
 import { Deployment } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { deployment } from '../../support/deployment.fixture.ts';
 import { lossesOf, noLosses, Writers } from '../../support/writers.ts';
 import { faultSeeds } from './fault-seeds.ts';
 import { untilSettled } from './until-settled.ts';
-
-jest.setTimeout(60_000);
 
 /** As storage has it where nothing is configured. */
 const electionTimeoutMs = 1_000;

@@ -1,4 +1,4 @@
-import { describe, expect, it, jest } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { ConfigMap } from '@orrery/api/objects';
 import { BusApiClient } from '@orrery/client';
 import { type Random, virtualHost } from '@orrery/runtime';
@@ -9,8 +9,6 @@ import { contradictionsOf, ObjectLives } from './object-lives.ts';
 import { registryRecord } from './registry-record.ts';
 import { shuffled } from './shuffled.ts';
 import { untilSettled } from './until-settled.ts';
-
-jest.setTimeout(60_000);
 
 const seeds = faultSeeds([11, 12, 13]);
 /** Virtual time that a client may take to catch up when all is well again. */

@@ -1,12 +1,10 @@
 import { rmSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { rangeOf } from '@orrery/sim';
 import { campaignSeed } from './campaign-size.ts';
 import { RecordedLoad } from './recorded-load.ts';
 import { StorageProcesses } from './storage-processes.ts';
 import { verdictOn } from './verdict.ts';
-
-jest.setTimeout(120_000);
 
 const seed = campaignSeed();
 

@@ -10,8 +10,6 @@ import { readAuthenticationConfiguration } from '../../../apps/apiserver/src/aut
 import { httpExchange } from '../../../apps/apiserver/src/remote-servers/http-exchange.driver.ts';
 import { ProviderServer } from './authentication-provider.ts';
 
-jest.setTimeout(30_000);
-
 const noObjects = {
   serviceAccount: () => undefined,
   secret: () => undefined,

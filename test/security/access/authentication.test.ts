@@ -1,8 +1,6 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { exchange } from '../../support/https-exchange.ts';
-
-jest.setTimeout(30_000);
 
 const whoAmI = '/apis/authentication.k8s.io/v1/selfsubjectreviews';
 const review = '{"apiVersion":"authentication.k8s.io/v1","kind":"SelfSubjectReview"}';

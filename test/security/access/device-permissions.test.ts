@@ -1,7 +1,5 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
-
-jest.setTimeout(60_000);
 
 const claims = '/apis/resource.k8s.io/v1/namespaces/default/resourceclaims';
 const mergePatch = { contentType: 'application/merge-patch+json' };

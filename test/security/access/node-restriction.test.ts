@@ -1,9 +1,7 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Pod } from '@orrery/api';
 import { type RawAnswer, startCluster, type TestCluster } from '@orrery/testing';
 import { nodeRequest } from '../../support/certificate-requests.fixture.ts';
-
-jest.setTimeout(60_000);
 
 const namespace = '/api/v1/namespaces/default';
 const kubelet = { user: 'system:node:one' };

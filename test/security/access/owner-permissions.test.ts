@@ -1,8 +1,6 @@
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { cronTabDefinition } from '../../support/cron-tab-definition.ts';
-
-jest.setTimeout(60_000);
 
 const namespace = '/api/v1/namespaces/default';
 const writer = { user: 'writer' };

@@ -1,7 +1,5 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { AdmissionCluster, mergePatch, plainPod } from '../../support/admission-cluster.ts';
-
-jest.setTimeout(60_000);
 
 /** A pod as the restricted standard wants it. */
 const hardenedPod = {

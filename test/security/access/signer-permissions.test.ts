@@ -1,8 +1,6 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { nodeRequest } from '../../support/certificate-requests.fixture.ts';
-
-jest.setTimeout(60_000);
 
 const group = '/apis/certificates.k8s.io/v1/certificatesigningrequests';
 const bundles = '/apis/certificates.k8s.io/v1beta1/clustertrustbundles';

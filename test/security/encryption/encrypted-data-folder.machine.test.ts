@@ -1,12 +1,10 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Deployment, EndpointSlice, Pod, Service } from '@orrery/api/objects';
 import { eventually } from '../../support/eventually.ts';
 import { ProcessCluster } from '../../support/process-cluster.ts';
-
-jest.setTimeout(120_000);
 
 const inPods = 'nobody-else-may-read-this';
 const key = { namespace: 'default', name: 'web' };

@@ -1,11 +1,9 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { kubectlVersions } from '../../support/kubectl-versions.ts';
 import { CommandLineCluster, run, succeeded } from '../../support/orrery-command.ts';
-
-jest.setTimeout(120_000);
 
 /** A cluster's state leaves it as a file, and begins another one, all by commands that a person types. */
 describe('orrery storage', () => {

@@ -1,10 +1,8 @@
 /** @needs nats-server, mkfifo */
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { FileDisk, systemProcesses, type VirtualHost, virtualHost } from '@orrery/runtime';
 import { NatsBroker } from './nats-broker.ts';
 import { RevisionHistory } from './revision-history.ts';
-
-jest.setTimeout(60_000);
 
 const marker = 'jetstream/jetstream/marker';
 
