@@ -1,6 +1,7 @@
 import { chownSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { orreryScript, User } from '../support/command-user.ts';
+import { eventually } from '../support/eventually.ts';
 import { succeeded } from '../support/orrery-command.ts';
 
 const nobody = 65_534;
@@ -24,6 +25,11 @@ describe('a cluster that was started with sudo', () => {
     expect(greeting).toMatch(/^ {2}sudo env "PATH=\$PATH" \S+ down dev$/m);
     const [, kubeconfig = ''] = /KUBECONFIG=(\S+)/.exec(greeting) ?? [];
     succeeded(await asCaller('kubectl', '--kubeconfig', kubeconfig, 'create', 'configmap', 'kept'));
+    const script = ['--command', '--', 'sh', '-c', 'echo began; sleep 1d'];
+    succeeded(await asCaller('kubectl', 'run', 'web', '--image=orrery.local/hello:1', ...script));
+    const runsLogged = async () =>
+      (await asCaller(orreryScript, 'logs', '--name=dev', '--pods')).stdout.match(/began/g)?.length;
+    await eventually("the pod's log is collected", async () => (await runsLogged()) === 1);
     expect(succeeded(await asCaller('kubectl', 'get', 'nodes', '-o=wide'))).toMatch(/node-1 +Ready/);
     expect(succeeded(await asCaller(orreryScript, 'status', 'dev'))).toMatch(/apiserver-1 .*running/);
 
@@ -35,6 +41,7 @@ describe('a cluster that was started with sudo', () => {
     expect(await asCaller(orreryScript, 'down', 'dev')).toMatchObject({ exitCode: 0, stderr: '' });
     succeeded(await asCaller(orreryScript, 'up', 'dev'));
     expect(succeeded(await asCaller('kubectl', '--kubeconfig', kubeconfig, 'get', 'configmaps'))).toContain('kept');
+    await eventually('the log of its next run is collected', async () => (await runsLogged()) === 2);
     succeeded(await asCaller(orreryScript, 'down', 'dev'));
     await user.orrery('down', 'dev', '--remove');
   });

@@ -1,4 +1,4 @@
-import { chownSync, lchownSync, lstatSync, mkdirSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { chownSync, lchownSync, lstatSync, mkdirSync, readdirSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { asCaller, sudoCaller } from '../host/sudo.driver.ts';
 
@@ -45,11 +45,18 @@ export function handOver(root: string): void {
   const folder = statSync(root, { throwIfNoEntry: false });
   if (!caller || !folder || (folder.uid !== caller.uid && statSync(dirname(root)).uid !== caller.uid)) return;
   const top = realpathSync(root);
+  /** By inode. The log collector keeps a second name for each log. */
+  const namesSeen = new Map<number, number>();
+  const hasUnseenName = ({ ino, nlink }: Stats): boolean => {
+    const seen = (namesSeen.get(ino) ?? 0) + 1;
+    namesSeen.set(ino, seen);
+    return seen < nlink;
+  };
   const visit = (path: string, depthMax: number): void => {
     try {
       const entry = lstatSync(path);
-      // A mount or a second name belongs to something outside the folder.
-      if (entry.dev !== folder.dev || (entry.isFile() && entry.nlink > 1)) return;
+      // A mount, or a file with a name elsewhere, belongs to something outside the folder.
+      if (entry.dev !== folder.dev || (entry.isFile() && entry.nlink > 1 && hasUnseenName(entry))) return;
       if (entry.uid === 0) lchownSync(path, caller.uid, caller.gid);
       if (!entry.isDirectory() || depthMax === 0) return;
       for (const name of readdirSync(path))
