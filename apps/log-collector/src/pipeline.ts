@@ -23,6 +23,8 @@ const discoveryInterval: Milliseconds = 1_000;
 const paces = { onDisk: { readMs: 250, checkpointMs: 1_000 }, inMemory: { readMs: 1_000, checkpointMs: 10_000 } };
 /** How long a stop, or a reader without a disk, waits for destinations that work. */
 const drainTimeout: Milliseconds = 2_000;
+/** How long a burst waits for them before it is buffered on disk, which costs encoding and decoding each record. */
+const catchUpTimeout: Milliseconds = 50;
 
 /**
  * Files → records → buffer → destinations. A checkpoint stores the read offsets together with every record before them that is not acknowledged, so a
@@ -124,6 +126,7 @@ export class Pipeline {
     this.metrics.read.add(records.length);
     for (const shipper of this.shippers) shipper.wake();
     if (this.shippers.length === 0) this.release();
+    if (this.buffer.mustSave) await this.drain(catchUpTimeout);
     await this.checkpointIfDue();
   }
 
@@ -166,9 +169,9 @@ export class Pipeline {
     await this.tails.committed(checkpoint.tails);
   }
 
-  private async drain(): Promise<void> {
+  private async drain(timeout = drainTimeout): Promise<void> {
     const done = new AbortController();
     const drained = Promise.all(this.shippers.map((shipper) => shipper.drained())).then(() => done.abort());
-    await Promise.race([drained, sleepOrStop(this.options.host.timers, drainTimeout, done.signal)]);
+    await Promise.race([drained, sleepOrStop(this.options.host.timers, timeout, done.signal)]);
   }
 }
