@@ -8,7 +8,7 @@ import {
   semanticEqual,
   servicePodNamespace,
 } from '@orrery/api/objects';
-import { type ApiClient, clusterSource, createInformers, type Lister } from '@orrery/client';
+import { type ApiClient, clusterSource, createInformers, type Lister, withCause } from '@orrery/client';
 import type { ClusterLauncher } from '@orrery/cluster';
 import { formatTime, type Host, type Milliseconds, nextBackoffDelay, sleepOrStop } from '@orrery/runtime';
 import { isOfLaunch, servicePod } from './service-pod.ts';
@@ -62,7 +62,9 @@ export class ServicePods {
     signal.addEventListener('abort', () => void informers.stop(), { once: true });
     await informers.start();
     for (let delay = syncInterval; !signal.aborted; await sleepOrStop(host.timers, delay, signal)) {
-      const [error] = await this.sync(source.api, lister, shown);
+      // Without a controller's name, each write would count as a user's and begin a trace.
+      const api = withCause(source.api, { controller: 'launcher', triggers: [] });
+      const [error] = await this.sync(api, lister, shown);
       if (error && delay === syncInterval && !signal.aborted)
         host.logger.warn('mirror pods of the services not updated', { error });
       delay = error ? nextBackoffDelay(delay, backoffMax) : syncInterval;
