@@ -85,7 +85,9 @@ describe("an NFS volume from the kernel's server", () => {
 
   it('reports a path that is not exported in an event', async () => {
     const event = await shell(
-      eventually('kubectl get events --field-selector reason=FailedMount | grep -A9 pod/absent'),
+      eventually(
+        'kubectl get events --field-selector involvedObject.name=absent -o jsonpath={..message} | grep mount.nfs:',
+      ),
     );
     expect(event).toMatch(/mount\.nfs: .*\/absent/);
   });
