@@ -1,7 +1,8 @@
-import { chmodSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { chmodSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Secret } from '@orrery/api/objects';
+import { filesWith } from '../support/files-with.ts';
 import { ProcessCluster } from '../support/process-cluster.ts';
 
 const secretValue = 'nobody-else-may-read-this';
@@ -17,11 +18,7 @@ describe('the data folder of a cluster', () => {
     const passwords = [...brokerFile.matchAll(/password: "?([\w-]+)/g)].flatMap(([, password]) => password ?? []);
     const written = [secretValue, Buffer.from(secretValue).toString('base64')];
     const secrets = ['PRIVATE KEY', 'client-key-data', ...written, ...passwords];
-    return readdirSync(cluster.data, { recursive: true, withFileTypes: true })
-      .filter((entry) => entry.isFile())
-      .map(({ parentPath, name }) => join(parentPath, name))
-      .filter((path) => secrets.some((secret) => readFileSync(path).includes(secret)))
-      .map((path) => relative(cluster.data, path));
+    return filesWith(cluster.data, ...secrets);
   };
 
   /** `<mode> <path>` of files that others may read, and of folders on the way to them. */

@@ -1,9 +1,10 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Deployment, EndpointSlice, Pod, Service } from '@orrery/api/objects';
 import { eventually } from '../../support/eventually.ts';
+import { filesWith } from '../../support/files-with.ts';
 import { ProcessCluster } from '../../support/process-cluster.ts';
 
 const inPods = 'nobody-else-may-read-this';
@@ -30,15 +31,6 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** Files that hold the text, relative to the data folder. */
-function filesWith(text: string): string[] {
-  return readdirSync(cluster.data, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map(({ parentPath, name }) => join(parentPath, name))
-    .filter((path) => readFileSync(path).includes(text))
-    .map((path) => relative(cluster.data, path));
-}
-
 it('pods run, are reached and go, and no file of storage, broker or kubelet holds their text', async () => {
   const { api } = cluster;
   const env = [{ name: 'TOLD', value: inPods }];
@@ -64,8 +56,8 @@ it('pods run, are reached and go, and no file of storage, broker or kubelet hold
     async () => (await api.list(Pod, { labelSelector: 'app=web' })).items.length === 0,
   );
 
-  expect(filesWith(inPods)).toEqual([]);
-  expect(filesWith(pod?.metadata.name ?? '')).toEqual(
+  expect(filesWith(cluster.data, inPods)).toEqual([]);
+  expect(filesWith(cluster.data, pod?.metadata.name ?? '')).toEqual(
     expect.arrayContaining([
       expect.stringMatching(/^nats\/jetstream\/.*blk$/),
       expect.stringMatching(/^services\/storage-1\//),
