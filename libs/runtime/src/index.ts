@@ -1,7 +1,20 @@
+export * from './async/eager-stream.ts';
 export * from './async/for-each-bounded.ts';
+export {
+  andThen,
+  awaited,
+  driveTask,
+  type Eventually,
+  isPending,
+  runTask,
+  type Task,
+  taskPromise,
+  type Work,
+} from './async/task.ts';
 export * from './async/turns.ts';
 export * from './async/work-loop.ts';
 export * from './collections/bounded-map.ts';
+export * from './collections/packed-bytes.ts';
 export * from './disk/disk.ts';
 export * from './disk/file-disk.ts';
 export * from './disk/memory-disk.ts';

@@ -1,3 +1,4 @@
+import { type Eventually, isPending } from '../async/task.ts';
 import type { Timers } from '../time/timers.ts';
 import { MortalTimers } from './mortal-timers.ts';
 
@@ -43,14 +44,25 @@ export class Life {
 
   /** Asks for something outside of the process. A dead one cannot ask, and gets no answer to what it has asked. */
   ask<T>(work: () => Promise<T>): Promise<T> {
-    return new Promise((resolve, reject) => {
-      if (this.#isOver) return;
-      work().then(
-        (value) => this.run(() => resolve(value)),
-        (error: unknown) => this.run(() => reject(error)),
-      );
-    });
+    if (this.#isOver) return never();
+    try {
+      return work().then(this.#fulfilled, this.#rejected);
+    } catch (error) {
+      return Promise.reject(error);
+    }
   }
+
+  /** As `ask`; a running process gets an immediate result without a promise. */
+  askEagerly<T>(work: () => Eventually<T>): Eventually<T> {
+    if (this.#isOver) return never();
+    const result = work();
+    return isPending(result) ? result.then(this.#fulfilled, this.#rejected) : this.#fulfilled(result);
+  }
+
+  readonly #fulfilled = <T>(value: T): Eventually<T> =>
+    this.#isOver || this.#isPaused ? new Promise((resolve) => this.run(() => resolve(value))) : value;
+
+  readonly #rejected = (error: unknown): Promise<never> => new Promise((_, reject) => this.run(() => reject(error)));
 
   /** As `kill -9`, or the loss of power, does. */
   end(): void {
