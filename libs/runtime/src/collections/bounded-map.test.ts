@@ -16,6 +16,16 @@ describe('a full bounded map', () => {
     expect([...map.keys()].join('')).toBe(keys);
   });
 
+  it('goes on evicting the oldest after keys were used, deleted and cleared', () => {
+    const map = new BoundedMap<string, number>(3);
+    const add = (keys: string) => [...keys].reduce((same, key) => same.set(key, 0), map);
+    expect([...add('abcdecf').keys()].join('')).toBe('ecf');
+    map.delete('e');
+    expect([...add('gh').keys()].join('')).toBe('fgh');
+    map.clear();
+    expect([...add('ijklm').keys()].join('')).toBe('klm');
+  });
+
   it('creates only what is missing', () => {
     const map = new BoundedMap<string, number>(1).set('a', 1);
     expect(['a', 'b', 'a'].map((key) => map.useOrCreate(key, () => 9))).toEqual([1, 9, 9]);

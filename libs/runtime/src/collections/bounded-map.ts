@@ -3,6 +3,9 @@ export class BoundedMap<K, V> extends Map<K, V> {
   /** Often one key is used many times in a row, and need not be moved. */
   private newest: K | undefined;
 
+  /** Kept between evictions: a new iterator would step over all slots that were emptied before. */
+  private oldest: Iterator<K> | undefined;
+
   constructor(private readonly sizeMax: number) {
     super();
   }
@@ -11,8 +14,17 @@ export class BoundedMap<K, V> extends Map<K, V> {
     this.delete(key);
     super.set(key, value);
     this.newest = key;
-    if (this.size > this.sizeMax) this.delete(this.keys().next().value as K);
+    if (this.size <= this.sizeMax) this.oldest = undefined;
+    else {
+      this.oldest ??= this.keys();
+      this.delete(this.oldest.next().value as K);
+    }
     return this;
+  }
+
+  override clear(): void {
+    super.clear();
+    this.oldest = undefined;
   }
 
   /** As `get`, and makes the entry the newest, as an LRU cache does. */

@@ -1,6 +1,7 @@
 import { invariant } from '../invariant.ts';
 import type { Random } from '../random/random.ts';
 import { type DiskFile, DiskFullError } from './disk.ts';
+import { PagedBytes } from './paged-bytes.ts';
 
 /** Takes the space for a write, or throws: also where the device is broken. */
 type Claim = (length: number) => void;
@@ -12,20 +13,20 @@ const EMPTY_SECTOR = new Uint8Array(SECTOR);
 
 /** The bytes of one file of a `MemoryDisk`, and what a power cut would leave of them. */
 export class MemoryFile {
-  /** May be shorter than the file: the rest is zeros. */
-  private buffer = new Uint8Array(0);
+  private readonly bytes = new PagedBytes();
   /** No byte from here on has ever been written: a log's next sectors need no copies. */
   private zerosFrom = 0;
   private length = 0;
   private durableLength = 0;
   /** What the device holds of the sectors that were changed since they were last synced, by number. */
-  private readonly stale = new Map<number, Uint8Array>();
+  private stale: Map<number, Uint8Array> | undefined;
   /** Grows with each crash; handles of an earlier life are dead. */
   private life = 0;
 
   static durable(data: Uint8Array): MemoryFile {
     const file = new MemoryFile();
-    file.write(0, data);
+    file.put(0, data);
+    file.length = data.length;
     file.sync();
     return file;
   }
@@ -42,80 +43,101 @@ export class MemoryFile {
     this.life += 1;
     const [shorter, longer] = [Math.min(this.length, this.durableLength), Math.max(this.length, this.durableLength)];
     this.length = torn === undefined ? this.durableLength : shorter + torn.integer(longer - shorter + 1);
-    for (const [sector, old] of this.stale) this.put(sector * SECTOR, this.leftOf(sector, old, torn));
-    this.zeroFrom(this.length);
+    for (const [sector, old] of this.stale ?? []) this.put(sector * SECTOR, this.leftOf(sector, old, torn));
+    this.bytes.zeroFrom(this.length);
     this.sync();
   }
 
   damage(offset: number, bits: number): void {
     invariant(offset < this.length, `the file has no byte ${offset}`);
-    this.reserve(offset + 1);
-    this.buffer[offset] = (this.buffer[offset] ?? 0) ^ bits;
+    this.put(
+      offset,
+      this.bytes.read(offset, 1).map((byte) => byte ^ bits),
+    );
   }
 
   open(claim: Claim): DiskFile {
-    const { life } = this;
-    let closed = false;
-    const mustBeOpen = (): void => {
-      invariant(!closed, 'the file is closed');
-      if (life !== this.life) throw new Error('the file was open when the disk crashed');
-    };
-    const claimTo = (end: number): void => claim(Math.max(0, end - this.length));
-    const file = this;
-    return {
-      get size() {
-        return file.length;
-      },
-      append: async (data) => {
-        mustBeOpen();
-        claim(data.length);
-        this.write(this.length, data);
-      },
-      writeDurably: async (offset, data) => {
-        mustBeOpen();
-        try {
-          claimTo(offset + data.length);
-        } catch (error) {
-          if (error instanceof DiskFullError) this.cut(offset);
-          throw error;
-        }
-        this.write(offset, data);
-        await Promise.resolve();
-        mustBeOpen();
-        this.syncRange(offset, data.length);
-      },
-      allocate: async (size) => {
-        mustBeOpen();
-        claimTo(size);
-        this.length = Math.max(this.length, size);
-        this.durableLength = this.length;
-      },
-      read: async (offset, length) => {
-        mustBeOpen();
-        return this.read(offset, length);
-      },
-      truncate: async (size) => {
-        mustBeOpen();
-        this.truncate(size);
-      },
-      sync: async () => {
-        mustBeOpen();
-        claim(0);
-        await Promise.resolve();
-        mustBeOpen();
-        this.sync();
-      },
-      close: async () => {
-        closed = true;
-      },
-    };
+    return new MemoryFile.Handle(this, claim);
   }
+
+  /** A class, not closures: each simulated container keeps its log open. */
+  private static readonly Handle = class implements DiskFile {
+    private readonly life: number;
+    private closed = false;
+
+    constructor(
+      private readonly file: MemoryFile,
+      private readonly claim: Claim,
+    ) {
+      this.life = file.life;
+    }
+
+    get size(): number {
+      return this.file.length;
+    }
+
+    async append(data: Uint8Array): Promise<void> {
+      this.mustBeOpen();
+      this.claim(data.length);
+      this.file.write(this.size, data);
+    }
+
+    async writeDurably(offset: number, data: Uint8Array): Promise<void> {
+      this.mustBeOpen();
+      try {
+        this.claimTo(offset + data.length);
+      } catch (error) {
+        if (error instanceof DiskFullError) this.file.cut(offset);
+        throw error;
+      }
+      this.file.write(offset, data);
+      await Promise.resolve();
+      this.mustBeOpen();
+      this.file.syncRange(offset, data.length);
+    }
+
+    async allocate(size: number): Promise<void> {
+      this.mustBeOpen();
+      this.claimTo(size);
+      this.file.length = Math.max(this.size, size);
+      this.file.durableLength = this.size;
+    }
+
+    async read(offset: number, length: number): Promise<Uint8Array> {
+      this.mustBeOpen();
+      return this.file.read(offset, length);
+    }
+
+    async truncate(size: number): Promise<void> {
+      this.mustBeOpen();
+      this.file.truncate(size);
+    }
+
+    async sync(): Promise<void> {
+      this.mustBeOpen();
+      this.claim(0);
+      await Promise.resolve();
+      this.mustBeOpen();
+      this.file.sync();
+    }
+
+    async close(): Promise<void> {
+      this.closed = true;
+    }
+
+    private mustBeOpen(): void {
+      invariant(!this.closed, 'the file is closed');
+      if (this.life !== this.file.life) throw new Error('the file was open when the disk crashed');
+    }
+
+    private claimTo(end: number): void {
+      this.claim(Math.max(0, end - this.size));
+    }
+  };
 
   private read(offset: number, length: number): Uint8Array {
     const wanted = Math.max(0, Math.min(length, this.length - offset));
-    const data = new Uint8Array(wanted);
-    data.set(this.buffer.subarray(offset, offset + wanted));
-    return data;
+    return this.bytes.read(offset, wanted);
   }
 
   private write(offset: number, data: Uint8Array): void {
@@ -126,9 +148,9 @@ export class MemoryFile {
 
   private truncate(size: number): void {
     if (size >= this.length) return;
-    this.keepOld(size, Math.min(this.length, this.buffer.length));
+    this.keepOld(size, Math.min(this.length, this.zerosFrom));
     this.length = size;
-    this.zeroFrom(size);
+    this.bytes.zeroFrom(size);
   }
 
   private cut(size: number): void {
@@ -137,17 +159,18 @@ export class MemoryFile {
   }
 
   private sync(): void {
-    this.stale.clear();
+    this.stale = undefined;
     this.durableLength = this.length;
   }
 
   private syncRange(offset: number, length: number): void {
-    for (const sector of sectors(offset, offset + length)) this.stale.delete(sector);
+    for (const sector of sectors(offset, offset + length)) this.stale?.delete(sector);
     this.durableLength = Math.max(this.durableLength, offset + length);
   }
 
   /** Remembers what the device holds of a range that is about to change. */
   private keepOld(from: number, to: number): void {
+    this.stale ??= new Map();
     for (const sector of sectors(from, to)) {
       if (this.stale.has(sector)) continue;
       this.stale.set(sector, sector * SECTOR < this.zerosFrom ? this.copyOf(sector) : EMPTY_SECTOR);
@@ -155,16 +178,14 @@ export class MemoryFile {
   }
 
   private copyOf(sector: number): Uint8Array {
-    const copy = new Uint8Array(SECTOR);
-    copy.set(this.buffer.subarray(sector * SECTOR, (sector + 1) * SECTOR));
-    return copy;
+    return this.bytes.read(sector * SECTOR, SECTOR);
   }
 
   /** What is found of a sector after the power cut. */
   private leftOf(sector: number, old: Uint8Array, torn: Random | undefined): Uint8Array {
     const fate = torn?.integer(5) ?? 0;
     if (torn === undefined || fate < 2) return old;
-    const left = this.buffer.slice(sector * SECTOR, (sector + 1) * SECTOR);
+    const left = this.copyOf(sector);
     if (fate === 2) {
       const half = torn.integer(left.length + 1);
       left.set(old.subarray(half, left.length), half);
@@ -173,21 +194,8 @@ export class MemoryFile {
   }
 
   private put(offset: number, data: Uint8Array): void {
-    this.reserve(offset + data.length);
-    this.buffer.set(data, offset);
-  }
-
-  private zeroFrom(offset: number): void {
-    this.buffer.fill(0, Math.min(offset, this.buffer.length));
-  }
-
-  /** Before bytes below `length` are changed. */
-  private reserve(length: number): void {
-    this.zerosFrom = Math.max(this.zerosFrom, length);
-    if (length <= this.buffer.length) return;
-    const grown = new Uint8Array(Math.max(length, 2 * this.buffer.length, SECTOR));
-    grown.set(this.buffer);
-    this.buffer = grown;
+    this.zerosFrom = Math.max(this.zerosFrom, offset + data.length);
+    this.bytes.write(offset, data);
   }
 }
 

@@ -8,11 +8,15 @@ export interface HeapEntry {
   fire: (() => void) | undefined;
 }
 
-/** Pending virtual timers, the next one on top. Cancelled entries leave when they surface. */
+const sweepSizeMin = 1024;
+
+/** Pending virtual timers, the next one on top. Cancelled entries leave when they surface, or when the heap has doubled. */
 export class TimerHeap {
-  private readonly entries: HeapEntry[] = [];
+  private entries: HeapEntry[] = [];
+  private sweepAt = sweepSizeMin;
 
   push(entry: HeapEntry): void {
+    if (this.entries.length >= this.sweepAt) this.sweep();
     this.entries.push(entry);
     this.siftUp(this.entries.length - 1);
   }
@@ -32,6 +36,13 @@ export class TimerHeap {
   /** How many timers are pending. */
   get size(): number {
     return this.entries.reduce((count, entry) => (entry.fire ? count + 1 : count), 0);
+  }
+
+  /** While time stands still, the timeouts of finished requests never surface. */
+  private sweep(): void {
+    this.entries = this.entries.filter(({ fire }) => fire !== undefined);
+    for (let index = (this.entries.length >> 1) - 1; index >= 0; index--) this.siftDown(index);
+    this.sweepAt = Math.max(sweepSizeMin, 2 * this.entries.length);
   }
 
   private removeTop(): void {
