@@ -7,13 +7,15 @@ const BYTES_MAX = 16 * 1024 * 1024;
 /** What a remembered answer costs beside what it holds. */
 const OVERHEAD_BYTES = 64;
 
-/** An answer that holds keys or values is kept encoded: as it is, it would hold on to the store's slabs. */
-type Remembered = { readonly result: StorageResult } | { readonly encoded: Uint8Array };
+/** Encoded: an answer that holds keys or values would hold on to the store's slabs. The others are a few bytes, which cost least as latin1 text. */
+type Remembered = string | Uint8Array;
 
 /** The answers of the last requests, so that a repeated request is answered and not applied again. Part of the replicated state. */
 export class AnsweredRequests {
   readonly #answers = new Map<string, Remembered>();
   #bytes = 0;
+  /** Kept between evictions: a new iterator would step over all slots that were emptied before. */
+  #oldest: MapIterator<[string, Remembered]> | undefined;
 
   constructor(
     private readonly countMax = COUNT_MAX,
@@ -32,13 +34,16 @@ export class AnsweredRequests {
   /** A request without an id is not remembered. */
   remember(requestId: string, result: StorageResult): void {
     if (requestId === '') return;
-    const answer = holdsKeys(result)
-      ? { encoded: encodeMessage(storagev1.Response, { header: undefined, result }) }
-      : { result };
+    const encoded = encodeMessage(storagev1.Response, { header: undefined, result });
+    const answer = holdsKeys(result) ? encoded : Buffer.from(encoded).toString('latin1');
     this.#answers.set(requestId, answer);
     this.#bytes += cost(requestId, answer);
-    for (const [id, oldest] of this.#answers) {
-      if (this.#answers.size <= this.countMax && this.#bytes <= this.bytesMax) break;
+    if (this.#answers.size < this.countMax) this.#oldest = undefined;
+    while (this.#answers.size > this.countMax || this.#bytes > this.bytesMax) {
+      this.#oldest ??= this.#answers.entries();
+      const next = this.#oldest.next().value;
+      if (next === undefined) break;
+      const [id, oldest] = next;
       this.#answers.delete(id);
       this.#bytes -= cost(id, oldest);
     }
@@ -53,12 +58,12 @@ export class AnsweredRequests {
 }
 
 function resultOf(answer: Remembered): StorageResult {
-  if ('result' in answer) return answer.result;
-  return storagev1.Response.decode(answer.encoded).result as StorageResult;
+  return storagev1.Response.decode(typeof answer === 'string' ? Buffer.from(answer, 'latin1') : answer)
+    .result as StorageResult;
 }
 
 function cost(requestId: string, answer: Remembered): number {
-  return OVERHEAD_BYTES + requestId.length + ('encoded' in answer ? answer.encoded.length : 0);
+  return OVERHEAD_BYTES + requestId.length + (typeof answer === 'string' ? 0 : answer.length);
 }
 
 function holdsKeys(result: StorageResult): boolean {

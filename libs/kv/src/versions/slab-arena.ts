@@ -117,7 +117,9 @@ export class SlabArena {
       return current;
     }
     const before = this.#current;
-    const size = Math.min(this.slabBytesMax, Math.max(SLAB_BYTES_MIN, bytes, this.#allocated));
+    // A small store grows by a sixteenth at a time.
+    const step = this.#allocated < this.slabBytesMax ? this.#allocated >>> 4 : this.#allocated;
+    const size = Math.min(this.slabBytesMax, Math.max(SLAB_BYTES_MIN, bytes, step));
     const slab = this.#open(size);
     this.#current = this.#reserved;
     if (current !== undefined) this.#noticeSparse(before, current);
