@@ -3,6 +3,7 @@ import type { LogEntry, LogOptions, LogPosition } from '../bus.ts';
 import { LogExpiredError, PayloadTooLargeError, WrongPredecessorError } from '../bus-errors.ts';
 import { subjectMatches } from '../matching/subject-matches.ts';
 import { SubjectTree } from '../matching/subject-tree.ts';
+import { StoredEntry } from './stored-entry.ts';
 
 /** One who has read everything so far and gets new entries as they come. */
 export interface LiveReader {
@@ -15,9 +16,17 @@ export interface LiveReader {
   logLost(): void;
 }
 
+/** Entries are compressed in blocks of about this size. */
+const blockBytes = 256 * 1024;
+/** A log that keeps no more than this is not worth the CPU time. */
+const unpackedLogBytesMax = 8 * 1024 * 1024;
+
 /** The entries of one log. Positions are dense, so an entry is found by counting. */
 export class MemoryLogStore {
-  private entries: (LogEntry | undefined)[] = [];
+  private entries: (StoredEntry | undefined)[] = [];
+  /** The newest entries, which are not compressed yet. */
+  private unpacked: StoredEntry[] = [];
+  private unpackedBytes = 0;
   /** Emptied places at the head of `entries`. */
   private droppedCount = 0;
   private bytes = 0;
@@ -42,8 +51,7 @@ export class MemoryLogStore {
     if (data.length > this.payloadBytesMax) throw new PayloadTooLargeError(subject, data.length, this.payloadBytesMax);
     if (previous !== this.last) throw new WrongPredecessorError(previous, this.last);
     if (position !== previous + 1) this.beginAnewAt(position);
-    this.entries.push(entry);
-    this.bytes += sizeOf(entry);
+    this.keep(new StoredEntry(entry));
     this.last = position;
     this.dropOldestWhile(() => this.bytes > this.options.bytesMax);
     for (const reader of this.readersBySubject.match(subject)) {
@@ -94,10 +102,11 @@ export class MemoryLogStore {
     return firstKept > after + 1;
   }
 
-  /** The entry at `position`, if it is kept. */
-  at(position: LogPosition): LogEntry | undefined {
+  /** The entry at `position`, if it is kept and its subject matches `filter`. */
+  at(position: LogPosition, filter = '>'): LogEntry | undefined {
     const first = this.firstPosition;
-    return first === 0 || position < first ? undefined : this.entries[this.droppedCount + position - first];
+    const stored = first === 0 || position < first ? undefined : this.entries[this.droppedCount + position - first];
+    return stored && subjectMatches(filter, stored.subject) ? stored.read() : undefined;
   }
 
   addLive(reader: LiveReader): void {
@@ -108,6 +117,18 @@ export class MemoryLogStore {
   removeLive(reader: LiveReader): void {
     this.liveReaders.delete(reader);
     this.readersBySubject.remove(reader.filter, reader);
+  }
+
+  private keep(stored: StoredEntry): void {
+    this.entries.push(stored);
+    this.bytes += sizeOf(stored);
+    if (this.options.bytesMax <= unpackedLogBytesMax) return;
+    this.unpacked.push(stored);
+    this.unpackedBytes += stored.dataBytes;
+    if (this.unpackedBytes < blockBytes) return;
+    StoredEntry.pack(this.unpacked);
+    this.unpacked = [];
+    this.unpackedBytes = 0;
   }
 
   /** Nobody can be told what lies before `position`, except who has had all of it. */
@@ -146,6 +167,6 @@ export class MemoryLogStore {
   }
 }
 
-function sizeOf(entry: LogEntry): number {
-  return entry.subject.length + entry.data.length;
+function sizeOf(entry: StoredEntry): number {
+  return entry.subject.length + entry.dataBytes;
 }
