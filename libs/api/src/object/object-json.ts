@@ -10,9 +10,14 @@ const encryptedOpening = Buffer.from('k8s:enc:');
  * is the revision of the key and so not known before the write.
  */
 export function encodeObject(object: ApiObject): Uint8Array {
+  return Buffer.from(JSON.stringify(storedForm(object)));
+}
+
+/** What `encodeObject` writes, as a shallow copy. */
+export function storedForm(object: ApiObject): ApiObject {
   const { kind, apiVersion, metadata, ...rest } = object;
   const { resourceVersion: _, ...kept } = metadata;
-  return Buffer.from(JSON.stringify({ kind, apiVersion, metadata: kept, ...rest }));
+  return { kind, apiVersion, metadata: kept, ...rest } as ApiObject;
 }
 
 /** Does a stored value begin as all encrypted ones do? Only an API server can read it then. */
@@ -42,6 +47,19 @@ export function spliceResourceVersion(bytes: Uint8Array, revision: number | bigi
   const served = Buffer.allocUnsafe(bytes.length + splice.field.length);
   writeSpliced(served, 0, bytes, splice);
   return served;
+}
+
+/** Is `served` what `spliceResourceVersion` makes of `stored`? */
+export function isSplicedForm(served: Uint8Array, stored: Uint8Array, revision: number): boolean {
+  const { at, field } = resourceVersionSplice(stored, revision) ?? { at: 0, field: '' };
+  if (stored.length + field.length !== served.length) return false;
+  const bytes = asBuffer(served);
+  const rest = at + field.length;
+  return (
+    bytes.compare(stored, at, stored.length, rest) === 0 &&
+    bytes.compare(stored, 0, at, 0, at) === 0 &&
+    bytes.toString('latin1', at, rest) === field
+  );
 }
 
 /** Where `metadata` begins in the stored or served form of an object; only `kind` and `apiVersion` stand before it. Negative where there is none. */
