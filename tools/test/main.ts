@@ -36,6 +36,7 @@ const longTests = '\\.long\\.';
 /** Tests that do more where `ORRERY_TEST_LONG` is set. */
 const thorough = ['test/resilience/faults/', 'test/api/kubectl/', 'test/api/every-kind', 'libs/raft/src/raft.property'];
 const firstSession = 'test/cli/first-session';
+const overProtobuf = { ORRERY_TEST_OBJECTS: 'protobuf' };
 const etcd = { ORRERY_TEST_STORAGE: 'etcd' };
 
 /**
@@ -87,6 +88,8 @@ async function runEverything(): Promise<StepOutcome[]> {
       () => runJest('machine', [...machine, `--testPathIgnorePatterns=${longCampaigns}|${longTests}`]),
       () => runJest('simulation', [...simulation, `--testPathIgnorePatterns=${plantedBugs}`]),
       () => runJest('on etcd', [...parallel, storageTests], etcd),
+      () =>
+        runJest('over protobuf', [...parallel, storageTests, 'test/controllers/workloads/deployments'], overProtobuf),
     ),
   ]);
   return rows.flat();
@@ -97,6 +100,7 @@ async function runLong(): Promise<StepOutcome[]> {
     inTurn(
       () => runJest('long', [...parallel, longTests, ...thorough], { ORRERY_TEST_LONG: '1' }),
       () => runJest('on etcd', [...parallel, 'test/api/', 'test/security/access/'], etcd),
+      () => runJest('over protobuf', [...parallel, 'test/api/', 'test/controllers/'], overProtobuf),
       () => runJest('planted bugs', [...simulation, plantedBugs]),
       () => runJest('simulation', [...simulation, 'storage.simulation'], { SIM_SEEDS: '200' }),
     ),

@@ -5,6 +5,7 @@ export { failureOf } from './api/api-answer.ts';
 export * from './api/api-client.ts';
 export * from './api/api-transport.ts';
 export * from './api/api-watcher.ts';
+export { attachObject } from './api/attached-object.ts';
 export * from './api/bus-api-client.ts';
 export {
   type ClusterAccess,

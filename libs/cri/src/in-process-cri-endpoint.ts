@@ -46,9 +46,12 @@ export class InProcessCriEndpoint implements CriEndpoint {
       if (!this.served) throw new CriError('unavailable', 'no container runtime serves this endpoint');
       return this.served;
     };
-    const unary = unaryCri((method) => async (request) => {
-      const { implementation } = reach();
-      return callUnary(implementation, method, request);
+    const unary = unaryCri((method) => (request) => {
+      try {
+        return callUnary(reach().implementation, method, request);
+      } catch (error) {
+        return Promise.reject(error);
+      }
     });
     return {
       ...unary,

@@ -1,5 +1,5 @@
 import type { Bus, Log } from '@orrery/bus';
-import type { Life } from '@orrery/runtime';
+import { eagerIterator, type Life, pull } from '@orrery/runtime';
 
 /** A connection that ends with its process: a dead one says nothing, and no answer reaches it, nor the news that the connection is gone. */
 export function mortalBus(bus: Bus, life: Life): Bus {
@@ -35,10 +35,10 @@ function mortalStream<T>(stream: AsyncIterable<T>, life: Life): AsyncIterable<T>
   return {
     [Symbol.asyncIterator]: () => {
       const items = stream[Symbol.asyncIterator]();
-      return {
-        next: () => life.ask(() => items.next()),
-        return: () => life.ask(async () => items.return?.() ?? { done: true, value: undefined }),
-      };
+      return eagerIterator(
+        () => life.askEagerly(() => pull(items)),
+        () => life.ask(async () => items.return?.()),
+      );
     },
   };
 }

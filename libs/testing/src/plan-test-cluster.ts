@@ -44,7 +44,7 @@ function isWanted(service: ServicePlan['service'], { services, recorder = false 
 function adapted(plan: ServicePlan, { settings = {} }: TestClusterOptions, sockets: boolean) {
   switch (plan.service) {
     case 'apiserver':
-      return withSettings(plan, sockets ? {} : { https: undefined }, settings[plan.service]);
+      return withSettings(plan, sockets ? {} : { https: undefined }, testSharing(), settings[plan.service]);
     case 'controller-manager':
       return withSettings(plan, { namespaceDeletionGracePeriodMs: 0 }, settings[plan.service]);
     case 'container-runtime':
@@ -56,6 +56,14 @@ function adapted(plan: ServicePlan, { settings = {} }: TestClusterOptions, socke
     default:
       return withSettings(plan, settings[plan.service]);
   }
+}
+
+/** So that the same tests can be run with objects passed as in separate processes. */
+function testSharing(): { sharesObjects?: boolean } {
+  const name = process.env.ORRERY_TEST_OBJECTS ?? 'shared';
+  if (name !== 'shared' && name !== 'protobuf')
+    throw new Error(`ORRERY_TEST_OBJECTS is shared or protobuf, not "${name}"`);
+  return name === 'protobuf' ? { sharesObjects: false } : {};
 }
 
 function withSettings<Plan extends ServicePlan>(

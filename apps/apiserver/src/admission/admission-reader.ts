@@ -7,6 +7,7 @@ import {
   type ResourceType,
   storagePrefix,
 } from '@orrery/api';
+import { andThen, awaited, type Eventually, runTask, type Task } from '@orrery/runtime';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { ObjectLookup } from '../registry/object-lookup.ts';
 
@@ -22,8 +23,9 @@ export class AdmissionReader {
   ) {}
 
   /** Looks into storage where the cache has no such object. `namespace` is `''` for cluster-scoped objects. */
-  async find<T extends ApiObject>(type: ResourceType<T>, namespace: string, name: string): Promise<T | undefined> {
-    return (await this.lookup.find(this.rowOf(type), namespace, name))?.object as T | undefined;
+  find<T extends ApiObject>(type: ResourceType<T>, namespace: string, name: string): Eventually<T | undefined> {
+    const found = runTask(this.lookup.find(this.rowOf(type), namespace, name));
+    return andThen(found, (cached) => cached?.object as T | undefined);
   }
 
   /** What the cache has now, which may be a moment old. */
@@ -32,8 +34,8 @@ export class AdmissionReader {
   }
 
   /** The namespace of a request. Throws 404 where it does not exist. */
-  async namespace(name: string): Promise<Namespace> {
-    const namespace = await this.find(Namespace, '', name);
+  *namespace(name: string): Task<Namespace> {
+    const namespace = yield* awaited(this.find(Namespace, '', name));
     if (namespace === undefined) throw notFound(Namespace, name);
     return namespace;
   }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { type ApiObject, Pod, ResourceTable, type ResourceType, Secret } from '@orrery/api';
+import { runTask } from '@orrery/runtime';
 import { AdmissionChain, type AdmissionPlugin } from './admission.ts';
 import type { AdmissionAttributes } from './admission-attributes.ts';
 
@@ -15,8 +16,8 @@ describe('the chain of admission plugins', () => {
     const chain = new AdmissionChain([plugin('first', [Pod]), plugin('second')]);
     for (const type of [Pod, Secret] as ResourceType<ApiObject>[]) {
       const attributes = { info: ResourceTable.builtIn().mustFind(type), subresource: '' } as AdmissionAttributes;
-      await chain.admit(attributes);
-      await chain.validate(attributes);
+      await runTask(chain.admit(attributes));
+      await runTask(chain.validate(attributes));
     }
     expect(asked).toEqual([
       'first admits pods',

@@ -1,4 +1,5 @@
 import type { ApiObject, ResourceInfo, ResourceType } from '@orrery/api';
+import { awaited, type Task, type Work } from '@orrery/runtime';
 import type { ResourceContext } from '../registry/resource-context.ts';
 import type { AdmissionAttributes } from './admission-attributes.ts';
 import { isOf } from './admission-subject.ts';
@@ -11,9 +12,9 @@ export interface AdmissionPlugin {
   /** The only resources that it looks at, in any version; it is not asked about others. Default all. */
   readonly about?: readonly ResourceType<ApiObject>[];
   /** Changes the object, before validation; a second time where a later plugin has asked for it. */
-  admit?(attributes: AdmissionAttributes, reinvocation: Reinvocation): void | Promise<void>;
+  admit?(attributes: AdmissionAttributes, reinvocation: Reinvocation): Work<void>;
   /** Looks at the final object, after validation. */
-  validate?(attributes: AdmissionAttributes): void | Promise<void>;
+  validate?(attributes: AdmissionAttributes): Work<void>;
 }
 
 /** All plugins in their order. Waits only for those that have something to wait for: most have nothing to do with most objects. */
@@ -23,24 +24,24 @@ export class AdmissionChain {
 
   constructor(private readonly plugins: readonly AdmissionPlugin[]) {}
 
-  async admit(attributes: AdmissionAttributes): Promise<void> {
+  *admit(attributes: AdmissionAttributes): Task<void> {
     const reinvocation = new Reinvocation();
     const view = admissionView(attributes);
     const { mutating } = this.pluginsFor(attributes.info);
     do {
       for (const plugin of mutating) {
         const done = plugin.admit(view, reinvocation);
-        if (done !== undefined) await done;
+        if (done !== undefined) yield* awaited(done);
       }
     } while (reinvocation.begin());
     takeBackView(attributes, view);
   }
 
-  async validate(attributes: AdmissionAttributes): Promise<void> {
+  *validate(attributes: AdmissionAttributes): Task<void> {
     const view = admissionView(attributes);
     for (const plugin of this.pluginsFor(attributes.info).validating) {
       const done = plugin.validate(view);
-      if (done !== undefined) await done;
+      if (done !== undefined) yield* awaited(done);
     }
   }
 

@@ -1,8 +1,8 @@
-import { spliceResourceVersion } from '@orrery/api';
+import { forgetWrites, spliceResourceVersion, storageKeyOf } from '@orrery/api';
 import { type Bus, type Log, LogExpiredError, openRegistryLog, type Subjects } from '@orrery/bus';
 import { registryv1 } from '@orrery/proto';
 import { REGISTRY_PREFIX } from '@orrery/registry-log';
-import { Backoff, errorMessage, type Host, sleepOrStop, type Timer } from '@orrery/runtime';
+import { Backoff, errorMessage, forEachOf, type Host, runTask, sleepOrStop, type Timer } from '@orrery/runtime';
 import type { KeyValueStore, StoredValue } from '../storage/key-value-store.ts';
 import { RevisionCompactedError, StorageUnavailableError, ValueTooLargeError } from '../storage/storage-errors.ts';
 import { CachedObject } from './cached-object.ts';
@@ -16,8 +16,6 @@ export const freshnessTimeoutMs = 3_000;
 const restartBackoff = { initialMs: 200, maxMs: 2_000 };
 /** Events are kept for watches at least this long, and at most twice as long, as in storage. */
 const historyIntervalMs = 5 * 60_000;
-/** The buffer around an object may be this many times its size; a larger one is let go. */
-const restMax = 1.25;
 
 /**
  * Every object of the cluster as of one revision, kept up to date from the registry log. Reads of one revision see all resources
@@ -78,6 +76,7 @@ export class ObjectCache {
     this.waiters.stop();
     for (const { part } of this.parts()) part.reset(this.revision);
     await this.following;
+    forgetWrites();
   }
 
   /** The part of the cache for a stored resource; `group` is `''` for core. */
@@ -133,6 +132,7 @@ export class ObjectCache {
     this.historyExpiry = this.host.timers.every(historyIntervalMs, () => {
       for (const { part } of this.parts()) part.expireHistory(due);
       due = this.revision;
+      forgetWrites();
     });
   }
 
@@ -198,10 +198,12 @@ export class ObjectCache {
     while (!signal.aborted) {
       let problem: unknown;
       try {
-        for await (const entry of log.follow({ after: this.revision, signal })) {
-          this.apply(registryv1.Event.decode(entry.data), entry.position);
-          backoff.reset();
-        }
+        await runTask(
+          forEachOf(log.follow({ after: this.revision, signal }), (entry) => {
+            this.apply(registryv1.Event.decode(entry.data), entry.position);
+            backoff.reset();
+          }),
+        );
       } catch (error) {
         problem = error;
       }
@@ -225,9 +227,10 @@ export class ObjectCache {
     if (event.cause?.trace) this.host.spans?.noteWrite(revision, event.cause.trace);
     const type = eventType(event.type);
     if (type !== undefined) {
-      const { group, resource, namespace, name } = event;
-      const key = `${REGISTRY_PREFIX}${group || 'core'}/${resource}/${namespace || '_'}/${name}`;
-      this.resource(group, resource).apply(type, new CachedObject(key, revision, withoutRest(event.object)));
+      const part = this.resource(event.group, event.resource);
+      const key = storageKeyOf(event);
+      // All versions of an object use one string.
+      part.apply(type, CachedObject.written(part.get(key)?.key ?? key, revision, event.object));
     }
     this.waiters.advance(revision);
   }
@@ -237,11 +240,6 @@ export class ObjectCache {
     const [group = '', resource = ''] = key.slice(REGISTRY_PREFIX.length).split('/', 2);
     return this.resource(group === 'core' ? '' : group, resource);
   }
-}
-
-/** The bytes without the message and the packet that they came in, which would be kept as long as they are. */
-function withoutRest(bytes: Uint8Array): Uint8Array {
-  return bytes.buffer.byteLength > bytes.length * restMax ? new Uint8Array(bytes) : bytes;
 }
 
 function eventType(type: registryv1.Event_Type): 'ADDED' | 'MODIFIED' | 'DELETED' | undefined {

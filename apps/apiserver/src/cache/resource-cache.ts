@@ -88,6 +88,8 @@ export class ResourceCache {
 
   apply(type: CacheEvent['type'], object: CachedObject): void {
     const previous = this.objects.get(object.key);
+    object.trim();
+    previous?.trim();
     if (type === 'DELETED') this.remove(object.key);
     else this.put(object);
     this.changedAt = object.revision;
@@ -135,7 +137,7 @@ export class ResourceCache {
 
   private remember(event: CacheEvent): void {
     this.history.push(event);
-    this.historyBytes += event.current.bytes.length;
+    this.historyBytes += event.current.size;
     // Cut in halves, so that the cost of moving is spread over many events.
     if (this.history.length < historyMax * 2 && this.historyBytes < historyBytesMax) return;
     this.forgetOldest(Math.ceil(this.history.length / 2));
@@ -143,7 +145,7 @@ export class ResourceCache {
 
   private forgetOldest(count: number): void {
     const gone = this.history.splice(0, count);
-    this.historyBytes = this.history.reduce((sum, { current }) => sum + current.bytes.length, 0);
+    this.historyBytes = this.history.reduce((sum, { current }) => sum + current.size, 0);
     this.historyStart = gone[gone.length - 1]?.revision ?? this.historyStart;
   }
 

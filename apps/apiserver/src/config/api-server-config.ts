@@ -46,6 +46,8 @@ export interface ApiServerConfig {
   readonly audit?: AuditConfig;
   /** Stores the cause of each request's write with it, for `orrery why`. Default true. */
   readonly recordsCauses?: boolean;
+  /** Hands written objects to the other services of its process by reference. Default: true in a single-process cluster. */
+  readonly sharesObjects?: boolean;
   /** Exports spans over OTLP. Default: none are recorded. */
   readonly tracing?: TracingConfig;
   /** How objects are encrypted where they are kept. Default: not at all. */

@@ -9,6 +9,7 @@ import {
   storagePrefix,
 } from '@orrery/api';
 import { byVersionPriority, definedResources, definitionRules } from '@orrery/custom-resource';
+import { awaited, type Task } from '@orrery/runtime';
 import type { CachedObject } from '../cache/cached-object.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';
 
@@ -70,9 +71,9 @@ export class DefinitionCatalog implements ResourceCatalog {
   }
 
   /** Like `find`, with everything that was acknowledged before the call: a client may know of a definition before this server does. */
-  async findNewest(group: string, version: string, resource: string): Promise<ResourceInfo | undefined> {
+  *findNewest(group: string, version: string, resource: string): Task<ResourceInfo | undefined> {
     const known = this.find(group, version, resource);
-    if (known !== undefined || !group.includes('.') || !(await this.cache.waitUntilFresh())) return known;
+    if (known !== undefined || !group.includes('.') || !(yield* awaited(this.cache.waitUntilFresh()))) return known;
     return this.find(group, version, resource);
   }
 

@@ -11,11 +11,9 @@ import {
   type ResourceLookup,
   spliceResourceVersion,
 } from '@orrery/api';
+import type { Eventually } from '@orrery/runtime';
 import { CachedObject } from '../cache/cached-object.ts';
 import type { ConversionWebhook } from './conversion-webhook.ts';
-
-/** Now, where nobody outside has to be asked. */
-export type Eventually<T> = T | Promise<T>;
 
 /**
  * Stored objects as a version of their resource serves them, and back. Built-in objects are stored as they are served. Custom resources are

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { FlowSchema, PriorityLevelConfiguration } from '@orrery/api';
-import { virtualHost } from '@orrery/runtime';
+import { awaited, runTask, taskPromise, virtualHost } from '@orrery/runtime';
 import { MetricsRegistry } from '@orrery/service';
 import { requestInfoOf } from '../request-info/request-info.ts';
 import type { FlowConfiguration } from './flow-configuration.ts';
@@ -41,7 +41,7 @@ function controllerWith(queueLengthLimit: number) {
   const controller = new FlowController(configuration, new FlowControlMetrics(registry), host);
   const never = new AbortController();
   const begin = (work: () => Promise<string>, signal = never.signal) =>
-    controller.assign(user, list)?.run(600, signal, work);
+    taskPromise(awaited(controller.assign(user, list)?.run(600, signal, work)));
   return { host, registry, controller, begin };
 }
 
@@ -94,7 +94,7 @@ describe('flow control', () => {
     const [{ timedOut, cancelled, queues }] = controller.levels as [(typeof controller.levels)[number]];
     expect([timedOut, cancelled, queues.requestsWaiting]).toEqual([1, 1, 0]);
     await host.time.advance('1m');
-    expect(await first).toBe('first');
+    expect(await runTask(first)).toBe('first');
     expect(host.time.pendingTimers).toBe(0);
   });
 
@@ -105,6 +105,6 @@ describe('flow control', () => {
         throw new Error('boom');
       }),
     ).rejects.toThrow('boom');
-    expect(await begin(async () => 'next')).toBe('next');
+    expect(await runTask(begin(async () => 'next'))).toBe('next');
   });
 });

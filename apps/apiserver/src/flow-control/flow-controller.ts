@@ -1,5 +1,5 @@
 import { tooManyRequests } from '@orrery/api';
-import type { Host, Timer } from '@orrery/runtime';
+import { awaited, type Host, type Task, type Timer, type Work } from '@orrery/runtime';
 import type { UserInfo } from '../authentication/user-info.ts';
 import type { RequestInfo } from '../request-info/request-info.ts';
 import { allocateSeats, concurrencyLimits } from './concurrency-limits.ts';
@@ -22,7 +22,7 @@ export interface FlowAssignment {
   /** The answer's headers. */
   readonly headers: Readonly<Record<string, string>>;
   /** Does `work` as soon as there are seats for it. Throws `TooManyRequests` where there will be none in time. */
-  run<T>(seats: number, signal: AbortSignal, work: () => Promise<T>): Promise<T>;
+  run<T>(seats: number, signal: AbortSignal, work: () => Work<T>): Task<T>;
 }
 
 /** Upstream's API priority and fairness: each request belongs to a flow, each flow to a priority level with seats of its own. */
@@ -71,23 +71,18 @@ export class FlowController {
     };
   }
 
-  private async run<T>(
-    level: PriorityLevel,
-    request: PendingRequest,
-    signal: AbortSignal,
-    work: () => Promise<T>,
-  ): Promise<T> {
+  private *run<T>(level: PriorityLevel, request: PendingRequest, signal: AbortSignal, work: () => Work<T>): Task<T> {
     const arrivedAt = this.nowSeconds();
     const arrival = level.queues.arrive(request, arrivedAt);
     level.noteDemand();
-    const refusal = arrival === 'queued' ? await this.wait(level, request, signal) : refusalOf(arrival);
+    const refusal = arrival === 'queued' ? yield* awaited(this.wait(level, request, signal)) : refusalOf(arrival);
     const startedAt = this.nowSeconds();
     if (refusal !== undefined) throw this.refused(level, request, refusal, startedAt - arrivedAt);
     request.startedAt = startedAt;
     level.dispatched += 1;
     this.metrics.started(level.name, request.schemaName, request.seats, startedAt - arrivedAt);
     try {
-      return await work();
+      return yield* awaited(work());
     } finally {
       this.finish(level, request, startedAt);
     }

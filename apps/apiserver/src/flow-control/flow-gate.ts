@@ -1,3 +1,4 @@
+import { awaited, type Task, type Work } from '@orrery/runtime';
 import type { UserInfo } from '../authentication/user-info.ts';
 import type { ApiRequest } from '../http/api-request.ts';
 import type { ApiResponse } from '../http/api-response.ts';
@@ -14,17 +15,17 @@ export class FlowGate {
   ) {}
 
   /** `headers`: those that each answer of this request carries; flow control adds its own. */
-  async pass(
+  *pass(
     request: ApiRequest,
     target: RequestInfo,
     user: UserInfo,
     headers: Record<string, string>,
-    work: () => Promise<ApiResponse>,
-  ): Promise<ApiResponse> {
-    if (isLongRunning(target) && target.verb !== 'watch') return work();
+    work: () => Work<ApiResponse>,
+  ): Task<ApiResponse> {
+    if (isLongRunning(target) && target.verb !== 'watch') return yield* awaited(work());
     const assignment = this.controller.assign(user, target);
-    if (assignment === undefined) return work();
+    if (assignment === undefined) return yield* awaited(work());
     Object.assign(headers, assignment.headers);
-    return assignment.run(this.width.seatsOf(target, request.query), request.signal, work);
+    return yield* assignment.run(this.width.seatsOf(target, request.query), request.signal, work);
   }
 }

@@ -8,6 +8,8 @@ export interface ApiResponse {
   readonly status: number;
   readonly contentType: string;
   readonly body: ResponseBody;
+  /** What `body` parses to, frozen, for a client in this process. */
+  readonly object?: object | undefined;
   readonly headers?: Readonly<Record<string, string>>;
   /** Texts of `Warning: 299` headers. */
   readonly warnings?: readonly string[];

@@ -1,10 +1,11 @@
 import { tooLarge } from '@orrery/api';
 import type { Bus, Message, Subjects, Subscription } from '@orrery/bus';
-import { causeHeader } from '@orrery/client';
+import { attachObject, causeHeader } from '@orrery/client';
 import { apiv1, encodeMessage } from '@orrery/proto';
+import { awaited, forEachOf, type Producer, streamOf, type Task } from '@orrery/runtime';
 import type { RequestPipeline } from '../pipeline/request-pipeline.ts';
 import { type ApiRequest, bodyBytesMax } from './api-request.ts';
-import { type ApiResponse, bodyChunks, bodyLength } from './api-response.ts';
+import { type ApiResponse, bodyChunks, bodyLength, jsonMediaType } from './api-response.ts';
 import { errorResponse } from './error-response.ts';
 
 const queue = 'apiserver';
@@ -32,7 +33,7 @@ export class BusFace {
     this.stopping = new AbortController();
     this.subscription = await this.bus.serveMany(
       this.subjects.apiOfAll(),
-      (message, signal) => this.answer(message, signal),
+      (message, signal) => streamOf(this.answer(message, signal)),
       { queue, concurrencyMax },
     );
   }
@@ -43,33 +44,34 @@ export class BusFace {
     this.subscription = undefined;
   }
 
-  private async *answer(message: Message, signal: AbortSignal): AsyncIterable<Uint8Array> {
+  private *answer(message: Message, signal: AbortSignal): Producer<Uint8Array> {
     const asked = requestOf(apiv1.Request.decode(message.data), this.subjects.apiUser(message.subject), signal);
     const isWatch = asked.query.has('watch');
     const request = isWatch ? { ...asked, signal: AbortSignal.any([signal, this.stopping.signal]) } : asked;
-    const { status, contentType, body, warnings = [] } = await this.responseTo(request);
+    const response = yield* this.responseTo(request);
+    const { status, contentType, body, warnings = [] } = response;
+    const head = { status, contentType, warnings: [...warnings] };
     const pieces = body instanceof Uint8Array ? [body] : body;
     if (!(Symbol.asyncIterator in pieces) && (bodyLength(pieces) ?? 0) <= wholeBytesMax) {
-      yield encodedWhole({ status, contentType, warnings: [...warnings] }, pieces);
+      const value = encodedWhole(head, pieces);
+      if (response.object !== undefined && contentType === jsonMediaType) attachObject(value, response.object);
+      yield { value };
       return;
     }
-    let first = true;
-    if (isWatch) {
-      // The client may have to wait long for an event, and not for the news that it watches.
-      yield encoded({ status, contentType, body: nothing, warnings: [...warnings] });
+    // The client may have to wait long for an event, and not for the news that it watches.
+    if (isWatch) yield { value: encoded({ ...head, body: nothing }) };
+    let first = !isWatch;
+    yield* forEachOf(bodyChunks(body), function* (chunk) {
+      yield { value: encoded(first ? { ...head, body: chunk } : { body: chunk }) };
       first = false;
-    }
-    for await (const chunk of bodyChunks(body)) {
-      yield encoded(first ? { status, contentType, body: chunk, warnings: [...warnings] } : { body: chunk });
-      first = false;
-    }
-    if (first) yield encoded({ status, contentType, body: nothing, warnings: [...warnings] });
+    });
+    if (first) yield { value: encoded({ ...head, body: nothing }) };
   }
 
   /** The limit of bodies is that of the HTTPS face. */
-  private async responseTo(request: ApiRequest): Promise<ApiResponse> {
+  private *responseTo(request: ApiRequest): Task<ApiResponse> {
     if (request.body.length > bodyBytesMax) return errorResponse(tooLarge(`limit is ${bodyBytesMax}`));
-    return this.pipeline.handle(request);
+    return yield* awaited(this.pipeline.handle(request));
   }
 }
 

@@ -1,4 +1,4 @@
-import type { Clock } from '@orrery/runtime';
+import { awaited, type Clock, type Task, type Work } from '@orrery/runtime';
 import type { MetricsRegistry } from '@orrery/service';
 
 const buckets = [0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60];
@@ -33,12 +33,12 @@ export class StorageMetrics {
   }
 
   /** `key`: one that the operation is about, or a prefix. */
-  async timed<T>(operation: string, key: string, work: () => Promise<T>): Promise<T> {
+  *timed<T>(operation: string, key: string, work: () => Work<T>): Task<T> {
     const place = [operation, ...resourceOf(key)];
     const startedAt = this.clock.monotonic();
     this.totals.of(...place).add();
     try {
-      return await work();
+      return yield* awaited(work());
     } catch (error) {
       this.errors.of(...place).add();
       throw error;

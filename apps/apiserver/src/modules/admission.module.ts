@@ -36,8 +36,9 @@ export const POD_RULES = token<PodRules | undefined>('POD_RULES');
   providers: [
     provide(
       ObjectStore,
-      [STORE, ObjectCache, ObjectVersions, HOST],
-      (store, cache, versions, { clock }) => new ObjectStore(store, cache, new ObjectLeases(store, clock), versions),
+      [STORE, ObjectCache, ObjectVersions, HOST, SERVER_CONFIG],
+      (store, cache, versions, { clock }, { sharesObjects }) =>
+        new ObjectStore(store, cache, new ObjectLeases(store, clock), versions, sharesObjects),
     ),
     provideClass(ObjectLookup, [ObjectCache, ObjectStore]),
     provide(

@@ -72,7 +72,7 @@ export class ProtobufRepresentation implements Representation {
       if (message === undefined) {
         message = encodeProtobufMessage(this.shaped(object));
         shared?.set(object, message);
-        sliceBytes += object.bytes.length;
+        sliceBytes += object.size;
       }
       items.push(message);
     }

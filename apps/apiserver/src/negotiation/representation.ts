@@ -128,7 +128,13 @@ class StoredBytes implements Representation {
   constructor(private readonly info: ResourceInfo) {}
 
   object(object: CachedObject, status = 200): ApiResponse {
-    return { status, contentType: 'application/json', body: [object.bytes, newline], negotiated: {} };
+    return {
+      status,
+      contentType: 'application/json',
+      body: [object.bytes, newline],
+      object: object.shared,
+      negotiated: {},
+    };
   }
 
   list(objects: readonly CachedObject[], metadata: ListMetadata): ApiResponse {

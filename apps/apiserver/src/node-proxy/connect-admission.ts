@@ -1,3 +1,4 @@
+import { runTask } from '@orrery/runtime';
 import { type AdmissionChain, attributesOf } from '../admission/admission.ts';
 import type { ResourceContext } from '../registry/resource-context.ts';
 import { asApiObject, type ConnectOptions, connectOptionsOf } from './connect-options.ts';
@@ -16,8 +17,8 @@ export class ConnectAdmission {
       old: undefined,
       options: {},
     };
-    await this.admission.admit(attributes);
-    await this.admission.validate(attributes);
+    await runTask(this.admission.admit(attributes));
+    await runTask(this.admission.validate(attributes));
     return options;
   }
 }

@@ -9,7 +9,7 @@ import {
   type ResourceTable,
   serviceUnavailable,
 } from '@orrery/api';
-import { invariant } from '@orrery/runtime';
+import { invariant, runTask } from '@orrery/runtime';
 import type { ApiResponse } from '../http/api-response.ts';
 import type { ObjectLookup } from '../registry/object-lookup.ts';
 import type { ResourceContext } from '../registry/resource-context.ts';
@@ -61,7 +61,7 @@ export class PodConnectHandler {
     const isLog = target.subresource === 'log';
     const options = isLog ? undefined : await this.admission.admitted(context);
     if (target.resource === 'nodes') return this.node(context, options?.path ?? '');
-    const found = await this.lookup.find(this.pods, target.namespace, target.name);
+    const found = await runTask(this.lookup.find(this.pods, target.namespace, target.name));
     if (found === undefined) throw notFound(this.pods, target.name);
     const pod = found.object as Pod;
     if (this.kubelets === undefined) throw serviceUnavailable('this API server is not configured to reach kubelets');
@@ -115,7 +115,7 @@ export class PodConnectHandler {
   }
 
   private async addressOf(name: string): Promise<KubeletAddress> {
-    const node = (await this.lookup.find(this.nodes, '', name))?.object as Node | undefined;
+    const node = (await runTask(this.lookup.find(this.nodes, '', name)))?.object as Node | undefined;
     if (node === undefined) throw notFound(this.nodes, name);
     const addresses = node.status.addresses ?? [];
     const byType = (type: string): string | undefined => addresses.find((address) => address.type === type)?.address;

@@ -1,6 +1,6 @@
 import { type ResourceInfo, ResourceTable, servedRows, storagePrefix } from '@orrery/api';
 import type { Moment } from '@orrery/history';
-import { formatTime, type Host } from '@orrery/runtime';
+import { awaited, formatTime, type Host } from '@orrery/runtime';
 import { MetricsRegistry } from '@orrery/service';
 import type { TrustedAuthorities } from '../authentication/certificates/trusted-authorities.ts';
 import { Impersonation } from '../authentication/impersonation.ts';
@@ -53,7 +53,7 @@ export function pastPipeline(state: PastState, authorities?: TrustedAuthorities)
     authenticator: new RequestAuthenticator({ ...methods, ...(authorities && { authorities }) }),
     audit: undefined,
     impersonation: new Impersonation(authorizer),
-    flowGate: { pass: (_request, _target, _user, _headers, work) => work() },
+    flowGate: { pass: (_request, _target, _user, _headers, work) => awaited(work()) },
     authorizer,
     deadline: new RequestDeadline(host.timers),
     metrics: new RequestMetrics(metrics, host.clock, (...path) => catalog.find(...path) !== undefined),

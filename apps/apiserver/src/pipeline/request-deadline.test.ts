@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { virtualHost } from '@orrery/runtime';
+import { runTask, taskPromise, virtualHost } from '@orrery/runtime';
 import type { ApiRequest } from '../http/api-request.ts';
 import { requestInfoOf } from '../request-info/request-info.ts';
 import { RequestDeadline } from './request-deadline.ts';
@@ -10,10 +10,12 @@ function begin(line: string) {
   const query = new URLSearchParams(text);
   const request = { method: 'GET', path, query, signal: new AbortController().signal } as unknown as ApiRequest;
   let signal: AbortSignal | undefined;
-  const outcome = new RequestDeadline(timers).run(request, requestInfoOf(request), (timed) => {
-    signal = timed.signal;
-    return timers.sleep(90_000).then(() => 'done');
-  });
+  const outcome = taskPromise(
+    new RequestDeadline(timers).run(request, requestInfoOf(request), (timed) => {
+      signal = timed.signal;
+      return timers.sleep(90_000).then(() => 'done');
+    }),
+  );
   outcome.catch(() => undefined);
   return { time, outcome, aborted: () => signal?.aborted };
 }
@@ -40,7 +42,7 @@ describe('a request that takes too long', () => {
   it('may, where it lasts by its nature', async () => {
     const { time, outcome } = begin('/api/v1/namespaces/a/pods/b/log');
     await time.advance('2m');
-    expect(await outcome).toBe('done');
+    expect(await runTask(outcome)).toBe('done');
   });
 
   it.each(['soon', '-5s'])('cannot ask for %s', async (timeout) => {

@@ -1,5 +1,5 @@
 import { badRequest, timeout } from '@orrery/api';
-import { parseDuration, type Timers } from '@orrery/runtime';
+import { awaited, driveTask, parseDuration, type Task, type Timers, type Work } from '@orrery/runtime';
 import type { ApiRequest } from '../http/api-request.ts';
 import { isLongRunning } from '../request-info/long-running.ts';
 import type { RequestInfo } from '../request-info/request-info.ts';
@@ -11,28 +11,30 @@ const requestTimeoutMs = 60_000;
 export class RequestDeadline {
   constructor(private readonly timers: Timers) {}
 
-  async run<T>(request: ApiRequest, target: RequestInfo, work: (request: ApiRequest) => Promise<T>): Promise<T> {
-    if (isLongRunning(target)) return work(request);
+  *run<T>(request: ApiRequest, target: RequestInfo, work: (request: ApiRequest) => Work<T>): Task<T> {
+    if (isLongRunning(target)) return yield* awaited(work(request));
     const timeoutMs = timeoutOf(request.query);
     const ended = new AbortController();
     const { signal } = ended;
     const onAbort = (): void => ended.abort();
     request.signal.addEventListener('abort', onAbort);
     if (request.signal.aborted) onAbort();
-    return new Promise<T>((resolve, reject) => {
-      const timer = this.timers.after(timeoutMs, () => {
-        reject(timeout('request did not complete within the allotted timeout'));
-        ended.abort();
-      });
-      const done = <R>(settle: (result: R) => void) => {
-        return (result: R): void => {
-          timer.cancel();
-          request.signal.removeEventListener('abort', onAbort);
-          settle(result);
+    return yield* awaited(
+      new Promise<T>((resolve, reject) => {
+        const timer = this.timers.after(timeoutMs, () => {
+          reject(timeout('request did not complete within the allotted timeout'));
+          ended.abort();
+        });
+        const done = <R>(settle: (result: R) => void) => {
+          return (result: R): void => {
+            timer.cancel();
+            request.signal.removeEventListener('abort', onAbort);
+            settle(result);
+          };
         };
-      };
-      work({ ...request, signal }).then(done(resolve), done(reject));
-    });
+        driveTask(awaited(work({ ...request, signal })), done(resolve), done(reject));
+      }),
+    );
   }
 }
 

@@ -6,7 +6,7 @@ import {
   type ResourceInfo,
   unknownResource,
 } from '@orrery/api';
-import type { Host } from '@orrery/runtime';
+import { awaited, type Host, type Task, taskPromise, type Work } from '@orrery/runtime';
 import type { AuditRecord, AuditTrail } from '../audit/audit-trail.ts';
 import type { Impersonation } from '../authentication/impersonation.ts';
 import { headerPairs } from '../authentication/request/header-pairs.ts';
@@ -39,7 +39,7 @@ import type { WriteCauses } from './write-causes.ts';
 
 /** Answers requests for resources, and for everything else. */
 export interface RequestRoutes {
-  resource(context: ResourceContext): Promise<ApiResponse>;
+  resource(context: ResourceContext): Work<ApiResponse>;
   path(request: ApiRequest, target: PathRequest, user: UserInfo): Promise<ApiResponse>;
   /** Does an extension API server serve the path? Then it speaks whatever media types it likes. */
   isRemote(path: string): boolean;
@@ -93,7 +93,11 @@ export class RequestPipeline {
     private readonly host: Pick<Host, 'clock' | 'ids' | 'logger' | 'timers' | 'spans'>,
   ) {}
 
-  async handle(request: ApiRequest): Promise<ApiResponse> {
+  handle(request: ApiRequest): Promise<ApiResponse> {
+    return taskPromise(this.respond(request));
+  }
+
+  private *respond(request: ApiRequest): Task<ApiResponse> {
     const target = requestInfoOf(request);
     const auditId = (request.header(auditIdHeader) ?? this.host.ids.uuid()).slice(0, auditIdLengthMax);
     const headers: Record<string, string> = { 'Audit-Id': auditId };
@@ -110,32 +114,32 @@ export class RequestPipeline {
       headers,
     };
     const finish = this.steps.metrics.begin(target, request.method, request.query, notes);
-    const response = await this.negotiated(request, exchange);
+    const response = yield* this.negotiated(request, exchange);
     if (notes.span) endRequestSpan(notes.span, response.status);
     return finish({ ...withWarnings(response, notes), headers: { ...response.headers, ...headers } });
   }
 
   /** Behind this point only watches are in protobuf. */
-  private async negotiated(request: ApiRequest, exchange: Exchange): Promise<ApiResponse> {
+  private *negotiated(request: ApiRequest, exchange: Exchange): Task<ApiResponse> {
     const accept = request.header('accept');
     const mayBeProtobuf = acceptsProtobuf(accept, exchange.target) && !this.routes.isRemote(request.path);
-    const response = await this.answer(request, exchange);
+    const response = yield* this.answer(request, exchange);
     if (!mayBeProtobuf) return response;
     try {
-      return await inPreferredEncoding(response, accept, this.host.timers);
+      return yield* awaited(inPreferredEncoding(response, accept, this.host.timers));
     } catch (error) {
       this.host.logger.error('response could not be encoded', { error, path: request.path, auditId: exchange.auditId });
       return errorResponse(error);
     }
   }
 
-  private async answer(request: ApiRequest, exchange: Exchange): Promise<ApiResponse> {
+  private *answer(request: ApiRequest, exchange: Exchange): Task<ApiResponse> {
     let record: AuditRecord | undefined;
     let response: ApiResponse;
     try {
-      const user = await this.authenticated(request, exchange);
+      const user = yield* this.authenticated(request, exchange);
       record = this.audit(request, exchange, user);
-      response = await this.steps.deadline.run(request, exchange.target, (timed) =>
+      response = yield* this.steps.deadline.run(request, exchange.target, (timed) =>
         this.admitted(timed, exchange, user, record),
       );
     } catch (error) {
@@ -149,12 +153,12 @@ export class RequestPipeline {
   }
 
   /** Who cannot be authenticated is written down as well. */
-  private async authenticated(request: ApiRequest, exchange: Exchange): Promise<UserInfo> {
+  private *authenticated(request: ApiRequest, exchange: Exchange): Task<UserInfo> {
     try {
       const { credentials, path, rawHeaders = [] } = request;
       if (credentials.certificate) this.steps.certificateMetrics.presented(credentials.certificate);
       const evidence = { ...credentials, path, headers: () => headerPairs(rawHeaders) };
-      return await this.steps.authenticator.authenticate(evidence, exchange.notes);
+      return yield* awaited(this.steps.authenticator.authenticate(evidence, exchange.notes));
     } catch (error) {
       this.audit(request, exchange, nobody)?.answered(errorResponse(error));
       throw error;
@@ -171,51 +175,52 @@ export class RequestPipeline {
     });
   }
 
-  private async admitted(
+  private *admitted(
     request: ApiRequest,
     exchange: Exchange,
     authenticated: UserInfo,
     record: AuditRecord | undefined,
-  ): Promise<ApiResponse> {
+  ): Task<ApiResponse> {
     const { target, authorizedAs, headers, notes, startedAt } = exchange;
-    const impersonated = await this.steps.impersonation.apply(authenticated, request);
+    const impersonated = yield* awaited(this.steps.impersonation.apply(authenticated, request));
     if (impersonated !== undefined) record?.actsAs(impersonated);
     const user = impersonated ?? authenticated;
     const cause = target.kind === 'resource' ? this.steps.causes?.of(request, target, user) : undefined;
     const { spans } = this.host;
     notes.span = spans && startRequestSpan(spans, { request, target, user, cause, startedAt });
     const queuedAt = this.host.clock.now();
-    return this.steps.flowGate.pass(request, authorizedAs, user, headers, async () => {
+    return yield* this.steps.flowGate.pass(request, authorizedAs, user, headers, () => {
       notes.waited(queuedAt, this.host.clock.now());
-      await this.authorize(exchange, user);
       return this.route(request, exchange, user, cause);
     });
   }
 
-  private async authorize({ authorizedAs, notes }: Exchange, user: UserInfo): Promise<void> {
-    const decision = await this.steps.authorizer.decide(user, authorizedAs);
+  private *authorize({ authorizedAs, notes }: Exchange, user: UserInfo): Task<void> {
+    const decision = yield* awaited(this.steps.authorizer.decide(user, authorizedAs));
     annotateDecision(notes, decision);
     const refusal = refusalOf(decision, user, authorizedAs);
     if (refusal !== undefined) throw refused(authorizedAs, refusal);
   }
 
-  private async route(
+  private *route(
     request: ApiRequest,
-    { target, notes }: Exchange,
+    exchange: Exchange,
     user: UserInfo,
     cause: ResourceContext['cause'],
-  ): Promise<ApiResponse> {
+  ): Task<ApiResponse> {
+    const { target, notes } = exchange;
+    yield* this.authorize(exchange, user);
     const remote = this.routes.remote(request, user);
-    if (remote !== undefined) return remote;
-    if (target.kind === 'path') return this.routes.path(request, target, user);
-    const info = await this.resources.findNewest(target.group, target.version, target.resource);
+    if (remote !== undefined) return yield* awaited(remote);
+    if (target.kind === 'path') return yield* awaited(this.routes.path(request, target, user));
+    const info = yield* this.resources.findNewest(target.group, target.version, target.resource);
     if (info === undefined) throw unknownResource();
     checkServed(info, target);
     if (info.deprecationWarning !== undefined) notes.warn(info.deprecationWarning);
     for (const warning of info.custom?.warnings ?? []) notes.warn(warning);
     const stored = this.storedForm(info);
     const onSent = this.steps.causes?.watcher(request, target, user);
-    return this.routes.resource({ request, target, info, stored, user, notes, cause, onSent });
+    return yield* awaited(this.routes.resource({ request, target, info, stored, user, notes, cause, onSent }));
   }
 
   /** What the registry works on. A custom resource is worked on in the version of the request, and converted where it is read and written. */

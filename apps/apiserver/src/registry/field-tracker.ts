@@ -12,7 +12,7 @@ import {
   ResourceVersions,
   settableFields,
 } from '@orrery/api';
-import { type Clock, formatTime } from '@orrery/runtime';
+import { awaited, type Clock, formatTime, type Task, type Work } from '@orrery/runtime';
 import type { ObjectVersions } from '../custom-resources/object-versions.ts';
 import { fieldManagerOf } from './field-manager-name.ts';
 import type { ResourceContext } from './resource-context.ts';
@@ -29,9 +29,9 @@ export class FieldTracker {
   ) {}
 
   /** Notes on `object` what the request changes, before admission changes more. Both are in the stored version; no `live`: a create. */
-  async track(context: ResourceContext, live: ApiObject | undefined, object: ApiObject): Promise<void> {
+  *track(context: ResourceContext, live: ApiObject | undefined, object: ApiObject): Task<void> {
     const { info, stored } = context;
-    const entries = await this.managerFor(context).update(
+    const entries = yield* this.managerFor(context).updating(
       live && convertVersion(live, stored, info),
       convertVersion(object, stored, info),
       fieldManagerOf(context),
@@ -57,9 +57,9 @@ export class FieldTracker {
   }
 
   /** Runs admission; managed fields that cannot be read any more after it are those from before, and the client is told. */
-  async guard(object: ApiObject, admit: () => Promise<void>, warn: (text: string) => void): Promise<void> {
+  *guard(object: ApiObject, admit: () => Work<void>, warn: (text: string) => void): Task<void> {
     const entries = object.metadata.managedFields;
-    await admit();
+    yield* awaited(admit());
     if (object.metadata.managedFields === entries) return;
     const problem = managedFieldsProblem(object.metadata.managedFields);
     if (problem === undefined) return;

@@ -9,7 +9,7 @@ import {
   serverTimeout,
   strategyOf,
 } from '@orrery/api';
-import type { Host } from '@orrery/runtime';
+import { awaited, type Host, type Task } from '@orrery/runtime';
 import { type AdmissionChain, attributesOf } from '../admission/admission.ts';
 import type { CachedObject } from '../cache/cached-object.ts';
 import type { FieldTracker } from './field-tracker.ts';
@@ -33,20 +33,20 @@ export class ObjectCreator {
     private readonly host: Host,
   ) {}
 
-  async create(context: ResourceContext, object: ApiObject): Promise<CachedObject> {
-    await context.notes.yieldIfBusy();
-    await this.fields.track(context, undefined, object);
-    return this.createTracked(context, object);
+  *create(context: ResourceContext, object: ApiObject): Task<CachedObject> {
+    yield* awaited(context.notes.yieldIfBusy());
+    yield* this.fields.track(context, undefined, object);
+    return yield* this.createTracked(context, object);
   }
 
   /** For an object whose managed fields are already what they are to be. */
-  async createTracked(context: ResourceContext, object: ApiObject): Promise<CachedObject> {
+  *createTracked(context: ResourceContext, object: ApiObject): Task<CachedObject> {
     const { metadata } = object;
     const generated = (metadata.name ?? '') === '' && (metadata.generateName ?? '') !== '';
-    if (!generated) return this.attempt(context, object);
+    if (!generated) return yield* this.attempt(context, object);
     for (let attempt = 1; ; attempt += 1) {
       try {
-        return await this.attempt(context, copyJson(object));
+        return yield* this.attempt(context, copyJson(object));
       } catch (error) {
         if (!isAlreadyExists(error)) throw error;
         if (attempt === generateNameAttemptsMax) throw serverTimeout(context.info, 'POST', 1);
@@ -54,7 +54,7 @@ export class ObjectCreator {
     }
   }
 
-  private async attempt(context: ResourceContext, object: ApiObject): Promise<CachedObject> {
+  private *attempt(context: ResourceContext, object: ApiObject): Task<CachedObject> {
     const { stored } = context;
     adoptNamespace(object, context);
     const strategy = strategyOf(stored);
@@ -69,31 +69,31 @@ export class ObjectCreator {
       old: undefined,
       options: createOptionsOf(context),
     };
-    await context.notes.yieldIfBusy();
-    await this.fields.guard(object, () => this.admission.admit(attributes), attributes.warn);
-    await context.notes.yieldIfBusy();
+    yield* awaited(context.notes.yieldIfBusy());
+    yield* this.fields.guard(object, () => this.admission.admit(attributes), attributes.warn);
+    yield* awaited(context.notes.yieldIfBusy());
     dedupOwnerReferences(object, context.notes, 'afterAdmission');
     strategy.prepareForCreate(object, strategyContext(this.host, attributes.namespace, context.user));
     const undo: Undo[] = [];
     try {
-      for (const hook of this.hooks) undo.push(...(await hook.beforeCreate(stored, object)));
-      await context.notes.yieldIfBusy();
+      for (const hook of this.hooks) undo.push(...(yield* awaited(hook.beforeCreate(stored, object))));
+      yield* awaited(context.notes.yieldIfBusy());
       const errors = strategy.sliced
-        ? await runInSlices(strategy.sliced.validate(object), context.notes.yieldIfBusy)
+        ? yield* runInSlices(strategy.sliced.validate(object), context.notes.yieldIfBusy)
         : strategy.validate(object, context.info);
       if (errors.length > 0) throw invalid(stored, object.metadata.name ?? '', errors);
-      await context.notes.yieldIfBusy();
-      await this.admission.validate(attributes);
+      yield* awaited(context.notes.yieldIfBusy());
+      yield* this.admission.validate(attributes);
       strategy.warnings?.(object, undefined).forEach(attributes.warn);
       if (context.target.verb === 'create' && !options.dryRun && isRevision(resourceVersion))
         throw resourceVersionOnCreate();
       const address = { stored, namespace: attributes.namespace, name: object.metadata.name };
-      const created = await this.objects.create(address, object, options);
-      if (options.dryRun) await takeBack(undo);
+      const created = yield* this.objects.create(address, object, options);
+      if (options.dryRun) yield* takeBack(undo);
       return created;
     } catch (error) {
       // Only a refusal is sure not to have written; otherwise the repair loop sorts it out.
-      if (error instanceof ApiError) await takeBack(undo);
+      if (error instanceof ApiError) yield* takeBack(undo);
       throw error;
     }
   }

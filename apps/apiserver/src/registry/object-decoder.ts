@@ -18,6 +18,7 @@ import {
   strictDecoding,
   unsupportedMediaType,
 } from '@orrery/api';
+import { awaited, type Task } from '@orrery/runtime';
 import { type DecodedBody, decodeBody, mediaTypeOf, unrecognized } from '../negotiation/request-body.ts';
 import { checkCustomKind, checkPatchedCustomKind, MissingKindError } from './custom-kind-check.ts';
 import { type FieldValidation, fieldValidationOf, type ResourceContext } from './resource-context.ts';
@@ -47,18 +48,18 @@ export class ObjectDecoder {
   constructor(private readonly resources: ResourceLookup) {}
 
   /** The object in the body of a create or an update. */
-  async decode(context: ResourceContext): Promise<ApiObject> {
+  *decode(context: ResourceContext): Task<ApiObject> {
     const { request, info } = context;
     const contentType = request.header('content-type');
     if (info.custom !== undefined && mediaTypeOf(contentType) === protobufMediaType) {
       throw unsupportedMediaType(customResourceMediaTypes);
     }
     const body = decodeBody(request.body, contentType, info.kind);
-    await context.notes.yieldIfBusy();
+    yield* awaited(context.notes.yieldIfBusy());
     const fields = info.custom === undefined ? this.fieldsOf(body.value, info) : customFields(body.value, context);
     const judged = this.judged(info, inspect(fields, info), body.duplicateFields, fieldValidationOf(request.query));
     for (const warning of judged.warnings) context.notes.warn(warning);
-    await context.notes.yieldIfBusy();
+    yield* awaited(context.notes.yieldIfBusy());
     const object = completed(judged.fields, context);
     context.notes.sent(convertVersion(object, context.stored, info));
     return object;

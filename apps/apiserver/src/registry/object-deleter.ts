@@ -1,5 +1,5 @@
 import { type ApiObject, invalid, isNotFound, notFound, strategyOf } from '@orrery/api';
-import { forEachBounded, type Host } from '@orrery/runtime';
+import { forEachBounded, type Host, runTask } from '@orrery/runtime';
 import { type AdmissionChain, attributesOf } from '../admission/admission.ts';
 import type { CachedObject } from '../cache/cached-object.ts';
 import {
@@ -43,40 +43,42 @@ export class ObjectDeleter {
     const address = { stored, namespace: target.namespace, name: target.name };
     let deleted: ApiObject | undefined;
     let removesNext = false;
-    let result = await this.objects.change(address, write, async (current) => {
-      if (current === undefined) throw notFound(context.info, target.name);
-      const { object } = current;
-      checkPreconditions(context.info, object, options);
-      const attributes = {
-        ...attributesOf(context, write.dryRun),
-        operation: 'DELETE' as const,
-        object: undefined,
-        old: object,
-        options: { kind: 'DeleteOptions', apiVersion: 'meta.k8s.io/v1', ...options },
-      };
-      // An eviction has been admitted as such, as upstream does.
-      if (target.subresource === '') {
-        await this.admission.admit(attributes);
-        await this.admission.validate(attributes);
-      }
-      if (object.metadata.deletionTimestamp === undefined) {
-        strategy.prepareForDelete?.(object, strategyContext(this.host, target.namespace));
-        mark?.(object as T);
-      }
-      const graceSeconds = strategy.gracePeriodSeconds(object, options);
-      const step = planDeletion(object, options, graceSeconds, this.host.clock.now(), strategy.garbageCollection);
-      deleted = object;
-      removesNext = step.kind === 'markAndRemove';
-      if (step.kind === 'mark' || step.kind === 'markAndRemove') return { kind: 'put', object: step.object };
-      return step.kind === 'pending' ? { kind: 'keep' } : { kind: 'delete' };
-    });
+    let result = await runTask(
+      this.objects.change(address, write, async (current) => {
+        if (current === undefined) throw notFound(context.info, target.name);
+        const { object } = current;
+        checkPreconditions(context.info, object, options);
+        const attributes = {
+          ...attributesOf(context, write.dryRun),
+          operation: 'DELETE' as const,
+          object: undefined,
+          old: object,
+          options: { kind: 'DeleteOptions', apiVersion: 'meta.k8s.io/v1', ...options },
+        };
+        // An eviction has been admitted as such, as upstream does.
+        if (target.subresource === '') {
+          await runTask(this.admission.admit(attributes));
+          await runTask(this.admission.validate(attributes));
+        }
+        if (object.metadata.deletionTimestamp === undefined) {
+          strategy.prepareForDelete?.(object, strategyContext(this.host, target.namespace));
+          mark?.(object as T);
+        }
+        const graceSeconds = strategy.gracePeriodSeconds(object, options);
+        const step = planDeletion(object, options, graceSeconds, this.host.clock.now(), strategy.garbageCollection);
+        deleted = object;
+        removesNext = step.kind === 'markAndRemove';
+        if (step.kind === 'mark' || step.kind === 'markAndRemove') return { kind: 'put', object: step.object };
+        return step.kind === 'pending' ? { kind: 'keep' } : { kind: 'delete' };
+      }),
+    );
     if (removesNext) {
       const isRemoved = !write.dryRun && (await this.removeMarked(address, write, result.object));
       result = { ...result, outcome: 'deleted' };
       if (!isRemoved) return result;
     }
     if (result.outcome === 'deleted' && deleted !== undefined && !write.dryRun) {
-      for (const hook of this.hooks) await hook.afterDelete(stored, deleted);
+      for (const hook of this.hooks) await runTask(hook.afterDelete(stored, deleted));
     }
     return result;
   }
@@ -99,10 +101,12 @@ export class ObjectDeleter {
   private async removeMarked(address: ObjectAddress, write: WriteOptions, marked: CachedObject): Promise<boolean> {
     const { uid } = marked.object.metadata;
     try {
-      await this.objects.change(address, write, (current) => {
-        if (current?.object.metadata.uid !== uid) throw notFound(address.stored, address.name);
-        return { kind: 'delete' };
-      });
+      await runTask(
+        this.objects.change(address, write, (current) => {
+          if (current?.object.metadata.uid !== uid) throw notFound(address.stored, address.name);
+          return { kind: 'delete' };
+        }),
+      );
       return true;
     } catch (error) {
       if (!isNotFound(error)) throw error;

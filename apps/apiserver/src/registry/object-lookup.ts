@@ -1,4 +1,5 @@
 import { type ResourceInfo, storageKey } from '@orrery/api';
+import { awaited, type Task } from '@orrery/runtime';
 import type { CachedObject } from '../cache/cached-object.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { ObjectStore } from './object-store.ts';
@@ -10,8 +11,8 @@ export class ObjectLookup {
     private readonly objects: ObjectStore,
   ) {}
 
-  async find(stored: ResourceInfo, namespace: string, name: string): Promise<CachedObject | undefined> {
-    return this.cached(stored, namespace, name) ?? (await this.objects.read({ stored, namespace, name }));
+  *find(stored: ResourceInfo, namespace: string, name: string): Task<CachedObject | undefined> {
+    return this.cached(stored, namespace, name) ?? (yield* awaited(this.objects.read({ stored, namespace, name })));
   }
 
   /** What the cache has now, which may be a moment old. */

@@ -3,14 +3,18 @@ import {
   type ApiObject,
   alreadyExists,
   conflict,
+  copyJson,
   decodeObject,
   encodeObject,
+  isSplicedForm,
   normalized,
+  noteWrite,
   type ResourceInfo,
   resourceVersionSplice,
   spliceResourceVersion,
   storageKey,
 } from '@orrery/api';
+import { awaited, type Task, taskPromise, type Work } from '@orrery/runtime';
 import { CachedObject } from '../cache/cached-object.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { ObjectVersions } from '../custom-resources/object-versions.ts';
@@ -19,7 +23,7 @@ import type { KeyValueStore, LeaseId, StoredValue, WriteOutcome } from '../stora
 import type { ObjectLeases } from '../storage/object-leases.ts';
 import { LeaseNotFoundError } from '../storage/storage-errors.ts';
 
-/** An object as it stands, in the version of its address; `object` is the caller's own copy. */
+/** An object as it stands, in the version of its address; `object` is the caller's own copy, but see `takesFrozen`. */
 export interface CurrentObject {
   readonly object: ApiObject;
   readonly revision: number;
@@ -57,6 +61,7 @@ export class ObjectStore {
     private readonly cache: ObjectCache,
     private readonly leases: ObjectLeases,
     private readonly versions: ObjectVersions,
+    private readonly sharesObjects = false,
   ) {}
 
   /** The newest state, straight from storage. */
@@ -66,54 +71,57 @@ export class ObjectStore {
     return stored === undefined ? undefined : cachedOf(stored);
   }
 
-  async create(address: ObjectAddress, object: ApiObject, options: WriteOptions): Promise<CachedObject> {
+  *create(address: ObjectAddress, object: ApiObject, options: WriteOptions): Task<CachedObject> {
     const { stored, namespace, name } = address;
     const key = storageKey(stored, namespace, name);
-    const value = encodeObject(await this.versions.toStorage(stored, object));
+    const converted = yield* awaited(this.versions.toStorage(stored, object));
+    const value = encodeObject(converted);
     if (options.dryRun) {
-      const { stored: existing } = await this.store.get(key);
+      const { stored: existing } = yield* awaited(this.store.get(key));
       if (existing !== undefined) throw alreadyExists(stored, name);
-      return this.versions.serveOne(stored, new CachedObject(key, 0, value));
+      return yield* awaited(this.versions.serveOne(stored, new CachedObject(key, 0, value)));
     }
+    if (this.sharesObjects) noteWrite(key, converted, value);
     const writing = this.withLease(options, (lease) =>
       causedWrite('create', key, options, (beside) => this.store.create(key, value, lease, beside)),
     );
-    const outcome = await (options.ttlSeconds === undefined ? writing : this.tracked(key, writing));
+    const outcome = yield* options.ttlSeconds === undefined ? writing : this.tracked(key, taskPromise(writing));
     if (!outcome.succeeded) throw alreadyExists(stored, name);
-    const created = new CachedObject(key, outcome.revision, spliceResourceVersion(value, outcome.revision));
-    return this.versions.serveOne(stored, created);
+    const created = CachedObject.written(key, outcome.revision, spliceResourceVersion(value, outcome.revision));
+    return yield* awaited(this.versions.serveOne(stored, created));
   }
 
   /**
    * Applies `decide` to the current state until the result is written. The first try uses the cache, which may be behind: whatever `decide`
    * throws then is believed only after a second look at storage.
    */
-  async change(
+  *change(
     address: ObjectAddress,
     options: WriteOptions,
-    decide: (current: CurrentObject | undefined) => Change | Promise<Change>,
-  ): Promise<ChangeResult> {
+    decide: (current: CurrentObject | undefined) => Work<Change>,
+  ): Task<ChangeResult> {
     const { stored, namespace, name } = address;
     const key = storageKey(stored, namespace, name);
     let current = this.cache.resource(stored.storage.group, stored.storage.resource).get(key);
     let certain = false;
     if (current === undefined) {
-      if (this.creating.has(key)) await Promise.allSettled([this.creating.get(key)]);
-      current = await this.read(address);
+      if (this.creating.has(key)) yield* awaited(Promise.allSettled([this.creating.get(key)]));
+      current = yield* awaited(this.read(address));
       certain = true;
     }
     for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
-      const decided = await this.tryDecide(stored, current, decide);
+      const decided = yield* this.tryDecide(stored, current, options, decide);
       if (!certain && (decided instanceof ApiError || decided.kind === 'keep')) {
-        const live = await this.read(address);
+        const live = yield* awaited(this.read(address));
         certain = true;
         const unmoved = live?.revision === current?.revision;
         current = live;
         if (!unmoved) continue;
       }
       if (decided instanceof ApiError) throw decided;
-      const done = await this.write(key, current, decided, options, certain);
-      if ('result' in done) return { ...done.result, object: await this.versions.serveOne(stored, done.result.object) };
+      const done = yield* this.write(key, current, decided, options, certain);
+      if ('result' in done)
+        return { ...done.result, object: yield* awaited(this.versions.serveOne(stored, done.result.object)) };
       current = done.moved === undefined ? undefined : cachedOf(done.moved);
       certain = true;
     }
@@ -124,27 +132,28 @@ export class ObjectStore {
    * Makes changes of `key` wait for its creation. client-go patches a repeated Event without waiting for the response to its creation. A patch that
    * overtook the lease grant would get 404, and the client would record the series only after a backoff of 10 seconds.
    */
-  private async tracked(key: string, creation: Promise<WriteOutcome>): Promise<WriteOutcome> {
-    if (this.creating.has(key)) return creation;
+  private *tracked(key: string, creation: Promise<WriteOutcome>): Task<WriteOutcome> {
+    if (this.creating.has(key)) return yield* awaited(creation);
     this.creating.set(key, creation);
     try {
-      return await creation;
+      return yield* awaited(creation);
     } finally {
       this.creating.delete(key);
     }
   }
 
   /** A refusal is a result: it holds only for the state that it was made for. */
-  private async tryDecide(
+  private *tryDecide(
     stored: ResourceInfo,
     current: CachedObject | undefined,
-    decide: (current: CurrentObject | undefined) => Change | Promise<Change>,
-  ): Promise<Change | ApiError> {
+    { takesFrozen }: WriteOptions,
+    decide: (current: CurrentObject | undefined) => Work<Change>,
+  ): Task<Change | ApiError> {
     try {
-      const served = current && (await this.versions.serveOne(stored, current));
-      const change = await decide(served && currentOf(stored, served));
+      const served = current && (yield* awaited(this.versions.serveOne(stored, current)));
+      const change = yield* awaited(decide(served && currentOf(stored, served, takesFrozen)));
       return change.kind === 'put'
-        ? { ...change, object: await this.versions.toStorage(stored, change.object) }
+        ? { ...change, object: yield* awaited(this.versions.toStorage(stored, change.object)) }
         : change;
     } catch (error) {
       if (error instanceof ApiError) return error;
@@ -152,35 +161,35 @@ export class ObjectStore {
     }
   }
 
-  private async write(
+  private *write(
     key: string,
     current: CachedObject | undefined,
     change: Change,
     options: WriteOptions,
     certain: boolean,
-  ): Promise<{ result: ChangeResult } | { moved: StoredValue | undefined }> {
-    if (change.kind === 'put') return this.put(key, current, change.object, options, certain);
+  ): Task<{ result: ChangeResult } | { moved: StoredValue | undefined }> {
+    if (change.kind === 'put') return yield* this.put(key, current, change.object, options, certain);
     if (current === undefined) throw new Error(`nothing stands at ${key} that could be kept or deleted`);
     if (change.kind === 'keep') return { result: { object: current, outcome: 'unchanged' } };
     if (options.dryRun) return { result: { object: current, outcome: 'deleted' } };
-    const outcome = await causedWrite('delete', key, options, (beside) =>
-      this.store.delete(key, current.revision, beside),
+    const outcome = yield* awaited(
+      causedWrite('delete', key, options, (beside) => this.store.delete(key, current.revision, beside)),
     );
     if (!outcome.succeeded) return { moved: outcome.current };
     return { result: { object: current, outcome: 'deleted' } };
   }
 
-  private async put(
+  private *put(
     key: string,
     current: CachedObject | undefined,
     object: ApiObject,
     options: WriteOptions,
     certain: boolean,
-  ): Promise<{ result: ChangeResult } | { moved: StoredValue | undefined }> {
+  ): Task<{ result: ChangeResult } | { moved: StoredValue | undefined }> {
     const value = encodeObject(object);
     const revision = current?.revision ?? 0;
-    if (current !== undefined && !current.stale && isServedAs(value, current)) {
-      if (!certain) return { moved: (await this.store.get(key)).stored };
+    if (current !== undefined && !current.stale && isStoredAs(current, value)) {
+      if (!certain) return { moved: (yield* awaited(this.store.get(key))).stored };
       return { result: { object: current, outcome: 'unchanged' } };
     }
     const outcome = current === undefined ? 'created' : 'changed';
@@ -188,27 +197,28 @@ export class ObjectStore {
       const bytes = revision === 0 ? value : spliceResourceVersion(value, revision);
       return { result: { object: new CachedObject(key, revision, bytes), outcome } };
     }
-    const written = await this.withLease(options, (lease) =>
+    if (this.sharesObjects) noteWrite(key, object, value, current?.shared);
+    const written = yield* this.withLease(options, (lease) =>
       causedWrite(revision === 0 ? 'create' : 'update', key, options, (beside) =>
         this.store.update(key, value, revision, lease, beside),
       ),
     );
     if (!written.succeeded) return { moved: written.current };
     const bytes = spliceResourceVersion(value, written.revision);
-    return { result: { object: new CachedObject(key, written.revision, bytes), outcome } };
+    return { result: { object: CachedObject.written(key, written.revision, bytes), outcome } };
   }
 
-  private async withLease(
+  private *withLease(
     { ttlSeconds }: WriteOptions,
     write: (lease: LeaseId) => Promise<WriteOutcome>,
-  ): Promise<WriteOutcome> {
-    if (ttlSeconds === undefined) return write('0');
+  ): Task<WriteOutcome> {
+    if (ttlSeconds === undefined) return yield* awaited(write('0'));
     try {
-      return await write(await this.leases.leaseFor(ttlSeconds));
+      return yield* awaited(write(yield* awaited(this.leases.leaseFor(ttlSeconds))));
     } catch (error) {
       if (!(error instanceof LeaseNotFoundError)) throw error;
       this.leases.forget(ttlSeconds);
-      return write(await this.leases.leaseFor(ttlSeconds));
+      return yield* awaited(write(yield* awaited(this.leases.leaseFor(ttlSeconds))));
     }
   }
 }
@@ -216,13 +226,16 @@ export class ObjectStore {
 export interface WriteOptions extends WriteOrigin {
   /** Do everything but write. */
   readonly dryRun: boolean;
+  /** The change leaves the current object as it is, so that it need not be a copy. */
+  readonly takesFrozen?: boolean;
   /** The object goes by itself about this long after its last write. */
   readonly ttlSeconds?: number;
 }
 
 /** Older releases stored zero values that are the same as none: left in, they would count as changes. */
-function currentOf({ typeName }: ResourceInfo, { bytes, revision }: CachedObject): CurrentObject {
-  const object = decodeObject(bytes);
+function currentOf({ typeName }: ResourceInfo, current: CachedObject, takesFrozen = false): CurrentObject {
+  const { revision, shared } = current;
+  const object = shared === undefined ? decodeObject(current.bytes) : takesFrozen ? shared : copyJson(shared);
   return { object: typeName === '' ? object : normalized(typeName, object), revision };
 }
 
@@ -230,8 +243,8 @@ function cachedOf({ key, value, modRevision, stale }: StoredValue): CachedObject
   return new CachedObject(key, modRevision, spliceResourceVersion(value, modRevision), stale);
 }
 
-/** Is the current object stored as `value`? Most changes show in the length alone. */
-function isServedAs(value: Uint8Array, { bytes, revision }: CachedObject): boolean {
-  const added = resourceVersionSplice(value, revision)?.field.length ?? 0;
-  return value.length + added === bytes.length && Buffer.compare(spliceResourceVersion(value, revision), bytes) === 0;
+/** Most changes show in the length alone. */
+function isStoredAs(current: CachedObject, value: Uint8Array): boolean {
+  const added = resourceVersionSplice(value, current.revision)?.field.length ?? 0;
+  return value.length + added === current.size && isSplicedForm(current.bytes, value, current.revision);
 }

@@ -11,7 +11,7 @@ import {
   spliceResourceVersion,
   strategyOf,
 } from '@orrery/api';
-import type { Host } from '@orrery/runtime';
+import { awaited, type Host, type Task, type Work } from '@orrery/runtime';
 import { type AdmissionChain, attributesOf } from '../admission/admission.ts';
 import { CachedObject } from '../cache/cached-object.ts';
 import { isReleased } from './deletion.ts';
@@ -26,10 +26,17 @@ import { overlayOf } from './subresource-overlay.ts';
 import { takeBack, type Undo, type WriteHook } from './write-hook.ts';
 
 /** Makes the wanted object of the current one. Called again when the object has moved meanwhile. */
-export type Desired = (current: CurrentObject) => ApiObject | Promise<ApiObject>;
+export type Desired = (current: CurrentObject) => Work<ApiObject>;
 
 /** Makes the object of an apply, managed fields included, from the current one or from nothing. */
 export type Applied = (current: CurrentObject | undefined) => Promise<ApiObject>;
+
+/** What the last attempt of an update has done. */
+interface UpdateAttempt {
+  readonly undo: Undo[];
+  readonly takesFrozen: boolean;
+  effect?: { object: ApiObject; old: ApiObject };
+}
 
 /** Tries of an apply whose object comes and goes meanwhile, before the client is asked to repeat. */
 const applyAttemptsMax = 5;
@@ -46,38 +53,44 @@ export class ObjectUpdater {
   ) {}
 
   /** A PUT: the client's object as it is. */
-  async replace(context: ResourceContext, object: ApiObject): Promise<ChangeResult> {
+  *replace(context: ResourceContext, object: ApiObject): Task<ChangeResult> {
     adoptName(object, context);
     adoptNamespace(object, context);
     try {
-      return await this.change(
+      return yield* this.change(
         context,
         this.tracked(context, () => copyJson(object)),
+        isBuiltInStatus(context),
       );
     } catch (error) {
       if (!(error instanceof MissingObject)) throw error;
-      return this.createInstead(context, object, error);
+      return yield* this.createInstead(context, object, error);
     }
   }
 
-  /** A PATCH or another change that follows from the current state. */
-  async modify(context: ResourceContext, desired: Desired): Promise<ChangeResult> {
-    return this.change(context, this.tracked(context, desired));
+  /** A PATCH. `patched` gives a decoded object, which has no part in common with the current one but for free-form JSON. */
+  patch(context: ResourceContext, patched: Desired): Task<ChangeResult> {
+    return this.change(context, this.tracked(context, patched), isBuiltInStatus(context));
+  }
+
+  /** Another change that follows from the current state. */
+  *modify(context: ResourceContext, desired: Desired): Task<ChangeResult> {
+    return yield* this.change(context, this.tracked(context, desired));
   }
 
   /** A server-side apply, which makes the object where there is none. */
-  async apply(context: ResourceContext, applied: Applied): Promise<ChangeResult> {
+  *apply(context: ResourceContext, applied: Applied): Task<ChangeResult> {
     for (let attempt = 1; ; attempt += 1) {
       try {
-        return await this.change(context, applied);
+        return yield* this.change(context, applied);
       } catch (error) {
         if (!(error instanceof MissingObject)) throw error;
         if (context.target.subresource !== '') throw error.error;
       }
       try {
-        const object = await applied(undefined);
+        const object = yield* awaited(applied(undefined));
         checkNoUid(object, context);
-        return { object: await this.creator.createTracked(context, object), outcome: 'created' };
+        return { object: yield* this.creator.createTracked(context, object), outcome: 'created' };
       } catch (error) {
         if (!isAlreadyExists(error) || attempt === applyAttemptsMax) throw error;
       }
@@ -86,47 +99,57 @@ export class ObjectUpdater {
 
   /** Notes in the object's managed fields what the change comes to. */
   private tracked(context: ResourceContext, desired: Desired): Desired {
-    return async (current) => {
-      const object = await desired(current);
-      await context.notes.yieldIfBusy();
-      await this.fields.track(context, current.object, object);
+    const { fields } = this;
+    return function* (current) {
+      const object = yield* awaited(desired(current));
+      yield* awaited(context.notes.yieldIfBusy());
+      yield* fields.track(context, current.object, object);
       return object;
     };
   }
 
-  private async change(context: ResourceContext, desired: Desired): Promise<ChangeResult> {
+  private *change(context: ResourceContext, desired: Desired, takesFrozen = false): Task<ChangeResult> {
     const { stored, target } = context;
-    const options = writeOptionsOf(context);
-    let undo: Undo[] = [];
-    let effect: { object: ApiObject; old: ApiObject } | undefined;
+    const options = { ...writeOptionsOf(context), takesFrozen };
+    const attempt: UpdateAttempt = { undo: [], takesFrozen };
+    const { undo } = attempt;
     const address = { stored, namespace: target.namespace, name: target.name };
     try {
-      const result = await this.objects.change(address, options, async (current) => {
-        await takeBack(undo);
-        undo = [];
-        if (current === undefined) throw new MissingObject(context);
-        await context.notes.yieldIfBusy();
-        const object = await desired(current);
-        await context.notes.yieldIfBusy();
-        checkUid(object, current.object, context);
-        const unconditional = strategyOf(stored).allowsUnconditionalUpdate;
-        checkResourceVersion(object, context, current.revision, unconditional);
-        const old = copyJson(current.object);
-        effect = { object, old };
-        return this.prepared(context, object, old, undo);
-      });
-      if (options.dryRun) await takeBack(undo);
+      const result = yield* this.objects.change(address, options, (current) =>
+        this.decide(context, desired, current, attempt),
+      );
+      const { effect } = attempt;
+      if (options.dryRun) yield* takeBack(undo);
       if (effect !== undefined && !options.dryRun && result.outcome !== 'unchanged') {
-        await this.afterwards(context, result, effect);
+        yield* this.afterwards(context, result, effect);
       }
       return effect !== undefined && result.outcome === 'deleted' ? asRequested(result, effect.object) : result;
     } catch (error) {
-      if (error instanceof ApiError) await takeBack(undo);
+      if (error instanceof ApiError) yield* takeBack(undo);
       throw error;
     }
   }
 
-  private async prepared(context: ResourceContext, object: ApiObject, old: ApiObject, undo: Undo[]): Promise<Change> {
+  private *decide(
+    context: ResourceContext,
+    desired: Desired,
+    current: CurrentObject | undefined,
+    attempt: UpdateAttempt,
+  ): Task<Change> {
+    yield* takeBack(attempt.undo);
+    if (current === undefined) throw new MissingObject(context);
+    yield* awaited(context.notes.yieldIfBusy());
+    const object = yield* awaited(desired(current));
+    yield* awaited(context.notes.yieldIfBusy());
+    checkUid(object, current.object, context);
+    const unconditional = strategyOf(context.stored).allowsUnconditionalUpdate;
+    checkResourceVersion(object, context, current.revision, unconditional);
+    const old = attempt.takesFrozen ? current.object : copyJson(current.object);
+    attempt.effect = { object, old };
+    return yield* this.prepared(context, object, old, attempt.undo);
+  }
+
+  private *prepared(context: ResourceContext, object: ApiObject, old: ApiObject, undo: Undo[]): Task<Change> {
     const { stored, target } = context;
     const options = writeOptionsOf(context);
     const attributes = {
@@ -136,33 +159,33 @@ export class ObjectUpdater {
       old,
       options: updateOptionsOf(context),
     };
-    await context.notes.yieldIfBusy();
-    await this.fields.guard(object, () => this.admission.admit(attributes), attributes.warn);
+    yield* awaited(context.notes.yieldIfBusy());
+    yield* this.fields.guard(object, () => this.admission.admit(attributes), attributes.warn);
     adoptNamespace(object, context);
     dedupOwnerReferences(object, context.notes, 'afterAdmission');
-    const errors = await this.checked(context, object, old, undo);
+    const errors = yield* this.checked(context, object, old, undo);
     if (errors.length > 0) throw invalid(stored, target.name, errors);
-    await context.notes.yieldIfBusy();
-    await this.admission.validate(attributes);
+    yield* awaited(context.notes.yieldIfBusy());
+    yield* this.admission.validate(attributes);
     if (target.subresource === '') strategyOf(stored).warnings?.(object, old).forEach(attributes.warn);
-    await context.notes.yieldIfBusy();
+    yield* awaited(context.notes.yieldIfBusy());
     if (isReleased(stored, object)) return { kind: 'delete' };
     return { kind: 'put', object: isUnchanged(object, old) ? old : object };
   }
 
   /** What the kind's strategy makes of the update, and finds wrong with it. */
-  private async checked(
+  private *checked(
     { info, stored, target, notes }: ResourceContext,
     object: ApiObject,
     old: ApiObject,
     undo: Undo[],
-  ): Promise<FieldError[]> {
+  ): Task<FieldError[]> {
     const strategy = strategyOf(stored);
     const { sliced } = strategy;
-    await notes.yieldIfBusy();
+    yield* awaited(notes.yieldIfBusy());
     if (target.subresource === 'status') {
       strategy.prepareForStatusUpdate(object, old, strategyContext(this.host, target.namespace));
-      if (sliced) return runInSlices(sliced.validateStatusUpdate(object, old), notes.yieldIfBusy);
+      if (sliced) return yield* runInSlices(sliced.validateStatusUpdate(object, old), notes.yieldIfBusy);
       return strategy.validateStatusUpdate(object, old);
     }
     if (overlayOf(stored, target.subresource) !== undefined) {
@@ -171,33 +194,34 @@ export class ObjectUpdater {
       return strategy.validateSubresourceUpdate?.(target.subresource, object, old) ?? strategy.validate(object);
     }
     strategy.prepareForUpdate(object, old, strategyContext(this.host, target.namespace));
-    for (const hook of this.hooks) undo.push(...(await hook.beforeUpdate(stored, object, old)));
-    await notes.yieldIfBusy();
-    if (sliced) return runInSlices(sliced.validateUpdate(object, old), notes.yieldIfBusy);
+    for (const hook of this.hooks) undo.push(...(yield* awaited(hook.beforeUpdate(stored, object, old))));
+    yield* awaited(notes.yieldIfBusy());
+    if (sliced) return yield* runInSlices(sliced.validateUpdate(object, old), notes.yieldIfBusy);
     return strategy.validateUpdate(object, old, info);
   }
 
-  private async afterwards(
+  private *afterwards(
     { stored }: ResourceContext,
     result: ChangeResult,
     effect: { object: ApiObject; old: ApiObject },
-  ): Promise<void> {
+  ): Task<void> {
     for (const hook of this.hooks) {
-      if (result.outcome === 'deleted') await hook.afterDelete(stored, effect.old);
-      else await hook.afterUpdate(stored, effect.object, effect.old);
+      if (result.outcome === 'deleted') yield* awaited(hook.afterDelete(stored, effect.old));
+      else yield* awaited(hook.afterUpdate(stored, effect.object, effect.old));
     }
   }
 
   /** Some kinds are made by their first update. */
-  private async createInstead(
-    context: ResourceContext,
-    object: ApiObject,
-    missing: MissingObject,
-  ): Promise<ChangeResult> {
+  private *createInstead(context: ResourceContext, object: ApiObject, missing: MissingObject): Task<ChangeResult> {
     if (!strategyOf(context.stored).allowsCreateOnUpdate || context.target.subresource !== '') throw missing.error;
     if ((object.metadata.uid ?? '') !== '' || (object.metadata.resourceVersion ?? '') !== '') throw missing.error;
-    return { object: await this.creator.create(context, object), outcome: 'created' };
+    return { object: yield* this.creator.create(context, object), outcome: 'created' };
   }
+}
+
+/** The most frequent write. It takes everything but status and metadata from the old object, which therefore need not be copied, and compares as identical. */
+function isBuiltInStatus({ stored, target }: ResourceContext): boolean {
+  return target.subresource === 'status' && stored.custom === undefined && stored.typeName !== '';
 }
 
 /** An update that lets a deleted object go answers with the object that it asked for, as upstream does, and not with the last stored one. */

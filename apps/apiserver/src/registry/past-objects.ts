@@ -1,6 +1,6 @@
 import { spliceResourceVersion } from '@orrery/api';
+import type { Eventually } from '@orrery/runtime';
 import { CachedObject } from '../cache/cached-object.ts';
-import type { Eventually } from '../custom-resources/object-versions.ts';
 import type { KeyValueStore, StoredValue } from '../storage/key-value-store.ts';
 import { ValueTooLargeError } from '../storage/storage-errors.ts';
 import type { ObjectFilter } from './object-filter.ts';

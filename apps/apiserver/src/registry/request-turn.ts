@@ -18,11 +18,10 @@ export class RequestTurn {
   }
 
   /** Await it between the steps of a write. Small objects never wait, and neither does anything in virtual time, where computing takes none. */
-  readonly yieldIfBusy: Pause = async () => {
+  readonly yieldIfBusy: Pause = () => {
     const { clock, timers } = this.host;
-    if (clock.now() - this.begunAt < turnMs) return;
+    if (clock.now() - this.begunAt < turnMs) return undefined;
     // The first may come before the event loop has looked at its sockets again.
-    await new Promise<void>((resolve) => timers.soon(() => timers.soon(resolve)));
-    this.begin();
+    return new Promise<void>((resolve) => timers.soon(() => timers.soon(resolve))).then(() => this.begin());
   };
 }

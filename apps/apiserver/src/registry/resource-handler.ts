@@ -9,7 +9,7 @@ import {
   type ResourceInfo,
   type Status,
 } from '@orrery/api';
-import type { Clock } from '@orrery/runtime';
+import { awaited, type Clock, runTask, type Task } from '@orrery/runtime';
 import type { CachedObject } from '../cache/cached-object.ts';
 import { type ApiResponse, jsonResponse } from '../http/api-response.ts';
 import { integerParameter } from '../http/query-parameters.ts';
@@ -61,24 +61,24 @@ export interface RegistryParts {
 export class ResourceHandler {
   constructor(private readonly parts: RegistryParts) {}
 
-  async handle(context: ResourceContext): Promise<ApiResponse> {
+  *handle(context: ResourceContext): Task<ApiResponse> {
     switch (context.target.verb) {
       case 'get':
-        return this.represent(context).object(await this.parts.reader.get(context));
+        return this.represent(context).object(yield* awaited(this.parts.reader.get(context)));
       case 'list':
-        return this.parts.reader.list(context, this.represent(context));
+        return yield* awaited(this.parts.reader.list(context, this.represent(context)));
       case 'watch':
-        return this.parts.watches.watch(context, this.represent(context));
+        return yield* awaited(this.parts.watches.watch(context, this.represent(context)));
       case 'create':
-        return this.create(context);
+        return yield* this.create(context);
       case 'update':
-        return this.update(context);
+        return yield* this.update(context);
       case 'patch':
-        return this.patch(context);
+        return yield* this.patch(context);
       case 'delete':
-        return this.delete(context);
+        return yield* awaited(this.delete(context));
       case 'deletecollection':
-        return this.deleteCollection(context);
+        return yield* awaited(this.deleteCollection(context));
       default:
         throw methodNotAllowed(context.info, context.target.verb);
     }
@@ -88,42 +88,43 @@ export class ResourceHandler {
     return representationFor(context, this.parts.clock);
   }
 
-  private async create(context: ResourceContext): Promise<ApiResponse> {
+  private *create(context: ResourceContext): Task<ApiResponse> {
     if (context.target.name !== '') throw methodNotAllowed(context.info, 'create');
     checkWriteOptions(context, 'CreateOptions');
     const representation = this.represent(context);
-    const object = await this.parts.decoder.decode(context);
+    const object = yield* this.parts.decoder.decode(context);
     dedupOwnerReferences(object, context.notes, 'asSent');
-    const created = await this.parts.creator.create(context, object);
+    const created = yield* this.parts.creator.create(context, object);
     return representation.object(created, 201);
   }
 
-  private async update(context: ResourceContext): Promise<ApiResponse> {
+  private *update(context: ResourceContext): Task<ApiResponse> {
     checkWriteOptions(context, 'UpdateOptions');
     const representation = this.represent(context);
-    const object = await this.parts.decoder.decode(context);
+    const object = yield* this.parts.decoder.decode(context);
     dedupOwnerReferences(object, context.notes, 'asSent');
     const overlay = overlayOf(context.stored, context.target.subresource);
     const { updater } = this.parts;
     const { object: written, outcome } =
       overlay === undefined
-        ? await updater.replace(context, object)
-        : await updater.modify(context, (current) => overlay(copyJson(object), current.object));
+        ? yield* updater.replace(context, object)
+        : yield* updater.modify(context, (current) => overlay(copyJson(object), current.object));
     return representation.object(written, outcome === 'created' ? 201 : 200);
   }
 
-  private async patch(context: ResourceContext): Promise<ApiResponse> {
+  private *patch(context: ResourceContext): Task<ApiResponse> {
     const representation = this.represent(context);
     checkWriteOptions(context, patchFormOf(context) === 'apply' ? 'ApplyOptions' : 'PatchOptions');
     const patch = readPatch(context);
-    if (patch.form === 'apply') return this.apply(context, patch, representation);
+    if (patch.form === 'apply') return yield* awaited(this.apply(context, patch, representation));
     const { info, stored, target } = context;
     const overlay = overlayOf(stored, target.subresource);
-    const { object } = await this.parts.updater.modify(context, async (current) => {
+    const { updater, decoder } = this.parts;
+    const { object } = yield* updater.patch(context, function* (current) {
       const document = convertVersion(current.object, stored, info);
       const patched = applyPatch(patch, document, context, info.typeName);
-      await context.notes.yieldIfBusy();
-      const decoded = this.parts.decoder.decodePatched(patched, context);
+      yield* awaited(context.notes.yieldIfBusy());
+      const decoded = decoder.decodePatched(patched, context);
       checkSameAddress(decoded, context);
       return overlay === undefined ? decoded : overlay(decoded, current.object);
     });
@@ -139,15 +140,17 @@ export class ResourceHandler {
     const { updater, fields, decoder } = this.parts;
     const request = new ApplyRequest(context, patch, fields, decoder);
     const overlay = overlayOf(stored, target.subresource);
-    const { object, outcome } = await updater.apply(context, async (current) => {
-      if (current === undefined) await this.parts.mayCreate(context);
-      const applied = await request.appliedTo(current?.object);
-      checkSameAddress(applied, context);
-      if (overlay === undefined || current === undefined) return applied;
-      const laid = overlay(applied, current.object);
-      const { managedFields } = applied.metadata;
-      return { ...laid, metadata: { ...laid.metadata, managedFields } } as ApiObject;
-    });
+    const { object, outcome } = await runTask(
+      updater.apply(context, async (current) => {
+        if (current === undefined) await this.parts.mayCreate(context);
+        const applied = await request.appliedTo(current?.object);
+        checkSameAddress(applied, context);
+        if (overlay === undefined || current === undefined) return applied;
+        const laid = overlay(applied, current.object);
+        const { managedFields } = applied.metadata;
+        return { ...laid, metadata: { ...laid.metadata, managedFields } } as ApiObject;
+      }),
+    );
     return representation.object(object, outcome === 'created' ? 201 : 200);
   }
 

@@ -1,4 +1,5 @@
 import { type ApiObject, apiVersionOf, applyDefaults, copyJson, isAlreadyExists, type ResourceInfo } from '@orrery/api';
+import { runTask } from '@orrery/runtime';
 import { apiServerUser } from '../authentication/user-info.ts';
 import { ownCause } from '../storage/stored-cause.ts';
 import type { ObjectCreator } from './object-creator.ts';
@@ -33,7 +34,7 @@ export class SystemWriter {
     }) as unknown as ApiObject;
     applyDefaults(info, full);
     try {
-      await this.creator.create(systemContext(info, namespace, '', 'create'), full);
+      await runTask(this.creator.create(systemContext(info, namespace, '', 'create'), full));
       return true;
     } catch (error) {
       if (isAlreadyExists(error)) return false;
@@ -51,7 +52,7 @@ export class SystemWriter {
   ): Promise<void> {
     const context = systemContext(info, namespace, name, 'update');
     const cause = ownCause('update', subresource, this.lookup.cached(info, namespace, name)?.revision);
-    await this.updater.modify({ ...context, cause, target: { ...context.target, subresource } }, desired);
+    await runTask(this.updater.modify({ ...context, cause, target: { ...context.target, subresource } }, desired));
   }
 
   /** Throws `NotFound` where there is no such object. */

@@ -10,6 +10,7 @@ import {
   type Service,
   validateClusterIps,
 } from '@orrery/api';
+import { awaited, type Task } from '@orrery/runtime';
 import type { Undo, WriteHook } from '../registry/write-hook.ts';
 import { type AddressAllocator, AllocationError } from './address-allocator.ts';
 import type { AddressClaims, ClaimOwner } from './address-claims.ts';
@@ -23,22 +24,24 @@ export class ServiceAddressHook implements WriteHook {
     private readonly claims: AddressClaims,
   ) {}
 
-  async beforeCreate(info: ResourceInfo, object: ApiObject): Promise<readonly Undo[]> {
-    return isService(info) ? this.allocate(info, object as Service, undefined) : [];
+  *beforeCreate(info: ResourceInfo, object: ApiObject): Task<readonly Undo[]> {
+    return isService(info) ? yield* awaited(this.allocate(info, object as Service, undefined)) : [];
   }
 
-  async beforeUpdate(info: ResourceInfo, object: ApiObject, old: ApiObject): Promise<readonly Undo[]> {
-    return isService(info) ? this.allocate(info, object as Service, old as Service) : [];
+  *beforeUpdate(info: ResourceInfo, object: ApiObject, old: ApiObject): Task<readonly Undo[]> {
+    return isService(info) ? yield* awaited(this.allocate(info, object as Service, old as Service)) : [];
   }
 
-  async afterUpdate(info: ResourceInfo, object: ApiObject, old: ApiObject): Promise<void> {
+  *afterUpdate(info: ResourceInfo, object: ApiObject, old: ApiObject): Task<void> {
     if (!isService(info)) return;
     const kept = heldBy(object as Service);
     const before = heldBy(old as Service);
-    await this.release({
-      ips: before.ips.filter((ip) => !kept.ips.includes(ip)),
-      ports: before.ports.filter((port) => !kept.ports.includes(port)),
-    });
+    yield* awaited(
+      this.release({
+        ips: before.ips.filter((ip) => !kept.ips.includes(ip)),
+        ports: before.ports.filter((port) => !kept.ports.includes(port)),
+      }),
+    );
   }
 
   async afterDelete(info: ResourceInfo, object: ApiObject): Promise<void> {

@@ -1,5 +1,6 @@
 import { type ApiObject, type OwnerReference, type Pod, type ResourceLookup, SimulatedPodRule } from '@orrery/api';
 import { appliedRules, selectsPod } from '@orrery/api/simulation';
+import { runTask } from '@orrery/runtime';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { ResourceCache } from '../cache/resource-cache.ts';
 import type { ObjectLookup } from '../registry/object-lookup.ts';
@@ -40,6 +41,6 @@ export class PodRules {
   private async find({ apiVersion, kind, name }: OwnerReference, namespace: string): Promise<ApiObject | undefined> {
     const [version = '', group = ''] = apiVersion.split('/').reverse();
     const info = this.kinds.byKind(group, version, kind);
-    return info && (await this.lookup.find(info, info.namespaced ? namespace : '', name))?.object;
+    return info && (await runTask(this.lookup.find(info, info.namespaced ? namespace : '', name)))?.object;
   }
 }

@@ -1,4 +1,5 @@
 import { storagev1 } from '@orrery/proto';
+import { runTask, type Task, taskPromise } from '@orrery/runtime';
 import type { StorageMetrics } from '../metrics/storage-metrics.ts';
 import { endOfPrefix } from './key-range.ts';
 import type {
@@ -29,32 +30,36 @@ export class BusKeyValueStore implements KeyValueStore {
   ) {}
 
   async currentRevision(): Promise<number> {
-    const { value } = await this.range('getCurrentResourceVersion', '', {
-      key: revisionProbeKey,
-      keysOnly: true,
-      limit: 1,
-    });
+    const { value } = await runTask(
+      this.range('getCurrentResourceVersion', '', {
+        key: revisionProbeKey,
+        keysOnly: true,
+        limit: 1,
+      }),
+    );
     return value.revision;
   }
 
   async get(key: string): Promise<{ revision: number; stored: StoredValue | undefined }> {
-    const { value } = await this.range('get', key, { key: encoder.encode(key) });
+    const { value } = await runTask(this.range('get', key, { key: encoder.encode(key) }));
     return { revision: value.revision, stored: storedValue(value.kvs[0]) };
   }
 
   async page(request: PageRequest): Promise<Page> {
-    const { value } = await this.range('list', request.prefix, {
-      key: encoder.encode(request.from ?? request.prefix),
-      rangeEnd: endOfPrefix(encoder.encode(request.prefix)),
-      limit: request.limit,
-      revision: request.revision ?? 0,
-    });
+    const { value } = await runTask(
+      this.range('list', request.prefix, {
+        key: encoder.encode(request.from ?? request.prefix),
+        rangeEnd: endOfPrefix(encoder.encode(request.prefix)),
+        limit: request.limit,
+        revision: request.revision ?? 0,
+      }),
+    );
     const items = value.kvs.map((kv) => storedValue(kv)).filter((item) => item !== undefined);
     return { revision: value.revision, items, more: value.more, count: value.count };
   }
 
   create(key: string, value: Uint8Array, lease: LeaseId = '0', beside?: readonly BesideKey[]): Promise<WriteOutcome> {
-    return this.write('create', key, 0, (keyBytes) => putOf(keyBytes, value, lease), beside);
+    return taskPromise(this.write('create', key, 0, (keyBytes) => putOf(keyBytes, value, lease), beside));
   }
 
   update(
@@ -64,11 +69,11 @@ export class BusKeyValueStore implements KeyValueStore {
     lease: LeaseId = '0',
     beside?: readonly BesideKey[],
   ): Promise<WriteOutcome> {
-    return this.write('update', key, modRevision, (keyBytes) => putOf(keyBytes, value, lease), beside);
+    return taskPromise(this.write('update', key, modRevision, (keyBytes) => putOf(keyBytes, value, lease), beside));
   }
 
   delete(key: string, modRevision: number, beside?: readonly BesideKey[]): Promise<WriteOutcome> {
-    return this.write('delete', key, modRevision, deleteOf, beside);
+    return taskPromise(this.write('delete', key, modRevision, deleteOf, beside));
   }
 
   async grantLease(ttlSeconds: number): Promise<LeaseId> {
@@ -78,16 +83,16 @@ export class BusKeyValueStore implements KeyValueStore {
 
   private range(operation: string, key: string, request: Partial<storagev1.RangeRequest>) {
     const value = storagev1.RangeRequest.fromPartial(request);
-    return this.metrics.timed(operation, key, () => this.connection.call({ $case: 'range', value }, 'range'));
+    return this.metrics.timed(operation, key, () => this.connection.calling({ $case: 'range', value }, 'range'));
   }
 
-  private async write(
+  private *write(
     name: string,
     key: string,
     modRevision: number,
     operationOn: (keyBytes: Uint8Array) => Operation,
     beside: readonly BesideKey[] = [],
-  ): Promise<WriteOutcome> {
+  ): Task<WriteOutcome> {
     const keyBytes = Buffer.from(key);
     const transaction: storagev1.TxnRequest = {
       compare: [
@@ -102,8 +107,8 @@ export class BusKeyValueStore implements KeyValueStore {
       failure: [{ operation: { $case: 'range', value: storagev1.RangeRequest.fromPartial({ key: keyBytes }) } }],
     };
     const traceParent = beside.find((one) => one.traceParent !== undefined)?.traceParent;
-    const { value } = await this.metrics.timed(name, key, () =>
-      this.connection.call({ $case: 'txn', value: transaction }, 'txn', traceParent),
+    const { value } = yield* this.metrics.timed(name, key, () =>
+      this.connection.calling({ $case: 'txn', value: transaction }, 'txn', traceParent),
     );
     if (value.succeeded) return { succeeded: true, revision: value.revision };
     const found = value.results[0]?.result;

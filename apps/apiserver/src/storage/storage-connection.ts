@@ -1,6 +1,6 @@
 import { type Bus, PayloadTooLargeError, type Subjects } from '@orrery/bus';
 import { encodeMessage, storagev1 } from '@orrery/proto';
-import { Backoff, type Host, type Milliseconds } from '@orrery/runtime';
+import { awaited, Backoff, type Host, type Milliseconds, type Task, taskPromise } from '@orrery/runtime';
 import {
   FutureRevisionError,
   LeaseNotFoundError,
@@ -42,17 +42,22 @@ export class StorageConnection {
     this.route = new StorageRoute(bus, subjects, host);
   }
 
-  async call<Case extends Result['$case']>(
+  call<Case extends Result['$case']>(operation: Operation, expected: Case): Promise<Answer<Case>> {
+    return taskPromise(this.calling(operation, expected));
+  }
+
+  /** As `call`, within a task. */
+  *calling<Case extends Result['$case']>(
     operation: Operation,
     expected: Case,
     traceParent?: string,
-  ): Promise<Answer<Case>> {
+  ): Task<Answer<Case>> {
     const request = encodeMessage(storagev1.Request, { requestId: this.host.ids.uuid(), operation, traceParent });
     const giveUpAt = this.host.clock.monotonic() + patienceMs;
     const backoff = new Backoff(retryBackoff, this.host.random);
     const isList = operation.$case === 'range' && operation.value.rangeEnd.length > 0;
     for (let timeoutMs = isList ? attemptTimeoutMs : firstAttemptTimeoutMs; ; timeoutMs = attemptTimeoutMs) {
-      const response = await this.attempt(request, timeoutMs);
+      const response = yield* this.attempt(request, timeoutMs);
       const result = response?.result;
       if (response !== undefined && result !== undefined && !isUnavailable(result)) {
         if (result.$case === 'error') throw errorOf(result.value);
@@ -62,14 +67,14 @@ export class StorageConnection {
         return { header: response.header, value: result.value as Answer<Case>['value'] };
       }
       if (this.host.clock.monotonic() >= giveUpAt) throw new StorageUnavailableError('storage does not answer');
-      await this.host.timers.sleep(backoff.next());
+      yield* awaited(this.host.timers.sleep(backoff.next()));
     }
   }
 
   /** `undefined` where it is worth asking again. */
-  private async attempt(request: Uint8Array, timeoutMs: Milliseconds): Promise<storagev1.Response | undefined> {
+  private *attempt(request: Uint8Array, timeoutMs: Milliseconds): Task<storagev1.Response | undefined> {
     try {
-      return await this.route.request(request, timeoutMs);
+      return yield* this.route.request(request, timeoutMs);
     } catch (error) {
       if (error instanceof PayloadTooLargeError)
         throw new ValueTooLargeError('too large for the bus', { cause: error });

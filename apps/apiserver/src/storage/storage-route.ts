@@ -1,6 +1,6 @@
 import { type Bus, BusClosedError, isUnanswered, NoResponderError, type Subjects } from '@orrery/bus';
 import { encodeMessage, storagev1 } from '@orrery/proto';
-import { Backoff, type Host, type Milliseconds, type Timer } from '@orrery/runtime';
+import { awaited, Backoff, type Host, type Milliseconds, type Task, type Timer } from '@orrery/runtime';
 
 /** A request without a response after this may be waiting at a member that is frozen, cut off or out of space. */
 const overdueAfterMs = 250;
@@ -25,7 +25,7 @@ export class StorageRoute {
   ) {}
 
   /** `undefined`: no response, or the route has changed; send it again with the same id. Throws the bus's other errors. */
-  async request(data: Uint8Array, timeoutMs: Milliseconds): Promise<storagev1.Response | undefined> {
+  *request(data: Uint8Array, timeoutMs: Milliseconds): Task<storagev1.Response | undefined> {
     const { leader } = this;
     const subject = leader === undefined ? this.subjects.kv() : this.subjects.kvMember(leader.member);
     const attempt = new AbortController();
@@ -34,7 +34,7 @@ export class StorageRoute {
     const stopListening = this.bus.onReconnect(() => attempt.abort());
     const late = this.host.timers.after(overdueAfterMs, () => this.noteOverdue(attempt));
     try {
-      const answer = await this.bus.request(subject, data, { timeoutMs, signal: attempt.signal });
+      const answer = yield* awaited(this.bus.request(subject, data, { timeoutMs, signal: attempt.signal }));
       const response = storagev1.Response.decode(answer);
       if (!isNotLeader(response)) return response;
     } catch (error) {

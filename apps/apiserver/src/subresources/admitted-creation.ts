@@ -1,4 +1,5 @@
 import { type ApiObject, apiVersionOf, copyJson, deepEqual, isRecord } from '@orrery/api';
+import { awaited, type Task } from '@orrery/runtime';
 import { type AdmissionChain, attributesOf } from '../admission/admission.ts';
 import { admissionKind } from '../admission/webhook/admission-kind.ts';
 import type { ApiRequest } from '../http/api-request.ts';
@@ -15,14 +16,14 @@ export class AdmittedCreation implements SpecialHandler {
     private readonly admission: AdmissionChain,
   ) {}
 
-  async handle(context: ResourceContext): Promise<ApiResponse> {
+  *handle(context: ResourceContext): Task<ApiResponse> {
     const { request, target, info } = context;
-    if (target.verb !== 'create') return this.handler.handle(context);
+    if (target.verb !== 'create') return yield* awaited(this.handler.handle(context));
     negotiate(request.header('accept'), 'plain');
     const kind = admissionKind(info, target.subresource);
     const { value } = decodeBody(request.body, request.header('content-type'), kind.kind);
     // The handler says what is wrong with it.
-    if (!isRecord(value)) return this.handler.handle(context);
+    if (!isRecord(value)) return yield* awaited(this.handler.handle(context));
     const sent = { ...value, kind: kind.kind, apiVersion: apiVersionOf(kind), metadata: value.metadata ?? {} };
     context.notes.sent(sent);
     const object = copyJson(sent) as unknown as ApiObject;
@@ -33,9 +34,11 @@ export class AdmittedCreation implements SpecialHandler {
       old: undefined,
       options: createOptionsOf(context),
     };
-    await this.admission.admit(attributes);
-    await this.admission.validate(attributes);
-    return this.handler.handle(deepEqual(object, sent) ? context : { ...context, request: withBody(request, object) });
+    yield* this.admission.admit(attributes);
+    yield* this.admission.validate(attributes);
+    return yield* awaited(
+      this.handler.handle(deepEqual(object, sent) ? context : { ...context, request: withBody(request, object) }),
+    );
   }
 }
 

@@ -9,7 +9,7 @@ import {
   unknownFailure,
   validateBindingTarget,
 } from '@orrery/api';
-import { formatTime, type Host } from '@orrery/runtime';
+import { formatTime, type Host, type Task } from '@orrery/runtime';
 import { type AdmissionChain, attributesOf } from '../admission/admission.ts';
 import { type ApiResponse, jsonResponse } from '../http/api-response.ts';
 import { negotiate } from '../negotiation/accept.ts';
@@ -36,7 +36,7 @@ export class BindingHandler {
     private readonly host: Host,
   ) {}
 
-  async handle(context: ResourceContext): Promise<ApiResponse> {
+  *handle(context: ResourceContext): Task<ApiResponse> {
     negotiate(context.request.header('accept'), 'plain');
     const { request, target } = context;
     const body = decodeBody(request.body, request.header('content-type'), bindingKind.kind);
@@ -47,19 +47,19 @@ export class BindingHandler {
     if (target.name !== '' && target.name !== name) {
       throw badRequest('name in URL does not match name in Binding object');
     }
-    await this.admit(context, binding);
+    yield* this.admit(context, binding);
     const findings = validateBindingTarget(binding);
     // Upstream does not make a proper status of these.
     if (findings.length > 0) throw unknownFailure(fieldErrorsText(findings));
     const address = { stored: this.pods, namespace: target.namespace, name };
-    await this.objects.change(address, writeOptionsOf(context), (current) => ({
+    yield* this.objects.change(address, writeOptionsOf(context), (current) => ({
       kind: 'put',
       object: this.bound({ ...context, info: this.pods, target: { ...target, name } }, current, binding),
     }));
     return jsonResponse({ kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', code: 201 }, 201);
   }
 
-  private async admit(context: ResourceContext, binding: Binding): Promise<void> {
+  private *admit(context: ResourceContext, binding: Binding): Task<void> {
     const attributes = {
       ...attributesOf(context, writeOptionsOf(context).dryRun),
       operation: 'CREATE' as const,
@@ -67,8 +67,8 @@ export class BindingHandler {
       old: undefined,
       options: createOptionsOf(context),
     };
-    await this.admission.admit(attributes);
-    await this.admission.validate(attributes);
+    yield* this.admission.admit(attributes);
+    yield* this.admission.validate(attributes);
   }
 
   private bound(context: ResourceContext, current: CurrentObject | undefined, binding: Binding): ApiObject {

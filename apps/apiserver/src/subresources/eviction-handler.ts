@@ -9,7 +9,7 @@ import {
   type ResourceInfo,
   storageKey,
 } from '@orrery/api';
-import { formatTime, type Host, invariant } from '@orrery/runtime';
+import { formatTime, type Host, invariant, runTask } from '@orrery/runtime';
 import { type AdmissionChain, attributesOf } from '../admission/admission.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import { type ApiResponse, jsonResponse } from '../http/api-response.ts';
@@ -89,8 +89,8 @@ export class EvictionHandler {
       old: undefined,
       options: createOptionsOf(context),
     };
-    await this.parts.admission.admit(attributes);
-    await this.parts.admission.validate(attributes);
+    await runTask(this.parts.admission.admit(attributes));
+    await runTask(this.parts.admission.validate(attributes));
     return options;
   }
 

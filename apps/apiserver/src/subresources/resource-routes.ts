@@ -1,10 +1,11 @@
+import type { Work } from '@orrery/runtime';
 import type { ApiResponse } from '../http/api-response.ts';
 import type { RequestRoutes } from '../pipeline/request-pipeline.ts';
 import type { ResourceContext } from '../registry/resource-context.ts';
 
 /** Answers one kind of request that the generic registry does not know. */
 export interface SpecialHandler {
-  handle(context: ResourceContext): Promise<ApiResponse>;
+  handle(context: ResourceContext): Work<ApiResponse>;
 }
 
 /** What differs from the generic registry, by `<group>/<resource>`, with `/<subresource>` behind it, or by subresource alone. */

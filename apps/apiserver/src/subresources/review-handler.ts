@@ -11,6 +11,7 @@ import {
   type TokenReviewSpec,
   validateAccessReview,
 } from '@orrery/api';
+import { runTask } from '@orrery/runtime';
 import type { RequestAuthenticator } from '../authentication/request/request-authenticator.ts';
 import type { UserInfo } from '../authentication/user-info.ts';
 import type { Authorizer } from '../authorization/authorizer.ts';
@@ -31,7 +32,7 @@ export class ReviewHandler {
 
   async handle(context: ResourceContext): Promise<ApiResponse> {
     const { user } = context;
-    const object = await this.decoder.decode(context);
+    const object = await runTask(this.decoder.decode(context));
     adoptNamespace(object, context);
     return jsonResponse({ ...object, status: await this.status(object as Review, user) }, 201);
   }

@@ -1,4 +1,5 @@
 import { type ApiObject, apiVersionOf, conflict, invalid, invalidValue, isRecord, methodNotAllowed } from '@orrery/api';
+import { runTask } from '@orrery/runtime';
 import { scaleOf, withReplicas } from '../admission/scale.ts';
 import type { CachedObject } from '../cache/cached-object.ts';
 import { type ApiResponse, jsonResponse } from '../http/api-response.ts';
@@ -62,7 +63,7 @@ export class ScaleHandler {
     const config = withReplicas(identity as ApiObject, replicasOf(scale, target.name), info.custom?.scale);
     Object.assign(config.metadata, uid !== undefined && { uid }, resourceVersion !== undefined && { resourceVersion });
     const request = new ApplyRequest(context, { ...patch, value: config }, this.fields, this.decoder);
-    const { object } = await this.updater.apply(context, (current) => request.appliedTo(current?.object));
+    const { object } = await runTask(this.updater.apply(context, (current) => request.appliedTo(current?.object)));
     return scaleResponse(context, object);
   }
 
@@ -70,11 +71,13 @@ export class ScaleHandler {
     context: ResourceContext,
     scaleFor: (current: ApiObject) => Record<string, unknown>,
   ): Promise<ApiResponse> {
-    const { object } = await this.updater.modify(context, (current) => {
-      const scale = scaleFor(current.object);
-      checkVersion(scale, context, current.object);
-      return withReplicas(current.object, replicasOf(scale, context.target.name), context.info.custom?.scale);
-    });
+    const { object } = await runTask(
+      this.updater.modify(context, (current) => {
+        const scale = scaleFor(current.object);
+        checkVersion(scale, context, current.object);
+        return withReplicas(current.object, replicasOf(scale, context.target.name), context.info.custom?.scale);
+      }),
+    );
     return scaleResponse(context, object);
   }
 

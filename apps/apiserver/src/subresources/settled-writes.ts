@@ -1,3 +1,4 @@
+import { runTask } from '@orrery/runtime';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { ApiResponse } from '../http/api-response.ts';
 import type { ResourceContext } from '../registry/resource-context.ts';
@@ -16,7 +17,7 @@ export class SettledWrites implements SpecialHandler {
   ) {}
 
   async handle(context: ResourceContext): Promise<ApiResponse> {
-    const response = await this.handler.handle(context);
+    const response = await runTask(this.handler.handle(context));
     // The write is done whether or not the cache follows in time.
     if (!readVerbs.has(context.target.verb)) await this.cache.waitUntilFresh().catch(() => false);
     return response;

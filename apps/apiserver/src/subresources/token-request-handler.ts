@@ -12,7 +12,7 @@ import {
   type TokenRequestSpec,
 } from '@orrery/api';
 import { readObjectFacts } from '@orrery/registry-log';
-import { formatTime } from '@orrery/runtime';
+import { awaited, formatTime, type Task } from '@orrery/runtime';
 import { tokenLife } from '../authentication/service-account/token-life.ts';
 import type {
   BoundReference,
@@ -40,7 +40,7 @@ export class TokenRequestHandler {
     private readonly tokens: ServiceAccountTokens,
   ) {}
 
-  async handle(context: ResourceContext): Promise<ApiResponse> {
+  *handle(context: ResourceContext): Task<ApiResponse> {
     const { request, target } = context;
     const body = decodeBody(request.body, request.header('content-type'), kind.kind);
     const { value } = this.decoder.shape(
@@ -50,7 +50,7 @@ export class TokenRequestHandler {
       fieldValidationOf(request.query),
     );
     const asked = value as { spec?: Partial<TokenRequestSpec> };
-    const account = (await this.reader.get(context)).object;
+    const account = (yield* awaited(this.reader.get(context))).object;
     const spec = asked.spec ?? {};
     const life = spec.expirationSeconds ?? lifeSecondsDefault;
     if (life < lifeSecondsMin) {
@@ -131,7 +131,7 @@ export class TokenRequestHandler {
     const found = this.cache.resource('', resource).get(storageKey(info, namespace, name));
     if (found === undefined) throw notFound(info, name);
     // Each pod begins with a request for its token: parsing all of the pod for it took longer than the signature.
-    const { uid } = readObjectFacts(found.bytes, false);
+    const { uid } = found.shared?.metadata ?? readObjectFacts(found.bytes, false);
     if (wanted.uid && wanted.uid !== uid) {
       const detail = `the UID in the bound object reference (${wanted.uid}) does not match the UID in record. The object might have been deleted and then recreated`;
       throw conflict(info, name, detail);

@@ -1,8 +1,7 @@
 import { ApiError } from '@orrery/api';
-import type { Host, Timer } from '@orrery/runtime';
+import type { Eventually, Host, Timer } from '@orrery/runtime';
 import { CachedObject } from '../cache/cached-object.ts';
 import type { CacheEvent, CacheListener, ResourceCache } from '../cache/resource-cache.ts';
-import type { Eventually } from '../custom-resources/object-versions.ts';
 import type { Representation, WatchEventType } from '../negotiation/representation.ts';
 import type { ObjectFilter } from '../registry/object-filter.ts';
 import type { WatchRounds } from './watch-rounds.ts';
@@ -146,11 +145,11 @@ export class WatchStream implements CacheListener {
   private take(change: CacheEvent): void {
     const { filter, serve } = this.options;
     if (serve !== undefined) {
-      if (change.current.key.startsWith(filter.prefix)) this.send(change, change.current.bytes.length);
+      if (change.current.key.startsWith(filter.prefix)) this.send(change, change.current.size);
       return;
     }
     const event = eventOf(change, filter);
-    if (event !== undefined) this.send(event, event.object.bytes.length);
+    if (event !== undefined) this.send(event, event.object.size);
   }
 
   private async judgedOrFailure(

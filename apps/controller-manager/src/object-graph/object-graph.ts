@@ -1,5 +1,5 @@
 import { type ApiObject, CustomResourceDefinition, type ObjectList, resourceType } from '@orrery/api/objects';
-import { type Bus, LogExpiredError, openRegistryLog, type Subjects } from '@orrery/bus';
+import { type Bus, type LogEntry, LogExpiredError, openRegistryLog, type Subjects } from '@orrery/bus';
 import {
   type ApiWatcher,
   type DynamicClient,
@@ -8,7 +8,16 @@ import {
   withTrigger,
 } from '@orrery/client';
 import { registryv1 } from '@orrery/proto';
-import { AbortedError, Backoff, type Host, type Milliseconds } from '@orrery/runtime';
+import {
+  AbortedError,
+  awaited,
+  Backoff,
+  forEachOf,
+  type Host,
+  type Milliseconds,
+  runTask,
+  type Task,
+} from '@orrery/runtime';
 import { GraphIndex } from './graph-index.ts';
 import { type GraphNode, graphNode } from './graph-node.ts';
 import {
@@ -215,14 +224,17 @@ export class ObjectGraph {
 
   private async follow({ bus, subjects }: LogPlace, signal: AbortSignal): Promise<void> {
     const log = await openRegistryLog(bus, subjects);
-    for await (const { data, position } of log.follow({ after: this.revision, signal })) {
-      if (signal.aborted) return;
-      const read = readRegistryEvent(data, position);
-      if (read.event.cause?.trace) this.context.host.spans?.noteWrite(position, read.event.cause.trace);
-      if (read.isEncrypted) await this.applyEncrypted(read);
-      else this.apply(read);
-      this.revision = position;
-    }
+    await runTask(
+      forEachOf(log.follow({ after: this.revision, signal }), (entry) => (signal.aborted ? 'stop' : this.take(entry))),
+    );
+  }
+
+  private *take({ data, position }: LogEntry): Task<void> {
+    const read = readRegistryEvent(data, position);
+    if (read.event.cause?.trace) this.context.host.spans?.noteWrite(position, read.event.cause.trace);
+    if (read.isEncrypted) yield* awaited(this.applyEncrypted(read));
+    else this.apply(read);
+    this.revision = position;
   }
 
   /** The event does not say what the object is: an API server tells that to an informer. */

@@ -1,6 +1,6 @@
 import type { Bus, Subjects, Subscription } from '@orrery/bus';
 import { storagev1 } from '@orrery/proto';
-import type { Clock, SpanRecorder } from '@orrery/runtime';
+import { type Clock, runTask, type SpanRecorder, type Task } from '@orrery/runtime';
 import type { RequestExecutor } from '../request-executor/request-executor.ts';
 import { decodeStorageRequest } from '../state-machine/put-request.ts';
 import { encodeResponse } from './encode-response.ts';
@@ -35,10 +35,12 @@ export class KeyValueService {
   async start(): Promise<void> {
     const { bus, subjects, member } = this.parts;
     const concurrencyMax = CONCURRENCY_MAX;
-    const own = await bus.serve(subjects.kvMember(member), ({ data }) => this.#serve(data, false), { concurrencyMax });
+    const own = await bus.serve(subjects.kvMember(member), ({ data }) => runTask(this.#serve(data, false)), {
+      concurrencyMax,
+    });
     this.#subscriptions.push(own);
     const shared = { queue: 'kv', concurrencyMax };
-    this.#subscriptions.push(await bus.serve(subjects.kv(), ({ data }) => this.#serve(data, true), shared));
+    this.#subscriptions.push(await bus.serve(subjects.kv(), ({ data }) => runTask(this.#serve(data, true)), shared));
   }
 
   async stop(): Promise<void> {
@@ -46,7 +48,7 @@ export class KeyValueService {
   }
 
   /** `mayForward`: false for what another member has forwarded, so that no request goes in circles. */
-  async #serve(data: Uint8Array, mayForward: boolean): Promise<Uint8Array> {
+  *#serve(data: Uint8Array, mayForward: boolean): Task<Uint8Array> {
     const { clock, served } = this.parts;
     const startedAt = clock.monotonic();
     const request = decodeStorageRequest(data);
@@ -59,7 +61,7 @@ export class KeyValueService {
             kind: 'server',
             attributes: { 'orrery.storage.forwarded': !mayForward },
           }));
-    const response = await this.parts.executor.execute(request, { mayForward, encoded: data });
+    const response = yield* this.parts.executor.executing(request, { mayForward, encoded: data });
     span?.end(response.result?.$case === 'error' ? storagev1.Error_Code[response.result.value.code] : undefined);
     const reply = encodeResponse(response);
     const seconds = (clock.monotonic() - startedAt) / 1000;

@@ -11,10 +11,9 @@ export function measuredLog(
 ): Pick<WriteAheadLog, 'append' | 'seal'> {
   return {
     seal: () => log.seal(),
-    append: async (write) => {
+    append: (write) => {
       const start = clock.monotonic();
-      await log.append(write);
-      seconds().observe((clock.monotonic() - start) / 1000);
+      return log.append(write).then(() => seconds().observe((clock.monotonic() - start) / 1000));
     },
   };
 }

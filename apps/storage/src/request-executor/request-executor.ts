@@ -1,5 +1,6 @@
 import { checkRequest, isKvError, mayChange, NoSpaceError, type Quota } from '@orrery/kv';
 import { storagev1 } from '@orrery/proto';
+import { awaited, type Task, taskPromise } from '@orrery/runtime';
 import { ReadUnavailableError, TooManyReadsError } from '../consensus/raft-node-errors.ts';
 import { encodeRequest } from '../state-machine/log-command.ts';
 import { encodeStorageRequest } from '../state-machine/put-request.ts';
@@ -74,7 +75,12 @@ export class RequestExecutor {
   }
 
   /** Never rejects but for broken invariants: what goes wrong is an error in the answer. */
-  async execute(request: storagev1.Request, options: ExecuteOptions): Promise<storagev1.Response> {
+  execute(request: storagev1.Request, options: ExecuteOptions): Promise<storagev1.Response> {
+    return taskPromise(this.executing(request, options));
+  }
+
+  /** As `execute`, within a task. */
+  *executing(request: storagev1.Request, options: ExecuteOptions): Task<storagev1.Response> {
     const { operation } = request;
     if (options.encoded !== undefined && options.encoded.length > REQUEST_BYTES_MAX) {
       return this.#response(tooLarge());
@@ -83,17 +89,19 @@ export class RequestExecutor {
       return this.#response(errorResult(storagev1.Error_Code.CODE_INVALID_ARGUMENT, 'the request has no operation'));
     }
     const read = this.#asRead(operation);
-    if (read !== undefined) return this.#response(await this.#read(read));
+    if (read !== undefined) return this.#response(yield* awaited(this.#read(read)));
     const here = async (): Promise<storagev1.Response> =>
       this.#response(await this.#atLeader(request, operation, options));
-    if (!options.mayForward) return this.parts.node.isLeader ? here() : this.#response(notLeader());
+    if (!options.mayForward) return this.parts.node.isLeader ? yield* awaited(here()) : this.#response(notLeader());
     if (this.parts.node.isLeader) {
       // The short way of most requests: nobody to look for, nothing to repeat.
-      const answer = await here();
+      const answer = this.#response(yield* awaited(this.#atLeader(request, operation, options)));
       if (!isUnavailable(answer) || request.requestId === '') return answer;
     }
     const encoded = (): Uint8Array => options.encoded ?? encodeStorageRequest(request);
-    const answer = await this.#leader.answer(encoded, here, request.requestId !== '' || isHarmless(operation));
+    const answer = yield* awaited(
+      this.#leader.answer(encoded, here, request.requestId !== '' || isHarmless(operation)),
+    );
     return answer.header === undefined ? this.#response(answer.result) : answer;
   }
 

@@ -1,5 +1,15 @@
 import { raftv1 } from '@orrery/proto';
-import { type Disk, type DiskFile, DiskFullError, invariant, type Logger } from '@orrery/runtime';
+import {
+  awaited,
+  type Disk,
+  type DiskFile,
+  DiskFullError,
+  invariant,
+  type Logger,
+  runTask,
+  type Task,
+  taskPromise,
+} from '@orrery/runtime';
 import type { DataIdentity } from '../data-folder/data-identity.ts';
 import { alignedUp, encodeBatch, SECTOR } from './wal-batch.ts';
 import { WalCorruptedError, WalGapError } from './wal-errors.ts';
@@ -121,20 +131,20 @@ export class WriteAheadLog {
   append(write: WalWrite): Promise<void> {
     invariant(!this.#writing, 'two writes to the write-ahead log at once');
     this.#writing = true;
-    const written = this.#append(write).finally(() => {
-      this.#writing = false;
-    });
+    const written = taskPromise(this.#append(write));
     this.#written = written;
     return written;
   }
 
-  async #append(write: WalWrite): Promise<void> {
+  *#append(write: WalWrite): Task<void> {
     try {
-      await this.#sealing;
-      await this.#write(recordsOf(write));
+      yield* awaited(this.#sealing);
+      yield* this.#write(recordsOf(write));
     } catch (error) {
       if (!(error instanceof DiskFullError)) this.#failure ??= error;
       throw error;
+    } finally {
+      this.#writing = false;
     }
     this.#hardState = write.hardState ?? this.#hardState;
     this.#lastIndex = write.entries?.at(-1)?.index ?? write.restartAfter?.index ?? this.#lastIndex;
@@ -155,7 +165,7 @@ export class WriteAheadLog {
   async #seal(): Promise<void> {
     this.#sealed = true;
     try {
-      await this.#write([]);
+      await runTask(this.#write([]));
     } catch (error) {
       if (error instanceof DiskFullError) return;
       this.#failure ??= error;
@@ -195,19 +205,19 @@ export class WriteAheadLog {
     await this.file.close();
   }
 
-  async #write(records: readonly WalRecord[]): Promise<void> {
+  *#write(records: readonly WalRecord[]): Task<void> {
     if (this.#failure !== undefined) throw this.#failure;
-    if (this.#endsSegment) await this.#beginSegmentEarly();
+    if (this.#endsSegment) yield* awaited(this.#beginSegmentEarly());
     const bodies = this.#bodiesOf(records);
     const bytesMax = this.options.segmentBytesMax ?? SEGMENT_BYTES_MAX;
     let batch = this.#encode(bodies);
     if (this.end.offset + batch.bytes.length > bytesMax && this.end.offset > SECTOR) {
-      await this.#beginSegment();
+      yield* awaited(this.#beginSegment());
       batch = this.#encode(bodies);
     }
     const { bytes, chain } = batch;
-    if (this.end.offset + bytes.length > this.file.size) await this.#allocating;
-    await this.file.writeDurably(this.end.offset, bytes);
+    if (this.end.offset + bytes.length > this.file.size) yield* awaited(this.#allocating);
+    yield* awaited(this.file.writeDurably(this.end.offset, bytes));
     this.#bytesSinceStart += bytes.length;
     this.end = { offset: this.end.offset + bytes.length, batches: this.end.batches + 1, chain };
   }

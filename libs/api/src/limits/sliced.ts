@@ -1,10 +1,11 @@
+import { awaited, type Eventually, type Task } from '@orrery/runtime';
 /** A long computation that yields wherever it may be paused. It does no I/O: whoever runs it decides whether other work gets a turn. */
 export type Sliced<T> = Generator<void, T, void>;
 
-/** Resolves when the computation may go on. */
-export type Pause = () => Promise<void>;
+/** A promise if the computation has to let others run first. */
+export type Pause = () => Eventually<void>;
 
-export const noPause: Pause = () => Promise.resolve();
+export const noPause: Pause = () => undefined;
 
 /** Runs all slices without a pause. */
 export function runAtOnce<T>(work: Sliced<T>): T {
@@ -14,10 +15,10 @@ export function runAtOnce<T>(work: Sliced<T>): T {
   }
 }
 
-export async function runInSlices<T>(work: Sliced<T>, pause: Pause): Promise<T> {
+export function* runInSlices<T>(work: Sliced<T>, pause: Pause): Task<T> {
   for (;;) {
     const step = work.next();
     if (step.done) return step.value;
-    await pause();
+    yield* awaited(pause());
   }
 }

@@ -1,3 +1,4 @@
+import { awaited, runTask, type Task, taskPromise } from '@orrery/runtime';
 import type { ManagedFieldsEntry } from '../generated/kinds.ts';
 import { noPause, type Pause } from '../limits/sliced.ts';
 import { deepEqual } from '../object/deep-equal.ts';
@@ -68,23 +69,34 @@ export class FieldManager {
    * The managed fields after a create (no `live`), update or patch. The request's own managed fields count where they can be read;
    * an empty list, or one with an empty entry, ends the keeping of book.
    */
-  async update(
+  update(
+    live: ApiObject | undefined,
+    object: ApiObject,
+    manager: string,
+    now: string,
+    pause?: Pause,
+  ): Promise<ManagedFieldsEntry[] | undefined> {
+    return taskPromise(this.updating(live, object, manager, now, pause));
+  }
+
+  /** As `update`, within a task. */
+  *updating(
     live: ApiObject | undefined,
     object: ApiObject,
     manager: string,
     now: string,
     pause: Pause = noPause,
-  ): Promise<ManagedFieldsEntry[] | undefined> {
+  ): Task<ManagedFieldsEntry[] | undefined> {
     const given = this.givenEntries(live, object);
     const [before, after] = [bare(live ?? this.target.empty), bare(object)];
     const comparison = this.ownership.compare(before, after);
     if (given === live?.metadata.managedFields && isSame(comparison)) return given;
-    await pause();
+    yield* awaited(pause());
     const managers = maybeManagers(given) ?? maybeManagers(live?.metadata.managedFields) ?? new Map<string, Manager>();
     if (managers.size === 0 && live !== undefined) return undefined;
-    await pause();
-    const updated = await this.updated(before, after, comparison, managers, manager, now);
-    await pause();
+    yield* awaited(pause());
+    const updated = yield* this.updated(before, after, comparison, managers, manager, now);
+    yield* awaited(pause());
     return writeManagers(updated);
   }
 
@@ -104,7 +116,7 @@ export class FieldManager {
     if (managers.size === 0) {
       const empty = bare(this.target.empty);
       const comparison = this.ownership.compare(empty, before);
-      managers = await this.updated(empty, before, comparison, managers, beforeFirstApply, now);
+      managers = await runTask(this.updated(empty, before, comparison, managers, beforeFirstApply, now));
     }
     await pause();
     const applied = await this.applied(before, config, managers, options, pause);
@@ -139,16 +151,16 @@ export class FieldManager {
     }
   }
 
-  private async updated(
+  private *updated(
     before: ApiObject,
     after: ApiObject,
     comparison: Comparison,
     managers: Managers,
     manager: string,
     now: string,
-  ): Promise<Map<string, Manager>> {
+  ): Task<Map<string, Manager>> {
     const writer = this.identity(manager, 'Update');
-    const updated = await this.ownership.update(before, after, comparison, managers, writer);
+    const updated = yield* this.ownership.update(before, after, comparison, managers, writer);
     const owners = withoutOwnerless(updated, writerKey);
     const own = owners.get(writerKey);
     if (own !== undefined) {

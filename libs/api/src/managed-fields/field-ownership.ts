@@ -1,3 +1,4 @@
+import { awaited, runTask, type Task } from '@orrery/runtime';
 import type { Pause } from '../limits/sliced.ts';
 import { deepEqual } from '../object/deep-equal.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
@@ -44,15 +45,15 @@ export class FieldOwnership {
   }
 
   /** Managers after an update by a writer that owned nothing before: it owns what it changes, all others lose that. */
-  async update(
+  *update(
     live: ApiObject,
     object: ApiObject,
     comparison: Comparison,
     managers: Managers,
     writer: ManagerIdentity,
-  ): Promise<Map<string, Manager>> {
-    const reconciled = await this.reconciled(managers);
-    const owners = await this.dispossess(live, object, comparison, reconciled, { except: undefined, force: true });
+  ): Task<Map<string, Manager>> {
+    const reconciled = yield* awaited(this.reconciled(managers));
+    const owners = yield* this.dispossess(live, object, comparison, reconciled, { except: undefined, force: true });
     const fields = this.settable(comparison.modified.union(comparison.added));
     if (!fields.isEmpty) owners.set(writerKey, { ...writer, fields, time: undefined });
     return owners;
@@ -79,7 +80,7 @@ export class FieldOwnership {
     await pause();
     const comparison = this.compare(live, object);
     await pause();
-    const left = await this.dispossess(live, object, comparison, owners, { except: key, force });
+    const left = await runTask(this.dispossess(live, object, comparison, owners, { except: key, force }));
     return { object: deepEqual(live, object) ? undefined : object, managers: left };
   }
 
@@ -90,13 +91,13 @@ export class FieldOwnership {
   }
 
   /** Takes from the managers what the change adds, modifies or removes; who owns nothing more is dropped. */
-  private async dispossess(
+  private *dispossess(
     live: ApiObject,
     object: ApiObject,
     comparison: Comparison,
     managers: Managers,
     { except, force }: { readonly except: string | undefined; readonly force: boolean },
-  ): Promise<Map<string, Manager>> {
+  ): Task<Map<string, Manager>> {
     const comparisons = new Map([[this.apiVersion, comparison]]);
     const owners = new Map<string, Manager>();
     const conflicts: TakenFields[] = [];
@@ -105,7 +106,7 @@ export class FieldOwnership {
         owners.set(key, manager);
         continue;
       }
-      const theirs = await this.compareIn(manager.apiVersion, live, object, comparisons);
+      const theirs = yield* this.compareIn(manager.apiVersion, live, object, comparisons);
       if (theirs === undefined) continue;
       const taken = manager.fields.intersection(theirs.modified).union(manager.fields.intersection(theirs.added));
       if (!force && !taken.isEmpty) conflicts.push({ manager, fields: taken });
@@ -117,17 +118,19 @@ export class FieldOwnership {
   }
 
   /** The same change in another version; `undefined` where that is not served. */
-  private async compareIn(
+  private *compareIn(
     apiVersion: string,
     live: ApiObject,
     object: ApiObject,
     known: Map<string, Comparison>,
-  ): Promise<Comparison | undefined> {
+  ): Task<Comparison | undefined> {
     const found = known.get(apiVersion);
     if (found !== undefined) return found;
     const schema = this.versions.schemaOf(apiVersion);
     if (schema === undefined) return undefined;
-    const [before, after] = await Promise.all([live, object].map((one) => this.versions.convert(one, apiVersion)));
+    const [before, after] = yield* awaited(
+      Promise.all([live, object].map((one) => this.versions.convert(one, apiVersion))),
+    );
     const comparison = filterComparison(compareFields(schema, before, after), this.settable);
     known.set(apiVersion, comparison);
     return comparison;

@@ -1,7 +1,6 @@
-import type { Timer } from '@orrery/runtime';
+import { awaited, type EagerIterator, type Producer, streamOf, type Timer } from '@orrery/runtime';
 import type { FollowOptions, Log, LogEntry, LogPosition } from '../bus.ts';
 import { LogExpiredError } from '../bus-errors.ts';
-import { subjectMatches } from '../matching/subject-matches.ts';
 import { BEHIND_PATIENCE_MS, LogBuffer } from '../messaging/log-buffer.ts';
 import type { LogConsumers } from '../messaging/log-consumers.ts';
 import { PENDING_MAX } from '../messaging/message-pump.ts';
@@ -37,18 +36,23 @@ export class MemoryLog implements Log {
     return this.store.at(position);
   }
 
-  async *follow(options: FollowOptions): AsyncGenerator<LogEntry> {
+  follow(options: FollowOptions): EagerIterator<LogEntry> {
+    return streamOf(this.produce(options));
+  }
+
+  /** As `follow`, within another producer. */
+  *produce(options: FollowOptions): Producer<LogEntry> {
     const signal = AbortSignal.any([options.signal, this.closed]);
     const filter = options.filter ?? '>';
     let position = options.after;
     for (;;) {
-      if (!this.broker.isRunning) await this.brokerBack(signal);
+      if (!this.broker.isRunning) yield* awaited(this.brokerBack(signal));
       if (signal.aborted) return;
       if (this.store.hasExpired(position)) throw new LogExpiredError(options.after, this.store.firstPosition);
       if (position >= this.store.lastPosition) break;
       position += 1;
-      const entry = this.store.at(position);
-      if (entry && subjectMatches(filter, entry.subject)) yield entry;
+      const entry = this.store.at(position, filter);
+      if (entry) yield { value: entry };
     }
     yield* this.followLive({ ...options, after: position }, filter, signal);
   }
@@ -68,7 +72,7 @@ export class MemoryLog implements Log {
   }
 
   /** From here on entries are pushed to this reader as they are appended. */
-  private async *followLive(options: FollowOptions, filter: string, signal: AbortSignal): AsyncGenerator<LogEntry> {
+  private *followLive(options: FollowOptions, filter: string, signal: AbortSignal): Producer<LogEntry> {
     const { broker, store } = this;
     const buffer = new LogBuffer(filter, options.pendingMax ?? PENDING_MAX);
     let patience: Timer | undefined;
@@ -92,7 +96,7 @@ export class MemoryLog implements Log {
     waitForLog();
     const forgetConsumer = this.consumers.add(() => Math.max(reader.reached, store.lastPosition));
     try {
-      yield* buffer.read(signal);
+      yield* buffer.produce(signal);
     } finally {
       patience?.cancel();
       forgetConsumer();

@@ -1,3 +1,4 @@
+import { awaited, driveTask, type Work } from '@orrery/runtime';
 import { Fifo } from './fifo.ts';
 
 /** More work waited than the gate keeps. The work was not begun. */
@@ -20,7 +21,7 @@ export class ConcurrencyGate {
   ) {}
 
   /** Throws `OverloadedError` when too many wait already. `work` handles its own errors. */
-  run(work: () => Promise<void>): void {
+  run(work: () => Work<void>): void {
     if (this.runningCount < this.runningMax) this.start(work);
     else if (this.waiting.size < this.waitingMax) this.waiting.push(() => this.start(work));
     else throw new OverloadedError(this.waitingMax);
@@ -31,15 +32,27 @@ export class ConcurrencyGate {
     if (this.runningCount > 0) await new Promise<void>((resolve) => this.idle.push(resolve));
   }
 
-  private start(work: () => Promise<void>): void {
+  private start(work: () => Work<void>): void {
     this.runningCount += 1;
-    void work().finally(() => {
-      this.runningCount -= 1;
-      const next = this.waiting.shift();
-      if (next) next();
-      else if (this.runningCount === 0) this.announceIdle();
-    });
+    driveTask(awaited(work()), this.finished, this.failed);
   }
+
+  private readonly finished = (): void => {
+    const next = this.waiting.shift();
+    // Not at once: a long queue of work that never waits would overflow the stack. The place stays taken meanwhile.
+    if (next) {
+      queueMicrotask(() => {
+        this.runningCount -= 1;
+        next();
+      });
+    } else if (--this.runningCount === 0) this.announceIdle();
+  };
+
+  /** A bug: it is reported as an unhandled rejection. */
+  private readonly failed = (error: unknown): void => {
+    this.finished();
+    void Promise.reject(error);
+  };
 
   private announceIdle(): void {
     const { idle } = this;

@@ -1,3 +1,4 @@
+import { awaited, type EagerIterator, type Producer, streamOf, type Task } from '@orrery/runtime';
 import type { LogEntry } from '../bus.ts';
 import { SlowConsumerError } from '../bus-errors.ts';
 import { Fifo } from './fifo.ts';
@@ -44,26 +45,33 @@ export class LogBuffer {
   }
 
   /** Entries as they come; ends when `signal` aborts. */
-  async *read(signal: AbortSignal): AsyncGenerator<LogEntry> {
+  read(signal: AbortSignal): EagerIterator<LogEntry> {
+    return streamOf(this.produce(signal));
+  }
+
+  /** As `read`, within another producer. */
+  *produce(signal: AbortSignal): Producer<LogEntry> {
     const wake = (): void => this.wake?.();
     signal.addEventListener('abort', wake, { once: true });
     try {
       while (!signal.aborted) {
         const entry = this.entries.shift();
-        if (entry) yield entry;
+        if (entry) yield { value: entry };
         else if (this.error) throw this.error;
-        else await this.wait();
+        else yield* this.wait();
       }
     } finally {
       signal.removeEventListener('abort', wake);
     }
   }
 
-  private async wait(): Promise<void> {
-    await new Promise<void>((resolve) => {
-      this.wake = resolve;
-      this.onEmpty?.();
-    });
+  private *wait(): Task<void> {
+    yield* awaited(
+      new Promise<void>((resolve) => {
+        this.wake = resolve;
+        this.onEmpty?.();
+      }),
+    );
     this.wake = undefined;
   }
 }

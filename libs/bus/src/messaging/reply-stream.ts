@@ -1,4 +1,4 @@
-import type { Timer, Timers } from '@orrery/runtime';
+import { awaited, type Task, type Timer, type Timers } from '@orrery/runtime';
 import { RequestTimeoutError, StreamBrokenError } from '../bus-errors.ts';
 import {
   CONTINUED_HEADER,
@@ -71,9 +71,9 @@ export class ReplyStream {
   }
 
   /** The next chunk, or `undefined` after the last one. What came before a failure is delivered before it. */
-  async next(): Promise<Uint8Array | undefined> {
+  *next(): Task<Uint8Array | undefined> {
     const parts: Uint8Array[] = [];
-    for (let part = await this.nextPart(); part; part = await this.nextPart()) {
+    for (let part = yield* this.nextPart(); part; part = yield* this.nextPart()) {
       parts.push(part.data);
       if (!part.isContinued) return joinedParts(parts);
     }
@@ -87,19 +87,21 @@ export class ReplyStream {
     this.wire.send(this.control, Buffer.from(CONTROL_CANCEL));
   }
 
-  private async nextPart(): Promise<Part | undefined> {
-    if (this.arrived.length === 0 && this.state === 'open') await this.wait();
+  private *nextPart(): Task<Part | undefined> {
+    if (this.arrived.length === 0 && this.state === 'open') yield* this.wait();
     const part = this.arrived.shift();
     if (part) this.grantMore();
     else if (this.error) throw this.error;
     return part;
   }
 
-  private async wait(): Promise<void> {
-    await new Promise<void>((resolve) => {
-      this.wake = resolve;
-      this.listen();
-    });
+  private *wait(): Task<void> {
+    yield* awaited(
+      new Promise<void>((resolve) => {
+        this.wake = resolve;
+        this.listen();
+      }),
+    );
     this.silence?.cancel();
     this.silence = undefined;
     this.wake = undefined;

@@ -1,4 +1,4 @@
-import { AbortedError, type Timers } from '@orrery/runtime';
+import { AbortedError, type EagerIterator, type Producer, runTask, streamOf, type Timers } from '@orrery/runtime';
 import type { RequestOptions, StreamRequestOptions } from '../bus.ts';
 import {
   BusClosedError,
@@ -81,11 +81,11 @@ export class Requester {
     });
   }
 
-  async *requestMany(
-    subject: string,
-    data: Uint8Array,
-    options: StreamRequestOptions = {},
-  ): AsyncGenerator<Uint8Array> {
+  requestMany(subject: string, data: Uint8Array, options: StreamRequestOptions = {}): EagerIterator<Uint8Array> {
+    return streamOf(this.chunks(subject, data, options));
+  }
+
+  private *chunks(subject: string, data: Uint8Array, options: StreamRequestOptions): Producer<Uint8Array> {
     if (this.isClosed) throw new BusClosedError();
     mustFit(this.wire, subject, data);
     const timeoutMs = options.timeoutMs ?? REQUEST_TIMEOUT_MS;
@@ -102,7 +102,7 @@ export class Requester {
     try {
       const headers = options.readsWhole === true ? READS_WHOLE : undefined;
       if (!options.signal?.aborted) this.wire.send(subject, data, this.replySubject(token), headers);
-      for (let chunk = await stream.next(); chunk; chunk = await stream.next()) yield chunk;
+      for (let value = yield* stream.next(); value; value = yield* stream.next()) yield { value };
     } finally {
       this.waiters.delete(token);
       options.signal?.removeEventListener('abort', abort);
@@ -153,7 +153,7 @@ export function mustFit({ payloadBytesMax }: Wire, subject: string, data: Uint8A
 /** The reply to `request` that came as a stream: one chunk, no end. */
 async function onlyChunk(stream: ReplyStream): Promise<Uint8Array> {
   try {
-    return (await stream.next()) ?? NOTHING;
+    return (await runTask(stream.next())) ?? NOTHING;
   } catch (error) {
     stream.leave();
     throw error;

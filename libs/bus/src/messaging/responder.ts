@@ -1,4 +1,4 @@
-import type { Logger, Timers } from '@orrery/runtime';
+import { awaited, forEachOf, type Logger, type Task, type Timers } from '@orrery/runtime';
 import type { Message, RequestHandler, ServeOptions, StreamHandler, Subscription } from '../bus.ts';
 import { ConcurrencyGate } from './concurrency-gate.ts';
 import { ERROR_HEADER, WHOLE_HEADER } from './reply-headers.ts';
@@ -40,7 +40,7 @@ export class Responder {
   private serveWith(
     subject: string,
     options: ServeOptions,
-    work: (message: WireMessage, reply: string) => Promise<void>,
+    work: (message: WireMessage, reply: string) => Task<void>,
   ): Subscription {
     const gate = new ConcurrencyGate(options.concurrencyMax ?? CONCURRENCY_MAX, WAITING_MAX);
     const subscription = this.wire.receive(subject, options.queue, (message) => {
@@ -61,46 +61,49 @@ export class Responder {
     };
   }
 
-  private async answer(message: Message, reply: string, handler: RequestHandler): Promise<void> {
+  private *answer(message: Message, reply: string, handler: RequestHandler): Task<void> {
+    let stream: StreamedReply | undefined;
     try {
-      const data = await handler(message);
-      if (data.length <= PART_BYTES_MAX) this.wire.send(reply, data);
-      else await this.streaming(reply, false, async (stream) => void (await stream.send(data)));
+      const data = yield* awaited(handler(message));
+      if (data.length <= PART_BYTES_MAX) return this.wire.send(reply, data);
+      stream = this.open(reply, false);
+      yield* stream.send(data);
     } catch (error) {
       this.logger.debug('request failed', { subject: message.subject, error });
       this.sendError(reply, error);
+    } finally {
+      if (stream) this.finish(stream);
     }
   }
 
-  private async stream(message: Message, reply: string, isWhole: boolean, handler: StreamHandler): Promise<void> {
-    await this.streaming(reply, isWhole, async (stream) => {
+  private *stream(message: Message, reply: string, isWhole: boolean, handler: StreamHandler): Task<void> {
+    const stream = this.open(reply, isWhole);
+    try {
       stream.accept();
-      try {
-        for await (const chunk of handler(message, stream.signal)) if (!(await stream.send(chunk))) break;
-        stream.end();
-      } catch (error) {
-        this.logger.debug('stream failed', { subject: message.subject, error });
-        if (!stream.signal.aborted) this.sendError(reply, error);
-      }
-    });
+      yield* forEachOf(handler(message, stream.signal), function* (chunk) {
+        return (yield* stream.send(chunk)) ? undefined : 'stop';
+      });
+      stream.end();
+    } catch (error) {
+      this.logger.debug('stream failed', { subject: message.subject, error });
+      if (!stream.signal.aborted) this.sendError(reply, error);
+    } finally {
+      this.finish(stream);
+    }
   }
 
-  /** Runs `send` on a new stream, which the requester controls meanwhile. */
-  private async streaming(
-    reply: string,
-    isWhole: boolean,
-    send: (stream: StreamedReply) => Promise<void>,
-  ): Promise<void> {
+  /** A new stream, which the requester controls until `finish`. */
+  private open(reply: string, isWhole: boolean): StreamedReply {
     this.streamCount += 1;
     const control = `${this.wire.inbox}.c.${this.streamCount}`;
     const stream = new StreamedReply(this.wire, this.timers, reply, control, isWhole);
     this.streams.add(stream);
-    try {
-      await send(stream);
-    } finally {
-      stream.close();
-      this.streams.delete(stream);
-    }
+    return stream;
+  }
+
+  private finish(stream: StreamedReply): void {
+    stream.close();
+    this.streams.delete(stream);
   }
 
   private sendError(reply: string, error: unknown): void {

@@ -1,4 +1,4 @@
-import { AbortedError, type Timer, type Timers } from '@orrery/runtime';
+import { AbortedError, awaited, type Task, type Timer, type Timers } from '@orrery/runtime';
 import { CONTINUED_HEADER, CONTROL_MORE, END_HEADER, SEQUENCE_HEADER, STREAM_WINDOW } from './reply-headers.ts';
 import { PART_BYTES_MAX, partsOf } from './reply-parts.ts';
 import type { Wire, WireHeaders, WireMessage, WireSubscription } from './wire.ts';
@@ -49,14 +49,14 @@ export class StreamedReply {
   }
 
   /** Sends a chunk of any size and waits until there is room for the next. False: the requester wants no more. */
-  async send(chunk: Uint8Array): Promise<boolean> {
+  *send(chunk: Uint8Array): Task<boolean> {
     const { held } = this;
     if (held === undefined && this.isWhole && this.sequence === 0 && chunk.length <= this.partBytesMax) {
       this.held = chunk;
       return !this.signal.aborted;
     }
     this.held = undefined;
-    return (held === undefined || (await this.sendParts(held))) && (await this.sendParts(chunk));
+    return (held === undefined || (yield* this.sendParts(held))) && (yield* this.sendParts(chunk));
   }
 
   end(): void {
@@ -69,13 +69,13 @@ export class StreamedReply {
     return Math.min(PART_BYTES_MAX, this.wire.payloadBytesMax);
   }
 
-  private async sendParts(chunk: Uint8Array): Promise<boolean> {
+  private *sendParts(chunk: Uint8Array): Task<boolean> {
     for (const { data, isContinued } of partsOf(chunk, this.partBytesMax)) {
       if (this.signal.aborted) return false;
       this.sequence += 1;
       this.write(data, this.sequence, isContinued ? CONTINUED : undefined);
       this.credit -= 1;
-      if (this.credit === 0) await this.waitForCredit();
+      if (this.credit === 0) yield* this.waitForCredit();
     }
     return !this.signal.aborted;
   }
@@ -102,11 +102,13 @@ export class StreamedReply {
     this.controls?.stop();
   }
 
-  private async waitForCredit(): Promise<void> {
+  private *waitForCredit(): Task<void> {
     const timer = this.timers.after(CREDIT_TIMEOUT_MS, () => this.cancel());
-    await new Promise<void>((resolve) => {
-      this.wake = resolve;
-    });
+    yield* awaited(
+      new Promise<void>((resolve) => {
+        this.wake = resolve;
+      }),
+    );
     this.wake = undefined;
     timer.cancel();
   }

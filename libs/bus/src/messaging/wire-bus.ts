@@ -1,4 +1,4 @@
-import type { Logger, Timers } from '@orrery/runtime';
+import type { EagerIterator, Logger, Timers } from '@orrery/runtime';
 import type {
   Bus,
   Log,
@@ -71,13 +71,17 @@ export abstract class WireBus implements Bus {
     return this.inForce(subject, { stop });
   }
 
-  async request(subject: string, data: Uint8Array, options?: RequestOptions): Promise<Uint8Array> {
-    this.mustBeOpen();
-    mustFit(this.parts.wire, subject, data);
+  request(subject: string, data: Uint8Array, options?: RequestOptions): Promise<Uint8Array> {
+    try {
+      this.mustBeOpen();
+      mustFit(this.parts.wire, subject, data);
+    } catch (error) {
+      return Promise.reject(error);
+    }
     return this.requester.request(subject, data, options);
   }
 
-  requestMany(subject: string, data: Uint8Array, options?: StreamRequestOptions): AsyncGenerator<Uint8Array> {
+  requestMany(subject: string, data: Uint8Array, options?: StreamRequestOptions): EagerIterator<Uint8Array> {
     return this.requester.requestMany(subject, data, options);
   }
 

@@ -1,3 +1,4 @@
+import { type EagerIterator, forEachOf, type Producer, streamOf } from '@orrery/runtime';
 import type { FollowOptions, Log, LogEntry, LogPosition } from '../bus.ts';
 import { MemoryLog } from '../memory/memory-log.ts';
 import type { LogConsumers } from '../messaging/log-consumers.ts';
@@ -36,18 +37,23 @@ export class NearFirstLog implements Log {
     return this.far.firstPosition();
   }
 
-  async *follow(options: FollowOptions): AsyncGenerator<LogEntry> {
+  follow(options: FollowOptions): EagerIterator<LogEntry> {
+    return streamOf(this.produce(options));
+  }
+
+  private *produce(options: FollowOptions): Producer<LogEntry> {
+    const { end } = this;
     let { after } = options;
-    let store = this.end.storeBehind(after);
+    let store = end.storeBehind(after);
     while (!store) {
-      for await (const entry of this.far.follow({ ...options, after })) {
-        yield entry;
+      yield* forEachOf(this.far.follow({ ...options, after }), function* (entry) {
+        yield { value: entry };
         after = entry.position;
-        store = this.end.storeBehind(after);
-        if (store) break;
-      }
+        store = end.storeBehind(after);
+        return store ? 'stop' : undefined;
+      });
       if (options.signal.aborted || this.closed.aborted) return;
     }
-    yield* new MemoryLog(this.broker, store, this.closed, this.consumers).follow({ ...options, after });
+    yield* new MemoryLog(this.broker, store, this.closed, this.consumers).produce({ ...options, after });
   }
 }

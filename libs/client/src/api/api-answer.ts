@@ -1,4 +1,4 @@
-import { type ApiError, fromStatus, type Status } from '@orrery/api/objects';
+import { type ApiError, copyJson, fromStatus, type Status } from '@orrery/api/objects';
 import type { ApiTransportResponse } from './api-transport.ts';
 
 const decoder = new TextDecoder();
@@ -10,6 +10,8 @@ export function isSuccess(status: number): boolean {
 /** The object that an answer holds. Throws the `ApiError` that it is otherwise. */
 export function readAnswer<R>(answer: ApiTransportResponse): R {
   if (!isSuccess(answer.status)) throw failureOf(answer);
+  // The caller may change its result.
+  if (answer.object !== undefined) return copyJson(answer.object) as R;
   return JSON.parse(decoder.decode(answer.body)) as R;
 }
 

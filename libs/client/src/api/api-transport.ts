@@ -22,6 +22,8 @@ export interface ApiTransportResponse {
   /** The texts of its `Warning` headers. */
   readonly warnings?: readonly string[];
   readonly body: Uint8Array;
+  /** What `body` parses to, frozen; only from an API server in this process. */
+  readonly object?: object | undefined;
 }
 
 /** An answer whose body is read while it comes. Leaving the loop early ends it. */

@@ -8,7 +8,17 @@ import {
   type Subjects,
 } from '@orrery/bus';
 import { apiv1, encodeMessage } from '@orrery/proto';
-import type { Milliseconds, Timer, Timers } from '@orrery/runtime';
+import {
+  awaited,
+  type EagerIterator,
+  forEachOf,
+  type Milliseconds,
+  streamOf,
+  type Task,
+  type Timer,
+  type Timers,
+  taskPromise,
+} from '@orrery/runtime';
 import {
   type ApiStreamOptions,
   type ApiTransport,
@@ -18,6 +28,7 @@ import {
   ApiUnreachableError,
   isForLease,
 } from './api-transport.ts';
+import { attachedObject } from './attached-object.ts';
 import { RequestGate } from './request-gate.ts';
 import { RestApiClient, type RestApiClientOptions } from './rest-api-client.ts';
 
@@ -38,8 +49,6 @@ export class BusApiClient extends RestApiClient {
 /** More would only wait at the API server, which turns away what its queues do not hold. */
 const requestsMax = 100;
 
-type Chunks = AsyncGenerator<apiv1.ResponseChunk, void>;
-
 /** Carries the requests of one user, whom `subject` names, over the bus. */
 export class BusApiTransport implements ApiTransport {
   private readonly gate = new RequestGate(requestsMax);
@@ -52,29 +61,46 @@ export class BusApiTransport implements ApiTransport {
     private readonly userAgent = '',
   ) {}
 
-  async send(request: ApiTransportRequest): Promise<ApiTransportResponse> {
-    const parts: apiv1.ResponseChunk[] = [];
-    for await (const part of this.chunks(request)) parts.push(part);
-    const [first] = parts;
-    if (first === undefined) throw new ApiUnreachableError(request.path, 'unknown');
-    const body = parts.length === 1 ? first.body : Buffer.concat(parts.map((part) => part.body));
-    return { status: first.status, warnings: first.warnings, body };
+  send(request: ApiTransportRequest): Promise<ApiTransportResponse> {
+    return taskPromise(this.whole(request));
   }
 
-  async open(request: ApiTransportRequest, options?: ApiStreamOptions): Promise<ApiTransportStream> {
-    const chunks = this.chunks(request, options);
+  async open(request: ApiTransportRequest, options: ApiStreamOptions = {}): Promise<ApiTransportStream> {
+    const chunks = streamOf<apiv1.ResponseChunk>(
+      this.exchange(request, options, function* (data) {
+        yield { value: apiv1.ResponseChunk.decode(data) };
+      }),
+    );
     const first = await chunks.next();
     if (first.done === true) throw new ApiUnreachableError(request.path, 'unknown');
     return { status: first.value.status, body: bodyOf(first.value, chunks) };
   }
 
-  private async *chunks(request: ApiTransportRequest, options: ApiStreamOptions = {}): Chunks {
+  private *whole(request: ApiTransportRequest): Task<ApiTransportResponse> {
+    const parts: apiv1.ResponseChunk[] = [];
+    let object: object | undefined;
+    yield* this.exchange(request, {}, (data) => {
+      parts.push(apiv1.ResponseChunk.decode(data));
+      object = attachedObject(data);
+    });
+    const [first] = parts;
+    if (first === undefined) throw new ApiUnreachableError(request.path, 'unknown');
+    const body = parts.length === 1 ? first.body : Buffer.concat(parts.map((part) => part.body));
+    return { status: first.status, warnings: first.warnings, body, object };
+  }
+
+  /** Sends the request, and calls `take` with each encoded `ResponseChunk`. */
+  private *exchange<Yielded = never>(
+    request: ApiTransportRequest,
+    options: ApiStreamOptions,
+    take: (data: Uint8Array) => undefined | Generator<Yielded, void, unknown>,
+  ): Generator<Yielded | Promise<unknown>, void, unknown> {
     const { method, path, contentType, accept = 'application/json', body, cause, traceParent } = request;
     const isWatch = options.silenceMaxMs !== undefined;
     const limit = isForLease(request) && !isWatch ? this.startLimit() : undefined;
     // A watch would keep its place for minutes.
     const isGated = limit === undefined && !isWatch;
-    if (isGated) await this.gate.enter();
+    if (isGated) yield* awaited(this.gate.enter());
     try {
       const data = encodeMessage(
         apiv1.Request,
@@ -92,9 +118,7 @@ export class BusApiTransport implements ApiTransport {
       const signal = limit?.signal ?? options.signal;
       // Also a server that has nothing to tell shows that it lives.
       const requestOptions = { timeoutMs: this.timeoutMs, signal, readsWhole: !isWatch };
-      for await (const chunk of this.bus.requestMany(this.subject, data, requestOptions)) {
-        yield apiv1.ResponseChunk.decode(chunk);
-      }
+      yield* forEachOf<Uint8Array, Yielded>(this.bus.requestMany(this.subject, data, requestOptions), take);
     } catch (error) {
       throw problemOf(path, limit?.signal.aborted === true ? limit.signal.reason : error);
     } finally {
@@ -113,12 +137,15 @@ export class BusApiTransport implements ApiTransport {
   }
 }
 
-async function* bodyOf(first: apiv1.ResponseChunk, rest: Chunks): AsyncIterable<Uint8Array> {
+async function* bodyOf(
+  first: apiv1.ResponseChunk,
+  rest: EagerIterator<apiv1.ResponseChunk>,
+): AsyncIterable<Uint8Array> {
   try {
     yield first.body;
     for await (const { body } of rest) yield body;
   } finally {
-    await rest.return();
+    await rest.return?.();
   }
 }
 

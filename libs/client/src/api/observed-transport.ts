@@ -6,19 +6,17 @@ export type ApiObserver = (method: ApiTransportRequest['method'], host: string) 
 /** The same transport, with somebody who counts. */
 export function observedTransport(transport: ApiTransport, observer: ApiObserver): ApiTransport {
   const { host = 'apiserver' } = transport;
-  const observed = async <T extends { readonly status: number }>(
+  const observed = <T extends { readonly status: number }>(
     { method }: ApiTransportRequest,
-    answer: () => Promise<T>,
+    send: () => Promise<T>,
   ): Promise<T> => {
     const ended = observer(method, host);
-    let status: number | undefined;
-    try {
-      const given = await answer();
-      status = given.status;
-      return given;
-    } finally {
-      ended(status);
-    }
+    const response = send();
+    response.then(
+      ({ status }) => ended(status),
+      () => ended(undefined),
+    );
+    return response;
   };
   return {
     host,

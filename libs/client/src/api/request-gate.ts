@@ -5,10 +5,11 @@ export class RequestGate {
 
   constructor(private readonly openMax: number) {}
 
-  /** Resolves when there is room. Each call has its `leave`. */
-  async enter(): Promise<void> {
-    if (this.openCount < this.openMax) this.openCount += 1;
-    else await new Promise<void>((resolve) => this.waiting.add(resolve));
+  /** A promise if the request has to wait for room. Each call has its `leave`. */
+  enter(): Promise<void> | undefined {
+    if (this.openCount >= this.openMax) return new Promise<void>((resolve) => this.waiting.add(resolve));
+    this.openCount += 1;
+    return undefined;
   }
 
   leave(): void {

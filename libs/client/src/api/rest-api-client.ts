@@ -14,7 +14,17 @@ import {
   ResourceTable,
   type ResourceType,
 } from '@orrery/api/objects';
-import { backoffDelay, invariant, type Milliseconds, type Timers } from '@orrery/runtime';
+import {
+  awaited,
+  backoffDelay,
+  invariant,
+  type Milliseconds,
+  runTask,
+  type Task,
+  type Timers,
+  taskPromise,
+  type Work,
+} from '@orrery/runtime';
 import { causeText, type WriteCause } from '../cause/write-cause.ts';
 import { failureOf, isSuccess, readAnswer } from './api-answer.ts';
 import type { DeleteOptions, DynamicClient, ListOptions, Patch, PatchOptions, WriteOptions } from './api-client.ts';
@@ -81,7 +91,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
   async list<T extends ApiObject>(type: ResourceType<T>, options: ListOptions = {}): Promise<ObjectList<T>> {
     const accept = options.metadataOnly === true ? metadataAccept : undefined;
     const request = { ...getRequest(chosenPath(type, options)), accept, traceParent: this.cause?.span?.traceParent() };
-    const list = await this.repeated('GET', () => this.readList<T>(request));
+    const list = await runTask(this.repeated('GET', () => this.readList<T>(request)));
     const kind = this.kindOf(type);
     for (const item of list.items) {
       item.apiVersion ??= apiVersionOf(type);
@@ -103,17 +113,20 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     return eventsOf(answer.body);
   }
 
-  async create<T extends ApiObject, D = never>(
+  create<T extends ApiObject, D = never>(
     type: ResourceType<T> & { readonly draftType?: D },
     draft: Draft<T> | NoInfer<D>,
     options?: WriteOptions,
   ): Promise<T> {
-    checkCreation(type, draft);
-    const object = draft as Draft<T>;
-    const kind = object.kind ?? this.kindOf(type) ?? (await this.discoverKind(type));
+    return taskPromise(this.creating(type, draft as Draft<T>, options));
+  }
+
+  private *creating<T extends ApiObject>(type: ResourceType<T>, object: Draft<T>, options?: WriteOptions): Task<T> {
+    checkCreation(type, object);
+    const kind = object.kind ?? this.kindOf(type) ?? (yield* awaited(this.discoverKind(type)));
     const body = { ...object, apiVersion: object.apiVersion ?? apiVersionOf(type), ...(kind && { kind }) };
     const path = collectionPath(type, object.metadata.namespace ?? '') + this.writeQuery(options);
-    return this.call<T>('POST', path, { body });
+    return yield* this.calling<T>('POST', path, { body });
   }
 
   update<T extends ApiObject>(type: ResourceType<T>, object: T, options?: WriteOptions): Promise<T> {
@@ -124,18 +137,22 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     return this.call<T>('PUT', objectPath(type, keyIn(object), 'status') + this.writeQuery(options), { body: object });
   }
 
-  async patch<T extends ApiObject>(
+  patch<T extends ApiObject>(type: ResourceType<T>, key: LookupKey, patch: Patch, options?: PatchOptions): Promise<T> {
+    return taskPromise(this.patching(type, key, patch, options));
+  }
+
+  private *patching<T extends ApiObject>(
     type: ResourceType<T>,
     key: LookupKey,
     patch: Patch,
     options?: PatchOptions,
-  ): Promise<T> {
+  ): Task<T> {
     const force = patch.type === 'apply' && patch.force === true;
     const path = objectPath(type, key, options?.subresource) + this.writeQuery(options, force);
     if (patch.type === 'apply' && !('kind' in patch.body) && this.kindOf(type) === undefined)
-      await this.discoverKind(type);
+      yield* awaited(this.discoverKind(type));
     const body = this.patchBody(type, key, patch);
-    return this.call<T>('PATCH', path, { body, contentType: patchContentTypes[patch.type] });
+    return yield* this.calling<T>('PATCH', path, { body, contentType: patchContentTypes[patch.type] });
   }
 
   async delete<T extends ApiObject>(type: ResourceType<T>, key: LookupKey, options?: DeleteOptions): Promise<void> {
@@ -185,11 +202,15 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     return this.call<T>('PUT', objectPath(type, keyIn(object), subresource), { body: object });
   }
 
-  private async call<R>(
+  private call<R>(method: ApiTransportRequest['method'], path: string, options?: CallOptions): Promise<R> {
+    return taskPromise(this.calling<R>(method, path, options));
+  }
+
+  private *calling<R>(
     method: ApiTransportRequest['method'],
     path: string,
     { body, contentType = 'application/json', accept }: CallOptions = {},
-  ): Promise<R> {
+  ): Task<R> {
     const traceParent = this.cause?.span?.traceParent();
     const request =
       body === undefined
@@ -203,11 +224,14 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
             cause: this.cause && causeText(this.cause),
             traceParent,
           };
-    return this.repeated(method, async () => {
-      const response = await this.transport.send(request);
-      if (response.warnings?.length) emitFieldWarnings(`${method} ${path.split('?')[0]}`, response.warnings);
-      return readAnswer<R>(response);
-    });
+    return yield* this.repeated(method, () => this.send<R>(request));
+  }
+
+  private *send<R>(request: ApiTransportRequest): Task<R> {
+    const response = yield* awaited(this.transport.send(request));
+    if (response.warnings?.length)
+      emitFieldWarnings(`${request.method} ${request.path.split('?')[0]}`, response.warnings);
+    return readAnswer<R>(response);
   }
 
   private async readList<T extends ApiObject>(request: ApiTransportRequest): Promise<ObjectList<T>> {
@@ -224,13 +248,13 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     return reader.end();
   }
 
-  private async repeated<R>(method: string, attemptOnce: () => Promise<R>): Promise<R> {
+  private *repeated<R>(method: string, attemptOnce: () => Work<R>): Task<R> {
     for (let attempt = 1; ; attempt++) {
       try {
-        return await attemptOnce();
+        return yield* awaited(attemptOnce());
       } catch (error) {
         if (attempt >= this.attemptsMax || !mayRepeat(method, error)) throw error;
-        await this.timers.sleep(retryDelay(attempt, error));
+        yield* awaited(this.timers.sleep(retryDelay(attempt, error)));
       }
     }
   }

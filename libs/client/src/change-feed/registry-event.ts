@@ -1,8 +1,15 @@
-import { type ApiObject, isEncrypted } from '@orrery/api/objects';
+import {
+  type ApiObject,
+  areWritesShared,
+  freezeJson,
+  isEncrypted,
+  storageKeyOf,
+  writtenObject,
+} from '@orrery/api/objects';
 import { registryv1 } from '@orrery/proto';
 import { BoundedMap } from '@orrery/runtime';
 
-/** An event of the registry log and the object that it carries. Whoever follows the log in this process shares both: treat them as frozen. */
+/** An event of the registry log and the object that it carries. Whoever follows the log in this process shares both: never change them. */
 export class RegistryEvent {
   private parsed: ApiObject | undefined;
 
@@ -15,9 +22,16 @@ export class RegistryEvent {
 
   /** After the change; for a deletion the last state. Only where the event has one, in plain text. */
   get object(): ApiObject {
-    this.parsed ??= JSON.parse(decoder.decode(this.event.object)) as ApiObject;
+    const { object, revision } = this.event;
+    this.parsed ??= writtenObject(storageKeyOf(this.event), object, revision) ?? parse(object);
     return this.parsed;
   }
+}
+
+/** Beside shared objects it is frozen too, so that a change always throws, not only sometimes. */
+function parse(bytes: Uint8Array): ApiObject {
+  const object = JSON.parse(decoder.decode(bytes)) as ApiObject;
+  return areWritesShared() ? freezeJson(object) : object;
 }
 
 /** Events that are kept until all followers have had them: they read them within a few turns of each other. */

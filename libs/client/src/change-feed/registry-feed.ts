@@ -9,7 +9,7 @@ import {
 } from '@orrery/api/objects';
 import { type Bus, LogExpiredError, openRegistryLog, SlowConsumerError, type Subjects } from '@orrery/bus';
 import { registryv1 } from '@orrery/proto';
-import type { Host } from '@orrery/runtime';
+import { awaited, forEachOf, type Host, type Producer, streamOf } from '@orrery/runtime';
 import type { ApiWatcher } from '../api/api-watcher.ts';
 import { type ChangeFeed, type ChangeSelection, FeedExpiredError, type ObjectChange } from './change-feed.ts';
 import { type RegistryEvent, readRegistryEvent } from './registry-event.ts';
@@ -44,36 +44,43 @@ export class RegistryFeed<T extends ApiObject> implements ChangeFeed<T> {
     return this.context.api.list(this.type, { namespace, fieldSelector });
   }
 
-  async *follow(resourceVersion: string, signal: AbortSignal): AsyncIterable<ObjectChange<T>> {
-    let last = resourceVersion;
-    for await (const change of this.readable(resourceVersion, signal)) {
-      last = change.resourceVersion;
-      yield change;
-    }
-    if (!signal.aborted) yield* this.watch.follow(last, signal);
+  follow(resourceVersion: string, signal: AbortSignal): AsyncIterable<ObjectChange<T>> {
+    return streamOf(this.changes(resourceVersion, signal));
   }
 
-  /** What the log tells in plain text, up to the first change that is encrypted. */
-  private async *readable(resourceVersion: string, signal: AbortSignal): AsyncIterable<ObjectChange<T>> {
+  private *changes(resourceVersion: string, signal: AbortSignal): Producer<ObjectChange<T>> {
+    const last = yield* this.readable(resourceVersion, signal);
+    if (signal.aborted) return;
+    yield* forEachOf(this.watch.follow(last, signal), function* (value) {
+      yield { value };
+    });
+  }
+
+  /** What the log tells in plain text, up to the first change that is encrypted. Returns the last resourceVersion. */
+  private *readable(resourceVersion: string, signal: AbortSignal): Producer<ObjectChange<T>, string> {
     const { bus, subjects, host } = this.context;
-    const log = await openRegistryLog(bus, subjects);
+    const log = yield* awaited(openRegistryLog(bus, subjects));
     const { route, objectName } = this.selection;
     const filter = subjects.registryOf(this.type.group, this.type.resource, route, objectName);
+    const feed = this;
+    let last = resourceVersion;
     try {
-      for await (const { data, position } of log.follow({ after: Number(resourceVersion), filter, signal })) {
+      yield* forEachOf(log.follow({ after: Number(resourceVersion), filter, signal }), function* ({ data, position }) {
         const read = readRegistryEvent(data, position);
         if (read.event.cause?.trace) host.spans?.noteWrite(position, read.event.cause.trace);
-        if (read.isEncrypted) {
-          // The watch is to go on from here: the resource's last change may be older than API servers remember.
-          yield { kind: 'bookmark', resourceVersion: String(position - 1) };
-          return;
-        }
-        yield this.changeOf(read, String(position));
-      }
+        // The watch is to go on from here: the resource's last change may be older than API servers remember.
+        last = String(read.isEncrypted ? position - 1 : position);
+        const value: ObjectChange<T> = read.isEncrypted
+          ? { kind: 'bookmark', resourceVersion: last }
+          : feed.changeOf(read, last);
+        yield { value };
+        return read.isEncrypted ? 'stop' : undefined;
+      });
     } catch (error) {
       const isCutOff = error instanceof LogExpiredError || error instanceof SlowConsumerError;
       throw isCutOff ? new FeedExpiredError(resourceVersion, { cause: error }) : error;
     }
+    return last;
   }
 
   private changeOf(read: RegistryEvent, resourceVersion: string): ObjectChange<T> {

@@ -8,7 +8,7 @@ import {
   type ObjectReference,
 } from '@orrery/api/objects';
 import { BusClosedError } from '@orrery/bus';
-import type { Host, Logger, Milliseconds } from '@orrery/runtime';
+import { awaited, type Host, type Logger, type Milliseconds, runTask, type Task } from '@orrery/runtime';
 import type { ApiClient } from '../api/api-client.ts';
 import { withCause } from '../api/rest-api-client.ts';
 import { revisionOf } from '../cause/write-cause.ts';
@@ -84,9 +84,9 @@ export class ApiEventRecorder implements EventRecorder {
 
   private async sendAll(): Promise<void> {
     while (this.queue.size > 0) {
-      await this.pace();
+      await runTask(this.pace());
       const next = this.take();
-      if (next !== undefined) await this.send(next);
+      if (next !== undefined) await runTask(this.send(next));
     }
     if (this.droppedCount > 0) this.logger.warn('events were dropped', { count: this.droppedCount });
     this.droppedCount = 0;
@@ -98,19 +98,19 @@ export class ApiEventRecorder implements EventRecorder {
     return next;
   }
 
-  private async pace(): Promise<void> {
+  private *pace(): Task<void> {
     const now = this.host.clock.monotonic();
     this.usedUntil = Math.max(this.usedUntil, now - burstMax * writeInterval) + writeInterval;
-    if (this.usedUntil > now) await this.host.timers.sleep(this.usedUntil - now);
+    if (this.usedUntil > now) yield* awaited(this.host.timers.sleep(this.usedUntil - now));
   }
 
-  private async send(write: EventWrite): Promise<void> {
+  private *send(write: EventWrite): Task<void> {
     const { namespace = '', name = '' } = write.event.metadata;
     const subject = revisionOf({ metadata: write.event.involvedObject ?? {} });
     const api = withCause(this.api, { controller: this.options.component, triggers: [], subject });
     try {
-      if (write.write === 'create') await api.create(Event, write.event);
-      else await this.patch(api, write, { namespace, name });
+      if (write.write === 'create') yield* awaited(api.create(Event, write.event));
+      else yield* this.patch(api, write, { namespace, name });
     } catch (error) {
       if (isAlreadyExists(error)) return;
       this.correlator.forget(write.id);
@@ -122,16 +122,16 @@ export class ApiEventRecorder implements EventRecorder {
   }
 
   /** The event may have run out meanwhile; then it starts anew. */
-  private async patch(
+  private *patch(
     api: ApiClient,
     write: EventWrite & { write: 'patch' },
     key: { namespace: string; name: string },
-  ): Promise<void> {
+  ): Task<void> {
     try {
-      await api.patch(Event, key, { type: 'strategic', body: write.body });
+      yield* awaited(api.patch(Event, key, { type: 'strategic', body: write.body }));
     } catch (error) {
       if (!isNotFound(error)) throw error;
-      await api.create(Event, write.event);
+      yield* awaited(api.create(Event, write.event));
     }
   }
 }

@@ -31,7 +31,8 @@ const burst = 25;
 const refillPerMs = 1 / 300_000;
 
 interface Group {
-  messages: Set<string>;
+  /** Different ones, oldest first. */
+  messages: readonly string[];
   lastAt: Milliseconds;
 }
 
@@ -88,12 +89,12 @@ export class EventCorrelator {
     const id = [objectId(object), type, reason].join('\n');
     const group = this.groups.get(id);
     const fresh = group === undefined || at - group.lastAt > similarInterval;
-    const current: Group = fresh ? { messages: new Set(), lastAt: at } : group;
+    const current: Group = fresh ? { messages: [], lastAt: at } : group;
     current.lastAt = at;
-    current.messages.add(message);
+    if (!current.messages.includes(message)) current.messages = current.messages.concat(message);
     this.groups.set(id, current);
-    if (current.messages.size < similarMax) return message;
-    current.messages.delete(current.messages.values().next().value ?? message);
+    if (current.messages.length < similarMax) return message;
+    current.messages = current.messages.slice(1);
     return `(combined from similar events): ${message}`;
   }
 

@@ -1,6 +1,15 @@
 import { type ApiObject, keyOf, type ObjectKey, type ResourceType } from '@orrery/api/objects';
 import type { Subscription } from '@orrery/bus';
-import { AbortedError, Backoff, errorMessage, type Host, type Logger, type Milliseconds } from '@orrery/runtime';
+import {
+  AbortedError,
+  Backoff,
+  errorMessage,
+  forEachOf,
+  type Host,
+  type Logger,
+  type Milliseconds,
+  runTask,
+} from '@orrery/runtime';
 import { ApiUnreachableError } from '../api/api-transport.ts';
 import { withTrigger } from '../cause/current-trigger.ts';
 import { revisionOf } from '../cause/write-cause.ts';
@@ -173,13 +182,15 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
   private async follow(signal: AbortSignal, onWork: () => void): Promise<void> {
     const quiet = this.host.timers.after(quietTime, onWork);
     try {
-      for await (const change of this.feed.follow(String(this.revision), signal)) {
-        if (signal.aborted) return;
-        if (change.kind === 'present') this.store(change.object);
-        else if (change.kind === 'gone') this.forget(change.key, Number(change.resourceVersion));
-        this.advance(Number(change.resourceVersion));
-        onWork();
-      }
+      await runTask(
+        forEachOf(this.feed.follow(String(this.revision), signal), (change) => {
+          if (signal.aborted) return 'stop';
+          if (change.kind === 'present') this.store(change.object);
+          else if (change.kind === 'gone') this.forget(change.key, Number(change.resourceVersion));
+          this.advance(Number(change.resourceVersion));
+          return onWork();
+        }),
+      );
     } finally {
       quiet.cancel();
     }

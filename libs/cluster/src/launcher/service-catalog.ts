@@ -74,6 +74,8 @@ function configOf(plan: ServicePlan, service: AnyService, host: Host, links: InP
       const { simulated, nodeName } = plan.settings;
       return Promise.resolve({ ...plan.settings, ...(simulated && { podLogs: links.nodeDisk(nodeName, 'logs') }) });
     }
+    case 'apiserver':
+      return configured(service, { sharesObjects: true, ...plan.settings }, host);
     default:
       return configured(service, plan.settings, host);
   }

@@ -18,7 +18,16 @@ import {
   type WriteCause,
   withCause,
 } from '@orrery/client';
-import { AbortedError, errorTypeOf, type Host, type Logger, type Timer } from '@orrery/runtime';
+import {
+  AbortedError,
+  awaited,
+  errorTypeOf,
+  type Host,
+  type Logger,
+  type Task,
+  type Timer,
+  taskPromise,
+} from '@orrery/runtime';
 import type { ReconcileResult } from '../metrics/controller-metrics.ts';
 import { RunTimeoutError } from '../problems/problem.ts';
 import { ProblemLog } from '../problems/problem-log.ts';
@@ -122,7 +131,7 @@ export class Controller {
     for (const { type, keys } of this.settings.watches) {
       this.subscribe(type, (object) => keys(object, this.parts.informers));
     }
-    this.workers = [this.work()];
+    this.workers = [taskPromise(this.work())];
   }
 
   /** Resolves when no reconcile runs any more, or those that do not end can no longer write. May be called twice. */
@@ -178,16 +187,16 @@ export class Controller {
     this.subscriptions.push(subscription);
   }
 
-  private async work(): Promise<void> {
-    for (let key = await this.queue.next(); key !== undefined; key = await this.queue.next()) {
+  private *work(): Task<void> {
+    for (let key = yield* awaited(this.queue.next()); key !== undefined; key = yield* awaited(this.queue.next())) {
       if (this.stopping.signal.aborted) return;
       const run = this.newRun(key);
       this.runs.add(run);
       // Workers are added as they are needed: most controllers of a cluster never have two keys at once.
       const count = this.workers.length;
-      if (this.runs.size === count && count < this.settings.concurrency) this.workers.push(this.work());
+      if (this.runs.size === count && count < this.settings.concurrency) this.workers.push(taskPromise(this.work()));
       this.circles.begin(run.id);
-      await this.reconcileOnce(run);
+      yield* this.reconcileOnce(run);
       this.runs.delete(run);
       this.release(run);
     }
@@ -207,20 +216,20 @@ export class Controller {
     return { key, id, cause, api: new TrackedApi(tracer === undefined ? api : tracedApi(api, tracer), informerOf) };
   }
 
-  private async reconcileOnce(run: Run): Promise<void> {
+  private *reconcileOnce(run: Run): Task<void> {
     const { host, metrics } = this.parts;
     const begunAt = host.clock.monotonic();
     this.stuckRuns.begin(run.id, run.api);
-    const result = await this.attempt(run);
+    const result = yield* this.attempt(run);
     this.stuckRuns.end(run.id);
     if (this.stopping.signal.aborted) return;
     metrics?.reconciled(this.settings.name, result, (host.clock.monotonic() - begunAt) / 1000);
-    await this.waitForCaches(run.api, run.key);
+    yield* this.waitForCaches(run.api, run.key);
   }
 
-  private async attempt(run: Run): Promise<ReconcileResult> {
+  private *attempt(run: Run): Task<ReconcileResult> {
     try {
-      const outcome = await this.call(run);
+      const outcome = yield* awaited(this.call(run));
       run.cause.span?.end();
       this.queue.forget(run.key);
       this.problems.succeeded(run.id);
@@ -279,12 +288,12 @@ export class Controller {
     this.pauses.add(pause);
   }
 
-  private async waitForCaches(api: TrackedApi, key: ObjectKey): Promise<void> {
+  private *waitForCaches(api: TrackedApi, key: ObjectKey): Task<void> {
     if (!api.hasWritten) return;
     const deadline = new AbortController();
     const timer = this.parts.host.timers.after(seenTimeout, () => deadline.abort());
     try {
-      await api.seen(AbortSignal.any([deadline.signal, this.stopping.signal]));
+      yield* awaited(api.seen(AbortSignal.any([deadline.signal, this.stopping.signal])));
     } catch (error) {
       if (!(error instanceof AbortedError)) throw error;
       if (!this.stopping.signal.aborted) this.logger.warn('cache lags behind own writes', { key: keyText(key) });

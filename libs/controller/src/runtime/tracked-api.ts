@@ -66,25 +66,20 @@ export class TrackedApi implements ApiClient {
     return this.api.list(type, options);
   }
 
-  async create<T extends ApiObject>(type: ResourceType<T>, object: Draft<T>, options?: WriteOptions): Promise<T> {
-    return this.track(type, await this.api.create(type, object, options));
+  create<T extends ApiObject>(type: ResourceType<T>, object: Draft<T>, options?: WriteOptions): Promise<T> {
+    return this.write(type, (api) => api.create(type, object, options));
   }
 
-  async update<T extends ApiObject>(type: ResourceType<T>, object: T, options?: WriteOptions): Promise<T> {
-    return this.track(type, await this.api.update(type, object, options));
+  update<T extends ApiObject>(type: ResourceType<T>, object: T, options?: WriteOptions): Promise<T> {
+    return this.write(type, (api) => api.update(type, object, options));
   }
 
-  async updateStatus<T extends ApiObject>(type: ResourceType<T>, object: T, options?: WriteOptions): Promise<T> {
-    return this.track(type, await this.api.updateStatus(type, object, options));
+  updateStatus<T extends ApiObject>(type: ResourceType<T>, object: T, options?: WriteOptions): Promise<T> {
+    return this.write(type, (api) => api.updateStatus(type, object, options));
   }
 
-  async patch<T extends ApiObject>(
-    type: ResourceType<T>,
-    key: ObjectKey,
-    patch: Patch,
-    options?: PatchOptions,
-  ): Promise<T> {
-    return this.track(type, await this.api.patch(type, key, patch, options));
+  patch<T extends ApiObject>(type: ResourceType<T>, key: ObjectKey, patch: Patch, options?: PatchOptions): Promise<T> {
+    return this.write(type, (api) => api.patch(type, key, patch, options));
   }
 
   async delete<T extends ApiObject>(type: ResourceType<T>, key: ObjectKey, options?: DeleteOptions): Promise<void> {
@@ -112,8 +107,16 @@ export class TrackedApi implements ApiClient {
     return this.api.createSubresource(type, key, subresource, body);
   }
 
-  async updateSubresource<T extends ApiObject>(type: ResourceType<T>, object: T, subresource: string): Promise<T> {
-    return this.track(type, await this.api.updateSubresource(type, object, subresource));
+  updateSubresource<T extends ApiObject>(type: ResourceType<T>, object: T, subresource: string): Promise<T> {
+    return this.write(type, (api) => api.updateSubresource(type, object, subresource));
+  }
+
+  private write<T extends ApiObject>(type: ResourceType<T>, send: (api: ApiClient) => Promise<T>): Promise<T> {
+    try {
+      return send(this.api).then((written) => this.track(type, written));
+    } catch (error) {
+      return Promise.reject(error);
+    }
   }
 
   private track<T extends ApiObject>(type: ResourceType<T>, written: T): T {

@@ -7,11 +7,14 @@ import {
   WrongPredecessorError,
 } from '@orrery/bus';
 import {
+  awaited,
   Backoff,
   type Logger,
   type Milliseconds,
   type Random,
+  runTask,
   sleepOrStop,
+  type Task,
   type Timer,
   type Timers,
 } from '@orrery/runtime';
@@ -104,7 +107,8 @@ export class RegistryLogPublisher {
     if (this.#isSilent()) this.#published = this.parts.source.revision;
     if (this.#isUpToDate()) return;
     this.#running = true;
-    void this.#run();
+    // In a microtask, so that the revisions of one commit go out as one batch.
+    queueMicrotask(() => void runTask(this.#run()));
   }
 
   /** The broker was away, or something else happened to it: where the log ends has to be read again. */
@@ -119,17 +123,17 @@ export class RegistryLogPublisher {
     this.#stop.abort();
   }
 
-  async #run(): Promise<void> {
+  *#run(): Task<void> {
     while (this.#mayWrite() && !this.#isUpToDate()) {
       try {
-        await this.#publishNext();
+        yield* this.#publishNext();
         this.#failing = undefined;
         this.#backoff.reset();
       } catch (error) {
         this.#position = undefined;
         if (error instanceof BusClosedError) break;
-        if (error instanceof WrongPredecessorError) await this.#giveWay(error);
-        else await this.#pauseAfter(error);
+        if (error instanceof WrongPredecessorError) yield* awaited(this.#giveWay(error));
+        else yield* awaited(this.#pauseAfter(error));
       }
     }
     this.#running = false;
@@ -154,20 +158,20 @@ export class RegistryLogPublisher {
   }
 
   /** Appends what comes next, several entries at once: they leave in order, and one that fails makes all after it fail too. */
-  async #publishNext(): Promise<void> {
+  *#publishNext(): Task<void> {
     const { source } = this.parts;
-    this.#log ??= await this.parts.openLog();
+    this.#log ??= yield* awaited(this.parts.openLog());
     const looks = this.#looks;
-    const position = this.#position ?? (await this.#findPosition(this.#log));
-    if (position > source.revision) return this.#comeBehind(position);
-    const first = this.#isSilent(position) ? undefined : await this.#firstAfter(position);
+    const position = this.#position ?? (yield* awaited(this.#findPosition(this.#log)));
+    if (position > source.revision) return yield* awaited(this.#comeBehind(position));
+    const first = this.#isSilent(position) ? undefined : yield* this.#firstAfter(position);
     if (first === undefined) {
       this.#remember(position, looks);
       return;
     }
     const batch = this.#batchFrom(first);
-    if (batch.length === 0) return this.#leaveOut(first);
-    const settled = await Promise.allSettled(appendAll(this.#log, batch, position));
+    if (batch.length === 0) return yield* awaited(this.#leaveOut(first));
+    const settled = yield* awaited(Promise.allSettled(appendAll(this.#log, batch, position)));
     const refused = settled.findIndex(({ status }) => status === 'rejected');
     const written = batch[(refused < 0 ? batch.length : refused) - 1]?.position;
     if (written !== undefined) this.#noteWritten(written);
@@ -202,13 +206,13 @@ export class RegistryLogPublisher {
    * The next revision; but where the log ends before what the source remembers, or must not be followed, the first one behind a gap. The gap makes the
    * followers list again. `undefined`: there is nothing to publish.
    */
-  async #firstAfter(last: LogPosition): Promise<LogPosition | undefined> {
+  *#firstAfter(last: LogPosition): Task<LogPosition | undefined> {
     const { source, logger } = this.parts;
     const next = Math.max(last + 1, this.#beginsAt ?? 0, last <= FIRST_REVISION ? this.#endOfSilence : 0);
     if (source.changesAt(next) !== undefined) return next;
     if (last === source.revision) return undefined;
     logger.warn('the registry log begins anew', { last, compactRevision: source.compactRevision });
-    if (source.compactRevision >= source.revision) await source.skipRevisions(source.revision);
+    if (source.compactRevision >= source.revision) yield* awaited(source.skipRevisions(source.revision));
     return Math.max(next, source.compactRevision + 1);
   }
 

@@ -1,5 +1,5 @@
 import type { Bus, Log, LogEntry } from '@orrery/bus';
-import { type Disk, type DiskFile, holdTime } from '@orrery/runtime';
+import { type Disk, type DiskFile, eagerIterator, holdTime, isPending, pull } from '@orrery/runtime';
 import { BusMetrics } from '../metrics/bus-metrics.ts';
 import { MetricsRegistry } from '../metrics/metrics-registry.ts';
 import { RegistryLogMetrics } from '../metrics/registry-log-metrics.ts';
@@ -133,10 +133,12 @@ export class FaultSeams {
       faulty = this.hooks.follower(result, entries, signal);
       return faulty.next().then(counted, failed);
     };
-    return {
-      next: () => (faulty ? faulty.next().then(counted, failed) : entries.next().then(arrived, failed)),
-      return: async () => (await (faulty ?? entries).return?.()) ?? { done: true, value: undefined },
+    const next = () => {
+      if (faulty) return faulty.next().then(counted, failed);
+      const result = pull(entries);
+      return isPending(result) ? result.then(arrived, failed) : arrived(result);
     };
+    return eagerIterator(next, () => (faulty ?? entries).return?.());
   }
 
   private diskOn(disk: Disk): Disk {

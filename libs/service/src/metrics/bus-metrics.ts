@@ -1,5 +1,5 @@
 import { NoResponderError, RemoteError, RequestTimeoutError } from '@orrery/bus';
-import { AbortedError, BoundedMap, type Clock } from '@orrery/runtime';
+import { AbortedError, BoundedMap, type Clock, eagerIterator, pull } from '@orrery/runtime';
 import { exponentialBuckets } from './durations.ts';
 import { type Histogram, type MetricsRegistry, onFirstUse, type Series, type Value } from './metrics-registry.ts';
 
@@ -73,14 +73,12 @@ export class BusMetrics {
       [Symbol.asyncIterator]: () => {
         const source = chunks[Symbol.asyncIterator]();
         let hasBegun = false;
-        return {
-          next: () => {
-            if (hasBegun) return source.next();
-            hasBegun = true;
-            return this.request(subject, () => source.next());
-          },
-          return: () => source.return?.() ?? Promise.resolve({ done: true, value: undefined }),
+        const next = () => {
+          if (hasBegun) return pull(source);
+          hasBegun = true;
+          return this.request(subject, () => source.next());
         };
+        return eagerIterator(next, () => source.return?.());
       },
     };
   }

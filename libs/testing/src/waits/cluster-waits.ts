@@ -1,4 +1,4 @@
-import { type ApiObject, keyText, type ObjectKey, type ResourceType } from '@orrery/api/objects';
+import { type ApiObject, copyJson, keyText, type ObjectKey, type ResourceType } from '@orrery/api/objects';
 import { type Informer, type Informers, kindFactsOf, type RegistryEvent, resourceName } from '@orrery/client';
 import { ConditionNotMetError, type Milliseconds, type VirtualTime } from '@orrery/runtime';
 import { RealWaits, type Trigger } from './real-waits.ts';
@@ -69,7 +69,8 @@ export class ClusterWaits {
       // `start` alone would also wait for the informer of an earlier wait, whose kind may not exist.
       await this.within(Promise.race([informers.start(), informer.synced()]), wait.timeout);
       await this.until(() => wait.holds(objectsOf(wait, informer)), wait.timeout, onChange);
-      return objectsOf(wait, informer);
+      // The test may change them.
+      return copyJson(objectsOf(wait, informer));
     } catch (error) {
       throw error instanceof ConditionNotMetError ? await explain(error.message) : error;
     } finally {

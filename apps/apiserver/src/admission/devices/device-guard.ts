@@ -9,6 +9,7 @@ import {
   ResourceClaimTemplate,
   type resourceV1,
 } from '@orrery/api';
+import { runTask } from '@orrery/runtime';
 import type { UserInfo } from '../../authentication/user-info.ts';
 import type { Authorizer } from '../../authorization/authorizer.ts';
 import { resourceAttributes } from '../../request-info/resource-attributes.ts';
@@ -65,7 +66,7 @@ export class DeviceGuard implements AdmissionPlugin {
   ): Promise<FieldError[]> {
     const index = requests.findIndex((request) => request?.adminAccess === true);
     if (index < 0) return [];
-    const { labels } = (await this.reader.namespace(namespace)).metadata;
+    const { labels } = (await runTask(this.reader.namespace(namespace))).metadata;
     if (labels?.[adminLabel] === 'true') return [];
     const text = `admin access to devices requires the \`${adminLabel}: true\` label on the containing namespace`;
     return [forbiddenField(`${path}[${index}].adminAccess`, text)];

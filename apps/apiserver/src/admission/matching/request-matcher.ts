@@ -7,7 +7,7 @@ import {
   type ResourceInfo,
   type ResourceLookup,
 } from '@orrery/api';
-import { invariant } from '@orrery/runtime';
+import { invariant, runTask } from '@orrery/runtime';
 import type { ObjectLookup } from '../../registry/object-lookup.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { EquivalentResources } from './equivalent-resources.ts';
@@ -81,7 +81,7 @@ export class RequestMatcher {
     if (isNamespaces(info) && subresource === '' && isWrite) return object as Namespace | undefined;
     const name = namespaceOf(attributes);
     if (name === '') return undefined;
-    const found = await this.lookup.find(this.namespaces, '', name);
+    const found = await runTask(this.lookup.find(this.namespaces, '', name));
     if (found === undefined) throw notFound(this.namespaces, name);
     return found.object as Namespace;
   }

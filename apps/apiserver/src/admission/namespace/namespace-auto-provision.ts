@@ -1,5 +1,5 @@
 import { type ApiObject, applyDefaults, isAlreadyExists, Namespace, strategyOf } from '@orrery/api';
-import { formatTime, type Host } from '@orrery/runtime';
+import { formatTime, type Host, runTask } from '@orrery/runtime';
 import type { ObjectStore } from '../../registry/object-store.ts';
 import { ownCause } from '../../storage/stored-cause.ts';
 import type { AdmissionPlugin } from '../admission.ts';
@@ -33,7 +33,9 @@ export class NamespaceAutoProvision implements AdmissionPlugin {
       nameSuffix: () => ids.suffix(5),
     });
     try {
-      await this.objects.create({ stored, namespace: '', name }, object, { dryRun: false, cause: ownCause('create') });
+      await runTask(
+        this.objects.create({ stored, namespace: '', name }, object, { dryRun: false, cause: ownCause('create') }),
+      );
     } catch (error) {
       // Somebody else was quicker.
       if (!isAlreadyExists(error)) throw error;

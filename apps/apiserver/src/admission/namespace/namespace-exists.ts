@@ -1,3 +1,4 @@
+import { runTask } from '@orrery/runtime';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import type { AdmissionReader } from '../admission-reader.ts';
@@ -10,6 +11,6 @@ export class NamespaceExists implements AdmissionPlugin {
 
   async validate({ operation, info, namespace }: AdmissionAttributes): Promise<void> {
     if (operation === 'CONNECT' || !info.namespaced || namespace === '') return;
-    await this.reader.namespace(namespace);
+    await runTask(this.reader.namespace(namespace));
   }
 }

@@ -1,4 +1,5 @@
 import { ApiError, Namespace } from '@orrery/api';
+import type { Task } from '@orrery/runtime';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
@@ -15,14 +16,14 @@ export class NamespaceLifecycle implements AdmissionPlugin {
 
   constructor(private readonly reader: AdmissionReader) {}
 
-  async admit(attributes: AdmissionAttributes): Promise<void> {
+  *admit(attributes: AdmissionAttributes): Task<void> {
     const { operation, info, namespace, name } = attributes;
     if (isAbout(attributes, Namespace)) {
       if (operation !== 'DELETE' || !undeletable.has(name)) return;
       throw admissionForbidden(attributes, 'this namespace may not be deleted');
     }
     if (!info.namespaced || operation !== 'CREATE' || info.resource === accessReview) return;
-    if (isTerminating(await this.reader.namespace(namespace))) throw terminating(attributes);
+    if (isTerminating(yield* this.reader.namespace(namespace))) throw terminating(attributes);
   }
 }
 

@@ -1,4 +1,5 @@
 import { Node, notFound, Pod, referencedResource, semanticEqual } from '@orrery/api';
+import { awaited, type Task } from '@orrery/runtime';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import type { AdmissionReader } from '../admission-reader.ts';
 
@@ -8,20 +9,20 @@ const mirrorAnnotation = 'kubernetes.io/config.mirror';
 export class NodePods {
   constructor(private readonly reader: Pick<AdmissionReader, 'find'>) {}
 
-  async problem(attributes: AdmissionAttributes, node: string): Promise<string | undefined> {
+  *problem(attributes: AdmissionAttributes, node: string): Task<string | undefined> {
     switch (attributes.subresource) {
       case '':
-        return this.podProblem(attributes, node);
+        return yield* this.podProblem(attributes, node);
       case 'status':
         return statusProblem(attributes, node);
       case 'eviction':
-        return this.evictionProblem(attributes, node);
+        return yield* this.evictionProblem(attributes, node);
       default:
         return `unexpected pod subresource ${quoted(attributes.subresource)}, only 'status' and 'eviction' are allowed`;
     }
   }
 
-  private async podProblem(attributes: AdmissionAttributes, node: string): Promise<string | undefined> {
+  private *podProblem(attributes: AdmissionAttributes, node: string): Task<string | undefined> {
     const { operation, object, old } = attributes;
     if (operation === 'UPDATE') {
       return `unexpected operation ${quoted(operation)}, node ${quoted(node)} can only create and delete mirror pods`;
@@ -33,14 +34,14 @@ export class NodePods {
     const pod = object as Pod;
     const problem = mirrorPodProblem(pod, node);
     if (problem !== undefined) return problem;
-    const own = await this.reader.find(Node, '', node);
+    const own = yield* awaited(this.reader.find(Node, '', node));
     if (own === undefined) throw notFound({ group: '', resource: 'node' }, node);
     return ownerUidProblem(pod, own) ?? referenceProblem(pod, node);
   }
 
-  private async evictionProblem({ namespace, name, object }: AdmissionAttributes, node: string) {
+  private *evictionProblem({ namespace, name, object }: AdmissionAttributes, node: string) {
     const podName = name || object?.metadata.name || '';
-    const pod = await this.reader.find(Pod, namespace, podName);
+    const pod = yield* awaited(this.reader.find(Pod, namespace, podName));
     if (pod === undefined) throw notFound({ group: '', resource: 'pod' }, podName);
     return pod.spec.nodeName === node ? undefined : `node ${node} can only evict pods with spec.nodeName set to itself`;
   }

@@ -10,7 +10,7 @@ import {
   ServiceAccount,
 } from '@orrery/api';
 import { readSigningRequest } from '@orrery/certificates';
-import { errorMessage } from '@orrery/runtime';
+import { awaited, errorMessage, type Task, type Work } from '@orrery/runtime';
 import type { Authorizer } from '../../authorization/authorizer.ts';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
@@ -42,24 +42,24 @@ export class NodeRestriction implements AdmissionPlugin {
     this.podCertificates = new PodCertificates(reader);
   }
 
-  admit(attributes: AdmissionAttributes): void | Promise<void> {
+  admit(attributes: AdmissionAttributes): Work<void> {
     const { user, operation } = attributes;
     const isNode = user.name.startsWith(userPrefix) && user.groups.includes(nodeGroup);
     if (isNode && operation !== 'CONNECT') return this.restrict(attributes);
   }
 
-  private async restrict(attributes: AdmissionAttributes): Promise<void> {
+  private *restrict(attributes: AdmissionAttributes): Task<void> {
     const { user } = attributes;
     const node = user.name.slice(userPrefix.length);
     const problem =
       node === ''
         ? `could not determine node from user ${JSON.stringify(user.name)}`
-        : await this.problem(attributes, node);
+        : yield* awaited(this.problem(attributes, node));
     if (problem !== undefined) throw admissionForbidden(attributes, problem);
   }
 
   /** Why `node` may not do this. Throws an `ApiError` where it is no question of what the node may. */
-  private problem(attributes: AdmissionAttributes, node: string): string | undefined | Promise<string | undefined> {
+  private problem(attributes: AdmissionAttributes, node: string): Work<string | undefined> {
     if (isAbout(attributes, Pod)) return this.pods.problem(attributes, node);
     if (isAbout(attributes, Node)) return nodeProblem(attributes, node);
     if (isAbout(attributes, PersistentVolumeClaim)) return claimStatusProblem(attributes, node);

@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals';
 import type { ApiObject } from '@orrery/api';
+import { runTask } from '@orrery/runtime';
 import { Authorizer } from '../../authorization/authorizer.ts';
 import { ComponentAuthorization } from '../../authorization/component-authorization.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
@@ -35,5 +36,5 @@ it.each<[string[], string | undefined]>([
     user: { name: 'system:node:one', groups: ['system:nodes'] },
     object: { spec: { audiences, boundObjectRef } },
   } as unknown as AdmissionAttributes;
-  expect(await new NodeTokens(reader, authorizer).problem(attributes, 'one')).toBe(problem);
+  expect(await runTask(new NodeTokens(reader, authorizer).problem(attributes, 'one'))).toBe(problem);
 });

@@ -1,4 +1,5 @@
 import { notFound, Pod, type TokenRequestSpec } from '@orrery/api';
+import { awaited, type Task } from '@orrery/runtime';
 import type { Authorizer } from '../../authorization/authorizer.ts';
 import { resourceAttributes } from '../../request-info/resource-attributes.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
@@ -18,33 +19,33 @@ export class NodeTokens {
     this.audiences = new VolumeAudiences(reader);
   }
 
-  async problem(attributes: AdmissionAttributes, node: string): Promise<string | undefined> {
+  *problem(attributes: AdmissionAttributes, node: string): Task<string | undefined> {
     const { operation, subresource, namespace, object } = attributes;
     if (operation !== 'CREATE' || subresource !== 'token') return undefined;
     const { spec = {} } = object as { readonly spec?: Partial<TokenRequestSpec> };
     const { apiVersion, kind, name, uid } = spec.boundObjectRef ?? {};
     if (apiVersion !== 'v1' || kind !== 'Pod' || !name) return 'node requested token not bound to a pod';
     if (!uid) return 'node requested token with a pod binding without a uid';
-    const pod = await this.reader.find(Pod, namespace, name);
+    const pod = yield* awaited(this.reader.find(Pod, namespace, name));
     if (pod === undefined) throw notFound({ group: '', resource: 'pod' }, name);
     if (uid !== pod.metadata.uid) {
       return `the UID in the bound object reference (${uid}) does not match the UID in record. The object might have been deleted and then recreated`;
     }
     if (pod.spec.nodeName !== node) return 'node requested token bound to a pod scheduled on a different node';
-    return this.audienceProblem(attributes, pod, spec.audiences ?? []);
+    return yield* this.audienceProblem(attributes, pod, spec.audiences ?? []);
   }
 
-  private async audienceProblem(
+  private *audienceProblem(
     attributes: AdmissionAttributes,
     pod: Pod,
     audiences: readonly string[],
-  ): Promise<string | undefined> {
+  ): Task<string | undefined> {
     if (audiences.length > 1) return 'node may only request 0 or 1 audiences';
     const audience = audiences[0] ?? '';
-    const { isNamed, problems } = await this.audiences.look(pod, audience);
+    const { isNamed, problems } = yield* awaited(this.audiences.look(pod, audience));
     if (isNamed) return undefined;
     if (problems.length > 0) return `error validating audience ${JSON.stringify(audience)}: ${aggregated(problems)}`;
-    if (await this.isAllowed(attributes, audience)) return undefined;
+    if (yield* awaited(this.isAllowed(attributes, audience))) return undefined;
     return `audience ${JSON.stringify(audience)} not found in pod spec volume, ${attributes.user.name} is not authorized to request tokens for this audience`;
   }
 

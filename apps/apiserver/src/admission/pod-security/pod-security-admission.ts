@@ -11,6 +11,7 @@ import {
   standardText,
   violationDetails,
 } from '@orrery/api';
+import { awaited, type Task } from '@orrery/runtime';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
@@ -50,12 +51,12 @@ export class PodSecurityAdmission implements ConfigurablePlugin {
     return PodSecurity === undefined ? this : new PodSecurityAdmission(this.reader, PodSecurity);
   }
 
-  async validate(attributes: AdmissionAttributes): Promise<void> {
+  *validate(attributes: AdmissionAttributes): Task<void> {
     const { operation, object } = attributes;
     if (object === undefined || (operation !== 'CREATE' && operation !== 'UPDATE')) return;
     if (isAbout(attributes, Namespace)) this.validateNamespace(attributes);
-    else if (isAbout(attributes, Pod)) await this.validatePod(attributes);
-    else await this.validateWorkload(attributes);
+    else if (isAbout(attributes, Pod)) yield* this.validatePod(attributes);
+    else yield* this.validateWorkload(attributes);
   }
 
   /** A policy that cannot be read is refused, and one that becomes stricter is held against the pods that are there. */
@@ -76,10 +77,10 @@ export class PodSecurityAdmission implements ConfigurablePlugin {
     for (const warning of warnings) attributes.warn(warning);
   }
 
-  private async validatePod(attributes: AdmissionAttributes): Promise<void> {
+  private *validatePod(attributes: AdmissionAttributes): Task<void> {
     if (ignoredSubresources.has(attributes.subresource) || this.isExempt(attributes)) return;
     const pod = attributes.object as Pod;
-    const { policy, isOpen } = await this.policyFor(attributes);
+    const { policy, isOpen } = yield* this.policyFor(attributes);
     if (isOpen || (attributes.old !== undefined && !isSignificantUpdate(pod, attributes.old as Pod))) return;
     if (this.isExemptClass(attributes, pod)) return;
     const { enforce } = policy;
@@ -93,11 +94,11 @@ export class PodSecurityAdmission implements ConfigurablePlugin {
     this.report(attributes, policy, pod);
   }
 
-  private async validateWorkload(attributes: AdmissionAttributes): Promise<void> {
+  private *validateWorkload(attributes: AdmissionAttributes): Task<void> {
     if (attributes.subresource !== '') return;
     const pod = podOf(attributes);
     if (pod === undefined || this.isExempt(attributes) || this.isExemptClass(attributes, pod)) return;
-    const { policy } = await this.policyFor(attributes);
+    const { policy } = yield* this.policyFor(attributes);
     this.report(attributes, policy, pod);
   }
 
@@ -135,10 +136,10 @@ export class PodSecurityAdmission implements ConfigurablePlugin {
     if (finding !== undefined) attributes.annotate(`${auditPrefix}audit-violations`, finding);
   }
 
-  private async policyFor(
+  private *policyFor(
     attributes: AdmissionAttributes,
-  ): Promise<{ readonly policy: PodSecurityPolicy; readonly isOpen: boolean }> {
-    const namespace = await this.reader.find(Namespace, '', attributes.namespace);
+  ): Task<{ readonly policy: PodSecurityPolicy; readonly isOpen: boolean }> {
+    const namespace = yield* awaited(this.reader.find(Namespace, '', attributes.namespace));
     if (namespace === undefined) throw internal(`failed to lookup namespace ${JSON.stringify(attributes.namespace)}`);
     const { policy, errors } = policyWithDefaults(namespace.metadata.labels, this.configuration.defaults);
     for (const { field, badValue, detail } of errors) {

@@ -1,4 +1,5 @@
 import { Pod, unknownFailure } from '@orrery/api';
+import { runTask } from '@orrery/runtime';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
@@ -45,7 +46,7 @@ export class PodNodeSelector implements ConfigurablePlugin {
 
   /** What the namespace asks for, where the pod does not ask for something else. */
   private async checked(attributes: AdmissionAttributes, { spec }: Pod): Promise<NodeSelector> {
-    const { metadata } = await this.reader.namespace(attributes.namespace);
+    const { metadata } = await runTask(this.reader.namespace(attributes.namespace));
     const text = metadata.annotations?.[annotation] ?? this.selectors.clusterDefaultNodeSelector ?? '';
     const selector = parsed(text);
     if (Object.entries(selector).some(([key, value]) => (spec.nodeSelector?.[key] ?? value) !== value)) {

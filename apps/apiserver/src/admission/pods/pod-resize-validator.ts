@@ -1,4 +1,5 @@
 import { ApiError, addAmounts, Node, Pod, parseAmounts, podSpecRequests } from '@orrery/api';
+import { awaited, type Task } from '@orrery/runtime';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
@@ -14,13 +15,13 @@ export class PodResizeValidator implements AdmissionPlugin {
 
   constructor(private readonly reader: AdmissionReader) {}
 
-  async validate(attributes: AdmissionAttributes): Promise<void> {
+  *validate(attributes: AdmissionAttributes): Task<void> {
     const { operation, subresource, object, old } = attributes;
     if (!isAbout(attributes, Pod) || operation !== 'UPDATE' || subresource !== 'resize') return;
     const pod = object as Pod;
     const { nodeName = '' } = pod.spec;
     if (nodeName === '' || pod.metadata.generation === old?.metadata.generation) return;
-    const node = await this.reader.find(Node, '', nodeName);
+    const node = yield* awaited(this.reader.find(Node, '', nodeName));
     if (node === undefined) throw admissionForbidden(attributes, `node ${JSON.stringify(nodeName)} not found`);
     const problems = { UnsupportedPlatform: wrongSystem(node), NodeCapacity: tooLarge(pod, node) };
     for (const [reason, problem] of Object.entries(problems)) {

@@ -1,4 +1,5 @@
 import { type Binding, Node, Pod } from '@orrery/api';
+import { awaited, type Task } from '@orrery/runtime';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import type { AdmissionReader } from '../admission-reader.ts';
@@ -13,11 +14,11 @@ export class PodTopologyLabels implements AdmissionPlugin {
 
   constructor(private readonly reader: AdmissionReader) {}
 
-  async admit(attributes: AdmissionAttributes): Promise<void> {
+  *admit(attributes: AdmissionAttributes): Task<void> {
     const { object } = attributes;
     const nodeName = this.nodeNameOf(attributes);
     if (object === undefined || nodeName === '') return;
-    const labels = (await this.reader.find(Node, '', nodeName))?.metadata.labels ?? {};
+    const labels = (yield* awaited(this.reader.find(Node, '', nodeName)))?.metadata.labels ?? {};
     const copied = topologyLabels.filter((label) => label in labels).map((label) => [label, labels[label] ?? '']);
     if (copied.length === 0) return;
     object.metadata.labels = { ...Object.fromEntries(copied), ...object.metadata.labels };

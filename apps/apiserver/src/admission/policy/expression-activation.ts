@@ -1,5 +1,6 @@
 import { type ApiObject, type Namespace, noPause, runInSlices, type Sliced } from '@orrery/api';
 import { type Activation, AuthorizerValue, valueOfJson } from '@orrery/cel';
+import { runTask } from '@orrery/runtime';
 import type { Authorizer } from '../../authorization/authorizer.ts';
 import type { ObjectVersions } from '../../custom-resources/object-versions.ts';
 import { reviewedObjects } from '../reviewed-objects.ts';
@@ -44,7 +45,7 @@ export async function evaluateFor<T>(
   };
   for (;;) {
     try {
-      const value = await runInSlices(evaluate(activation), attributes.yieldIfBusy ?? noPause);
+      const value = await runTask(runInSlices(evaluate(activation), attributes.yieldIfBusy ?? noPause));
       if (!(await answers.settle())) return value;
     } catch (error) {
       if (!(await answers.settle())) throw error;

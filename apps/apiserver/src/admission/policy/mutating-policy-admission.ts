@@ -1,4 +1,5 @@
 import { ApiError, type ApiObject, deepEqual, type MutatingAdmissionPolicyBinding, type Namespace } from '@orrery/api';
+import { awaited, type Task } from '@orrery/runtime';
 import { MatchConditionsError } from '../../expressions/match-conditions.ts';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
@@ -47,28 +48,30 @@ export class MutatingPolicyAdmission implements AdmissionPlugin {
     private readonly context: ExpressionContext,
   ) {}
 
-  async admit(attributes: AdmissionAttributes, reinvocation: Reinvocation): Promise<void> {
+  *admit(attributes: AdmissionAttributes, reinvocation: Reinvocation): Task<void> {
     if (isAdmissionConfiguration(attributes.requested)) return;
     const failures: Failure[] = [];
-    const mutators = await this.mutators(attributes, failures);
+    const mutators = yield* this.mutators(attributes, failures);
     if (mutators.length > 0) {
-      const namespace = attributes.info.namespaced ? await this.matcher.namespace(attributes) : undefined;
-      await this.mutateAll(attributes, mutators, namespace, reinvocation, failures);
+      const namespace = attributes.info.namespaced ? yield* awaited(this.matcher.namespace(attributes)) : undefined;
+      yield* awaited(this.mutateAll(attributes, mutators, namespace, reinvocation, failures));
     }
     const [first] = failures;
     if (first !== undefined) throw refused(attributes, failures, first);
   }
 
-  private async mutators(attributes: AdmissionAttributes, failures: Failure[]): Promise<Mutator[]> {
+  private *mutators(attributes: AdmissionAttributes, failures: Failure[]): Task<Mutator[]> {
     const found: Mutator[] = [];
     for (const { policy, bindings } of this.source.list()) {
       const { spec } = policy.policy;
-      const invocation = await policyInvocation(this.matcher, attributes, spec.matchConstraints);
+      const invocation = yield* awaited(policyInvocation(this.matcher, attributes, spec.matchConstraints));
       if (invocation === undefined) continue;
       for (const binding of bindings) {
         try {
-          if (!(await bindingMatches(this.matcher, attributes, binding.spec.matchResources))) continue;
-          const params = await this.params.collect(spec.paramKind, binding.spec.paramRef, attributes.namespace);
+          if (!(yield* awaited(bindingMatches(this.matcher, attributes, binding.spec.matchResources)))) continue;
+          const params = yield* awaited(
+            this.params.collect(spec.paramKind, binding.spec.paramRef, attributes.namespace),
+          );
           found.push(...params.map((param) => ({ policy, binding, param, invocation })));
         } catch (error) {
           if (!(error instanceof PolicyConfigurationError)) throw error;

@@ -7,6 +7,7 @@ import {
   SelectorError,
   storagePrefix,
 } from '@orrery/api';
+import { runTask } from '@orrery/runtime';
 import type { ObjectCache } from '../../cache/object-cache.ts';
 import type { ObjectVersions } from '../../custom-resources/object-versions.ts';
 import type { ObjectLookup } from '../../registry/object-lookup.ts';
@@ -57,7 +58,7 @@ export class PolicyParams {
       if (selector !== undefined) {
         throw new PolicyConfigurationError('paramRef.name and paramRef.selector are mutually exclusive');
       }
-      const found = await this.lookup.find(stored, namespace, name);
+      const found = await runTask(this.lookup.find(stored, namespace, name));
       return found === undefined ? [] : [await served(found.object)];
     }
     if (selector === undefined) throw new PolicyConfigurationError('one of name or selector must be provided');

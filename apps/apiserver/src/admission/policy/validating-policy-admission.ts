@@ -1,5 +1,5 @@
 import { ApiError, type ValidatingAdmissionPolicyBinding } from '@orrery/api';
-import type { Clock } from '@orrery/runtime';
+import { awaited, type Clock, type Task } from '@orrery/runtime';
 import type { AdmissionMetrics, PolicyCheck } from '../../metrics/admission-metrics.ts';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
@@ -46,10 +46,10 @@ export class ValidatingPolicyAdmission implements AdmissionPlugin {
     private readonly clock: Clock,
   ) {}
 
-  async validate(attributes: AdmissionAttributes): Promise<void> {
+  *validate(attributes: AdmissionAttributes): Task<void> {
     if (isAdmissionConfiguration(attributes.requested)) return;
     const denials: Denial[] = [];
-    for (const bound of this.source.list()) denials.push(...(await this.denialsOf(attributes, bound)));
+    for (const bound of this.source.list()) denials.push(...(yield* awaited(this.denialsOf(attributes, bound))));
     const [first] = denials;
     if (first !== undefined) throw refused(attributes, first);
   }

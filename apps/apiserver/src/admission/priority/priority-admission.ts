@@ -1,4 +1,5 @@
 import { Pod, PriorityClass } from '@orrery/api';
+import { awaited, type Task } from '@orrery/runtime';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
@@ -14,11 +15,11 @@ export class PriorityAdmission implements AdmissionPlugin {
 
   constructor(private readonly reader: AdmissionReader) {}
 
-  async admit(attributes: AdmissionAttributes): Promise<void> {
+  *admit(attributes: AdmissionAttributes): Task<void> {
     const pod = objectOf(attributes, Pod);
     if (pod === undefined) return;
     if (attributes.operation === 'UPDATE') keepPriority(pod, attributes.old as Pod);
-    else await this.prioritize(pod, attributes);
+    else yield* this.prioritize(pod, attributes);
   }
 
   validate(attributes: AdmissionAttributes): void {
@@ -34,8 +35,8 @@ export class PriorityAdmission implements AdmissionPlugin {
     );
   }
 
-  private async prioritize({ spec }: Pod, attributes: AdmissionAttributes): Promise<void> {
-    const priorityClass = await this.classFor(spec, attributes);
+  private *prioritize({ spec }: Pod, attributes: AdmissionAttributes): Task<void> {
+    const priorityClass = yield* this.classFor(spec, attributes);
     if (priorityClass !== undefined) spec.priorityClassName = priorityClass.metadata.name;
     const priority = priorityClass?.value ?? 0;
     if (spec.priority !== undefined && spec.priority !== priority) {
@@ -55,12 +56,12 @@ export class PriorityAdmission implements AdmissionPlugin {
     spec.preemptionPolicy = policy;
   }
 
-  private async classFor(
+  private *classFor(
     { priorityClassName = '' }: Pod['spec'],
     attributes: AdmissionAttributes,
-  ): Promise<PriorityClass | undefined> {
+  ): Task<PriorityClass | undefined> {
     if (priorityClassName === '') return this.globalDefault();
-    const found = await this.reader.find(PriorityClass, '', priorityClassName);
+    const found = yield* awaited(this.reader.find(PriorityClass, '', priorityClassName));
     if (found === undefined) {
       throw admissionForbidden(attributes, `no PriorityClass with name ${priorityClassName} was found`);
     }

@@ -17,7 +17,7 @@ import {
   ResourceQuota,
   unknownFailure,
 } from '@orrery/api';
-import type { Clock } from '@orrery/runtime';
+import { awaited, type Clock, runTask, type Task } from '@orrery/runtime';
 import type { ObjectStore } from '../../registry/object-store.ts';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
@@ -60,7 +60,7 @@ export class ResourceQuotaAdmission implements ConfigurablePlugin {
     return new ResourceQuotaAdmission(this.reader, this.objects, this.clock, configuration.limitedResources);
   }
 
-  async validate(attributes: AdmissionAttributes): Promise<void> {
+  *validate(attributes: AdmissionAttributes): Task<void> {
     const { info, namespace } = attributes;
     const write = quotaWriteOf(attributes);
     if (write === undefined || namespace === '') return;
@@ -68,7 +68,7 @@ export class ResourceQuotaAdmission implements ConfigurablePlugin {
     if (!evaluator?.handles(write)) return;
     if (this.limited.length === 0 && this.reader.list(ResourceQuota, namespace).length === 0) return;
     // Writes that wait for one another here would otherwise race for the same status again and again.
-    await this.turns.take(namespace, () => this.chargeAll(attributes, evaluator, write));
+    yield* awaited(this.turns.take(namespace, () => this.chargeAll(attributes, evaluator, write)));
   }
 
   private async chargeAll(attributes: AdmissionAttributes, evaluator: QuotaEvaluator, write: QuotaWrite) {
@@ -134,12 +134,14 @@ export class ResourceQuotaAdmission implements ConfigurablePlugin {
     usedAfter: (quota: ResourceQuota) => Amounts | undefined,
   ): Promise<void> {
     const address = { stored: this.reader.rowOf(ResourceQuota), namespace, name };
-    await this.objects.change(address, { dryRun }, (current) => {
-      const quota = current?.object as ResourceQuota | undefined;
-      const used = quota && usedAfter(quota);
-      if (quota === undefined || used === undefined) return { kind: 'keep' };
-      return { kind: 'put', object: { ...quota, status: { ...quota.status, used: formatAmounts(used) } } };
-    });
+    await runTask(
+      this.objects.change(address, { dryRun }, (current) => {
+        const quota = current?.object as ResourceQuota | undefined;
+        const used = quota && usedAfter(quota);
+        if (quota === undefined || used === undefined) return { kind: 'keep' };
+        return { kind: 'put', object: { ...quota, status: { ...quota.status, used: formatAmounts(used) } } };
+      }),
+    );
   }
 }
 

@@ -1,4 +1,5 @@
 import { Pod, parseAmounts, RuntimeClass, sameAmounts } from '@orrery/api';
+import { awaited, type Task } from '@orrery/runtime';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
@@ -13,9 +14,9 @@ export class RuntimeClassAdmission implements AdmissionPlugin {
 
   constructor(private readonly reader: AdmissionReader) {}
 
-  async admit(attributes: AdmissionAttributes): Promise<void> {
+  *admit(attributes: AdmissionAttributes): Task<void> {
     const pod = newObjectOf(attributes, Pod);
-    const runtimeClass = pod && (await this.classOf(attributes, pod));
+    const runtimeClass = pod && (yield* this.classOf(attributes, pod));
     if (pod === undefined || runtimeClass === undefined) return;
     const { overhead, scheduling } = runtimeClass;
     if (overhead !== undefined) {
@@ -38,10 +39,10 @@ export class RuntimeClassAdmission implements AdmissionPlugin {
     if (tolerations.length > 0) pod.spec.tolerations = tolerations;
   }
 
-  async validate(attributes: AdmissionAttributes): Promise<void> {
+  *validate(attributes: AdmissionAttributes): Task<void> {
     const pod = newObjectOf(attributes, Pod);
     if (pod === undefined) return;
-    this.checkOverhead(attributes, pod, await this.classOf(attributes, pod));
+    this.checkOverhead(attributes, pod, yield* this.classOf(attributes, pod));
   }
 
   private checkOverhead(attributes: AdmissionAttributes, { spec }: Pod, runtimeClass: RuntimeClass | undefined): void {
@@ -56,9 +57,9 @@ export class RuntimeClassAdmission implements AdmissionPlugin {
     throw admissionForbidden(attributes, detail);
   }
 
-  private async classOf(attributes: AdmissionAttributes, { spec }: Pod): Promise<RuntimeClass | undefined> {
+  private *classOf(attributes: AdmissionAttributes, { spec }: Pod): Task<RuntimeClass | undefined> {
     if (spec.runtimeClassName === undefined) return undefined;
-    const found = await this.reader.find(RuntimeClass, '', spec.runtimeClassName);
+    const found = yield* awaited(this.reader.find(RuntimeClass, '', spec.runtimeClassName));
     if (found !== undefined) return found;
     const detail = `pod rejected: RuntimeClass ${JSON.stringify(spec.runtimeClassName)} not found`;
     throw admissionForbidden(attributes, detail);

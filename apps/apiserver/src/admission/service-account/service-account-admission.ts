@@ -1,5 +1,5 @@
 import { copyJson, Pod, ServiceAccount, secretNamesOf } from '@orrery/api';
-import type { Host } from '@orrery/runtime';
+import { awaited, type Host, type Task } from '@orrery/runtime';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
@@ -27,12 +27,12 @@ export class ServiceAccountAdmission implements AdmissionPlugin {
     private readonly host: Pick<Host, 'timers' | 'ids'>,
   ) {}
 
-  async admit(attributes: AdmissionAttributes): Promise<void> {
+  *admit(attributes: AdmissionAttributes): Task<void> {
     const pod = newObjectOf(attributes, Pod);
     if (pod === undefined || isMirror(pod)) return;
     pod.spec.serviceAccountName ||= pod.spec.serviceAccount || defaultAccount;
     pod.spec.serviceAccount = pod.spec.serviceAccountName;
-    const account = await this.account(attributes, pod.spec.serviceAccountName);
+    const account = yield* this.account(attributes, pod.spec.serviceAccountName);
     const automount = pod.spec.automountServiceAccountToken ?? account.automountServiceAccountToken ?? true;
     if (automount) mountToken(pod, () => `kube-api-access-${this.host.ids.suffix(5)}`);
     if (!pod.spec.imagePullSecrets?.length && account.imagePullSecrets?.length) {
@@ -40,42 +40,42 @@ export class ServiceAccountAdmission implements AdmissionPlugin {
     }
   }
 
-  async validate(attributes: AdmissionAttributes): Promise<void> {
+  *validate(attributes: AdmissionAttributes): Task<void> {
     const pod = newObjectOf(attributes, Pod);
     const refuse = (detail: string | undefined) => {
       if (detail !== undefined) throw admissionForbidden(attributes, detail);
     };
     if (pod === undefined) {
-      if (isNewEphemeralContainer(attributes)) refuse(await this.ephemeralProblem(attributes));
+      if (isNewEphemeralContainer(attributes)) refuse(yield* this.ephemeralProblem(attributes));
       return;
     }
     if (isMirror(pod)) {
       refuse(mirrorProblem(pod));
       return;
     }
-    const account = await this.accountOf(attributes, pod);
+    const account = yield* this.accountOf(attributes, pod);
     if (enforcesSecrets(account)) refuse(unlistedSecret(pod, account));
   }
 
-  private async ephemeralProblem(attributes: AdmissionAttributes): Promise<string | undefined> {
+  private *ephemeralProblem(attributes: AdmissionAttributes): Task<string | undefined> {
     const pod = attributes.object as Pod;
-    const account = await this.accountOf(attributes, pod);
+    const account = yield* awaited(this.accountOf(attributes, pod));
     return enforcesSecrets(account) ? unlistedSecretOfEphemeral(pod, account) : undefined;
   }
 
-  private accountOf(attributes: AdmissionAttributes, { metadata, spec }: Pod): Promise<ServiceAccount> {
+  private accountOf(attributes: AdmissionAttributes, { metadata, spec }: Pod): Task<ServiceAccount> {
     if (spec.serviceAccountName) return this.account(attributes, spec.serviceAccountName);
     const pod = `${attributes.namespace}/${metadata.name ?? ''}`;
     throw admissionForbidden(attributes, `no service account specified for pod ${pod}`);
   }
 
-  private async account(attributes: AdmissionAttributes, name: string): Promise<ServiceAccount> {
+  private *account(attributes: AdmissionAttributes, name: string): Task<ServiceAccount> {
     const { namespace } = attributes;
     const attempts = name === defaultAccount ? attemptsMax : 1;
     for (let attempt = 1; attempt <= attempts; attempt += 1) {
-      const found = await this.reader.find(ServiceAccount, namespace, name);
+      const found = yield* awaited(this.reader.find(ServiceAccount, namespace, name));
       if (found !== undefined) return found;
-      if (attempt < attempts) await this.host.timers.sleep(pauseMs);
+      if (attempt < attempts) yield* awaited(this.host.timers.sleep(pauseMs));
     }
     throw admissionForbidden(
       attributes,

@@ -1,4 +1,5 @@
 import { Pod, quotaEvaluatorOf, type Toleration } from '@orrery/api';
+import { runTask } from '@orrery/runtime';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
@@ -58,7 +59,7 @@ export class PodTolerationRestriction implements ConfigurablePlugin {
 
   /** `undefined` where the namespace says nothing. */
   private async tolerationsOf(attributes: AdmissionAttributes, annotation: string): Promise<Toleration[] | undefined> {
-    const { metadata } = await this.reader.namespace(attributes.namespace);
+    const { metadata } = await runTask(this.reader.namespace(attributes.namespace));
     const text = metadata.annotations?.[annotation];
     if (text === undefined) return undefined;
     if (text === '') return [];

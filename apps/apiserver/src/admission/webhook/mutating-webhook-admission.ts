@@ -1,5 +1,5 @@
 import { deepEqual, internal, type MutatingWebhook, type MutatingWebhookConfiguration, timeout } from '@orrery/api';
-import type { Logger } from '@orrery/runtime';
+import { awaited, type Logger, type Task } from '@orrery/runtime';
 import type { ObjectVersions } from '../../custom-resources/object-versions.ts';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
@@ -47,17 +47,19 @@ export class MutatingWebhookAdmission implements ConfigurablePlugin {
     );
   }
 
-  async admit(attributes: AdmissionAttributes, reinvocation: Reinvocation): Promise<void> {
+  *admit(attributes: AdmissionAttributes, reinvocation: Reinvocation): Task<void> {
     const hooks = this.source.list();
     if (hooks.length === 0) return;
     const memory = reinvocation.memoryOf(this, freshRound);
     // Somebody else has changed the object since: all that want to see it again have to.
     if (reinvocation.isReinvoke && !deepEqual(memory.output, attributes.object)) requireCalled(memory);
     for (const [index, hook] of hooks.entries()) {
-      const invocation = await this.caller.invocation(attributes, hook);
+      const invocation = yield* awaited(this.caller.invocation(attributes, hook));
       if (invocation === undefined) continue;
       if (reinvocation.isReinvoke && !memory.required.has(hook.id)) continue;
-      const changed = await this.ask(hook, invocation, `round_${reinvocation.isReinvoke ? 1 : 0}_index_${index}`);
+      const changed = yield* awaited(
+        this.ask(hook, invocation, `round_${reinvocation.isReinvoke ? 1 : 0}_index_${index}`),
+      );
       if (changed) {
         requireCalled(memory);
         reinvocation.require();

@@ -1,5 +1,5 @@
 import { timeout, type ValidatingWebhook, type ValidatingWebhookConfiguration } from '@orrery/api';
-import type { Logger } from '@orrery/runtime';
+import { awaited, type Logger, type Task } from '@orrery/runtime';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import type { ConfigurablePlugin, PluginConfigurations } from '../plugin-configurations.ts';
@@ -28,15 +28,17 @@ export class ValidatingWebhookAdmission implements ConfigurablePlugin {
     return new ValidatingWebhookAdmission(this.source, this.caller.withKubeconfig(kubeconfig), this.logger);
   }
 
-  async validate(attributes: AdmissionAttributes): Promise<void> {
+  *validate(attributes: AdmissionAttributes): Task<void> {
     const invoked: { hook: Hook; invocation: Invocation }[] = [];
     for (const hook of this.source.list()) {
-      const invocation = await this.caller.invocation(attributes, hook);
+      const invocation = yield* awaited(this.caller.invocation(attributes, hook));
       if (invocation !== undefined) invoked.push({ hook, invocation });
     }
     if (invoked.length === 0) return;
     if (attributes.signal?.aborted) throw timeout('request did not complete within requested timeout');
-    const refusals = await Promise.all(invoked.map(({ hook, invocation }, at) => this.refusal(hook, invocation, at)));
+    const refusals = yield* awaited(
+      Promise.all(invoked.map(({ hook, invocation }, at) => this.refusal(hook, invocation, at))),
+    );
     const refused = refusals.find((refusal) => refusal !== undefined);
     if (refused !== undefined) throw refused;
   }

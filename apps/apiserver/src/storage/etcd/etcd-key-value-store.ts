@@ -1,4 +1,5 @@
 import { etcdserverpb, type mvccpb } from '@orrery/proto/etcd';
+import { runTask, taskPromise } from '@orrery/runtime';
 import type { StorageMetrics } from '../../metrics/storage-metrics.ts';
 import { endOfPrefix } from '../key-range.ts';
 import type {
@@ -83,8 +84,10 @@ export class EtcdKeyValueStore implements KeyValueStore {
     request: Partial<etcdserverpb.RangeRequest>,
   ): Promise<etcdserverpb.RangeResponse> {
     const value = etcdserverpb.RangeRequest.fromPartial(request);
-    return this.metrics.timed(operation, key, () =>
-      this.connection.call(etcdserverpb.KVService.range, value, value.revision),
+    return taskPromise(
+      this.metrics.timed(operation, key, () =>
+        this.connection.call(etcdserverpb.KVService.range, value, value.revision),
+      ),
     );
   }
 
@@ -96,7 +99,7 @@ export class EtcdKeyValueStore implements KeyValueStore {
     beside: readonly BesideKey[] = [],
   ): Promise<WriteOutcome> {
     const write = { key: this.keyOf(key), modRevision, change, beside: beside.map((one) => this.besideOf(one)) };
-    const outcome = await this.metrics.timed(operation, key, () => this.writer.write(write));
+    const outcome = await runTask(this.metrics.timed(operation, key, () => this.writer.write(write)));
     if (outcome.succeeded) return outcome;
     const { revision, current } = outcome;
     return { succeeded: false, revision, current: current && this.storedValue(current) };

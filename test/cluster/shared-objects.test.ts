@@ -1,0 +1,74 @@
+import { afterEach, describe, expect, it } from '@jest/globals';
+import { ConfigMap, Deployment, Pod, Service } from '@orrery/api/objects';
+import { startCluster, type TestCluster } from '@orrery/testing';
+import { deployment } from '../support/deployment.fixture.ts';
+
+const key = { namespace: 'default', name: 'hello' };
+const running: TestCluster[] = [];
+
+async function clusterThatShares(sharesObjects: boolean): Promise<TestCluster> {
+  await closeAll();
+  const cluster = await startCluster({ seed: 7, nodes: 3, settings: { apiserver: { sharesObjects } } });
+  running.push(cluster);
+  return cluster;
+}
+
+async function closeAll(): Promise<void> {
+  for (const cluster of running.splice(0)) await cluster.close();
+}
+
+afterEach(closeAll);
+
+/** A rollout, a lost node and a deletion. */
+async function live(sharesObjects: boolean) {
+  const cluster = await clusterThatShares(sharesObjects);
+  const { lister } = await cluster.informer(Pod);
+  await cluster.api.create(Service, { metadata: key, spec: { selector: { app: 'hello' }, ports: [{ port: 80 }] } });
+  await cluster.api.create(Deployment, deployment('hello', 7));
+  await cluster.waitFor(Deployment, key, (object) => object?.status.readyReplicas === 7);
+  const labelObjects = new Set(lister.list().map(({ metadata }) => metadata.labels)).size;
+  const body = { spec: { template: { metadata: { annotations: { version: '2' } } } } };
+  await cluster.api.patch(Deployment, key, { type: 'merge', body });
+  await cluster.crash('kubelet-node-2');
+  await cluster.time.advance('6m');
+  await cluster.start('kubelet-node-2');
+  await cluster.api.delete(Deployment, key);
+  await cluster.time.advance('1m');
+  return { history: await cluster.history(), labelObjects };
+}
+
+describe('objects that are passed by reference', () => {
+  it('give the same history from one seed as over protobuf', async () => {
+    const [byReference, overProtobuf] = [await live(true), await live(false)];
+    expect([byReference.labelObjects, overProtobuf.labelObjects]).toEqual([1, 7]);
+    expect(byReference.history.length).toBeGreaterThan(200);
+    expect(byReference.history).toEqual(overProtobuf.history);
+  });
+
+  it.each([
+    ['a small one', 'one'],
+    ['one that is too large to share', 'x'.repeat(100_000)],
+  ])('throw when a reader of an informer changes %s', async (_, value) => {
+    const cluster = await clusterThatShares(true);
+    const informer = await cluster.informer(ConfigMap);
+    const created = await cluster.api.create(ConfigMap, { metadata: key, data: { value } });
+    await cluster.settle(informer.caughtUp(created.metadata.resourceVersion));
+    const { data = {}, metadata } = informer.lister.get(key) as ConfigMap;
+    expect(() => Object.assign(data, { value: 'two' })).toThrow(/read only property 'value'/);
+    expect(() => Object.assign(metadata, { labels: {} })).toThrow(/not extensible/);
+    expect((await cluster.api.get(ConfigMap, key))?.data).toEqual({ value });
+  });
+
+  it("are copied for the caller of a request or a wait, whose changes are nobody else's", async () => {
+    const cluster = await clusterThatShares(true);
+    await cluster.informer(ConfigMap);
+    const results = [
+      await cluster.api.create(ConfigMap, { metadata: key, data: { value: 'one' } }),
+      await cluster.api.get(ConfigMap, key),
+      await cluster.waitFor(ConfigMap, key, (object) => object !== undefined),
+    ];
+    for (const result of results) Object.assign(result?.data ?? {}, { value: 'two' });
+    expect(results.map((result) => result?.data?.value)).toEqual(['two', 'two', 'two']);
+    expect((await cluster.api.get(ConfigMap, key))?.data).toEqual({ value: 'one' });
+  });
+});
