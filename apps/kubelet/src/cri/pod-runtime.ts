@@ -1,5 +1,6 @@
 import { type Cri, containerStates, isCriNotFound, sandboxStates } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
+import { awaited, type Task, taskPromise } from '@orrery/runtime';
 import type { RuntimeContainer, RuntimePod, RuntimeSandbox } from '../pod-lifecycle/runtime-pod.ts';
 import { millisecondsOf } from './cri-values.ts';
 import {
@@ -18,25 +19,29 @@ export class PodRuntime {
 
   constructor(readonly cri: Cri) {}
 
-  async read(podUid: string): Promise<RuntimePod> {
-    const labelSelector = { [podUidLabel]: podUid };
-    const [sandboxes, containers] = await Promise.all([
-      this.cri.listPodSandbox({ filter: { id: '', state: undefined, labelSelector } }),
-      this.cri.listContainers({ filter: { id: '', state: undefined, podSandboxId: '', labelSelector } }),
-    ]);
+  read(podUid: string): Promise<RuntimePod> {
+    return taskPromise(this.reading(podUid));
+  }
+
+  /** As `read`, within a task. */
+  *reading(podUid: string): Task<RuntimePod> {
+    const filter = { id: '', state: undefined, labelSelector: { [podUidLabel]: podUid } };
+    const { items } = yield* awaited(this.cri.listPodSandbox({ filter }));
+    const listed = yield* awaited(this.cri.listContainers({ filter: { ...filter, podSandboxId: '' } }));
     const ended = this.ended.get(podUid);
-    for (const id of ended?.keys() ?? [])
-      if (!containers.containers.some((listed) => listed.id === id)) ended?.delete(id);
-    const known = await Promise.all([
-      Promise.all(sandboxes.items.map((sandbox) => this.readSandbox(sandbox))),
-      Promise.all(containers.containers.map((container) => this.readContainer(podUid, container))),
-    ]);
-    return {
-      sandboxes: known[0]
-        .filter((sandbox) => sandbox !== undefined)
-        .sort((a, b) => b.attempt - a.attempt || b.createdAt - a.createdAt),
-      containers: known[1].filter((container) => container !== undefined).sort(newestFirst),
-    };
+    for (const id of ended?.keys() ?? []) if (!listed.containers.some((one) => one.id === id)) ended?.delete(id);
+    const sandboxes: RuntimeSandbox[] = [];
+    for (const item of items) {
+      const sandbox = yield* this.readSandbox(item);
+      if (sandbox) sandboxes.push(sandbox);
+    }
+    const containers: RuntimeContainer[] = [];
+    for (const item of listed.containers) {
+      const container = yield* this.readContainer(podUid, item);
+      if (container) containers.push(container);
+    }
+    sandboxes.sort((a, b) => b.attempt - a.attempt || b.createdAt - a.createdAt);
+    return { sandboxes, containers: containers.sort(newestFirst) };
   }
 
   /** The pods that the runtime has anything of, by uid. */
@@ -61,9 +66,9 @@ export class PodRuntime {
     this.ended.delete(podUid);
   }
 
-  private async readSandbox(sandbox: cri.PodSandbox): Promise<RuntimeSandbox | undefined> {
+  private *readSandbox(sandbox: cri.PodSandbox): Task<RuntimeSandbox | undefined> {
     const ready = sandbox.state === sandboxStates.ready;
-    const ips = ready ? await this.ipsOf(sandbox.id) : [];
+    const ips = ready ? yield* this.ipsOf(sandbox.id) : [];
     if (ips === undefined) return undefined;
     return {
       id: sandbox.id,
@@ -74,9 +79,9 @@ export class PodRuntime {
     };
   }
 
-  private async ipsOf(sandboxId: string): Promise<string[] | undefined> {
+  private *ipsOf(sandboxId: string): Task<string[] | undefined> {
     try {
-      const { status } = await this.cri.podSandboxStatus({ podSandboxId: sandboxId, verbose: false });
+      const { status } = yield* awaited(this.cri.podSandboxStatus({ podSandboxId: sandboxId, verbose: false }));
       const network = status?.network;
       if (!network?.ip) return [];
       return [network.ip, ...network.additionalIps.map(({ ip }) => ip)];
@@ -86,12 +91,12 @@ export class PodRuntime {
     }
   }
 
-  private async readContainer(podUid: string, listed: cri.Container): Promise<RuntimeContainer | undefined> {
+  private *readContainer(podUid: string, listed: cri.Container): Task<RuntimeContainer | undefined> {
     const ended = this.ended.get(podUid) ?? new Map<string, RuntimeContainer>();
     const known = ended.get(listed.id);
     if (known) return known;
     try {
-      const { status } = await this.cri.containerStatus({ containerId: listed.id, verbose: false });
+      const { status } = yield* awaited(this.cri.containerStatus({ containerId: listed.id, verbose: false }));
       if (!status) return undefined;
       const container = runtimeContainer(listed, status);
       if (container.state === 'exited') {

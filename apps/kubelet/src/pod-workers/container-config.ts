@@ -3,6 +3,7 @@ import { criSignal, runsToCompletionAnnotation } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import { containerAnnotations, containerLabels } from '../cri/pod-labels.ts';
 import { expandCommand } from '../environment/container-environment.ts';
+import { environmentEntry } from '../environment/environment-entry.ts';
 import { withDefaultTag } from '../images/image-name.ts';
 import { ephemeralContainersOf, initContainersOf, isSidecar } from '../pod-lifecycle/pod-shape.ts';
 import { fixedSize } from '../pod-lifecycle/pod-size.ts';
@@ -47,7 +48,7 @@ export function containerConfig(input: ContainerConfigInput): cri.ContainerConfi
     command: expandCommand(container.command, environment),
     args: expandCommand(container.args, environment),
     workingDir: container.workingDir ?? '',
-    envs: [...environment].map(([key, value]) => ({ key, value: Buffer.from(value, 'utf8') })),
+    envs: [...environment].map(([key, value]) => environmentEntry(key, value)),
     mounts: input.mounts,
     devices: input.devices,
     labels: containerLabels(pod, container),

@@ -1,6 +1,6 @@
 import type { Container, Pod } from '@orrery/api/objects';
 import { CriError, describeCriError } from '@orrery/cri';
-import { errorMessage, type Milliseconds, type RecordedSpan } from '@orrery/runtime';
+import { awaited, errorMessage, type Milliseconds, type RecordedSpan, runTask, type Task } from '@orrery/runtime';
 import { ContainerConfigError } from '../environment/container-config-error.ts';
 import { containerEnvironment } from '../environment/container-environment.ts';
 import type { WaitingReason } from '../pod-lifecycle/container-statuses.ts';
@@ -55,12 +55,12 @@ export class ContainerStarter {
     private readonly wake: () => void,
   ) {}
 
-  async start(order: StartOrder): Promise<StartOutcome> {
+  *start(order: StartOrder): Task<StartOutcome> {
     const { pod, container, sandbox } = order;
     const { images, events, cri } = this.context;
     const config = sandboxConfig(pod, sandbox.attempt, this.context.sandbox);
-    const image = await prepareImages(container, order.volumes, (one) =>
-      images.prepare(pod, one, config, this.wake, order.syncSpan),
+    const image = yield* awaited(
+      prepareImages(container, order.volumes, (one) => images.prepare(pod, one, config, this.wake, order.syncSpan)),
     );
     if (image.kind === 'pulling') return { kind: 'pulling' };
     if (image.kind === 'failed') {
@@ -70,22 +70,23 @@ export class ContainerStarter {
     if (problem) return this.failed(order, 'CreateContainerConfigError', problem);
     let step = 'CreateContainerConfigError';
     try {
-      const [containerConfiguration] = await Promise.all([
-        this.configure(order, image.imageRef),
-        this.prepareCgroup(order),
-      ]);
-      await this.context.volumeDriver.makeFolder(`${config.logDirectory}/${container.name}`);
+      const [containerConfiguration] = yield* awaited(
+        Promise.all([runTask(this.configure(order, image.imageRef)), runTask(this.prepareCgroup(order))]),
+      );
+      yield* awaited(this.context.volumeDriver.makeFolder(`${config.logDirectory}/${container.name}`));
       step = 'CreateContainerError';
-      const { containerId } = await cri.createContainer({
-        podSandboxId: sandbox.id,
-        config: containerConfiguration,
-        sandboxConfig: config,
-      });
+      const { containerId } = yield* awaited(
+        cri.createContainer({
+          podSandboxId: sandbox.id,
+          config: containerConfiguration,
+          sandboxConfig: config,
+        }),
+      );
       events.containerEvent(pod, container.name, 'Normal', 'Created', 'Container created');
       step = 'RunContainerError';
-      await cri.startContainer({ containerId });
+      yield* awaited(cri.startContainer({ containerId }));
       events.containerEvent(pod, container.name, 'Normal', 'Started', 'Container started');
-      await this.context.logLinks.add({ ...containerConfiguration, id: containerId });
+      yield* awaited(this.context.logLinks.add({ ...containerConfiguration, id: containerId }));
       this.runPostStart(order, containerId);
       return { kind: 'started', containerId };
     } catch (error) {
@@ -100,14 +101,16 @@ export class ContainerStarter {
     this.endOfHooks?.abort();
   }
 
-  private async prepareCgroup({ pod, isResizing }: StartOrder): Promise<void> {
+  private *prepareCgroup({ pod, isResizing }: StartOrder): Task<void> {
     const { cgroups } = this.context;
-    await (isResizing ? cgroups.widen(pod) : cgroups.fit(pod)).catch((cause: Error) => {
-      throw new ContainerConfigError(`unable to ensure pod container exists: ${cause.message}`, { cause });
-    });
+    yield* awaited(
+      (isResizing ? cgroups.widen(pod) : cgroups.fit(pod)).catch((cause: Error) => {
+        throw new ContainerConfigError(`unable to ensure pod container exists: ${cause.message}`, { cause });
+      }),
+    );
   }
 
-  private async configure(order: StartOrder, imageRef: string) {
+  private *configure(order: StartOrder, imageRef: string) {
     const { pod, container, restartCount, sandbox, volumes } = order;
     const { folders, volumeDriver, cgroups, memoryCapacity, nodeIp, nodeIpv6, allocatable, objects } = this.context;
     const { uid } = pod.metadata;
@@ -115,32 +118,36 @@ export class ContainerStarter {
     const podIps = podAddresses(pod, sandbox, nodeIp, nodeIpv6);
     const services = this.context.services();
     const volumeFile = (volume: string, path: string) => this.readInside(volumes.get(volume), path);
-    const environment = await containerEnvironment({
-      pod,
-      container,
-      podIps,
-      nodeIp,
-      nodeIpv6,
-      volumeFile,
-      allocatable,
-      services,
-      objects,
-    });
+    const environment = yield* awaited(
+      containerEnvironment({
+        pod,
+        container,
+        podIps,
+        nodeIp,
+        nodeIpv6,
+        volumeFile,
+        allocatable,
+        services,
+        objects,
+      }),
+    );
     const terminationMessageFile = folders.terminationMessage(uid, container.name, restartCount);
-    await volumeDriver.writeFile(terminationMessageFile, new Uint8Array(0), 0o666);
+    yield* awaited(volumeDriver.writeFile(terminationMessageFile, new Uint8Array(0), 0o666));
     const hosts = folders.hostsFile(uid);
-    await volumeDriver.writeFile(hosts, Buffer.from(this.hostsText(pod, podIps), 'utf8'), 0o644);
-    const mounts = await containerMounts({
-      pod,
-      container,
-      volumes,
-      environment,
-      hostsFile: hosts,
-      terminationMessageFile,
-      driver: volumeDriver,
-      folders,
-      hasRecursiveReadOnly: this.context.state.hasRecursiveReadOnly,
-    });
+    yield* awaited(volumeDriver.writeFile(hosts, Buffer.from(this.hostsText(pod, podIps), 'utf8'), 0o644));
+    const mounts = yield* awaited(
+      containerMounts({
+        pod,
+        container,
+        volumes,
+        environment,
+        hostsFile: hosts,
+        terminationMessageFile,
+        driver: volumeDriver,
+        folders,
+        hasRecursiveReadOnly: this.context.state.hasRecursiveReadOnly,
+      }),
+    );
     const config = containerConfig({
       pod,
       container,
@@ -155,7 +162,7 @@ export class ContainerStarter {
       unified: cgroups.containerFiles,
     });
     config.CDIDevices = this.context.claimedDevices.cdiDevices(pod, container).map((name) => ({ name }));
-    return this.context.hardware.equip(uid, container.name, config);
+    return yield* awaited(this.context.hardware.equip(uid, container.name, config));
   }
 
   private async readInside(volume: ReadyVolume | undefined, path: string): Promise<string | undefined> {

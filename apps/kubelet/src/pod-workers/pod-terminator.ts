@@ -1,6 +1,7 @@
 import { isConflict, isNotFound, Pod } from '@orrery/api/objects';
 import { type ApiClient, withCause } from '@orrery/client';
 import { isCriNotFound } from '@orrery/cri';
+import { awaited, type Task } from '@orrery/runtime';
 import { findContainer, initContainersOf, isSidecar } from '../pod-lifecycle/pod-shape.ts';
 import {
   type RuntimeContainer,
@@ -63,7 +64,7 @@ export class PodTerminator {
   }
 
   /** Removes what restarts have left behind. */
-  async collectGarbage(pod: Pod, runtime: RuntimePod): Promise<void> {
+  *collectGarbage(pod: Pod, runtime: RuntimePod): Task<void> {
     const { cri, podLogs } = this.context;
     const { name: podName, namespace = '', uid } = pod.metadata;
     const names = new Set(runtime.containers.map(({ name }) => name));
@@ -72,19 +73,20 @@ export class PodTerminator {
       const runs = runtime.containers.filter((container) => container.name === name);
       for (const old of runs.slice(1 + endedRunsKept)) {
         if (old.state === 'running') continue;
-        await ignoreMissing(cri.removeContainer({ containerId: old.id }));
+        yield* awaited(ignoreMissing(cri.removeContainer({ containerId: old.id })));
         kept.delete(old.id);
         const folder = podLogFolder(namespace, podName, uid);
-        const logs = (await podLogs.list(`${folder}/${name}`)).map((file) => `${name}/${file}`);
+        const logs = (yield* awaited(podLogs.list(`${folder}/${name}`))).map((file) => `${name}/${file}`);
         // Rotated logs begin with the log's name.
         for (const log of logs)
-          if (log.startsWith(containerLogPath(name, old.restartCount))) await podLogs.remove(`${folder}/${log}`);
+          if (log.startsWith(containerLogPath(name, old.restartCount)))
+            yield* awaited(podLogs.remove(`${folder}/${log}`));
       }
     }
-    await this.context.logLinks.keepOnly(uid, [...kept]);
+    yield* awaited(this.context.logLinks.keepOnly(uid, [...kept]));
     for (const sandbox of runtime.sandboxes.slice(1)) {
       const inUse = runtime.containers.some((container) => container.sandboxId === sandbox.id);
-      if (!sandbox.ready && !inUse) await this.removeSandbox(sandbox);
+      if (!sandbox.ready && !inUse) yield* awaited(this.removeSandbox(sandbox));
     }
   }
 

@@ -1,7 +1,7 @@
 import type { Pod, PodStatus } from '@orrery/api/objects';
 import { simulatedRuntimeName } from '@orrery/api/simulation';
 import type { WriteCause } from '@orrery/client';
-import { errorTypeOf, type Milliseconds, parseTime } from '@orrery/runtime';
+import { awaited, errorTypeOf, type Milliseconds, parseTime, runTask, type Task } from '@orrery/runtime';
 import type { NodeAdmission } from '../admission/node-admission.ts';
 import {
   type KillAction,
@@ -37,6 +37,7 @@ import type { ReadyVolumes } from '../volumes/volume-plugin.ts';
 import { ContainerKiller } from './container-killer.ts';
 import { ContainerStarter } from './container-starter.ts';
 import type { NodeContext } from './node-context.ts';
+import { hasNews } from './pod-news.ts';
 import { deleteFromApi, PodTerminator } from './pod-terminator.ts';
 import { RetryDelays } from './retry-delays.ts';
 import { RunMarks } from './run-marks.ts';
@@ -135,9 +136,10 @@ export class PodWorker {
 
   /** A newer state of the pod's object. */
   update(pod: Pod): void {
+    const needsSync = !this.hasSynced || this.isEnding || hasNews(this.latest, pod);
     this.latest = pod;
     this.context.statuses.observe(pod);
-    this.wake();
+    if (needsSync) this.wake();
   }
 
   /** The pod's object is gone from the API: whatever runs is stopped. */
@@ -157,7 +159,7 @@ export class PodWorker {
 
   /** Removes the containers and logs of a pod that has ended; its status stays. */
   async discardIfEnded(): Promise<void> {
-    if (this.isOver && !this.running) await this.terminator.removeFromNode(this.pod, await this.read());
+    if (this.isOver && !this.running) await this.terminator.removeFromNode(this.pod, await runTask(this.read()));
   }
 
   /** Asks for a sync; returns at once. */
@@ -165,12 +167,7 @@ export class PodWorker {
     this.wanted = true;
     if (this.running || this.stopped) return;
     // Not at once: a sync may wake its own worker, which has to count as running by then.
-    this.running = Promise.resolve()
-      .then(() => this.run())
-      .finally(() => {
-        this.running = undefined;
-        if (this.wanted) this.wake();
-      });
+    this.running = Promise.resolve().then(() => runTask(this.run()));
   }
 
   async stop(): Promise<void> {
@@ -188,15 +185,16 @@ export class PodWorker {
     if (this.volumes) await this.context.volumes.refresh(this.volumeFields());
   }
 
-  private async run(): Promise<void> {
+  private *run(): Task<void> {
     while (this.wanted && !this.stopped) {
       this.wanted = false;
       this.cause = this.context.syncCauses.begin(this.latest);
       const { span, reconcileId: reconcileID } = this.cause;
+      const operation = this.isEnding ? 'kill' : this.hasSynced ? 'sync' : 'create';
+      const startedAt = this.context.host.clock.monotonic();
+      this.hasSynced = true;
       try {
-        const operation = this.isEnding ? 'kill' : this.hasSynced ? 'sync' : 'create';
-        this.hasSynced = true;
-        await this.context.durations.podWorker.time(() => this.sync(), operation);
+        yield* this.sync();
         this.retries.succeeded('sync');
         span?.end();
       } catch (error) {
@@ -204,41 +202,43 @@ export class PodWorker {
         this.context.host.logger.warn('pod sync failed', { pod: this.pod.metadata.name, reconcileID, error });
         this.alarm.after(this.retries.failed('sync'));
       }
+      this.context.durations.podWorker.since(startedAt, operation);
     }
+    this.running = undefined;
   }
 
-  private async sync(): Promise<void> {
-    if (!this.isAdmitted && !this.isEnding) await this.admit();
+  private *sync(): Task<void> {
+    if (!this.isAdmitted && !this.isEnding) yield* this.admit();
     ({ pod: this.pod, pending: this.pendingResize } = this.links.allocations.grant(this.latest));
     this.checkDeadline();
-    if (this.isEnding) await this.syncEnding();
-    else await this.syncRunning();
+    if (this.isEnding) yield* awaited(this.syncEnding());
+    else yield* this.syncRunning();
   }
 
-  private async admit(): Promise<void> {
-    const failure = await this.links.admission?.admit(this.latest);
+  private *admit(): Task<void> {
+    const failure = yield* awaited(this.links.admission?.admit(this.latest));
     if (failure) this.context.events.event(this.pod, 'Warning', failure.reason, failure.message);
     this.failure ??= failure;
     this.isAdmitted = true;
   }
 
-  private async read(): Promise<RuntimePod> {
-    const runtime = await this.context.runtime.read(this.pod.metadata.uid);
+  private *read(): Task<RuntimePod> {
+    const runtime = yield* this.context.runtime.reading(this.pod.metadata.uid);
     this.inRuntime = runtime;
     this.killer.keepOnly(runningContainers(runtime));
     return runtime;
   }
 
-  private async readMarked(): Promise<RuntimePod> {
-    return withPastRounds(this.pod, this.marks.on(await this.read()));
+  private *readMarked(): Task<RuntimePod> {
+    return withPastRounds(this.pod, this.marks.on(yield* this.read()));
   }
 
-  private async syncRunning(): Promise<void> {
+  private *syncRunning(): Task<void> {
     this.silentSince = this.context.host.clock.monotonic();
     this.resizer.aimAt(this.pod);
-    let runtime = await this.readMarked();
-    await this.simulation?.send(this.pod, runningContainers(runtime));
-    this.volumes = await this.context.volumes.setUp(this.volumeFields(), () => this.wake());
+    let runtime = yield* this.readMarked();
+    yield* awaited(this.simulation?.send(this.pod, runningContainers(runtime)));
+    this.volumes = yield* awaited(this.context.volumes.setUp(this.volumeFields(), () => this.wake()));
     if (!this.volumes) {
       this.report(runtime, false);
       this.alarm.after(this.retries.failed('volumes'));
@@ -247,16 +247,16 @@ export class PodWorker {
     for (let step = 0; step < stepsMax && !this.stopped && !this.isEnding; step++) {
       this.keepProbes(runtime);
       const plan = this.plan(runtime);
-      const progress = await this.carryOut(plan, runtime);
+      const progress = yield* this.carryOut(plan, runtime);
       if (!progress) break;
-      runtime = await this.readMarked();
+      runtime = yield* this.readMarked();
     }
-    if (await this.resizer.resize(runtime)) this.retries.succeeded('resize');
+    if (yield* this.resizer.resize(runtime)) this.retries.succeeded('resize');
     else this.alarm.after(this.retries.failed('resize'));
-    await this.messages.collect(this.pod, runtime);
+    yield* this.messages.collect(this.pod, runtime);
     this.report(runtime, false);
     if (this.isOver) this.wake();
-    else await this.terminator.collectGarbage(this.pod, runtime);
+    else yield* this.terminator.collectGarbage(this.pod, runtime);
   }
 
   private plan(runtime: RuntimePod): PodPlan {
@@ -280,11 +280,11 @@ export class PodWorker {
   }
 
   /** True when the runtime's state may have changed, so that another plan is due. */
-  private async carryOut({ actions }: PodPlan, runtime: RuntimePod): Promise<boolean> {
+  private *carryOut({ actions }: PodPlan, runtime: RuntimePod): Task<boolean> {
     let progress = false;
     for (const action of actions) {
-      if (action.kind === 'startContainer') await this.reportIfSlow();
-      const outcome = await this.perform(action, runtime);
+      if (action.kind === 'startContainer') yield* this.reportIfSlow();
+      const outcome = yield* this.perform(action, runtime);
       if (outcome === 'progress') progress = true;
       const waitsForHook =
         outcome === 'progress' && action.kind === 'startContainer' && action.container.lifecycle?.postStart;
@@ -293,26 +293,30 @@ export class PodWorker {
     return progress;
   }
 
-  private async reportIfSlow(): Promise<void> {
+  private *reportIfSlow(): Task<void> {
     const now = this.context.host.clock.monotonic();
     if (now - this.silentSince < silenceMax) return;
     this.silentSince = now;
-    const runtime = await this.readMarked();
+    const runtime = yield* this.readMarked();
     this.keepProbes(runtime);
-    await this.messages.collect(this.pod, runtime);
+    yield* this.messages.collect(this.pod, runtime);
     this.report(runtime, false);
   }
 
-  private async perform(action: PodAction, runtime: RuntimePod): Promise<'progress' | 'nothing' | 'stop'> {
+  private *perform(action: PodAction, runtime: RuntimePod): Task<'progress' | 'nothing' | 'stop'> {
     switch (action.kind) {
       case 'killPod':
-        if (!(await this.terminator.killPod(this.pod, runtime, gracePeriodSeconds(this.pod), this.podIp(runtime))))
+        if (
+          !(yield* awaited(
+            this.terminator.killPod(this.pod, runtime, gracePeriodSeconds(this.pod), this.podIp(runtime)),
+          ))
+        )
           return 'stop';
         return runtime.sandboxes.some(({ ready }) => ready) ? 'progress' : 'nothing';
       case 'createSandbox':
-        return (await this.createSandbox(action.attempt)) ? 'progress' : 'stop';
+        return (yield* this.createSandbox(action.attempt)) ? 'progress' : 'stop';
       case 'startContainer':
-        return (await this.startContainer(action, runtime)) ? 'progress' : 'nothing';
+        return (yield* this.startContainer(action, runtime)) ? 'progress' : 'nothing';
       case 'killContainer':
         this.killContainer(action, runtime);
         return 'nothing';
@@ -336,20 +340,21 @@ export class PodWorker {
     });
   }
 
-  private async createSandbox(attempt: number): Promise<boolean> {
+  private *createSandbox(attempt: number): Task<boolean> {
     const span = this.cause?.span?.child({ name: 'start sandbox' });
     const isThere =
-      (await this.context.claimedDevices.prepare(this.pod)) && (await startSandbox(this.context, this.pod, attempt));
+      (yield* awaited(this.context.claimedDevices.prepare(this.pod))) &&
+      (yield* startSandbox(this.context, this.pod, attempt));
     span?.end(isThere ? undefined : 'FailedCreatePodSandBox');
     if (isThere) this.retries.succeeded('sandbox');
     else this.alarm.after(this.retries.failed('sandbox'));
     return isThere;
   }
 
-  private async startContainer(
+  private *startContainer(
     { container, restartCount, backOff }: Extract<PodAction, { kind: 'startContainer' }>,
     runtime: RuntimePod,
-  ): Promise<boolean> {
+  ): Task<boolean> {
     const sandbox = currentSandbox(runtime);
     const { clock } = this.context.host;
     if (!sandbox || !this.volumes || this.stopped) return false;
@@ -368,7 +373,7 @@ export class PodWorker {
         'container.image.name': container.image,
       },
     });
-    const outcome = await this.starter.start({
+    const outcome = yield* this.starter.start({
       pod: this.pod,
       container,
       restartCount,
@@ -409,8 +414,8 @@ export class PodWorker {
     this.starter.stop();
     const { pod } = this;
     const { runtime: reader, statuses } = this.context;
-    let runtime = await this.read();
-    await this.simulation?.send(pod, runningContainers(runtime));
+    let runtime = await runTask(this.read());
+    await runTask(this.simulation?.send(pod, runningContainers(runtime)));
     const grace = Math.min(gracePeriodSeconds(pod), this.failure?.graceSecondsMax ?? Number.POSITIVE_INFINITY);
     const before = runtime;
     if (!(await this.terminator.killPod(pod, runtime, grace, this.podIp(runtime)))) {
@@ -420,7 +425,7 @@ export class PodWorker {
     this.probes.stop();
     await this.context.claimedDevices.unprepare(pod.metadata.uid);
     runtime = await reader.read(pod.metadata.uid);
-    await this.messages.collect(pod, runtime);
+    await runTask(this.messages.collect(pod, runtime));
     this.report(
       {
         sandboxes: runtime.sandboxes,

@@ -1,6 +1,7 @@
 import type { Pod } from '@orrery/api/objects';
 import { simulationAnnotations, simulationUpdateKey } from '@orrery/api/simulation';
 import { type Cri, isCriNotFound } from '@orrery/cri';
+import { awaited, type Task } from '@orrery/runtime';
 import type { RuntimeContainer } from '../pod-lifecycle/runtime-pod.ts';
 
 const none = '{}';
@@ -12,13 +13,15 @@ export class SimulationUpdates {
 
   constructor(private readonly cri: Pick<Cri, 'updateContainerResources'>) {}
 
-  async send(pod: Pod, running: readonly RuntimeContainer[]): Promise<void> {
+  *send(pod: Pod, running: readonly RuntimeContainer[]): Task<void> {
     const current = pod.metadata.annotations ? JSON.stringify(simulationAnnotations(pod.metadata.annotations)) : none;
     if (current === this.sent) return;
     const annotations = { [simulationUpdateKey]: current };
     for (const { id: containerId } of running) {
       try {
-        await this.cri.updateContainerResources({ containerId, linux: undefined, windows: undefined, annotations });
+        yield* awaited(
+          this.cri.updateContainerResources({ containerId, linux: undefined, windows: undefined, annotations }),
+        );
       } catch (error) {
         if (!isCriNotFound(error)) throw error;
       }

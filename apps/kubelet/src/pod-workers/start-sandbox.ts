@@ -1,37 +1,38 @@
 import { type Pod, RuntimeClass } from '@orrery/api/objects';
 import { CriError, describeCriError } from '@orrery/cri';
+import { awaited, type Task } from '@orrery/runtime';
 import type { NodeContext } from './node-context.ts';
 import { sandboxConfig } from './sandbox-config.ts';
 
 const hostnameLengthMax = 64;
 
 /** Starts a sandbox with the handler of the pod's runtime class. False: an event tells why there is none. */
-export async function startSandbox(context: NodeContext, pod: Pod, attempt: number): Promise<boolean> {
+export function* startSandbox(context: NodeContext, pod: Pod, attempt: number): Task<boolean> {
   const { events } = context;
   if (attempt > 0)
     events.event(pod, 'Normal', 'SandboxChanged', 'Pod sandbox changed, it will be killed and re-created.');
-  const problem = await tryToStart(context, pod, attempt);
+  const problem = yield* tryToStart(context, pod, attempt);
   context.counters.sandboxStarted(pod, problem !== undefined);
   if (problem) events.event(pod, 'Warning', 'FailedCreatePodSandBox', `Failed to create pod sandbox: ${problem}`);
   return problem === undefined;
 }
 
-async function tryToStart(
+function* tryToStart(
   { api, cri, sandbox, volumeDriver }: NodeContext,
   pod: Pod,
   attempt: number,
-): Promise<string | undefined> {
+): Task<string | undefined> {
   const config = sandboxConfig(pod, attempt, sandbox);
   if (config.hostname.length > hostnameLengthMax) {
     const lengths = `${hostnameLengthMax} characters is the max, ${config.hostname.length} characters requested`;
     return `failed to construct FQDN from pod hostname and cluster domain, FQDN ${config.hostname} is too long (${lengths})`;
   }
   const name = pod.spec.runtimeClassName;
-  const runtimeHandler = name ? (await api.get(RuntimeClass, { namespace: '', name }))?.handler : '';
+  const runtimeHandler = name ? (yield* awaited(api.get(RuntimeClass, { namespace: '', name })))?.handler : '';
   if (runtimeHandler === undefined) return `runtimeclass.node.k8s.io "${name}" not found`;
   try {
-    await volumeDriver.makeFolder(config.logDirectory);
-    await cri.runPodSandbox({ config, runtimeHandler });
+    yield* awaited(volumeDriver.makeFolder(config.logDirectory));
+    yield* awaited(cri.runPodSandbox({ config, runtimeHandler }));
     return undefined;
   } catch (error) {
     if (!(error instanceof CriError)) throw error;

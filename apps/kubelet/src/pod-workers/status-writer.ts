@@ -1,7 +1,7 @@
 import { isNotFound, Pod, type PodStatus } from '@orrery/api/objects';
 import { type ApiClient, type WriteCause, withCause } from '@orrery/client';
 import type { Logger, Milliseconds, Timer, Timers } from '@orrery/runtime';
-import { canonicalJson } from '../pod-lifecycle/canonical-json.ts';
+import { meansTheSame } from '../pod-lifecycle/canonical-json.ts';
 import { isOwnCondition } from '../pod-lifecycle/pod-conditions.ts';
 import { isStatic } from '../pod-lifecycle/pod-shape.ts';
 import { podCause } from './pod-cause.ts';
@@ -14,11 +14,8 @@ interface Entry {
   /** The sync that came to `wanted`. */
   cause: WriteCause;
   wanted: PodStatus;
-  /** `wanted` as canonical JSON. */
-  wantedText: string;
-  /** What the server has, as it was sent and as canonical JSON. */
+  /** What the server has, as it was sent. */
   sent: PodStatus;
-  sentText: string;
   /** The pod's resourceVersion after the last write, or when it was first seen: what is older tells nothing. */
   written: number;
   writing: Promise<void> | undefined;
@@ -27,7 +24,11 @@ interface Entry {
 
 const retryDelay: Milliseconds = 1_000;
 /** What others say of a pod in its status: a kubelet may not touch it. */
-const othersFields = ['resourceClaimStatuses', 'extendedResourceClaimStatus', 'nodeAllocatableResourceClaimStatuses'];
+export const othersFields = [
+  'resourceClaimStatuses',
+  'extendedResourceClaimStatus',
+  'nodeAllocatableResourceClaimStatuses',
+] as const;
 
 /** Writes pods' statuses: one PATCH at a time for a pod, always with the newest status, none for what the server has already. */
 export class StatusWriter {
@@ -44,11 +45,9 @@ export class StatusWriter {
   /** Returns at once. */
   set(pod: Pod, status: PodStatus, cause = podCause(pod)): void {
     const entry = this.entries.get(pod.metadata.uid) ?? this.newEntry(pod);
-    const text = canonicalJson(status);
     // A status that waits to be written stays the work of the sync that first came to it.
-    if (text !== entry.wantedText || text === entry.sentText) entry.cause = cause;
+    if (!meansTheSame(status, entry.wanted) || meansTheSame(status, entry.sent)) entry.cause = cause;
     entry.wanted = status;
-    entry.wantedText = text;
     this.write(entry);
   }
 
@@ -70,7 +69,6 @@ export class StatusWriter {
     if (!entry || entry.writing || Number(pod.metadata.resourceVersion) <= entry.written) return;
     if (sameOwnConditions(pod.status, entry.sent)) return;
     entry.sent = pod.status;
-    entry.sentText = canonicalJson(pod.status);
     this.write(entry);
   }
 
@@ -96,15 +94,12 @@ export class StatusWriter {
 
   private newEntry(pod: Pod, uid = pod.metadata.uid): Entry {
     const sent = pod.status;
-    const sentText = canonicalJson(sent);
     const entry: Entry = {
       uid,
       pod,
       cause: podCause(pod),
       wanted: sent,
-      wantedText: sentText,
       sent,
-      sentText,
       written: Number(pod.metadata.resourceVersion),
       writing: undefined,
       retry: undefined,
@@ -114,7 +109,7 @@ export class StatusWriter {
   }
 
   private write(entry: Entry): void {
-    if (entry.writing || this.stopped || isStatic(entry.pod) || entry.wantedText === entry.sentText) return;
+    if (entry.writing || this.stopped || isStatic(entry.pod) || meansTheSame(entry.wanted, entry.sent)) return;
     entry.retry?.cancel();
     entry.writing = this.patch(entry).finally(() => {
       entry.writing = undefined;
@@ -124,8 +119,8 @@ export class StatusWriter {
   private async patch(entry: Entry): Promise<void> {
     const { name, namespace = '', uid } = entry.pod.metadata;
     while (!this.stopped && this.entries.get(entry.uid) === entry) {
-      const { wanted: status, wantedText: text } = entry;
-      if (text === entry.sentText) return;
+      const { wanted: status } = entry;
+      if (meansTheSame(status, entry.sent)) return;
       try {
         const body = { metadata: { uid }, status: statusPatch(entry.sent, status) };
         const patch = { type: 'strategic', body } as const;
@@ -134,7 +129,6 @@ export class StatusWriter {
         });
         entry.written = Number(written.metadata.resourceVersion);
         entry.sent = status;
-        entry.sentText = text;
       } catch (error) {
         if (isNotFound(error)) return;
         this.logger.warn('pod status not written', { pod: name, namespace, error });

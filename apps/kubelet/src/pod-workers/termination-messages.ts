@@ -1,4 +1,5 @@
 import type { Pod } from '@orrery/api/objects';
+import { awaited, type Task } from '@orrery/runtime';
 import { readLogTail } from '../logs/log-tail.ts';
 import { findContainer } from '../pod-lifecycle/pod-shape.ts';
 import type { RuntimePod } from '../pod-lifecycle/runtime-pod.ts';
@@ -17,18 +18,18 @@ export class TerminationMessages {
   constructor(private readonly context: Pick<NodeContext, 'volumeDriver' | 'folders' | 'podLogs'>) {}
 
   /** Reads the messages of containers that have ended since. */
-  async collect(pod: Pod, { containers }: RuntimePod): Promise<void> {
+  *collect(pod: Pod, { containers }: RuntimePod): Task<void> {
     const { volumeDriver, folders, podLogs } = this.context;
     const { name, namespace = '', uid } = pod.metadata;
     for (const container of containers) {
       if (container.state !== 'exited' || this.byContainer.has(container.id)) continue;
       const file = folders.terminationMessage(uid, container.name, container.restartCount);
-      const bytes = await volumeDriver.readFile(file, messageBytesMax);
+      const bytes = yield* awaited(volumeDriver.readFile(file, messageBytesMax));
       let text = Buffer.from(bytes ?? []).toString('utf8');
       const policy = findContainer(pod, container.name)?.terminationMessagePolicy;
       if (text === '' && policy === 'FallbackToLogsOnError' && container.exitCode !== 0) {
         const path = `${podLogFolder(namespace, name, uid)}/${containerLogPath(container.name, container.restartCount)}`;
-        text = await readLogTail(podLogs, path, logLinesMax, logBytesMax);
+        text = yield* awaited(readLogTail(podLogs, path, logLinesMax, logBytesMax));
       }
       this.byContainer.set(container.id, text);
     }

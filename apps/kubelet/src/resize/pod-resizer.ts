@@ -1,6 +1,6 @@
 import type { Pod } from '@orrery/api/objects';
 import type * as cri from '@orrery/proto/cri';
-import { errorMessage } from '@orrery/runtime';
+import { awaited, errorMessage, type Task } from '@orrery/runtime';
 import { needsRestartToResize } from '../pod-lifecycle/plan-pod.ts';
 import type { ResizeNote } from '../pod-lifecycle/pod-conditions.ts';
 import { plannedContainersOf } from '../pod-lifecycle/pod-shape.ts';
@@ -46,7 +46,7 @@ export class PodResizer {
   }
 
   /** False: it failed and has to be tried again. The pod's cgroup grows before its containers and shrinks after them, as the kernel demands. */
-  async resize(runtime: RuntimePod): Promise<boolean> {
+  *resize(runtime: RuntimePod): Task<boolean> {
     if (!this.progress) return true;
     const {
       target: pod,
@@ -55,13 +55,15 @@ export class PodResizer {
     const { cri, cgroups, events } = this.context;
     const { changes, waitsForRestart } = this.changes(runtime);
     try {
-      await this.checkMemory(changes, waitsForRestart ? [] : runningContainers(runtime));
-      await cgroups.widen(pod);
+      yield* awaited(this.checkMemory(changes, waitsForRestart ? [] : runningContainers(runtime)));
+      yield* awaited(cgroups.widen(pod));
       for (const { run, linux } of changes) {
-        await cri.updateContainerResources({ containerId: run.id, linux, windows: undefined, annotations: {} });
+        yield* awaited(
+          cri.updateContainerResources({ containerId: run.id, linux, windows: undefined, annotations: {} }),
+        );
       }
       if (waitsForRestart) return true;
-      await cgroups.fit(pod);
+      yield* awaited(cgroups.fit(pod));
     } catch (error) {
       const message = errorMessage(error);
       if (!this.progress.reason)

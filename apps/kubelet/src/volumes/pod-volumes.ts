@@ -1,3 +1,4 @@
+import { type Eventually, runTask } from '@orrery/runtime';
 import type { MetricsRegistry } from '@orrery/service';
 import type { PluginHandler } from '../plugins/plugin-watcher.ts';
 import { keepTrying } from './keep-trying.ts';
@@ -66,11 +67,11 @@ export class PodVolumes {
    * Sets up the volumes that the pod lacks; undefined while some are missing, with events that say why. Never waits for a driver or a server: `wake` is
    * called when another call is worth it. After a failure the caller tries again by itself.
    */
-  setUp(context: PodContext, wake: () => void): Promise<ReadyVolumes | undefined> {
+  setUp(context: PodContext, wake: () => void): Eventually<ReadyVolumes | undefined> {
     const { uid } = context.pod.metadata;
     const pod = this.pods.get(uid) ?? new VolumesOfPod(this.tools, this.plugins, this.operations);
     this.pods.set(uid, pod);
-    return pod.setUp(context, wake);
+    return runTask(pod.setUp(context, wake));
   }
 
   /** Writes changed contents again, renews tokens and certificates, and grows volumes. Failures are told in events. */

@@ -1,6 +1,6 @@
 import { deepEqual, type Pod, type Volume } from '@orrery/api/objects';
 import { describeGrpcError } from '@orrery/grpc/plugins';
-import { formatTime, type Milliseconds } from '@orrery/runtime';
+import { awaited, formatTime, type Milliseconds, type Task } from '@orrery/runtime';
 import { ClaimedVolumes } from './claimed-volumes.ts';
 import type { VolumeUsage } from './mounter.ts';
 import type { StorageOperations } from './storage-operations.ts';
@@ -53,7 +53,7 @@ export class VolumesOfPod {
     private readonly operations: StorageOperations,
   ) {}
 
-  async setUp(context: PodContext, wake: () => void): Promise<ReadyVolumes | undefined> {
+  *setUp(context: PodContext, wake: () => void): Task<ReadyVolumes | undefined> {
     this.follow(context);
     const isReady = ({ name }: Volume) => this.ready.has(name);
     const missing = (context.pod.spec.volumes ?? []).filter(
@@ -62,7 +62,7 @@ export class VolumesOfPod {
     if (missing.length > 0 && this.round === undefined) {
       const round = this.work(context, missing, (order) => this.setUpOne(order));
       if (missing.some(mayTakeLong)) void round.then(() => missing.every(isReady) && wake());
-      else await round;
+      else yield* awaited(round);
     }
     this.wake = missing.every(isReady) ? undefined : wake;
     return this.wake ? undefined : this.ready;
