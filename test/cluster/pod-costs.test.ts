@@ -1,0 +1,22 @@
+import { beforeAll, describe, expect, it } from '@jest/globals';
+import { run, succeeded } from '../support/orrery-command.ts';
+
+describe('each pod of a Deployment of 1,000 on 100 simulated nodes', () => {
+  let costs: Record<string, number>;
+  beforeAll(async () => {
+    costs = JSON.parse(
+      succeeded(
+        await run(process.execPath, ['--expose-gc', 'test/cluster/pod-costs.fixture.mjs'], { timeoutMs: 280_000 }),
+      ),
+    );
+  }, 300_000);
+
+  it.each([
+    ['parsedBytes', 25_000],
+    ['promises', 1_000],
+    ['retainedBytes', 80_000],
+  ])('costs no more %s than %i', (name, limit) => {
+    expect(costs[name]).toBeGreaterThan(0);
+    expect(costs[name]).toBeLessThanOrEqual(limit);
+  });
+});
