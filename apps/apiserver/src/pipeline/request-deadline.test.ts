@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { runTask, taskPromise, virtualHost } from '@orrery/runtime';
+import { taskPromise, virtualHost } from '@orrery/runtime';
 import type { ApiRequest } from '../http/api-request.ts';
 import { requestInfoOf } from '../request-info/request-info.ts';
 import { RequestDeadline } from './request-deadline.ts';
@@ -42,7 +42,7 @@ describe('a request that takes too long', () => {
   it('may, where it lasts by its nature', async () => {
     const { time, outcome } = begin('/api/v1/namespaces/a/pods/b/log');
     await time.advance('2m');
-    expect(await runTask(outcome)).toBe('done');
+    expect(await outcome).toBe('done');
   });
 
   it.each(['soon', '-5s'])('cannot ask for %s', async (timeout) => {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { freezeJson, frozenCopy } from './frozen-json.ts';
@@ -23,7 +24,7 @@ describe('a frozen copy', () => {
       fc.property(json, neighbours, neighbours, (value, first, second) => {
         const copy = frozenCopy(value, first, second);
         expect(JSON.stringify(copy)).toBe(JSON.stringify(value));
-        expect(copy).toStrictEqual(JSON.parse(JSON.stringify(value)));
+        expect(isDeepStrictEqual(copy, JSON.parse(JSON.stringify(value)))).toBe(true);
         expect(isFrozenThroughout(copy)).toBe(true);
       }),
       { seed: 1, numRuns: 1_000 },

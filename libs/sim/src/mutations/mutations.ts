@@ -90,7 +90,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'write-without-fsync',
     breaks: 'a write that returned survives a power cut',
     file: 'apps/storage/src/wal/write-ahead-log.ts',
-    find: 'await this.file.writeDurably(this.end.offset, bytes);',
+    find: 'yield* awaited(this.file.writeDurably(this.end.offset, bytes));',
     replace: 'void this.file.writeDurably(this.end.offset, bytes).catch(() => {});',
   },
   {
