@@ -5,18 +5,30 @@ import { OrreryCluster } from './cluster/orrery-cluster.ts';
 import { processTree, proportionalMegabytes } from './cluster/process-tree.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
 import { standingTargets } from './report/standing-targets.ts';
+import { missingPrograms, UpstreamCluster } from './upstream/upstream-cluster.ts';
 
 const idleMs = 5_000;
 
 export const idleMemory: Benchmark = {
   name: 'idle-memory',
-  about: 'memory (PSS) of all processes of a one-node cluster, five seconds after Ready',
+  about:
+    "memory (PSS) of all processes of a one-node cluster, five seconds after Ready, and of upstream's control plane",
   async run(bench: Bench): Promise<Figure[]> {
-    const figures: Figure[] = [];
+    const figures: Figure[] = [await measureUpstream(bench)];
     for (const mode of modes()) figures.push(await measure(mode, bench));
     return figures;
   },
 };
+
+async function measureUpstream({ folder }: Bench): Promise<Figure> {
+  const name = "idle memory: upstream's control plane with kwok";
+  const missing = missingPrograms();
+  if (missing.length > 0) return { name, value: undefined, unit: 'MB', note: `not on PATH: ${missing.join(', ')}` };
+  await using cluster = await UpstreamCluster.up(join(folder, 'upstream-idle'), 1);
+  await sleep(idleMs);
+  const value = cluster.processIds.reduce((sum, processId) => sum + proportionalMegabytes(processId), 0);
+  return { name, value, unit: 'MB', note: `${cluster.processIds.length} processes` };
+}
 
 async function measure(mode: Mode, { folder, progress }: Bench): Promise<Figure> {
   const name = `idle memory: ${mode.name}`;

@@ -1,14 +1,17 @@
+import { mkdtempSync } from 'node:fs';
+import { freemem } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Deployment } from '@orrery/api/objects';
 import { type ClusterAccess, HttpApiClient } from '@orrery/client';
 import { SystemTimers } from '@orrery/runtime';
 import { exampleDeployment } from './cluster/example-objects.ts';
+import type { Mode } from './cluster/modes.ts';
 import { OrreryCluster } from './cluster/orrery-cluster.ts';
 import { RunningPods } from './cluster/pod-watch.ts';
-import { processorSeconds } from './cluster/process-tree.ts';
+import { processorSeconds, processTree } from './cluster/process-tree.ts';
 import { profiledRun } from './profile/profiled-run.ts';
-import type { Bench, Benchmark, Figure } from './report/figure.ts';
+import type { Bench, Benchmark, Figure, Target } from './report/figure.ts';
 import { ratioFigure, standingTargets } from './report/standing-targets.ts';
 import { missingPrograms, UpstreamCluster } from './upstream/upstream-cluster.ts';
 
@@ -16,6 +19,22 @@ const nodes = 100;
 const few = 1_000;
 const many = 10_000;
 const limitMs = 180_000;
+
+const { podRateTimesUpstream, podRateAsProcessesTimesUpstream } = standingTargets;
+/** Each service of each node is then a process. */
+const processesMemoryGb = 20;
+
+const modes: readonly (Mode & { readonly target: Target; readonly podsMax: number })[] = [
+  { name: 'one process, memory bus', options: ['--bus', 'memory'], target: podRateTimesUpstream, podsMax: many },
+  { name: 'one process, nats bus', options: ['--bus', 'nats'], target: podRateTimesUpstream, podsMax: many },
+  {
+    name: '--processes',
+    options: ['--processes', '--without', 'log-collector'],
+    target: podRateAsProcessesTimesUpstream,
+    podsMax: few,
+    ...(freemem() < processesMemoryGb * 1e9 && { obstacle: `needs ${processesMemoryGb} GB of free memory` }),
+  },
+];
 
 export const throughput: Benchmark = {
   name: 'throughput',
@@ -25,23 +44,22 @@ export const throughput: Benchmark = {
     for (const pods of [few, many]) {
       const upstream = await upstreams(pods, bench);
       figures.push(upstream);
-      for (const bus of ['memory', 'nats'] as const) {
-        const own = await ours(bus, pods, bench);
-        figures.push(
-          own,
-          ratioFigure(`${own.name}, against upstream`, own, upstream, standingTargets.podRateTimesUpstream),
-        );
+      for (const { target, podsMax, ...mode } of modes) {
+        if (pods > podsMax) continue;
+        const own = await ours(mode, pods, bench);
+        figures.push(own, ratioFigure(`${own.name}, against upstream`, own, upstream, target));
       }
     }
     return figures;
   },
 };
 
-async function ours(bus: 'memory' | 'nats', pods: number, bench: Bench): Promise<Figure> {
-  const options = ['--bus', bus, '--containers', 'simulated', '--nodes', String(nodes)];
-  await using cluster = await OrreryCluster.up(join(bench.folder, `${bus}-${pods}`), options);
-  const name = `${pods} pods, one process, ${bus} bus`;
-  const work = () => podsUntilRunning(cluster.access, pods, [cluster.launcherProcessId]);
+async function ours(mode: Mode, pods: number, bench: Bench): Promise<Figure> {
+  const name = `${pods} pods, ${mode.name}`;
+  if (mode.obstacle) return { name: figureName(name), value: undefined, unit: 'pods/s', note: mode.obstacle };
+  const options = [...mode.options, '--containers', 'simulated', '--nodes', String(nodes)];
+  await using cluster = await OrreryCluster.up(mkdtempSync(join(bench.folder, 'rollout-')), options);
+  const work = () => podsUntilRunning(cluster.access, pods, processTree(cluster.launcherProcessId));
   return figure(name, await profiledRun(name, cluster, bench, work), bench);
 }
 

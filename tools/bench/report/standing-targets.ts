@@ -9,6 +9,7 @@ export const standingTargets = {
   idleOneProcessMb: { atMost: 100 },
   idleProcessesMb: { atMost: 350 },
   podRateTimesUpstream: { atLeast: 6 },
+  podRateAsProcessesTimesUpstream: { atLeast: 3 },
   simulatedNodeKb: { atMost: 100 },
   thousandNodesSeconds: { atMost: 3 },
   simulatedPodP99Ms: { atMost: 50 },
