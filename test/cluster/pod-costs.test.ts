@@ -4,9 +4,12 @@ import { run, succeeded } from '../support/orrery-command.ts';
 describe('each pod of a Deployment of 1,000 on 100 simulated nodes', () => {
   let costs: Record<string, number>;
   beforeAll(async () => {
+    // `--predictable`: otherwise the size of compiled code, and with it the heap, depends on timing.
     costs = JSON.parse(
       succeeded(
-        await run(process.execPath, ['--expose-gc', 'test/cluster/pod-costs.fixture.mjs'], { timeoutMs: 280_000 }),
+        await run(process.execPath, ['--expose-gc', '--predictable', 'test/cluster/pod-costs.fixture.mjs'], {
+          timeoutMs: 280_000,
+        }),
       ),
     );
   }, 300_000);
