@@ -1,5 +1,4 @@
 import { mkdtempSync } from 'node:fs';
-import { freemem } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Deployment } from '@orrery/api/objects';
@@ -21,20 +20,19 @@ const many = 10_000;
 const limitMs = 180_000;
 
 const { podRateTimesUpstream, podRateAsProcessesTimesUpstream } = standingTargets;
-/** Each service of each node is then a process. */
-const processesMemoryGb = 20;
 
-const modes: readonly (Mode & { readonly target: Target; readonly podsMax: number })[] = [
-  { name: 'one process, memory bus', options: ['--bus', 'memory'], target: podRateTimesUpstream, podsMax: many },
-  { name: 'one process, nats bus', options: ['--bus', 'nats'], target: podRateTimesUpstream, podsMax: many },
-  {
-    name: '--processes',
-    options: ['--processes', '--without', 'log-collector'],
-    target: podRateAsProcessesTimesUpstream,
-    podsMax: few,
-    ...(freemem() < processesMemoryGb * 1e9 && { obstacle: `needs ${processesMemoryGb} GB of free memory` }),
-  },
+interface Rollout extends Mode {
+  readonly target: Target;
+  readonly nodes: number;
+}
+
+const modes: readonly Rollout[] = [
+  { name: 'one process, memory bus', options: ['--bus', 'memory'], target: podRateTimesUpstream, nodes },
+  { name: 'one process, nats bus', options: ['--bus', 'nats'], target: podRateTimesUpstream, nodes },
+  // Each node has four processes here: a hundred nodes do not fit on a laptop.
+  { name: '--processes, 10 nodes only', options: ['--processes'], target: podRateAsProcessesTimesUpstream, nodes: 10 },
 ];
+const podsOfNodeMax = 110;
 
 export const throughput: Benchmark = {
   name: 'throughput',
@@ -44,20 +42,19 @@ export const throughput: Benchmark = {
     for (const pods of [few, many]) {
       const upstream = await upstreams(pods, bench);
       figures.push(upstream);
-      for (const { target, podsMax, ...mode } of modes) {
-        if (pods > podsMax) continue;
+      for (const mode of modes) {
+        if (pods > mode.nodes * podsOfNodeMax) continue;
         const own = await ours(mode, pods, bench);
-        figures.push(own, ratioFigure(`${own.name}, against upstream`, own, upstream, target));
+        figures.push(own, ratioFigure(`${own.name}, against upstream`, own, upstream, mode.target));
       }
     }
     return figures;
   },
 };
 
-async function ours(mode: Mode, pods: number, bench: Bench): Promise<Figure> {
+async function ours(mode: Rollout, pods: number, bench: Bench): Promise<Figure> {
   const name = `${pods} pods, ${mode.name}`;
-  if (mode.obstacle) return { name: figureName(name), value: undefined, unit: 'pods/s', note: mode.obstacle };
-  const options = [...mode.options, '--containers', 'simulated', '--nodes', String(nodes)];
+  const options = [...mode.options, '--containers', 'simulated', '--nodes', String(mode.nodes)];
   await using cluster = await OrreryCluster.up(mkdtempSync(join(bench.folder, 'rollout-')), options);
   const work = () => podsUntilRunning(cluster.access, pods, processTree(cluster.launcherProcessId));
   return figure(name, await profiledRun(name, cluster, bench, work), bench);
