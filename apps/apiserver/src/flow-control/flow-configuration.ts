@@ -1,5 +1,6 @@
 import {
   apiVersionOf,
+  copyJson,
   type FlowSchema,
   type PriorityLevelConfiguration,
   type ResourceInfo,
@@ -75,9 +76,10 @@ export class FlowConfiguration implements CacheListener {
     info: ResourceInfo,
     defaults: readonly DefaultObject<T['spec']>[],
   ): T[] {
+    // Copies: every request walks their lists, which V8 does several times slower when they are frozen.
     const stored = this.part(info)
       .range(storagePrefix(info, ''))
-      .map(({ object }) => object as unknown as T);
+      .map(({ object }) => copyJson(object) as unknown as T);
     const found = new Map(stored.map((object) => [object.metadata.name, object]));
     if (defaults.every(({ name }) => found.has(name))) this.completeKinds.add(info.kind);
     const isComplete = this.completeKinds.has(info.kind);

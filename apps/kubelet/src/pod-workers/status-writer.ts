@@ -16,6 +16,8 @@ interface Entry {
   wanted: PodStatus;
   /** What the server has, as it was sent. */
   sent: PodStatus;
+  /** `wanted` means the same as `sent`. */
+  isSent: boolean;
   /** The pod's resourceVersion after the last write, or when it was first seen: what is older tells nothing. */
   written: number;
   writing: Promise<void> | undefined;
@@ -46,7 +48,9 @@ export class StatusWriter {
   set(pod: Pod, status: PodStatus, cause = podCause(pod)): void {
     const entry = this.entries.get(pod.metadata.uid) ?? this.newEntry(pod);
     // A status that waits to be written stays the work of the sync that first came to it.
-    if (!meansTheSame(status, entry.wanted) || meansTheSame(status, entry.sent)) entry.cause = cause;
+    const isNew = !meansTheSame(status, entry.wanted);
+    if (isNew) entry.isSent = !entry.isSent && meansTheSame(status, entry.sent);
+    if (isNew || entry.isSent) entry.cause = cause;
     entry.wanted = status;
     this.write(entry);
   }
@@ -69,6 +73,7 @@ export class StatusWriter {
     if (!entry || entry.writing || Number(pod.metadata.resourceVersion) <= entry.written) return;
     if (sameOwnConditions(pod.status, entry.sent)) return;
     entry.sent = pod.status;
+    entry.isSent = meansTheSame(entry.wanted, entry.sent);
     this.write(entry);
   }
 
@@ -100,6 +105,7 @@ export class StatusWriter {
       cause: podCause(pod),
       wanted: sent,
       sent,
+      isSent: true,
       written: Number(pod.metadata.resourceVersion),
       writing: undefined,
       retry: undefined,
@@ -109,7 +115,7 @@ export class StatusWriter {
   }
 
   private write(entry: Entry): void {
-    if (entry.writing || this.stopped || isStatic(entry.pod) || meansTheSame(entry.wanted, entry.sent)) return;
+    if (entry.writing || this.stopped || isStatic(entry.pod) || entry.isSent) return;
     entry.retry?.cancel();
     entry.writing = this.patch(entry).finally(() => {
       entry.writing = undefined;
@@ -120,7 +126,7 @@ export class StatusWriter {
     const { name, namespace = '', uid } = entry.pod.metadata;
     while (!this.stopped && this.entries.get(entry.uid) === entry) {
       const { wanted: status } = entry;
-      if (meansTheSame(status, entry.sent)) return;
+      if (entry.isSent) return;
       try {
         const body = { metadata: { uid }, status: statusPatch(entry.sent, status) };
         const patch = { type: 'strategic', body } as const;
@@ -129,6 +135,7 @@ export class StatusWriter {
         });
         entry.written = Number(written.metadata.resourceVersion);
         entry.sent = status;
+        entry.isSent = meansTheSame(entry.wanted, status);
       } catch (error) {
         if (isNotFound(error)) return;
         this.logger.warn('pod status not written', { pod: name, namespace, error });

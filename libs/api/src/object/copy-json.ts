@@ -6,15 +6,19 @@ export function copyJson<T>(value: T): T {
 type Composite = readonly unknown[] | Readonly<Record<string, unknown>>;
 
 function copyOf(value: Composite): Composite {
-  if (Array.isArray(value)) return value.map((item: unknown) => copyJson(item));
-  // Spreading also defines a field of the name `__proto__`, so that the assignment below finds it and does not change the prototype.
-  const copy: Record<string, unknown> = { ...value };
-  for (const name in copy) {
-    const field = copy[name];
-    if (isComposite(field)) copy[name] = copyOf(field);
+  if (Array.isArray(value)) return value.map((item: unknown) => (isComposite(item) ? copyOf(item) : item));
+  const copy: Record<string, unknown> = {};
+  for (const name in value) {
+    const field = (value as Record<string, unknown>)[name];
+    const copied = isComposite(field) ? copyOf(field) : field;
+    // An assignment would change the prototype.
+    if (name === '__proto__') Object.defineProperty(copy, name, { value: copied, ...ordinaryField });
+    else copy[name] = copied;
   }
   return copy;
 }
+
+const ordinaryField = { writable: true, enumerable: true, configurable: true };
 
 function isComposite(value: unknown): value is Composite {
   return typeof value === 'object' && value !== null;

@@ -28,10 +28,36 @@ function isTask<T>(work: Work<T>): work is Task<T> {
 }
 
 /** In a task, `yield* awaited(work)` is `await work`. */
-export function* awaited<T>(work: Work<T>): Task<T> {
-  if (isPending(work)) return (yield work) as T;
-  return isTask(work) ? yield* work : work;
+export function awaited<T>(work: Work<T>): Task<T> {
+  if (work === undefined) return nothing as unknown as Task<T>;
+  if (isPending(work)) return waiting(work);
+  return isTask(work) ? work : (new Finished(work) as unknown as Task<T>);
 }
+
+function* waiting<T>(promise: Promise<T>): Task<T> {
+  return (yield promise) as T;
+}
+
+/** A task that has its result, and is its own last step. Most of what is awaited is such, and a generator costs several times as much. */
+class Finished<T> {
+  readonly done = true;
+
+  constructor(readonly value: T) {}
+
+  next(): this {
+    return this;
+  }
+
+  throw(error: unknown): never {
+    throw error;
+  }
+
+  [Symbol.iterator](): this {
+    return this;
+  }
+}
+
+const nothing = new Finished(undefined);
 
 /** Calls `next` with the result: at once, if it is available. */
 export function andThen<T, U>(result: Eventually<T>, next: (value: T) => Eventually<U>): Eventually<U> {

@@ -1,7 +1,7 @@
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 
 /** One of the fastest levels. Versions of API objects shrink to less than a twentieth. */
-const params = { [constants.BROTLI_PARAM_QUALITY]: 2 };
+const params = { [constants.BROTLI_PARAM_QUALITY]: 1 };
 
 /** Bytes that are rarely read, kept compressed. */
 export class PackedBytes {
