@@ -2,7 +2,7 @@ import { request } from 'node:https';
 import type { Pod } from '@orrery/api/objects';
 import type { ClusterAccess } from '@orrery/client';
 
-/** Follows all pods from now on, over HTTPS as kubectl does. Lines of pods that do not run yet are not even parsed. */
+/** Follows the pods of the default namespace from now on, over HTTPS as kubectl does. Lines of pods that do not run yet are not even parsed. */
 export class RunningPods implements Disposable {
   private readonly running = new Map<string, number>();
   private readonly waiting = new Set<() => void>();
@@ -37,7 +37,7 @@ export class RunningPods implements Disposable {
   private open(access: ClusterAccess): Promise<void> {
     const { server, certificateAuthority, clientCertificate, clientKey } = access;
     return new Promise((resolve, reject) => {
-      const url = new URL('/api/v1/pods?watch=1', server);
+      const url = new URL('/api/v1/namespaces/default/pods?watch=1', server);
       const outgoing = request(url, { ca: certificateAuthority, cert: clientCertificate, key: clientKey });
       this.end = () => outgoing.destroy();
       outgoing.on('error', reject);
