@@ -60,11 +60,12 @@ describe.each([
     });
     await cluster.api.create(Deployment, deployment(name, 3));
     const isOfService = (slice: EndpointSlice) => slice.metadata.labels?.['kubernetes.io/service-name'] === name;
-    const slices = await cluster.waitForAll(EndpointSlice, (all) =>
-      all.some(
-        (slice) => isOfService(slice) && slice.endpoints?.filter((endpoint) => endpoint.conditions?.ready).length === 3,
-      ),
-    );
+    const readyIn = (slice: EndpointSlice) => slice.endpoints?.filter(({ conditions }) => conditions?.ready).length;
+    // The empty placeholder slice is deleted just after the first one with ports is created.
+    const slices = await cluster.waitForAll(EndpointSlice, (all) => {
+      const own = all.filter(isOfService);
+      return own.length > 0 && own.every((slice) => readyIn(slice) === 3);
+    });
     expect(slices.filter(isOfService).map((slice) => slice.addressType)).toEqual(['IPv4']);
   });
 
