@@ -1,7 +1,9 @@
 import { invariant } from '../invariant.ts';
 import type { Random } from '../random/random.ts';
+import { interned } from '../text/interned.ts';
 import { type Disk, type DiskFile, DiskFullError } from './disk.ts';
 import { MemoryFile } from './memory-file.ts';
+import { textBytesMax } from './paged-bytes.ts';
 
 export interface CrashOptions {
   /**
@@ -16,29 +18,27 @@ export interface CrashOptions {
  * makes it; what is written to or cut from an open file is durable after `sync`.
  */
 export class MemoryDisk implements Disk {
-  private readonly files = new Map<string, MemoryFile>();
+  /** A small file that was written whole and never opened is only its latin1 text: each simulated pod has five. */
+  private readonly files = new Map<string, MemoryFile | string>();
   /** Bytes that may still be written; `undefined`: as many as you like. */
   private bytesFree: number | undefined;
   private broken = false;
 
   async open(path: string): Promise<DiskFile> {
     const key = normalized(path);
-    let file = this.files.get(key);
-    if (file === undefined) {
-      file = new MemoryFile();
-      this.files.set(key, file);
-    }
-    return file.open((length) => this.claim(key, length));
+    return this.fileAt(key).open((length) => this.claim(key, length));
   }
 
   async readFile(path: string): Promise<Uint8Array | undefined> {
-    return this.files.get(normalized(path))?.contents();
+    const file = this.files.get(normalized(path));
+    return typeof file === 'string' ? new Uint8Array(Buffer.from(file, 'latin1')) : file?.contents();
   }
 
   async writeFile(path: string, data: Uint8Array): Promise<void> {
     const key = normalized(path);
     this.claim(key, data.length);
-    this.files.set(key, MemoryFile.durable(data));
+    const isSmall = data.length <= textBytesMax;
+    this.files.set(key, isSmall ? interned(Buffer.from(data).toString('latin1')) : MemoryFile.durable(data));
   }
 
   async rename(from: string, to: string): Promise<void> {
@@ -57,26 +57,30 @@ export class MemoryDisk implements Disk {
 
   async remove(path: string): Promise<void> {
     const target = normalized(path);
-    for (const key of [...this.files.keys()]) {
-      if (target === '' || key === target || key.startsWith(`${target}/`)) this.files.delete(key);
+    const prefix = `${target}/`;
+    for (const key of this.files.keys()) {
+      if (target === '' || key === target || key.startsWith(prefix)) this.files.delete(key);
     }
   }
 
   /** Power cut: what was not synced is lost, and files that were open can no longer be used. */
   crash(options: CrashOptions = {}): void {
-    for (const file of this.files.values()) file.crash(options.tornTail);
+    for (const file of this.files.values()) if (typeof file !== 'string') file.crash(options.tornTail);
   }
 
   /** Bit rot: inverts bits of one byte that was safe on the device. */
   damage(path: string, offset: number, bits = 0xff): void {
-    const file = this.files.get(normalized(path));
-    invariant(file !== undefined, `there is no file ${path} to damage`);
-    file.damage(offset, bits);
+    const key = normalized(path);
+    invariant(this.files.has(key), `there is no file ${path} to damage`);
+    this.fileAt(key).damage(offset, bits);
   }
 
   /** Bytes in all files together. */
   get bytesUsed(): number {
-    return [...this.files.values()].reduce((sum, { size }) => sum + size, 0);
+    return [...this.files.values()].reduce(
+      (sum, file) => sum + (typeof file === 'string' ? file.length : file.size),
+      0,
+    );
   }
 
   /** From now on only `bytesFree` more bytes can be written; then `DiskFullError`. */
@@ -92,6 +96,15 @@ export class MemoryDisk implements Disk {
   /** Ends what `fillUp` began. */
   freeUp(): void {
     this.bytesFree = undefined;
+  }
+
+  /** Created if there is none. */
+  private fileAt(key: string): MemoryFile {
+    const known = this.files.get(key);
+    if (typeof known === 'object') return known;
+    const file = known === undefined ? new MemoryFile() : MemoryFile.durable(Buffer.from(known, 'latin1'));
+    this.files.set(key, file);
+    return file;
   }
 
   private claim(path: string, length: number): void {

@@ -1,8 +1,9 @@
 import { PackedBytes } from '../collections/packed-bytes.ts';
+import { interned } from '../text/interned.ts';
 
 const pageBytes = 256 * 1024;
-/** A first write up to this size is kept as latin1 text: most such files never change, and a buffer costs more than their content. */
-const textBytesMax = 4096;
+/** A first write up to this size is kept as latin1 text: most such files never change, many are equal, and a buffer costs more than their content. */
+export const textBytesMax = 4096;
 
 type Page = Uint8Array | PackedBytes | string;
 
@@ -25,7 +26,7 @@ export class PagedBytes {
 
   write(offset: number, data: Uint8Array): void {
     if (offset === 0 && data.length <= textBytesMax && this.pages[0] === undefined) {
-      this.pages[0] = Buffer.from(data).toString('latin1');
+      this.pages[0] = interned(Buffer.from(data).toString('latin1'));
       return;
     }
     for (let done = 0; done < data.length; ) {
