@@ -68,12 +68,14 @@ export class NodeServer implements CertificateHolder<Pick<KubeletConfig, 'https'
       pods: () => kubeletApi.currentPods(),
     };
     const stats = new NodeStats(source, context.probeMetrics);
-    registerNodeGauges(metrics, {
-      nodeName: config.nodeName,
-      pods: () => workers.inRuntime(),
-      volumeStats: () => workers.list().flatMap(({ metadata }) => context.volumes.stats(metadata.uid)),
-      volumes: () => context.volumes.counts(),
-    });
+    metrics.defer(() =>
+      registerNodeGauges(metrics, {
+        nodeName: config.nodeName,
+        pods: () => workers.inRuntime(),
+        volumeStats: () => workers.list().flatMap(({ metadata }) => context.volumes.stats(metadata.uid)),
+        volumes: () => context.volumes.counts(),
+      }),
+    );
     metrics.computed('gauge', servingCertificateTtl, () =>
       this.https ? [[[], timeLeft(this.https, host.clock.now()) / 1000]] : [],
     );

@@ -59,6 +59,32 @@ export function unaryCri(make: (method: UnaryMethod) => AnyUnary): Omit<Cri, 'ge
   >;
 }
 
+type UnaryCall = (method: UnaryMethod, request: unknown) => Promise<unknown>;
+
+class Forwarder {
+  constructor(readonly forward: UnaryCall) {}
+}
+
+Object.assign(
+  Forwarder.prototype,
+  unaryCri(
+    (method) =>
+      function (this: Forwarder, request) {
+        return this.forward(method, request);
+      },
+  ),
+);
+
+/**
+ * A `Cri` whose unary methods all call `forward`. They are on its prototype, since each simulated node has four such objects: spreading one loses them.
+ */
+export function forwardingCri<Rest extends Pick<Cri, 'getContainerEvents'>>(
+  forward: UnaryCall,
+  rest: Rest,
+): Cri & Rest {
+  return Object.assign(new Forwarder(forward) as unknown as Cri, rest);
+}
+
 /** Calls a method of an implementation, which may lack the optional ones. */
 export function callUnary(implementation: Cri, method: UnaryMethod, request: unknown): Promise<unknown> {
   const answer = (implementation[method] as AnyUnary | undefined)?.call(implementation, request);

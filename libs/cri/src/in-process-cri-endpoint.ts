@@ -2,7 +2,7 @@ import type * as cri from '@orrery/proto/cri';
 import type { Host } from '@orrery/runtime';
 import type { Cri, CriEndpoint } from './cri.ts';
 import { CriError } from './cri.ts';
-import { callUnary, unaryCri } from './cri-methods.ts';
+import { callUnary, forwardingCri, type UnaryMethod } from './cri-methods.ts';
 
 /**
  * Runtime and kubelet in one process: calls go straight through. Messages are handed over, not copied: who has sent or received one does
@@ -46,20 +46,19 @@ export class InProcessCriEndpoint implements CriEndpoint {
       if (!this.served) throw new CriError('unavailable', 'no container runtime serves this endpoint');
       return this.served;
     };
-    const unary = unaryCri((method) => (request) => {
+    const forward = (method: UnaryMethod, request: unknown) => {
       try {
         return callUnary(reach().implementation, method, request);
       } catch (error) {
         return Promise.reject(error);
       }
-    });
-    return {
-      ...unary,
+    };
+    return forwardingCri(forward, {
       async *getContainerEvents(request: cri.GetEventsRequest, signal: AbortSignal) {
         const { implementation, gone } = reach();
         yield* implementation.getContainerEvents(request, AbortSignal.any([signal, gone.signal, closed.signal]));
       },
       close: () => closed.abort(),
-    };
+    });
   }
 }

@@ -1,11 +1,10 @@
 import type { TracingConfig } from './tracing/tracing-config.ts';
 import 'reflect-metadata';
-import type { DynamicModule, INestMicroservice, LoggerService } from '@nestjs/common';
-import { NestFactory } from '@nestjs/core';
+import type { DynamicModule } from '@nestjs/common';
 import type { statusv1 } from '@orrery/proto';
-import { AbortedError, holdTime, type Logger } from '@orrery/runtime';
+import { AbortedError, holdTime } from '@orrery/runtime';
 import { FaultSeams } from './faults/fault-seams.ts';
-import { type InstanceFacts, InstanceStatus } from './instance/instance-status.ts';
+import type { Application, ApplicationParts } from './instance/application.ts';
 import type { ServiceContext, Startable } from './service.ts';
 
 /** What is the same for all instances in a process. */
@@ -14,6 +13,8 @@ export interface ProcessFacts {
   readonly version: string;
   /** The process runs this service only. */
   readonly ownProcess?: boolean;
+  /** The instance is one of many on simulated nodes, and gets no Nest container of its own. */
+  readonly inFleet?: boolean;
 }
 
 /** A service that has started. */
@@ -44,15 +45,21 @@ export async function startService<Config>(
   const logger = host.logger.child({ service: service.name, instance });
   const startedAtMs = host.clock.now();
   const ownProcess = facts.ownProcess === true || context.process !== undefined;
-  const instanceFacts = { ...facts, service: service.name, instance, startedAtMs, ownProcess };
+  const { inFleet, ...ofProcess } = facts;
+  const instanceFacts = { ...ofProcess, service: service.name, instance, startedAtMs, ownProcess };
   const seams = new FaultSeams(context, config);
   const tracingConfig = service.tracing?.(config);
   const tracing =
     tracingConfig && (await holdTime(host.timers, startTracing(tracingConfig, service.name, seams.context)));
-  const { app, status } = await holdTime(
+  const app = await holdTime(
     host.timers,
-    createApplication(service.module(config, tracing?.context ?? seams.context), seams, instanceFacts, logger),
+    createApplication(
+      service.module(config, tracing?.context ?? seams.context),
+      { seams, facts: instanceFacts, logger },
+      inFleet,
+    ),
   );
+  const { status } = app;
   const stop = once(async () => {
     try {
       await seams.close(() => app.close());
@@ -90,35 +97,21 @@ async function startTracing(config: TracingConfig, service: string, context: Ser
   return new InstanceTracing(config, service, context);
 }
 
-interface Application {
-  readonly app: INestMicroservice;
-  readonly status: InstanceStatus;
-}
-
 /** Makes all providers; starts nothing. What only applications need is loaded with the first one: parts of a service are also used without. */
 async function createApplication(
   module: DynamicModule | Promise<DynamicModule>,
-  seams: FaultSeams,
-  facts: InstanceFacts,
-  logger: Logger,
+  parts: Omit<ApplicationParts, 'module'>,
+  inFleet = false,
 ): Promise<Application> {
-  const { bus, subjects, instance, host } = seams.context;
-  const { BusErrorFilter, BusServer } = await import('@orrery/bus/nest');
-  const { instanceModule } = await import('./instance/instance-module.ts');
-  const strategy = new BusServer(bus, subjects, { service: facts.service, instance });
-  const app = await NestFactory.createMicroservice(instanceModule(await module, strategy, facts, host.logger, seams), {
-    strategy,
-    logger: new NestLogger(logger),
-    abortOnError: false,
-  });
-  // Nest would look for its package for web sockets at each start, on the disk, while the cluster's time goes on.
-  Object.defineProperty(app, 'loadSocketModule', { value: async () => undefined });
-  app.useGlobalFilters(new BusErrorFilter());
-  return { app, status: app.get(InstanceStatus) };
+  const create = await (inFleet ? loadFleet() : loadNest());
+  return create({ ...parts, module: await module });
 }
 
+const loadFleet = once(async () => (await import('./instance/fleet-member.ts')).fleetMember);
+const loadNest = once(async () => (await import('./instance/nest-application.ts')).nestApplication);
+
 /** Resolves when the application has started; `signal` has it stop while it does. */
-async function listen(app: INestMicroservice, stop: () => Promise<void>, signal?: AbortSignal): Promise<void> {
+async function listen(app: Application, stop: () => Promise<void>, signal?: AbortSignal): Promise<void> {
   // What goes wrong is thrown by the next call.
   const abort = (): void => void stop().catch(() => undefined);
   signal?.addEventListener('abort', abort);
@@ -130,25 +123,10 @@ async function listen(app: INestMicroservice, stop: () => Promise<void>, signal?
   }
 }
 
-function once(work: () => Promise<void>): () => Promise<void> {
-  let done: Promise<void> | undefined;
+function once<T>(work: () => Promise<T>): () => Promise<T> {
+  let done: Promise<T> | undefined;
   return () => {
     done ??= work();
     return done;
   };
-}
-
-/** Nest reports its own start step by step; only its troubles concern an operator. */
-class NestLogger implements LoggerService {
-  constructor(private readonly logger: Logger) {}
-
-  log(): void {}
-
-  warn(message: unknown): void {
-    this.logger.warn('nest warning', { message });
-  }
-
-  error(message: unknown, ...details: unknown[]): void {
-    this.logger.error('nest error', { message, details });
-  }
 }

@@ -1,6 +1,9 @@
-import { type Cri, callUnary, unaryCri } from '@orrery/cri';
+import { type Cri, callUnary, forwardingCri } from '@orrery/cri';
 import type { Clock } from '@orrery/runtime';
 import { Durations, exponentialBuckets, type MetricsRegistry } from '@orrery/service';
+
+const buckets = exponentialBuckets(0.001, 4, 10);
+const grpcNames = new Map<string, string>();
 
 /** The same runtime, with its unary calls timed, whichever client makes them. */
 export function measuredCri(runtime: Cri, registry: MetricsRegistry, clock: Clock): Cri {
@@ -8,13 +11,16 @@ export function measuredCri(runtime: Cri, registry: MetricsRegistry, clock: Cloc
     name: 'orrery_runtime_request_duration_seconds',
     help: 'Time that CRI calls took.',
     labels: ['method', 'result'],
-    buckets: exponentialBuckets(0.001, 4, 10),
+    buckets,
   });
-  return {
-    ...unaryCri((method) => {
-      const name = method.charAt(0).toUpperCase() + method.slice(1);
-      return (request) => durations.timeResult(() => callUnary(runtime, method, request), name);
-    }),
-    getContainerEvents: (request, signal) => runtime.getContainerEvents(request, signal),
-  };
+  return forwardingCri(
+    (method, request) => durations.timeResult(() => callUnary(runtime, method, request), grpcName(method)),
+    { getContainerEvents: (request, signal) => runtime.getContainerEvents(request, signal) },
+  );
+}
+
+function grpcName(method: string): string {
+  const name = grpcNames.get(method) ?? method.charAt(0).toUpperCase() + method.slice(1);
+  grpcNames.set(method, name);
+  return name;
 }

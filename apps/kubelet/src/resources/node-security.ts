@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { type Cri, CriError, seccompProfileTypes } from '@orrery/cri';
+import { type Cri, CriError, callUnary, forwardingCri, seccompProfileTypes } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import { ConfigurationFields } from '../configuration/configuration-fields.ts';
 
@@ -12,8 +12,8 @@ const firstId = 2 ** 30;
 const beginnings = 8192;
 
 /** The runtime, with what only the node knows added to security contexts: ids of user namespaces, seccomp's folder and default, the image's user. */
-export function withNodeSecurity<T extends Cri>(
-  runtime: T,
+export function withNodeSecurity(
+  runtime: Cri & { close(): void },
   {
     nodeName,
     folder,
@@ -23,18 +23,19 @@ export function withNodeSecurity<T extends Cri>(
     readonly folder: string;
     readonly configuration?: Readonly<Record<string, unknown>> | undefined;
   },
-): T {
+): Cri & { close(): void } {
   const security = new NodeSecurity(
     runtime,
     `${folder}/seccomp`,
     new ConfigurationFields(configuration).flag('seccompDefault') ?? false,
     firstId + (crc32(nodeName) % beginnings) * idsPerPod,
   );
-  return {
-    ...runtime,
-    runPodSandbox: (request) => security.runPodSandbox(request),
-    createContainer: (request) => security.createContainer(request),
-  };
+  return forwardingCri((method, request) => callUnary(runtime, method, request), {
+    runPodSandbox: (request: cri.RunPodSandboxRequest) => security.runPodSandbox(request),
+    createContainer: (request: cri.CreateContainerRequest) => security.createContainer(request),
+    getContainerEvents: (request, signal) => runtime.getContainerEvents(request, signal),
+    close: () => runtime.close(),
+  });
 }
 
 class NodeSecurity {

@@ -1,10 +1,11 @@
+/** Most nodes need one of the three, and each instance of a service adds several. */
 interface TreeNode<Value> {
   /** By token; `*` is one of them. */
-  readonly children: Map<string, TreeNode<Value>>;
+  children: Map<string, TreeNode<Value>> | undefined;
   /** Values of patterns that end at this node. */
-  readonly values: Set<Value>;
+  values: Set<Value> | undefined;
   /** Values of patterns that end with `>` below this node. */
-  readonly rest: Set<Value>;
+  rest: Set<Value> | undefined;
 }
 
 /** Finds who is interested in a subject, in time that depends on the subject's length and not on how many are interested. */
@@ -16,6 +17,7 @@ export class SubjectTree<Value> {
     const isOpen = tokens.at(-1) === '>';
     let node = this.root;
     for (const token of isOpen ? tokens.slice(0, -1) : tokens) {
+      node.children ??= new Map();
       let child = node.children.get(token);
       if (child === undefined) {
         child = newNode();
@@ -23,7 +25,8 @@ export class SubjectTree<Value> {
       }
       node = child;
     }
-    (isOpen ? node.rest : node.values).add(value);
+    const field = isOpen ? 'rest' : 'values';
+    node[field] = (node[field] ?? new Set<Value>()).add(value);
   }
 
   remove(pattern: string, value: Value): void {
@@ -39,32 +42,32 @@ export class SubjectTree<Value> {
 }
 
 function newNode<Value>(): TreeNode<Value> {
-  return { children: new Map(), values: new Set(), rest: new Set() };
+  return { children: undefined, values: undefined, rest: undefined };
 }
 
 function collect<Value>(node: TreeNode<Value>, tokens: readonly string[], depth: number, found: Value[]): void {
   const token = tokens[depth];
   if (token === undefined) {
-    for (const value of node.values) found.push(value);
+    if (node.values) for (const value of node.values) found.push(value);
     return;
   }
-  for (const value of node.rest) found.push(value);
-  const exact = node.children.get(token);
+  if (node.rest) for (const value of node.rest) found.push(value);
+  const exact = node.children?.get(token);
   if (exact) collect(exact, tokens, depth + 1, found);
-  const any = node.children.get('*');
+  const any = node.children?.get('*');
   if (any) collect(any, tokens, depth + 1, found);
 }
 
 function removeBelow<Value>(node: TreeNode<Value>, tokens: readonly string[], value: Value): void {
   const [token, ...more] = tokens;
   if (token === undefined) {
-    node.values.delete(value);
+    node.values?.delete(value);
   } else if (token === '>' && more.length === 0) {
-    node.rest.delete(value);
+    node.rest?.delete(value);
   } else {
-    const child = node.children.get(token);
+    const child = node.children?.get(token);
     if (child === undefined) return;
     removeBelow(child, more, value);
-    if (child.children.size === 0 && child.values.size === 0 && child.rest.size === 0) node.children.delete(token);
+    if (!child.children?.size && !child.values?.size && !child.rest?.size) node.children?.delete(token);
   }
 }

@@ -17,14 +17,14 @@ export interface AwaitedNodes {
 
 /** Whether a cluster can do its work: every service is healthy, which includes that its caches are filled, and every node is Ready. */
 export class Readiness {
-  private unreadyNodes: readonly string[];
+  private readonly unreadyNodes: Set<string>;
 
   constructor(
     private readonly launcher: Pick<ClusterLauncher, 'bus' | 'subjects' | 'status'>,
     private readonly host: Host,
     private readonly awaited: AwaitedNodes,
   ) {
-    this.unreadyNodes = awaited.nodes;
+    this.unreadyNodes = new Set(awaited.nodes);
   }
 
   /** What keeps the cluster from being ready, one line a thing; empty when it is. */
@@ -34,7 +34,7 @@ export class Readiness {
     // The others wait for these.
     const running = unhealthy.filter(({ state }) => state !== 'stopped');
     if (unhealthy.length > 0) return (running.length > 0 ? running : unhealthy).map(obstacleOf);
-    return this.unreadyNodes.map((node) => `${node}: the node is not Ready`);
+    return [...this.unreadyNodes].map((node) => `${node}: the node is not Ready`);
   }
 
   /** Resolves when nothing is in the way any more. The services must have been launched. */
@@ -44,20 +44,17 @@ export class Readiness {
   }
 
   private async nodesReady(): Promise<void> {
-    if (this.unreadyNodes.length === 0) return;
+    if (this.unreadyNodes.size === 0) return;
     const { bus, subjects } = this.launcher;
     const { host, awaited } = this;
     const source = clusterSource({ bus, subjects, host }, 'system:admin', awaited.kubeconfig);
     const informers = createInformers(source);
     const informer = informers.for(Node);
-    const isReady = (name: string): boolean => {
-      const conditions = informer.lister.get({ namespace: '', name })?.status.conditions ?? [];
-      return conditions.some((condition) => isReadySince(condition, awaited.startedAt));
-    };
     const allReady = new Promise<void>((resolve) => {
-      informer.onChange(() => {
-        this.unreadyNodes = this.unreadyNodes.filter((node) => !isReady(node));
-        if (this.unreadyNodes.length === 0) resolve();
+      informer.onChange(({ current }) => {
+        if (!current?.status.conditions?.some((condition) => isReadySince(condition, awaited.startedAt))) return;
+        this.unreadyNodes.delete(current.metadata.name);
+        if (this.unreadyNodes.size === 0) resolve();
       });
     });
     await informers.start();

@@ -56,7 +56,22 @@ export async function launchInProcess(
   signal?: AbortSignal,
 ): Promise<RunningService> {
   const service: AnyService = plan.definition ?? services[plan.service];
-  return startService(service, await configOf(plan, service, context.host, links), context, facts, signal);
+  const config = await configOf(plan, service, context.host, links);
+  return startService(service, config, context, { ...facts, inFleet: isOfSimulatedNode(plan) }, signal);
+}
+
+function isOfSimulatedNode(plan: ServicePlan): boolean {
+  if (plan.definition !== undefined) return false;
+  switch (plan.service) {
+    case 'container-runtime':
+      return plan.settings.driver.kind !== 'runc';
+    case 'kubelet':
+    case 'volume-provisioner':
+    case 'log-collector':
+      return plan.settings.simulated === true;
+    default:
+      return false;
+  }
 }
 
 /** Kubelet and runtime of a node reach each other without a socket here. */

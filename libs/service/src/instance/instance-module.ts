@@ -6,6 +6,7 @@ import { FaultSeams } from '../faults/fault-seams.ts';
 import { InstanceController } from './instance.controller.ts';
 import { InstanceOrders } from './instance-orders.ts';
 import { type InstanceFacts, InstanceStatus } from './instance-status.ts';
+import { providersOf } from './providers-of.ts';
 
 class InstanceModule {}
 
@@ -29,12 +30,12 @@ export function instanceModule(
       {
         provide: InstanceStatus,
         inject: [ModulesContainer],
-        useFactory: (modules: ModulesContainer) => new InstanceStatus(facts, modules, seams),
+        useFactory: (modules: ModulesContainer) => new InstanceStatus(facts, () => providersOf(modules), seams),
       },
       {
         provide: InstanceOrders,
         inject: [ModulesContainer],
-        useFactory: (modules: ModulesContainer) => new InstanceOrders(logger, modules),
+        useFactory: (modules: ModulesContainer) => new InstanceOrders(logger, () => providersOf(modules)),
       },
     ],
   };

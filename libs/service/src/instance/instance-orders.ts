@@ -1,15 +1,14 @@
-import type { ModulesContainer } from '@nestjs/core';
 import type { controlv1 } from '@orrery/proto';
 import { isLogLevel, type Logger } from '@orrery/runtime';
 import { OrderRefusedError } from '../order-refused-error.ts';
 import type { CertificateHolder } from '../service.ts';
-import { isLeader, providersOf } from './providers-of.ts';
+import { isLeader } from './providers-of.ts';
 
 /** Carries out what an operator tells an instance to do. */
 export class InstanceOrders {
   constructor(
     private readonly logger: Logger,
-    private readonly modules: ModulesContainer,
+    private readonly providers: () => readonly object[],
   ) {}
 
   /** Resolves when it is done. Throws `OrderRefusedError`. */
@@ -37,11 +36,11 @@ export class InstanceOrders {
 
   /** A service without certificates has nothing to do. */
   private passOnCertificates(settings: unknown): void {
-    for (const holder of providersOf(this.modules).filter(isCertificateHolder)) holder.renewCertificates(settings);
+    for (const holder of this.providers().filter(isCertificateHolder)) holder.renewCertificates(settings);
   }
 
   private async stepDown(): Promise<void> {
-    const leaders = providersOf(this.modules).filter(isLeader);
+    const leaders = this.providers().filter(isLeader);
     if (leaders.length === 0) throw new OrderRefusedError('the service has no leader');
     for (const leader of leaders) await leader.leaveLeadership();
   }

@@ -1,11 +1,10 @@
-import type { ModulesContainer } from '@nestjs/core';
 import type { statusv1 } from '@orrery/proto';
 import type { FaultSeams } from '../faults/fault-seams.ts';
 import { MetricsRegistry } from '../metrics/metrics-registry.ts';
 import { registerProcessMetrics } from '../metrics/process-metrics.driver.ts';
 import { registerStatusMetrics } from '../metrics/status-metrics.ts';
 import type { HealthCheck, MetricsPages, Replica } from '../service.ts';
-import { isLeader, providersOf } from './providers-of.ts';
+import { isLeader } from './providers-of.ts';
 
 /** What an instance is, beside how it is doing. */
 export type InstanceFacts = Pick<
@@ -20,15 +19,17 @@ export class InstanceStatus {
 
   constructor(
     private readonly facts: InstanceFacts,
-    private readonly modules: ModulesContainer,
+    private readonly providers: () => readonly object[],
     private readonly seams: Pick<FaultSeams, 'plain' | 'traffic' | 'hooks' | 'metrics'>,
   ) {
-    registerStatusMetrics(seams.metrics, () => this.read());
-    registerProcessMetrics(seams.metrics);
+    seams.metrics.defer(() => {
+      registerStatusMetrics(seams.metrics, () => this.read());
+      registerProcessMetrics(seams.metrics);
+    });
   }
 
   read(): statusv1.StatusResponse {
-    const providers = providersOf(this.modules);
+    const providers = this.providers();
     const checks = providers.filter(isHealthCheck).map((part) => {
       const problem = part.health();
       return { name: part.checkName, healthy: problem === undefined, message: problem ?? '' };
@@ -47,7 +48,7 @@ export class InstanceStatus {
 
   /** In the Prometheus text format. */
   metrics(): string {
-    const registries = providersOf(this.modules).flatMap((part) =>
+    const registries = this.providers().flatMap((part) =>
       'metrics' in part && part.metrics instanceof MetricsRegistry ? [part.metrics] : [],
     );
     return [...new Set([this.seams.metrics, ...registries])].map((registry) => registry.text()).join('');
@@ -55,7 +56,7 @@ export class InstanceStatus {
 
   /** What a scrape of `path` returns; `undefined` if there is no such page. */
   async metricsPage(path: string): Promise<string | undefined> {
-    const own = await providersOf(this.modules).find(hasMetricsPages)?.readMetricsPage(path);
+    const own = await this.providers().find(hasMetricsPages)?.readMetricsPage(path);
     return own ?? (path === '/metrics' ? this.metrics() : undefined);
   }
 }

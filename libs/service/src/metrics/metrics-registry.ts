@@ -10,6 +10,9 @@ export interface MetricOptions {
 /** Label sets of one metric that are kept; further ones are counted nowhere, so that no client can fill the memory with labels. */
 export const seriesMax = 20_000;
 
+/** Up to so many label sets are found faster, and kept smaller, without an index. */
+const scannedMax = 16;
+
 interface Metric {
   readonly options: MetricOptions;
   readonly type: 'counter' | 'gauge' | 'histogram';
@@ -19,14 +22,14 @@ interface Metric {
 /** All metrics of a server, in the Prometheus text format. One that is asked for again goes on counting. */
 export class MetricsRegistry {
   private readonly metrics = new Map<string, Metric>();
-  private readonly series = new Map<string, Series<Value> | Series<Histogram>>();
+  private deferred: (() => void)[] = [];
 
   counter(options: MetricOptions): Series<Value> {
-    return this.known(options, () => new Series(options, 'counter', () => new Value()));
+    return this.known(options, () => new Series(options, 'counter', newValue));
   }
 
   gauge(options: MetricOptions): Series<Value> {
-    return this.known(options, () => new Series(options, 'gauge', () => new Value()));
+    return this.known(options, () => new Series(options, 'gauge', newValue));
   }
 
   /** `buckets`: upper bounds, rising, in the metric's unit. */
@@ -52,7 +55,13 @@ export class MetricsRegistry {
     });
   }
 
+  /** Calls `register` before the first scrape. For `computed` metrics: most simulated nodes are never scraped. */
+  defer(register: () => void): void {
+    this.deferred.push(register);
+  }
+
   text(): string {
+    for (const register of this.deferred.splice(0)) register();
     const lines: string[] = [];
     for (const metric of this.metrics.values()) {
       const { name, help } = metric.options;
@@ -63,10 +72,9 @@ export class MetricsRegistry {
   }
 
   private known<S extends Series<Value> | Series<Histogram>>({ name }: MetricOptions, make: () => S): S {
-    const known = this.series.get(name);
-    if (known !== undefined) return known as S;
+    const known = this.metrics.get(name);
+    if (known instanceof Series) return known as S;
     const made = make();
-    this.series.set(name, made);
     this.metrics.set(name, made);
     return made;
   }
@@ -76,62 +84,89 @@ export class MetricsRegistry {
 export class Series<V extends { lines(options: MetricOptions, labels: LabelValues): Iterable<string> }>
   implements Metric
 {
-  private readonly values = new Map<string, { readonly labels: LabelValues; readonly value: V }>();
-  /** A cache of `values`, label by label: joining and hashing the labels would cost more than the counting. */
-  private found = branch<V>();
-  private readonly overflow: V;
+  /** In the order of their first use. */
+  private entries: Entry<V>[] = [];
+  /** Finds `entries` label by label, once there are many: joining and hashing the labels would cost more than the counting. */
+  private index: Branch<V> | undefined;
 
   constructor(
     readonly options: MetricOptions,
     readonly type: Metric['type'],
     private readonly make: () => V,
-  ) {
-    this.overflow = make();
-  }
+  ) {}
 
   /** The value for these labels; the same again for the same labels. */
   of(...labels: string[]): V {
-    let at: Branch<V> | undefined = this.found;
-    for (let index = 0; at !== undefined && index < labels.length; index++) at = at.next?.get(labels[index] as string);
-    return at?.value ?? this.find(labels);
+    return (this.find(labels) ?? this.add(labels)).value;
   }
 
   /** The value for these labels is shown no more. */
   forget(...labels: string[]): void {
-    if (this.values.delete(labels.join('\0'))) this.found = branch();
+    const entry = this.find(labels);
+    if (entry === undefined) return;
+    this.entries = this.entries.filter((other) => other !== entry);
+    this.index = undefined;
   }
 
   *lines(): Iterable<string> {
-    for (const { labels, value } of this.values.values()) yield* value.lines(this.options, labels);
+    for (const { labels, value } of this.entries) yield* value.lines(this.options, labels);
   }
 
-  private find(labels: LabelValues): V {
-    const key = labels.join('\0');
-    let value = this.values.get(key)?.value;
-    if (value === undefined) {
-      if (this.values.size >= seriesMax) return this.overflow;
-      value = this.make();
-      this.values.set(key, { labels, value });
+  private find(labels: LabelValues): Entry<V> | undefined {
+    if (this.entries.length <= scannedMax) {
+      for (const entry of this.entries) if (areSame(entry.labels, labels)) return entry;
+      return undefined;
     }
-    let at = this.found;
-    for (const label of labels) {
-      at.next ??= new Map();
-      const next = at.next.get(label) ?? branch();
-      at.next.set(label, next);
-      at = next;
-    }
-    at.value = value;
-    return value;
+    this.index ??= this.entries.reduce(indexed<V>, branch<V>());
+    let at: Branch<V> | undefined = this.index;
+    for (let depth = 0; at !== undefined && depth < labels.length; depth++) at = at.next?.get(labels[depth] as string);
+    return at?.entry;
+  }
+
+  private add(labels: LabelValues): Entry<V> {
+    const entry = { labels, value: this.make() };
+    if (this.entries.length >= seriesMax) return entry;
+    // `push` would reserve room for sixteen more.
+    if (this.entries.length <= scannedMax) this.entries = this.entries.concat(entry);
+    else this.entries.push(entry);
+    if (this.index) indexed(this.index, entry);
+    return entry;
   }
 }
 
+interface Entry<V> {
+  readonly labels: LabelValues;
+  readonly value: V;
+}
+
 interface Branch<V> {
-  value: V | undefined;
+  entry: Entry<V> | undefined;
   next: Map<string, Branch<V>> | undefined;
 }
 
 function branch<V>(): Branch<V> {
-  return { value: undefined, next: undefined };
+  return { entry: undefined, next: undefined };
+}
+
+function indexed<V>(root: Branch<V>, entry: Entry<V>): Branch<V> {
+  let at = root;
+  for (const label of entry.labels) {
+    at.next ??= new Map();
+    const next = at.next.get(label) ?? branch();
+    at.next.set(label, next);
+    at = next;
+  }
+  at.entry = entry;
+  return root;
+}
+
+function areSame(a: LabelValues, b: LabelValues): boolean {
+  for (let at = 0; at < a.length; at++) if (a[at] !== b[at]) return false;
+  return a.length === b.length;
+}
+
+function newValue(): Value {
+  return new Value();
 }
 
 /** What a metric is asked for once and then kept: a series that nobody has counted in is not shown. */

@@ -27,12 +27,17 @@ export class RegistryLogMetrics {
         const value = read();
         return value === undefined ? [] : [[[], value]];
       });
-    show('counter', 'appended_entries_total', 'Attempts to append an entry.', () => entries.appended);
-    show('counter', 'consumed_entries_total', 'Entries consumed.', () => entries.consumed);
-    show('gauge', 'appended_revision', 'Newest revision that this instance appended.', () => this.appendedRevision);
-    show('gauge', 'consumed_revision', 'Revision up to which all consumers of this instance have their entries.', () =>
-      bus.consumedPosition?.(),
-    );
+    registry.defer(() => {
+      show('counter', 'appended_entries_total', 'Attempts to append an entry.', () => entries.appended);
+      show('counter', 'consumed_entries_total', 'Entries consumed.', () => entries.consumed);
+      show('gauge', 'appended_revision', 'Newest revision that this instance appended.', () => this.appendedRevision);
+      show(
+        'gauge',
+        'consumed_revision',
+        'Revision up to which all consumers of this instance have their entries.',
+        () => bus.consumedPosition?.(),
+      );
+    });
     const delivery = registry.histogram({
       name: 'orrery_registry_log_delivery_duration_seconds',
       help: 'Time from the commit of an entry until this instance consumed it; sampled up to ten times a second.',
