@@ -48,6 +48,17 @@ describe('an event recorder', () => {
     expect(all.every(({ count }) => count === 2)).toBe(true);
   });
 
+  it('sends a batch in the order of recording', async () => {
+    const object = await configMap('settings');
+    const reasons = Array.from({ length: 20 }, (_, index) => `Step${index}`);
+    for (const reason of reasons) recorder.event(object, 'Normal', reason, 'done');
+    await cluster.settle(recorder.flush());
+    const written = (await events()).sort(
+      (a, b) => Number(a.metadata.resourceVersion) - Number(b.metadata.resourceVersion),
+    );
+    expect(written.map(({ reason }) => reason)).toEqual(reasons);
+  });
+
   it('drops new events while 1,000 wait, and says so once', async () => {
     const object = await configMap('settings');
     const about = (index: number) => ({ ...object, metadata: { ...object.metadata, uid: `${index}` } });

@@ -60,6 +60,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
   /** By resource name, as of the last discovery that a write has needed. */
   private readonly discoveredKinds = new Map<string, string>();
   private cause: WriteCause | undefined;
+  private sharesResults = false;
 
   constructor(
     transport: ApiTransport,
@@ -74,9 +75,21 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
 
   /** The same client, whose writes declare `cause`. */
   withCause(cause: WriteCause): this {
-    const client: this = Object.create(this);
+    const client = this.copy();
     client.cause = cause;
     return client;
+  }
+
+  /** The same client, for a caller that never changes a result: in one process it gets the API server's frozen object instead of a copy. */
+  withSharedResults(): this {
+    const client = this.copy();
+    client.sharesResults = true;
+    return client;
+  }
+
+  /** Not with this client as its prototype: each client's copies would then have a hidden class of their own. */
+  private copy(): this {
+    return Object.assign(Object.create(Object.getPrototypeOf(this)), this);
   }
 
   async get<T extends ApiObject>(type: ResourceType<T>, key: LookupKey): Promise<T | undefined> {
@@ -220,7 +233,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
             path,
             contentType,
             accept,
-            body: encoder.encode(JSON.stringify(body)),
+            body: Buffer.from(JSON.stringify(body)),
             cause: this.cause && causeText(this.cause),
             traceParent,
           };
@@ -231,7 +244,9 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     const response = yield* awaited(this.transport.send(request));
     if (response.warnings?.length)
       emitFieldWarnings(`${request.method} ${request.path.split('?')[0]}`, response.warnings);
-    return readAnswer<R>(response);
+    return this.sharesResults && response.object !== undefined && isSuccess(response.status)
+      ? (response.object as R)
+      : readAnswer<R>(response);
   }
 
   private async readList<T extends ApiObject>(request: ApiTransportRequest): Promise<ObjectList<T>> {
@@ -290,6 +305,11 @@ export function withCause<Api extends object>(api: Api, cause: WriteCause | unde
   return cause !== undefined && api instanceof RestApiClient ? api.withCause(cause) : api;
 }
 
+/** `RestApiClient.withSharedResults` for any client. */
+export function withSharedResults<Api extends object>(api: Api): Api {
+  return api instanceof RestApiClient ? api.withSharedResults() : api;
+}
+
 interface CallOptions {
   readonly body?: object;
   readonly contentType?: string;
@@ -299,7 +319,6 @@ interface CallOptions {
 const metadataAccept = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json';
 /** Servers send a bookmark each minute. A watch that is silent for longer is taken for broken and begun anew, which costs little. */
 const watchSilenceMaxMs: Milliseconds = 150_000;
-const encoder = new TextEncoder();
 const empty = new Uint8Array();
 
 const patchContentTypes = {

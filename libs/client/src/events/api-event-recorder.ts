@@ -10,7 +10,7 @@ import {
 import { BusClosedError } from '@orrery/bus';
 import { awaited, type Host, type Logger, type Milliseconds, runTask, type Task } from '@orrery/runtime';
 import type { ApiClient } from '../api/api-client.ts';
-import { withCause } from '../api/rest-api-client.ts';
+import { withCause, withSharedResults } from '../api/rest-api-client.ts';
 import { revisionOf } from '../cause/write-cause.ts';
 import { CoalescedSync } from '../coalesced-sync/coalesced-sync.ts';
 import { EventCorrelator, type EventWrite } from './event-correlator.ts';
@@ -21,6 +21,8 @@ const queueMax = 1000;
 /** Writes that may be sent at once; afterwards one each `writeInterval`, so that events never crowd out work. */
 const burstMax = 100;
 const writeInterval: Milliseconds = 20;
+/** Writes that are sent together, and so share the turns of the API server and one WAL write. */
+const batchMax = 16;
 
 export interface EventRecorderOptions {
   /** Who reports: `deployment-controller`, `kubelet`. */
@@ -30,10 +32,11 @@ export interface EventRecorderOptions {
 }
 
 /**
- * Sends events through the API, one at a time in the background, at most 50 a second after a burst of 100. An event that repeats while its
+ * Sends events through the API in the background, in batches, at most 50 a second after a burst of 100. An event that repeats while its
  * first write still waits only raises the count there. At most 1,000 writes wait; beyond that new events are dropped.
  */
 export class ApiEventRecorder implements EventRecorder {
+  private readonly api: ApiClient;
   private readonly correlator: EventCorrelator;
   private readonly logger: Logger;
   /** By the correlator's id, in the order in which they are sent. */
@@ -44,10 +47,11 @@ export class ApiEventRecorder implements EventRecorder {
   private usedUntil: Milliseconds = Number.NEGATIVE_INFINITY;
 
   constructor(
-    private readonly api: ApiClient,
+    api: ApiClient,
     private readonly host: Host,
     private readonly options: EventRecorderOptions,
   ) {
+    this.api = withSharedResults(api);
     this.correlator = new EventCorrelator(options.component, options.hostName);
     this.logger = host.logger.child({ component: options.component });
     this.sending = new CoalescedSync(() => this.sendAll(), host.timers, this.logger);
@@ -85,23 +89,30 @@ export class ApiEventRecorder implements EventRecorder {
   private async sendAll(): Promise<void> {
     while (this.queue.size > 0) {
       await runTask(this.pace());
-      const next = this.take();
-      if (next !== undefined) await runTask(this.send(next));
+      const sending = this.takeBatch().map((write) => runTask(this.send(write)));
+      for (const sent of sending) await sent;
     }
     if (this.droppedCount > 0) this.logger.warn('events were dropped', { count: this.droppedCount });
     this.droppedCount = 0;
   }
 
-  private take(): EventWrite | undefined {
-    const next = this.queue.values().next().value;
-    if (next !== undefined) this.queue.delete(next.id);
-    return next;
-  }
-
+  /** Waits until one write may be sent. */
   private *pace(): Task<void> {
     const now = this.host.clock.monotonic();
     this.usedUntil = Math.max(this.usedUntil, now - burstMax * writeInterval) + writeInterval;
     if (this.usedUntil > now) yield* awaited(this.host.timers.sleep(this.usedUntil - now));
+  }
+
+  /** That write, and those after it that need not wait either. */
+  private takeBatch(): EventWrite[] {
+    const spare = Math.max(0, Math.floor((this.host.clock.monotonic() - this.usedUntil) / writeInterval));
+    const batch: EventWrite[] = [];
+    for (const write of this.queue.values()) {
+      this.queue.delete(write.id);
+      if (batch.push(write) > Math.min(spare, batchMax - 1)) break;
+    }
+    this.usedUntil += Math.max(0, batch.length - 1) * writeInterval;
+    return batch;
   }
 
   private *send(write: EventWrite): Task<void> {

@@ -1,5 +1,5 @@
 import type { Draft, Event, ObjectReference } from '@orrery/api/objects';
-import { BoundedMap, formatTime, type Milliseconds } from '@orrery/runtime';
+import { BoundedMap, formatTime, interned, type Milliseconds } from '@orrery/runtime';
 import type { EventType } from './event-recorder.ts';
 
 /** One thing to tell. */
@@ -22,7 +22,9 @@ export type EventWrite =
       readonly event: Draft<Event>;
     };
 
+/** Objects that are remembered. */
 const entriesMax = 4096;
+const combined = '(combined)';
 /** More different messages than this within the interval become one combined event. */
 const similarMax = 10;
 const similarInterval: Milliseconds = 600_000;
@@ -30,72 +32,82 @@ const similarInterval: Milliseconds = 600_000;
 const burst = 25;
 const refillPerMs = 1 / 300_000;
 
+/** Messages of one type and reason. */
 interface Group {
+  readonly type: EventType;
+  readonly reason: string;
   /** Different ones, oldest first. */
   messages: readonly string[];
   lastAt: Milliseconds;
 }
 
+/** An Event in the API. */
 interface Sent {
-  readonly name: string;
-  readonly firstTimestamp: string;
+  readonly group: Group;
+  /** Or `combined`. */
+  readonly message: string;
+  /** The end of its name. */
+  readonly nano: bigint;
+  readonly firstAt: Milliseconds;
   count: number;
+}
+
+/** What is known of one object, or one container. A kubelet has one for each of its pods, so it holds no text of its own. */
+interface Subject {
+  tokens: number;
+  at: Milliseconds;
+  groups: readonly Group[];
+  /** At most `burst`, the last used last. */
+  sent: readonly Sent[];
 }
 
 /** Decides, as upstream's correlator does, which observations become events of their own. Pure but for its bounded memory. */
 export class EventCorrelator {
-  private readonly groups = new BoundedMap<string, Group>(entriesMax);
-  private readonly sent = new BoundedMap<string, Sent>(entriesMax);
-  private readonly buckets = new BoundedMap<string, { tokens: number; at: Milliseconds }>(entriesMax);
+  private readonly subjects = new BoundedMap<string, Subject>(entriesMax);
+  /** Each reporter has its own part of a millisecond: two that tell of one object at once do not take the same name. */
+  private readonly ownNanos: bigint;
   private lastNano = 0n;
 
   constructor(
     private readonly component: string,
     private readonly hostName = '',
-  ) {}
+  ) {
+    this.ownNanos = BigInt([...component].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 900_000, 0));
+  }
 
   /** `undefined` where the object has had too many events lately. */
   correlate(observation: Observation): EventWrite | undefined {
-    if (!this.admit(observation)) return undefined;
-    const message = this.messageOf(observation);
-    const id = idOf(observation, message);
-    const at = formatTime(observation.at);
-    const known = this.sent.get(id);
-    if (known !== undefined) {
-      known.count++;
-      const body = { count: known.count, lastTimestamp: at, message };
-      const event = this.eventOf(observation, message, known.name, known.firstTimestamp, known.count);
-      return { write: 'patch', id, name: known.name, body, event };
-    }
-    const name = this.nameOf(observation);
-    this.sent.set(id, { name, firstTimestamp: at, count: 1 });
-    return { write: 'create', id, event: this.eventOf(observation, message, name, at, 1) };
+    const { object, at } = observation;
+    const key = objectId(object);
+    const subject = this.subjects.useOrCreate(key, () => ({ tokens: burst, at, groups: [], sent: [] }));
+    if (!admit(subject, at)) return undefined;
+    const group = groupOf(subject, observation);
+    const text = interned(observation.message);
+    const isCombined = isOneOfMany(group, text, at);
+    const message = isCombined ? `(combined from similar events): ${text}` : text;
+    const sent = this.sentAs(subject, group, isCombined ? combined : text, at);
+    sent.count++;
+    const [id, name] = [`${key}\n${sent.nano}`, `${object.name ?? ''}.${sent.nano.toString(16)}`];
+    const event = this.eventOf(observation, message, name, formatTime(sent.firstAt), sent.count);
+    if (sent.count === 1) return { write: 'create', id, event };
+    return { write: 'patch', id, name, body: { count: sent.count, lastTimestamp: formatTime(at), message }, event };
   }
 
   /** The event behind `id` was not stored: the next one like it is new. */
   forget(id: string): void {
-    this.sent.delete(id);
+    const cut = id.lastIndexOf('\n');
+    const subject = this.subjects.get(id.slice(0, cut));
+    if (subject) subject.sent = subject.sent.filter(({ nano }) => String(nano) !== id.slice(cut + 1));
   }
 
-  private admit({ object, at }: Observation): boolean {
-    const id = objectId(object);
-    const bucket = this.buckets.get(id) ?? { tokens: burst, at };
-    const tokens = Math.min(burst, bucket.tokens + (at - bucket.at) * refillPerMs);
-    this.buckets.set(id, { tokens: tokens >= 1 ? tokens - 1 : tokens, at });
-    return tokens >= 1;
-  }
-
-  private messageOf({ object, type, reason, message, at }: Observation): string {
-    const id = [objectId(object), type, reason].join('\n');
-    const group = this.groups.get(id);
-    const fresh = group === undefined || at - group.lastAt > similarInterval;
-    const current: Group = fresh ? { messages: [], lastAt: at } : group;
-    current.lastAt = at;
-    if (!current.messages.includes(message)) current.messages = current.messages.concat(message);
-    this.groups.set(id, current);
-    if (current.messages.length < similarMax) return message;
-    current.messages = current.messages.slice(1);
-    return `(combined from similar events): ${message}`;
+  private sentAs(subject: Subject, group: Group, message: string, at: Milliseconds): Sent {
+    const known = subject.sent.find((one) => one.group === group && one.message === message);
+    const sent = known ?? { group, message, nano: this.nextNano(at), firstAt: at, count: 0 };
+    subject.sent = subject.sent
+      .filter((other) => other !== sent)
+      .slice(1 - burst)
+      .concat(sent);
+    return sent;
   }
 
   private eventOf(
@@ -123,19 +135,36 @@ export class EventCorrelator {
     };
   }
 
-  /** `<object>.<nanoseconds in hex>`; never twice the same here. */
-  private nameOf({ object, at }: Observation): string {
-    // Each reporter has its own part of a millisecond: two that tell of one object at once do not take the same name.
-    const part = [...this.component].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 900_000, 0);
-    const nano = BigInt(Math.trunc(at)) * 1_000_000n + BigInt(part);
+  /** Never twice the same here. */
+  private nextNano(at: Milliseconds): bigint {
+    const nano = BigInt(Math.trunc(at)) * 1_000_000n + this.ownNanos;
     this.lastNano = nano > this.lastNano ? nano : this.lastNano + 1n;
-    return `${object.name ?? ''}.${this.lastNano.toString(16)}`;
+    return this.lastNano;
   }
 }
 
-function idOf({ object, type, reason }: Observation, message: string): string {
-  const text = message.startsWith('(combined from similar events)') ? '(combined)' : message;
-  return [objectId(object), type, reason, text].join('\n');
+function admit(subject: Subject, at: Milliseconds): boolean {
+  const tokens = Math.min(burst, subject.tokens + (at - subject.at) * refillPerMs);
+  subject.tokens = tokens >= 1 ? tokens - 1 : tokens;
+  subject.at = at;
+  return tokens >= 1;
+}
+
+function groupOf(subject: Subject, { type, reason, at }: Observation): Group {
+  const known = subject.groups.find((group) => group.type === type && group.reason === reason);
+  const group = known ?? { type, reason, messages: [], lastAt: at };
+  if (known === undefined) subject.groups = subject.groups.slice(1 - burst).concat(group);
+  return group;
+}
+
+/** Notes the message. True if it is to be combined with those before. */
+function isOneOfMany(group: Group, message: string, at: Milliseconds): boolean {
+  if (at - group.lastAt > similarInterval) group.messages = [];
+  group.lastAt = at;
+  if (!group.messages.includes(message)) group.messages = group.messages.concat(message);
+  if (group.messages.length < similarMax) return false;
+  group.messages = group.messages.slice(1);
+  return true;
 }
 
 function objectId({ kind, namespace, name, uid, apiVersion, fieldPath }: ObjectReference): string {
