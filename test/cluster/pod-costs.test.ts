@@ -17,7 +17,7 @@ describe('each pod of a Deployment of 1,000 on 100 simulated nodes', () => {
   it.each([
     ['parsedBytes', 25_000],
     ['promises', 1_000],
-    ['retainedBytes', 80_000],
+    ['retainedBytes', 70_000],
   ])('costs no more %s than %i', (name, limit) => {
     expect(costs[name]).toBeGreaterThan(0);
     expect(costs[name]).toBeLessThanOrEqual(limit);

@@ -1,3 +1,4 @@
+import { withSharedResults } from '@orrery/client';
 import type { HealthCheck, Manager } from '@orrery/service';
 import { readNodePolicy } from './configuration/node-policy.ts';
 import type { KubeletConfig } from './kubelet-config.ts';
@@ -42,7 +43,8 @@ export class Kubelet implements HealthCheck {
   private async connect(): Promise<NodeBase> {
     const { config, caches, runtime } = this;
     const { cluster, informers, metrics, startup } = this.manager;
-    const { api, host } = cluster;
+    const { host } = cluster;
+    const api = withSharedResults(cluster.api);
     const policy = readNodePolicy(config.configuration);
     const cri = await runtime.open();
     const machine = config.machine ?? (await hostMachine(config));

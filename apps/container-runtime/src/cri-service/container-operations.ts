@@ -1,17 +1,27 @@
 import { type Annotations, parseJson, simulationUpdateKey } from '@orrery/api/simulation';
 import { CriError, containerEventTypes, signalName } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
-import { errorMessage, type Milliseconds } from '@orrery/runtime';
+import { errorMessage, interned, type Milliseconds } from '@orrery/runtime';
 import { checkContainer } from './container-checks.ts';
 import { containerMatches } from './filters.ts';
-import { type ContainerExit, type ContainerRecord, containerName, type SandboxRecord } from './records.ts';
+import {
+  type ContainerExit,
+  type ContainerRecord,
+  type CreatedContainer,
+  containerName,
+  type SandboxRecord,
+} from './records.ts';
 import { emitEvent, newId, nowNanoseconds, type RuntimeContext } from './runtime-context.ts';
 import type { ContainerPlan } from './runtime-driver.ts';
+import { SharedParts } from './shared-parts.ts';
 import { toContainer, toContainerStatus } from './status-messages.ts';
 
 /** As containerd reports a container whose process could not be started. */
 const startFailedExitCode = 128;
 const checkpointTimeout: Milliseconds = 120_000;
+/** For all simulated nodes of a process. */
+const configs = new SharedParts<cri.ContainerConfig>();
+const results = new SharedParts<CreatedContainer>();
 
 /** Containers: created → running → exited → removed. */
 export class ContainerOperations {
@@ -45,17 +55,17 @@ export class ContainerOperations {
     const plan: ContainerPlan = {
       id: newId(host),
       sandboxId: sandbox.id,
-      config,
+      config: driver.durable ? config : configs.of(config),
       createdAt: nowNanoseconds(host),
-      logPath: logDirectory && config.logPath ? `${logDirectory}/${config.logPath}` : '',
+      logPath: logDirectory && config.logPath ? interned(`${logDirectory}/${config.logPath}`) : '',
     };
     const created = await driver.createContainer(plan, sandbox, sandboxConfig?.annotations);
     await records.saveContainer({
       ...plan,
-      ...created,
+      ...(driver.durable ? created : results.of(created)),
       stopSignal: signalName(config.stopSignal) ?? created.stopSignal,
       lifecycle: { phase: 'created' },
-      resources: config.linux?.resources,
+      resources: plan.config.linux?.resources,
     });
     emitEvent(this.context, plan.id, sandbox.id, containerEventTypes.created);
     return { containerId: plan.id };
@@ -187,14 +197,13 @@ export class ContainerOperations {
   }
 
   private awaitEnd(container: ContainerRecord): void {
-    const ending = this.context.driver
-      .waitContainer(container)
-      .then((exit) => this.recordEnd(container, exit))
-      .catch((error: unknown) => {
-        this.context.host.logger.error('container end could not be recorded', { container: container.id, error });
-      })
-      .finally(() => this.endings.delete(container.id));
-    this.endings.set(container.id, ending);
+    const record = (exit: ContainerExit) =>
+      this.recordEnd(container, exit).then(() => void this.endings.delete(container.id), fail);
+    const fail = (error: unknown): void => {
+      this.context.host.logger.error('container end could not be recorded', { container: container.id, error });
+      this.endings.delete(container.id);
+    };
+    this.endings.set(container.id, this.context.driver.waitContainer(container).then(record, fail));
   }
 
   private async recordEnd(container: ContainerRecord, exit: ContainerExit): Promise<void> {

@@ -1,3 +1,5 @@
+import { interned } from '@orrery/runtime';
+
 /** Finds records by something that does not change in their life. Records without it are in no group. */
 export class RecordIndex<T extends { readonly id: string }> {
   /** Nearly all groups have one or two records. */
@@ -16,7 +18,7 @@ export class RecordIndex<T extends { readonly id: string }> {
     if (key === undefined) return;
     const group = this.groups.get(key) ?? [];
     const at = group.findIndex(({ id }) => id === record.id);
-    this.groups.set(key, at < 0 ? group.concat([record]) : group.with(at, record));
+    this.groups.set(interned(key), at < 0 ? group.concat([record]) : group.with(at, record));
   }
 
   remove(record: T): void {

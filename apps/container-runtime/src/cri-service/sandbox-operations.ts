@@ -5,7 +5,11 @@ import type { ContainerOperations } from './container-operations.ts';
 import { sandboxMatches } from './filters.ts';
 import { type SandboxRecord, sandboxName } from './records.ts';
 import { emitEvent, newId, nowNanoseconds, type RuntimeContext } from './runtime-context.ts';
+import { SharedParts } from './shared-parts.ts';
 import { toContainerStatus, toSandbox, toSandboxStatus } from './status-messages.ts';
+
+/** For all simulated nodes of a process. */
+const configs = new SharedParts<cri.PodSandboxConfig>();
 
 /** Pod sandboxes: made ready, stopped, removed. */
 export class SandboxOperations {
@@ -35,7 +39,7 @@ export class SandboxOperations {
     this.mustBeFree(config);
     const sandbox: SandboxRecord = {
       id: newId(host),
-      config,
+      config: driver.durable ? config : configs.of(config),
       runtimeHandler,
       createdAt: nowNanoseconds(host),
       phase: 'creating',

@@ -13,13 +13,17 @@ import type { ShellWorld, Stream } from './shell/shell-world.ts';
 import { SimulatedInput } from './simulated-input.ts';
 import type { SimulatedLog } from './simulated-log.ts';
 
+const none: readonly never[] = [];
+
 /** A container that only pretends: timers and log lines, no process. */
 export class SimulatedContainer {
   startedAt: Nanoseconds = 0n;
-  private readonly over = new AbortController();
+  private hasEnded = false;
+  /** Created for the first command that runs. */
+  private over: AbortController | undefined;
   private readonly exit = Promise.withResolvers<ContainerExit>();
-  private readonly timers = new Set<Timer>();
-  private readonly watchers = new Set<(stream: 'stdout' | 'stderr', bytes: Uint8Array) => void>();
+  private timers: readonly Timer[] = none;
+  private watchers: readonly ((stream: 'stdout' | 'stderr', bytes: Uint8Array) => void)[] = none;
   /** Undefined: the program finds its input at its end. */
   private readonly input: SimulatedInput | undefined;
   private startedMs: number | undefined;
@@ -55,6 +59,12 @@ export class SimulatedContainer {
     return hasBegun(this.script.readinessAfter, this.ranFor);
   }
 
+  private get endSignal(): AbortSignal {
+    this.over ??= new AbortController();
+    if (this.hasEnded) this.over.abort();
+    return this.over.signal;
+  }
+
   private get ranFor(): number {
     return this.host.clock.now() - (this.startedMs ?? 0);
   }
@@ -65,7 +75,7 @@ export class SimulatedContainer {
   }
 
   get running(): boolean {
-    return this.startedMs !== undefined && !this.over.signal.aborted;
+    return this.startedMs !== undefined && !this.hasEnded;
   }
 
   async start(): Promise<void> {
@@ -122,7 +132,7 @@ export class SimulatedContainer {
       input: io.stdin,
       write,
       timers: this.host.timers,
-      until: AbortSignal.any([signal, this.over.signal]),
+      until: AbortSignal.any([signal, this.endSignal]),
     });
     if (outcome !== 'healthy') return outcome ?? 137;
     // Only for people: a program that reads the output gets none.
@@ -136,14 +146,14 @@ export class SimulatedContainer {
     const watcher = (stream: 'stdout' | 'stderr', bytes: Uint8Array) => {
       void (stream === 'stdout' ? io.stdout?.(bytes) : io.stderr?.(bytes));
     };
-    this.watchers.add(watcher);
+    this.watchers = [...this.watchers, watcher];
     try {
       const sent = io.stdin && this.input?.take(io.stdin);
       const echoed = () => new Promise<void>((resolve) => this.host.timers.soon(resolve));
       const afterInput = async () => void (await (endsWithInput(io, this.record.config) ? echoed() : this.ended));
       await Promise.race([this.ended, aborted(signal), ...(sent ? [sent.then(afterInput)] : [])]);
     } finally {
-      this.watchers.delete(watcher);
+      this.watchers = this.watchers.filter((other) => other !== watcher);
     }
   }
 
@@ -194,7 +204,7 @@ export class SimulatedContainer {
         input: this.input?.chunks,
         write: async (to, bytes) => this.write(to, bytes),
         timers: this.host.timers,
-        until: this.over.signal,
+        until: this.endSignal,
       },
     );
     if (outcome === undefined) return;
@@ -236,7 +246,7 @@ export class SimulatedContainer {
     this.logTimer = this.host.timers.every(logEvery, () => {
       this.write('stdout', encode(`${logLines[next++ % logLines.length] ?? ''}\n`));
     });
-    this.timers.add(this.logTimer);
+    this.timers = [...this.timers, this.logTimer];
   }
 
   private write(stream: 'stdout' | 'stderr', bytes: Uint8Array): void {
@@ -246,16 +256,17 @@ export class SimulatedContainer {
 
   private later(delay: number, act: () => void): Timer {
     const timer = this.host.timers.after(delay, act);
-    this.timers.add(timer);
+    this.timers = [...this.timers, timer];
     return timer;
   }
 
   private end(exitCode: number, oomKilled = this.script.oomKilled && exitCode !== 0): void {
-    if (this.over.signal.aborted) return;
-    this.over.abort();
+    if (this.hasEnded) return;
+    this.hasEnded = true;
+    this.over?.abort();
     this.input?.end();
     for (const timer of this.timers) timer.cancel();
-    this.timers.clear();
+    this.timers = none;
     const exit: ContainerExit = {
       finishedAt: nowNanoseconds(this.host),
       exitCode: oomKilled ? 137 : exitCode,

@@ -1,7 +1,7 @@
-import { type Annotations, findHttpResponse, readContainerScript, simulatedRuntimeName } from '@orrery/api/simulation';
+import { type Annotations, readContainerScript, simulatedRuntimeName } from '@orrery/api/simulation';
 import { CriError, namespaceModes } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
-import type { Host, InterfaceCounters } from '@orrery/runtime';
+import { type Host, type InterfaceCounters, interned } from '@orrery/runtime';
 import type { ContainerExit, ContainerRecord, CreatedContainer, SandboxRecord } from '../cri-service/records.ts';
 import type {
   ContainerPlan,
@@ -15,18 +15,13 @@ import { defaultHandlers, wellKnownRuntimes } from '../cri-service/runtime-handl
 import { type HostFolder, pathOnDisk } from './host-folder.ts';
 import { PodAddressPool } from './pod-address-pool.ts';
 import { PodNetworkView } from './pod-network-view.ts';
+import { allAnswer, SandboxOnNetwork, scriptedResponse } from './sandbox-on-network.ts';
 import { SimulatedContainer } from './simulated-container.ts';
 import { hostnameOf, type PodEffects, SimulatedFiles } from './simulated-files.ts';
 import { serveHttp } from './simulated-http.ts';
 import { SimulatedImages, simulatedUser } from './simulated-images.ts';
 import { SimulatedLog } from './simulated-log.ts';
-import {
-  ConnectionRefusedError,
-  responseOf,
-  type SimulatedNetwork,
-  type SimulatedPod,
-  type SimulatedService,
-} from './simulated-network.ts';
+import { ConnectionRefusedError, type SimulatedNetwork, type SimulatedService } from './simulated-network.ts';
 
 export interface SimulatedDriverOptions {
   /** Of this node; `undefined` until the control plane says it through CRI. */
@@ -55,7 +50,7 @@ export class SimulatedDriver implements RuntimeDriver {
   readonly handlers = handlers;
   readonly images: SimulatedImages;
   private readonly containers = new Map<string, SimulatedContainer>();
-  private readonly containersOfSandbox = new Map<string, Set<string>>();
+  private readonly containersOfSandbox = new Map<string, readonly string[]>();
   private readonly podEffects = new Map<string, PodEffects>();
   private addresses: PodAddressPool | undefined;
 
@@ -90,12 +85,7 @@ export class SimulatedDriver implements RuntimeDriver {
       throw new CriError('unknown', 'failed to setup network for sandbox: no pod CIDR has been assigned to this node');
     }
     const ip = this.addresses.take();
-    this.options.network.join(ip, {
-      hostname: hostnameOf(sandbox),
-      namespace: sandbox.config.metadata?.namespace ?? '',
-      labels: sandbox.config.labels,
-      ...this.podOf(sandbox.id),
-    });
+    this.options.network.join(ip, new SandboxOnNetwork(sandbox, this.runningIn));
     return { ips: this.addresses.inEachFamily(ip) };
   }
 
@@ -131,8 +121,7 @@ export class SimulatedDriver implements RuntimeDriver {
     const files = new SimulatedFiles(plan.config.mounts, sandbox, this.options.volumes, effects);
     const world = { hostname: hostnameOf(sandbox), files, network: this.networkOf(sandbox) };
     this.containers.set(plan.id, new SimulatedContainer(this.host, plan, script, world, this.openLog(plan.logPath)));
-    const siblings = this.containersOfSandbox.get(sandbox.id) ?? new Set();
-    this.containersOfSandbox.set(sandbox.id, siblings.add(plan.id));
+    this.containersOfSandbox.set(sandbox.id, (this.containersOfSandbox.get(sandbox.id) ?? []).concat(plan.id));
     const context = plan.config.linux?.securityContext;
     return {
       imageId: image.id,
@@ -155,7 +144,7 @@ export class SimulatedDriver implements RuntimeDriver {
     return { startedAt: simulated.startedAt };
   }
 
-  async waitContainer(container: ContainerRecord): Promise<ContainerExit> {
+  waitContainer(container: ContainerRecord): Promise<ContainerExit> {
     return this.container(container).ended;
   }
 
@@ -165,7 +154,13 @@ export class SimulatedDriver implements RuntimeDriver {
 
   async removeContainer({ id }: Pick<ContainerRecord, 'id'>): Promise<void> {
     this.containers.delete(id);
-    for (const siblings of this.containersOfSandbox.values()) siblings.delete(id);
+    for (const [sandboxId, siblings] of this.containersOfSandbox) {
+      if (siblings.includes(id))
+        this.containersOfSandbox.set(
+          sandboxId,
+          siblings.filter((other) => other !== id),
+        );
+    }
   }
 
   async updateContainerResources(container: ContainerRecord, resources: cri.LinuxContainerResources): Promise<void> {
@@ -210,10 +205,10 @@ export class SimulatedDriver implements RuntimeDriver {
     const [program, port, path] = command.argv;
     if (program !== 'simulated-probe') return this.container(container).exec(command, io, signal);
     // How a kubelet in another process probes: see "simulated-probe" in the README.
-    const pod = this.podOf(container.sandboxId);
-    if (!pod.answers()) return 1;
+    const running = this.runningIn(container.sandboxId);
+    if (!allAnswer(running)) return 1;
     if (path === undefined) return 0;
-    const { status } = responseOf({ ...pod, hostname: '' }, { method: 'GET', port: Number(port), path });
+    const { status = 200 } = scriptedResponse(running, { method: 'GET', port: Number(port), path }) ?? {};
     await io.stdout?.(new TextEncoder().encode(`${status}`));
     return 0;
   }
@@ -238,23 +233,10 @@ export class SimulatedDriver implements RuntimeDriver {
     );
   }
 
-  /** How the containers that run in a sandbox look from the network. */
-  private podOf(sandboxId: string): Omit<SimulatedPod, 'hostname'> {
-    const running = () =>
-      [...(this.containersOfSandbox.get(sandboxId) ?? [])]
-        .flatMap((id) => this.containers.get(id) ?? [])
-        .filter((container) => container.running);
-    return {
-      answers: () => !this.host.death?.aborted && running().length > 0 && running().every(({ answers }) => answers),
-      isReady: () => running().every(({ isReady }) => isReady),
-      respond: (request) =>
-        findHttpResponse(
-          running().flatMap(({ script }) => script.http),
-          request,
-        ),
-      portNamed: (name) => running().flatMap((container) => container.portNamed(name) ?? [])[0],
-    };
-  }
+  private readonly runningIn = (sandboxId: string): SimulatedContainer[] =>
+    (this.containersOfSandbox.get(sandboxId) ?? [])
+      .flatMap((id) => this.containers.get(id) ?? [])
+      .filter((container) => container.running && !this.host.death?.aborted);
 
   private container({ id }: Pick<ContainerRecord, 'id'>): SimulatedContainer {
     const container = this.containers.get(id);
@@ -267,6 +249,6 @@ export class SimulatedDriver implements RuntimeDriver {
     const path = logs && pathOnDisk(logs, logPath);
     return path === undefined
       ? undefined
-      : new SimulatedLog(logs?.disk as HostFolder['disk'], path, this.host.clock, this.host.logger);
+      : new SimulatedLog(logs?.disk as HostFolder['disk'], interned(path), this.host.clock, this.host.logger);
   }
 }

@@ -1,7 +1,7 @@
 import type { Container, Pod } from '@orrery/api/objects';
 import { type Cri, CriError, describeCriError } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
-import { type Clock, errorMessage, type Milliseconds, type RecordedSpan } from '@orrery/runtime';
+import { type Clock, errorMessage, type Milliseconds, type RecordedSpan, SmallMap } from '@orrery/runtime';
 import { imageSpec } from '../cri/cri-values.ts';
 import type { PodEvents } from '../events/pod-events.ts';
 import { afterRetry, type BackOffEntry, imagePullLimits, retryAt } from '../pod-lifecycle/restart-back-off.ts';
@@ -33,7 +33,7 @@ const settleDelay: Milliseconds = 1_000;
 /** Brings images to the node for all its pods; at most `parallelMax` pulls run at once, the rest wait in order. */
 export class ImagePuller {
   /** By pod uid, then by image. */
-  private readonly pulls = new Map<string, Map<string, Pull>>();
+  private readonly pulls = new Map<string, SmallMap<string, Pull>>();
   private readonly queue: (() => Promise<void>)[] = [];
   private active = 0;
 
@@ -61,7 +61,7 @@ export class ImagePuller {
     }
     const image = withDefaultTag(container.image ?? '');
     const policy = container.imagePullPolicy ?? (image.endsWith(':latest') ? 'Always' : 'IfNotPresent');
-    const ofPod = this.pulls.get(pod.metadata.uid) ?? new Map<string, Pull>();
+    const ofPod = this.pulls.get(pod.metadata.uid) ?? new SmallMap<string, Pull>();
     this.pulls.set(pod.metadata.uid, ofPod);
     const pull = ofPod.get(image);
     if (pull && pull.outcome === undefined) return { kind: 'pulling' };
@@ -124,7 +124,7 @@ export class ImagePuller {
     container: Container,
     image: string,
     sandbox: cri.PodSandboxConfig,
-    ofPod: Map<string, Pull>,
+    ofPod: SmallMap<string, Pull>,
     ended: (hasFailed: boolean) => void,
   ): void {
     const pull: Pull = { outcome: undefined, backOff: ofPod.get(image)?.backOff, isTold: false };

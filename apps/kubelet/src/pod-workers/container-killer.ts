@@ -1,6 +1,6 @@
 import type { Container, Pod } from '@orrery/api/objects';
 import { isCriNotFound } from '@orrery/cri';
-import { errorMessage, type Milliseconds } from '@orrery/runtime';
+import { errorMessage, type Milliseconds, SmallMap } from '@orrery/runtime';
 import type { RuntimeContainer } from '../pod-lifecycle/runtime-pod.ts';
 import { runHook } from './lifecycle-hook.ts';
 import type { NodeContext } from './node-context.ts';
@@ -32,7 +32,7 @@ const retryDelay: Milliseconds = 500;
 /** Stops containers of one pod without making its worker wait: preStop hook, SIGTERM, grace period, SIGKILL. */
 export class ContainerKiller {
   /** By container id, until the container has ended. */
-  private readonly kills = new Map<string, Kill>();
+  private readonly kills = new SmallMap<string, Kill>();
 
   /** `wake` asks for a sync, at once or after a delay. */
   constructor(

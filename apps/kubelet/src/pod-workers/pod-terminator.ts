@@ -1,7 +1,7 @@
 import { isConflict, isNotFound, Pod } from '@orrery/api/objects';
 import { type ApiClient, withCause } from '@orrery/client';
 import { isCriNotFound } from '@orrery/cri';
-import { awaited, type Task } from '@orrery/runtime';
+import { awaited, SmallMap, type Task } from '@orrery/runtime';
 import { findContainer, initContainersOf, isSidecar } from '../pod-lifecycle/pod-shape.ts';
 import {
   type RuntimeContainer,
@@ -20,7 +20,7 @@ const endedRunsKept = 1;
 /** Takes a pod off the node, step by step; every step may be repeated. */
 export class PodTerminator {
   /** Sandboxes that this kubelet has stopped, until they are removed. */
-  private readonly stopped = new Set<string>();
+  private readonly stopped = new SmallMap<string, true>();
 
   constructor(
     private readonly context: NodeContext,
@@ -94,7 +94,7 @@ export class PodTerminator {
   private async stopSandbox({ id, ready }: RuntimeSandbox): Promise<void> {
     if (!ready && this.stopped.has(id)) return;
     await ignoreMissing(this.context.cri.stopPodSandbox({ podSandboxId: id }));
-    this.stopped.add(id);
+    this.stopped.set(id, true);
   }
 
   private async removeSandbox(sandbox: RuntimeSandbox): Promise<void> {

@@ -69,7 +69,8 @@ export class PodWorker {
   private latest: Pod;
   private pendingResize: ResizeNote | undefined;
   private isAdmitted: boolean;
-  private readonly ended = Promise.withResolvers<void>();
+  /** Created for those who wait for the pod's end. */
+  private ended: PromiseWithResolvers<void> | 'ended' | undefined;
   private readonly marks = new RunMarks();
   private readonly resizer: PodResizer;
   private readonly killer: ContainerKiller;
@@ -137,6 +138,7 @@ export class PodWorker {
   /** A newer state of the pod's object. */
   update(pod: Pod): void {
     const needsSync = !this.hasSynced || this.isEnding || hasNews(this.latest, pod);
+    if (!needsSync && !this.running && this.pod === this.latest) this.replaceVersion(pod);
     this.latest = pod;
     this.context.statuses.observe(pod);
     if (needsSync) this.wake();
@@ -154,7 +156,8 @@ export class PodWorker {
   fail(failure: PodFailure): Promise<void> {
     if (!this.isOver) this.failure = failure;
     this.wake();
-    return this.ended.promise;
+    this.ended ??= Promise.withResolvers();
+    return this.ended === 'ended' ? Promise.resolve() : this.ended.promise;
   }
 
   /** Removes the containers and logs of a pod that has ended; its status stays. */
@@ -173,7 +176,7 @@ export class PodWorker {
   async stop(): Promise<void> {
     this.stopped = true;
     this.alarm.stop();
-    this.ended.resolve();
+    this.markEnded();
     this.probes.stop();
     await this.running;
     this.starter.stop();
@@ -440,7 +443,7 @@ export class PodWorker {
     const isLeaving = this.isGone || isTerminating(pod);
     // An evicted pod gives back its disk too.
     if (isLeaving || this.failure?.reason === 'Evicted') await this.terminator.removeFromNode(pod, runtime);
-    this.ended.resolve();
+    this.markEnded();
     if (!isLeaving) return;
     if (!this.isGone) {
       await statuses.flushed(pod.metadata.uid);
@@ -451,6 +454,19 @@ export class PodWorker {
     reader.forget(pod.metadata.uid);
     this.context.images.forget(pod.metadata.uid);
     this.links.finished();
+  }
+
+  /** With one that differs only in its status, so that the older can be freed. */
+  private replaceVersion(pod: Pod): void {
+    this.pod = pod;
+    this.resizer.aimAt(pod);
+    this.links.allocations.replace(pod);
+    this.context.volumes.replace(pod);
+  }
+
+  private markEnded(): void {
+    if (this.ended !== 'ended') this.ended?.resolve();
+    this.ended = 'ended';
   }
 
   private keepProbes(runtime: RuntimePod): void {

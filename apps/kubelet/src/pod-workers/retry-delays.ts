@@ -1,11 +1,11 @@
-import { backoffDelay, type Milliseconds } from '@orrery/runtime';
+import { backoffDelay, type Milliseconds, SmallMap } from '@orrery/runtime';
 
 const delayMin: Milliseconds = 500;
 const delayMax: Milliseconds = 10_000;
 
 /** How long to wait before a step that failed is tried again: longer with every failure in a row. */
 export class RetryDelays<Step extends string> {
-  private readonly failures = new Map<Step, number>();
+  private readonly failures = new SmallMap<Step, number>();
 
   failed(step: Step): Milliseconds {
     const failures = (this.failures.get(step) ?? 0) + 1;

@@ -1,4 +1,4 @@
-import { backoffDelay, type Milliseconds } from '@orrery/runtime';
+import { backoffDelay, type Milliseconds, SmallMap } from '@orrery/runtime';
 import type { WaitingReason } from '../pod-lifecycle/container-statuses.ts';
 import type { BackOffEntry } from '../pod-lifecycle/restart-back-off.ts';
 
@@ -9,10 +9,10 @@ const retryMax: Milliseconds = 10_000;
 /** What a pod's worker remembers of its containers' starts, by container name. Lost with the worker: then every container starts afresh. */
 export class StartAttempts {
   /** Why containers that are due do not run; the words of their status. */
-  readonly waiting = new Map<string, WaitingReason>();
-  readonly backOffs = new Map<string, BackOffEntry>();
-  private readonly notBefore = new Map<string, Milliseconds>();
-  private readonly failedInARow = new Map<string, number>();
+  readonly waiting = new SmallMap<string, WaitingReason>();
+  readonly backOffs = new SmallMap<string, BackOffEntry>();
+  private readonly notBefore = new SmallMap<string, Milliseconds>();
+  private readonly failedInARow = new SmallMap<string, number>();
 
   /** Takes over what a plan says of containers that back off; the result names those that have begun to. */
   backingOff(waiting: ReadonlyMap<string, WaitingReason>): string[] {

@@ -51,7 +51,7 @@ export class StatusWriter {
     const isNew = !meansTheSame(status, entry.wanted);
     if (isNew) entry.isSent = !entry.isSent && meansTheSame(status, entry.sent);
     if (isNew || entry.isSent) entry.cause = cause;
-    entry.wanted = status;
+    if (isNew) entry.wanted = status;
     this.write(entry);
   }
 
@@ -70,7 +70,10 @@ export class StatusWriter {
   /** Takes note of the pod as the server has it, and writes again where somebody else has changed a condition of this kubelet's. */
   observe(pod: Pod, uid = pod.metadata.uid): void {
     const entry = this.entries.get(uid);
-    if (!entry || entry.writing || Number(pod.metadata.resourceVersion) <= entry.written) return;
+    if (!entry) return;
+    entry.pod = pod.metadata.uid === entry.pod.metadata.uid ? pod : entry.pod;
+    share(entry);
+    if (entry.writing || Number(pod.metadata.resourceVersion) <= entry.written) return;
     if (sameOwnConditions(pod.status, entry.sent)) return;
     entry.sent = pod.status;
     entry.isSent = meansTheSame(entry.wanted, entry.sent);
@@ -136,6 +139,7 @@ export class StatusWriter {
         entry.written = Number(written.metadata.resourceVersion);
         entry.sent = status;
         entry.isSent = meansTheSame(entry.wanted, status);
+        share(entry);
       } catch (error) {
         if (isNotFound(error)) return;
         this.logger.warn('pod status not written', { pod: name, namespace, error });
@@ -144,6 +148,14 @@ export class StatusWriter {
       }
     }
   }
+}
+
+/** The informer keeps the written status anyway: the entry needs no second copy. */
+function share(entry: Entry): void {
+  const { status, metadata } = entry.pod;
+  if (!entry.isSent || Number(metadata.resourceVersion) !== entry.written || !meansTheSame(status, entry.sent)) return;
+  entry.sent = status;
+  entry.wanted = status;
 }
 
 function sameOwnConditions(one: PodStatus, other: PodStatus): boolean {

@@ -1,5 +1,5 @@
 import type { Pod } from '@orrery/api/objects';
-import { awaited, type Task } from '@orrery/runtime';
+import { awaited, SmallMap, type Task } from '@orrery/runtime';
 import { readLogTail } from '../logs/log-tail.ts';
 import { findContainer } from '../pod-lifecycle/pod-shape.ts';
 import type { RuntimePod } from '../pod-lifecycle/runtime-pod.ts';
@@ -13,7 +13,7 @@ const logLinesMax = 80;
 
 /** What ended containers left as their last words. */
 export class TerminationMessages {
-  readonly byContainer = new Map<string, string>();
+  readonly byContainer = new SmallMap<string, string>();
 
   constructor(private readonly context: Pick<NodeContext, 'volumeDriver' | 'folders' | 'podLogs'>) {}
 

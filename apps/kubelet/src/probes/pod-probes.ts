@@ -1,6 +1,6 @@
 import type { Container, Pod } from '@orrery/api/objects';
 import { hasBegun } from '@orrery/api/simulation';
-import type { Timer } from '@orrery/runtime';
+import { SmallMap, type Timer } from '@orrery/runtime';
 import type { ProbeVerdicts } from '../pod-lifecycle/plan-pod.ts';
 import type { RuntimeContainer } from '../pod-lifecycle/runtime-pod.ts';
 import { ContainerProbes } from './container-probes.ts';
@@ -15,8 +15,8 @@ export interface RunningContainer {
 }
 
 /** The verdicts behind a status that an earlier kubelet has reported: a restart of the kubelet makes no container unready. */
-export function adoptedVerdicts({ status }: Pod): Map<string, ProbeVerdicts> {
-  const verdicts = new Map<string, ProbeVerdicts>();
+export function adoptedVerdicts({ status }: Pod): ReadonlyMap<string, ProbeVerdicts> {
+  const verdicts = new SmallMap<string, ProbeVerdicts>();
   for (const { containerID, ready, started } of [
     ...(status.containerStatuses ?? []),
     ...(status.initContainerStatuses ?? []),
@@ -35,10 +35,10 @@ export function adoptedVerdicts({ status }: Pod): Map<string, ProbeVerdicts> {
 /** The probes of one pod's running containers. */
 export class PodProbes {
   /** By container id: a restarted container begins anew. */
-  private readonly containers = new Map<string, ContainerProbes>();
+  private readonly containers = new SmallMap<string, ContainerProbes>();
   private pod: Pod | undefined;
   /** Ids of simulated containers that a rule keeps unready, with the timer of when that ends. */
-  private readonly heldUnready = new Map<string, Timer | undefined>();
+  private readonly heldUnready = new SmallMap<string, Timer | undefined>();
 
   /** `changed` is called when a verdict changes. */
   constructor(

@@ -45,6 +45,13 @@ export class PodAllocations {
     return { pod: allocation?.pending ? withSizeOf(pod, allocation.granted) : pod, pending: allocation?.pending };
   }
 
+  /** A version of the pod that differs from the last only in its status. */
+  replace(pod: Pod): void {
+    const allocation = this.allocations.get(pod.metadata.uid);
+    if (allocation && allocation.granted === allocation.wanted)
+      Object.assign(allocation, { granted: pod, wanted: pod });
+  }
+
   release(uid: string): void {
     this.context.hardware.release(uid);
     const allocation = this.allocations.get(uid);

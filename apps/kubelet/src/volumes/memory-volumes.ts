@@ -1,5 +1,5 @@
 import { MemoryPluginSockets, type PluginSockets } from '@orrery/grpc/plugins';
-import type { Disk } from '@orrery/runtime';
+import { type Disk, interned } from '@orrery/runtime';
 import type { FolderOptions, PathKind, PayloadFile, VolumeDriver } from './volume-driver.ts';
 
 /**
@@ -16,11 +16,11 @@ export class MemoryVolumes implements VolumeDriver {
   ) {}
 
   async makeFolder(path: string, _options?: FolderOptions): Promise<void> {
-    if (this.isOurs(path)) this.folders.add(path);
+    if (this.isOurs(path)) this.folders.add(interned(path));
   }
 
   async writePayload(folder: string, files: readonly PayloadFile[]): Promise<void> {
-    this.folders.add(folder);
+    this.folders.add(interned(folder));
     await this.disk.remove(this.onDisk(folder));
     for (const file of files) await this.disk.writeFile(this.onDisk(`${folder}/${file.path}`), file.data);
   }

@@ -1,3 +1,4 @@
+import type { Pod } from '@orrery/api/objects';
 import { type Eventually, runTask } from '@orrery/runtime';
 import type { MetricsRegistry } from '@orrery/service';
 import type { PluginHandler } from '../plugins/plugin-watcher.ts';
@@ -72,6 +73,11 @@ export class PodVolumes {
     const pod = this.pods.get(uid) ?? new VolumesOfPod(this.tools, this.plugins, this.operations);
     this.pods.set(uid, pod);
     return runTask(pod.setUp(context, wake));
+  }
+
+  /** A version of the pod that differs from the last only in its status. */
+  replace(pod: Pod): void {
+    this.pods.get(pod.metadata.uid)?.replace(pod);
   }
 
   /** Writes changed contents again, renews tokens and certificates, and grows volumes. Failures are told in events. */

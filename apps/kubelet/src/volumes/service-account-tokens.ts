@@ -1,6 +1,6 @@
 import { type Pod, ServiceAccount, type TokenRequestStatus } from '@orrery/api/objects';
 import type { ApiClient } from '@orrery/client';
-import { type Clock, type Milliseconds, parseTime } from '@orrery/runtime';
+import { type Clock, interned, type Milliseconds, parseTime, SmallMap } from '@orrery/runtime';
 
 interface CachedToken {
   readonly status: TokenRequestStatus;
@@ -18,7 +18,7 @@ const ageMax: Milliseconds = 24 * 3_600_000;
 /** Tokens for pods' projected volumes and CSI drivers, bound to the pod; asked for again when four fifths of their life are over. */
 export class ServiceAccountTokens {
   /** By pod uid, then by audience and lifetime. Entries go when the pod goes. */
-  private readonly cache = new Map<string, Map<string, CachedToken>>();
+  private readonly cache = new Map<string, SmallMap<string, CachedToken>>();
 
   constructor(
     private readonly api: ApiClient,
@@ -33,10 +33,11 @@ export class ServiceAccountTokens {
     const token = await this.request(pod, audience, expirationSeconds);
     const expiresAt = parseTime(token.status.expirationTimestamp ?? '') ?? now + expirationSeconds * 1000;
     const refreshAt = now + Math.min((expiresAt - now) * 0.8, ageMax);
-    const ofPod = this.cache.get(pod.metadata.uid) ?? new Map<string, CachedToken>();
-    ofPod.set(key, { status: token.status, refreshAt });
-    this.cache.set(pod.metadata.uid, ofPod);
-    return token.status;
+    const ofPod = this.cache.get(pod.metadata.uid) ?? new SmallMap<string, CachedToken>();
+    // A simulated node's disk keeps the same text.
+    const status = { ...token.status, token: interned(token.status.token ?? '') };
+    this.cache.set(pod.metadata.uid, ofPod.set(interned(key), { status, refreshAt }));
+    return status;
   }
 
   forget(podUid: string): void {

@@ -75,7 +75,10 @@ export interface VolumeTools {
 }
 
 /** For the sources that a pod may name itself or through a claim. */
-export function sourcesOf({ volume, claimed }: VolumeOrder): Volume | PersistentVolume['spec'] {
+export function sourcesOf({
+  volume,
+  claimed,
+}: Pick<VolumeOrder, 'volume' | 'claimed'>): Volume | PersistentVolume['spec'] {
   return claimed?.volume.spec ?? volume;
 }
 

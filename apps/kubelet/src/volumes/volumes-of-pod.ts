@@ -1,6 +1,6 @@
 import { deepEqual, type Pod, type Volume } from '@orrery/api/objects';
 import { describeGrpcError } from '@orrery/grpc/plugins';
-import { awaited, formatTime, type Milliseconds, type Task } from '@orrery/runtime';
+import { awaited, formatTime, type Milliseconds, SmallMap, type Task } from '@orrery/runtime';
 import { ClaimedVolumes } from './claimed-volumes.ts';
 import type { VolumeUsage } from './mounter.ts';
 import type { StorageOperations } from './storage-operations.ts';
@@ -30,18 +30,23 @@ export interface VolumeCount {
   readonly isSetUp: boolean;
 }
 
+interface MadeVolume extends Pick<VolumeOrder, 'volume' | 'claimed'> {
+  readonly plugin: VolumePlugin;
+}
+
 /** Less than the time between two refreshes, so that each of them measures. */
 const statsAgeMax: Milliseconds = 50_000;
 
 /** The volumes of one pod, one round of work at a time. Failures become events. */
 export class VolumesOfPod {
-  private readonly ready = new Map<string, ReadyVolume>();
-  private readonly made = new Map<string, { readonly plugin: VolumePlugin; readonly order: VolumeOrder }>();
+  private readonly ready = new SmallMap<string, ReadyVolume>();
+  private readonly made = new SmallMap<string, MadeVolume>();
   /** The plugin's name for each volume whose set-up has been tried. */
-  private readonly tried = new Map<string, string>();
-  private readonly measured = new Map<string, VolumeStats>();
-  private readonly ending = new AbortController();
-  private pod: Pod | undefined;
+  private readonly tried = new SmallMap<string, string>();
+  private readonly measured = new SmallMap<string, VolumeStats>();
+  /** Of the round that is under way; aborted for good by `end`. */
+  private ending: AbortController | undefined;
+  private context: PodContext | undefined;
   private round: Promise<void> | undefined;
   private measureAt: Milliseconds = 0;
   /** Set while the pod lacks a volume. */
@@ -70,14 +75,20 @@ export class VolumesOfPod {
 
   async refresh(context: PodContext): Promise<void> {
     // A driver tells of an abnormal volume only when it is asked for figures.
-    if ([...this.made.values()].some(({ order }) => sourcesOf(order).csi)) this.measureIfDue();
+    if ([...this.made.values()].some((made) => sourcesOf(made).csi)) this.measureIfDue();
     if (this.round !== undefined) return;
-    const volumes = [...this.made.values()].filter(({ plugin }) => plugin.refresh).map(({ order }) => order.volume);
+    const volumes = [...this.made.values()].filter(({ plugin }) => plugin.refresh).map(({ volume }) => volume);
     await this.work(context, volumes, (order) => this.made.get(order.volume.name)?.plugin.refresh?.(order));
+  }
+
+  /** A version of the pod that differs only in its status. */
+  replace(pod: Pod): void {
+    this.context &&= { ...this.context, pod };
   }
 
   /** Resolves when no round is under way. */
   async end(): Promise<void> {
+    this.ending ??= new AbortController();
     this.ending.abort();
     await this.round;
   }
@@ -100,10 +111,10 @@ export class VolumesOfPod {
       spec.resources,
       spec.containers.map(({ resources }) => resources),
     ];
-    const before = this.pod ?? context.pod;
-    this.pod = context.pod;
+    const before = (this.context ?? context).pod;
+    this.context = context;
     if (before === context.pod || this.made.size === 0 || deepEqual(shown(before), shown(context.pod))) return;
-    void Promise.resolve(this.round).then(() => this.refresh({ ...context, pod: this.pod ?? context.pod }));
+    void Promise.resolve(this.round).then(() => this.refresh(this.context ?? context));
   }
 
   private work(
@@ -111,6 +122,7 @@ export class VolumesOfPod {
     volumes: readonly Volume[],
     step: (order: VolumeOrder) => Promise<void> | undefined,
   ): Promise<void> {
+    this.ending ??= new AbortController();
     const { signal } = this.ending;
     const each = async () => {
       for (const volume of volumes) {
@@ -126,6 +138,7 @@ export class VolumesOfPod {
     };
     this.round = each().finally(() => {
       this.round = undefined;
+      if (!signal.aborted && !context.pod.spec.volumes?.some(mayTakeLong)) this.ending = undefined;
     });
     return this.round;
   }
@@ -143,7 +156,7 @@ export class VolumesOfPod {
       volume.name,
       await this.operations.measure([plugin.name], 'volume_mount', () => plugin.setUp(order)),
     );
-    this.made.set(volume.name, { plugin, order });
+    this.made.set(volume.name, { plugin, volume, claimed: order.claimed });
   }
 
   private tell(order: VolumeOrder, error: unknown): void {
@@ -162,13 +175,16 @@ export class VolumesOfPod {
   }
 
   private measureIfDue(): void {
-    if (this.made.size > 0 && this.tools.host.clock.now() >= this.measureAt) void this.measure();
+    if (this.context && this.made.size > 0 && this.tools.host.clock.now() >= this.measureAt)
+      void this.measure(this.context);
   }
 
-  private async measure(): Promise<void> {
+  private async measure(context: PodContext): Promise<void> {
     const { clock, logger } = this.tools.host;
     this.measureAt = Number.POSITIVE_INFINITY;
-    for (const [name, { plugin, order }] of this.made) {
+    const signal = this.ending?.signal ?? this.tools.signal;
+    for (const [name, { plugin, ...made }] of this.made) {
+      const order = { ...context, ...made, signal };
       const volume = this.ready.get(name);
       if (volume === undefined || volume.kind === 'image') continue;
       const usage = await plugin

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Volume } from '@orrery/api/objects';
+import { interned, SmallMap } from '@orrery/runtime';
 import type { PayloadFile } from '../volume-driver.ts';
 import type { VolumeOrder, VolumePlugin, VolumeTools } from '../volume-plugin.ts';
 
@@ -17,14 +18,14 @@ export interface PayloadSource {
 /** Contents from the API are read-only, whatever the mount says: many containers share them, and the node replaces them. */
 export function payloadPlugin({ driver, folders }: VolumeTools, source: PayloadSource): VolumePlugin {
   /** Digests of what was last written, by pod uid, then by volume: an unchanged payload costs no look at the disk. */
-  const written = new Map<string, Map<string, string>>();
+  const written = new Map<string, SmallMap<string, string>>();
   const pathOf = ({ pod, volume }: VolumeOrder) => folders.volume(pod.metadata.uid, source.folder, volume.name);
 
   async function refresh(order: VolumeOrder): Promise<void> {
     const { pod, volume } = order;
     const files = await source.files(order);
     const digest = digestOf(files);
-    const ofPod = written.get(pod.metadata.uid) ?? new Map<string, string>();
+    const ofPod = written.get(pod.metadata.uid) ?? new SmallMap<string, string>();
     if (ofPod.get(volume.name) === digest) return;
     const group = pod.spec.securityContext?.fsGroup;
     const place = source.inMemory ? { mode: 0o1777, memory: { sizeBytes: 0, shared: true } } : { mode: 0o777 };
@@ -38,7 +39,7 @@ export function payloadPlugin({ driver, folders }: VolumeTools, source: PayloadS
     matches: ({ volume }) => volume[source.field] !== undefined,
     async setUp(order) {
       await refresh(order);
-      return { kind: 'folder', path: pathOf(order), readOnly: true, isOfPod: true };
+      return { kind: 'folder', path: interned(pathOf(order)), readOnly: true, isOfPod: true };
     },
     refresh,
     tearDown(podUid) {
