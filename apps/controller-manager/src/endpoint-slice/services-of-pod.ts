@@ -9,8 +9,10 @@ export function hasEndpoints({ spec }: Service): boolean {
   return spec.type !== 'ExternalName' && Object.keys(spec.selector ?? {}).length > 0;
 }
 
-/** Keys of the services that select a pod. Looks at services that demand one of its labels only. */
-export function servicesOfPod({ metadata: { namespace = '', labels = {} } }: Pod, informers: Informers): ObjectKey[] {
+/** Keys of the services that a pod is an endpoint of. Looks at services that demand one of its labels only. */
+export function servicesOfPod(pod: Pod, informers: Informers): ObjectKey[] {
+  if (!hasAddress(pod)) return [];
+  const { namespace = '', labels = {} } = pod.metadata;
   const { lister } = informers.for(Service, { indexes: { [selectorIndex]: firstSelectorLabel } });
   return Object.entries(labels)
     .flatMap(([name, value]) => lister.byIndex(selectorIndex, labelId(namespace, name, value)))
@@ -18,11 +20,17 @@ export function servicesOfPod({ metadata: { namespace = '', labels = {} } }: Pod
     .map(keyOf);
 }
 
-/** Pods in the service's namespace that it selects, by name. */
+/** Pods in the service's namespace that it selects and that have an IP address, by name. */
 export function podsOfService({ metadata, spec }: Service, pods: SelectedPods): Pod[] {
   return pods
     .of(metadata.namespace ?? '', { matchLabels: spec.selector })
+    .filter(hasAddress)
     .sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
+}
+
+/** Most changes of a starting pod come before it has one, and concern no Service. */
+function hasAddress({ status }: Pod): boolean {
+  return Boolean(status.podIP) || (status.podIPs ?? []).length > 0;
 }
 
 function firstSelectorLabel(service: Service): string[] {

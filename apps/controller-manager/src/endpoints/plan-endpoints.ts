@@ -14,7 +14,10 @@ export const overCapacityAnnotation = 'endpoints.kubernetes.io/over-capacity';
  */
 export function planEndpoints(service: Service, pods: readonly Pod[]): Draft<Endpoints> {
   const isReady = (pod: Pod) => service.spec.publishNotReadyAddresses === true || isPodReady(pod);
-  const serving = pods.filter((pod) => belongs(service, pod) && hasPorts(service, pod)).sort(byAddress(service));
+  const serving = byAddress(
+    service,
+    pods.filter((pod) => belongs(service, pod) && hasPorts(service, pod)),
+  );
   const isOver = serving.length > addressesMax;
   const listed = isOver ? [...serving.filter(isReady), ...serving.filter((pod) => !isReady(pod))] : serving;
   const subsets = servingsOf(service, listed.slice(0, addressesMax)).map(({ ports, pods: servers }) => {
@@ -59,9 +62,11 @@ function isPortless({ spec }: Service): boolean {
 }
 
 /** Upstream sorts addresses as texts, not as numbers. */
-function byAddress(service: Service): (a: Pod, b: Pod) => number {
-  const key = (pod: Pod) => `${ipOf(service, pod)} ${pod.metadata.uid}`;
-  return (a, b) => (key(a) < key(b) ? -1 : 1);
+function byAddress(service: Service, pods: readonly Pod[]): Pod[] {
+  return pods
+    .map((pod) => ({ pod, key: `${ipOf(service, pod)} ${pod.metadata.uid}` }))
+    .sort((a, b) => (a.key < b.key ? -1 : 1))
+    .map(({ pod }) => pod);
 }
 
 /** Ports and all the pods that serve each of them. */

@@ -9,29 +9,41 @@ import { isPodActive, isPodAvailable, isPodReady } from '@orrery/controller';
 import { formatTime, type Milliseconds } from '@orrery/runtime';
 import type { PodFailure } from '../pod-control/pod-control.ts';
 
-export function replicaSetStatus(
-  replicaSet: ReplicaSet,
-  owned: readonly Pod[],
-  failure: PodFailure | undefined,
-  now: Milliseconds,
-): ReplicaSetStatus {
+/** All but `terminating` are of active pods. */
+export type ReplicaCounts = Readonly<Record<'active' | 'fullyLabeled' | 'ready' | 'available' | 'terminating', number>>;
+
+export function countReplicas(replicaSet: ReplicaSet, owned: readonly Pod[], now: Milliseconds): ReplicaCounts {
   const active = owned.filter(isPodActive);
   const template = labelSetMatcher(replicaSet.spec.template?.metadata?.labels);
   const minReadySeconds = replicaSet.spec.minReadySeconds ?? 0;
-  const conditions = conditionsAfter(replicaSet.status.conditions ?? [], failure, now);
-  const count = (predicate: (pod: Pod) => boolean) => active.filter(predicate).length || undefined;
   return {
-    replicas: active.length,
-    fullyLabeledReplicas: count((pod) => template.matches(pod.metadata.labels)),
-    readyReplicas: count(isPodReady),
-    availableReplicas: count((pod) => isPodAvailable(pod, minReadySeconds, now)),
-    terminatingReplicas: owned.filter(isTerminatingReplica).length,
+    active: active.length,
+    fullyLabeled: active.filter((pod) => template.matches(pod.metadata.labels)).length,
+    ready: active.filter(isPodReady).length,
+    available: active.filter((pod) => isPodAvailable(pod, minReadySeconds, now)).length,
+    terminating: owned.filter(isTerminatingReplica).length,
+  };
+}
+
+export function replicaSetStatus(
+  replicaSet: ReplicaSet,
+  counts: ReplicaCounts,
+  failure: PodFailure | undefined,
+  now: Milliseconds,
+): ReplicaSetStatus {
+  const conditions = conditionsAfter(replicaSet.status.conditions ?? [], failure, now);
+  return {
+    replicas: counts.active,
+    fullyLabeledReplicas: counts.fullyLabeled || undefined,
+    readyReplicas: counts.ready || undefined,
+    availableReplicas: counts.available || undefined,
+    terminatingReplicas: counts.terminating,
     observedGeneration: replicaSet.metadata.generation,
     conditions: conditions.length > 0 ? conditions : undefined,
   };
 }
 
-function isTerminatingReplica(pod: Pod): boolean {
+export function isTerminatingReplica(pod: Pod): boolean {
   const { phase } = pod.status;
   return pod.metadata.deletionTimestamp !== undefined && phase !== 'Succeeded' && phase !== 'Failed';
 }

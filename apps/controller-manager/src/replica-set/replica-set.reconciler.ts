@@ -25,6 +25,10 @@ export class ReplicaSetReconciler {
     this.manager = new ReplicaManager(replicaSets, informers, events, clock);
   }
 
+  start(_enqueue: unknown, signal: AbortSignal): void {
+    this.manager.start(signal);
+  }
+
   reconcile(key: ObjectKey, context: ReconcileContext): Promise<Outcome> {
     return this.manager.reconcile(key, context);
   }

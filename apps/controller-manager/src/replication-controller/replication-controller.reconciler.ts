@@ -28,6 +28,10 @@ export class ReplicationControllerReconciler {
     this.manager = new ReplicaManager(replicationControllers, informers, events, clock);
   }
 
+  start(_enqueue: unknown, signal: AbortSignal): void {
+    this.manager.start(signal);
+  }
+
   reconcile(key: ObjectKey, context: ReconcileContext): Promise<Outcome> {
     return this.manager.reconcile(key, context);
   }

@@ -13,7 +13,12 @@ export class ClaimableObjects<T extends ApiObject> {
 
   /** The owner's own objects, and those of its namespace that nobody controls. */
   around(owner: ApiObject): T[] {
-    return [...this.objects.ownedBy(owner), ...this.objects.byIndex(freeIndex, owner.metadata.namespace ?? '')];
+    return [...this.objects.ownedBy(owner), ...this.freeAround(owner)];
+  }
+
+  /** The objects of the owner's namespace that nobody controls. */
+  freeAround(owner: ApiObject): T[] {
+    return this.objects.byIndex(freeIndex, owner.metadata.namespace ?? '');
   }
 }
 

@@ -29,6 +29,11 @@ export class OwnedObjects<T extends ApiObject> {
     const claim = planClaim(owner, selector, this.claimable.around(owner).filter(isCandidate));
     return applyClaim(api, this.type, owner, this.ownerType, claim, this.finalizer);
   }
+
+  /** Whether `claim` would adopt an object. Does not look at those that the owner has. */
+  mayAdopt(owner: ApiObject, selector: LabelSelector): boolean {
+    return planClaim(owner, selector, this.claimable.freeAround(owner)).adopt.length > 0;
+  }
 }
 
 /** An entry of `watches`: what nobody controls concerns the owners that may adopt it. */
