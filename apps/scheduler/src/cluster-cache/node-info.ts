@@ -54,6 +54,9 @@ export class NodeInfo {
   /** Another number after each change of the node itself. */
   nodeGeneration = 0;
   node!: Node;
+  /** As in `node`: a cycle reads them of hundreds of nodes, and each step through an object misses the CPU's cache. */
+  name = '';
+  labels: Node['metadata']['labels'];
   allocatable: Resources = noResources;
   /** How many pods the node takes. */
   podsMax = 0;
@@ -82,6 +85,8 @@ export class NodeInfo {
     const { status } = node;
     const previous = this.node?.status;
     this.node = node;
+    this.name = node.metadata.name;
+    this.labels = node.metadata.labels;
     this.isCordoned = node.spec.unschedulable === true;
     this.taints = node.spec.taints ?? noTaints;
     if (previous === undefined || previous.allocatable !== status.allocatable) {
@@ -94,10 +99,6 @@ export class NodeInfo {
       ),
     );
     this.nodeGeneration = this.changed();
-  }
-
-  get name(): string {
-    return this.node.metadata.name;
   }
 
   get requested(): Resources {

@@ -13,8 +13,9 @@ export interface PodTopologySpreadArgs {
 /** The pods that belong together with one, by its services and owner, for constraints that name none. `undefined` where there are none. */
 export type KindredSelector = (pod: Pod) => LabelSelector | undefined;
 
+const hostnameKey = 'kubernetes.io/hostname';
 const systemConstraints: readonly TopologySpreadConstraint[] = [
-  { topologyKey: 'kubernetes.io/hostname', whenUnsatisfiable: 'ScheduleAnyway', maxSkew: 3 },
+  { topologyKey: hostnameKey, whenUnsatisfiable: 'ScheduleAnyway', maxSkew: 3 },
   { topologyKey: 'topology.kubernetes.io/zone', whenUnsatisfiable: 'ScheduleAnyway', maxSkew: 5 },
 ];
 
@@ -109,14 +110,13 @@ function preferencesOf(read: () => ReadConstraint[], all: readonly NodeInfo[], n
       const counting = nodes.filter((_, index) => !ignored[index]);
       constraints = found.map((constraint) => {
         constraint.counts.update(all);
-        const domains = new Set(counting.map(({ node }) => node.metadata.labels?.[constraint.topologyKey]));
-        return { ...constraint, weight: Math.log(domains.size + 2) };
+        return { ...constraint, weight: Math.log(domainsAmong(counting, constraint.topologyKey) + 2) };
       });
     },
-    score({ node }) {
+    score({ labels }) {
       let score = 0;
       for (const { topologyKey, counts, maxSkew, weight } of constraints) {
-        const domain = node.metadata.labels?.[topologyKey];
+        const domain = labels?.[topologyKey];
         if (domain !== undefined) score += counts.podsIn(domain) * weight + maxSkew - 1;
       }
       return Math.round(score);
@@ -131,4 +131,12 @@ function preferencesOf(read: () => ReadConstraint[], all: readonly NodeInfo[], n
       });
     },
   };
+}
+
+/** As upstream, each node counts as a host of its own. */
+function domainsAmong(nodes: readonly NodeInfo[], topologyKey: string): number {
+  if (topologyKey === hostnameKey) return nodes.length;
+  const domains = new Set<string | undefined>();
+  for (const { labels } of nodes) domains.add(labels?.[topologyKey]);
+  return domains.size;
 }
