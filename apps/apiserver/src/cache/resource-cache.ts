@@ -1,4 +1,5 @@
 import type { CachedObject } from './cached-object.ts';
+import { SortedKeys } from './sorted-keys.ts';
 
 /** One change of one object of a resource. */
 export interface CacheEvent {
@@ -35,7 +36,7 @@ export class HistoryExpiredError extends Error {
 /** All objects of one stored resource, ordered by key, and its recent history. */
 export class ResourceCache {
   private readonly objects = new Map<string, CachedObject>();
-  private readonly keys: string[] = [];
+  private keys = new SortedKeys();
   private history: CacheEvent[] = [];
   private historyBytes = 0;
   /** Events after this revision are all in `history`. */
@@ -52,7 +53,7 @@ export class ResourceCache {
   }
 
   get size(): number {
-    return this.keys.length;
+    return this.objects.size;
   }
 
   get lastChange(): number {
@@ -72,12 +73,11 @@ export class ResourceCache {
 
   private collect(prefix: string, from: string): CachedObject[] {
     const found: CachedObject[] = [];
-    for (let at = this.positionOf(from); at < this.keys.length; at += 1) {
-      const key = this.keys[at] ?? '';
-      if (!key.startsWith(prefix)) break;
-      const object = this.objects.get(key);
+    this.keys.visit(from, (key) => {
+      const object = key.startsWith(prefix) ? this.objects.get(key) : undefined;
       if (object !== undefined) found.push(object);
-    }
+      return object !== undefined;
+    });
     return found;
   }
 
@@ -125,7 +125,7 @@ export class ResourceCache {
   reset(revision: number): void {
     this.objects.clear();
     this.lastRange = undefined;
-    this.keys.length = 0;
+    this.keys = new SortedKeys();
     this.history = [];
     this.historyBytes = 0;
     this.historyStart = revision;
@@ -151,28 +151,13 @@ export class ResourceCache {
 
   private put(object: CachedObject): void {
     this.lastRange = undefined;
-    if (!this.objects.has(object.key)) {
-      const last = this.keys[this.keys.length - 1];
-      if (last === undefined || last < object.key) this.keys.push(object.key);
-      else this.keys.splice(this.positionOf(object.key), 0, object.key);
-    }
+    if (!this.objects.has(object.key)) this.keys.add(object.key);
     this.objects.set(object.key, object);
   }
 
   private remove(key: string): void {
     this.lastRange = undefined;
-    if (this.objects.delete(key)) this.keys.splice(this.positionOf(key), 1);
-  }
-
-  private positionOf(key: string): number {
-    let low = 0;
-    let high = this.keys.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.keys[middle] ?? '') < key) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    if (this.objects.delete(key)) this.keys.delete(key);
   }
 }
 

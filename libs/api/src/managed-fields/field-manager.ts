@@ -6,6 +6,7 @@ import type { ApiObject } from '../resource/resource-type.ts';
 import { ancientChanges } from './ancient-changes.ts';
 import { ApplyConflictsError } from './apply-conflicts.ts';
 import { type Comparison, isSame } from './compare-fields.ts';
+import { CreatedFields } from './created-fields.ts';
 import { type Applied, FieldOwnership, type ObjectVersions, writerKey } from './field-ownership.ts';
 import { FieldSet } from './field-set.ts';
 import { hasLastApplied, lastAppliedFields, withLastApplied } from './last-applied.ts';
@@ -60,9 +61,11 @@ const ownerless = FieldSet.of(
 /** Keeps `metadata.managedFields` through writes, and merges applied objects into live ones. `now`: RFC 3339, whole seconds; `pause` is awaited between the walks of an object. */
 export class FieldManager {
   private readonly ownership: FieldOwnership;
+  private readonly created: CreatedFields;
 
   constructor(private readonly target: FieldManagerTarget) {
     this.ownership = new FieldOwnership(target.versions, target.apiVersion, target.settable);
+    this.created = new CreatedFields(target.empty);
   }
 
   /**
@@ -88,6 +91,9 @@ export class FieldManager {
     pause: Pause = noPause,
   ): Task<ManagedFieldsEntry[] | undefined> {
     const given = this.givenEntries(live, object);
+    const isPlainCreate = live === undefined && given === undefined;
+    const known = isPlainCreate ? this.created.find(manager, object, now) : undefined;
+    if (known !== undefined) return known;
     const [before, after] = [bare(live ?? this.target.empty), bare(object)];
     const comparison = this.ownership.compare(before, after);
     if (given === live?.metadata.managedFields && isSame(comparison)) return given;
@@ -97,7 +103,9 @@ export class FieldManager {
     yield* awaited(pause());
     const updated = yield* this.updated(before, after, comparison, managers, manager, now);
     yield* awaited(pause());
-    return writeManagers(updated);
+    const entries = writeManagers(updated);
+    if (isPlainCreate) this.created.remember(manager, object, entries);
+    return entries;
   }
 
   /**
