@@ -1,8 +1,9 @@
 import { type Bus, openRegistryLogToWrite, type Subjects } from '@orrery/bus';
+import { Quota } from '@orrery/kv';
 import { storagev1 } from '@orrery/proto';
 import { RegistryCatchUp, RegistryLogPublisher } from '@orrery/registry-log';
 import type { Host, Logger } from '@orrery/runtime';
-import { COMPACTION_INTERVAL_MS, PeriodicCompaction } from '../compaction/periodic-compaction.ts';
+import { COMPACTION_INTERVAL_MS, crowdedBytesOf, PeriodicCompaction } from '../compaction/periodic-compaction.ts';
 import type { RaftNode } from '../consensus/raft-node.ts';
 import { askForHash } from '../consistency-check/ask-for-hash.ts';
 import { ConsistencyCheck } from '../consistency-check/consistency-check.ts';
@@ -57,6 +58,8 @@ export class LeaderDuties {
     this.#compaction = new PeriodicCompaction({
       timers,
       intervalMs: COMPACTION_INTERVAL_MS,
+      crowdedBytes: crowdedBytesOf(new Quota(parts.config.quotaBytes).bytesMax),
+      bytesUsed: () => state.store.bytesUsed,
       leads,
       revision: () => this.publishedRevision,
       compact: (revision) => this.#propose({ $case: 'compact', value: { revision } }),
@@ -94,6 +97,7 @@ export class LeaderDuties {
 
   /** Something was applied, or the leadership changed. */
   wake(): void {
+    this.#compaction.noticeGrowth();
     this.#publisher.wake();
     this.#catchUp.wake();
     this.leases.wake();
