@@ -6,7 +6,7 @@ import { diskLogFiles } from './files/disk-log-files.ts';
 import { HostLogFiles } from './files/host-log-files.driver.ts';
 import type { LogCollectorConfig } from './log-collector-config.ts';
 import { Pipeline } from './pipeline.ts';
-import { KnownPods } from './tailing/known-pods.ts';
+import { KnownPods, mayLoseLogs } from './tailing/known-pods.ts';
 
 /** Runs the pipeline on the node's files, and feeds it the node's pods. */
 export class LogCollector implements HealthCheck {
@@ -36,7 +36,8 @@ export class LogCollector implements HealthCheck {
     await startup.run(
       informer.onChange(({ previous, current }) => {
         pods.observe(previous, current);
-        pipeline.discover();
+        // The others are found within a second. With many simulated nodes, a scan for each change of a pod costs more than the logs.
+        if (!podLogs || mayLoseLogs(current)) pipeline.discover();
       }),
     );
     await startup.run(informers);

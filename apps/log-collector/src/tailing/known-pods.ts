@@ -1,4 +1,4 @@
-import type { Pod } from '@orrery/api/objects';
+import type { ContainerStatus, Pod } from '@orrery/api/objects';
 import { BoundedMap } from '@orrery/runtime';
 
 export type Labels = Readonly<Record<string, string>>;
@@ -29,12 +29,7 @@ export class KnownPods {
 
   /** The logs of the pod's running containers, below its directory. A runtime may create one only with its first line. */
   expectedLogs(folder: string): string[] {
-    const {
-      containerStatuses = [],
-      initContainerStatuses = [],
-      ephemeralContainerStatuses = [],
-    } = this.present.get(folder)?.status ?? {};
-    return [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses]
+    return containerStatusesOf(this.present.get(folder))
       .filter(({ state }) => state?.running)
       .map(({ name, restartCount }) => `${name}/${restartCount ?? 0}.log`);
   }
@@ -45,6 +40,17 @@ export class KnownPods {
     this.changed = new Set();
     return changed;
   }
+}
+
+/** Whether the kubelet may soon remove a log of the pod: it is going, or one of its containers has ended. */
+export function mayLoseLogs(pod: Pod | undefined): boolean {
+  if (pod === undefined || pod.metadata.deletionTimestamp !== undefined) return true;
+  return containerStatusesOf(pod).some(({ state, lastState }) => state?.terminated ?? lastState?.terminated);
+}
+
+function containerStatusesOf(pod: Pod | undefined): ContainerStatus[] {
+  const { containerStatuses = [], initContainerStatuses = [], ephemeralContainerStatuses = [] } = pod?.status ?? {};
+  return [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses];
 }
 
 const noLabels: Labels = {};
