@@ -11,6 +11,7 @@ import { apiCreates } from './api-creates.bench.ts';
 import { apiMemory } from './api-memory.bench.ts';
 import { apiReads } from './api-reads.bench.ts';
 import { apiWatches } from './api-watches.bench.ts';
+import { stopAllPrograms } from './cluster/child-process.ts';
 import { stopAllClusters } from './cluster/orrery-cluster.ts';
 import { coldStart } from './cold-start.bench.ts';
 import { dashboard } from './dashboard.bench.ts';
@@ -25,6 +26,7 @@ import { realPods } from './real-pods.bench.ts';
 import type { Benchmark } from './report/figure.ts';
 import { markdownTable, plainTable, type Result } from './report/tables.ts';
 import { requestCost } from './request-cost.bench.ts';
+import { largestCluster, podMemory, virtualTime } from './scale.bench.ts';
 import { scheduling } from './scheduling.bench.ts';
 import { serviceBenchmarks } from './services.bench.ts';
 import { storageSpeed } from './storage.bench.ts';
@@ -41,6 +43,9 @@ const benchmarks: readonly Benchmark[] = [
   throughput,
   workloads,
   crowdedMemory,
+  podMemory,
+  largestCluster,
+  virtualTime,
   realPods,
   nodeLatency,
   nodeFull,
@@ -94,7 +99,13 @@ async function measure(benchmark: Benchmark): Promise<Result> {
 }
 
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-  process.once(signal, () => void stopAllClusters().finally(() => process.exit(130)));
+  process.once(
+    signal,
+    () =>
+      void stopAllPrograms()
+        .then(stopAllClusters)
+        .finally(() => process.exit(130)),
+  );
 }
 const results: Result[] = [];
 let failures = 0;

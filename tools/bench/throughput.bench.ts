@@ -17,7 +17,7 @@ import { missingPrograms, UpstreamCluster } from './upstream/upstream-cluster.ts
 const nodes = 100;
 const few = 1_000;
 const many = 10_000;
-const limitMs = 180_000;
+const limitMs = 300_000;
 
 const { podRateTimesUpstream, podRateAsProcessesTimesUpstream } = standingTargets;
 

@@ -1,6 +1,13 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 
+const running = new Set<ChildProcess>();
+
+/** Stops what an interrupted benchmark would leave. */
+export async function stopAllPrograms(): Promise<void> {
+  await Promise.allSettled([...running].map(stop));
+}
+
 /** A program that ended as it should not have. */
 export class ProgramFailedError extends Error {
   override readonly name = 'ProgramFailedError';
@@ -12,7 +19,7 @@ export async function runProgram(
   args: readonly string[],
   options: { readonly env?: NodeJS.ProcessEnv; readonly cwd?: string } = {},
 ): Promise<string> {
-  const child = spawn(program, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = tracked(spawn(program, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] }));
   let output = '';
   let errors = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
@@ -31,7 +38,7 @@ export class Server implements AsyncDisposable {
   readonly child: ChildProcess;
 
   constructor(program: string, args: readonly string[]) {
-    this.child = spawn(program, args, { stdio: ['ignore', 'pipe', 'ignore'] });
+    this.child = tracked(spawn(program, args, { stdio: ['ignore', 'pipe', 'ignore'] }));
     this.child.on('error', () => undefined);
   }
 
@@ -51,13 +58,22 @@ export class Server implements AsyncDisposable {
     return this;
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    const { child } = this;
-    if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
-    const exited = once(child, 'exit');
-    child.kill('SIGTERM');
-    const force = setTimeout(() => child.kill('SIGKILL'), 5_000);
-    await exited;
-    clearTimeout(force);
+  [Symbol.asyncDispose](): Promise<void> {
+    return stop(this.child);
   }
+}
+
+function tracked<Child extends ChildProcess>(child: Child): Child {
+  running.add(child);
+  child.once('close', () => running.delete(child));
+  return child;
+}
+
+async function stop(child: ChildProcess): Promise<void> {
+  if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
+  const exited = once(child, 'exit');
+  child.kill('SIGTERM');
+  const force = setTimeout(() => child.kill('SIGKILL'), 5_000);
+  await exited;
+  clearTimeout(force);
 }

@@ -1,0 +1,71 @@
+import { fileURLToPath } from 'node:url';
+import { startCluster } from '@orrery/testing';
+import { runProgram } from './cluster/child-process.ts';
+import type { Benchmark } from './report/figure.ts';
+import { standingTargets } from './report/standing-targets.ts';
+import type { ClusterCost } from './test-cluster/largest-cluster.ts';
+
+const hourMs = 3_600_000;
+/** Node's default limit is 4 GB at most. */
+const heapMegabytes = 5_120;
+
+export const largestCluster: Benchmark = {
+  name: 'largest-cluster',
+  about: "upstream's maximum of 5,000 nodes and 150,000 pods in one test cluster: peak memory. Takes up to an hour",
+  async run() {
+    const [nodes, pods] = [5_000, 150_000];
+    // Longer than a node's grace period, so that one without heartbeats would not stay Ready.
+    const cost = await costOf(nodes, pods, '61s');
+    const note = `${cost.readyNodes} nodes and ${cost.readyPods} pods are Ready; start ${Math.round(cost.startSeconds)} s, rollout ${Math.round(cost.rolloutSeconds)} s`;
+    const isWhole = cost.readyNodes === nodes && cost.readyPods === pods;
+    return [
+      {
+        name: 'peak RSS of 5,000 nodes with 150,000 pods',
+        value: isWhole ? cost.peakResidentBytes / 1e9 : undefined,
+        unit: 'GB',
+        target: standingTargets.largestClusterGb,
+        note,
+      },
+    ];
+  },
+};
+
+export const podMemory: Benchmark = {
+  name: 'pod-memory',
+  about: 'heap and buffers of a running pod in a test cluster, after compaction',
+  async run() {
+    const pods = 3_000;
+    const [idle, busy] = [await costOf(30, 0, '11m'), await costOf(30, pods, '11m')];
+    const value = (busy.podBytes - idle.podBytes) / pods / 1000;
+    return [
+      { name: 'memory per running pod, after compaction', value, unit: 'kB', target: standingTargets.runningPodKb },
+    ];
+  },
+};
+
+export const virtualTime: Benchmark = {
+  name: 'virtual-time',
+  about: 'the second hour of a test cluster with three idle nodes',
+  async run() {
+    const cluster = await startCluster({ nodes: 3 });
+    await cluster.time.advance(hourMs);
+    const begun = performance.now();
+    await cluster.time.advance(hourMs);
+    const value = hourMs / (performance.now() - begun);
+    await cluster.close();
+    return [
+      {
+        name: 'virtual time against real time, three idle nodes',
+        value,
+        unit: '×',
+        target: standingTargets.virtualTimesReal,
+      },
+    ];
+  },
+};
+
+async function costOf(nodes: number, pods: number, time: string): Promise<ClusterCost> {
+  const script = fileURLToPath(new URL('./test-cluster/largest-cluster.ts', import.meta.url));
+  const flags = ['--expose-gc', `--max-old-space-size=${heapMegabytes}`];
+  return JSON.parse(await runProgram(process.execPath, [...flags, script, String(nodes), String(pods), time]));
+}
