@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { convertVersion } from '../object/convert-version.ts';
-import type { ResourceInfo } from '../resource/resource-info.ts';
+import type { ResourceInfo } from '../resource/resource-table.ts';
 import { ResourceTable } from '../resource/resource-table.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
 import { FieldManager } from './field-manager.ts';
