@@ -35,6 +35,9 @@ export class StoreSnapshot implements IterableIterator<Uint8Array> {
   readonly #writer = new FrameWriter();
   /** The first key that has not been written; `undefined` at the end. */
   #from: string | undefined = '';
+  /** Versions of the last key that have not been written, the oldest last. One key may have most of a store's: that of the causes does. */
+  readonly #waiting: number[] = [];
+  #isDone = false;
   #count = 0;
 
   constructor({ versions, leases, revision, compactRevision }: StoreState) {
@@ -47,9 +50,11 @@ export class StoreSnapshot implements IterableIterator<Uint8Array> {
   }
 
   next(): IteratorResult<Uint8Array, undefined> {
-    if (this.#from === undefined) return { done: true, value: undefined };
-    this.#from = this.#addKeys(this.#from);
-    if (this.#from === undefined) {
+    if (this.#isDone) return { done: true, value: undefined };
+    this.#addWaiting();
+    if (this.#from !== undefined) this.#from = this.#addKeys(this.#from);
+    if (this.#from === undefined && this.#waiting.length === 0) {
+      this.#isDone = true;
       this.#unpin();
       this.#writer.add(KIND_END, endContent(this.#count));
     }
@@ -57,7 +62,7 @@ export class StoreSnapshot implements IterableIterator<Uint8Array> {
   }
 
   return(): IteratorResult<Uint8Array, undefined> {
-    this.#from = undefined;
+    this.#isDone = true;
     this.#unpin();
     return { done: true, value: undefined };
   }
@@ -83,12 +88,21 @@ export class StoreSnapshot implements IterableIterator<Uint8Array> {
   /** The key's versions, oldest first: those made after the compaction, and before them the one that stood there when it was made. */
   #addKey(newest: number): void {
     const versions = this.#versions;
-    const kept: number[] = [];
+    const kept = this.#waiting;
     let row = versions.versionAt(newest, this.#revision);
     for (; row !== NONE && versions.modRevision(row) > this.#compactRevision; row = versions.older(row)) kept.push(row);
     if (row !== NONE && !versions.isDeletion(row)) kept.push(row);
-    for (const one of kept.reverse()) this.#writer.add(KIND_VERSION, versionHead(versions, one), versions.record(one));
     this.#count += kept.length;
+    this.#addWaiting();
+  }
+
+  /** Until the slice is full. */
+  #addWaiting(): void {
+    const versions = this.#versions;
+    while (this.#waiting.length > 0 && this.#writer.bytes < SLICE_BYTES) {
+      const row = this.#waiting.pop() as number;
+      this.#writer.add(KIND_VERSION, versionHead(versions, row), versions.record(row));
+    }
   }
 }
 
