@@ -49,7 +49,7 @@ it('partitions the scheduler by keyboard, so that a pod stays pending until the 
     .getByText(/^\d+ revisions?, at \d+$/)
     .waitFor();
   await page.getByRole('log').getByText(`${hostile}\\u001b[2J`).waitFor();
-  expect(page.url()).toContain('select=instance%2Fscheduler-1');
+  await page.waitForURL(/select=instance%2Fscheduler-1/);
 
   await page.getByRole('button', { name: 'Partition' }).press('Enter');
   await page.getByText('Partitioned scheduler-1 for 30s.').waitFor();
