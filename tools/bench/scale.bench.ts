@@ -6,8 +6,12 @@ import { standingTargets } from './report/standing-targets.ts';
 import type { ClusterCost } from './test-cluster/largest-cluster.ts';
 
 const hourMs = 3_600_000;
-/** Node's default limit is 4 GB at most. */
-const heapMegabytes = 5_120;
+/** Node's default heap limit is 4 GB at most. Without the other two, V8 collects the whole heap for each 64 MB of buffers, or lets garbage grow by gigabytes. */
+const largeHeap = [
+  '--max-old-space-size=5000',
+  '--external-memory-accounted-in-global-limit',
+  '--heap-growing-percent=15',
+];
 
 export const largestCluster: Benchmark = {
   name: 'largest-cluster',
@@ -66,6 +70,6 @@ export const virtualTime: Benchmark = {
 
 async function costOf(nodes: number, pods: number, time: string): Promise<ClusterCost> {
   const script = fileURLToPath(new URL('./test-cluster/largest-cluster.ts', import.meta.url));
-  const flags = ['--expose-gc', `--max-old-space-size=${heapMegabytes}`];
+  const flags = ['--expose-gc', ...largeHeap];
   return JSON.parse(await runProgram(process.execPath, [...flags, script, String(nodes), String(pods), time]));
 }
