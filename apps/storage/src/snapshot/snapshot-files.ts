@@ -1,7 +1,7 @@
 import type { raftv1 } from '@orrery/proto';
 import type { Disk, DiskFile, Logger } from '@orrery/runtime';
 import { SnapshotDamagedError } from './snapshot-errors.ts';
-import { encodeFrame, readFrames } from './snapshot-frames.ts';
+import { frameHead, readFrames } from './snapshot-frames.ts';
 import { decodeSnapshotHeader, encodeSnapshotHeader, HEADER_BYTES } from './snapshot-header.ts';
 
 const SNAPSHOT_FOLDER = 'snapshots';
@@ -197,10 +197,11 @@ export class SnapshotFiles {
 async function writeFrames(file: DiskFile, chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>): Promise<void> {
   let [sum, unsynced] = [0, 0];
   const write = async (chunk: Uint8Array): Promise<void> => {
-    const frame = encodeFrame(chunk, sum);
-    sum = frame.sum;
-    await file.append(frame.bytes);
-    unsynced += frame.bytes.length;
+    const head = frameHead(chunk, sum);
+    sum = head.sum;
+    await file.append(head.bytes);
+    if (chunk.length > 0) await file.append(chunk);
+    unsynced += head.bytes.length + chunk.length;
     if (unsynced < SYNC_BYTES) return;
     unsynced = 0;
     await file.sync();

@@ -13,12 +13,12 @@ const FRAME_BYTES_MAX = 16 * 1024 * 1024;
 /** Read from the disk at once. */
 const READ_BYTES = 1024 * 1024;
 
-export function encodeFrame(data: Uint8Array, before: number): { bytes: Uint8Array; sum: number } {
+/** What stands before `data`. The data is not copied: the garbage of a large snapshot would stay in the process's RSS. */
+export function frameHead(data: Uint8Array, before: number): { bytes: Uint8Array; sum: number } {
   const sum = checksum(data, before);
-  const bytes = Buffer.allocUnsafe(HEAD_BYTES + data.length);
+  const bytes = Buffer.allocUnsafe(HEAD_BYTES);
   bytes.writeUInt32LE(data.length, 0);
   bytes.writeUInt32LE(sum, 4);
-  bytes.set(data, HEAD_BYTES);
   return { bytes, sum };
 }
 

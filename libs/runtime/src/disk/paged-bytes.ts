@@ -44,21 +44,23 @@ export class PagedBytes {
   }
 
   private writable(index: number, length: number): Uint8Array {
-    if (index >= this.pages.length) this.packLast();
+    const spare = index >= this.pages.length ? this.packLast() : undefined;
     const page = this.pages[index];
     const bytes = page === undefined ? undefined : bytesOf(page);
     if (bytes !== undefined && bytes === page && length <= bytes.length) return bytes;
     const size = index > 0 ? pageBytes : Math.min(pageBytes, Math.max(length, 2 * (bytes?.length ?? 0)));
-    const grown = new Uint8Array(size);
+    const grown = spare?.length === size ? spare.fill(0) : new Uint8Array(size);
     if (bytes) grown.set(bytes);
     this.pages[index] = grown;
     return grown;
   }
 
-  private packLast(): void {
+  /** Returns the buffer that this frees. */
+  private packLast(): Uint8Array | undefined {
     const last = this.pages.at(-1);
-    if (typeof last === 'object' && !(last instanceof PackedBytes))
-      this.pages[this.pages.length - 1] = new PackedBytes(last);
+    if (typeof last !== 'object' || last instanceof PackedBytes) return undefined;
+    this.pages[this.pages.length - 1] = new PackedBytes(last);
+    return last;
   }
 }
 
