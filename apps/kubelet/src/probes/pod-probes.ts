@@ -36,7 +36,8 @@ export function adoptedVerdicts({ status }: Pod): ReadonlyMap<string, ProbeVerdi
 export class PodProbes {
   /** By container id: a restarted container begins anew. */
   private readonly containers = new SmallMap<string, ContainerProbes>();
-  private pod: Pod | undefined;
+  /** Only once a container has probes: it would keep an old version of every pod. */
+  private probed: Pod | undefined;
   /** Ids of simulated containers that a rule keeps unready, with the timer of when that ends. */
   private readonly heldUnready = new SmallMap<string, Timer | undefined>();
 
@@ -53,7 +54,6 @@ export class PodProbes {
     running: readonly RunningContainer[],
     adopted: ReadonlyMap<string, ProbeVerdicts>,
   ): void {
-    this.pod = pod;
     if (this.context.isSimulated) this.holdUnready(pod, running);
     const wanted = new Set(running.map(({ container }) => container.id));
     for (const [id, probes] of this.containers) {
@@ -63,6 +63,7 @@ export class PodProbes {
     }
     for (const { spec, container } of running) {
       if (!spec.startupProbe && !spec.livenessProbe && !spec.readinessProbe) continue;
+      this.probed = pod;
       const known = this.containers.get(container.id);
       if (known) known.update(pod, podIp);
       else {
@@ -86,7 +87,7 @@ export class PodProbes {
     for (const probes of this.containers.values()) probes.stop();
     this.containers.clear();
     this.releaseUnready();
-    if (this.pod) this.context.metrics.forget(this.pod);
+    if (this.probed) this.context.metrics.forget(this.probed);
   }
 
   private holdUnready(pod: Pod, running: readonly RunningContainer[]): void {
