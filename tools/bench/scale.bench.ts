@@ -8,7 +8,7 @@ import type { ClusterCost } from './test-cluster/largest-cluster.ts';
 const hourMs = 3_600_000;
 /** Node's default heap limit is 4 GB at most. Without the other two, V8 collects the whole heap for each 64 MB of buffers, or lets garbage grow by gigabytes. */
 const largeHeap = [
-  '--max-old-space-size=5600',
+  '--max-old-space-size=6200',
   '--external-memory-accounted-in-global-limit',
   '--heap-growing-percent=15',
 ];

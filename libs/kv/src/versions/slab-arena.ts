@@ -1,4 +1,5 @@
-import { invariant } from '@orrery/runtime';
+import { BoundedMap, invariant } from '@orrery/runtime';
+import { blockBytes, PackedSlab, type UnpackedBlocks } from './packed-slab.ts';
 
 /**
  * A slab's largest size; the first ones are smaller, so that a small store is small. Just more than what glibc's malloc ever takes from its own heap
@@ -14,9 +15,13 @@ const FILL_MIN = 0.75;
 const DEAD_BYTES_MAX = 1024 * 1024;
 /** Owner (u32) and length (u32) before each record: who empties a slab finds its records by them. */
 const HEAD_BYTES = 8;
+/** Beyond this, the oldest slabs are compressed. API servers read from their caches, so old records are rarely read. */
+const PLAIN_BYTES_MAX = 256 * 1024 * 1024;
+const UNPACKED_BLOCKS_MAX = 512;
 
 interface Slab {
-  readonly bytes: Buffer;
+  bytes: Buffer | PackedSlab;
+  readonly size: number;
   /** End of the last record. */
   used: number;
   /** Bytes of records that are still wanted, with their heads. */
@@ -45,36 +50,55 @@ export class SlabArena {
   readonly #sparse = new Set<number>();
   /** How far the slab that is being emptied has been read. */
   #emptying: { readonly slab: number; offset: number } | undefined;
+  /** The slabs that are not compressed, oldest first, and their size. */
+  readonly #plain = new Set<Slab>();
+  #plainBytes = 0;
+  /** The slab that is being compressed, a block at a time. */
+  #packing: { readonly slab: Slab; readonly packed: PackedSlab; dueBytes: number } | undefined;
+  readonly #unpacked: UnpackedBlocks = new BoundedMap(UNPACKED_BLOCKS_MAX);
 
-  constructor(private readonly slabBytesMax = SLAB_BYTES_MAX) {}
+  constructor(
+    private readonly slabBytesMax = SLAB_BYTES_MAX,
+    private readonly plainBytesMax = PLAIN_BYTES_MAX,
+  ) {}
 
   /** Bytes of the records in use. */
   get bytesUsed(): number {
     return this.#used;
   }
-  /** Bytes of all slabs, without what was never written. */
+  /** Bytes of all slabs, without what was never written, and as if none were compressed. */
   get bytesAllocated(): number {
     const current = this.#slabs[this.#current];
-    return current === undefined ? this.#allocated : this.#allocated - (current.bytes.length - current.used);
+    return current === undefined ? this.#allocated : this.#allocated - (current.size - current.used);
   }
   /** The slab of the last reservation. */
   get reservedSlab(): number {
     return this.#reserved;
   }
 
+  /** To write the last reservation. */
   bytes(slab: number): Buffer {
-    const found = this.#slabs[slab];
-    invariant(found !== undefined, `slab ${slab} is gone`);
-    return found.bytes;
+    const bytes = this.#slabs[slab]?.bytes;
+    invariant(bytes !== undefined && !(bytes instanceof PackedSlab), `slab ${slab} is gone or compressed`);
+    return bytes;
+  }
+
+  read(slab: number, offset: number, length: number): Uint8Array {
+    const bytes = this.#slabs[slab]?.bytes;
+    invariant(bytes !== undefined, `slab ${slab} is gone`);
+    const plain = bytes instanceof PackedSlab ? bytes.read(offset, length) : bytes;
+    return new Uint8Array(plain.buffer, plain.byteOffset + (plain === bytes ? offset : 0), length);
   }
 
   /** Makes room for a record in `reservedSlab` and returns where it begins. `owner` (u32) names it when it has to move. */
   reserve(owner: number, length: number): number {
     const bytes = HEAD_BYTES + length;
+    if (this.#plainBytes > this.plainBytesMax) this.#packOldest(2 * bytes);
     const slab = this.#slabFor(bytes);
     const at = slab.used;
-    slab.bytes.writeUInt32LE(owner, at);
-    slab.bytes.writeUInt32LE(length, at + 4);
+    const head = this.bytes(this.#reserved);
+    head.writeUInt32LE(owner, at);
+    head.writeUInt32LE(length, at + 4);
     slab.used += bytes;
     slab.live += bytes;
     this.#used += bytes;
@@ -101,6 +125,32 @@ export class SlabArena {
     return this.#sparse.size > 0;
   }
 
+  /** Compresses about so many bytes: more than are written, so that it catches up. */
+  #packOldest(bytes: number): void {
+    this.#packing ??= this.#nextToPack();
+    const packing = this.#packing;
+    if (packing === undefined) return;
+    const { slab, packed } = packing;
+    for (packing.dueBytes += bytes; packing.dueBytes >= blockBytes; packing.dueBytes -= blockBytes) {
+      if (packed.packNext((slab.bytes as Buffer).subarray(0, slab.used))) continue;
+      slab.bytes = packed;
+      this.#forgetPlain(slab);
+      return;
+    }
+  }
+
+  #nextToPack() {
+    for (const slab of this.#plain) {
+      if (slab !== this.#slabs[this.#current]) return { slab, packed: new PackedSlab(this.#unpacked), dueBytes: 0 };
+    }
+    return undefined;
+  }
+
+  #forgetPlain(slab: Slab): void {
+    if (this.#plain.delete(slab)) this.#plainBytes -= slab.size;
+    if (this.#packing?.slab === slab) this.#packing = undefined;
+  }
+
   #closeIfMostlyDead(): void {
     const id = this.#current;
     const slab = this.#slabs[id];
@@ -112,7 +162,7 @@ export class SlabArena {
   #slabFor(bytes: number): Slab {
     if (bytes > SHARED_RECORD_BYTES_MAX) return this.#open(bytes);
     const current = this.#slabs[this.#current];
-    if (current !== undefined && current.used + bytes <= current.bytes.length) {
+    if (current !== undefined && current.used + bytes <= current.size) {
       this.#reserved = this.#current;
       return current;
     }
@@ -127,24 +177,27 @@ export class SlabArena {
   }
 
   #open(size: number): Slab {
-    const slab = { bytes: Buffer.allocUnsafeSlow(size), used: 0, live: 0 };
+    const slab = { bytes: Buffer.allocUnsafeSlow(size), size, used: 0, live: 0 };
     const id = this.#freeIds.pop() ?? this.#slabs.length;
     this.#slabs[id] = slab;
     this.#allocated += size;
+    this.#plain.add(slab);
+    this.#plainBytes += size;
     this.#reserved = id;
     return slab;
   }
 
   #noticeSparse(id: number, slab: Slab): void {
     if (slab.live === 0) this.#drop(id, slab);
-    else if (slab.live < slab.bytes.length * FILL_MIN && slab.bytes.length <= this.slabBytesMax) this.#sparse.add(id);
+    else if (slab.live < slab.size * FILL_MIN && slab.size <= this.slabBytesMax) this.#sparse.add(id);
   }
 
   #drop(id: number, slab: Slab): void {
     this.#slabs[id] = undefined;
     this.#freeIds.push(id);
     this.#sparse.delete(id);
-    this.#allocated -= slab.bytes.length;
+    this.#allocated -= slab.size;
+    this.#forgetPlain(slab);
     if (this.#emptying?.slab === id) this.#emptying = undefined;
   }
 
@@ -160,14 +213,15 @@ export class SlabArena {
   #moveOne(from: { readonly slab: number; offset: number }, moves: RecordMoves): number {
     const slab = this.#slabs[from.slab];
     invariant(slab !== undefined && from.offset < slab.used, `slab ${from.slab} has records beyond ${from.offset}`);
-    const owner = slab.bytes.readUInt32LE(from.offset);
-    const length = slab.bytes.readUInt32LE(from.offset + 4);
+    const { buffer, byteOffset } = this.read(from.slab, from.offset, HEAD_BYTES);
+    const head = new DataView(buffer, byteOffset, HEAD_BYTES);
+    const [owner, length] = [head.getUint32(0, true), head.getUint32(4, true)];
     const at = from.offset + HEAD_BYTES;
     from.offset = at + length;
     if (!moves.isAt(owner, from.slab, at)) return HEAD_BYTES;
     const to = this.reserve(owner, length);
     const target = this.#reserved;
-    this.bytes(target).set(slab.bytes.subarray(at, at + length), to);
+    this.bytes(target).set(this.read(from.slab, at, length), to);
     moves.moved(owner, target, to);
     this.release(from.slab, length);
     return HEAD_BYTES + length;

@@ -294,8 +294,7 @@ export class VersionStore implements RecordMoves {
 
   #view(row: number, from: number, length: number): Uint8Array {
     if (length === 0) return NO_BYTES;
-    const slab = this.#arena.bytes(this.#table.slab[row] as number);
-    return new Uint8Array(slab.buffer, slab.byteOffset + (this.#table.offset[row] as number) + from, length);
+    return this.#arena.read(this.#table.slab[row] as number, (this.#table.offset[row] as number) + from, length);
   }
 }
 
