@@ -1,12 +1,36 @@
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
-import type { BoundedMap } from '@orrery/runtime';
 
 /** A read decompresses whole blocks. */
 export const blockBytes = 32 * 1024;
 const params = { [constants.BROTLI_PARAM_QUALITY]: 1 };
 
-/** Recently read blocks, by their compressed form. */
-export type UnpackedBlocks = BoundedMap<Uint8Array, Buffer>;
+/** Larger than any result, so that zlib allocates one buffer, and than what Node takes from its buffer pool. */
+const chunkSize = blockBytes + 1024;
+const unpackedBlocksMax = 512;
+
+/** The blocks that were decompressed last, in buffers that are reused. */
+export class UnpackedBlocks {
+  private readonly blocks = new Map<Uint8Array, Buffer>();
+
+  /** Valid until the next call. */
+  of(packed: Uint8Array): Buffer {
+    const known = this.blocks.get(packed);
+    if (known) return known;
+    const [oldest] = this.blocks.size < unpackedBlocksMax ? [] : this.blocks;
+    if (oldest) this.blocks.delete(oldest[0]);
+    const block = oldest?.[1] ?? Buffer.allocUnsafeSlow(blockBytes);
+    const result = brotliDecompressSync(packed, { chunkSize });
+    block.set(result);
+    free(result);
+    this.blocks.set(packed, block);
+    return block;
+  }
+}
+
+/** zlib's objects, and their buffers with them, would last until a full garbage collection: gigabytes, when a snapshot reads the whole store. */
+function free({ buffer }: Buffer): void {
+  if (buffer.byteLength === chunkSize) (buffer as ArrayBuffer).transfer?.(0);
+}
 
 /** The compressed form of a slab that is no longer written to. */
 export class PackedSlab {
@@ -17,8 +41,9 @@ export class PackedSlab {
   /** Compresses the next block of `bytes`. False once all are done. */
   packNext(bytes: Uint8Array): boolean {
     const from = this.blocks.length * blockBytes;
-    // A copy: zlib's result is a view of a larger buffer.
-    this.blocks.push(new Uint8Array(brotliCompressSync(bytes.subarray(from, from + blockBytes), { params })));
+    const result = brotliCompressSync(bytes.subarray(from, from + blockBytes), { params, chunkSize });
+    this.blocks.push(new Uint8Array(result));
+    free(result);
     return from + blockBytes < bytes.length;
   }
 
@@ -27,10 +52,7 @@ export class PackedSlab {
     const data = Buffer.allocUnsafe(length);
     for (let done = 0; done < length; ) {
       const packed = this.blocks[Math.floor((offset + done) / blockBytes)] as Uint8Array;
-      const block = this.unpacked.useOrCreate(packed, () =>
-        brotliDecompressSync(packed, { chunkSize: blockBytes + 1 }),
-      );
-      done += block.copy(data, done, (offset + done) % blockBytes);
+      done += this.unpacked.of(packed).copy(data, done, (offset + done) % blockBytes);
     }
     return data;
   }

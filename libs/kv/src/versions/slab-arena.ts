@@ -1,5 +1,5 @@
-import { BoundedMap, invariant } from '@orrery/runtime';
-import { blockBytes, PackedSlab, type UnpackedBlocks } from './packed-slab.ts';
+import { invariant } from '@orrery/runtime';
+import { blockBytes, PackedSlab, UnpackedBlocks } from './packed-slab.ts';
 
 /**
  * A slab's largest size; the first ones are smaller, so that a small store is small. Just more than what glibc's malloc ever takes from its own heap
@@ -17,7 +17,6 @@ const DEAD_BYTES_MAX = 1024 * 1024;
 const HEAD_BYTES = 8;
 /** Beyond this, the oldest slabs are compressed. API servers read from their caches, so old records are rarely read. */
 const PLAIN_BYTES_MAX = 256 * 1024 * 1024;
-const UNPACKED_BLOCKS_MAX = 512;
 
 interface Slab {
   bytes: Buffer | PackedSlab;
@@ -55,7 +54,7 @@ export class SlabArena {
   #plainBytes = 0;
   /** The slab that is being compressed, a block at a time. */
   #packing: { readonly slab: Slab; readonly packed: PackedSlab; dueBytes: number } | undefined;
-  readonly #unpacked: UnpackedBlocks = new BoundedMap(UNPACKED_BLOCKS_MAX);
+  readonly #unpacked = new UnpackedBlocks();
 
   constructor(
     private readonly slabBytesMax = SLAB_BYTES_MAX,
