@@ -11,6 +11,8 @@ import type { SpanRecorder } from './trace/span-recorder.ts';
 export interface Host {
   readonly clock: Clock;
   readonly timers: Timers;
+  /** Real time, where `clock` can be advanced or paused: for credentials, and for what else is measured outside. */
+  readonly real?: Pick<Host, 'clock' | 'timers'>;
   readonly random: Random;
   readonly ids: Ids;
   readonly logger: Logger;

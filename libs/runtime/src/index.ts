@@ -1,3 +1,4 @@
+export * from './adjustable-host.ts';
 export * from './async/eager-stream.ts';
 export * from './async/for-each-bounded.ts';
 export {
@@ -50,6 +51,7 @@ export * from './text/decode-text.ts';
 export * from './text/error-message.ts';
 export * from './text/interned.ts';
 export { plain, plainFields, plainLines } from './text/plain.ts';
+export * from './time/adjustable-time.ts';
 export * from './time/backoff.ts';
 export * from './time/clock.ts';
 export * from './time/deadline.ts';

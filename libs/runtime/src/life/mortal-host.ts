@@ -1,10 +1,12 @@
 import type { Disk, DiskFile } from '../disk/disk.ts';
 import type { Host } from '../host.ts';
 import type { Life } from './life.ts';
+import { MortalTimers } from './mortal-timers.ts';
 
 /** The host as a process sees it that may be killed at any moment. */
 export function mortalHost(host: Host, life: Life): Host {
-  return { ...host, timers: life.timers, disk: mortalDisk(host.disk, life), death: life.death };
+  const real = host.real && { real: { ...host.real, timers: new MortalTimers(host.real.timers, life) } };
+  return { ...host, ...real, timers: life.timers, disk: mortalDisk(host.disk, life), death: life.death };
 }
 
 /** A disk that a dead process neither changes nor hears of. */

@@ -18,7 +18,7 @@ export interface Timers {
    * The underlying timer never keeps the process alive longer than the signal says.
    */
   sleep(delay: Milliseconds, signal?: AbortSignal): Promise<void>;
-  /** Only where time is virtual: none passes until `work`, which is done outside, has ended. */
+  /** Only where time is virtual or can be advanced: none is skipped until `work`, which is done outside, has ended. */
   hold?(work: Promise<unknown>): void;
 }
 

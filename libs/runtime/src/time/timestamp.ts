@@ -25,3 +25,9 @@ export function parseTime(text: string): Milliseconds | undefined {
   const at = Date.parse(text);
   return Number.isNaN(at) ? undefined : at;
 }
+
+/** As `parseTime`, for what a person has typed: only RFC 3339 with a zone, from 1970 on. */
+export function parseStartTime(text: string): Milliseconds | undefined {
+  const at = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/.test(text) ? parseTime(text) : undefined;
+  return at !== undefined && at >= 0 ? at : undefined;
+}

@@ -30,7 +30,7 @@ export class VirtualTime implements Clock, Timers {
   /** Moves of time run one after another. */
   private moving: Promise<void> = Promise.resolve();
 
-  constructor(private readonly start: Milliseconds = START) {}
+  constructor(private start: Milliseconds = START) {}
 
   now(): Milliseconds {
     return Math.floor(this.start + this.elapsed);
@@ -38,6 +38,11 @@ export class VirtualTime implements Clock, Timers {
 
   monotonic(): Milliseconds {
     return this.elapsed;
+  }
+
+  /** Sets the wall clock, also back. No timer is affected. */
+  setNow(now: Milliseconds): void {
+    this.start = now - this.elapsed;
   }
 
   after(delay: Milliseconds, callback: () => void): Timer {

@@ -1,0 +1,171 @@
+import { AsyncResource } from 'node:async_hooks';
+import { invariant } from '../invariant.ts';
+import type { Clock, Milliseconds } from './clock.ts';
+import { sleepUsing } from './sleep.ts';
+import { SystemClock } from './system-clock.ts';
+import { SystemTimers } from './system-timers.ts';
+import { type HeapEntry, TimerHeap } from './timer-heap.ts';
+import type { Timer, Timers } from './timers.ts';
+
+/** Where the clock stops: at once when it is paused, and at the end of an advance that began paused. */
+interface Stop {
+  readonly monotonic: Milliseconds;
+  readonly now: Milliseconds;
+}
+
+/**
+ * Real time that can be paused and advanced. An advance skips only the gaps between timers: while work is held (`holdTime`), time passes at its real
+ * speed, so a timeout still ends work that hangs.
+ */
+export class AdjustableTime implements Clock, Timers {
+  readonly real = { clock: new SystemClock(), timers: new SystemTimers() };
+  private readonly pending = new TimerHeap();
+  private readonly held = new Set<Promise<unknown>>();
+  private pendingCount = 0;
+  private order = 0;
+  /** Added to the real monotonic and wall clocks. */
+  private skipped: Milliseconds = 0;
+  private wallOffset: Milliseconds = 0;
+  private stop: Stop | undefined;
+  /** The one real timer, for the earliest entry. */
+  private alarm: { readonly at: Milliseconds; readonly timer: Timer } | undefined;
+  private isAdvancing = false;
+
+  /** Default: the real time. */
+  constructor(start?: Milliseconds) {
+    if (start !== undefined) this.setNow(start);
+  }
+
+  get isPaused(): boolean {
+    return this.stop !== undefined;
+  }
+
+  now(): Milliseconds {
+    if (this.stop && this.monotonic() === this.stop.monotonic) return this.stop.now;
+    return Math.floor(this.real.clock.now() + this.skipped + this.wallOffset);
+  }
+
+  monotonic(): Milliseconds {
+    return Math.min(this.real.clock.monotonic() + this.skipped, this.stop?.monotonic ?? Number.POSITIVE_INFINITY);
+  }
+
+  after(delay: Milliseconds, callback: () => void): Timer {
+    // Each callback gets an immediate in its creator's context, as with Node's timers: an uncaught error is attributed by that.
+    const context = new AsyncResource('AdjustableTimer');
+    let isOver = false;
+    const finish = (): boolean => {
+      if (isOver) return false;
+      isOver = true;
+      entry.fire = undefined;
+      this.pendingCount -= 1;
+      if (this.pendingCount === 0) this.disarm();
+      return true;
+    };
+    const fire = (): void => void context.runInAsyncScope(() => setImmediate(() => finish() && callback()));
+    const entry: HeapEntry = { at: this.monotonic() + Math.max(0, delay), order: this.order++, fire };
+    this.pending.push(entry);
+    this.pendingCount += 1;
+    if (entry.at < (this.alarm?.at ?? Number.POSITIVE_INFINITY)) this.arm();
+    return { cancel: finish };
+  }
+
+  soon(callback: () => void): void {
+    setImmediate(callback);
+  }
+
+  every(interval: Milliseconds, callback: () => void): Timer {
+    const fire = (): void => {
+      timer = this.after(Math.max(1, interval), fire);
+      callback();
+    };
+    let timer = this.after(Math.max(1, interval), fire);
+    return { cancel: () => timer.cancel() };
+  }
+
+  sleep(delay: Milliseconds, signal?: AbortSignal): Promise<void> {
+    return sleepUsing((ms, callback) => this.after(ms, callback), delay, signal);
+  }
+
+  /** An advance skips no time until `work` has ended. */
+  hold(work: Promise<unknown>): void {
+    const release = (): void => void this.held.delete(ended);
+    const ended = work.then(release, release);
+    this.held.add(ended);
+  }
+
+  /** Timers that are due still fire, such as those without a delay. */
+  pause(): void {
+    this.stop ??= { monotonic: this.monotonic(), now: this.now() };
+  }
+
+  resume(): void {
+    if (this.stop === undefined) return;
+    const [monotonic, now] = [this.monotonic(), this.now()];
+    this.stop = undefined;
+    this.skipped = monotonic - this.real.clock.monotonic();
+    this.setNow(now);
+    this.arm();
+  }
+
+  /** Sets the wall clock, also back. No timer is affected. */
+  setNow(now: Milliseconds): void {
+    this.wallOffset = now - this.real.clock.now() - this.skipped;
+    this.stop &&= { ...this.stop, now };
+  }
+
+  /** Lets `by` pass, with timers firing in order. A paused clock is paused again exactly that much later. `signal` ends it early. One at a time. */
+  async advance(by: Milliseconds, signal?: AbortSignal): Promise<void> {
+    invariant(!this.isAdvancing, 'the clock is advancing already');
+    const { isPaused } = this;
+    const end = { monotonic: this.monotonic() + by, now: this.now() + by };
+    this.resume();
+    if (isPaused) this.stop = end;
+    this.isAdvancing = true;
+    try {
+      while (await this.isQuiet(signal)) {
+        const next = this.pending.peek()?.at ?? Number.POSITIVE_INFINITY;
+        this.skipTo(Math.min(next, end.monotonic));
+        if (next > end.monotonic) return;
+        this.fireDue();
+      }
+    } finally {
+      this.isAdvancing = false;
+      if (isPaused) this.stop = { monotonic: this.monotonic(), now: this.now() };
+      this.arm();
+    }
+  }
+
+  /** Resolves when all that the last timers have caused is done; with false if `signal` has aborted. */
+  private async isQuiet(signal: AbortSignal | undefined): Promise<boolean> {
+    // The first turn runs the timers' callbacks, and the second what they have deferred with `soon`.
+    for (let quietTurns = 0; quietTurns < 2 && !signal?.aborted; ) {
+      await new Promise((resolve) => setImmediate(resolve));
+      quietTurns = this.held.size === 0 ? quietTurns + 1 : 0;
+      if (quietTurns === 0) await Promise.race(this.held);
+    }
+    return !signal?.aborted;
+  }
+
+  /** Past it by a microsecond, so that rounding cannot leave the clock just short. */
+  private skipTo(monotonic: Milliseconds): void {
+    this.skipped += Math.max(0, monotonic + 0.001 - (this.real.clock.monotonic() + this.skipped));
+  }
+
+  private fireDue(): void {
+    const monotonic = this.monotonic();
+    while ((this.pending.peek()?.at ?? Number.POSITIVE_INFINITY) <= monotonic) this.pending.pop()?.fire?.();
+    this.arm();
+  }
+
+  private arm(): void {
+    this.disarm();
+    const at = this.pending.peek()?.at;
+    if (at === undefined || at > (this.stop?.monotonic ?? at)) return;
+    this.alarm = { at, timer: this.real.timers.after(Math.ceil(at - this.monotonic()), () => this.fireDue()) };
+  }
+
+  private disarm(): void {
+    this.alarm?.timer.cancel();
+    this.alarm = undefined;
+  }
+}
