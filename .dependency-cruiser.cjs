@@ -22,6 +22,7 @@ const layers = [
     'libs/history',
     'libs/log-search',
     'libs/chaos',
+    'libs/control',
   ],
   // Every app is a service but the command line.
   ['apps/(?!orrery/)[^/]+'],

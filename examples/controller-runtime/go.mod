@@ -8,8 +8,11 @@ require (
 	k8s.io/api v0.36.0
 	k8s.io/apimachinery v0.36.0
 	k8s.io/client-go v0.36.0
+	orrery.dev/control v0.0.0
 	sigs.k8s.io/controller-runtime v0.24.1
 )
+
+replace orrery.dev/control => ../../clients/go
 
 require (
 	github.com/Masterminds/semver/v3 v3.4.0 // indirect

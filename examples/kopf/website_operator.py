@@ -4,8 +4,8 @@ import kopf
 from kubernetes import client
 
 
-@kopf.on.create("example.com", "v1", "websites")
-@kopf.on.update("example.com", "v1", "websites")
+@kopf.on.create("example.com", "v1", "websites", backoff=2)
+@kopf.on.update("example.com", "v1", "websites", backoff=2)
 def apply_deployment(name: str, namespace: str, spec: kopf.Spec, **_: object) -> None:
     labels = {"website": name}
     pod = {"metadata": {"labels": labels}, "spec": {"containers": [{"name": "web", "image": spec["image"]}]}}

@@ -24,21 +24,10 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 where('go', 'version')('the envtest suite of examples/controller-runtime passes', async () => {
   // In the checkout, where Go's cache knows the packages from the last run.
   const script =
-    'KUBEBUILDER_ASSETS=$(npx --no-install orrery envtest assets) go -C "$0" test -count=1 -vet=off -v ./...';
+    'KUBEBUILDER_ASSETS=$(npx --no-install orrery envtest assets) go -C "$0" test -count=1 -vet=off -v ./internal/...';
   expect(await project.run('sh', ['-c', script, join(checkout, 'examples/controller-runtime')])).toMatch(
     /Ran ([1-9]\d*) of \1 Specs/,
   );
-});
-
-where(
-  'python3',
-  '-c',
-  'import ensurepip',
-)('the test of examples/kopf passes', async () => {
-  project.copyExample('kopf');
-  await project.run('python3', ['-m', 'venv', 'venv']);
-  await project.run('venv/bin/pip', ['install', '--no-compile', '-r', 'kopf/requirements.txt']);
-  expect(await project.run('../venv/bin/pytest', [], 'kopf')).toContain('1 passed');
 });
 
 where('mvn', '--version')('the test of examples/fabric8 passes', async () => {

@@ -84,6 +84,7 @@ function partsInOrder(parts: ApiServerParts, logger: Logger): Part[] {
     aggregation,
     // Nobody is served any more when the parts behind begin to stop.
     https && { stop: () => https.stop() },
+    parts.state,
     busFace,
     {
       stop: () => {

@@ -13,6 +13,7 @@ import { BusFace } from './http/bus-face.ts';
 import { AdmissionModule } from './modules/admission.module.ts';
 import { AUTHENTICATION, AuthenticationModule } from './modules/authentication.module.ts';
 import { AuthorizationModule, CONFIGURED_AUTHORIZATION } from './modules/authorization.module.ts';
+import { ControlModule, STATE_SERVER } from './modules/control.module.ts';
 import { ControllersModule, CRD_CONTROLLER, POD_RULE_KEEPER, POLICY_STATUS } from './modules/controllers.module.ts';
 import { AUDIT, HTTPS, PipelineModule } from './modules/pipeline.module.ts';
 import { RegistryModule } from './modules/registry.module.ts';
@@ -33,6 +34,7 @@ import { HttpsWebhookClient } from './webhooks/https-webhook-client.driver.ts';
     RegistryModule,
     AuthenticationModule,
     RoutesModule,
+    ControlModule,
     PipelineModule,
     ControllersModule,
   ],
@@ -54,6 +56,7 @@ import { HttpsWebhookClient } from './webhooks/https-webhook-client.driver.ts';
         flowController: FlowController,
         https: HTTPS,
         busFace: BusFace,
+        state: STATE_SERVER,
         bootstrap: ClusterBootstrap,
         roles: PolicyKeeper,
         keeper: DefaultObjectsKeeper,

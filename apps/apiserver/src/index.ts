@@ -29,12 +29,20 @@ export type { LocalWebhooks } from './webhooks/local-webhooks.ts';
 /** kube-apiserver: the door to everything that the cluster knows. */
 export const apiServerService: Service<ApiServerConfig> = {
   name: 'apiserver',
+  hasRealTimers: true,
   user: 'system:apiserver',
   apiRights: 'everything',
   follows: 'everything',
   rights: (subjects) => ({
-    publish: [subjects.kv(), `${subjects.cluster}.kv.>`, endsStreamsOf('storage'), repliesTo()],
-    subscribe: [subjects.apiOfAll(), subjects.snapshot()],
+    publish: [
+      subjects.kv(),
+      `${subjects.cluster}.kv.>`,
+      subjects.controlApi(),
+      endsStreamsOf('storage'),
+      endsStreamsOf('orrery'),
+      repliesTo(),
+    ],
+    subscribe: [subjects.apiOfAll(), subjects.snapshot(), `${subjects.cluster}.state.*`],
   }),
   settings: apiServerSettings,
   tracing: ({ tracing }) => tracing,

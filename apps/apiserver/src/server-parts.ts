@@ -9,6 +9,7 @@ import type { PolicyKeeper } from './authorization/rbac/policy-keeper.ts';
 import type { RbacPolicy } from './authorization/rbac/rbac-policy.ts';
 import type { ClusterBootstrap } from './bootstrap/cluster-bootstrap.ts';
 import type { ObjectCache } from './cache/object-cache.ts';
+import type { StateServer } from './control/state-server.ts';
 import type { DefinitionController } from './custom-resources/definition-controller.ts';
 import type { Encryption } from './encryption/encryption.ts';
 import type { DefaultObjectsKeeper } from './flow-control/default-objects-keeper.ts';
@@ -48,6 +49,8 @@ export interface ApiServerParts {
   readonly keeper: DefaultObjectsKeeper;
   readonly audit: AuditBackends | undefined;
   readonly busFace: BusFace;
+  /** With the control API. */
+  readonly state: StateServer | undefined;
   /** How logs, exec and port-forward reach nodes. */
   readonly kubelets: NodeConnection | undefined;
   readonly https: HttpsServer | undefined;

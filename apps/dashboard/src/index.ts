@@ -11,6 +11,7 @@ export { serveRecording } from './serve-recording.ts';
 /** The web UI. It has no user in the API: each session brings its own credentials. */
 export const dashboardService: Service<DashboardConfig> = {
   name: 'dashboard',
+  hasRealTimers: true,
   rights: (subjects) => ({
     publish: [
       subjects.history(),

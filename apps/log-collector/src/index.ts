@@ -7,6 +7,7 @@ export { readLogShipping } from './read-log-shipping.ts';
 /** Ships the logs of its node's containers. The collector of the first node also ships the logs of Orrery's services. */
 export const logCollectorService: Service<LogCollectorConfig, LogCollectorSettings> = {
   name: 'log-collector',
+  hasRealTimers: true,
   perNode: true,
   user: logCollectorUser,
   apiRights: [{ verbs: ['list', 'watch'], apiGroups: [''], resources: ['pods'] }],

@@ -6,6 +6,7 @@ import { completionScripts } from './command-line/completion.ts';
 import { followFlags, following } from './command-line/follow-flags.ts';
 import { help } from './command-line/help.ts';
 import { timeoutFlag, timeoutOf } from './command-line/timeout-flag.ts';
+import { controlCommands } from './control/control-commands.ts';
 import { typesCommand } from './crd-types/types-command.ts';
 import { dashboardCommand } from './dashboard/dashboard-command.ts';
 import { envtestFlags } from './envtest/envtest-flags.ts';
@@ -106,6 +107,7 @@ export const commands: readonly Command[] = [
       ),
   }),
   ...historyCommands,
+  ...controlCommands,
   ...instanceCommands,
   command({
     name: 'token create',

@@ -7,6 +7,7 @@ export type { RecorderConfig } from './recorder-config.ts';
 /** Records the registry log, and serves the cluster's past to administrators. */
 export const recorderService: Service<RecorderConfig> = {
   name: 'recorder',
+  hasRealTimers: true,
   follows: 'everything',
   rights: (subjects) => ({ publish: [subjects.snapshot(), repliesTo()], subscribe: [subjects.history()] }),
   settings: ({ recorder }) => recorder && { ...defaultRecorderConfig, ...recorder },

@@ -13,6 +13,7 @@ export { StorageMember } from './storage-member.ts';
 /** Keeps the cluster's state: write-ahead log, Raft, key-value store, and the publisher of the registry log. */
 export const storageService: Service<StorageConfig> = {
   name: 'storage',
+  hasRealTimers: true,
   follows: 'everything',
   rights: (subjects) => ({
     publish: [`${subjects.cluster}.raft.>`, `${subjects.cluster}.kv.>`, endsStreamsOf('storage'), repliesTo()],

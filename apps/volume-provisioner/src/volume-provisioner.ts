@@ -1,8 +1,9 @@
 import { claimClass, PersistentVolumeClaim, StorageClass } from '@orrery/api/objects';
 import { CoalescedSync, withCause } from '@orrery/client';
 import { holdTime } from '@orrery/runtime';
-import type { Manager } from '@orrery/service';
+import { type Manager, whenRestored } from '@orrery/service';
 import { install, keepDefaultClass } from './classes/default-class.ts';
+import { adoptVolumes } from './driver/adopt-volumes.ts';
 import { startWhen } from './start-when.ts';
 import { driverName, recordsFolder, type VolumeProvisionerConfig } from './volume-provisioner-config.ts';
 
@@ -40,6 +41,9 @@ export class VolumeProvisioner {
       keeping.request();
       await keeping.settled();
     }
+    await whenRestored(host.disk, async () => {
+      if (config.simulated) await adoptVolumes(api, host.disk, config.nodeName);
+    });
     const hasVolumes = (await host.disk.list(recordsFolder)).length > 0;
     const isAskedFor = ({ provisioner, metadata }: StorageClass) =>
       provisioner === driverName && claims.lister.byIndex('class', metadata.name).length > 0;

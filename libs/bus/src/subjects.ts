@@ -48,6 +48,16 @@ export class Subjects {
     return `${this.cluster}.snapshot`;
   }
 
+  /** Requests of the control API, from API servers to the launcher. */
+  controlApi(): string {
+    return `${this.cluster}.control-api`;
+  }
+
+  /** The stored objects below admission, from the launcher to one API server. */
+  state(instance: string): string {
+    return `${this.cluster}.state.${subjectToken(instance)}`;
+  }
+
   /** Queries of the cluster's past, to the recorder. */
   history(): string {
     return `${this.cluster}.history`;

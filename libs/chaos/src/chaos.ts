@@ -11,6 +11,8 @@ import { readyExperiment } from './library/ready-experiments.ts';
 export interface InjectOptions extends RoundListener {
   /** Decides whom and what the fault strikes. Default 1. */
   readonly seed?: number | string;
+  /** Names it in `strikesOf`. Default: a random one. */
+  readonly id?: string;
   /** Ends it early. */
   readonly signal?: AbortSignal;
 }
@@ -30,12 +32,16 @@ export class Chaos {
   /** Resolves when the last round of the fault is over. Throws `ChaosError`. */
   async inject(
     fault: Fault,
-    { seed = 1, signal = new AbortController().signal, ...listener }: InjectOptions = {},
+    {
+      seed = 1,
+      id = this.cluster.host.ids.suffix(8),
+      signal = new AbortController().signal,
+      ...listener
+    }: InjectOptions = {},
   ): Promise<void> {
-    const id = `${this.cluster.host.ids.suffix(8)}/`;
     await playFault(
       this.cluster,
-      { fault: checkFault(fault), id, seed: `${seed}`, namespace: 'default', signal },
+      { fault: checkFault(fault), id: `${id}/`, seed: `${seed}`, namespace: 'default', signal },
       listener,
     );
   }
@@ -64,6 +70,16 @@ export class Chaos {
       })),
     );
     return { faults, silent: answers.filter(({ response }) => !response).map(({ instance }) => instance) };
+  }
+
+  /** The strikes of a fault's current round, at the instances that it targets. */
+  async strikesOf(id: string, targets: readonly string[]): Promise<number> {
+    const instances = this.cluster.instances.filter(({ unit }) => targets.includes(unit));
+    const responses = await Promise.all(
+      instances.map((one) => tryOrder(this.cluster, one, { $case: 'list', value: {} })),
+    );
+    const faults = responses.flatMap((response) => response?.faults ?? []);
+    return faults.reduce((sum, fault) => sum + (fault.id.startsWith(`${id}/`) ? fault.strikes : 0), 0);
   }
 
   /** Ends the faults that instances have now, whoever has sent them. */

@@ -33,6 +33,6 @@ export { ClusterLauncher, type LauncherParts } from './launcher/cluster-launcher
 export { CrashScope } from './launcher/crash-scope.ts';
 export type { Predecessor } from './launcher/predecessor.ts';
 export { Readiness } from './launcher/readiness.ts';
-export { InProcessLinks, launchInProcess } from './launcher/service-catalog.ts';
+export { hostInTime, InProcessLinks, launchInProcess } from './launcher/service-catalog.ts';
 export * from './manifests.ts';
 export { services } from './services.ts';

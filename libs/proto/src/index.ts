@@ -7,5 +7,6 @@ export * as logsv1 from './generated/orrery/logs/v1/logs.ts';
 export * as raftv1 from './generated/orrery/raft/v1/raft.ts';
 export * as catchupv1 from './generated/orrery/registry/v1/catch_up.ts';
 export * as registryv1 from './generated/orrery/registry/v1/event.ts';
+export * as statev1 from './generated/orrery/state/v1/state.ts';
 export * as statusv1 from './generated/orrery/status/v1/status.ts';
 export * as storagev1 from './generated/orrery/storage/v1/storage.ts';

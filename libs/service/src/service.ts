@@ -2,6 +2,7 @@ import type { DynamicModule } from '@nestjs/common';
 import type { Bus, BusService, Subjects } from '@orrery/bus';
 import type { Host, Milliseconds } from '@orrery/runtime';
 import type { ApiRights, PlannedCluster, PlannedInstance } from './cluster/planned-cluster.ts';
+import type { ActiveFaults } from './faults/active-faults.ts';
 import type { MetricsRegistry } from './metrics/metrics-registry.ts';
 import type { TracingConfig } from './tracing/tracing-config.ts';
 
@@ -18,6 +19,8 @@ export interface ServiceContext {
   readonly process?: ProcessControl;
   /** The instance's registry, which `startService` creates. It has the metrics of the bus and the process; the service adds its own. */
   readonly metrics?: MetricsRegistry;
+  /** The instance's faults while it has any, for a service that injects some of them itself. `startService` provides it. */
+  faults?(): Pick<ActiveFaults, 'strikingClients'> | undefined;
 }
 
 /** How faults reach the process of a service. */
@@ -40,6 +43,8 @@ export interface Service<Config, Settings = Config> extends BusService {
   module(config: Config, context: ServiceContext): DynamicModule | Promise<DynamicModule>;
   /** What its `user` may do in the API. Left out: what every user may. */
   readonly apiRights?: ApiRights;
+  /** It deals with clients or devices outside the cluster: its timers stay real when the cluster's clock is advanced or paused. */
+  readonly hasRealTimers?: boolean;
   /** How many instances a cluster has, for a service that does not run on each node. Left out: one. */
   replicas?(cluster: PlannedCluster): number;
   /** The settings of an instance, as plain data; `undefined` where the cluster does not need it. Left out: it has none. */

@@ -1,8 +1,9 @@
 import type { GroupVersionResource, ObjectKey } from '@orrery/api/objects';
 import { kindFactsOf } from '@orrery/client';
 import { checkOptionNames, checkResourceType } from '@orrery/controller';
-import { type Milliseconds, parseDuration } from '@orrery/runtime';
+import { type Milliseconds, parseDuration, parseStartTime } from '@orrery/runtime';
 import { tracingTo } from '@orrery/service';
+import { ClusterSnapshot } from './cluster-snapshot.ts';
 import type { TestClusterOptions } from './test-cluster-options.ts';
 
 const known = Object.keys({
@@ -27,6 +28,8 @@ const known = Object.keys({
   settings: true,
   https: true,
   disks: true,
+  from: true,
+  startTime: true,
 } satisfies Record<keyof TestClusterOptions, true>);
 
 /** The compiler sees a misspelt option; plain JavaScript would get another cluster than it asked for. */
@@ -36,6 +39,11 @@ export function checkOptions(options: TestClusterOptions): void {
   if (options.patience !== undefined) durationOf('patience', options.patience);
   if (typeof (options.recordingDirectory ?? '') !== 'string') throw new TypeError('recordingDirectory must be a path');
   if (options.otlpEndpoint !== undefined) tracingTo(options.otlpEndpoint);
+  if (options.startTime !== undefined && parseStartTime(options.startTime) === undefined)
+    throw new TypeError(`startTime is a time such as "2030-01-01T00:00:00Z", not ${JSON.stringify(options.startTime)}`);
+  const [beside] = (['nodes', 'disks', 'startTime'] as const).filter((name) => options[name] !== undefined);
+  if (options.from !== undefined) checkSnapshot('from', options.from);
+  if (options.from && beside) throw new TypeError(`a cluster from a snapshot takes no ${beside}: the snapshot decides`);
   const { nodes = 1, simulatedBackends = 'healthy' } = options;
   if (simulatedBackends !== 'healthy' && simulatedBackends !== 'unreachable')
     throw new TypeError(`simulatedBackends is "healthy" or "unreachable", not ${JSON.stringify(simulatedBackends)}`);
@@ -62,4 +70,8 @@ export function checkedKey(method: string, key: Partial<ObjectKey>, type: GroupV
   if (typeof key?.name !== 'string')
     throw new TypeError(`cluster.${method} takes a key, { namespace, name } or keyOf(object)`);
   return { namespace: key.namespace ?? (kindFactsOf(type)?.namespaced ? 'default' : ''), name: key.name };
+}
+
+export function checkSnapshot(what: string, snapshot: unknown): void {
+  if (!(snapshot instanceof ClusterSnapshot)) throw new TypeError(`${what} takes the result of cluster.snapshot()`);
 }

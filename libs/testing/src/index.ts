@@ -1,4 +1,5 @@
 export { ManifestError } from '@orrery/cluster';
+export { SnapshotError } from '@orrery/control';
 export {
   type Cause,
   type Diff,
@@ -12,6 +13,7 @@ export {
 export { type LogLine, type LogPage, type LogQuery, LogQueryError, type UnavailableNode } from '@orrery/log-search';
 export { ConditionNotMetError } from '@orrery/runtime';
 export type { ApplyOptions, Manifests } from './apply-manifests.ts';
+export { ClusterSnapshot } from './cluster-snapshot.ts';
 export type { LogsOptions } from './container-logs.ts';
 export * from './etcd-cluster.driver.ts';
 export { FaultyProcess, type FaultyProcessOptions } from './faults/faulty-process.ts';
@@ -21,6 +23,7 @@ export * from './raw-api.ts';
 export type { SimulationRule } from './simulate.ts';
 export { startCluster, testStorage } from './start-cluster.ts';
 export type * from './test-chaos.ts';
+export type { TestClock } from './test-clock.ts';
 export * from './test-cluster.ts';
 export * from './test-cluster-options.ts';
 export type { Dashboard, DashboardOptions } from './test-dashboard.ts';

@@ -24,7 +24,7 @@ export function planTestCluster(
   const tracing = options.otlpEndpoint === undefined ? undefined : tracingTo(options.otlpEndpoint);
   const logCollector = options.logCollector || options.services?.includes('log-collector') ? {} : undefined;
   return planCluster(
-    { ...shape, ...choices, logCollector, tracing },
+    { ...shape, ...choices, logCollector, tracing, controlApi: true },
     clusterLayout('/orrery'),
     certificates,
     options.moreServices,

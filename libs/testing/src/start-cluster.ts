@@ -6,8 +6,17 @@ import {
   type ClusterCertificates,
   ensureClusterCertificates,
   kubeconfig,
+  nodeNames,
 } from '@orrery/cluster';
-import { MemoryDisk, SystemClock, SystemTimers, VirtualTime, virtualHost } from '@orrery/runtime';
+import {
+  AdjustableTime,
+  MemoryDisk,
+  parseStartTime,
+  SystemClock,
+  SystemTimers,
+  VirtualTime,
+  virtualHost,
+} from '@orrery/runtime';
 import { checkOptions } from './check-options.ts';
 import { type KeepMode, keepMode } from './cluster-keeper.driver.ts';
 import { EtcdCluster } from './etcd-cluster.driver.ts';
@@ -41,16 +50,19 @@ export async function startCluster(options: TestClusterOptions = {}): Promise<Te
 }
 
 /** A cluster that may be kept open listens from its start: its certificates cannot be replaced later. */
-export async function assembleCluster(options: TestClusterOptions, keep: KeepMode | undefined): Promise<TestCluster> {
-  checkOptions(options);
+export async function assembleCluster(given: TestClusterOptions, keep: KeepMode | undefined): Promise<TestCluster> {
+  checkOptions(given);
+  const options = { ...given.from?.options, ...given };
+  const snapshot = options.from?.content;
+  const start = snapshot?.timeMs ?? parseStartTime(options.startTime ?? '');
   const { seed = 1, time = 'virtual', bus = 'memory', disks = new Map() } = options;
   const { patience = '5m' } = options;
   const https = options.https || keep !== undefined;
   if (bus === 'nats' && time === 'virtual') throw new Error('a NATS server lives in real time: add time: "real"');
-  const nodes = Array.from({ length: options.nodes ?? 1 }, (_, index) => `node-${index + 1}`);
+  const nodes = snapshot?.nodes ?? nodeNames(options.nodes ?? 1);
   const certificates = https || bus === 'nats' ? await certificatesFor(nodes, bus) : await silentClusterCertificates();
   const apiPorts = await portsOf(https, options.apiServers ?? 1);
-  const virtualTime = time === 'virtual' ? new VirtualTime() : undefined;
+  const virtualTime = time === 'virtual' ? new VirtualTime(start) : undefined;
   const timers = virtualTime ?? new SystemTimers();
   const etcd =
     (options.storage ?? testStorage()) === 'etcd'
@@ -80,6 +92,9 @@ export async function assembleCluster(options: TestClusterOptions, keep: KeepMod
     certificates,
     seed,
     time: virtualTime,
+    realTime: virtualTime ? undefined : new AdjustableTime(start),
+    options,
+    startAnother: startCluster,
     patience,
     keep,
     broker,

@@ -109,6 +109,11 @@ export class TestChaos {
     return library.Experiment;
   }
 
+  /** For the control API. */
+  async connection(): Promise<chaos.Chaos> {
+    return (await this.loaded()).chaos;
+  }
+
   /** Ends all faults; the cluster calls it when it closes. */
   async close(): Promise<void> {
     if (this.loading === undefined) return;

@@ -1,6 +1,7 @@
 import type { AnyService, ServicePlan } from '@orrery/cluster';
 import type { MemoryDisk } from '@orrery/runtime';
 import type { SimulatedBackendMode } from '@orrery/service';
+import type { ClusterSnapshot } from './cluster-snapshot.ts';
 
 /** `storage`, `apiserver`, `controller-manager`, `scheduler`, `container-runtime`, `kubelet`. */
 export type TestServiceName = ServicePlan['service'];
@@ -70,6 +71,10 @@ export interface TestClusterOptions {
    * free ones unless the first API server's is named. Default no.
    */
   readonly https?: boolean | { readonly apiPort: number };
-  /** The disks of a cluster that was closed (`cluster.disks`): this one goes on where that one ended. Take another seed. Default: empty disks. */
+  /** Begins with the objects, time and nodes of `cluster.snapshot()`, and by default with that cluster's options. Default: an empty cluster. */
+  readonly from?: ClusterSnapshot;
+  /** Where the clock begins, in RFC 3339. Default: 2026-01-01T00:00:00Z in virtual time, else the real time. */
+  readonly startTime?: string;
+  /** The disks of a cluster that was closed (`cluster.disks`), not a copy of them: this one goes on where that one ended. Take another seed. Default: empty disks. */
   readonly disks?: ReadonlyMap<string, MemoryDisk>;
 }

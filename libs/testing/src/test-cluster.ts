@@ -9,27 +9,38 @@ import {
 } from '@orrery/api/objects';
 import { type Bus, busUserName, Subjects } from '@orrery/bus';
 import { type ApiWatcher, BusApiClient, createInformers, type Informer, type Informers } from '@orrery/client';
-import { type ClusterCertificates, InProcessLinks, launchInProcess, type ServicePlan, services } from '@orrery/cluster';
+import {
+  type ClusterCertificates,
+  hostInTime,
+  InProcessLinks,
+  launchInProcess,
+  type ServicePlan,
+  services,
+} from '@orrery/cluster';
+import { type ClusterControl, serveControl } from '@orrery/control';
 import type { PluginSockets } from '@orrery/grpc/plugins';
 import { type Diff, type History, type Retention, saveRecording, type When, type Why } from '@orrery/history';
 import type { LogLine, LogPage, LogQuery } from '@orrery/log-search';
 import type { Kind, Operator, RunningOperator } from '@orrery/operator';
 import {
+  AdjustableTime,
+  adjustableHost,
   type Disk,
   type Host,
+  invariant,
   Life,
   MemoryDisk,
   MemoryLogger,
   mortalHost,
-  SystemClock,
-  SystemTimers,
+  realTimerHost,
   type VirtualTime,
   virtualHost,
 } from '@orrery/runtime';
 import type { RunningService } from '@orrery/service';
 import { type ApplyOptions, applyManifests, type Manifests } from './apply-manifests.ts';
-import { checkedKey, checkWait, durationOf } from './check-options.ts';
+import { checkedKey, checkSnapshot, checkWait, durationOf } from './check-options.ts';
 import { ClusterKeeper, type KeepMode } from './cluster-keeper.driver.ts';
+import { ClusterSnapshot, digestOf } from './cluster-snapshot.ts';
 import { containerLogs, type LogsOptions } from './container-logs.ts';
 import type { EtcdCluster } from './etcd-cluster.driver.ts';
 import { etcdUnit, keepEtcdData } from './etcd-disk.ts';
@@ -41,6 +52,9 @@ import { Simulation, type SimulationRule } from './simulate.ts';
 import { Supervisor } from './supervisor.ts';
 import type { TestBroker } from './test-broker.driver.ts';
 import { TestChaos } from './test-chaos.ts';
+import { TestClock } from './test-clock.ts';
+import type { TestClusterOptions } from './test-cluster-options.ts';
+import { testControl } from './test-control.ts';
 import { type Dashboard, type DashboardOptions, TestDashboard } from './test-dashboard.ts';
 import { TestLogSearch } from './test-log-search.ts';
 import {
@@ -64,6 +78,11 @@ export interface TestClusterParts {
   readonly seed: number;
   /** `undefined`: real time. */
   readonly time: VirtualTime | undefined;
+  /** The services' clock in real time. Default: a new one. */
+  readonly realTime?: AdjustableTime | undefined;
+  /** What it was started with. */
+  readonly options?: TestClusterOptions;
+  readonly startAnother?: (options: TestClusterOptions) => Promise<TestCluster>;
   /** The default timeout of waits; in virtual time also that of a start. */
   readonly patience: string;
   /** When the cluster stays open for kubectl. Default: never. */
@@ -118,6 +137,12 @@ export class TestCluster {
   readonly log = new MemoryLogger();
   /** Faults and experiments. */
   readonly chaos: TestChaos;
+  /** Advances or pauses the cluster's time, also where that is real. */
+  readonly clock: TestClock;
+  private readonly control: ClusterControl;
+  private readonly ownTime: VirtualTime | AdjustableTime;
+  /** With the snapshot that it began from, whose uids the same seed would produce again. */
+  private readonly seed: string;
   private readonly supervisor: Supervisor;
   private readonly subjects = new Subjects(testClusterName);
   private readonly admin: BusApiClient;
@@ -147,6 +172,8 @@ export class TestCluster {
   constructor(private readonly parts: TestClusterParts) {
     this.plans = [...parts.plans];
     this.diskOf = new Map(parts.disks);
+    this.ownTime = parts.time ?? parts.realTime ?? new AdjustableTime();
+    this.seed = [parts.seed, ...(parts.options?.from ? [digestOf(parts.options.from)] : [])].join('@');
     this.host = this.hostOf('test');
     this.bus = parts.bus;
     this.admin = this.adminOn(this.bus, this.host);
@@ -183,6 +210,19 @@ export class TestCluster {
     const planned = () =>
       this.plans.map((plan) => ({ unit: plan.unit, service: plan.definition ?? services[plan.service] }));
     this.chaos = new TestChaos(this, planned, parts.seed, parts.recordingDirectory);
+    const controlled = {
+      host: { ...this.host, ...this.host.real },
+      bus: this.bus,
+      subjects: this.subjects,
+      units: () => this.plans,
+      isRunning: (unit: string) => this.running.has(unit),
+      stop: (unit: string) => this.stop(unit),
+      start: (unit: string) => this.start(unit),
+      diskOf: (unit: string) => this.diskFor(unit),
+      chaos: () => this.chaos.connection(),
+    };
+    this.control = testControl(controlled, this.ownTime, this.waits);
+    this.clock = new TestClock(this.control);
   }
 
   /** The cluster's clock; throws in a cluster that runs in real time. */
@@ -213,7 +253,7 @@ export class TestCluster {
   private async launch(unit: string, wait = <R>(work: Promise<R>) => work): Promise<void> {
     const plan = this.plan(unit);
     if (this.running.has(unit)) return;
-    const machine = this.hostOf(unit);
+    const machine = this.hostOf(unit, plan);
     const life = new Life(machine.timers);
     this.lives.set(unit, life);
     const connection = await this.parts.broker.connect(busUserName(plan.role));
@@ -239,7 +279,10 @@ export class TestCluster {
   /** Starts everything, stage by stage. A kubelet that started before its runtime would have to retry, and virtual time would pass. */
   async startAll(): Promise<void> {
     const stageOf = ({ service }: ServicePlan): number => earlyStages[service] ?? 2;
+    const snapshot = this.parts.options?.from?.content;
+    await serveControl(this.control);
     for (const stage of [0, 1, 2]) {
+      if (stage === 2 && snapshot) await this.settle(this.control.load(snapshot));
       await this.startSideBySide(this.plans.filter((plan) => stageOf(plan) === stage).map(({ unit }) => unit));
     }
     await this.settle(this.informers.start());
@@ -363,6 +406,7 @@ export class TestCluster {
   private async stopAll(): Promise<void> {
     await this.dashboards.close();
     await this.recorded.close();
+    await this.settle(this.control.faults.deleteAll());
     await this.chaos.close();
     await this.settle(this.controllers.stop());
     await this.settle(this.informers.stop());
@@ -483,9 +527,31 @@ export class TestCluster {
     return informer;
   }
 
-  /** Waits for something that may need time to pass: moves virtual time until `work` is done. */
-  settle<R>(work: Promise<R>): Promise<R> {
-    return this.waits.settle(work);
+  /** Waits until no controller has work left. With `work`: moves virtual time until that is done. */
+  settle(): Promise<void>;
+  settle<R>(work: Promise<R>): Promise<R>;
+  settle(...work: [Promise<unknown>?]): Promise<unknown> {
+    if (work.length > 0) return this.waits.settle(work[0] as Promise<unknown>);
+    const options = { quietPeriod: this.apiPort === undefined ? '0s' : undefined };
+    return this.waits.settle(this.control.settle(options, new AbortController().signal));
+  }
+
+  /** All objects and the time. */
+  async snapshot(): Promise<ClusterSnapshot> {
+    const { from: _, nodes: __, disks: ___, startTime: ____, https, ...options } = this.parts.options ?? {};
+    return new ClusterSnapshot(await this.settle(this.control.snapshot()), { ...options, https: Boolean(https) });
+  }
+
+  /** Resets all objects and the clock. Revisions keep growing, so informers stay correct. */
+  async restore(snapshot: ClusterSnapshot): Promise<void> {
+    checkSnapshot('cluster.restore', snapshot);
+    await this.control.restore(snapshot.content);
+  }
+
+  /** An independent cluster with the objects, time and options of this one, but without the test's own controllers. Close it too. */
+  async fork(options: TestClusterOptions = {}): Promise<TestCluster> {
+    invariant(this.parts.startAnother !== undefined, 'only a cluster from startCluster can be forked');
+    return this.parts.startAnother({ ...options, from: await this.snapshot() });
   }
 
   /** Waits for all even where one fails, so that each can be stopped. */
@@ -531,16 +597,24 @@ export class TestCluster {
     return new BusApiClient(bus, this.subjects, 'system:admin', { timers });
   }
 
-  private hostOf(unit: string): Host {
+  private diskFor(unit: string): MemoryDisk {
     const disk = this.diskOf.get(unit) ?? new MemoryDisk();
     this.diskOf.set(unit, disk);
-    const { time, seed } = this.parts;
+    return disk;
+  }
+
+  private hostOf(unit: string, plan?: ServicePlan): Host {
+    const disk = this.diskFor(unit);
+    const { seed, ownTime } = this;
+    const { time } = this.parts;
     const start = (this.starts.get(unit) ?? 0) + 1;
     this.starts.set(unit, start);
     // Another start, other ids: with those of its earlier life a service would be taken for that one.
     const logger = this.log.child({ unit });
     const host = { ...virtualHost({ seed: `${seed}/${unit}/${start}`, disk, ...(time && { time }) }), logger };
-    return time ? host : { ...host, clock: new SystemClock(), timers: new SystemTimers() };
+    if (!(ownTime instanceof AdjustableTime)) return host;
+    if (plan) return hostInTime(plan, host, ownTime);
+    return unit === 'test' || unit === 'test/chaos' ? realTimerHost(host, ownTime) : adjustableHost(host, ownTime);
   }
 }
 

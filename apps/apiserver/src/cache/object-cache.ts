@@ -31,6 +31,7 @@ export class ObjectCache {
   private failure: string | undefined;
   /** The newest revision of storage that a read has waited for in vain. */
   private missedRevision = 0;
+  private writtenRevision = 0;
   private pendingRevision: Promise<number> | undefined;
   private nextRevision: Promise<number> | undefined;
   private historyExpiry: Timer | undefined;
@@ -99,6 +100,16 @@ export class ObjectCache {
   /** Is the cache at `revision` or later, at the latest in three seconds? */
   waitFor(revision: number): Promise<boolean> {
     return this.waiters.wait(revision, freshnessTimeoutMs);
+  }
+
+  /** Notes the revision of a write by this server. */
+  noteWritten(revision: number): void {
+    this.writtenRevision = Math.max(this.writtenRevision, revision);
+  }
+
+  /** As `waitFor`, for the writes of this server. `undefined` if the cache has them. */
+  waitForWrites(): Promise<boolean> | undefined {
+    return this.writtenRevision > this.revision ? this.waitFor(this.writtenRevision) : undefined;
   }
 
   /** Waits until the cache shows every write that was acknowledged before the call. */

@@ -23,6 +23,8 @@ export interface ApiServerConfig {
   readonly simulatedBackends?: SimulatedBackendMode;
   /** With simulated pods: creates the CRD of SimulatedPodRules. Default: rules apply once somebody else has. */
   readonly installsPodRules?: boolean;
+  /** Serves `control.orrery.dev`, to which the cluster's launcher responds. Default false. */
+  readonly controlApi?: boolean;
   readonly serviceAccount: ServiceAccountConfig;
   /** More ways to authenticate than client certificates and service account tokens, which are always there. */
   readonly authentication?: AuthenticationConfig;

@@ -25,6 +25,7 @@ export function apiServerSettings(cluster: PlannedCluster): ApiServerConfig {
     ...(cluster.containers === 'simulated' && { simulatedPodCidr: inEachFamily(network, 'clusterCidr').join() }),
     ...(simulatedBackends && { simulatedBackends }),
     ...(addOns && cluster.containers === 'simulated' && { installsPodRules: true }),
+    ...(cluster.controlApi && { controlApi: true }),
     serviceAccount: {
       privateKey: certificates.serviceAccountKey,
       issuer: 'https://kubernetes.default.svc.cluster.local',

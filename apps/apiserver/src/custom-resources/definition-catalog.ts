@@ -42,8 +42,10 @@ export class DefinitionCatalog implements ResourceCatalog {
   constructor(
     private readonly builtIn: ResourceTable,
     private readonly cache: ObjectCache,
+    /** Served like custom resources, but without a CRD. */
+    private readonly fixed: readonly ResourceInfo[] = [],
   ) {
-    this.current = builtIn;
+    this.current = fixed.length > 0 ? builtIn.with(fixed) : builtIn;
     this.definitions = builtIn.find(definitionGroup, 'v1', 'customresourcedefinitions');
     this.prefix = this.definitions === undefined ? '' : storagePrefix(this.definitions);
   }
@@ -92,12 +94,13 @@ export class DefinitionCatalog implements ResourceCatalog {
     );
     this.seen = definitions;
     this.rows = rows;
-    this.current = this.builtIn.with(byGroup([...rows.values()].flat()).filter((row) => !this.isBuiltIn(row)));
+    const defined = [...rows.values()].flat().filter((row) => !this.isBuiltIn(row));
+    this.current = this.builtIn.with(byGroup([...this.fixed, ...defined]));
   }
 
   /** A definition cannot replace a resource of Kubernetes. */
   private isBuiltIn({ group, version, resource }: ResourceInfo): boolean {
-    return this.builtIn.find(group, version, resource) !== undefined;
+    return this.builtIn.find(group, version, resource) !== undefined || this.fixed.some((row) => row.group === group);
   }
 }
 

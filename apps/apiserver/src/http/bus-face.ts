@@ -49,6 +49,7 @@ export class BusFace {
     const isWatch = asked.query.has('watch');
     const request = isWatch ? { ...asked, signal: AbortSignal.any([signal, this.stopping.signal]) } : asked;
     const response = yield* this.responseTo(request);
+    if (response.isLost) return;
     const { status, contentType, body, warnings = [] } = response;
     const head = { status, contentType, warnings: [...warnings] };
     const pieces = body instanceof Uint8Array ? [body] : body;

@@ -129,6 +129,7 @@ export class HttpsServer {
         return;
       }
       const response = await this.handler(requestOf(incoming, body, gone.signal));
+      if (response.isLost) return void outgoing.destroy(new Error('injected fault: api-lost'));
       const encoding = incoming.headers['accept-encoding'];
       await send(compressed(response, encoding?.toString()), outgoing, gone.signal, incoming.method === 'HEAD');
     } catch {

@@ -32,7 +32,8 @@ export const AUTHENTICATION = token<Authentication>('AUTHENTICATION');
             ...authentication,
           },
           {
-            host,
+            // Credentials expire in real time, also where the cluster's clock is advanced.
+            host: { ...host, ...host.real },
             objects: cachedObjects(table, lookup),
             labelSecret: secretLabels(table, writer, host),
             certificateClock: new SystemClock(),
@@ -44,7 +45,8 @@ export const AUTHENTICATION = token<Authentication>('AUTHENTICATION');
     provide(
       ServiceAccountTokens,
       [SERVER_CONFIG, HOST],
-      ({ serviceAccount }, { clock, ids }) => new ServiceAccountTokens(serviceAccount, clock, () => ids.uuid()),
+      ({ serviceAccount }, { clock, real, ids }) =>
+        new ServiceAccountTokens(serviceAccount, real?.clock ?? clock, () => ids.uuid()),
     ),
   ],
   exports: [AUTHENTICATION, ServiceAccountTokens],

@@ -25,9 +25,9 @@ import { RequestDeadline } from '../pipeline/request-deadline.ts';
 import { RequestPipeline, type RequestRoutes } from '../pipeline/request-pipeline.ts';
 import { WriteCauses } from '../pipeline/write-causes.ts';
 import { HealthRoutes } from '../server-info/health-routes.ts';
-import { ResourceRoutes } from '../subresources/resource-routes.ts';
 import { AUTHENTICATION, AuthenticationModule } from './authentication.module.ts';
 import { AuthorizationModule } from './authorization.module.ts';
+import { ControlModule, RESOURCE_ROUTE } from './control.module.ts';
 import { RoutesModule } from './routes.module.ts';
 import { SERVER_CONFIG } from './server-config.ts';
 import { StorageModule } from './storage.module.ts';
@@ -38,7 +38,7 @@ const ROUTES = token<RequestRoutes>('ROUTES');
 
 /** The stages that each request passes before its route, and the two ways into them: HTTPS and the bus. */
 @Module({
-  imports: [StorageModule, AuthenticationModule, AuthorizationModule, RoutesModule],
+  imports: [StorageModule, AuthenticationModule, AuthorizationModule, RoutesModule, ControlModule],
   providers: [
     provide(
       AUDIT,
@@ -51,10 +51,10 @@ const ROUTES = token<RequestRoutes>('ROUTES');
       metrics.watchLevels(registry, () => controller.levels);
       return controller;
     }),
-    provide(ROUTES, [ResourceRoutes, ApiAggregation, FlowController], (resources, aggregation, flowController) => {
+    provide(ROUTES, [RESOURCE_ROUTE, ApiAggregation, FlowController], (resource, aggregation, flowController) => {
       const dumps = new FlowControlDumps(flowController);
       return {
-        resource: resources.route,
+        resource,
         path: async (request, { path }, user) =>
           dumps.answer(path, request.query) ?? aggregation.pathAnswer(request, user),
         isRemote: (path) => aggregation.isRemote(path),

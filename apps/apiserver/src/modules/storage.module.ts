@@ -11,6 +11,7 @@ import {
   token,
 } from '@orrery/service';
 import { ObjectCache } from '../cache/object-cache.ts';
+import { controlResources } from '../control/control-resources.ts';
 import { DefinitionCatalog, withDefinitionRules } from '../custom-resources/definition-catalog.ts';
 import { Encryption } from '../encryption/encryption.ts';
 import { StorageMetrics } from '../metrics/storage-metrics.ts';
@@ -74,7 +75,11 @@ export const STORE = token<KeyValueStore>('STORE');
     provide(ResourceTable, [SERVER_CONFIG], ({ runtimeConfig }) =>
       withDefinitionRules(new ResourceTable(servedRows(ResourceTable.builtIn(), runtimeConfig))),
     ),
-    provideClass(DefinitionCatalog, [ResourceTable, ObjectCache]),
+    provide(
+      DefinitionCatalog,
+      [ResourceTable, ObjectCache, SERVER_CONFIG],
+      (table, cache, { controlApi }) => new DefinitionCatalog(table, cache, controlApi ? controlResources() : []),
+    ),
   ],
   exports: [MetricsRegistry, ETCD, ENCRYPTION, STORE, ObjectCache, ResourceTable, DefinitionCatalog],
 })

@@ -87,6 +87,7 @@ export class ObjectStore {
     );
     const outcome = yield* options.ttlSeconds === undefined ? writing : this.tracked(key, taskPromise(writing));
     if (!outcome.succeeded) throw alreadyExists(stored, name);
+    this.cache.noteWritten(outcome.revision);
     const created = CachedObject.written(key, outcome.revision, spliceResourceVersion(value, outcome.revision));
     return yield* awaited(this.versions.serveOne(stored, created));
   }
@@ -176,6 +177,7 @@ export class ObjectStore {
       causedWrite('delete', key, options, (beside) => this.store.delete(key, current.revision, beside)),
     );
     if (!outcome.succeeded) return { moved: outcome.current };
+    this.cache.noteWritten(outcome.revision);
     return { result: { object: current, outcome: 'deleted' } };
   }
 
@@ -204,6 +206,7 @@ export class ObjectStore {
       ),
     );
     if (!written.succeeded) return { moved: written.current };
+    this.cache.noteWritten(written.revision);
     const bytes = spliceResourceVersion(value, written.revision);
     return { result: { object: CachedObject.written(key, written.revision, bytes), outcome } };
   }

@@ -24,7 +24,7 @@ export interface ResourceContext {
 
 export type FieldValidation = 'Strict' | 'Warn' | 'Ignore';
 
-const eventTtlSeconds = 3_600;
+export const eventTtlSeconds = 3_600;
 
 /** Options of a write from the query. */
 export function writeOptionsOf(context: ResourceContext): WriteOptions {

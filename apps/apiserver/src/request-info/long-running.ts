@@ -1,3 +1,4 @@
+import { controlGroup } from '@orrery/api/simulation';
 import type { RequestInfo } from './request-info.ts';
 
 const longRunningVerbs = new Set(['watch', 'proxy']);
@@ -6,5 +7,9 @@ const longRunningSubresources = new Set(['attach', 'exec', 'proxy', 'log', 'port
 /** Does the request last until somebody ends it? */
 export function isLongRunning(target: RequestInfo): boolean {
   if (target.kind === 'path') return false;
-  return longRunningVerbs.has(target.verb) || longRunningSubresources.has(target.subresource);
+  return (
+    target.group === controlGroup ||
+    longRunningVerbs.has(target.verb) ||
+    longRunningSubresources.has(target.subresource)
+  );
 }

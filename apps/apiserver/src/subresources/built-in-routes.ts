@@ -63,7 +63,7 @@ export function builtInRoutes(inputs: RouteInputs): ResourceRoutes {
   const connect = new PodConnectHandler(table, lookup, kubelets, connections, simulatedAddresses);
   const proxy = new HttpProxyHandler(reader, services, simulatedAddresses, connections);
   const review = new AdmittedCreation(new ReviewHandler(authorizer, authentication.requests, decoder), admission);
-  const token = new AdmittedCreation(new TokenRequestHandler(reader, cache, table, decoder, tokens), admission);
+  const token = new AdmittedCreation(new TokenRequestHandler(reader, cache, table, decoder, tokens, host), admission);
   const findLease = (name: string) =>
     lookup.cached(table.mustFind(Lease), 'kube-system', name)?.object as Lease | undefined;
   const settled = new SettledWrites(generic, cache);

@@ -12,7 +12,7 @@ import {
   type TokenRequestSpec,
 } from '@orrery/api';
 import { readObjectFacts } from '@orrery/registry-log';
-import { awaited, formatTime, type Task } from '@orrery/runtime';
+import { awaited, formatTime, type Host, type Task } from '@orrery/runtime';
 import { tokenLife } from '../authentication/service-account/token-life.ts';
 import type {
   BoundReference,
@@ -38,6 +38,7 @@ export class TokenRequestHandler {
     private readonly table: ResourceTable,
     private readonly decoder: ObjectDecoder,
     private readonly tokens: ServiceAccountTokens,
+    private readonly host: Pick<Host, 'clock' | 'real'>,
   ) {}
 
   *handle(context: ResourceContext): Task<ApiResponse> {
@@ -71,7 +72,9 @@ export class TokenRequestHandler {
     });
     for (const warning of warnings) context.notes.warn(warning);
     const { token, expiresAtMs } = this.tokens.issue(subject, audiences, lifeSeconds, warnAfterSeconds);
-    const issuedAtMs = expiresAtMs - lifeSeconds * 1000;
+    // Tokens expire in real time, but a kubelet on the bus plans their renewal by the cluster's clock.
+    const readsOwnClock = this.host.real === undefined || request.credentials.busUser === undefined;
+    const issuedAtMs = readsOwnClock ? expiresAtMs - lifeSeconds * 1000 : this.host.clock.now();
     const { name, namespace } = account.metadata;
     return jsonResponse(
       {

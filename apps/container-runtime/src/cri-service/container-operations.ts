@@ -53,7 +53,7 @@ export class ContainerOperations {
     this.mustBeFree(config, sandbox);
     const logDirectory = sandboxConfig?.logDirectory || sandbox.config.logDirectory;
     const plan: ContainerPlan = {
-      id: newId(host),
+      id: driver.resumedId?.(config) ?? newId(host),
       sandboxId: sandbox.id,
       config: driver.durable ? config : configs.of(config),
       createdAt: nowNanoseconds(host),
@@ -82,9 +82,10 @@ export class ContainerOperations {
       );
     if (sandbox.phase !== 'ready') throw new CriError('unknown', `sandbox container "${sandbox.id}" is not running`);
     try {
-      const { startedAt } = await driver.startContainer(container, sandbox);
-      container.lifecycle = { phase: 'running', startedAt };
+      const { startedAt, exit } = await driver.startContainer(container, sandbox);
+      container.lifecycle = exit ? { phase: 'exited', startedAt, ...exit } : { phase: 'running', startedAt };
       await records.saveContainer(container);
+      if (exit) return {};
     } catch (error) {
       await this.recordFailedStart(container, error);
       throw error;

@@ -43,8 +43,13 @@ export interface RuntimeDriver {
     sandbox: SandboxRecord,
     podAnnotations?: Annotations,
   ): Promise<CreatedContainer>;
-  /** Resolves when the container's process runs. A container that could not be started will never `wait`. */
-  startContainer(container: ContainerRecord, sandbox: SandboxRecord): Promise<{ startedAt: Nanoseconds }>;
+  /** Resolves when the container's process runs. A container that could not be started will never `wait`; nor will a resumed one with an `exit`. */
+  startContainer(
+    container: ContainerRecord,
+    sandbox: SandboxRecord,
+  ): Promise<{ startedAt: Nanoseconds; exit?: ContainerExit }>;
+  /** The id of a container that a restored pod had before. */
+  resumedId?(config: cri.ContainerConfig): string | undefined;
   /** When a process before this one started the container without living to record it; `undefined` where none did. */
   interruptedStart?(container: ContainerRecord): Promise<Nanoseconds | undefined>;
   /** Resolves when a container that was started, by this process or by one before it, has ended. */

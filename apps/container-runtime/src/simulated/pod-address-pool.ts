@@ -19,12 +19,13 @@ export class PodAddressPool {
     this.count = 2 ** (32 - bits);
   }
 
-  take(): string {
+  /** `isTaken`: addresses that are in use although they did not come from here. */
+  take(isTaken?: (address: string) => boolean): string {
     const usable = this.count - 3;
     for (let tried = 0; tried < usable; tried++) {
       const offset = 2 + this.next;
       this.next = (this.next + 1) % usable;
-      if (this.inUse.has(offset)) continue;
+      if (this.inUse.has(offset) || isTaken?.(format(this.first + offset))) continue;
       this.inUse.add(offset);
       return format(this.first + offset);
     }

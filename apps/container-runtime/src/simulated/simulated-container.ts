@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { type ContainerScript, findExecResponse, hasBegun, parseJson } from '@orrery/api/simulation';
 import { CriError, runsToCompletionAnnotation } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
-import type { Host, Timer } from '@orrery/runtime';
+import type { Host, Milliseconds, Timer } from '@orrery/runtime';
 import { endsWithInput } from '../cri-service/attach-session.ts';
 import type { ContainerExit, ContainerRecord, Nanoseconds } from '../cri-service/records.ts';
 import { nowNanoseconds } from '../cri-service/runtime-context.ts';
@@ -78,15 +78,16 @@ export class SimulatedContainer {
     return this.startedMs !== undefined && !this.hasEnded;
   }
 
-  async start(): Promise<void> {
-    const { startAfter, startError } = this.script;
+  /** With `resumedFrom`, it goes on as if it had started at that time. */
+  async start(resumedFrom?: Milliseconds): Promise<void> {
+    const { startAfter = 0, startError } = resumedFrom === undefined ? this.script : {};
     if (startAfter > 0) await this.host.timers.sleep(startAfter);
     if (startError !== undefined) throw new CriError('unknown', `failed to create containerd task: ${startError}`);
-    this.startedMs = this.host.clock.now();
-    this.startedAt = nowNanoseconds(this.host);
+    this.startedMs = resumedFrom ?? this.host.clock.now();
+    this.startedAt = BigInt(Math.floor(this.startedMs)) * 1_000_000n;
     this.writeScriptedLines();
     if (!this.hasCommand) this.becomeHealthy();
-    this.planExit();
+    this.planExit(resumedFrom === undefined ? 0 : Math.max(0, this.ranFor));
   }
 
   /** Follows another script from now on. Times count from now where they have changed. */
@@ -182,18 +183,19 @@ export class SimulatedContainer {
     return (this.record.config.metadata?.attempt ?? 0) < crashes ? (exitAfter ?? 0) : undefined;
   }
 
-  private planExit(): void {
+  private planExit(elapsed: Milliseconds = 0): void {
     this.exitTimer?.cancel();
     const { scriptedExit, command } = this;
     const { crashes, exitCode = crashes === undefined ? 0 : 1 } = this.script;
     if (scriptedExit === 'never') return;
-    if (scriptedExit !== undefined) this.exitTimer = this.later(scriptedExit, () => this.end(exitCode));
-    else if (command === 'unstarted') void this.runCommand();
+    if (scriptedExit !== undefined)
+      this.exitTimer = this.later(Math.max(0, scriptedExit - elapsed), () => this.end(exitCode));
+    else if (command === 'unstarted') void this.runCommand(elapsed);
     else if (typeof command === 'object') this.end(command.held);
     else if (command === 'healthy' && this.runsToCompletion) this.exitTimer = this.later(0, () => this.end(0));
   }
 
-  private async runCommand(): Promise<void> {
+  private async runCommand(elapsed: Milliseconds): Promise<void> {
     const { command, args } = this.record.config;
     this.command = 'running';
     const outcome = await performCommand(
@@ -205,6 +207,7 @@ export class SimulatedContainer {
         write: async (to, bytes) => this.write(to, bytes),
         timers: this.host.timers,
         until: this.endSignal,
+        elapsed,
       },
     );
     if (outcome === undefined) return;

@@ -1,4 +1,10 @@
-import { type Annotations, readContainerScript, simulatedRuntimeName } from '@orrery/api/simulation';
+import {
+  type Annotations,
+  readContainerScript,
+  resumedContainer,
+  resumedSandbox,
+  simulatedRuntimeName,
+} from '@orrery/api/simulation';
 import { CriError, namespaceModes } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import { type Host, type InterfaceCounters, interned } from '@orrery/runtime';
@@ -53,6 +59,8 @@ export class SimulatedDriver implements RuntimeDriver {
   private readonly containersOfSandbox = new Map<string, readonly string[]>();
   private readonly podEffects = new Map<string, PodEffects>();
   private addresses: PodAddressPool | undefined;
+  /** Beside the pool, which may not exist yet when they are taken. */
+  private readonly resumedIps = new Set<string>();
 
   constructor(
     private readonly host: Host,
@@ -79,14 +87,20 @@ export class SimulatedDriver implements RuntimeDriver {
 
   /** Sandboxes on the host's network get an address as well: the simulated machine has none by which Services and probes could reach them. */
   async createSandbox(sandbox: SandboxRecord): Promise<{ ips: readonly string[] }> {
+    const resumed = resumedSandbox(sandbox.config.annotations)?.ips;
+    const ips = resumed ?? this.newAddresses(sandbox);
+    for (const ip of resumed ?? []) this.resumedIps.add(ip);
+    if (ips[0] !== undefined) this.options.network.join(ips[0], new SandboxOnNetwork(sandbox, this.runningIn));
+    return { ips };
+  }
+
+  private newAddresses(sandbox: SandboxRecord): readonly string[] {
     const mode = sandbox.config.linux?.securityContext?.namespaceOptions?.network ?? namespaceModes.pod;
     if (!this.addresses) {
-      if (mode === namespaceModes.node) return { ips: [] };
+      if (mode === namespaceModes.node) return [];
       throw new CriError('unknown', 'failed to setup network for sandbox: no pod CIDR has been assigned to this node');
     }
-    const ip = this.addresses.take();
-    this.options.network.join(ip, new SandboxOnNetwork(sandbox, this.runningIn));
-    return { ips: this.addresses.inEachFamily(ip) };
+    return this.addresses.inEachFamily(this.addresses.take(this.isResumed));
   }
 
   async isSandboxAlive(): Promise<boolean> {
@@ -97,6 +111,7 @@ export class SimulatedDriver implements RuntimeDriver {
     if (sandbox.phase !== 'ready') return;
     for (const ip of sandbox.ips) {
       this.options.network.leave(ip);
+      this.resumedIps.delete(ip);
       this.addresses?.giveBack(ip);
     }
   }
@@ -112,7 +127,8 @@ export class SimulatedDriver implements RuntimeDriver {
     podAnnotations = sandbox.config.annotations,
   ): Promise<CreatedContainer> {
     const reference = plan.config.image?.image ?? '';
-    const image = await this.images.find(reference);
+    const resumed = resumedContainer(plan.config.annotations);
+    const image = (await this.images.find(reference)) ?? (resumed && this.images.add(reference));
     if (!image) throw new CriError('notFound', `failed to get image from containerd "${reference}": not found`);
     const name = plan.config.metadata?.name ?? '';
     const script = readContainerScript(name, { ...podAnnotations, ...plan.config.annotations });
@@ -125,7 +141,7 @@ export class SimulatedDriver implements RuntimeDriver {
     const context = plan.config.linux?.securityContext;
     return {
       imageId: image.id,
-      imageRef: image.repoDigests[0] ?? image.id,
+      imageRef: resumed?.imageRef ?? image.repoDigests[0] ?? image.id,
       stopSignal: 'SIGTERM',
       user: {
         uid: Number(context?.runAsUser?.value ?? simulatedUser),
@@ -137,9 +153,18 @@ export class SimulatedDriver implements RuntimeDriver {
     };
   }
 
-  async startContainer(container: ContainerRecord): Promise<{ startedAt: bigint }> {
+  resumedId({ annotations }: cri.ContainerConfig): string | undefined {
+    return resumedContainer(annotations)?.id;
+  }
+
+  async startContainer(container: ContainerRecord): Promise<{ startedAt: bigint; exit?: ContainerExit }> {
     const simulated = this.container(container);
-    await simulated.start();
+    const resumed = resumedContainer(container.config.annotations);
+    if (resumed?.exit) {
+      const exit = { ...resumed.exit, finishedAt: BigInt(resumed.exit.finishedAt) * 1_000_000n };
+      return { startedAt: BigInt(resumed.startedAt) * 1_000_000n, exit };
+    }
+    await simulated.start(resumed?.startedAt);
     simulated.limit(container.resources);
     return { startedAt: simulated.startedAt };
   }
@@ -232,6 +257,8 @@ export class SimulatedDriver implements RuntimeDriver {
       services,
     );
   }
+
+  private readonly isResumed = (ip: string): boolean => this.resumedIps.has(ip);
 
   private readonly runningIn = (sandboxId: string): SimulatedContainer[] =>
     (this.containersOfSandbox.get(sandboxId) ?? [])

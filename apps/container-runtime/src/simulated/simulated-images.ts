@@ -33,6 +33,13 @@ export class SimulatedImages implements Images {
         `failed to pull and unpack image "${full}": failed to resolve reference "${full}": ${full}: not found`,
       );
     if (error !== undefined) throw new CriError('unknown', `failed to pull and unpack image "${full}": ${error}`);
+    return this.add(reference);
+  }
+
+  /** As a pull that succeeds at once. */
+  add(reference: string): ImageRecord {
+    const parsed = parseImageReference(reference);
+    const full = formatImageReference(parsed);
     const digest = `sha256:${fingerprint(full)}`;
     const image: ImageRecord = {
       id: digest,

@@ -18,7 +18,7 @@ export class CertificateSigningReconciler {
     informers: Informers,
     /** Asked with each request, because it is renewed while the controller runs. Without one nothing is signed. */
     private readonly authority: () => CertificateAuthority | undefined,
-    private readonly host: Pick<Host, 'clock' | 'timers'>,
+    private readonly host: Pick<Host, 'clock' | 'timers' | 'real'>,
   ) {
     this.requests = informers.for(CertificateSigningRequest).lister;
   }
@@ -40,7 +40,8 @@ export class CertificateSigningReconciler {
     authority: CertificateAuthority,
   ): Promise<Status> {
     const asked = await readSigningRequest(spec.request);
-    const now = this.host.clock.now();
+    // TLS checks certificates by the real clock.
+    const now = (this.host.real ?? this.host).clock.now();
     const problem = check(asked, spec.usages ?? []);
     if (problem !== undefined) {
       const reason = { reason: 'SignerValidationFailure', message: problem, lastUpdateTime: formatTime(now) };

@@ -1,4 +1,5 @@
 import type { Container, Pod } from '@orrery/api/objects';
+import { resumeKey } from '@orrery/api/simulation';
 import { CriError, describeCriError } from '@orrery/cri';
 import { awaited, errorMessage, type Milliseconds, type RecordedSpan, runTask, type Task } from '@orrery/runtime';
 import { ContainerConfigError } from '../environment/container-config-error.ts';
@@ -6,6 +7,7 @@ import { containerEnvironment } from '../environment/container-environment.ts';
 import type { WaitingReason } from '../pod-lifecycle/container-statuses.ts';
 import { podAddresses } from '../pod-lifecycle/pod-addresses.ts';
 import { ephemeralContainersOf, gracePeriodSeconds } from '../pod-lifecycle/pod-shape.ts';
+import type { ReportedRun } from '../pod-lifecycle/reported-runs.ts';
 import { currentRound } from '../pod-lifecycle/restart-rounds.ts';
 import { newestContainer, type RuntimePod, type RuntimeSandbox } from '../pod-lifecycle/runtime-pod.ts';
 import { nonRootProblem } from '../resources/security-context.ts';
@@ -94,6 +96,30 @@ export class ContainerStarter {
       const message = error instanceof CriError ? describeCriError(error) : error.message;
       return this.failed(order, step, message);
     }
+  }
+
+  /** Has a simulated runtime recreate a run that a restored pod's status reports. No image is pulled, no hook runs and no event is recorded. */
+  *resume(
+    order: Omit<StartOrder, 'container' | 'restartCount'>,
+    { container, restartCount, ...run }: ReportedRun,
+  ): Task<void> {
+    const { cri, memoryCapacity } = this.context;
+    const { pod, sandbox } = order;
+    const imageRef = container.image ?? '';
+    let config: ReturnType<typeof containerConfig>;
+    try {
+      config = yield* this.configure({ ...order, container, restartCount }, imageRef);
+    } catch (error) {
+      if (!(error instanceof ContainerConfigError)) throw error;
+      // A running container does not notice that a ConfigMap of its environment has been deleted.
+      const nothing = { environment: new Map(), mounts: [], devices: [] };
+      config = containerConfig({ pod, container, restartCount, imageRef, memoryCapacity, ...nothing });
+    }
+    config.annotations[resumeKey] = JSON.stringify(run);
+    const request = { podSandboxId: sandbox.id, config, sandboxConfig: sandboxConfig(pod, 0, this.context.sandbox) };
+    const { containerId } = yield* awaited(cri.createContainer(request));
+    yield* awaited(cri.startContainer({ containerId }));
+    yield* awaited(this.context.logLinks.add({ ...config, id: containerId }));
   }
 
   /** Gives up the postStart hooks that still run. */

@@ -21,6 +21,7 @@ import {
   podText,
 } from '../pod-lifecycle/pod-shape.ts';
 import { podStatus } from '../pod-lifecycle/pod-status.ts';
+import { reportedRuns } from '../pod-lifecycle/reported-runs.ts';
 import { withPastRounds } from '../pod-lifecycle/restart-rounds.ts';
 import {
   currentSandbox,
@@ -51,6 +52,8 @@ export interface WorkerLinks {
   /** Undefined for a pod that an earlier kubelet has taken. */
   readonly admission: NodeAdmission | undefined;
   readonly allocations: PodAllocations;
+  /** The pod was restored, and the runtime has only its sandbox yet. */
+  isResuming: boolean;
   /** Called once, when nothing of the pod is left on the node and in the API. */
   finished(): void;
 }
@@ -243,10 +246,11 @@ export class PodWorker {
     yield* awaited(this.simulation?.send(this.pod, runningContainers(runtime)));
     this.volumes = yield* awaited(this.context.volumes.setUp(this.volumeFields(), () => this.wake()));
     if (!this.volumes) {
-      this.report(runtime, false);
+      if (!this.links.isResuming) this.report(runtime, false);
       this.alarm.after(this.retries.failed('volumes'));
       return;
     }
+    if (this.links.isResuming) runtime = yield* this.resume(runtime, this.volumes);
     for (let step = 0; step < stepsMax && !this.stopped && !this.isEnding; step++) {
       this.keepProbes(runtime);
       const plan = this.plan(runtime);
@@ -260,6 +264,16 @@ export class PodWorker {
     this.report(runtime, false);
     if (this.isOver) this.wake();
     else yield* this.terminator.collectGarbage(this.pod, runtime);
+  }
+
+  private *resume(runtime: RuntimePod, volumes: ReadyVolumes): Task<RuntimePod> {
+    const { pod } = this;
+    const sandbox = currentSandbox(runtime);
+    this.links.isResuming = false;
+    if (!sandbox) return runtime;
+    const order = { pod, sandbox, runtime, volumes, isResizing: false, syncSpan: undefined };
+    for (const run of reportedRuns(pod)) yield* this.starter.resume(order, run);
+    return yield* this.readMarked();
   }
 
   private plan(runtime: RuntimePod): PodPlan {

@@ -1,6 +1,8 @@
 import type { Node, Pod } from '@orrery/api/objects';
+import { simulatedRuntimeName } from '@orrery/api/simulation';
 import type { Informer, Lister } from '@orrery/client';
 import type { Milliseconds, Timer } from '@orrery/runtime';
+import { whenRestored } from '@orrery/service';
 import { NodeAdmission } from '../admission/node-admission.ts';
 import { podGracePeriodAnnotation, podNameLabel, podNamespaceLabel } from '../cri/pod-labels.ts';
 import type { PodFailure } from '../pod-lifecycle/pod-failure.ts';
@@ -8,9 +10,11 @@ import { isTerminalPhase } from '../pod-lifecycle/pod-shape.ts';
 import { asGranted } from '../pod-lifecycle/pod-size.ts';
 import type { RuntimePod } from '../pod-lifecycle/runtime-pod.ts';
 import { PodAllocations } from '../resize/pod-allocations.ts';
+import { mirroredUid } from '../static-pods/mirror-pod.ts';
 import type { NodeContext } from './node-context.ts';
 import { PodSources } from './pod-sources.ts';
 import { PodWorker } from './pod-worker.ts';
+import { resumeSandboxes } from './resume-sandboxes.ts';
 import { RuntimeEvents } from './runtime-events.ts';
 
 const volumeRefreshInterval: Milliseconds = 60_000;
@@ -26,6 +30,8 @@ export class PodWorkers {
   private readonly runtimeEvents: RuntimeEvents;
   private sources: PodSources | undefined;
   private refreshTimer: Timer | undefined;
+  /** The uids of restored pods that have no worker yet. */
+  private resuming: Set<string> | undefined;
 
   constructor(
     private readonly context: NodeContext,
@@ -40,6 +46,13 @@ export class PodWorkers {
   /** Resolves when all pods that the API and the runtime know have a worker. The informer must have been started. */
   async start(): Promise<void> {
     await this.pods.synced();
+    await whenRestored(this.context.host.disk, async () => {
+      if (this.context.runtimeName !== simulatedRuntimeName) return;
+      this.resuming = await resumeSandboxes(
+        this.context,
+        this.pods.lister.list().filter((pod) => !mirroredUid(pod)),
+      );
+    });
     const present = await this.context.runtime.podsByUid();
     this.sources = new PodSources(this.context, this.pods, () => this.nodes.list()[0], {
       changed: (previous, current) => this.podChanged(previous, current, present),
@@ -117,6 +130,7 @@ export class PodWorkers {
     const worker = new PodWorker(context, granted, {
       admission: wasAdmitted ? undefined : this.admission,
       allocations,
+      isResuming: this.resuming?.delete(uid) === true,
       finished,
     });
     this.workers.set(uid, worker);

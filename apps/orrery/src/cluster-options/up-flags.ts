@@ -17,6 +17,11 @@ export const clusterFlags = {
     value: 'healthy|unreachable',
     about: 'webhooks and APIServices of simulated pods: allow everything, or fail (default healthy)',
   },
+  'control-api': {
+    value: 'on|off',
+    about: 'serve control.orrery.dev: clock, snapshots and faults (default: on with simulated pods)',
+  },
+  'start-time': { value: 'TIME', about: "where a new cluster's clock begins: 2030-01-01T00:00:00Z" },
   nodes: { value: 'N', default: '1', about: 'number of nodes; over 5 are simulated without --containers runc' },
   port: { value: 'N', about: 'API server port; 0: any free port (default 6443; 0 with a name or --ephemeral)' },
   controllers: { value: 'LIST', about: 'controllers to run: * for the defaults, NAME enables, -NAME disables' },

@@ -3,6 +3,7 @@ import type { ProxyMode, SimulatedBackendMode } from '@orrery/service';
 import type { Values } from '../command-line/command.ts';
 import { listed, oneOf, wholeNumber } from '../command-line/option-values.ts';
 import { type ApiFiles, apiFileFlags } from './api-files.ts';
+import { controlOptions } from './control-options.ts';
 import { type RecorderOptions, recorderOptions } from './history-options.ts';
 import { type LogOptions, logOptions } from './log-options.ts';
 import type { clusterFlags } from './up-flags.ts';
@@ -22,6 +23,10 @@ export interface UpOptions {
   /** See `PlannedCluster`. */
   readonly addOns?: boolean;
   readonly simulatedBackends?: SimulatedBackendMode;
+  /** Default: on with simulated pods. */
+  readonly controlApi?: boolean;
+  /** Of a new cluster's clock, in RFC 3339. Default: the real time. */
+  readonly startTime?: string;
   readonly recorder?: RecorderOptions;
   /** Where logs are shipped. */
   readonly logs?: LogOptions;
@@ -117,6 +122,7 @@ function singleOptions(values: UpValues): UpOptions {
     recorder: recorderOptions(values['history-size'], values['history-age']),
     ...logOptions(values),
     ...simulationOptions(values),
+    ...controlOptions(values),
     ...controllerOptions(values),
     ...monitoringOptions(values),
     ...clusterDnsOption(values['cluster-dns']),

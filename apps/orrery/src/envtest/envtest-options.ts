@@ -1,4 +1,5 @@
 import { apiFileFlags } from '../cluster-options/api-files.ts';
+import { controlOptions } from '../cluster-options/control-options.ts';
 import { oneOf, wholeNumber } from '../command-line/option-values.ts';
 import type { RunOptions } from '../run/run-command.driver.ts';
 import type { Components } from './presets.ts';
@@ -13,6 +14,7 @@ export function envtestOptions(flags: ApiServerFlags, { nodes, controllers, addO
     nodes,
     controllers,
     addOns,
+    ...controlOptions({ 'start-time': flags.text('orrery-start-time') }),
     without: [...(nodes === 0 ? ['scheduler'] : []), ...(controllers.length === 0 ? ['controller-manager'] : [])],
     storageReplicas: 1,
     storage: storageUrl(flags),

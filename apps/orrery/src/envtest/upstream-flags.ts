@@ -19,6 +19,7 @@ export const apiServerFlags = [
   'etcd-keyfile',
   'etcd-servers',
   'orrery-controllers',
+  'orrery-start-time',
   'orrery-nodes',
   'orrery-preset',
   'runtime-config',

@@ -1,5 +1,7 @@
 import { type History, resolveMoment } from '@orrery/history';
 import { errorMessage, type Host, MemoryLogger, systemHost } from '@orrery/runtime';
+import { AdminError, askAdmin } from '../admin/admin-socket.driver.ts';
+import { type Cluster, chosenCluster } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import type { readFlags } from './history-flags.ts';
 import { type HistorySource, openHistory } from './open-history.driver.ts';
@@ -25,7 +27,8 @@ export async function withHistory<T>(
   const { history, isLive, runtimeConfig } = source;
   // Clients get errors in their responses; the terminal is theirs.
   const host = systemHost({ dataFolder: '.', logger: new MemoryLogger([], {}, loggedMax) });
-  const revisionOf = (when: string) => resolveMoment(history, when, isLive ? host.clock.now() : undefined);
+  const revisionOf = async (when: string) =>
+    resolveMoment(history, when, isLive ? await clusterNow(chosenCluster(call.values), host) : undefined);
   const decrypted = await decrypt(call, source, host);
   try {
     return await work({ history: decrypted ?? history, runtimeConfig, host, revisionOf });
@@ -45,4 +48,14 @@ async function decrypt({ values, terminal }: Call<typeof readFlags>, source: His
     terminal.warn(`encrypted objects cannot be read without --encryption-provider-config: ${errorMessage(error)}`);
     return undefined;
   });
+}
+
+async function clusterNow({ adminSocket }: Cluster, host: Host): Promise<number> {
+  try {
+    return await askAdmin<number>(adminSocket, '/now');
+  } catch (error) {
+    // An older launcher does not know the request; its cluster has the real time.
+    if (error instanceof AdminError) return host.clock.now();
+    throw error;
+  }
 }

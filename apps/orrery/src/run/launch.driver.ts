@@ -3,6 +3,7 @@ import { openSync, readFileSync } from 'node:fs';
 import type { ClusterLayout, UnitStatus } from '@orrery/cluster/basics';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { timedOut } from '../admin/wait-timeout.ts';
+import { controlArguments } from '../cluster-options/control-options.ts';
 import { recorderArguments } from '../cluster-options/history-options.ts';
 import { logArguments } from '../cluster-options/log-options.ts';
 import { ownProgram } from '../clusters/own-program.ts';
@@ -101,6 +102,7 @@ export function argumentsOf(options: RunOptions): string[] {
       ? ['--storage-replicas', String(options.storageReplicas)]
       : ['--storage', options.storage]),
     ...(options.etcdPort === undefined ? [] : ['--etcd-port', String(options.etcdPort)]),
+    ...controlArguments(options),
     ...recorderArguments(options.recorder),
     ...logArguments(options.logs),
     ...['--port', String(options.port)],

@@ -25,6 +25,7 @@ import {
 } from '@orrery/cluster';
 import { defaultDashboardPort } from '@orrery/dashboard';
 import {
+  type AdjustableTime,
   createLogger,
   type Disk,
   FileDisk,
@@ -42,6 +43,7 @@ import type { Mode } from '../cluster-options/mode-choice.ts';
 import { lastStart } from '../clusters/last-start.driver.ts';
 import { readStartNote } from '../clusters/start-note.driver.ts';
 import type { UpOptions } from '../command-line/command-line.ts';
+import { LauncherControl } from '../control/launcher-control.ts';
 import { claimDataFolder } from '../data-folder/data-folder.ts';
 import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.ts';
 import { keepPrivate } from '../data-folder/private-files.driver.ts';
@@ -92,7 +94,8 @@ export async function runCluster(
   if (options.nodeIps) checkNodeAddresses(options.nodeIps, network);
   if (options.containers === 'runc') await checkProxyMode(options.proxyMode, processes);
   if (options.runtimeSocket) await checkExternalRuntime(options.runtimeSocket, layout);
-  const planWith = planner(layout, options, nodes, host.logger);
+  const control = await LauncherControl.open(options, disk, host);
+  const planWith = planner(layout, { ...options, controlApi: control.isOn }, nodes, host.logger);
   const names = () => certificateNames(options, nodes, network);
   const certificates = new CertificateKeeper({ disk, host, names, apiPort: options.port });
   const made = await certificates.ensure();
@@ -105,7 +108,7 @@ export async function runCluster(
     options.topology &&
     (await (await import('./ha-parts.ts')).haParts(options, network, made.authority.certificate, host));
   const predecessor = takesOver ? await replaceLauncher(disk, parts.records, options) : undefined;
-  const launcher = new ClusterLauncher({
+  const launcher: ClusterLauncher = new ClusterLauncher({
     ...parts,
     plans,
     bus: options.bus,
@@ -113,12 +116,17 @@ export async function runCluster(
     processes: options.processes,
     ha,
     predecessor,
+    time: control.time,
+    afterApiServers: () => control.start(launcher, layout, host),
   });
   certificates.start((renewed) => {
     handOver(root);
     return launcher.renewCertificates(adapt(planWith(renewed)), renewed.broker);
   });
-  const readiness = new Readiness(launcher, host, { nodes: completeNodes({ ...options, nodes }), startedAt });
+  const readiness = new Readiness(launcher, host, {
+    nodes: completeNodes({ ...options, nodes }),
+    startedAt: control.time?.now() ?? startedAt,
+  });
   const servicePods = readStartNote(root).ephemeral
     ? undefined
     : new ServicePods(launcher, host, { plans, processes: options.processes });
@@ -141,7 +149,8 @@ export async function runCluster(
     await admitMachines({ bus: launcher.bus, subjects: launcher.subjects, host }, cluster);
   };
   const releasing = releaseMemoryWhenIdle(host.timers, host.logger);
-  await serveUntilStopped(launcher, readiness, layout, host, afterStart, servicePods);
+  await serveUntilStopped(launcher, readiness, layout, host, afterStart, servicePods, control.time);
+  await control.saveClock();
   releasing.cancel();
   certificates.stop();
   await exit();
@@ -268,6 +277,7 @@ export async function serveUntilStopped(
   host: Host,
   afterStart: () => Promise<void>,
   servicePods?: ServicePods,
+  time?: AdjustableTime,
 ): Promise<void> {
   const { promise: stopRequested, resolve: stop } = Promise.withResolvers<void>();
   process.once('SIGTERM', () => stop());
@@ -281,8 +291,10 @@ export async function serveUntilStopped(
   servicePods?.start(launched, ready);
   const scrapes = new ScrapeEndpoint(launcher, host, { root, kubeconfig });
   scrapes.start(launched);
-  const admin = await serveAdmin(adminSocket, (path) =>
-    answer(path, launcher, host, readiness, ready, stop, kubeconfig, scrapes),
+  const admin = await serveAdmin(adminSocket, async (path) =>
+    path === '/now'
+      ? (time ?? host.clock).now()
+      : answer(path, launcher, host, readiness, ready, stop, kubeconfig, scrapes),
   );
   const progress = host.timers.every(progressInterval, () => {
     readiness.obstacles().then(
@@ -300,6 +312,8 @@ export async function serveUntilStopped(
   await Promise.race([launched, stopRequested]);
   await stopRequested;
   endProgress();
+  // Services wait for timers of their own when they stop.
+  time?.resume();
   servicePods?.stop();
   await scrapes.stop();
   await launcher.stop();

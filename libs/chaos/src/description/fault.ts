@@ -28,6 +28,8 @@ export const faultKinds = {
   'api-conflict': { about: 'updates and patches fail with 409', takes: onApi },
   'api-throttle': { about: 'API requests get 429 and are to wait a second', takes: onApi },
   'api-late': { about: 'API requests are carried out, and answered late', takes: [...onApi, 'delay'] },
+  'api-lost': { about: 'writes of a client succeed, and their responses are lost', takes: onApi },
+  'stale-list': { about: 'lists of a client show the state from when the fault began', takes: onApi },
   'watch-break': { about: 'a watch fails at its next change', takes: onApi },
   'watch-expire': { about: 'a watch has expired at its next change: its informer lists again', takes: onApi },
   'watch-lag': { about: 'watches tell each change late', takes: ['resource', 'duration', 'delay'] },
@@ -59,6 +61,8 @@ export const faultField = field.object({
   podLabels: textField('Aims at pods with these labels: app=web.'),
   namespace: textField("Of the pods. Default: the experiment's own, or else default."),
   container: textField('Aims at the containers of that name in the pods; * for all.'),
+  user: textField('Aims at the API requests of this user; * stands for any characters.'),
+  userAgent: textField('Aims at the API requests with this User-Agent: manager/*.'),
   count: amount(10_000, 'So many of those aimed at are struck, chosen from the seed.'),
   share: fraction('This share of those aimed at is struck, rounded up.'),
   chance: fraction('Each of those aimed at is struck with this probability.'),
@@ -80,6 +84,14 @@ export type Fault = (typeof faultField)['types']['written'];
 export function isForPods({ pod, podLabels }: Fault): boolean {
   return pod !== undefined || podLabels !== undefined;
 }
+
+/** API servers inject it into the requests of some clients. */
+export function isForClients({ user, userAgent }: Fault): boolean {
+  return user !== undefined || userAgent !== undefined;
+}
+
+const clientOnlyKinds = ['api-lost', 'stale-list'];
+const clientKinds = Object.keys(faultKinds).filter((kind) => /^(api|watch|stale)-/.test(kind));
 
 /** Of one round; 0 for a fault that only strikes. */
 export function durationOf({ kind, duration }: Fault): Milliseconds {
@@ -118,6 +130,14 @@ function checkAim(fault: Fault): void {
   if (empty) throw new ChaosError(`${empty} is empty`);
   if (given('count', 'share', 'chance').length > 1) throw new ChaosError('give only one of count, share and chance');
   if (fault.leader && fault.service === undefined) throw new ChaosError('leader needs service');
+  if (isForClients(fault)) {
+    const [other] = given('service', 'instance', 'node', 'nodeLabels', 'pod', 'podLabels', 'namespace', 'container');
+    const [surplus = other] = given('count', 'share', 'chance');
+    if (surplus) throw new ChaosError(`a fault for a user or userAgent takes no ${surplus}`);
+    if (clientKinds.includes(fault.kind)) return;
+    throw new ChaosError(`API clients take ${clientKinds.join(', ')}, not ${fault.kind}`);
+  }
+  if (clientOnlyKinds.includes(fault.kind)) throw new ChaosError(`${fault.kind} needs user or userAgent`);
   const [forServices] = given('service', 'instance');
   if (isForPods(fault)) {
     if (forServices) throw new ChaosError(`a fault aims at pods or at services, not at pods and ${forServices}`);
@@ -128,5 +148,5 @@ function checkAim(fault: Fault): void {
   const [forPods] = fault.kind === 'evict' ? ['evict'] : given('namespace', 'container');
   if (forPods) throw new ChaosError(`${forPods} needs pod or podLabels`);
   if (given('service', 'instance', 'node', 'nodeLabels').length > 0) return;
-  throw new ChaosError('aim it with service, instance, node, nodeLabels, pod or podLabels');
+  throw new ChaosError('aim it with service, instance, node, nodeLabels, pod, podLabels, user or userAgent');
 }

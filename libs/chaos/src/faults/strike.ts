@@ -1,11 +1,11 @@
-import { isNotFound, isTooManyRequests, keyOf, keyText, Pod } from '@orrery/api/objects';
+import { isNotFound, isTooManyRequests, keyOf, keyText, Namespace, Pod } from '@orrery/api/objects';
 import { type Milliseconds, SeededRandom, sleepOrStop } from '@orrery/runtime';
 import type { ChaosCluster, ServiceInstance } from '../cluster/chaos-cluster.ts';
 import { endFaults, giveOrder, tryOrder } from '../cluster/instance-orders.ts';
 import { patiently } from '../cluster/patiently.ts';
 import { ChaosError } from '../description/chaos-error.ts';
 import { millisecondsOf } from '../description/check-value.ts';
-import { durationOf, type Fault, type FaultKind, faultKinds, isForPods } from '../description/fault.ts';
+import { durationOf, type Fault, type FaultKind, faultKinds, isForClients, isForPods } from '../description/fault.ts';
 import { faultText } from '../description/fault-words.ts';
 import { hookRules } from './hook-rules.ts';
 import { instancesOf, podsOf } from './targets.ts';
@@ -43,7 +43,8 @@ export async function strike(cluster: ChaosCluster, round: Round): Promise<Strik
       ...(await killing(cluster, round, pods, (pod, isFirst) => strikePod(cluster, round, pod, isFirst))),
     };
   }
-  const instances = await patiently(cluster, signal, () => instancesOf(cluster, fault, new SeededRandom(seed)));
+  const aim = isForClients(fault) ? { kind: fault.kind, service: 'apiserver' } : fault;
+  const instances = await patiently(cluster, signal, () => instancesOf(cluster, aim, new SeededRandom(seed)));
   const targets = instances.map(({ unit }) => unit);
   if (fault.kind !== 'kill' && fault.kind !== 'crash-loop')
     return { targets, ...(await hooking(cluster, round, instances)) };
@@ -57,7 +58,9 @@ async function hooking(cluster: ChaosCluster, { fault, id, seed, signal }: Round
   const rules = hookRules(cluster, fault, targets);
   const hooked = rules.map(({ on }) => on);
   const { kind, rate = (faultKinds[kind] as FaultKind).rate ?? 1, resource = '' } = fault;
+  const { user = '', userAgent = '' } = fault;
   const value = {
+    ...{ user, userAgent, revision: kind === 'stale-list' ? await currentRevision(cluster, signal) : 0 },
     ...{ id, kind, rate, resource, text: faultText(fault), durationMs: durationOf(fault) },
     delayMs: millisecondsOf(fault.delay, 1_000),
     offsetMs: millisecondsOf(fault.offset, 300_000),
@@ -76,6 +79,11 @@ async function hooking(cluster: ChaosCluster, { fault, id, seed, signal }: Round
   return {
     ended: sleepOrStop(cluster.host.timers, value.durationMs, signal).then(() => endFaults(cluster, id, hooked)),
   };
+}
+
+async function currentRevision(cluster: ChaosCluster, signal: AbortSignal): Promise<number> {
+  const { metadata } = await patiently(cluster, signal, () => cluster.api.list(Namespace, { limit: 1 }));
+  return Number(metadata.resourceVersion);
 }
 
 /** Kills once, and again and again for a fault with a duration. Nothing has to be undone: supervisors and kubelets start what was killed. */

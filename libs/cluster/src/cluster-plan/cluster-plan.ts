@@ -27,6 +27,7 @@ export interface ClusterShape
     | 'runtimeSocket'
     | 'cloudProvider'
     | 'addOns'
+    | 'controlApi'
     | 'simulatedBackends'
     | 'recorder'
     | 'logCollector'

@@ -1,4 +1,4 @@
-import { type BusService, endsStreamsOf } from '@orrery/bus';
+import { type BusService, endsStreamsOf, repliesTo } from '@orrery/bus';
 import type { ServicePlan } from '../cluster-plan/service-plan.ts';
 import { services } from '../services.ts';
 
@@ -9,13 +9,14 @@ const launcher: BusService = {
   follows: 'everything',
   rights: (subjects) => ({
     publish: [
-      ...['status', 'control', 'chaos', 'logs'].map((topic) => `${subjects.cluster}.${topic}.>`),
+      ...['status', 'control', 'chaos', 'logs', 'state'].map((topic) => `${subjects.cluster}.${topic}.>`),
       subjects.backup(),
       subjects.history(),
       subjects.dashboard(),
       endsStreamsOf(),
+      repliesTo('apiserver'),
     ],
-    subscribe: [],
+    subscribe: [subjects.controlApi()],
   }),
 };
 

@@ -13,7 +13,7 @@ import {
   serviceUsers,
 } from '@orrery/bus';
 import { controlv1 } from '@orrery/proto';
-import { FileDisk, type Host, type Logger, type Processes, systemHost } from '@orrery/runtime';
+import { type AdjustableTime, FileDisk, type Host, type Logger, type Processes, systemHost } from '@orrery/runtime';
 import { ORRERY_VERSION, type ServiceFile, Startup } from '@orrery/service';
 import type { ClusterLayout } from '../cluster-plan/cluster-layout.ts';
 import { clusterName } from '../cluster-plan/cluster-name.ts';
@@ -30,7 +30,7 @@ import { NatsBroker } from './nats-broker.ts';
 import type { Predecessor } from './predecessor.ts';
 import { ProcessUnit } from './process-unit.ts';
 import { RevisionHistory } from './revision-history.ts';
-import { InProcessLinks, launchInProcess } from './service-catalog.ts';
+import { hostInTime, InProcessLinks, launchInProcess } from './service-catalog.ts';
 import { askStatus, awaitStatus } from './service-status.ts';
 import { SuccessorUnit } from './successor-unit.ts';
 import type { Unit, UnitStatus } from './unit.ts';
@@ -55,6 +55,10 @@ export interface LauncherParts {
   readonly serviceCommand: (service: ServicePlan['service']) => readonly [string, ...string[]];
   /** With `--topology ha`: a port for the routes of each NATS server, and what stands before the API servers. */
   readonly ha?: { readonly routePorts: readonly number[]; readonly loadBalancer: Unit } | undefined;
+  /** The clock of the services in this process. Default: the host's. */
+  readonly time?: AdjustableTime | undefined;
+  /** Runs when the API servers do, before the other services start. */
+  readonly afterApiServers?: (() => Promise<void>) | undefined;
   /** In an upgrade: its processes are replaced one by one, in the order of the plan. */
   readonly predecessor?: Predecessor | undefined;
 }
@@ -114,6 +118,8 @@ export class ClusterLauncher {
         start: async () => void (await Promise.all(group.map((unit) => unit.start()))),
         stop: async () => void (await Promise.all(group.map((unit) => unit.stop()))),
       });
+      if (group.includes(services.findLast(({ service }) => service === 'apiserver') as Unit))
+        await this.parts.afterApiServers?.();
     }
     if (predecessor === undefined) return;
     await predecessor.endAll();
@@ -304,17 +310,18 @@ export class ClusterLauncher {
   }
 
   private inProcessUnit(plan: ServicePlan, links: InProcessLinks): Unit {
-    const { host, layout, processId } = this.parts;
-    const own = systemHost({
+    const { host, layout, processId, time } = this.parts;
+    const real = systemHost({
       ...host,
       dataFolder: layout.service(plan.unit),
       logger: host.logger.child({ unit: plan.unit }),
     });
+    const own = time ? hostInTime(plan, real, time) : real;
     return new InProcessUnit({
       service: plan.service,
       instance: plan.unit,
       processId,
-      host: own,
+      host: real,
       connect: async () => this.tap.tapped(await this.connect(plan.role), plan.unit),
       launch: (bus, signal) => {
         const context = { host: own, bus, subjects: this.subjects, instance: plan.instance };

@@ -3,7 +3,15 @@ import { containerRuntimeProcess, SimulatedNetwork, simulatedProbeNetwork } from
 import { InProcessCriEndpoint } from '@orrery/cri';
 import { MemoryPluginSockets, type PluginSockets } from '@orrery/grpc/plugins';
 import { kubeletProcess, MemoryVolumes, simulatedMachine } from '@orrery/kubelet';
-import { type Disk, type Host, MemoryDisk, subDisk } from '@orrery/runtime';
+import {
+  type AdjustableTime,
+  adjustableHost,
+  type Disk,
+  type Host,
+  MemoryDisk,
+  realTimerHost,
+  subDisk,
+} from '@orrery/runtime';
 import { configured, type RunningService, type ServiceContext, startService } from '@orrery/service';
 import type { AnyService, ServicePlan } from '../cluster-plan/service-plan.ts';
 import { services } from '../services.ts';
@@ -45,6 +53,12 @@ export class InProcessLinks {
     this.nodeDisks.set(node, disk);
     return subDisk(disk, folder);
   }
+}
+
+/** The host of a planned service in a cluster whose clock is `time`. */
+export function hostInTime(plan: ServicePlan, host: Host, time: AdjustableTime): Host {
+  const service: AnyService = plan.definition ?? services[plan.service];
+  return service.hasRealTimers ? realTimerHost(host, time) : adjustableHost(host, time);
 }
 
 /** Starts the planned service inside this process; `signal` as in `startService`. */

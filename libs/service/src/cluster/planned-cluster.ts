@@ -15,6 +15,8 @@ export interface PlannedCluster {
   readonly volumeProvisioner?: boolean;
   /** Left out: `healthy` with `addOns`, else `unreachable`. */
   readonly simulatedBackends?: SimulatedBackendMode;
+  /** API servers serve the control API, to which the launcher responds. */
+  readonly controlApi?: boolean;
   /** Names of the nodes. */
   readonly nodes: readonly string[];
   /** Members of the storage service; 0 where an etcd cluster keeps the objects. */

@@ -11,7 +11,9 @@ export const hookKinds = [
   'api-error',
   'api-conflict',
   'api-late',
+  'api-lost',
   'api-throttle',
+  'stale-list',
   'watch-break',
   'watch-expire',
   'watch-lag',
@@ -84,15 +86,19 @@ export class ActiveFaults {
     return this.active.has(id);
   }
 
+  /** Without those for API clients. */
   of(kind: HookKind): ActiveFault[] {
-    return [...this.active.values()].filter((fault) => fault.kind === kind);
+    return [...this.active.values()].filter((fault) => fault.kind === kind && !isForClients(fault));
   }
 
   /** The faults of a kind that strike this time, among those that are `meant`. */
   striking(kind: HookKind, meant: (fault: ActiveFault) => boolean = () => true): ActiveFault[] {
-    const struck = this.of(kind).filter((fault) => meant(fault) && fault.random.next() < fault.rate);
-    for (const fault of struck) fault.strikes += 1;
-    return struck;
+    return struckOf(this.of(kind).filter(meant));
+  }
+
+  /** The same for the faults that an API server injects into its clients' requests. */
+  strikingClients(kind: HookKind, meant: (fault: ActiveFault) => boolean): ActiveFault[] {
+    return struckOf([...this.active.values()].filter((one) => one.kind === kind && isForClients(one) && meant(one)));
   }
 
   /** Prolongs a fault that is active already. */
@@ -129,7 +135,7 @@ export class ActiveFaults {
 
   tallies(): FaultTally[] {
     return [...this.totals].map(([kind, { begun, endedStrikes }]) => {
-      const active = this.of(kind as HookKind);
+      const active = [...this.active.values()].filter((fault) => fault.kind === kind);
       const strikes = active.reduce((sum, fault) => sum + fault.strikes, endedStrikes);
       return { kind, active: active.length, begun, strikes };
     });
@@ -194,6 +200,16 @@ export class ActiveFaults {
   private log(message: string, { kind, text, strikes }: ActiveFault): void {
     if (kind !== 'count-writes') this.host.logger.warn(message, { fault: text, strikes });
   }
+}
+
+function isForClients({ user, userAgent }: Fault): boolean {
+  return user !== '' || userAgent !== '';
+}
+
+function struckOf(faults: readonly ActiveFault[]): ActiveFault[] {
+  const struck = faults.filter((fault) => fault.random.next() < fault.rate);
+  for (const fault of struck) fault.strikes += 1;
+  return struck;
 }
 
 /** How long the faults together hold something back. */

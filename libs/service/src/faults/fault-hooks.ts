@@ -12,7 +12,7 @@ export class FaultHooks {
   readonly disk: DiskFaults;
 
   constructor(
-    private readonly faults: ActiveFaults,
+    readonly faults: ActiveFaults,
     private readonly plain: ServiceContext,
   ) {
     this.bus = new BusFaults(faults, plain);

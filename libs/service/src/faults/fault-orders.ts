@@ -20,7 +20,7 @@ export class FaultOrders {
 
   constructor(private readonly seams: FaultSeams) {
     const { host, instance } = seams.plain;
-    this.faults = new ActiveFaults({ ...host, logger: host.logger.child({ instance }) }, () => {
+    this.faults = new ActiveFaults({ ...host, ...host.real, logger: host.logger.child({ instance }) }, () => {
       seams.hooks = this.faults.size > 0 ? hooks : undefined;
     });
     const hooks = new FaultHooks(this.faults, seams.plain);

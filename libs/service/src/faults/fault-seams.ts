@@ -39,6 +39,7 @@ export class FaultSeams {
     this.context = {
       ...plain,
       metrics: this.metrics,
+      faults: () => this.hooks?.faults,
       bus: this.busOn(bus),
       host: { ...host, clock: { now, monotonic: clock.monotonic.bind(clock) }, disk: this.diskOn(host.disk) },
     };

@@ -1,4 +1,4 @@
-import type { Timers } from '@orrery/runtime';
+import type { Milliseconds, Timers } from '@orrery/runtime';
 import { type Outcome, type Role, runCommand } from './run-command.ts';
 import type { ShellStep, ShellWorld, Stream } from './shell-world.ts';
 
@@ -8,7 +8,12 @@ export interface CommandIo {
   readonly timers: Timers;
   /** Kills the command. */
   readonly until: AbortSignal;
+  /** For how long it has run already: sleeps within that time are skipped. */
+  readonly elapsed?: Milliseconds;
 }
+
+/** A loop that has run for days would take long to catch up. */
+const skippedSleepsMax = 1_000;
 
 /** Carries out the steps of a command. Resolves with `undefined` where it was killed. */
 export async function performCommand(
@@ -18,11 +23,17 @@ export async function performCommand(
   io: CommandIo,
 ): Promise<Outcome | undefined> {
   const steps = runCommand(argv, world, role);
+  let { elapsed = 0 } = io;
+  let skippedSleeps = 0;
   while (!io.until.aborted) {
     const next = await steps.next();
     if (io.until.aborted) break;
     if (next.done) return next.value;
-    await performStep(next.value, io);
+    const step = next.value;
+    if (elapsed > 0 && step.do === 'sleep' && step.duration !== 'forever' && skippedSleeps++ < skippedSleepsMax) {
+      elapsed -= step.duration;
+      if (elapsed < 0) await performStep({ ...step, duration: -elapsed }, io);
+    } else await performStep(step, io);
   }
   return undefined;
 }

@@ -1,0 +1,80 @@
+import { encodeMessage, statev1 } from '@orrery/proto';
+import { REGISTRY_PREFIX } from '@orrery/registry-log';
+import { forEachBounded } from '@orrery/runtime';
+import { type ServiceContext, Startup } from '@orrery/service';
+import type { ObjectCache } from '../cache/object-cache.ts';
+import { eventTtlSeconds } from '../registry/resource-context.ts';
+import type { KeyValueStore, WriteOutcome } from '../storage/key-value-store.ts';
+import { ObjectLeases } from '../storage/object-leases.ts';
+import { causeBeside, ownCause } from '../storage/stored-cause.ts';
+import type { RequestActivity } from './request-activity.ts';
+
+const pageSize = 500;
+const concurrentWritesMax = 64;
+
+/** Gives the launcher the stored objects below admission and above encryption, for snapshots: `orrery.state.v1`. */
+export class StateServer {
+  private readonly startup = new Startup();
+  private readonly leases: ObjectLeases;
+
+  constructor(
+    private readonly store: KeyValueStore,
+    private readonly cache: ObjectCache,
+    private readonly requests: RequestActivity,
+    private readonly context: ServiceContext,
+  ) {
+    this.leases = new ObjectLeases(store, context.host.clock);
+  }
+
+  async start(): Promise<void> {
+    const { bus, subjects, instance } = this.context;
+    await this.startup.open(
+      () => bus.serveMany(subjects.state(instance), ({ data }) => this.respond(statev1.Request.decode(data))),
+      (subscription) => subscription.stop(),
+    );
+  }
+
+  stop(): Promise<void> {
+    return this.startup.stop();
+  }
+
+  private async *respond({ operation }: statev1.Request): AsyncIterable<Uint8Array> {
+    if (operation?.$case === 'read') return yield* this.pages();
+    if (operation?.$case === 'blockWrites') await this.requests.blockWrites(operation.value.durationMs);
+    const conflicts = operation?.$case === 'write' ? await this.writeAll(operation.value.objects) : 0;
+    yield encodeMessage(statev1.Response, { objects: [], conflicts, activity: this.requests.activity });
+  }
+
+  private async *pages(): AsyncIterable<Uint8Array> {
+    const revision = await this.store.currentRevision();
+    for (let from = REGISTRY_PREFIX, more = true; more; ) {
+      const page = await this.store.page({ prefix: REGISTRY_PREFIX, from, limit: pageSize, revision });
+      yield encodeMessage(statev1.Response, { objects: [...page.items], conflicts: 0, activity: undefined });
+      from = `${page.items.at(-1)?.key}\0`;
+      more = page.more;
+    }
+  }
+
+  /** Returns the number of conflicts, once the cache has the writes. */
+  private async writeAll(objects: readonly statev1.StoredObject[]): Promise<number> {
+    let conflicts = 0;
+    await forEachBounded(objects, concurrentWritesMax, async (object) => {
+      if (!(await this.write(object)).succeeded) conflicts += 1;
+    });
+    await this.cache.waitUntilFresh();
+    return conflicts;
+  }
+
+  private async write({ key, value, modRevision }: statev1.StoredObject): Promise<WriteOutcome> {
+    const cause = causeBeside(ownCause('restore'));
+    if (value.length === 0) return this.store.delete(key, modRevision, cause);
+    const isEvent = key.startsWith(`${REGISTRY_PREFIX}core/events/`);
+    return this.store.update(
+      key,
+      value,
+      modRevision,
+      isEvent ? await this.leases.leaseFor(eventTtlSeconds) : '0',
+      cause,
+    );
+  }
+}

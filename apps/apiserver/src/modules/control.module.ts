@@ -1,0 +1,48 @@
+import { Module } from '@nestjs/common';
+import { controlGroup } from '@orrery/api/simulation';
+import { CONTEXT, provide, token } from '@orrery/service';
+import { ObjectCache } from '../cache/object-cache.ts';
+import { ClientFaults } from '../client-faults/client-faults.ts';
+import { ControlHandler } from '../control/control-handler.ts';
+import { RequestActivity } from '../control/request-activity.ts';
+import { StateServer } from '../control/state-server.ts';
+import type { RequestRoutes } from '../pipeline/request-pipeline.ts';
+import { ResourceRoutes } from '../subresources/resource-routes.ts';
+import { RoutesModule } from './routes.module.ts';
+import { SERVER_CONFIG } from './server-config.ts';
+import { STORE, StorageModule } from './storage.module.ts';
+
+/** `undefined` where the control API is off. */
+export const STATE_SERVER = token<StateServer | undefined>('STATE_SERVER');
+const ACTIVITY = token<RequestActivity | undefined>('ACTIVITY');
+/** The routes of resources, behind injected faults and with the control API. */
+export const RESOURCE_ROUTE = token<RequestRoutes['resource']>('RESOURCE_ROUTE');
+
+/** What tests do to the server's clients: injected faults, and the control API. */
+@Module({
+  imports: [StorageModule, RoutesModule],
+  providers: [
+    provide(ACTIVITY, [SERVER_CONFIG, ObjectCache, CONTEXT], ({ controlApi }, cache, { host }) =>
+      controlApi ? new RequestActivity(cache, host) : undefined,
+    ),
+    provide(
+      STATE_SERVER,
+      [ACTIVITY, STORE, ObjectCache, CONTEXT],
+      (activity, store, cache, context) => activity && new StateServer(store, cache, activity, context),
+    ),
+    provide(
+      RESOURCE_ROUTE,
+      [ACTIVITY, ResourceRoutes, CONTEXT],
+      (activity, { route }, service): RequestRoutes['resource'] => {
+        const [faults, control] = [new ClientFaults(service), new ControlHandler(service)];
+        if (activity === undefined) return (context) => faults.pass(context, route);
+        return (context) =>
+          context.target.group === controlGroup
+            ? control.handle(context)
+            : activity.pass(context, () => faults.pass(context, route));
+      },
+    ),
+  ],
+  exports: [STATE_SERVER, RESOURCE_ROUTE],
+})
+export class ControlModule {}

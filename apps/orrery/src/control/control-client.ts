@@ -1,0 +1,43 @@
+import { fromStatus } from '@orrery/api/objects';
+import { type ControlResource, controlGroup, controlKinds, controlVersion } from '@orrery/api/simulation';
+import { HttpsTransport, readKubeconfigFile, wholeAnswer } from '@orrery/client';
+import { UsageError } from '@orrery/cluster/basics';
+import { askAdmin } from '../admin/admin-socket.driver.ts';
+import type { Cluster } from '../clusters/known-clusters.driver.ts';
+
+export interface ControlObject {
+  readonly metadata: { readonly name: string };
+  readonly spec?: { readonly paused?: boolean };
+  readonly status?: Readonly<Record<string, string | number>>;
+  readonly items?: readonly ControlObject[];
+}
+
+/** An advance sends nothing until it is done; Ctrl-C ends it. */
+const silenceMaxMs = 24 * 3_600_000;
+
+/** One request to a running cluster's control API, as its admin. Throws `ApiError`, `UsageError` and `NotRunningError`. */
+export async function sendControl(
+  cluster: Cluster,
+  method: 'GET' | 'POST' | 'PUT' | 'DELETE',
+  resource: ControlResource,
+  { name = '', spec }: { readonly name?: string; readonly spec?: object } = {},
+): Promise<ControlObject> {
+  await askAdmin(cluster.adminSocket, '/protocol-version');
+  const apiVersion = `${controlGroup}/${controlVersion}`;
+  const path = `/apis/${apiVersion}/${resource}${method === 'POST' || name === '' ? '' : `/${encodeURIComponent(name)}`}`;
+  const object = { apiVersion, kind: controlKinds[resource].kind, metadata: { name }, spec };
+  const body = Buffer.from(spec ? JSON.stringify(object) : '');
+  const transport = new HttpsTransport(readKubeconfigFile(cluster.kubeconfig));
+  try {
+    const response = await wholeAnswer(
+      await transport.open({ method, path, contentType: 'application/json', body }, { silenceMaxMs }),
+    );
+    const result = JSON.parse(Buffer.from(response.body).toString());
+    if (response.status < 300) return result;
+    if (response.status === 404 && !result.details?.name)
+      throw new UsageError('this cluster does not serve the control API; start it with --control-api on');
+    throw fromStatus(result);
+  } finally {
+    transport.close();
+  }
+}

@@ -1,0 +1,13 @@
+import type { Flags } from '../command-line/command.ts';
+
+export const settleFlags = {
+  'quiet-period': { value: 'DURATION', about: 'for how long no client must have sent a request (default 500ms)' },
+  timeout: { value: 'DURATION', about: 'fail after this time (default 1m)' },
+} satisfies Flags;
+
+export const saveFlags = { force: { about: 'replace a snapshot of that name' } } satisfies Flags;
+
+export const forkFlags = {
+  at: { value: 'WHEN', about: 'copy a past state: a revision, a duration ago or a time (default: now)' },
+  snapshot: { value: 'NAME', about: 'copy a saved snapshot' },
+} satisfies Flags;

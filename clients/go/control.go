@@ -1,0 +1,117 @@
+// Package control is a client of Orrery's control API, for tests.
+package control
+
+import (
+	"context"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/rest"
+)
+
+var groupVersion = schema.GroupVersion{Group: "control.orrery.dev", Version: "v1"}
+
+// Client controls one cluster. Each call lasts until the cluster has carried it out, or its context ends.
+type Client struct {
+	dynamic dynamic.Interface
+}
+
+// Fault has the fields of orrery chaos inject, such as {"kind": "api-conflict", "user": "operator"}.
+type Fault map[string]any
+
+// New needs the configuration of an administrator, such as the one that envtest's Start returns.
+func New(config *rest.Config) (*Client, error) {
+	config = rest.CopyConfig(config)
+	config.Timeout = 0
+	client, err := dynamic.NewForConfig(config)
+	if err != nil {
+		return nil, err
+	}
+	return &Client{dynamic: client}, nil
+}
+
+// Now returns the cluster's time, in whole seconds.
+func (c *Client) Now(ctx context.Context) (time.Time, error) {
+	clock, err := c.resource("clocks").Get(ctx, "cluster", metav1.GetOptions{})
+	if err != nil {
+		return time.Time{}, err
+	}
+	now, _, _ := unstructured.NestedString(clock.Object, "status", "now")
+	return time.Parse(time.RFC3339, now)
+}
+
+// Advance lets time pass in the cluster, with its timers firing in order.
+func (c *Client) Advance(ctx context.Context, duration time.Duration) error {
+	return c.create(ctx, "advances", "Advance", "", map[string]any{"duration": duration.String()})
+}
+
+// Pause stops the cluster's clock.
+func (c *Client) Pause(ctx context.Context) error {
+	return c.patchClock(ctx, `{"spec":{"paused":true}}`)
+}
+
+// Resume lets the cluster's clock run again.
+func (c *Client) Resume(ctx context.Context) error {
+	return c.patchClock(ctx, `{"spec":{"paused":false}}`)
+}
+
+// Settle waits until no controller has work left.
+func (c *Client) Settle(ctx context.Context) error {
+	return c.create(ctx, "settles", "Settle", "", map[string]any{})
+}
+
+// Save saves all objects and the time as a snapshot, replacing any of that name.
+func (c *Client) Save(ctx context.Context, name string) error {
+	err := c.resource("snapshots").Delete(ctx, name, metav1.DeleteOptions{})
+	if err != nil && !errors.IsNotFound(err) {
+		return err
+	}
+	return c.create(ctx, "snapshots", "Snapshot", name, map[string]any{})
+}
+
+// Restore resets the cluster to a snapshot, and ends all faults that Inject has begun.
+func (c *Client) Restore(ctx context.Context, name string) error {
+	return c.create(ctx, "restores", "Restore", "", map[string]any{"snapshot": name})
+}
+
+// Inject returns when the fault has begun.
+func (c *Client) Inject(ctx context.Context, name string, fault Fault) error {
+	return c.create(ctx, "faults", "Fault", name, fault)
+}
+
+// Strikes returns how many requests, events or containers a fault has affected.
+func (c *Client) Strikes(ctx context.Context, name string) (int64, error) {
+	fault, err := c.resource("faults").Get(ctx, name, metav1.GetOptions{})
+	if err != nil {
+		return 0, err
+	}
+	strikes, _, err := unstructured.NestedInt64(fault.Object, "status", "strikes")
+	return strikes, err
+}
+
+// End returns when the fault has ended.
+func (c *Client) End(ctx context.Context, name string) error {
+	return c.resource("faults").Delete(ctx, name, metav1.DeleteOptions{})
+}
+
+func (c *Client) patchClock(ctx context.Context, patch string) error {
+	_, err := c.resource("clocks").Patch(ctx, "cluster", types.MergePatchType, []byte(patch), metav1.PatchOptions{})
+	return err
+}
+
+func (c *Client) create(ctx context.Context, resource, kind, name string, spec map[string]any) error {
+	object := &unstructured.Unstructured{Object: map[string]any{"spec": spec}}
+	object.SetGroupVersionKind(groupVersion.WithKind(kind))
+	object.SetName(name)
+	_, err := c.resource(resource).Create(ctx, object, metav1.CreateOptions{})
+	return err
+}
+
+func (c *Client) resource(name string) dynamic.ResourceInterface {
+	return c.dynamic.Resource(groupVersion.WithResource(name))
+}

@@ -1,0 +1,70 @@
+"""A client of Orrery's control API, and the pytest fixture `orrery` with it."""
+
+from datetime import datetime
+
+import pytest
+
+API = ("control.orrery.dev", "v1")
+
+
+class Control:
+    """Controls one cluster. Each call lasts until the cluster has carried it out."""
+
+    def __init__(self, api_client=None) -> None:
+        """`api_client` is an administrator's `kubernetes.client.ApiClient`; by default that of `KUBECONFIG`."""
+        # Not at the top: the client reads KUBECONFIG on import, and pytest loads plugins before conftest.py sets it.
+        from kubernetes import client, config
+
+        self._objects = client.CustomObjectsApi(api_client or config.new_client_from_config())
+
+    def now(self) -> datetime:
+        """The cluster's time, in whole seconds."""
+        clock = self._objects.get_cluster_custom_object(*API, "clocks", "cluster")
+        return datetime.fromisoformat(clock["status"]["now"].replace("Z", "+00:00"))
+
+    def advance(self, duration: str) -> None:
+        """Lets a duration such as "6h" pass in the cluster, with its timers firing in order."""
+        self._create("Advance", {"duration": duration})
+
+    def pause(self) -> None:
+        self._objects.patch_cluster_custom_object(*API, "clocks", "cluster", {"spec": {"paused": True}})
+
+    def resume(self) -> None:
+        self._objects.patch_cluster_custom_object(*API, "clocks", "cluster", {"spec": {"paused": False}})
+
+    def settle(self, quiet_period: str = "500ms", timeout: str = "1m") -> None:
+        """Waits until no controller has work left."""
+        self._create("Settle", {"quietPeriod": quiet_period, "timeout": timeout})
+
+    def save(self, name: str) -> None:
+        """Saves all objects and the time as a snapshot, replacing any of that name."""
+        saved = self._objects.list_cluster_custom_object(*API, "snapshots")["items"]
+        if any(one["metadata"]["name"] == name for one in saved):
+            self._objects.delete_cluster_custom_object(*API, "snapshots", name)
+        self._create("Snapshot", {}, name)
+
+    def restore(self, name: str) -> None:
+        """Resets the cluster to a snapshot, and ends all faults that `inject` has begun."""
+        self._create("Restore", {"snapshot": name})
+
+    def inject(self, name: str, **fault: object) -> None:
+        """Returns when the fault has begun. It has the fields of `orrery chaos inject`, and `kind`."""
+        self._create("Fault", fault, name)
+
+    def strikes(self, name: str) -> int:
+        """How many requests, events or containers a fault has affected."""
+        return self._objects.get_cluster_custom_object(*API, "faults", name)["status"]["strikes"]
+
+    def end(self, name: str) -> None:
+        """Returns when the fault has ended."""
+        self._objects.delete_cluster_custom_object(*API, "faults", name)
+
+    def _create(self, kind: str, spec: dict, name: str = "") -> None:
+        body = {"apiVersion": "/".join(API), "kind": kind, "metadata": {"name": name}, "spec": spec}
+        self._objects.create_cluster_custom_object(*API, f"{kind.lower()}s", body)
+
+
+@pytest.fixture(scope="session")
+def orrery() -> Control:
+    """The control API of the cluster in `KUBECONFIG`."""
+    return Control()

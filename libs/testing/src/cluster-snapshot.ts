@@ -1,0 +1,26 @@
+import { createHash } from 'node:crypto';
+import { decodeSnapshot, encodeSnapshot, type Snapshot } from '@orrery/control';
+import type { TestClusterOptions } from './test-cluster-options.ts';
+
+/** All objects of a cluster and its time, for `cluster.restore` and `startCluster({ from })`. It never changes. */
+export class ClusterSnapshot {
+  /** `options`: the defaults of a cluster that starts from it. */
+  constructor(
+    readonly content: Snapshot,
+    readonly options: TestClusterOptions,
+  ) {}
+
+  /** Reads `toBytes()`, or a file that `orrery snapshot save` wrote. Clusters from it have `addOns`, like `orrery up`. Throws `SnapshotError`. */
+  static fromBytes(bytes: Uint8Array): ClusterSnapshot {
+    return new ClusterSnapshot(decodeSnapshot(bytes, 'the data'), { addOns: true });
+  }
+
+  toBytes(): Uint8Array {
+    return encodeSnapshot(this.content);
+  }
+}
+
+/** The same for equal contents. */
+export function digestOf({ content }: ClusterSnapshot): string {
+  return content.objects.reduce((hash, { value }) => hash.update(value), createHash('sha256')).digest('hex');
+}

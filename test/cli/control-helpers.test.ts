@@ -1,0 +1,42 @@
+/** @needs linux, go, python3 */
+import { spawn } from 'node:child_process';
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, expect, it, jest } from '@jest/globals';
+import { orreryScript, Running, User } from '../support/command-user.ts';
+import { repository, succeeded } from '../support/orrery-command.ts';
+
+jest.setTimeout(1_200_000);
+
+const user = new User();
+afterAll(() => user.leave());
+
+/** With this process's environment, for the caches and settings of the package managers. */
+async function inShell(script: string): Promise<string> {
+  const env = {
+    ...process.env,
+    TMPDIR: user.home,
+    XDG_STATE_HOME: user.home,
+    ORRERY: orreryScript,
+    CHECKOUT: repository,
+  };
+  return succeeded(await new Running(spawn('sh', ['-ec', script], { cwd: user.home, env })).ended);
+}
+
+it('a controller-runtime operator on envtest is reset, advanced by a day, and given faults', async () => {
+  const output = await inShell(`
+    export KUBEBUILDER_ASSETS=$("$ORRERY" envtest "$PWD/assets")
+    go -C "$CHECKOUT/examples/controller-runtime" test -count=1 -vet=off -v ./test/control -ginkgo.no-color`);
+  expect(output).toContain('Ran 4 of 4 Specs');
+});
+
+it('a kopf operator under pytest is reset, advanced by a day, and given faults', async () => {
+  for (const path of ['examples/kopf', 'clients/python'])
+    cpSync(join(repository, path), join(user.home, path), { recursive: true });
+  const output = await inShell(`
+    mkdir -p node_modules/.bin && ln -s "$ORRERY" node_modules/.bin/orrery && echo {} > package.json
+    python3 -m venv venv && cd examples/kopf
+    ../../venv/bin/pip install --no-compile -r requirements.txt
+    ../../venv/bin/pytest`);
+  expect(output).toContain('5 passed');
+});

@@ -1,0 +1,116 @@
+/** @needs linux, kubectl */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { orreryScript, User } from '../support/command-user.ts';
+
+jest.setTimeout(180_000);
+
+const user = new User();
+const up = ['up', 'dev', '--bus=memory', '--kubeconfig-merge', '--start-time=2031-01-01T00:00:00Z'];
+const dev = (...args: string[]) => user.orrery(...args, '--name=dev');
+const kubectl = (...args: string[]) => user.run('kubectl', ...args);
+const failure = async (...args: string[]) => (await user.start(orreryScript, ...args).ended).stderr;
+const pods = [
+  'get',
+  'pods',
+  '-ojsonpath={range .items[*]}{.metadata.uid} {.status.podIP} {.status.containerStatuses[0].containerID};{end}',
+];
+let savedPods: string;
+
+beforeAll(async () => {
+  await user.orrery(...up);
+  await kubectl('create', 'deployment', 'web', '--image=web', '--replicas=2');
+  await dev('settle');
+  savedPods = await kubectl(...pods);
+  await dev('snapshot', 'save', 'base');
+});
+afterAll(() => user.leave());
+
+describe('the control commands', () => {
+  it('advance the clock, as kubectl does, and a restore resets objects and time', async () => {
+    await kubectl('create', 'cronjob', 'tick', '--image=tick', '--schedule=@every 5m');
+    await kubectl('delete', 'deployment', 'web');
+    expect(await dev('time', 'pause')).toMatch(/^2031-01-01T00:0.* \(paused\)/);
+    await dev('time', 'advance', '6m');
+    const advance = { apiVersion: 'control.orrery.dev/v1', kind: 'Advance', spec: { duration: '5m' } };
+    writeFileSync(join(user.home, 'advance.json'), JSON.stringify(advance));
+    await kubectl('create', '-f', 'advance.json');
+    expect(await kubectl('get', 'jobs', '-ojsonpath={.items[*].status.succeeded}')).toBe('1 1');
+    await kubectl('patch', 'clock', 'cluster', '--type=merge', '-p', '{"spec":{"paused":false}}');
+    expect(await kubectl('get', 'clocks')).toMatch(/cluster +2031-01-01T00:1\S+ +false/);
+    expect(await dev('at', '1m', '--', 'kubectl', 'get', 'cronjobs')).toContain('tick');
+
+    expect(await dev('snapshot', 'restore', 'base')).toContain('2031-01-01T00:0');
+    await dev('settle');
+    expect(await kubectl('get', 'jobs,cronjobs', '-oname')).toBe('');
+    expect(await kubectl(...pods)).toBe(savedPods);
+  });
+
+  it('fork the present and the past into independent clusters', async () => {
+    const revision = await kubectl('create', 'configmap', 'marker', '-ojsonpath={.metadata.resourceVersion}');
+    await kubectl('delete', 'configmap', 'marker');
+    for (const [name, flags, configMaps] of [
+      ['now', [], ''],
+      ['then', ['--at', revision], 'configmap/marker'],
+    ] as const) {
+      const inFork = `--kubeconfig=${JSON.parse(await dev('fork', name, ...flags, '--json')).kubeconfig}`;
+      await user.orrery('settle', `--name=${name}`);
+      expect(await kubectl(inFork, ...pods)).toBe(savedPods);
+      expect((await kubectl(inFork, 'get', 'configmap', 'marker', '--ignore-not-found', '-oname')).trim()).toBe(
+        configMaps,
+      );
+      await kubectl(inFork, 'delete', 'deployment', 'web');
+      await user.orrery('down', name, '--remove');
+    }
+    expect(await kubectl(...pods)).toBe(savedPods);
+  });
+
+  it('reject a damaged snapshot and a wrong duration, and change nothing', async () => {
+    const folder = join(user.home, '.local/state/orrery/dev/snapshots');
+    writeFileSync(join(folder, 'cut.snapshot'), readFileSync(join(folder, 'base.snapshot')).subarray(0, 5000));
+    expect(await failure('snapshot', 'restore', 'cut', '--name=dev')).toContain('the snapshot "cut" is damaged');
+    expect(await failure('fork', 'other', '--snapshot=cut', '--name=dev')).toContain('the snapshot "cut" is damaged');
+    expect(await dev('snapshot', 'list')).toMatch(/base +\d+ +2031.*\ncut .*is damaged/);
+    expect(await failure('time', 'advance', '--name=dev', '--', '-1h')).toContain('must be a duration from 0s');
+    expect(await kubectl(...pods)).toBe(savedPods);
+  });
+
+  it('inject a fault for one user agent', async () => {
+    const fault = user.start(
+      orreryScript,
+      'chaos',
+      'inject',
+      'api-conflict',
+      'userAgent=kubectl/*',
+      'duration=1h',
+      '--name=dev',
+    );
+    await fault.prints(/begins/);
+    const label = ['label', 'deployment', 'web', 'tier=front'];
+    expect((await user.start('kubectl', ...label).ended).stderr).toContain('(Conflict)');
+    await fault.stop();
+    await kubectl(...label);
+  });
+
+  it('keep the advanced time over a restart', async () => {
+    await dev('time', 'advance', '10m');
+    await dev('down');
+    await user.orrery(...up);
+    expect(await dev('time', 'now')).toMatch(/^2031-01-01T00:1/);
+  });
+
+  it('reset separate processes, and say why their clock cannot be changed [needs nats-server]', async () => {
+    const inApart = `--kubeconfig=${JSON.parse(await user.orrery('up', 'apart', '--processes', '--containers=simulated', '--json')).kubeconfig}`;
+    const apart = (...args: string[]) => user.orrery(...args, '--name=apart');
+    expect(await failure('time', 'advance', '1h', '--name=apart')).toContain('its services are separate processes');
+    await kubectl(inApart, 'run', 'one', '--image=one');
+    await apart('settle');
+    const before = await kubectl(inApart, ...pods);
+    await apart('snapshot', 'save', 'base');
+    await kubectl(inApart, 'delete', 'pod', 'one');
+    await apart('snapshot', 'restore', 'base');
+    await apart('settle');
+    expect(await kubectl(inApart, ...pods)).toBe(before);
+  });
+});

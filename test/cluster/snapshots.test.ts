@@ -1,0 +1,233 @@
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import {
+  ConfigMap,
+  CronJob,
+  Deployment,
+  Job,
+  Namespace,
+  type Node,
+  PersistentVolumeClaim,
+  Pod,
+  StatefulSet,
+} from '@orrery/api/objects';
+import { ClusterSnapshot, startCluster, type TestCluster } from '@orrery/testing';
+import fc from 'fast-check';
+
+jest.setTimeout(180_000);
+
+const opened: TestCluster[] = [];
+async function open(starting: Promise<TestCluster>): Promise<TestCluster> {
+  opened.push(await starting);
+  return starting;
+}
+afterEach(async () => {
+  for (const cluster of opened.splice(0)) await cluster.close();
+});
+
+const key = (name: string) => ({ namespace: 'default', name });
+const workload = (name: string, replicas: number, more: object = {}) => ({
+  metadata: key(name),
+  spec: {
+    replicas,
+    selector: { matchLabels: { app: name } },
+    template: {
+      metadata: { labels: { app: name } },
+      spec: {
+        initContainers: [{ name: 'init', image: 'init' }],
+        containers: [{ name: 'main', image: name, readinessProbe: { httpGet: { port: 80 } }, ...more }],
+      },
+    },
+  },
+});
+const job = (script: string) => ({
+  template: {
+    spec: { restartPolicy: 'Never', containers: [{ name: 'main', image: 'job', command: ['sh', '-c', script] }] },
+  },
+});
+
+/** By storage key; without Leases, which their holders renew, and Events, which restarted components add. */
+async function objectsOf(cluster: TestCluster): Promise<Record<string, unknown>> {
+  const { objects } = (await cluster.snapshot()).content;
+  const kept = objects.filter(({ key }) => !/\/(leases|events)\//.test(key));
+  return Object.fromEntries(
+    kept.map(({ key, value }) => [key, withoutReports(JSON.parse(Buffer.from(value).toString()))]),
+  );
+}
+
+/** A kubelet that starts reports its heartbeat and its images at once. */
+function withoutReports(object: Node): object {
+  if (object.kind !== 'Node') return object;
+  const { metadata, status } = object;
+  const conditions = status.conditions?.map((condition) => ({ ...condition, lastHeartbeatTime: '' }));
+  return { ...object, metadata: { ...metadata, managedFields: [] }, status: { ...status, conditions, images: [] } };
+}
+
+describe('a restore', () => {
+  it('brings deleted pods back with their uids, addresses and containers, and informers follow', async () => {
+    const cluster = await open(startCluster({ nodes: 2 }));
+    await cluster.api.create(Deployment, workload('web', 4));
+    await cluster.settle();
+    const [saved, snapshot] = [await objectsOf(cluster), await cluster.snapshot()];
+    const pods = await cluster.informer(Pod);
+    const uids = pods.lister
+      .list()
+      .map(({ metadata }) => metadata.uid)
+      .sort();
+    await cluster.api.delete(Deployment, key('web'));
+    await cluster.api.create(Deployment, workload('other', 3));
+    await cluster.settle();
+    const newest = Math.max(...pods.lister.list().map(({ metadata }) => Number(metadata.resourceVersion)));
+
+    await cluster.restore(snapshot);
+    expect(await objectsOf(cluster)).toEqual(saved);
+    await cluster.time.advance('1m');
+    const podsIn = (objects: object) => Object.entries(objects).filter(([key]) => key.includes('/pods/'));
+    expect(podsIn(await objectsOf(cluster))).toEqual(podsIn(saved));
+    expect(
+      pods.lister
+        .list()
+        .map(({ metadata }) => metadata.uid)
+        .sort(),
+    ).toEqual(uids);
+    for (const { metadata } of pods.lister.list()) expect(Number(metadata.resourceVersion)).toBeGreaterThan(newest);
+
+    await cluster.api.patch(Deployment, key('web'), { type: 'merge', body: { spec: { replicas: 12 } } });
+    await cluster.waitFor(Deployment, key('web'), (web) => web?.status.readyReplicas === 12);
+    expect(new Set(pods.lister.list().map(({ status }) => status.podIP)).size).toBe(12);
+  });
+
+  it('sets the clock back, so that a CronJob does not catch up', async () => {
+    const cluster = await open(startCluster());
+    await cluster.api.create(CronJob, {
+      metadata: key('tick'),
+      spec: { schedule: '*/5 * * * *', jobTemplate: { spec: job('true') } },
+    });
+    const snapshot = await cluster.snapshot();
+    await cluster.clock.advance('11m');
+    expect((await cluster.api.list(Job)).items).toHaveLength(2);
+    await cluster.restore(snapshot);
+    await cluster.settle();
+    expect(cluster.clock.now() - snapshot.content.timeMs).toBeLessThan(60_000);
+    expect((await cluster.api.list(Job)).items).toEqual([]);
+  });
+
+  it('frees the room of the volumes that it removes', async () => {
+    const cluster = await open(startCluster({ addOns: true }));
+    await cluster.settle();
+    const snapshot = await cluster.snapshot();
+    for (let round = 0; round < 2; round++) {
+      await cluster.api.create(StatefulSet, database('80Gi'));
+      await cluster.waitFor(StatefulSet, key('db'), (set) => set?.status.readyReplicas === 1);
+      await cluster.restore(snapshot);
+      expect((await cluster.api.list(PersistentVolumeClaim)).items).toEqual([]);
+    }
+  });
+});
+
+function database(storage: string) {
+  const { metadata, spec } = workload('db', 1, { volumeMounts: [{ name: 'data', mountPath: '/data' }] });
+  const claim = {
+    metadata: { name: 'data' },
+    spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage } } },
+  };
+  return { metadata, spec: { ...spec, serviceName: 'db', volumeClaimTemplates: [claim] } } as never;
+}
+
+describe('a fork', () => {
+  it('keeps running, crashed and finished pods as they are, and a script goes on where it was', async () => {
+    const source = await open(startCluster({ nodes: 2, addOns: true }));
+    await source.simulate({ match: { image: 'flaky' }, crashes: 2 });
+    await source.api.create(Deployment, workload('flaky', 1));
+    await source.api.create(StatefulSet, database('1Gi'));
+    await source.api.create(Job, { metadata: key('done'), spec: job('true') });
+    await source.api.create(Job, { metadata: key('slow'), spec: job('echo begun; sleep 300') });
+    await source.time.advance('2m');
+    const statuses = async (cluster: TestCluster) =>
+      (await cluster.api.list(Pod)).items.map(({ metadata, status }) => [metadata.uid, status]);
+
+    const fork = await open(source.fork());
+    expect(fork.clock.now()).toBeGreaterThanOrEqual(source.clock.now());
+    await fork.time.advance('2m');
+    expect(await statuses(fork)).toEqual(await statuses(source));
+    const [slow] = (await fork.api.list(Pod, { labelSelector: 'job-name=slow' })).items;
+    expect(await fork.logs(key(slow?.metadata.name ?? ''))).toBe('begun\n');
+    await fork.waitFor(Job, key('slow'), (one) => one?.status.succeeded === 1, { timeout: '70s' });
+
+    await fork.simulate({ match: { image: 'db' }, ready: false });
+    await fork.waitFor(StatefulSet, key('db'), (set) => !set?.status.readyReplicas);
+  });
+
+  it('starts from the bytes of a snapshot, and rejects damaged ones and those of a newer version', async () => {
+    const source = await open(startCluster({ nodes: 0, startTime: '2031-02-03T04:05:00Z' }));
+    const { metadata } = await source.api.create(ConfigMap, { metadata: key('kept') });
+    const bytes = Buffer.from((await source.snapshot()).toBytes());
+    const copy = await open(startCluster({ from: ClusterSnapshot.fromBytes(bytes) }));
+    expect((await copy.api.get(ConfigMap, key('kept')))?.metadata.uid).toBe(metadata.uid);
+    expect(new Date(copy.clock.now()).toISOString()).toMatch(/^2031-02-03T04:05/);
+
+    const newer = Buffer.concat([Buffer.from('orrery-snapshot 2'), bytes.subarray(17)]);
+    expect(() => ClusterSnapshot.fromBytes(newer)).toThrow('has format 2 of a newer Orrery');
+    const damage = fc.tuple(fc.nat(bytes.length - 1), fc.integer({ min: 1, max: 255 }), fc.boolean());
+    fc.assert(
+      fc.property(damage, ([at, bits, isCut]) => {
+        const damaged = isCut ? bytes.subarray(0, at) : bytes.map((byte, index) => (index === at ? byte ^ bits : byte));
+        expect(() => ClusterSnapshot.fromBytes(damaged)).toThrow(/is damaged|is not a snapshot|of a newer Orrery/);
+      }),
+      { seed: 1, numRuns: 30 },
+    );
+  });
+});
+
+describe('with any changes', () => {
+  const change = fc.record({
+    verb: fc.constantFrom('config', 'scale', 'delete', 'namespace', 'kill'),
+    name: fc.constantFrom('a', 'b'),
+    value: fc.nat(3),
+  });
+  const changes = fc.array(change, { minLength: 1, maxLength: 5 });
+
+  async function apply(
+    cluster: TestCluster,
+    list: readonly { verb: string; name: string; value: number }[],
+  ): Promise<void> {
+    const { api } = cluster;
+    for (const { verb, name, value } of list) {
+      if (verb === 'config')
+        await cluster.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata: key(name), data: { value: `${value}` } });
+      if (verb === 'scale')
+        await cluster.apply({ apiVersion: 'apps/v1', kind: 'Deployment', ...workload(name, value) });
+      if (verb === 'delete') await Promise.all([api.delete(Deployment, key(name)), api.delete(ConfigMap, key(name))]);
+      if (verb === 'namespace' && value > 1) await api.delete(Namespace, { name });
+      else if (verb === 'namespace') await cluster.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
+      const pod = verb === 'kill' ? (await api.list(Pod)).items[value] : undefined;
+      if (pod) await api.delete(Pod, key(pod.metadata.name));
+      await cluster.settle();
+    }
+  }
+
+  it('two forks of one snapshot do not affect each other, and a restore gives back every object as it was saved', () =>
+    fc.assert(
+      fc.asyncProperty(changes, changes, changes, async (before, inOne, inOther) => {
+        const source = await open(startCluster({ nodes: 2 }));
+        await apply(source, [{ verb: 'scale', name: 'a', value: 2 }, ...before]);
+        const [saved, snapshot] = [await objectsOf(source), await source.snapshot()];
+        const [one, other] = [
+          await open(startCluster({ from: snapshot })),
+          await open(startCluster({ from: snapshot })),
+        ];
+        await apply(other, inOther);
+        const ofOther = await objectsOf(other);
+        await apply(one, inOne);
+        expect(await objectsOf(other)).toEqual(ofOther);
+        expect(await objectsOf(source)).toEqual(saved);
+
+        const uids = Object.values(await objectsOf(one)).map((object) => (object as Pod).metadata.uid);
+        expect(new Set(uids).size).toBe(uids.length);
+        await apply(source, inOne);
+        await source.restore(snapshot);
+        expect(await objectsOf(source)).toEqual(saved);
+        for (const cluster of opened.splice(0)) await cluster.close();
+      }),
+      { seed: 1, numRuns: 4, endOnFailure: true },
+    ));
+});
