@@ -151,7 +151,14 @@ describe('the control API', () => {
 
 async function watchOf(client: HttpApiClient, options: object = {}) {
   const { resourceVersion } = (await client.list(ConfigMap, { namespace: 'default' })).metadata;
-  return (await client.watch(ConfigMap, { namespace: 'default', resourceVersion, ...options }))[Symbol.asyncIterator]();
+  return (
+    await client.watch(ConfigMap, {
+      namespace: 'default',
+      resourceVersion,
+      signal: new AbortController().signal,
+      ...options,
+    })
+  )[Symbol.asyncIterator]();
 }
 
 describe('a fault for one HTTPS client', () => {
@@ -226,7 +233,9 @@ describe('a fault for one HTTPS client', () => {
     const events = await watchOf(operator);
     await inject(kind);
     await write(bystander);
-    expect(await events.next().then(({ done, value }) => (done ? 'ended' : value.object.code))).toBe(outcome);
+    expect(
+      await events.next().then(({ done, value }) => (done ? 'ended' : (value.object as { code?: number }).code)),
+    ).toBe(outcome);
     await end();
     const again = await watchOf(operator);
     await write(bystander);

@@ -39,7 +39,7 @@ describe('the control commands', () => {
     expect(await kubectl('get', 'jobs', '-ojsonpath={.items[*].status.succeeded}')).toBe('1 1');
     await kubectl('patch', 'clock', 'cluster', '--type=merge', '-p', '{"spec":{"paused":false}}');
     expect(await kubectl('get', 'clocks')).toMatch(/cluster +2031-01-01T00:1\S+ +false/);
-    expect(await dev('at', '1m', '--', 'kubectl', 'get', 'cronjobs')).toContain('tick');
+    expect(await user.orrery('at', '1m', '--name=dev', '--', 'kubectl', 'get', 'cronjobs')).toContain('tick');
 
     expect(await dev('snapshot', 'restore', 'base')).toContain('2031-01-01T00:0');
     await dev('settle');

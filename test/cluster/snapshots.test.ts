@@ -197,7 +197,7 @@ describe('with any changes', () => {
       if (verb === 'scale')
         await cluster.apply({ apiVersion: 'apps/v1', kind: 'Deployment', ...workload(name, value) });
       if (verb === 'delete') await Promise.all([api.delete(Deployment, key(name)), api.delete(ConfigMap, key(name))]);
-      if (verb === 'namespace' && value > 1) await api.delete(Namespace, { name });
+      if (verb === 'namespace' && value > 1) await api.delete(Namespace, { namespace: '', name });
       else if (verb === 'namespace') await cluster.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
       const pod = verb === 'kill' ? (await api.list(Pod)).items[value] : undefined;
       if (pod) await api.delete(Pod, key(pod.metadata.name));

@@ -12,12 +12,12 @@ import type { UpOptions } from '../command-line/command-line.ts';
 import { makeDataFolder } from '../data-folder/folder-owner.driver.ts';
 import { stopCluster } from '../down/down-command.driver.ts';
 import { withHistory } from '../history/with-history.ts';
+import { initialSnapshotFile } from '../run/initial-snapshot.ts';
 import { launch } from '../run/launch.driver.ts';
 import type { RunOptions } from '../run/run-command.driver.ts';
 import { quoted } from '../terminal/quoted.ts';
 import { sendControl } from './control-client.ts';
 import type { forkFlags } from './control-flags.ts';
-import { initialSnapshotFile } from './initial-snapshot.ts';
 
 const deadline = { timeoutMs: 5 * 60_000, awaited: 'the fork to be ready' };
 
