@@ -58,6 +58,8 @@ spec:
                           - api-conflict
                           - api-throttle
                           - api-late
+                          - api-lost
+                          - stale-list
                           - watch-break
                           - watch-expire
                           - watch-lag
@@ -107,6 +109,14 @@ spec:
                         type: string
                         maxLength: 253
                         description: Aims at the containers of that name in the pods; * for all.
+                      user:
+                        type: string
+                        maxLength: 253
+                        description: Aims at the API requests of this user; * stands for any characters.
+                      userAgent:
+                        type: string
+                        maxLength: 253
+                        description: "Aims at the API requests with this User-Agent: manager/*."
                       count:
                         type: integer
                         minimum: 1

@@ -11,7 +11,9 @@ let cluster: TestCluster;
 let beforePods: number;
 beforeAll(async () => {
   cluster = await startCluster({ time: 'real', nodes: 3, storageReplicas: 3, recorder: true });
-  const isReady = ({ status }: Node) => status.conditions?.some((one) => one.type === 'Ready' && one.status === 'True');
+  // The not-ready taint goes a moment later, and until then the scheduler would spread the pods unevenly.
+  const isReady = ({ spec, status }: Node) =>
+    !spec.taints?.length && status.conditions?.some((one) => one.type === 'Ready' && one.status === 'True');
   const nodes = await cluster.waitForAll(Node, (all) => all.filter(isReady).length === 3);
   beforePods = Math.max(...nodes.map(({ metadata }) => Number(metadata.resourceVersion)));
   await deployApp(cluster, 'web', 12);
