@@ -26,6 +26,7 @@ export type * from './test-chaos.ts';
 export type { TestClock } from './test-clock.ts';
 export * from './test-cluster.ts';
 export * from './test-cluster-options.ts';
+export type { TestClusterParts } from './test-cluster-parts.ts';
 export type { Dashboard, DashboardOptions } from './test-dashboard.ts';
 export type { ClusterDiffOptions, ClusterWhyOptions, PastCluster, Printable } from './test-past.ts';
 export * from './test-reconciler/reconciler-test.ts';

@@ -19,7 +19,7 @@ import {
 } from '@orrery/cluster';
 import { type ClusterControl, serveControl } from '@orrery/control';
 import type { PluginSockets } from '@orrery/grpc/plugins';
-import { type Diff, type History, type Retention, saveRecording, type When, type Why } from '@orrery/history';
+import { type Diff, type History, saveRecording, type When, type Why } from '@orrery/history';
 import type { LogLine, LogPage, LogQuery } from '@orrery/log-search';
 import type { Kind, Operator, RunningOperator } from '@orrery/operator';
 import {
@@ -39,7 +39,7 @@ import {
 import type { RunningService } from '@orrery/service';
 import { type ApplyOptions, applyManifests, type Manifests } from './apply-manifests.ts';
 import { checkedKey, checkSnapshot, checkWait, durationOf } from './check-options.ts';
-import { ClusterKeeper, type KeepMode } from './cluster-keeper.driver.ts';
+import { ClusterKeeper } from './cluster-keeper.driver.ts';
 import { ClusterSnapshot, digestOf } from './cluster-snapshot.ts';
 import { containerLogs, type LogsOptions } from './container-logs.ts';
 import type { EtcdCluster } from './etcd-cluster.driver.ts';
@@ -50,10 +50,10 @@ import { RawApi } from './raw-api.ts';
 import { RegistryHistory } from './registry-history.ts';
 import { Simulation, type SimulationRule } from './simulate.ts';
 import { Supervisor } from './supervisor.ts';
-import type { TestBroker } from './test-broker.driver.ts';
 import { TestChaos } from './test-chaos.ts';
 import { TestClock } from './test-clock.ts';
 import type { TestClusterOptions } from './test-cluster-options.ts';
+import type { TestClusterParts } from './test-cluster-parts.ts';
 import { testControl } from './test-control.ts';
 import { type Dashboard, type DashboardOptions, TestDashboard } from './test-dashboard.ts';
 import { TestLogSearch } from './test-log-search.ts';
@@ -67,38 +67,6 @@ import {
 import { recorderPlan, settledHistory } from './test-recording.ts';
 import { isServed, type ReconcilerFactory, TestedControllers } from './tested-controllers.ts';
 import { ClusterWaits, callerOf, type ObjectWait, type WaitOptions } from './waits/cluster-waits.ts';
-
-export interface TestClusterParts {
-  readonly plans: readonly ServicePlan[];
-  /** The settings of a recorder that starts on first use. */
-  readonly recorder?: Partial<Retention>;
-  /** Where failures save the recording. */
-  readonly recordingDirectory?: string | undefined;
-  readonly certificates: ClusterCertificates;
-  readonly seed: number;
-  /** `undefined`: real time. */
-  readonly time: VirtualTime | undefined;
-  /** The services' clock in real time. Default: a new one. */
-  readonly realTime?: AdjustableTime | undefined;
-  /** What it was started with. */
-  readonly options?: TestClusterOptions;
-  readonly startAnother?: (options: TestClusterOptions) => Promise<TestCluster>;
-  /** The default timeout of waits; in virtual time also that of a start. */
-  readonly patience: string;
-  /** When the cluster stays open for kubectl. Default: never. */
-  readonly keep?: KeepMode;
-  /** YAML, where the API has an HTTPS port. */
-  readonly kubeconfig: string | undefined;
-  /** Of each API server; empty: none listens. */
-  readonly apiPorts: readonly number[];
-  /** What services find on their disks, by unit. */
-  readonly disks: ReadonlyMap<string, MemoryDisk>;
-  readonly broker: TestBroker;
-  /** Keeps the objects instead of storage members; closed with the cluster. */
-  readonly etcd: EtcdCluster | undefined;
-  /** The test's own connection. */
-  readonly bus: Bus;
-}
 
 /** First token of all subjects of a test cluster. */
 export const testClusterName = 'test';

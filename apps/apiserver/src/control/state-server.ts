@@ -6,10 +6,10 @@ import type { ObjectCache } from '../cache/object-cache.ts';
 import { eventTtlSeconds } from '../registry/resource-context.ts';
 import type { KeyValueStore, WriteOutcome } from '../storage/key-value-store.ts';
 import { ObjectLeases } from '../storage/object-leases.ts';
+import { registryPages } from '../storage/registry-pages.ts';
 import { causeBeside, ownCause } from '../storage/stored-cause.ts';
 import type { RequestActivity } from './request-activity.ts';
 
-const pageSize = 500;
 const concurrentWritesMax = 64;
 
 /** Gives the launcher the stored objects below admission and above encryption, for snapshots: `orrery.state.v1`. */
@@ -47,11 +47,8 @@ export class StateServer {
 
   private async *pages(): AsyncIterable<Uint8Array> {
     const revision = await this.store.currentRevision();
-    for (let from = REGISTRY_PREFIX, more = true; more; ) {
-      const page = await this.store.page({ prefix: REGISTRY_PREFIX, from, limit: pageSize, revision });
-      yield encodeMessage(statev1.Response, { objects: [...page.items], conflicts: 0, activity: undefined });
-      from = `${page.items.at(-1)?.key}\0`;
-      more = page.more;
+    for await (const items of registryPages(this.store, revision)) {
+      yield encodeMessage(statev1.Response, { objects: [...items], conflicts: 0, activity: undefined });
     }
   }
 

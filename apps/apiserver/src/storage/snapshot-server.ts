@@ -1,10 +1,9 @@
 import { isEncrypted, spliceResourceVersion } from '@orrery/api';
 import { encodeMessage, historyv1, registryv1 } from '@orrery/proto';
-import { parseRegistryKey, REGISTRY_PREFIX } from '@orrery/registry-log';
+import { parseRegistryKey } from '@orrery/registry-log';
 import { type ServiceContext, Startup } from '@orrery/service';
 import type { KeyValueStore, StoredValue } from './key-value-store.ts';
-
-const pageSize = 500;
+import { registryPages } from './registry-pages.ts';
 
 /** Streams all objects to the recorder, as the registry log would have them. `store` is below encryption, so that ciphertext stays ciphertext. */
 export class SnapshotServer {
@@ -34,11 +33,8 @@ export class SnapshotServer {
     const revision = await this.store.currentRevision();
     yield encodeMessage(historyv1.SnapshotPage, { revision, objects: [] });
     if (historyv1.SnapshotRequest.decode(request).revisionOnly) return;
-    for (let from = REGISTRY_PREFIX, more = true; more; ) {
-      const page = await this.store.page({ prefix: REGISTRY_PREFIX, from, limit: pageSize, revision });
-      yield encodeMessage(historyv1.SnapshotPage, { revision, objects: page.items.flatMap(eventOf) });
-      from = `${page.items.at(-1)?.key}\0`;
-      more = page.more;
+    for await (const items of registryPages(this.store, revision)) {
+      yield encodeMessage(historyv1.SnapshotPage, { revision, objects: items.flatMap(eventOf) });
     }
   }
 }
