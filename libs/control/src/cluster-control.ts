@@ -128,7 +128,5 @@ function durationOf(name: string, text: string, max: Milliseconds): Milliseconds
   const duration = text.length <= 64 ? parseDuration(text) : undefined;
   if (duration !== undefined && duration >= 0 && duration <= max) return duration;
   const range = `from 0s to ${formatDuration(max).replace('0m0s', '')}`;
-  throw badRequest(
-    `${name} must be a duration ${range}, such as 90s or 1h30m, not ${JSON.stringify(text.slice(0, 64))}`,
-  );
+  throw badRequest(`${name} must be ${range}, such as 90s or 1h30m, not ${JSON.stringify(text.slice(0, 64))}`);
 }

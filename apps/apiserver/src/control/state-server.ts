@@ -4,6 +4,7 @@ import { forEachBounded } from '@orrery/runtime';
 import { type ServiceContext, Startup } from '@orrery/service';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import { eventTtlSeconds } from '../registry/resource-context.ts';
+import type { AddressRepair } from '../service-addresses/address-repair.ts';
 import type { KeyValueStore, WriteOutcome } from '../storage/key-value-store.ts';
 import { ObjectLeases } from '../storage/object-leases.ts';
 import { registryPages } from '../storage/registry-pages.ts';
@@ -21,6 +22,7 @@ export class StateServer {
     private readonly store: KeyValueStore,
     private readonly cache: ObjectCache,
     private readonly requests: RequestActivity,
+    private readonly addresses: AddressRepair,
     private readonly context: ServiceContext,
   ) {
     this.leases = new ObjectLeases(store, context.host.clock);
@@ -41,6 +43,7 @@ export class StateServer {
   private async *respond({ operation }: statev1.Request): AsyncIterable<Uint8Array> {
     if (operation?.$case === 'read') return yield* this.pages();
     if (operation?.$case === 'blockWrites') await this.requests.blockWrites(operation.value.durationMs);
+    if (operation?.$case === 'repairAddresses') await this.addresses.run(0);
     const conflicts = operation?.$case === 'write' ? await this.writeAll(operation.value.objects) : 0;
     yield encodeMessage(statev1.Response, { objects: [], conflicts, activity: this.requests.activity });
   }

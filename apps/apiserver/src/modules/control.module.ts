@@ -7,7 +7,9 @@ import { ControlHandler } from '../control/control-handler.ts';
 import { RequestActivity } from '../control/request-activity.ts';
 import { StateServer } from '../control/state-server.ts';
 import type { RequestRoutes } from '../pipeline/request-pipeline.ts';
+import { AddressRepair } from '../service-addresses/address-repair.ts';
 import { ResourceRoutes } from '../subresources/resource-routes.ts';
+import { RegistryModule } from './registry.module.ts';
 import { RoutesModule } from './routes.module.ts';
 import { SERVER_CONFIG } from './server-config.ts';
 import { STORE, StorageModule } from './storage.module.ts';
@@ -20,15 +22,16 @@ export const RESOURCE_ROUTE = token<RequestRoutes['resource']>('RESOURCE_ROUTE')
 
 /** What tests do to the server's clients: injected faults, and the control API. */
 @Module({
-  imports: [StorageModule, RoutesModule],
+  imports: [StorageModule, RoutesModule, RegistryModule],
   providers: [
     provide(ACTIVITY, [SERVER_CONFIG, ObjectCache, CONTEXT], ({ controlApi }, cache, { host }) =>
       controlApi ? new RequestActivity(cache, host) : undefined,
     ),
     provide(
       STATE_SERVER,
-      [ACTIVITY, STORE, ObjectCache, CONTEXT],
-      (activity, store, cache, context) => activity && new StateServer(store, cache, activity, context),
+      [ACTIVITY, STORE, ObjectCache, AddressRepair, CONTEXT],
+      (activity, store, cache, addresses, context) =>
+        activity && new StateServer(store, cache, activity, addresses, context),
     ),
     provide(
       RESOURCE_ROUTE,

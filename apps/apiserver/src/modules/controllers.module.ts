@@ -1,6 +1,6 @@
 import { Module } from '@nestjs/common';
 import { parseCidrs, ResourceTable } from '@orrery/api';
-import { HOST, provide, provideClass, token } from '@orrery/service';
+import { HOST, provide, token } from '@orrery/service';
 import { PolicyStatusController } from '../admission/policy/policy-status-controller.ts';
 import { extensionAuthenticationConfig } from '../aggregation/extension-authentication.ts';
 import { PolicyKeeper } from '../authorization/rbac/policy-keeper.ts';
@@ -10,8 +10,6 @@ import { DefinitionCatalog } from '../custom-resources/definition-catalog.ts';
 import { DefinitionController } from '../custom-resources/definition-controller.ts';
 import { DefaultObjectsKeeper } from '../flow-control/default-objects-keeper.ts';
 import { SystemWriter } from '../registry/system-writer.ts';
-import { AddressClaims } from '../service-addresses/address-claims.ts';
-import { AddressRepair } from '../service-addresses/address-repair.ts';
 import { PodRuleKeeper } from '../simulated-pods/pod-rule-keeper.ts';
 import { AdmissionModule, POD_RULES } from './admission.module.ts';
 import { HTTPS, PipelineModule } from './pipeline.module.ts';
@@ -52,7 +50,6 @@ export const POD_RULE_KEEPER = token<PodRuleKeeper | undefined>('POD_RULE_KEEPER
       [ObjectCache, SystemWriter, HOST],
       (...parts) => new DefaultObjectsKeeper(ResourceTable.builtIn(), ...parts),
     ),
-    provideClass(AddressRepair, [ResourceTable, AddressClaims, ObjectCache, HOST]),
     provide(
       CRD_CONTROLLER,
       [DefinitionCatalog, ObjectCache, SystemWriter, HOST],
@@ -76,14 +73,6 @@ export const POD_RULE_KEEPER = token<PodRuleKeeper | undefined>('POD_RULE_KEEPER
         rules && new PodRuleKeeper({ ...others, rules, installsDefinition: config.installsPodRules === true }),
     ),
   ],
-  exports: [
-    ClusterBootstrap,
-    PolicyKeeper,
-    DefaultObjectsKeeper,
-    AddressRepair,
-    CRD_CONTROLLER,
-    POLICY_STATUS,
-    POD_RULE_KEEPER,
-  ],
+  exports: [ClusterBootstrap, PolicyKeeper, DefaultObjectsKeeper, CRD_CONTROLLER, POLICY_STATUS, POD_RULE_KEEPER],
 })
 export class ControllersModule {}

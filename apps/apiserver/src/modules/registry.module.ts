@@ -22,6 +22,7 @@ import type { WriteHook } from '../registry/write-hook.ts';
 import { addedRanges } from '../service-addresses/added-ranges.ts';
 import { AddressAllocator } from '../service-addresses/address-allocator.ts';
 import { AddressClaims } from '../service-addresses/address-claims.ts';
+import { AddressRepair } from '../service-addresses/address-repair.ts';
 import { ServiceAddressHook } from '../service-addresses/service-address-hook.ts';
 import { WatchHandler } from '../watch/watch-handler.ts';
 import { AdmissionModule } from './admission.module.ts';
@@ -37,6 +38,7 @@ const WRITE_HOOKS = token<readonly WriteHook[]>('WRITE_HOOKS');
   imports: [StorageModule, WebhooksModule, AuthorizationModule, AdmissionModule],
   providers: [
     provideClass(AddressClaims, [ResourceTable, STORE, HOST]),
+    provideClass(AddressRepair, [ResourceTable, AddressClaims, ObjectCache, HOST]),
     provide(
       WRITE_HOOKS,
       [SERVER_CONFIG, AddressClaims, ObjectCache, HOST],
@@ -88,6 +90,7 @@ const WRITE_HOOKS = token<readonly WriteHook[]>('WRITE_HOOKS');
   ],
   exports: [
     AddressClaims,
+    AddressRepair,
     ObjectDecoder,
     ObjectReader,
     FieldTracker,

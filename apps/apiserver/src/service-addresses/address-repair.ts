@@ -6,7 +6,7 @@ import { heldBy } from './service-plan.ts';
 
 const intervalMs = 3 * 60_000;
 /** A claim this young may belong to a Service that is being written. */
-const graceMs = 60_000;
+const usualGraceMs = 60_000;
 
 /** Brings claims and Services together again after a crash between the two: lost claims are made, orphaned ones given back. */
 export class AddressRepair {
@@ -36,9 +36,10 @@ export class AddressRepair {
     await this.running;
   }
 
-  async run(): Promise<void> {
-    await this.repairIps();
-    await this.repairPorts();
+  /** `graceMs` may be 0 only while no Service is being written. */
+  async run(graceMs = usualGraceMs): Promise<void> {
+    await this.repairIps(graceMs);
+    await this.repairPorts(graceMs);
   }
 
   private runSafely(): void {
@@ -47,7 +48,7 @@ export class AddressRepair {
       .catch((error: unknown) => this.host.logger.warn('service addresses could not be checked', { error }));
   }
 
-  private async repairIps(): Promise<void> {
+  private async repairIps(graceMs: number): Promise<void> {
     const claimed = this.cache.resource('networking.k8s.io', 'ipaddresses').range('');
     const known = new Set(claimed.map(({ object }) => object.metadata.name));
     for (const { object } of this.cache.resource('', 'services').range('')) {
@@ -57,7 +58,8 @@ export class AddressRepair {
     }
     for (const { object } of claimed) {
       const { parentRef } = (object as IPAddress).spec;
-      if (parentRef?.resource !== 'services' || this.isYoung(parseTime(object.metadata.creationTimestamp))) continue;
+      if (parentRef?.resource !== 'services' || this.isYoung(parseTime(object.metadata.creationTimestamp), graceMs))
+        continue;
       const service = this.service({ namespace: parentRef.namespace ?? '', name: parentRef.name ?? '' });
       if (service === undefined || !heldBy(service).ips.includes(object.metadata.name)) {
         await this.claims.releaseIp(object.metadata.name);
@@ -65,18 +67,18 @@ export class AddressRepair {
     }
   }
 
-  private async repairPorts(): Promise<void> {
-    const claimed = await this.claims.claimedPorts();
-    const known = new Set(claimed.map(({ port }) => port));
+  private async repairPorts(graceMs: number): Promise<void> {
+    const known = new Set<number>();
+    for (const claim of await this.claims.claimedPorts()) {
+      const service = this.service(claim);
+      const isHeld = service && heldBy(service).ports.includes(claim.port);
+      if (isHeld || this.isYoung(claim.claimedAtMs, graceMs)) known.add(claim.port);
+      else await this.claims.releasePort(claim.port);
+    }
     for (const { object } of this.cache.resource('', 'services').range('')) {
       for (const port of heldBy(object as Service).ports) {
         if (!known.has(port)) await this.claims.claimPort(port, ownerOf(object as Service));
       }
-    }
-    for (const claim of claimed) {
-      const service = this.service(claim);
-      if (this.isYoung(claim.claimedAtMs) || (service && heldBy(service).ports.includes(claim.port))) continue;
-      await this.claims.releasePort(claim.port);
     }
   }
 
@@ -85,8 +87,8 @@ export class AddressRepair {
     return this.cache.resource('', 'services').get(key)?.object as Service | undefined;
   }
 
-  private isYoung(atMs: number | undefined): boolean {
-    return atMs !== undefined && this.host.clock.now() - atMs < graceMs;
+  private isYoung(atMs: number | undefined, graceMs: number): boolean {
+    return graceMs > 0 && atMs !== undefined && this.host.clock.now() - atMs < graceMs;
   }
 }
 

@@ -29,6 +29,11 @@ export class ClusterState {
     return conflicts;
   }
 
+  /** The claims of node ports are not objects, so no snapshot has them. */
+  async repairAddresses(): Promise<void> {
+    await this.toAny({ $case: 'repairAddresses', value: {} });
+  }
+
   /** 0 ends the block. */
   async blockWrites(durationMs: Milliseconds): Promise<void> {
     await this.toAll({ $case: 'blockWrites', value: { durationMs } });

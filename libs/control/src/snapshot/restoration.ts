@@ -52,7 +52,7 @@ export class Restoration {
       await Promise.all(concerned.map(({ unit }) => markRestored(this.cluster.diskOf(unit))));
       let conflicts = 0;
       for (const step of plan.steps) conflicts += await this.state.write(step);
-      if (conflicts === 0) return;
+      if (conflicts === 0) return this.state.repairAddresses();
     }
     throw serviceUnavailable('objects kept changing during the restore, which is incomplete; try again');
   }
