@@ -18,11 +18,13 @@ export class PodCidrHandover {
     private readonly onHandover: () => void,
   ) {}
 
-  start(): void {
+  /** Resolves when the runtime has a CIDR that the node has already, so that its first status is Ready. */
+  async start(): Promise<void> {
     this.subscription = this.node.onChange(({ current }) => {
       const podCidr = current?.spec.podCIDRs?.join(',') || current?.spec.podCIDR;
       if (podCidr !== undefined) this.work = this.work.then(() => this.handOver(podCidr));
     });
+    await this.work;
   }
 
   /** The runtime answers and has no network: it may have been started anew, and not know the range. */
