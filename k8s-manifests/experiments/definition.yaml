@@ -63,6 +63,7 @@ spec:
                           - watch-break
                           - watch-expire
                           - watch-lag
+                          - dns-error
                           - disk-slow
                           - disk-full
                           - disk-no-sync
@@ -135,7 +136,7 @@ spec:
                       peer:
                         type: string
                         maxLength: 253
-                        description: "Only messages to and from this service or instance. Default: the whole bus."
+                        description: Only traffic to and from this service or instance; for pods, to and from pods with these labels.
                       direction:
                         type: string
                         enum:
@@ -204,10 +205,13 @@ spec:
                       apply:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
-                    required:
-                      - apply
+                        description: A whole object.
+                      patch:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                        description: apiVersion, kind, name and the fields that change.
                   maxItems: 50
-                  description: Objects that are applied while the faults strike.
+                  description: Objects that are applied or patched while the faults strike.
                 probes:
                   type: array
                   items:
@@ -217,6 +221,8 @@ spec:
                         type: string
                         enum:
                           - url
+                          - command
+                          - prometheus
                           - rollout
                           - budget
                           - writes
@@ -227,7 +233,18 @@ spec:
                       url:
                         type: string
                         maxLength: 2048
-                        description: "url: answers GET with a status below 400."
+                        description: "url: answers GET with a status below 400. prometheus: the base URL of the server."
+                      command:
+                        type: array
+                        items:
+                          type: string
+                          maxLength: 4096
+                        maxItems: 100
+                        description: "command: a binary and its arguments, without a shell; it exits with 0."
+                      query:
+                        type: string
+                        maxLength: 4096
+                        description: "prometheus: this PromQL expression returns a sample, or a scalar other than 0."
                       deployment:
                         type: string
                         maxLength: 253
@@ -253,7 +270,7 @@ spec:
                         type: string
                         pattern: ^-?([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                         maxLength: 32
-                        description: "How long it may fail in a row. Default: 0s for url and budget, else until recovery ends."
+                        description: "How long it may fail in a row. Default: 0s for url, command, prometheus and budget, else until recovery ends."
                     required:
                       - kind
                   maxItems: 20

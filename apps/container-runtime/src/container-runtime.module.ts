@@ -1,5 +1,5 @@
 import { Module } from '@nestjs/common';
-import { CONFIG, HOST, METRICS, provide, provideClass, type Token, token } from '@orrery/service';
+import { CONFIG, CONTEXT, HOST, METRICS, provide, provideClass, type Token, token } from '@orrery/service';
 import type { ContainerRuntimeConfig } from './container-runtime.config.ts';
 import { ContainerRuntime } from './container-runtime.service.ts';
 import { CriService } from './cri-service/cri-service.ts';
@@ -24,9 +24,11 @@ const STREAMING = token<StreamingServer | undefined>('STREAMING');
     provideClass(CriService, [HOST, DRIVER, STREAMING]),
     provide(
       ContainerRuntime,
-      [RUNTIME_CONFIG, CriService, STREAMING, METRICS, HOST],
-      ({ endpoint }, cri, streaming, metrics, { clock }) =>
-        new ContainerRuntime(endpoint, cri, streaming, measuredCri(cri, metrics, clock)),
+      [RUNTIME_CONFIG, CriService, STREAMING, METRICS, CONTEXT],
+      ({ endpoint }, cri, streaming, metrics, context) => {
+        context.injectsPodFaults?.(cri.injectFault);
+        return new ContainerRuntime(endpoint, cri, streaming, measuredCri(cri, metrics, context.host.clock));
+      },
     ),
   ],
 })

@@ -1,6 +1,7 @@
 export * from './chaos.ts';
 export {
   askOnBus,
+  brokerInstance,
   type ChaosCluster,
   clusterOnBus,
   type Reply,

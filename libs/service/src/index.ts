@@ -1,7 +1,8 @@
 export * from './cluster/cluster-certificates.ts';
 export * from './cluster/cluster-layout.ts';
 export * from './cluster/planned-cluster.ts';
-export type { ActiveFault } from './faults/active-faults.ts';
+export { type ActiveFault, ActiveFaults } from './faults/active-faults.ts';
+export { FaultEffects, type Injector, type Revert } from './faults/fault-effects.ts';
 export { faultLimits } from './faults/fault-limits.ts';
 export * from './health/health-endpoints.ts';
 export { healthMetrics } from './health/health-metrics.ts';
@@ -18,6 +19,7 @@ export * from './modules/providers.ts';
 export * from './modules/service-module.ts';
 export * from './monitoring/monitoring.ts';
 export * from './monitoring/planned-monitoring.ts';
+export { OrderRefusedError } from './order-refused-error.ts';
 export * from './restore-mark.ts';
 export * from './running-service.ts';
 export * from './service.ts';

@@ -3,6 +3,7 @@ import type { Bus, BusService, Subjects } from '@orrery/bus';
 import type { Host, Milliseconds } from '@orrery/runtime';
 import type { ApiRights, PlannedCluster, PlannedInstance } from './cluster/planned-cluster.ts';
 import type { ActiveFaults } from './faults/active-faults.ts';
+import type { Injector } from './faults/fault-effects.ts';
 import type { MetricsRegistry } from './metrics/metrics-registry.ts';
 import type { TracingConfig } from './tracing/tracing-config.ts';
 
@@ -21,6 +22,8 @@ export interface ServiceContext {
   readonly metrics?: MetricsRegistry;
   /** The instance's faults while it has any, for a service that injects some of them itself. `startService` provides it. */
   faults?(): Pick<ActiveFaults, 'strikingClients'> | undefined;
+  /** For a container runtime: names what injects the faults of its pods. `startService` provides it. */
+  injectsPodFaults?(injector: Injector): void;
 }
 
 /** How faults reach the process of a service. */

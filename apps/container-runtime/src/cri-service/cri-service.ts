@@ -2,10 +2,12 @@ import type { Cri } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import type { Host } from '@orrery/runtime';
 import { Turns } from '@orrery/runtime';
+import type { Injector } from '@orrery/service';
 import { ContainerOperations } from './container-operations.ts';
 import { EventBroadcast } from './event-broadcast.ts';
 import { ExecOperations } from './exec-operations.ts';
 import { ImageOperations } from './image-operations.ts';
+import { injectIntoPods } from './pod-faults.ts';
 import { metricDescriptors } from './pod-metrics.ts';
 import { RecordStore } from './record-store.ts';
 import type { RuntimeContext } from './runtime-context.ts';
@@ -44,6 +46,9 @@ export class CriService implements Cri {
   async stop(): Promise<void> {
     await this.context.driver.stop();
   }
+
+  /** Not part of CRI. */
+  injectFault: Injector = (fault) => injectIntoPods(this.context, fault);
 
   async version(_request: cri.VersionRequest): Promise<cri.VersionResponse> {
     const { runtimeName, runtimeVersion } = this.context.driver;

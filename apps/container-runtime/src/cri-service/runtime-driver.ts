@@ -1,6 +1,8 @@
 import type { Annotations } from '@orrery/api/simulation';
+import type { Fault } from '@orrery/proto/chaos';
 import type * as cri from '@orrery/proto/cri';
 import type { InterfaceCounters } from '@orrery/runtime';
+import type { Revert } from '@orrery/service';
 import type { CgroupCounters } from '../cgroup-counters/cgroup-counters.ts';
 import type { Images } from './images.ts';
 import type { ContainerExit, ContainerRecord, CreatedContainer, Nanoseconds, SandboxRecord } from './records.ts';
@@ -68,6 +70,8 @@ export interface RuntimeDriver {
   containerUsage(container: ContainerRecord): Promise<ContainerUsage>;
   /** What has gone through the network interfaces that a running container has, but for loopback. */
   networkUsage(container: ContainerRecord): Promise<readonly InterfaceCounters[]>;
+  /** Network faults affect the sandbox, `cpu` and `memory` each of `containers`. Throws `OrderRefusedError`, and then has changed nothing. */
+  injectFault(fault: Fault, sandbox: SandboxRecord, containers: readonly ContainerRecord[]): Promise<Revert>;
 
   /** Runs a command in a running container and resolves with its exit code; `signal` kills it. */
   exec(container: ContainerRecord, command: ExecCommand, io: ProcessIo, signal: AbortSignal): Promise<number>;

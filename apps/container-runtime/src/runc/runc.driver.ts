@@ -2,6 +2,7 @@ import { mkdir, readdir, stat, writeFile } from 'node:fs/promises';
 import { availableParallelism, hostname } from 'node:os';
 import { join } from 'node:path';
 import { CriError, namespaceModes } from '@orrery/cri';
+import type { Fault } from '@orrery/proto/chaos';
 import type * as cri from '@orrery/proto/cri';
 import {
   type Host,
@@ -10,8 +11,10 @@ import {
   type StreamingProcesses,
   systemProcesses,
 } from '@orrery/runtime';
+import { OrderRefusedError, type Revert } from '@orrery/service';
 import { Cni } from '../cni/cni.driver.ts';
 import type { RuncDriverConfig } from '../container-runtime.config.ts';
+import { allOrNone } from '../cri-service/pod-faults.ts';
 import type { ContainerExit, ContainerRecord, CreatedContainer, SandboxRecord } from '../cri-service/records.ts';
 import { nowNanoseconds } from '../cri-service/runtime-context.ts';
 import type {
@@ -255,6 +258,19 @@ class RuncDriver implements RuntimeDriver {
   async networkUsage({ id }: ContainerRecord): Promise<readonly InterfaceCounters[]> {
     const pid = await this.running.get(id)?.pid();
     return pid ? interfacesOf(pid) : [];
+  }
+
+  async injectFault(fault: Fault, sandbox: SandboxRecord, containers: readonly ContainerRecord[]): Promise<Revert> {
+    const { injectIntoNetwork, stressContainer } = await import('./pod-faults/fault-processes.driver.ts');
+    const stress = async ({ id }: ContainerRecord): Promise<Revert> => {
+      const [cgroup, pid] = await Promise.all([this.bundleOf(id).cgroup(), this.running.get(id)?.pid()]);
+      if (!pid) return () => undefined;
+      return stressContainer(this.processes, fault, { cgroup, cgroupVersion: this.limits.cgroupVersion, pid });
+    };
+    if (fault.kind === 'cpu' || fault.kind === 'memory') return allOrNone(containers.map(stress));
+    const { network } = this.namespaces.pathsOf(sandbox);
+    if (network === undefined) throw new OrderRefusedError(`${sandbox.config.metadata?.name} uses the host's network`);
+    return injectIntoNetwork(this.processes, fault, network, sandbox.ips);
   }
 
   async exec(container: ContainerRecord, command: ExecCommand, io: ProcessIo, signal: AbortSignal): Promise<number> {

@@ -1,3 +1,4 @@
+import type { SimulatedFaults } from './simulated-faults.ts';
 import type { SimulatedNetwork, SimulatedPod, SimulatedService } from './simulated-network.ts';
 
 /** A pod that accepts a connection, and the port on which it does. */
@@ -14,8 +15,14 @@ export class PodNetworkView {
   /** `services`: `undefined` where the runtime is a process of its own and knows none. */
   constructor(
     private readonly network: SimulatedNetwork,
-    private readonly pod: { readonly hostname: string; readonly namespace: string; readonly ip: string },
+    private readonly pod: {
+      readonly hostname: string;
+      readonly namespace: string;
+      readonly ip: string;
+      readonly sandboxId?: string;
+    },
     private readonly services: (() => readonly SimulatedService[]) | undefined,
+    private readonly faults?: SimulatedFaults,
   ) {}
 
   get ip(): string {
@@ -26,6 +33,10 @@ export class PodNetworkView {
   resolve(host: string): readonly string[] {
     if (loopback.has(host) || host === this.pod.hostname) return [this.pod.ip];
     if (ipv4.test(host)) return [host];
+    return this.hasFault('dns-error') || this.hasFault('cut') ? [] : this.lookUp(host);
+  }
+
+  private lookUp(host: string): readonly string[] {
     const service = this.serviceNamed(host);
     if (service === undefined) {
       const [hostname, ...domain] = host.split('.');
@@ -39,6 +50,7 @@ export class PodNetworkView {
 
   /** Who accepts a connection to an address, a pod's own or a Service's; `undefined`: nobody does. */
   connect(address: string, port: number): Peer | undefined {
+    if (this.hasFault('cut')) return undefined;
     const service = this.serviceAt(address);
     const served = service?.spec.ports?.find((found) => found.port === port);
     const [ip = ''] = service === undefined ? [address] : served ? this.network.endpoints(service) : [];
@@ -60,6 +72,10 @@ export class PodNetworkView {
     return (
       second === undefined || second === this.pod.namespace || rest.includes('svc') || this.services().some(isLocal)
     );
+  }
+
+  private hasFault(kind: 'cut' | 'dns-error'): boolean {
+    return this.faults?.has(this.pod.sandboxId ?? '', kind) === true;
   }
 
   private serviceAt(address: string): SimulatedService | undefined {

@@ -107,14 +107,17 @@ export class SimulatedContainer {
   }
 
   /** From now on the CPU limit throttles it, and the memory limit kills it. */
-  limit(resources: cri.LinuxContainerResources | undefined): void {
+  limit(
+    resources: cri.LinuxContainerResources | undefined,
+    usage: Pick<ContainerScript, 'memoryBytes' | 'milliCores'>,
+  ): void {
     if (!this.running) return;
     const { cpuQuota = 0n, cpuPeriod, memoryLimitInBytes = 0n } = resources ?? {};
     const allowed =
       cpuQuota > 0n ? (Number(cpuQuota) * 1000) / Number(cpuPeriod || 100_000n) : Number.POSITIVE_INFINITY;
-    const milliCores = Math.min(allowed, this.script.milliCores);
+    const milliCores = Math.min(allowed, usage.milliCores);
     this.cpu = { nanoseconds: this.cpuNanoseconds, at: Math.floor(this.host.clock.now()), milliCores };
-    if (memoryLimitInBytes > 0n && (this.script.memoryBytes ?? 0) > memoryLimitInBytes)
+    if (memoryLimitInBytes > 0n && (usage.memoryBytes ?? 0) > memoryLimitInBytes)
       this.later(0, () => this.end(137, true));
   }
 

@@ -6,8 +6,10 @@ import {
   simulatedRuntimeName,
 } from '@orrery/api/simulation';
 import { CriError, namespaceModes } from '@orrery/cri';
+import type { Fault } from '@orrery/proto/chaos';
 import type * as cri from '@orrery/proto/cri';
 import { type Host, type InterfaceCounters, interned } from '@orrery/runtime';
+import type { Revert } from '@orrery/service';
 import type { ContainerExit, ContainerRecord, CreatedContainer, SandboxRecord } from '../cri-service/records.ts';
 import type {
   ContainerPlan,
@@ -23,6 +25,7 @@ import { PodAddressPool } from './pod-address-pool.ts';
 import { PodNetworkView } from './pod-network-view.ts';
 import { allAnswer, SandboxOnNetwork, scriptedResponse } from './sandbox-on-network.ts';
 import { SimulatedContainer } from './simulated-container.ts';
+import { SimulatedFaults, usualMemoryBytes } from './simulated-faults.ts';
 import { hostnameOf, type PodEffects, SimulatedFiles } from './simulated-files.ts';
 import { serveHttp } from './simulated-http.ts';
 import { SimulatedImages, simulatedUser } from './simulated-images.ts';
@@ -46,7 +49,6 @@ const handlers = [...defaultHandlers, ...wellKnownRuntimes, 'gvisor', 'kata', 'n
   name,
   features: { recursiveReadOnlyMounts: true, userNamespaces: true },
 }));
-const usualMemoryBytes = 8 * 1024 * 1024;
 
 /** Pods with scripted behaviour: no root, no images, no resource of the operating system. Nothing survives its process. */
 export class SimulatedDriver implements RuntimeDriver {
@@ -58,6 +60,7 @@ export class SimulatedDriver implements RuntimeDriver {
   private readonly containers = new Map<string, SimulatedContainer>();
   private readonly containersOfSandbox = new Map<string, readonly string[]>();
   private readonly podEffects = new Map<string, PodEffects>();
+  private readonly faults = new SimulatedFaults();
   private addresses: PodAddressPool | undefined;
   /** Beside the pool, which may not exist yet when they are taken. */
   private readonly resumedIps = new Set<string>();
@@ -100,7 +103,7 @@ export class SimulatedDriver implements RuntimeDriver {
       if (mode === namespaceModes.node) return [];
       throw new CriError('unknown', 'failed to setup network for sandbox: no pod CIDR has been assigned to this node');
     }
-    return this.addresses.inEachFamily(this.addresses.take(this.isResumed));
+    return this.addresses.inEachFamily(this.addresses.take(this.isTaken));
   }
 
   async isSandboxAlive(): Promise<boolean> {
@@ -165,7 +168,7 @@ export class SimulatedDriver implements RuntimeDriver {
       return { startedAt: BigInt(resumed.startedAt) * 1_000_000n, exit };
     }
     await simulated.start(resumed?.startedAt);
-    simulated.limit(container.resources);
+    this.limit(container);
     return { startedAt: simulated.startedAt };
   }
 
@@ -189,14 +192,14 @@ export class SimulatedDriver implements RuntimeDriver {
   }
 
   async updateContainerResources(container: ContainerRecord, resources: cri.LinuxContainerResources): Promise<void> {
-    this.container(container).limit(resources);
+    this.limit({ id: container.id, resources });
   }
 
   updateSimulation(container: ContainerRecord, podAnnotations: Annotations): void {
     const { metadata, annotations } = container.config;
     const simulated = this.container(container);
     simulated.rescript(readContainerScript(metadata?.name ?? '', { ...podAnnotations, ...annotations }));
-    simulated.limit(container.resources);
+    this.limit(container);
   }
 
   async reopenContainerLog(container: ContainerRecord): Promise<void> {
@@ -205,7 +208,8 @@ export class SimulatedDriver implements RuntimeDriver {
 
   async containerUsage(container: ContainerRecord): Promise<ContainerUsage> {
     const simulated = this.container(container);
-    const memory = simulated.running ? BigInt(simulated.script.memoryBytes ?? usualMemoryBytes) : 0n;
+    const { memoryBytes = usualMemoryBytes } = this.faults.usageOf(container.id, simulated.script);
+    const memory = simulated.running ? BigInt(memoryBytes) : 0n;
     return {
       cpuNanoseconds: simulated.running ? BigInt(simulated.cpuNanoseconds) : 0n,
       memoryWorkingSetBytes: memory,
@@ -224,6 +228,19 @@ export class SimulatedDriver implements RuntimeDriver {
     const bytes = BigInt(Math.max(0, Math.floor(ranMs)));
     const packets = { received: bytes / 1000n, receiveDrops: 0n, sent: bytes / 1000n, sendDrops: 0n };
     return [{ name: 'eth0', receivedBytes: bytes, receiveErrors: 0n, sentBytes: bytes, sendErrors: 0n, packets }];
+  }
+
+  async injectFault(fault: Fault, sandbox: SandboxRecord, containers: readonly ContainerRecord[]): Promise<Revert> {
+    if (fault.kind !== 'cpu' && fault.kind !== 'memory') return this.faults.add(fault, [sandbox.id]);
+    const revert = this.faults.add(
+      fault,
+      containers.map(({ id }) => id),
+    );
+    for (const container of containers) this.limit(container);
+    return async () => {
+      await revert();
+      for (const container of containers) if (this.containers.has(container.id)) this.limit(container);
+    };
   }
 
   async exec(container: ContainerRecord, command: ExecCommand, io: ProcessIo, signal: AbortSignal): Promise<number> {
@@ -248,20 +265,28 @@ export class SimulatedDriver implements RuntimeDriver {
     await serveHttp(pod, port, io);
   }
 
+  private limit({ id, resources }: Pick<ContainerRecord, 'id' | 'resources'>): void {
+    const simulated = this.container({ id });
+    simulated.limit(resources, this.faults.usageOf(id, simulated.script));
+  }
+
   private networkOf(sandbox: SandboxRecord): PodNetworkView {
     const { network, services } = this.options;
     const { namespace = '' } = sandbox.config.metadata ?? {};
     return new PodNetworkView(
       network,
-      { hostname: hostnameOf(sandbox), namespace, ip: sandbox.ips[0] ?? '' },
+      { hostname: hostnameOf(sandbox), namespace, ip: sandbox.ips[0] ?? '', sandboxId: sandbox.id },
       services,
+      this.faults,
     );
   }
 
-  private readonly isResumed = (ip: string): boolean => this.resumedIps.has(ip);
+  /** An imported pod may have an address from another node's CIDR. */
+  private readonly isTaken = (ip: string): boolean => this.resumedIps.has(ip) || !!this.options.network.find(ip);
 
+  /** As the network sees them. */
   private readonly runningIn = (sandboxId: string): SimulatedContainer[] =>
-    (this.containersOfSandbox.get(sandboxId) ?? [])
+    (this.faults.has(sandboxId, 'cut') ? [] : (this.containersOfSandbox.get(sandboxId) ?? []))
       .flatMap((id) => this.containers.get(id) ?? [])
       .filter((container) => container.running && !this.host.death?.aborted);
 

@@ -1,5 +1,5 @@
 import { type Command, command } from '../command-line/command.ts';
-import { experimentFlags, reachFlags, seedFlags } from './chaos-flags.ts';
+import { controllerFlags, experimentFlags, reachFlags, seedFlags } from './chaos-flags.ts';
 
 const faults = () => import('./fault-commands.ts');
 const experiments = () => import('./experiment-commands.driver.ts');
@@ -46,7 +46,7 @@ export const chaosCommands: readonly Command[] = [
   command({
     name: 'chaos controller',
     summary: 'install the Experiment CRD and run its objects until Ctrl-C',
-    flags: reachFlags,
+    flags: controllerFlags,
     run: async (call) => (await experiments()).controller(call),
   }),
   command({

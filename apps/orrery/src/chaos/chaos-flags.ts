@@ -14,3 +14,8 @@ export const experimentFlags = {
   recording: { value: 'FILE', about: "afterwards, save the cluster's history for orrery dashboard FILE" },
   report: { value: 'FILE', about: 'write an HTML report' },
 } satisfies Flags;
+
+export const controllerFlags = {
+  ...reachFlags,
+  'allow-commands': { about: 'run the command probes of Experiments on this host' },
+} satisfies Flags;

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { accessSync, constants, writeFileSync } from 'node:fs';
+import { accessSync, constants, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { isRecord } from '@orrery/api/objects';
 import {
@@ -17,14 +17,16 @@ import {
 } from '@orrery/chaos';
 import { UsageError } from '@orrery/cluster/basics';
 import { saveRecording } from '@orrery/history';
-import { plain } from '@orrery/runtime';
+import { type Clock, type Milliseconds, plain } from '@orrery/runtime';
 import { stringify } from 'yaml';
 import type { Call } from '../command-line/command.ts';
 import { table } from '../terminal/table.ts';
 import { documentsOf } from '../user-files/user-files.driver.ts';
 import { asUsage, seedOf } from './as-usage.ts';
-import type { experimentFlags, reachFlags } from './chaos-flags.ts';
+import type { controllerFlags, experimentFlags, reachFlags } from './chaos-flags.ts';
 import { withChaos } from './reach-cluster.driver.ts';
+
+const fileBytesMax = 8 * 2 ** 20;
 
 export function library({ operands: [name], terminal }: Call): void {
   if (name !== undefined) {
@@ -78,9 +80,7 @@ async function runOne(
   { values, terminal }: Call<typeof experimentFlags>,
   signal: AbortSignal,
 ): Promise<void> {
-  const began = chaos.cluster.host.clock.now();
-  const listener = ({ at, text }: Happening) =>
-    terminal.note(plain(`${((at - began) / 1_000).toFixed(1).padStart(6)}s  ${text}`));
+  const listener = progressLines(chaos.cluster.host.clock, (line) => terminal.note(plain(line)));
   terminal.note(plain(experiment.spec.question));
   const result = await chaos.run(experiment, { signal, listener });
   const isPassed = result.verdict === 'Passed';
@@ -89,11 +89,25 @@ async function runOne(
   if (!isPassed) process.exitCode = 1;
 }
 
-export function controller(call: Call<typeof reachFlags>): Promise<void> {
+/** Times count from the steady state, as in the report. What is noticed late keeps its place, and says when it began. */
+function progressLines(clock: Clock, print: (line: string) => void): (happening: Happening) => void {
+  let zero: Milliseconds | undefined;
+  const seconds = (time: Milliseconds) => `${((time - (zero ?? time)) / 1_000).toFixed(1)}s`;
+  return ({ at, text }) => {
+    const now = zero === undefined ? at : clock.now();
+    zero ??= at;
+    print(`${seconds(now).padStart(7)}  ${text}${now - at >= 500 ? ` (since ${seconds(at)})` : ''}`);
+  };
+}
+
+export function controller(call: Call<typeof controllerFlags>): Promise<void> {
   const { terminal } = call;
   return withChaos(call, async ({ cluster }, signal) => {
-    const running = new ExperimentController(cluster, (name, { phase, reason }) =>
-      terminal.result({ name, phase, reason }, plain(`${name}: ${phase}${reason ? `: ${reason}` : ''}`)),
+    const running = new ExperimentController(
+      cluster,
+      (name, { phase, reason }) =>
+        terminal.result({ name, phase, reason }, plain(`${name}: ${phase}${reason ? `: ${reason}` : ''}`)),
+      call.values['allow-commands'],
     );
     const stopped = once(signal, 'abort').then(() => running.stop());
     await running.start();
@@ -115,6 +129,8 @@ export async function report(call: Call<typeof reachFlags>): Promise<void> {
 /** A word with a dot or a slash is a file. All its documents and the items of a `List` count, as with `kubectl apply`. */
 function experimentsOf(word: string): NamedExperiment[] {
   if (!/[./]/.test(word)) return [asUsage(() => readyExperiment(word))];
+  if ((statSync(word, { throwIfNoEntry: false })?.size ?? 0) > fileBytesMax)
+    throw new UsageError(`${word} is larger than ${fileBytesMax / 2 ** 20} MiB`);
   const objects = documentsOf(word).flatMap((one) =>
     isRecord(one) && one.kind === 'List' ? (one.items ?? []) : [one],
   );

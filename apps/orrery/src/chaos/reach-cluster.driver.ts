@@ -1,5 +1,12 @@
 import { type BusService, NatsBus, Subjects, subjectToken } from '@orrery/bus';
-import { Chaos, type ChaosCluster, clusterOnBus, type ServiceInstance, serviceInstance } from '@orrery/chaos';
+import {
+  brokerInstance,
+  Chaos,
+  type ChaosCluster,
+  clusterOnBus,
+  type ServiceInstance,
+  serviceInstance,
+} from '@orrery/chaos';
 import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
 import { services, UsageError } from '@orrery/cluster';
 import type { UnitStatus } from '@orrery/cluster/basics';
@@ -54,6 +61,7 @@ async function throughLauncher(place: Cluster, host: Host): Promise<Reached> {
   const { adminSocket, kubeconfig } = place;
   const units = await askAdmin<UnitStatus[]>(adminSocket, '/status');
   const instances = units.flatMap(({ service: name, instance }) => {
+    if (name === 'nats') return [brokerInstance(instance)];
     const service = serviceNamed(name);
     return service ? [serviceInstance(service, instance, lastOptions(place)?.processes === true)] : [];
   });
@@ -64,7 +72,11 @@ async function throughLauncher(place: Cluster, host: Host): Promise<Reached> {
     const { base64, refusal } = await askAdmin<RelayedReply>(adminSocket, path);
     return { data: base64 === undefined ? undefined : Buffer.from(base64, 'base64url'), refusal };
   };
-  return { cluster: { host, api, instances, ask }, history: historyThroughLauncher(place), close: () => api.close() };
+  return {
+    cluster: { host, api, instances, kubeconfig, ask },
+    history: historyThroughLauncher(place),
+    close: () => api.close(),
+  };
 }
 
 async function overBus(path: string, host: Host): Promise<Reached> {

@@ -66,11 +66,18 @@ export class LauncherControl {
       start: (unit) => launcher.unit(unit).start(),
       diskOf: (unit) => new FileDisk(layout.service(unit)),
       chaos: async () => {
-        const { Chaos, clusterOnBus, serviceInstance } = await import('@orrery/chaos');
+        const { brokerInstance, Chaos, clusterOnBus, serviceInstance } = await import('@orrery/chaos');
+        const { askBroker } = await import('../chaos/relay.ts');
         const instances = launcher.allPlans.map(({ service, unit }) =>
           serviceInstance(services[service], unit, this.options.processes),
         );
-        return new Chaos(clusterOnBus({ host, bus, subjects }, instances));
+        const brokers = [...launcher.brokerFaults.keys()].map(brokerInstance);
+        const onBus = clusterOnBus({ host, bus, subjects }, [...brokers, ...instances]);
+        return new Chaos({
+          ...onBus,
+          ask: (topic, to, data) =>
+            brokers.includes(to) ? askBroker(launcher, topic, to.unit, data) : onBus.ask(topic, to, data),
+        });
       },
     });
     await serveControl(control);

@@ -68,6 +68,7 @@ export class NatsServer {
   private readonly lastLines: string[] = [];
   private certificates: BrokerCertificates | undefined;
   private users: readonly BusUser[];
+  private isIsolated = false;
   /** Called with the outcome of a reload, which is a problem or none. */
   private reloaded: ((problem?: string) => void) | undefined;
 
@@ -182,6 +183,20 @@ export class NatsServer {
     await this.reload(child);
   }
 
+  /**
+   * Closes the routes to the other servers and rejects new ones, or allows them again; its clients stay. Lasts across restarts. Throws
+   * `BrokerReloadError`.
+   */
+  async isolate(isIsolated: boolean): Promise<void> {
+    this.isIsolated = isIsolated;
+    await this.replaceUsers(this.users);
+  }
+
+  /** Nothing happens where it does not run. */
+  signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
+    this.child?.kill(signal);
+  }
+
   private async reload(child: ChildProcess): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     this.reloaded = (problem) => (problem === undefined ? resolve() : reject(new BrokerReloadError(problem)));
@@ -210,7 +225,7 @@ export class NatsServer {
       users,
       tls,
       maxPayloadBytes,
-      member,
+      member: member && this.isIsolated ? { ...member, password: `${member.password}-${member.routePort}` } : member,
       isMonitored,
     });
     await disk.writeFile('nats-server.conf', Buffer.from(text));

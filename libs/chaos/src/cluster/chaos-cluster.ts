@@ -22,6 +22,8 @@ export interface ChaosCluster {
   /** Tries each request once: a probe has to see what fails. */
   readonly api: DynamicClient & ApiWatcher;
   readonly instances: readonly ServiceInstance[];
+  /** The path that command probes get as `KUBECONFIG`. */
+  readonly kubeconfig?: string;
   ask(topic: 'chaos' | 'status', instance: ServiceInstance, data: Uint8Array): Promise<Reply>;
 }
 
@@ -31,6 +33,11 @@ export const answerTimeout: Milliseconds = 3_000;
 /** `unit` is named as the launcher does it: a service of nodes is followed by its node. */
 export function serviceInstance(service: BusService, unit: string, ownProcess: boolean): ServiceInstance {
   return { unit, service, instance: service.perNode ? unit.slice(service.name.length + 1) : unit, ownProcess };
+}
+
+/** A NATS server of a launcher, which carries out its orders. */
+export function brokerInstance(unit: string): ServiceInstance {
+  return serviceInstance({ name: 'nats' }, unit, true);
 }
 
 /** Over a connection of the broker's user `orrery`. */

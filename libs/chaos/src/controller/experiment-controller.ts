@@ -27,6 +27,8 @@ export class ExperimentController {
   constructor(
     private readonly cluster: ChaosCluster,
     private readonly listener?: (name: string, status: Status) => void,
+    /** Without it, whoever may write Experiments could run commands on the controller's host. */
+    private readonly allowsCommands = false,
   ) {
     this.informers = createInformers({ api: cluster.api, host: cluster.host });
     this.experiments = this.informers.for(Experiment);
@@ -118,7 +120,11 @@ export class ExperimentController {
     this.current = { experiment, outdated };
     this.onChange();
     const signal = AbortSignal.any([this.stopping.signal, outdated.signal]);
-    const result = await new ExperimentRun(this.cluster, experiment, { signal, id: runIdOf(experiment) }).run();
+    const result = await new ExperimentRun(this.cluster, experiment, {
+      signal,
+      id: runIdOf(experiment),
+      rejectsCommands: !this.allowsCommands,
+    }).run();
     this.current = undefined;
     await this.finish(experiment, { phase: result.verdict, reason: result.reason, result });
   }

@@ -14,6 +14,12 @@ export interface Manifest {
   readonly [field: string]: unknown;
 }
 
+const changeField = field.object({
+  after: durationField('Default: at once.'),
+  apply: field.json<Manifest>().optional().describe('A whole object.'),
+  patch: field.json<Manifest>().optional().describe('apiVersion, kind, name and the fields that change.'),
+});
+
 const spec = {
   question: field.string({ maxLength: 1000 }).describe('What the experiment is to find out.'),
   lesson: textField('What one learns from it; the report shows it.', 4000),
@@ -29,9 +35,9 @@ const spec = {
     .array(faultField, { maxItems: 20 })
     .describe('They begin when all probes hold, each after its "after".'),
   changes: field
-    .array(field.object({ after: durationField('Default: at once.'), apply: field.json<Manifest>() }), { maxItems: 50 })
+    .array(changeField, { maxItems: 50 })
     .optional()
-    .describe('Objects that are applied while the faults strike.'),
+    .describe('Objects that are applied or patched while the faults strike.'),
   probes: field.array(probeField, { maxItems: 20 }).describe('The steady state: asked before, during and after.'),
   interval: durationField('Between two questions of a probe. Default 1s.'),
   recovery: durationField('How long all probes may take to hold, before the faults and after them. Default 2m.'),
@@ -83,9 +89,10 @@ export function checkExperiment(value: unknown): NamedExperiment {
   for (const [index, fault] of faults.entries()) checkFault(fault, `spec.faults[${index}]`);
   for (const [index, probe] of probes.entries()) checkProbe(probe, `spec.probes[${index}]`);
   for (const [index, object] of setup.entries()) checkManifest(object, `spec.setup[${index}]`);
-  for (const [index, { after, apply }] of changes.entries()) {
+  for (const [index, { after, apply, patch }] of changes.entries()) {
     checkDurations({ [`spec.changes[${index}].after`]: after }, 0);
-    checkManifest(apply, `spec.changes[${index}].apply`);
+    if (!apply === !patch) throw new ChaosError(`spec.changes[${index}] needs either apply or patch`);
+    checkManifest(apply ?? patch ?? {}, `spec.changes[${index}].${apply ? 'apply' : 'patch'}`);
   }
   checkDurations({ 'spec.interval': interval, 'spec.recovery': recovery }, 50);
   try {

@@ -33,6 +33,7 @@ export const faultKinds = {
   'watch-break': { about: 'a watch fails at its next change', takes: onApi },
   'watch-expire': { about: 'a watch has expired at its next change: its informer lists again', takes: onApi },
   'watch-lag': { about: 'watches tell each change late', takes: ['resource', 'duration', 'delay'] },
+  'dns-error': { about: 'DNS queries of pods fail', takes: ['rate', 'duration'] },
   'disk-slow': { about: 'writes and syncs take longer', takes: ['rate', 'delay', 'duration'] },
   'disk-full': { about: 'writes find no space', takes: ['rate', 'duration'] },
   'disk-no-sync': { about: 'syncs and durable writes fail with EIO', takes: ['rate', 'duration'] },
@@ -66,7 +67,7 @@ export const faultField = field.object({
   count: amount(10_000, 'So many of those aimed at are struck, chosen from the seed.'),
   share: fraction('This share of those aimed at is struck, rounded up.'),
   chance: fraction('Each of those aimed at is struck with this probability.'),
-  peer: textField('Only messages to and from this service or instance. Default: the whole bus.'),
+  peer: textField('Only traffic to and from this service or instance; for pods, to and from pods with these labels.'),
   direction: field.enum(['both', 'in', 'out']).optional().describe('Seen from the target. Default both.'),
   rate: fraction('Share of the messages, requests or writes that are struck.'),
   delay: durationField('Default 1s.'),
@@ -90,6 +91,7 @@ export function isForClients({ user, userAgent }: Fault): boolean {
   return user !== undefined || userAgent !== undefined;
 }
 
+const containerKinds = ['kill', 'crash-loop', 'cpu', 'memory'];
 const clientOnlyKinds = ['api-lost', 'stale-list'];
 const clientKinds = Object.keys(faultKinds).filter((kind) => /^(api|watch|stale)-/.test(kind));
 
@@ -141,12 +143,20 @@ function checkAim(fault: Fault): void {
   const [forServices] = given('service', 'instance');
   if (isForPods(fault)) {
     if (forServices) throw new ChaosError(`a fault aims at pods or at services, not at pods and ${forServices}`);
-    if (fault.kind === 'evict' && fault.container !== undefined) throw new ChaosError('evict takes no container');
-    if (['kill', 'crash-loop', 'evict'].includes(fault.kind)) return;
-    throw new ChaosError(`pods take kill, crash-loop and evict, not ${fault.kind}`);
+    checkPodFault(fault);
+    return;
   }
-  const [forPods] = fault.kind === 'evict' ? ['evict'] : given('namespace', 'container');
+  const [forPods] = ['evict', 'dns-error'].includes(fault.kind) ? [fault.kind] : given('namespace', 'container');
   if (forPods) throw new ChaosError(`${forPods} needs pod or podLabels`);
   if (given('service', 'instance', 'node', 'nodeLabels').length > 0) return;
   throw new ChaosError('aim it with service, instance, node, nodeLabels, pod, podLabels, user or userAgent');
+}
+
+function checkPodFault({ kind, container, peer, direction = 'out', rate }: Fault): void {
+  const kinds = [...containerKinds, 'evict', 'cut', 'lose', 'delay', 'dns-error'];
+  if (!kinds.includes(kind)) throw new ChaosError(`pods take ${kinds.join(', ')}, not ${kind}`);
+  if (container !== undefined && !containerKinds.includes(kind)) throw new ChaosError(`${kind} takes no container`);
+  if (kind === 'delay' && (peer !== undefined || direction !== 'out' || rate !== undefined))
+    throw new ChaosError('delay of pods affects all outgoing packets: it takes no peer, direction or rate');
+  parseLabelSelector(peer ?? '');
 }

@@ -28,6 +28,8 @@ export interface ProbeRecord {
   /** Each holds until the next one. */
   readonly answers: readonly (ProbeAnswer & { readonly at: Milliseconds })[];
   readonly longestFailure: Milliseconds;
+  /** The longest failure that is allowed. Left out: any that ends within `recovery`. */
+  readonly tolerance?: Milliseconds;
   /** Why it counts against the experiment. Left out: it does not. */
   readonly objection?: string;
 }
@@ -37,6 +39,8 @@ export interface Happening {
   readonly at: Milliseconds;
   readonly source: 'step' | 'change' | 'service' | 'event';
   readonly text: string;
+  /** Its lane in the timeline: an object, an instance or the reason of an Event. */
+  readonly label?: string | undefined;
 }
 
 /** All that a report shows; plain data. */

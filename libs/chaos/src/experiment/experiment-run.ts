@@ -1,7 +1,7 @@
 import { formatDuration, type Milliseconds, sleepOrStop } from '@orrery/runtime';
 import type { ChaosCluster } from '../cluster/chaos-cluster.ts';
 import { endFaults } from '../cluster/instance-orders.ts';
-import { messageOf } from '../description/chaos-error.ts';
+import { ChaosError, messageOf } from '../description/chaos-error.ts';
 import { millisecondsOf } from '../description/check-value.ts';
 import type { NamedExperiment } from '../description/experiment.ts';
 import { faultText } from '../description/fault-words.ts';
@@ -19,6 +19,8 @@ export interface RunOptions {
   readonly listener?: (happening: Happening) => void;
   /** Names the run's namespace and faults: up to 36 characters of a DNS label. Default: a new one. */
   readonly id?: string;
+  /** An experiment with a command probe ends as `Inconclusive`. */
+  readonly rejectsCommands?: boolean;
 }
 
 /** Of each round; a result goes into an object's status. */
@@ -91,6 +93,8 @@ export class ExperimentRun {
   private async conduct() {
     const { cluster, stage, probes, happenings, signal, recovery } = this;
     const { setup = [], probes: wanted } = this.experiment.spec;
+    if (this.options.rejectsCommands && wanted.some(({ kind }) => kind === 'command'))
+      throw new ChaosError('command probes need orrery chaos controller --allow-commands');
     await stage.open(signal);
     for (const object of setup) await stage.apply(object, signal);
     probes.start(wanted, { id: `${this.id}/`, namespace: stage.namespace });
@@ -99,7 +103,7 @@ export class ExperimentRun {
 
     this.from = cluster.host.clock.now();
     for (const track of probes.tracks) track.beginAt(this.from);
-    happenings.note('step', `steady state, in the namespace ${stage.namespace}`);
+    happenings.note('step', `steady state, in the namespace ${stage.namespace}`, { at: this.from });
     const pace = Math.max(this.interval, paceMin);
     this.watching = Promise.allSettled(cluster.instances.map((one) => happenings.watchHealth(one, pace, signal)));
     await this.disturb();
@@ -124,17 +128,19 @@ export class ExperimentRun {
         cluster,
         { fault, id: `${this.id}/${index}/`, seed: `${seed}/${index}`, namespace: stage.namespace, signal },
         {
-          begun: (targets) =>
-            happenings.note('step', `${faultText(fault)} begins: ${targets.join(', ') || 'chance spares all'}`),
+          begun: (targets, at) =>
+            happenings.note('step', `${faultText(fault)} begins: ${targets.join(', ') || 'chance spares all'}`, { at }),
           ended: (round) => this.rounds.push({ ...round, targets: shortened(round.targets) }),
         },
       ),
     );
-    const changed = changes.map(async ({ after, apply }) => {
+    const changed = changes.map(async ({ after, apply, patch }) => {
       await sleepOrStop(cluster.host.timers, millisecondsOf(after), signal);
-      if (signal.aborted) return;
-      await stage.apply(apply, signal);
-      happenings.note('change', `${apply.kind} ${apply.metadata.name} is applied`);
+      const object = apply ?? patch;
+      if (signal.aborted || object === undefined) return;
+      await (apply ? stage.apply(object, signal) : stage.patch(object, signal));
+      const label = `${object.kind} ${object.metadata.name}`;
+      happenings.note('change', `${label} is ${apply ? 'applied' : 'patched'}`, { label });
     });
     await Promise.all([...played, ...changed].map((work) => work.catch((error: unknown) => failed.abort(error))));
     if (failed.signal.aborted) throw failed.signal.reason;

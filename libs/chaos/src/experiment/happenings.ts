@@ -17,13 +17,18 @@ export class Happenings {
     private readonly listener?: (happening: Happening) => void,
   ) {}
 
-  note(source: Happening['source'], text: string, at = this.cluster.host.clock.now()): void {
+  note(
+    source: Happening['source'],
+    text: string,
+    { at = this.cluster.host.clock.now(), label }: Partial<Happening> = {},
+  ): void {
     const count = this.all.filter((other) => other.source === source).length;
     if (count > happeningsMax) return;
     const happening = {
       at,
       source,
       text: count === happeningsMax ? 'further ones are left out' : text.slice(0, textLengthMax),
+      ...(label && { label: label.slice(0, textLengthMax) }),
     };
     this.all.push(happening);
     if (source !== 'event') this.listener?.(happening);
@@ -42,13 +47,16 @@ export class Happenings {
       const problem = await problemOfInstance(this.cluster, instance);
       if (signal.aborted) return;
       if (problem !== known)
-        this.note('service', `${instance.unit}: ${problem ?? 'healthy'}`, problem ? askedAt : undefined);
+        this.note('service', `${instance.unit}: ${problem ?? 'healthy'}`, {
+          label: instance.unit,
+          ...(problem && { at: askedAt }),
+        });
       known = problem;
       await sleepOrStop(timers, interval, signal);
     }
   }
 
-  /** Adds the Events of a namespace and those of nodes. Most tell their time in whole seconds. */
+  /** Adds the Events of a namespace and those of nodes. */
   async addEvents(namespace: string, since: Milliseconds): Promise<void> {
     const { api } = this.cluster;
     const lists = await Promise.all([
@@ -57,12 +65,17 @@ export class Happenings {
     ]);
     const timed = lists
       .flatMap(({ items }) => items)
-      .map((event) => ({ event, at: parseTime(event.lastTimestamp ?? event.eventTime ?? '') ?? 0 }))
+      .map((event) => ({ event, at: latestTimeOf(event) }))
       .filter(({ at }) => at > since)
       .sort((one, other) => one.at - other.at);
     for (const { event, at } of timed) {
       const { involvedObject: about, reason, message } = event;
-      this.note('event', `${about.kind} ${about.name}: ${reason}: ${message}`, at);
+      this.note('event', `${about.kind} ${about.name}: ${reason}: ${message}`, { at, label: reason });
     }
   }
+}
+
+/** Most Events give their time in whole seconds. The end of that second never puts one before its cause. */
+function latestTimeOf({ lastTimestamp, eventTime }: Event): Milliseconds {
+  return lastTimestamp ? (parseTime(lastTimestamp) ?? 0) + 999 : (parseTime(eventTime ?? '') ?? 0);
 }

@@ -1,4 +1,4 @@
-import { type ApiObject, Namespace, resourceType } from '@orrery/api/objects';
+import { type ApiObject, Namespace, ResourceTable, resourceType } from '@orrery/api/objects';
 import type { Discovery } from '@orrery/client';
 import type { ChaosCluster } from '../cluster/chaos-cluster.ts';
 import { patiently } from '../cluster/patiently.ts';
@@ -29,7 +29,16 @@ export class Stage {
   }
 
   /** Throws `ChaosError`. */
-  async apply(body: Manifest, signal: AbortSignal): Promise<void> {
+  apply(body: Manifest, signal: AbortSignal): Promise<void> {
+    return this.write(body, 'applied', signal);
+  }
+
+  /** A strategic merge patch, as `kubectl patch` sends; a merge patch for custom resources. Throws `ChaosError`. */
+  patch(body: Manifest, signal: AbortSignal): Promise<void> {
+    return this.write(body, 'patched', signal);
+  }
+
+  private async write(body: Manifest, how: 'applied' | 'patched', signal: AbortSignal): Promise<void> {
     const { cluster, namespace } = this;
     const { apiVersion, kind, metadata } = body;
     const [version = '', group = ''] = apiVersion.split('/').reverse();
@@ -38,12 +47,15 @@ export class Stage {
     if (!served.namespaced) throw new ChaosError(`a ${kind} lives in no namespace, and would outlive the experiment`);
     const type = resourceType<ApiObject>(group, version, served.resource);
     const key = { namespace, name: metadata.name };
+    const merge = ResourceTable.builtIn().byKind(group, version, kind) ? 'strategic' : 'merge';
+    const patch =
+      how === 'applied' ? ({ type: 'apply', body, force: true } as const) : ({ type: merge, body } as const);
     try {
-      await patiently(cluster, signal, () =>
-        cluster.api.patch(type, key, { type: 'apply', body, force: true }, { fieldManager }),
-      );
+      await patiently(cluster, signal, () => cluster.api.patch(type, key, patch, { fieldManager }));
     } catch (cause) {
-      throw new ChaosError(`${kind} ${metadata.name} was not applied: ${messageOf(cause)}`, { cause });
+      const isPartial = how === 'applied' && messageOf(cause).includes('Required value');
+      const hint = isPartial ? '; apply takes a whole object, and patch single fields' : '';
+      throw new ChaosError(`${kind} ${metadata.name} was not ${how}: ${messageOf(cause)}${hint}`, { cause });
     }
   }
 

@@ -1,4 +1,4 @@
-import { sleepOrStop } from '@orrery/runtime';
+import { type Milliseconds, sleepOrStop } from '@orrery/runtime';
 import type { ChaosCluster } from '../cluster/chaos-cluster.ts';
 import { millisecondsOf } from '../description/check-value.ts';
 import { durationOf } from '../description/fault.ts';
@@ -8,7 +8,7 @@ import { type Round, strike } from './strike.ts';
 
 /** Told of each round when it has begun, and again with its strikes when it is over. */
 export interface RoundListener {
-  begun?(targets: readonly string[]): void;
+  begun?(targets: readonly string[], at: Milliseconds): void;
   ended?(round: FaultRound): void;
 }
 
@@ -24,7 +24,7 @@ export async function playFault(cluster: ChaosCluster, plan: Round, listener: Ro
     const round = { ...plan, id: `${plan.id}${index}/`, seed: `${plan.seed}/${index}` };
     const from = clock.now();
     const { targets, ended } = await strike(cluster, round);
-    listener.begun?.(targets);
+    listener.begun?.(targets, from);
     const strikes = await ended;
     listener.ended?.({ fault: faultText(fault), targets, from, to: clock.now(), strikes });
   }

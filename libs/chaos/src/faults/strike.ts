@@ -1,14 +1,15 @@
 import { isNotFound, isTooManyRequests, keyOf, keyText, Namespace, Pod } from '@orrery/api/objects';
+import { Fault as FaultOrder } from '@orrery/proto/chaos';
 import { type Milliseconds, SeededRandom, sleepOrStop } from '@orrery/runtime';
 import type { ChaosCluster, ServiceInstance } from '../cluster/chaos-cluster.ts';
 import { endFaults, giveOrder, tryOrder } from '../cluster/instance-orders.ts';
 import { patiently } from '../cluster/patiently.ts';
-import { ChaosError } from '../description/chaos-error.ts';
 import { millisecondsOf } from '../description/check-value.ts';
 import { durationOf, type Fault, type FaultKind, faultKinds, isForClients, isForPods } from '../description/fault.ts';
 import { faultText } from '../description/fault-words.ts';
-import { hookRules } from './hook-rules.ts';
-import { instancesOf, podsOf } from './targets.ts';
+import { type HookRule, hookRules } from './hook-rules.ts';
+import { podRules, runtimeOf } from './pod-rules.ts';
+import { instancesOf, peersOf, podsOf } from './targets.ts';
 
 /** One round of a fault that is to begin. */
 export interface Round {
@@ -38,6 +39,10 @@ export async function strike(cluster: ChaosCluster, round: Round): Promise<Strik
   if (isForPods(fault)) {
     const pods = await patiently(cluster, signal, () => podsOf(cluster, fault, namespace, new SeededRandom(seed)));
     const targets = pods.map((pod) => keyText(keyOf(pod)));
+    if (!['kill', 'crash-loop', 'evict'].includes(fault.kind)) {
+      const peers = await patiently(cluster, signal, () => peersOf(cluster, fault, pods));
+      return { targets, ...(await hooking(cluster, round, podRules(cluster, fault, pods, peers))) };
+    }
     return {
       targets,
       ...(await killing(cluster, round, pods, (pod, isFirst) => strikePod(cluster, round, pod, isFirst))),
@@ -47,16 +52,15 @@ export async function strike(cluster: ChaosCluster, round: Round): Promise<Strik
   const instances = await patiently(cluster, signal, () => instancesOf(cluster, aim, new SeededRandom(seed)));
   const targets = instances.map(({ unit }) => unit);
   if (fault.kind !== 'kill' && fault.kind !== 'crash-loop')
-    return { targets, ...(await hooking(cluster, round, instances)) };
+    return { targets, ...(await hooking(cluster, round, hookRules(cluster, fault, instances))) };
   const kill = async (instance: ServiceInstance, isFirst: boolean): Promise<number> =>
     (await (isFirst ? giveOrder : tryOrder)(cluster, instance, { $case: 'kill', value: {} })) ? 1 : 0;
   return { targets, ...(await killing(cluster, round, instances, kill)) };
 }
 
 /** The instances keep the time themselves; they are told the end only to learn the strikes, or to end early. */
-async function hooking(cluster: ChaosCluster, { fault, id, seed, signal }: Round, targets: readonly ServiceInstance[]) {
-  const rules = hookRules(cluster, fault, targets);
-  const hooked = rules.map(({ on }) => on);
+async function hooking(cluster: ChaosCluster, { fault, id, seed, signal }: Round, rules: readonly HookRule[]) {
+  const hooked = [...new Set(rules.map(({ on }) => on))];
   const { kind, rate = (faultKinds[kind] as FaultKind).rate ?? 1, resource = '' } = fault;
   const { user = '', userAgent = '' } = fault;
   const value = {
@@ -67,9 +71,11 @@ async function hooking(cluster: ChaosCluster, { fault, id, seed, signal }: Round
     megabytes: kind === 'memory' ? (fault.megabytes ?? 256) : 0,
   };
   const begun = await Promise.allSettled(
-    rules.map(({ on, ...rule }) =>
-      giveOrder(cluster, on, { $case: 'begin', value: { ...value, ...rule, seed: `${seed}/${on.unit}` } }),
-    ),
+    rules.map(({ on, ...rule }, index) => {
+      // A runtime may get two rules: for the targets and for their peers.
+      const own = { ...rule, seed: `${seed}/${on.unit}`, ...(rule.podUids && { id: `${id}${index}` }) };
+      return giveOrder(cluster, on, { $case: 'begin', value: FaultOrder.fromPartial({ ...value, ...own }) });
+    }),
   );
   for (const result of begun) {
     if (result.status === 'fulfilled') continue;
@@ -116,10 +122,7 @@ async function strikePod(cluster: ChaosCluster, { fault, signal }: Round, pod: P
   }
   const { nodeName } = pod.spec;
   if (!nodeName) return 0;
-  const runtime = cluster.instances.find(
-    (one) => one.service.name === 'container-runtime' && one.instance === nodeName,
-  );
-  if (runtime === undefined) throw new ChaosError(`the container runtime of ${nodeName} is not on this cluster's bus`);
+  const runtime = runtimeOf(cluster, nodeName);
   const value = { podUid: pod.metadata.uid, container: container === '*' ? '' : (container ?? '') };
   const response = await (isFirst ? giveOrder : tryOrder)(cluster, runtime, { $case: 'killContainers', value });
   return response?.containersKilled ?? 0;

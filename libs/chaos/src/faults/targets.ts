@@ -43,6 +43,20 @@ export async function podsOf(cluster: ChaosCluster, fault: Fault, home: string, 
   return chosen(aimed, fault, random);
 }
 
+/** The other pods that a fault's `peer` selects. Throws `ChaosError` where there is none. */
+export async function peersOf(
+  cluster: ChaosCluster,
+  { peer }: Fault,
+  targets: readonly Pod[],
+): Promise<Pod[] | undefined> {
+  if (peer === undefined || targets.length === 0) return undefined;
+  const { items } = await cluster.api.list(Pod, { namespace: targets[0]?.metadata.namespace, labelSelector: peer });
+  const uids = new Set(targets.map(({ metadata }) => metadata.uid));
+  const peers = items.filter((pod) => isPodActive(pod) && !uids.has(pod.metadata.uid));
+  if (peers.length === 0) throw new ChaosError(`the peer ${peer} selects no pod beside the targets`);
+  return peers;
+}
+
 /** Throws `ChaosError` with the names that there are. */
 export function instancesNamed(
   { instances }: ChaosCluster,

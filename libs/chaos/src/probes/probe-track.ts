@@ -61,8 +61,14 @@ export class ProbeTrack {
   /** `missed` says what it means that the probe does not hold now; `undefined` where it means nothing. */
   record(missed: string | undefined): ProbeRecord {
     const objection = this.objection(missed);
-    const { claim, answers } = this;
-    return { claim, answers: [...answers], longestFailure: this.longest?.length ?? 0, ...(objection && { objection }) };
+    const { claim, answers, tolerance } = this;
+    return {
+      claim,
+      answers: [...answers],
+      longestFailure: this.longest?.length ?? 0,
+      ...(Number.isFinite(tolerance) && { tolerance }),
+      ...(objection && { objection }),
+    };
   }
 
   private objection(missed: string | undefined): string | undefined {

@@ -7,7 +7,9 @@ import { messageOf } from '../description/chaos-error.ts';
 import type { Probe } from '../description/probe.ts';
 import type { ProbeAnswer } from '../description/result.ts';
 import { instancesNamed } from '../faults/targets.ts';
+import { commandAnswer } from './command-answer.driver.ts';
 import { leaderQuestion } from './leader-question.ts';
+import { prometheusAnswer } from './prometheus-answer.driver.ts';
 import { failing, ok, type Question } from './question.ts';
 import { statusOfUrl } from './url-answer.driver.ts';
 import { writesQuestion } from './writes-question.ts';
@@ -25,7 +27,19 @@ export function questionOf(cluster: ChaosCluster, probe: Probe, place: ProbePlac
   const { namespace = place.namespace } = probe;
   switch (probe.kind) {
     case 'url':
-      return { claim: `${url} answers`, needsAnswer: true, ask: () => askUrl(cluster, url) };
+      return outside(cluster, `${url} answers`, async () => {
+        const status = await statusOfUrl(url);
+        return status < 400 ? ok() : failing(`status ${status}`);
+      });
+    case 'command': {
+      const { command = [] } = probe;
+      const variables = { NAMESPACE: namespace, ...(cluster.kubeconfig && { KUBECONFIG: cluster.kubeconfig }) };
+      return outside(cluster, `${command.join(' ').slice(0, 200)} succeeds`, () => commandAnswer(command, variables));
+    }
+    case 'prometheus': {
+      const { query = '' } = probe;
+      return outside(cluster, query.slice(0, 200), () => prometheusAnswer(url, query));
+    }
     case 'rollout':
       return {
         claim: `the Deployment ${deployment} is rolled out`,
@@ -52,13 +66,10 @@ export function questionOf(cluster: ChaosCluster, probe: Probe, place: ProbePlac
   }
 }
 
-async function askUrl({ host }: ChaosCluster, url: string): Promise<ProbeAnswer> {
-  try {
-    const status = await holdTime(host.timers, statusOfUrl(url));
-    return status < 400 ? ok() : failing(`status ${status}`);
-  } catch (error) {
-    return failing(messageOf((error as Error).cause ?? error));
-  }
+/** A question to something other than the API, for which virtual time waits. */
+function outside({ host }: ChaosCluster, claim: string, answer: () => Promise<ProbeAnswer>): Question {
+  const failed = (error: unknown) => failing(messageOf((error as Error).cause ?? error));
+  return { claim, needsAnswer: true, ask: () => holdTime(host.timers, answer().catch(failed)) };
 }
 
 async function askRollout({ api }: ChaosCluster, namespace: string, name: string): Promise<ProbeAnswer> {

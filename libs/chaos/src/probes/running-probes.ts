@@ -27,7 +27,7 @@ export class RunningProbes {
   start(probes: readonly Probe[], place: Omit<ProbePlace, 'index'>): void {
     for (const [index, probe] of probes.entries()) {
       const question = questionOf(this.cluster, probe, { ...place, index });
-      const isStrict = probe.kind === 'url' || probe.kind === 'budget';
+      const isStrict = ['url', 'command', 'prometheus', 'budget'].includes(probe.kind);
       const track = new ProbeTrack(question.claim, millisecondsOf(probe.tolerate, isStrict ? 0 : Infinity));
       this.tracks.push(track);
       this.loops.push(this.keepAsking(question, track));

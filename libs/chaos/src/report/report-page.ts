@@ -7,7 +7,7 @@ import { reportStyle } from './report-style.ts';
 const axisSteps = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1_800, 3_600, 21_600, 86_400].map(
   (seconds) => seconds * 1_000,
 );
-const markedSources = { change: 'changes', service: 'health of services', event: 'Kubernetes events' } as const;
+const markedSources = { change: 'change', service: 'health', event: 'event' } as const;
 
 /** A page without scripts or other files: verdict, time line, and everything in the order in which it happened. */
 export function reportPage(result: ExperimentResult): string {
@@ -26,9 +26,9 @@ export function reportPage(result: ExperimentResult): string {
 ${lesson ? html`<p><strong>What it is meant to show.</strong> ${lesson}</p>` : ''}
 <h2>Time line</h2>
 ${timeLine(result)}
-<p class="legend"><i class="fault"></i>fault<i class="ok"></i>holds<i class="failing"></i>fails<i class="violated"></i>violated<i class="unknown"></i>not known</p>
+<p class="legend"><i class="fault"></i>fault<i class="ok"></i>holds<i class="failing"></i>fails<i class="violated"></i>violated<i class="unknown"></i>not known<i class="mark"></i>listed below</p>
 <h2>Probes</h2>
-<table><tr><th>claim<th>longest failure<th>judgement</tr>
+<table><tr><th>claim<th>longest failure<th>tolerated<th>result</tr>
 ${result.probes.map(probeRow)}
 </table>
 <h2>What happened</h2>
@@ -66,23 +66,23 @@ function timeLine({ from, to, rounds, probes, happenings }: ExperimentResult): M
         answers.map(({ state, at, message }, index) => bar(state, at, answers[index + 1]?.at ?? to, message)),
       ),
     ),
-    ...Object.entries(markedSources).flatMap(([source, label]) => {
+    ...Object.entries(markedSources).flatMap(([source, prefix]) => {
       const own = happenings.filter((one) => one.source === source);
-      return own.length === 0
-        ? []
-        : [
-            row(
-              label,
-              own.map(({ at, text }) => bar('mark', at, at, text)),
-            ),
-          ];
+      return [...Map.groupBy(own, ({ label }) => (label ? `${prefix}: ${label}` : prefix))].map(([label, marks]) =>
+        row(
+          label,
+          marks.map(({ at, text }) => bar('mark', at, at, text)),
+        ),
+      );
     }),
   ];
 }
 
-function probeRow({ claim, longestFailure, objection }: ProbeRecord): Markup {
+function probeRow({ claim, longestFailure, tolerance, objection }: ProbeRecord): Markup {
   const failure = longestFailure > 0 ? formatDuration(longestFailure) : '–';
-  return html`<tr class="${objection ? 'failing' : ''}"><td>${claim}<td>${failure}<td>${objection ?? 'no objection'}</tr>`;
+  const tolerated = tolerance === undefined ? 'any, if it recovers' : formatDuration(tolerance);
+  const result = objection ?? (longestFailure > 0 ? 'failed within its tolerance' : 'did not fail');
+  return html`<tr class="${objection ? 'failing' : ''}"><td>${claim}<td>${failure}<td>${tolerated}<td>${result}</tr>`;
 }
 
 function story({ from, rounds, probes, happenings }: ExperimentResult): Markup[] {

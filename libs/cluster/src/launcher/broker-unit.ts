@@ -28,6 +28,8 @@ export class BrokerUnit implements Unit {
   readonly service = 'nats';
   readonly instance: string;
   readonly server: NatsServer;
+  /** By an injected fault. */
+  isDiskFull = false;
   private readonly restarts: RestartSchedule;
   private wanted = false;
   private launching: Promise<void> | undefined;
@@ -165,6 +167,6 @@ export class BrokerUnit implements Unit {
   }
 
   private async hasRoom(): Promise<boolean> {
-    return ((await this.server.freeBytes()) ?? freeBytesMin) >= freeBytesMin;
+    return !this.isDiskFull && ((await this.server.freeBytes()) ?? freeBytesMin) >= freeBytesMin;
   }
 }

@@ -21,6 +21,7 @@ import type { ServicePlan } from '../cluster-plan/cluster-plan.ts';
 import { machineOf } from '../cluster-plan/ha-topology.ts';
 import type { ProcessRecords } from '../process-records/process-records.driver.ts';
 import { services } from '../services.ts';
+import type { BrokerFaults } from './broker-faults.ts';
 import { busServices } from './bus-services.ts';
 import { BusTap, busObserver } from './bus-tap.ts';
 import { InProcessUnit } from './in-process-unit.ts';
@@ -128,6 +129,7 @@ export class ClusterLauncher {
 
   /** Stops everything in the reverse order of its start. */
   async stop(): Promise<void> {
+    await this.broker?.endFaults();
     await this.startup.stop();
     this.ownBus = undefined;
   }
@@ -192,6 +194,11 @@ export class ClusterLauncher {
         if (this.ownBus) await this.unit(plan.unit).start();
       }),
     );
+  }
+
+  /** Of the NATS servers, by their names. */
+  get brokerFaults(): ReadonlyMap<string, BrokerFaults> {
+    return this.broker?.faults ?? new Map();
   }
 
   /** In the order of `status`. */

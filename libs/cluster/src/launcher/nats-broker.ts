@@ -11,6 +11,7 @@ import {
 } from '@orrery/bus';
 import { FileDisk, type Host, type Milliseconds, type Processes } from '@orrery/runtime';
 import type { ServiceFile } from '@orrery/service';
+import { BrokerFaults } from './broker-faults.ts';
 import { BrokerSupervisor } from './broker-health/broker-supervisor.ts';
 import { BrokerUnit } from './broker-unit.ts';
 import type { Predecessor } from './predecessor.ts';
@@ -40,6 +41,8 @@ export interface NatsBrokerParts {
 /** The NATS servers of a cluster, and how each service reaches them. */
 export class NatsBroker {
   readonly units: readonly BrokerUnit[];
+  /** By the name of the unit. */
+  readonly faults: ReadonlyMap<string, BrokerFaults>;
   private readonly users: readonly BusUser[];
   private readonly supervisor: BrokerSupervisor;
   private isStopped = false;
@@ -50,6 +53,9 @@ export class NatsBroker {
     const users = withRightsOf(formerUsers, this.users);
     this.units = this.members().map((member, index) => this.unitOf(member, index, users));
     this.supervisor = new BrokerSupervisor({ ...parts, units: this.units });
+    const faultsOf = (unit: BrokerUnit) =>
+      new BrokerFaults(unit, this.units.length > 1, parts.host, parts.childProcesses);
+    this.faults = new Map(this.units.map((unit) => [unit.instance, faultsOf(unit)]));
   }
 
   async start(): Promise<void> {
@@ -73,6 +79,10 @@ export class NatsBroker {
     this.supervisor.stop();
     if (this.supervisor.isTroubled) await this.discardData();
     else await Promise.all(this.units.map((unit) => unit.stop()));
+  }
+
+  async endFaults(): Promise<void> {
+    await Promise.all([...this.faults.values()].map((faults) => faults.close()));
   }
 
   /** Takes away the rights that only the services of the earlier version needed. */

@@ -60,7 +60,7 @@ export class ActiveFaults {
 
   /** `onChange` is called after each begin and end. */
   constructor(
-    private readonly host: Host,
+    private readonly host: Pick<Host, 'clock' | 'timers' | 'logger'>,
     private readonly onChange: () => void,
   ) {}
 
@@ -86,9 +86,11 @@ export class ActiveFaults {
     return this.active.has(id);
   }
 
-  /** Without those for API clients. */
+  /** Without those for API clients and pods. */
   of(kind: HookKind): ActiveFault[] {
-    return [...this.active.values()].filter((fault) => fault.kind === kind && !isForClients(fault));
+    return [...this.active.values()].filter(
+      (fault) => fault.kind === kind && !isForClients(fault) && fault.podUids.length === 0,
+    );
   }
 
   /** The faults of a kind that strike this time, among those that are `meant`. */

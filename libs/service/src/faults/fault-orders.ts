@@ -4,6 +4,7 @@ import { OrderRefusedError } from '../order-refused-error.ts';
 import type { ProcessControl } from '../service.ts';
 import { type ActiveFault, ActiveFaults, hookKinds } from './active-faults.ts';
 import { ExperimentMetrics } from './experiment-metrics.ts';
+import { FaultEffects } from './fault-effects.ts';
 import { FaultHooks } from './fault-hooks.ts';
 import { faultLimits } from './fault-limits.ts';
 import { registerFaultMetrics } from './fault-metrics.ts';
@@ -16,6 +17,7 @@ const cpuPeriod: Milliseconds = 100;
 /** Carries out what comes on an instance's chaos subject. */
 export class FaultOrders {
   private readonly faults: ActiveFaults;
+  private readonly effects: FaultEffects;
   private experiments: ExperimentMetrics | undefined;
 
   constructor(private readonly seams: FaultSeams) {
@@ -24,6 +26,7 @@ export class FaultOrders {
       seams.hooks = this.faults.size > 0 ? hooks : undefined;
     });
     const hooks = new FaultHooks(this.faults, seams.plain);
+    this.effects = new FaultEffects(this.faults, host.logger);
     registerFaultMetrics(seams.metrics, this.faults);
   }
 
@@ -32,8 +35,9 @@ export class FaultOrders {
     return Response.encode(Response.fromPartial(await this.carryOut(Request.decode(data)))).finish();
   }
 
-  close(): void {
+  async close(): Promise<void> {
     this.faults.close();
+    await this.effects.end('');
   }
 
   private async carryOut(request: Request): Promise<Partial<Response>> {
@@ -42,9 +46,9 @@ export class FaultOrders {
     const control = plain.process ?? (request.ownProcess ? ownProcess : undefined);
     switch (order?.$case) {
       case 'begin':
-        return { faults: this.begin(order.value, control) };
+        return { faults: await this.begin(order.value, control) };
       case 'end':
-        return { faults: this.faults.end(order.value.idPrefix) };
+        return { faults: await this.effects.end(order.value.idPrefix) };
       case 'list':
         return { faults: this.faults.states() };
       case 'kill':
@@ -67,19 +71,27 @@ export class FaultOrders {
     }
   }
 
-  private begin(order: Fault, control: ProcessControl | undefined): FaultState[] {
+  private async begin(given: Fault, control: ProcessControl | undefined): Promise<FaultState[]> {
+    const order = { ...given, durationMs: Math.min(given.durationMs, faultLimits.durationMax) };
     const isNew = !this.faults.has(order.id);
     if (isNew) this.check(order);
-    const fault = this.faults.begin({ ...order, durationMs: Math.min(order.durationMs, faultLimits.durationMax) });
+    if (order.podUids.length === 0) this.beginOwn(order, isNew, control);
+    else if (this.seams.podInjector) await this.effects.begin(order, this.seams.podInjector);
+    else throw new OrderRefusedError('this service runs no containers');
+    return this.faults.states().filter(({ id }) => id === order.id);
+  }
+
+  private beginOwn(order: Fault, isNew: boolean, control: ProcessControl | undefined): void {
+    const fault = this.faults.begin(order);
     if (isNew && fault.kind === 'pause') void this.stall(fault, fault.durationMs, control);
     if (isNew && fault.kind === 'cpu') void this.throttle(fault, control);
     if (isNew && fault.kind === 'memory') occupyMemory(fault);
-    return this.faults.states().filter(({ id }) => id === fault.id);
   }
 
-  private check({ kind, megabytes }: Fault): void {
+  private check({ kind, megabytes, podUids }: Fault): void {
     const { activeMax, megabytesMax } = faultLimits;
-    if (!hookKinds.some((known) => known === kind)) throw new OrderRefusedError(`this release has no fault "${kind}"`);
+    if (podUids.length === 0 && !hookKinds.some((known) => known === kind))
+      throw new OrderRefusedError(`this release has no fault "${kind}"`);
     if (this.faults.isClosed) throw new OrderRefusedError('it is stopping');
     if (this.faults.size >= activeMax) throw new OrderRefusedError(`it has ${activeMax} faults already`);
     if (this.faults.of('memory').reduce((sum, other) => sum + other.megabytes, megabytes) > megabytesMax) {

@@ -5,6 +5,7 @@ import { MetricsRegistry } from '../metrics/metrics-registry.ts';
 import { RegistryLogMetrics } from '../metrics/registry-log-metrics.ts';
 import type { ServiceContext } from '../service.ts';
 import { TrafficCounter } from '../traffic/traffic-counter.ts';
+import type { Injector } from './fault-effects.ts';
 import type { FaultHooks } from './fault-hooks.ts';
 import type { FaultOrders } from './fault-orders.ts';
 import type { FaultyFollower } from './faulty-follower.ts';
@@ -16,6 +17,8 @@ import type { FaultyFollower } from './faulty-follower.ts';
 export class FaultSeams {
   /** Set while a fault is active. */
   hooks: FaultHooks | undefined;
+  /** Of a container runtime. */
+  podInjector: Injector | undefined;
   /** What the service gets in place of the plain context. */
   readonly context: ServiceContext;
   readonly traffic = new TrafficCounter();
@@ -40,6 +43,9 @@ export class FaultSeams {
       ...plain,
       metrics: this.metrics,
       faults: () => this.hooks?.faults,
+      injectsPodFaults: (injector) => {
+        this.podInjector = injector;
+      },
       bus: this.busOn(bus),
       host: { ...host, clock: { now, monotonic: clock.monotonic.bind(clock) }, disk: this.diskOn(host.disk) },
     };
@@ -57,7 +63,7 @@ export class FaultSeams {
   /** Ends all faults and refuses further ones, so that `stop` can end the service in good order. */
   async close(stop: () => Promise<void>): Promise<void> {
     this.forgetReconnects();
-    if (this.orders) (await this.orders).close();
+    if (this.orders) await (await this.orders).close();
     await stop();
   }
 
