@@ -49,6 +49,16 @@ export class DeployedCluster {
     return this.machine.shell(repeated, kubectlPath(), ...access, ...args);
   }
 
+  /** Runs `orrery chaos` through NATS at `address`, and returns its JSON. */
+  async chaos(address: string, ...words: string[]) {
+    const file = JSON.parse(readFileSync(join(this.folder, 'bus.json'), 'utf8'));
+    // The certificate is checked for any of the servers' names; nothing listens at the generated one.
+    const bus = { ...file.bus, servers: [`${address}:4222`, ...file.bus.servers] };
+    const path = join(this.folder, 'test-bus.json');
+    writeFileSync(path, JSON.stringify({ ...file, bus }));
+    return JSON.parse(succeeded(await this.machine.orrery('chaos', ...words, '--bus-file', path, '--json')));
+  }
+
   async applyExample(): Promise<void> {
     await this.kubectl('apply', '--validate=false', '-f', join(repository, 'k8s-manifests/examples/hello.yaml'));
   }

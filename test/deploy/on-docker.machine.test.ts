@@ -32,3 +32,14 @@ it('runs the example with each service in a container of its own, also after sto
   await host.docker('restart', '--time=0', host.containers.get('storage-1')?.getId() ?? 'storage-1');
   expect(await cluster.scaleExample(4)).toBe(4);
 });
+
+it('takes faults in its containers', async () => {
+  const chaos = (...words: string[]) => cluster.chaos(host.addressOf('nats-1'), ...words);
+  expect(await chaos('list')).toEqual({ faults: [], silent: [] });
+  const { verdict, rounds } = await chaos('run', 'api-errors');
+  expect([verdict, rounds[0].strikes > 0]).toEqual(['Passed', true]);
+  const scheduler = host.containers.get('scheduler-1')?.getId() ?? '';
+  await host.docker('update', '--restart=no', scheduler);
+  await chaos('inject', 'kill', 'service=scheduler');
+  expect(await host.docker('wait', scheduler)).toBe('137');
+});

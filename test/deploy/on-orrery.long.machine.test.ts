@@ -38,6 +38,11 @@ describe('in a namespace that allows only restricted pods', () => {
     await simulated.applyExample();
     expect(await simulated.scaleExample(3)).toBe(3);
     expect(await simulated.kubectl('exec', 'deployment/hello', '--', 'hostname')).toMatch(/^hello-/);
+
+    const nats = await outer('get', 'pods', '-l=app.kubernetes.io/name=nats', '-o=jsonpath={.items[0].status.podIP}');
+    const { strikes } = await simulated.chaos(nats, 'inject', 'kill', 'instance=storage-1');
+    expect([strikes, await simulated.scaleExample(4)]).toEqual([1, 4]);
+    expect(await outer('get', 'pod/storage-1', '-o=jsonpath={..lastState.terminated.exitCode}')).toBe('137');
   });
 
   it('the overlay single is a whole cluster', async () => {

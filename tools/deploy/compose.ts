@@ -50,6 +50,7 @@ function containerOf(component: Component, program: string, replica: string, cho
     ...rightsOf(onNode),
     restart: 'unless-stopped',
     ...(replica === 'apiserver-1' && { ports: [`127.0.0.1:${choices.server.port || 443}:${ports.api}`] }),
+    ...(replica === 'nats-1' && { ports: [`127.0.0.1::${ports.bus}`] }),
     ...(replica === 'dashboard-1' && { ports: [`127.0.0.1::${ports.dashboard}`] }),
   };
 }

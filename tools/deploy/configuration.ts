@@ -78,6 +78,24 @@ export function partsOf(choices: Choices, secrets: Secrets): Part[] {
   });
 }
 
+/** What `orrery chaos --bus-file` needs, for NATS forwarded to loopback. `folder` is absolute. */
+export function chaosFiles(folder: string, choices: Choices, secrets: Secrets): Record<string, string> {
+  const plans = plansOf(choices, secrets).filter(({ service }) =>
+    components.some(
+      ({ programs, containers }) =>
+        programs.includes(service) && (containers ?? choices.containers) === choices.containers,
+    ),
+  );
+  const instances = [...Map.groupBy(plans, ({ service }) => service)].map(([service, own]) => [
+    service,
+    own.map(({ instance }) => instance),
+  ]);
+  const own = { caFile: `${folder}/bus-ca.pem`, certFile: `${folder}/bus.pem`, keyFile: `${folder}/bus.pem` };
+  const bus = { servers: ['127.0.0.1:14222'], user: 'orrery', password: passwordOf('orrery', secrets), tls: own };
+  const file = { cluster, bus, instances: Object.fromEntries(instances) };
+  return { ...busFiles(secrets.broker.client, secrets), 'bus.json': `${JSON.stringify(file, undefined, 2)}\n` };
+}
+
 function plansOf(choices: Choices, { certificates }: Secrets): ServicePlan[] {
   const { containers } = choices;
   const isReal = containers === 'runc';

@@ -4,14 +4,14 @@
  */
 import { randomBytes } from 'node:crypto';
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { apiServerNames, ensureClusterCertificates, kubeconfig } from '@orrery/cluster';
 import { FileDisk, invariant } from '@orrery/runtime';
 import { chartFiles, chartValues } from './chart.ts';
 import { choicesOf, defaultFlags, type Flags, parseCommand, usage } from './choices.ts';
 import { brokerHostsOf, type Choices, replicasOf } from './components.ts';
 import { composeFile } from './compose.ts';
-import { apiServiceIp, partsOf, type Secrets } from './configuration.ts';
+import { apiServiceIp, chaosFiles, partsOf, type Secrets } from './configuration.ts';
 import { baseFiles, overlayFiles } from './kustomizations.ts';
 import { writeFiles } from './write-files.ts';
 import { yamlOf } from './yaml-of.ts';
@@ -63,7 +63,7 @@ async function certificatesIn(folder: string, choices: Choices): Promise<Omit<Se
     apiserver: [...new Set([...apiServerNames(), ...names])],
     hasMetricsServer: isReal,
     nodes: Object.fromEntries(replicasOf('node', choices).map((node) => [node, []])),
-    broker: brokerHostsOf(choices),
+    broker: [...brokerHostsOf(choices), '127.0.0.1'],
   });
   invariant(certificates.broker, 'a broker with a name has certificates');
   return { certificates, broker: certificates.broker };
@@ -78,6 +78,7 @@ function writeDeployment(folder: string, choices: Choices, secrets: Secrets): vo
   writeFiles(folder, {
     '.gitignore': '*\n',
     ...overlayFiles(parts, choices),
+    ...chaosFiles(resolve(folder), choices, secrets),
     'values.yaml': yamlOf(chartValues(parts, choices)),
     'compose.yaml': yamlOf(composeFile(parts, choices)),
   });
