@@ -12,7 +12,8 @@ import { PodRuntime } from './cri/pod-runtime.ts';
 import { type Equipment, startEquipment } from './devices/start-equipment.ts';
 import { PodEvents } from './events/pod-events.ts';
 import type { KubeletConfig } from './kubelet-config.ts';
-import type { Machine, MachineFacts } from './node/machine.ts';
+import { importedShapeOf } from './node/imported-shape.ts';
+import { type Machine, type MachineFacts, simulatedMachine } from './node/machine.ts';
 import { nodeAllocatable } from './node/node-allocatable.ts';
 import { initialNodeState } from './node/node-state.ts';
 import { nodeCapacity } from './node/node-status.ts';
@@ -63,8 +64,9 @@ export async function startNodeParts(base: NodeBase): Promise<NodeParts> {
   const { config, policy, host, startup, api, services, node, cri, runtimeVersion, machine, facts } = base;
   const { nodeName } = config;
   const events = new PodEvents(new ApiEventRecorder(api, host, { component: 'kubelet', hostName: config.nodeName }));
-  const capacity = nodeCapacity(facts, config.capacity, policy.maxPods);
-  const allocatable = nodeAllocatable(capacity, policy);
+  const imported = machine === simulatedMachine ? importedShapeOf(node.lister.list()[0]) : undefined;
+  const capacity = imported?.capacity ?? nodeCapacity(facts, config.capacity, policy.maxPods);
+  const allocatable = imported?.allocatable ?? nodeAllocatable(capacity, policy);
   const [driver, tree] = await Promise.all([cgroupDriverOf(cri, policy), machine.cgroups?.()]);
   const requests = new NodeRequests();
   const statuses = new StatusWriter(api, host.timers, host.logger);
@@ -91,6 +93,7 @@ export async function startNodeParts(base: NodeBase): Promise<NodeParts> {
   const volumes = new PodVolumes(
     { ...shared, nodeName, node, driver: config.volumes, signal: startup.signal },
     base.metrics,
+    imported !== undefined,
   );
   await startup.run(volumes);
   const durations = kubeletDurations(base.metrics, host.clock);
@@ -124,6 +127,7 @@ export async function startNodeParts(base: NodeBase): Promise<NodeParts> {
       requests,
       durations: durations.cgroups,
     }),
+    imported,
     capacity,
     machineHosts: facts.hosts,
     allocatable,

@@ -46,6 +46,7 @@ export * from './selectors/selector-error.ts';
 export * from './selectors/toleration.ts';
 export * from './simulation/simulated-pod-rule.ts';
 export * from './strategy/pod/pod-references.ts';
+export { requiredKeys } from './strategy/pod/required-keys.ts';
 export * from './strategy/pod/service-pod.ts';
 export { isExtendedResource } from './strategy/resource-amounts/resource-names.ts';
 export * from './volumes/claims-of-pod.ts';

@@ -1,3 +1,3 @@
 /** Reads manifests without loading any service, for `orrery types`. */
-export { readManifestPath } from './manifests/manifest-files.driver.ts';
+export { readDumpPath, readManifestPath } from './manifests/manifest-files.driver.ts';
 export { type ManifestDocument, ManifestError, manifestsIn, parseManifests } from './manifests/parse-manifests.ts';

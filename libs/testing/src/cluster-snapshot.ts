@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto';
+import { readDumpPath } from '@orrery/cluster/manifests';
 import { decodeSnapshot, encodeSnapshot, type Snapshot } from '@orrery/control';
+import { type ImportOptions, planImport } from '@orrery/control/import';
 import type { TestClusterOptions } from './test-cluster-options.ts';
 
 /** All objects of a cluster and its time, for `cluster.restore` and `startCluster({ from })`. It never changes. */
@@ -13,6 +15,11 @@ export class ClusterSnapshot {
   /** Reads `toBytes()`, or a file that `orrery snapshot save` wrote. Clusters from it have `addOns`, like `orrery up`. Throws `SnapshotError`. */
   static fromBytes(bytes: Uint8Array): ClusterSnapshot {
     return new ClusterSnapshot(decodeSnapshot(bytes, 'the data'), { addOns: true });
+  }
+
+  /** A simulated copy of the cluster in a file or directory that `orrery import` takes. Throws `ManifestError` and `ImportError`. */
+  static fromDump(path: string, options?: ImportOptions): ClusterSnapshot {
+    return new ClusterSnapshot(planImport(readDumpPath(path), options).snapshot, { simulatedBackends: 'healthy' });
   }
 
   toBytes(): Uint8Array {

@@ -1,4 +1,5 @@
 import { type Cidr, type Endpoint, type Node, offsetInCidr, type Pod, parseCidrs, podAddress } from '@orrery/api';
+import { importTimeOf } from '@orrery/api/simulation';
 import type { ObjectCache } from '../cache/object-cache.ts';
 
 /** How simulated nodes begin their `containerRuntimeVersion`. */
@@ -31,9 +32,10 @@ export class SimulatedAddresses {
     return this.podCidrs !== undefined;
   }
 
-  /** Whether the address in a pod's status is simulated. One outside of the range was written by hand, and is real. */
+  /** Whether the address in a pod's status is simulated. One outside of the range was written by hand, and is real, unless it was imported. */
   isOfPod(ip: string): boolean {
-    return this.podCidrs?.some((cidr) => offsetInCidr(cidr, ip) !== undefined) ?? false;
+    if (this.podCidrs === undefined) return false;
+    return this.podCidrs.some((cidr) => offsetInCidr(cidr, ip) !== undefined) || this.isImported;
   }
 
   /**
@@ -42,7 +44,7 @@ export class SimulatedAddresses {
    */
   isOfEndpoint(ip: string, targetRef: Endpoint['targetRef']): boolean {
     if (this.podCidrs === undefined) return false;
-    if (ip === this.advertiseAddress) return true;
+    if (ip === this.advertiseAddress || this.isImported) return true;
     return this.isOfPod(ip) && (targetRef?.kind === 'Pod' || this.hasPod(ip));
   }
 
@@ -55,6 +57,12 @@ export class SimulatedAddresses {
     const listens = Boolean(daemonEndpoints?.kubeletEndpoint?.Port);
     const isSimulated = nodeInfo?.containerRuntimeVersion?.startsWith(simulatedRuntime) ?? false;
     return ip === this.advertiseAddress || (isSimulated && !listens);
+  }
+
+  /** The addresses in such a cluster are those of the original, which must get no requests. */
+  private get isImported(): boolean {
+    const nodes = this.cache.resource('', 'nodes').range('');
+    return nodes.some(({ object }) => importTimeOf(object as Node) !== undefined);
   }
 
   private hasPod(ip: string): boolean {

@@ -1,8 +1,8 @@
-import { type ObjectKey, Pod, Secret } from '@orrery/api/objects';
+import { type ObjectKey, Pod, requiredKeys, Secret } from '@orrery/api/objects';
 import { type EventRecorder, type Informers, isTerminating, type Lister } from '@orrery/client';
 import { done, type Outcome, type ReconcileContext, Reconciler, requeueAfter, watch } from '@orrery/controller';
 import { type Clock, type Milliseconds, parseTime } from '@orrery/runtime';
-import { completedPlaceholder, newPlaceholder, requiredSecrets } from './plan-placeholder.ts';
+import { completedPlaceholder, newPlaceholder } from './plan-placeholder.ts';
 import { SecretCreators } from './secret-creators.ts';
 
 /** Age of a pod before which it gets no placeholder: a client that applies several objects may be about to create the real Secret. */
@@ -39,7 +39,7 @@ export class SimulatedSecretReconciler {
 
     const age = this.clock.now() - (parseTime(pod.metadata.creationTimestamp ?? '') ?? 0);
     let isWaiting = false;
-    for (const [name, keys] of requiredSecrets(pod)) {
+    for (const [name, keys] of requiredKeys(pod.spec, 'secret')) {
       if (context.signal.aborted) return done();
       const secret = this.secrets.get({ namespace: key.namespace, name });
       const completed = secret && completedPlaceholder(secret, keys);

@@ -17,6 +17,7 @@ export interface NodeRegistrationOptions {
   readonly taints: readonly Taint[];
   readonly labels: Readonly<Record<string, string>>;
   readonly facts: MachineFacts;
+  readonly nodeInfo?: NodeStatus['nodeInfo'];
   readonly capacity: Readonly<Record<string, string>>;
   readonly allocatable: Readonly<Record<string, string>>;
   readonly runtimeVersion: string;

@@ -12,6 +12,8 @@ export interface NodeStatusInput {
   readonly nodeIpv6?: string | undefined;
   readonly state: NodeState;
   readonly facts: MachineFacts;
+  /** Reported instead of what `facts` say. */
+  readonly nodeInfo?: NodeStatus['nodeInfo'];
   readonly capacity: Readonly<Record<string, string>>;
   readonly allocatable: Readonly<Record<string, string>>;
   readonly runtimeVersion: string;
@@ -70,7 +72,7 @@ export function nodeStatus(input: NodeStatusInput): NodeStatus {
       runtimeHandlers: runtime.runtimeHandlers.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
     }),
     ...(runtime?.features && { features: { supplementalGroupsPolicy: runtime.features.supplementalGroupsPolicy } }),
-    nodeInfo: {
+    nodeInfo: input.nodeInfo ?? {
       machineID: facts.machineId,
       systemUUID: facts.systemUuid,
       bootID: facts.bootId,

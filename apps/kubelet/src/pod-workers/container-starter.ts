@@ -115,6 +115,8 @@ export class ContainerStarter {
       const nothing = { environment: new Map(), mounts: [], devices: [] };
       config = containerConfig({ pod, container, restartCount, imageRef, memoryCapacity, ...nothing });
     }
+    // Replayed without its image's files, the script of an imported container might fail.
+    if (run.startedAt < (this.context.imported?.importedAt ?? 0)) config = { ...config, command: [], args: [] };
     config.annotations[resumeKey] = JSON.stringify(run);
     const request = { podSandboxId: sandbox.id, config, sandboxConfig: sandboxConfig(pod, 0, this.context.sandbox) };
     const { containerId } = yield* awaited(cri.createContainer(request));

@@ -11,6 +11,7 @@ import type { ObjectSource } from '../environment/object-source.ts';
 import type { PodEvents } from '../events/pod-events.ts';
 import type { NodeHardware } from '../hardware/node-hardware.ts';
 import type { ImagePuller } from '../images/image-puller.ts';
+import type { ImportedShape } from '../node/imported-shape.ts';
 import type { NodeState } from '../node/node-state.ts';
 import type { ProbeNetwork } from '../probes/probe-network.ts';
 import type { KubeletDurations } from '../stats/kubelet-durations.ts';
@@ -55,6 +56,7 @@ export interface NodeContext {
   readonly claimedDevices: ClaimedDevices;
   readonly nodeIp: string;
   readonly nodeIpv6: string | undefined;
+  readonly imported: ImportedShape | undefined;
   readonly machineHosts: string;
   readonly capacity: Readonly<Record<string, string>>;
   readonly allocatable: Readonly<Record<string, string>>;

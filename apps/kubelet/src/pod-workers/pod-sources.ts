@@ -105,7 +105,9 @@ export class PodSources {
   private async deleteStaleMirrors(): Promise<void> {
     for (const pod of this.pods.lister.list()) {
       const uid = mirroredUid(pod);
-      if (uid !== undefined && !isServicePod(pod) && (isTerminating(pod) || !this.running.has(uid)))
+      // An imported node has no manifests for its static pods, which still take their room.
+      const isBacked = this.running.has(uid ?? '') || this.context.imported !== undefined;
+      if (uid !== undefined && !isServicePod(pod) && (isTerminating(pod) || !isBacked))
         await deleteFromApi(this.context.api, pod);
     }
   }

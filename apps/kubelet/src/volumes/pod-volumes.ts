@@ -14,6 +14,7 @@ import { localPlugin } from './sources/local.ts';
 import { nfsPlugin } from './sources/nfs.ts';
 import { projectedPlugin } from './sources/projected.ts';
 import { secretPlugin } from './sources/secret.ts';
+import { standInPlugin } from './sources/stand-in.ts';
 import { StorageOperations } from './storage-operations.ts';
 import type { PodContext, ReadyVolumes, VolumePlugin, VolumeTools } from './volume-plugin.ts';
 import { type VolumeCount, type VolumeStats, VolumesOfPod } from './volumes-of-pod.ts';
@@ -39,7 +40,7 @@ export class PodVolumes {
   private readonly plugins: readonly VolumePlugin[];
   private readonly operations: StorageOperations;
 
-  constructor(node: Omit<VolumeTools, 'tokens'>, metrics: MetricsRegistry) {
+  constructor(node: Omit<VolumeTools, 'tokens'>, metrics: MetricsRegistry, isImported = false) {
     const { api, host } = node;
     this.operations = new StorageOperations(metrics, host.clock);
     const signal = host.death ? AbortSignal.any([node.signal, host.death]) : node.signal;
@@ -47,7 +48,10 @@ export class PodVolumes {
     this.csi = new CsiPlugin(this.tools, () => {
       for (const pod of this.pods.values()) pod.wake?.();
     });
-    this.plugins = [...sources.map((plugin) => plugin(this.tools)), this.csi];
+    this.plugins = [
+      ...(isImported ? [standInPlugin, ...sources] : sources).map((plugin) => plugin(this.tools)),
+      this.csi,
+    ];
   }
 
   /** Takes the plugins of the type `CSIPlugin`. */

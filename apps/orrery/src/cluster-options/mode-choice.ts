@@ -67,6 +67,7 @@ function needsRealNetwork({ nodeIps, cni }: ModeOptions): boolean {
 }
 
 function reasonsToSimulate(nodes: number, last: LastStart | undefined): string[] {
+  if (last?.imported) return ['the cluster was imported'];
   const remedy = '--containers runc makes them real';
   if (nodes > realNodesByDefaultMax) return [`there are more than ${realNodesByDefaultMax} nodes; ${remedy}`];
   // The pods of such a folder may name images that do not exist, or commands that nobody meant to run.

@@ -31,6 +31,8 @@ export interface UpOptions {
   /** Where logs are shipped. */
   readonly logs?: LogOptions;
   readonly nodes: number;
+  /** Set by the launcher, for a cluster from `orrery import`. */
+  readonly imported?: boolean;
   readonly storageReplicas: number;
   /** `etcd://…`: an etcd cluster keeps the objects, and no storage service runs. Default: our own storage. */
   readonly storage?: string;

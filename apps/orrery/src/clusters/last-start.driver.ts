@@ -6,6 +6,7 @@ import { nodeNames } from '@orrery/cluster/basics';
 export interface LastStart {
   readonly containers: 'runc' | 'simulated';
   readonly nodes: number;
+  readonly imported?: boolean;
   readonly topology?: 'ha';
   readonly storageReplicas?: number;
   readonly dualStack?: boolean;

@@ -1,5 +1,5 @@
 import { type Command, command } from '../command-line/command.ts';
-import { forkFlags, saveFlags, settleFlags } from './control-flags.ts';
+import { forkFlags, importFlags, saveFlags, settleFlags } from './control-flags.ts';
 
 const requests = () => import('./control-requests.ts');
 
@@ -59,5 +59,16 @@ export const controlCommands: readonly Command[] = [
     examples: ['orrery fork what-if', 'orrery fork before --name dev --at 10m'],
     flags: forkFlags,
     run: async (call) => (await import('./fork-command.driver.ts')).fork(call),
+  }),
+  command({
+    name: 'import',
+    operands: ['CLUSTER', '[FILE...]'],
+    summary: 'start a simulated copy of any cluster, from a dump or a kubeconfig',
+    examples: [
+      'orrery import staging --kubeconfig ~/.kube/config',
+      'kubectl get nodes,all -A -o json | orrery import staging -',
+    ],
+    flags: importFlags,
+    run: async (call) => (await import('./import-command.ts')).importCluster(call),
   }),
 ];

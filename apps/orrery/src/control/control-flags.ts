@@ -11,3 +11,11 @@ export const forkFlags = {
   at: { value: 'WHEN', about: 'copy a past state: a revision, a duration ago or a time (default: now)' },
   snapshot: { value: 'NAME', about: 'copy a saved snapshot' },
 } satisfies Flags;
+
+export const importFlags = {
+  kubeconfig: { value: 'FILE', about: 'read a running cluster instead of files; nothing is written to it' },
+  context: { value: 'NAME', about: 'the context in --kubeconfig (default: the current one)' },
+  partial: { about: 'skip unknown and invalid objects, drop references to missing owners, add missing nodes' },
+  'keep-secrets': { about: 'import the values of Secrets' },
+  'keep-webhooks': { about: 'import webhooks and APIServices; those with a URL are called' },
+} satisfies Flags;

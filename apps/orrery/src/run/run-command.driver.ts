@@ -17,7 +17,6 @@ import {
   nameServersOf,
   networkOf,
   nodeAddress,
-  nodeNames,
   ProcessRecords,
   planCluster,
   Readiness,
@@ -55,6 +54,7 @@ import { ServicePods } from '../service-pods/service-pods.ts';
 import { writeNewFile } from '../storage/backup-file.driver.ts';
 import { apiChoices } from './api-choices.driver.ts';
 import { etcdChoice } from './etcd-choice.driver.ts';
+import { withNodes } from './imported-cluster.ts';
 import { kubeletChoice } from './kubelet-choice.ts';
 import { LauncherControl } from './launcher-control.ts';
 import { logChoice } from './log-choice.ts';
@@ -81,7 +81,7 @@ const bufferPoolBytes = 64 * 1024;
  */
 export async function runCluster(
   root: string,
-  { takesOver = false, ...options }: RunOptions & { readonly takesOver?: boolean },
+  { takesOver = false, ...asked }: RunOptions & { readonly takesOver?: boolean },
   helper?: HelperProcesses,
   adapt = (plans: ServicePlan[]) => plans,
 ): Promise<void> {
@@ -89,7 +89,7 @@ export async function runCluster(
     explainingDenial(root),
   );
   const { layout, host, childProcesses: processes } = parts;
-  const nodes = nodeNames(options.nodes);
+  const { options, nodes } = await withNodes(disk, asked);
   const network = networkOf({ ...options, nodes }, layout);
   if (options.nodeIps) checkNodeAddresses(options.nodeIps, network);
   if (options.containers === 'runc') await checkProxyMode(options.proxyMode, processes);
@@ -127,9 +127,10 @@ export async function runCluster(
     nodes: completeNodes({ ...options, nodes }),
     startedAt: control.time?.now() ?? startedAt,
   });
-  const servicePods = readStartNote(root).ephemeral
-    ? undefined
-    : new ServicePods(launcher, host, { plans, processes: options.processes });
+  const servicePods =
+    readStartNote(root).ephemeral || options.imported
+      ? undefined
+      : new ServicePods(launcher, host, { plans, processes: options.processes });
   const afterStart = async (): Promise<void> => {
     if (!network.spansMachines) return;
     const { admitMachines } = await import('../node-bootstrap/admit-machines.ts');

@@ -1,9 +1,12 @@
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { isRecord } from '@orrery/api/objects';
+import { parseDump } from './cluster-dump.ts';
 import { type ManifestDocument, ManifestError, parseDocuments, parseManifests } from './parse-manifests.ts';
 
 const fileBytesMax = 64 * 1024 * 1024;
+/** Just below the longest string of V8. */
+const dumpBytesMax = 500 * 1024 * 1024;
 const manifestName = /\.(ya?ml|json)$/i;
 const kustomizationNames = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
 /** Fields of a kustomization that change no object. */
@@ -15,6 +18,20 @@ const plainKustomizationFields = ['apiVersion', 'kind', 'metadata', 'resources',
  */
 export function readManifestPath(path: string): ManifestDocument[] {
   return readPath(path, []);
+}
+
+/** The objects of a dump: a file, `-` for standard input, or the directory of `kubectl cluster-info dump`. Throws `ManifestError`. */
+export function readDumpPath(path: string): ManifestDocument[] {
+  if (path === '-')
+    return parseDump(
+      attempt(path, () => readFileSync(0)),
+      'standard input',
+    );
+  if (!isDirectory(path)) return parseDump(readFile(path, dumpBytesMax), path);
+  return attempt(path, () => readdirSync(path, { recursive: true, encoding: 'utf8' }))
+    .filter((name) => manifestName.test(name) && !isDirectory(join(path, name)))
+    .sort()
+    .flatMap((name) => readDumpPath(join(path, name)));
 }
 
 /** `ancestors`: real paths of the directories that have led here. */
@@ -74,9 +91,9 @@ function isDirectory(path: string): boolean {
   return attempt(path, () => statSync(path)).isDirectory();
 }
 
-function readFile(path: string): Uint8Array {
-  if (attempt(path, () => statSync(path)).size > fileBytesMax)
-    throw new ManifestError(path, `the file is larger than ${fileBytesMax / 2 ** 20} MiB`);
+function readFile(path: string, bytesMax = fileBytesMax): Uint8Array {
+  if (attempt(path, () => statSync(path)).size > bytesMax)
+    throw new ManifestError(path, `the file is larger than ${bytesMax / 2 ** 20} MiB`);
   return attempt(path, () => readFileSync(path));
 }
 

@@ -1,0 +1,38 @@
+import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
+import { UsageError } from '@orrery/cluster/basics';
+import { readDumpPath } from '@orrery/cluster/manifests';
+import { listCluster, planImport } from '@orrery/control/import';
+import { SystemTimers } from '@orrery/runtime';
+import { recorderOptions } from '../cluster-options/history-options.ts';
+import type { Call } from '../command-line/command.ts';
+import type { importFlags } from './control-flags.ts';
+import { newNamedCluster, startCopy } from './start-copy.driver.ts';
+
+/** Starts a named cluster with the objects of a dump or of a running cluster, and reports how it differs. */
+export async function importCluster({ values, operands, terminal }: Call<typeof importFlags>): Promise<void> {
+  const [name, ...files] = operands;
+  const { kubeconfig, context, partial, 'keep-secrets': keepSecrets, 'keep-webhooks': keepWebhooks } = values;
+  if ((kubeconfig === undefined) === (files.length === 0))
+    throw new UsageError('give either files or --kubeconfig after the name of the new cluster');
+  if (context !== undefined && kubeconfig === undefined) throw new UsageError('--context needs --kubeconfig');
+  const target = newNamedCluster(name);
+  const { sources, skipped } =
+    kubeconfig === undefined
+      ? { sources: files.flatMap(readDumpPath), skipped: [] }
+      : await readCluster(kubeconfig, context);
+  if (skipped.length > 0) terminal.warn(`not read, because forbidden or not served by a CRD: ${skipped.join(', ')}`);
+  const { snapshot, report } = planImport(sources, { partial, keepSecrets, keepWebhooks });
+  const options = { imported: true, addOns: true, recorder: recorderOptions(undefined, undefined) };
+  const { value, lines } = await startCopy(target, snapshot, options, terminal);
+  terminal.result(
+    { ...value, report: { ...report, skipped } },
+    `imported ${report.nodes} nodes and ${report.pods} pods`,
+    ...Object.entries(report.changes).map(([change, count]) => `  ${change}: ${count}`),
+    ...lines,
+  );
+}
+
+async function readCluster(kubeconfig: string, context: string | undefined) {
+  const api = new HttpApiClient(readKubeconfigFile(kubeconfig, context), new SystemTimers());
+  return listCluster(api).finally(() => api.close());
+}

@@ -1,0 +1,37 @@
+import type { CustomResourceDefinition, Secret } from '@orrery/api/objects';
+import { type ImportedObjects, type Notes, objectsOf } from './imported-object.ts';
+
+/** Validation wants JSON under these keys. */
+const jsonKeys = ['.dockerconfigjson', '.dockercfg'];
+const emptyJson = Buffer.from('{}').toString('base64');
+const callers = /^\/registry\/(admissionregistration\.k8s\.io\/\w+webhookconfigurations|apiregistration\.k8s\.io)\//;
+
+/** Keeps the keys. Annotations go if they repeat a value, as those of `kubectl apply` and similar tools do. */
+export function blankSecrets(objects: ImportedObjects, notes: Notes): void {
+  for (const secret of objectsOf<Secret>(objects, 'core/secrets')) {
+    const { data = {}, metadata } = secret;
+    const values = Object.values(data).flatMap((value) => [value, Buffer.from(value ?? '', 'base64').toString()]);
+    const isHarmless = ([name, text]: [string, string]): boolean =>
+      name.startsWith('kubernetes.io/service-account.') ||
+      !(/"(data|stringData)":/.test(text) || values.some((value) => value && text.includes(value)));
+    metadata.annotations &&= Object.fromEntries(Object.entries(metadata.annotations).filter(isHarmless));
+    secret.data &&= Object.fromEntries(Object.keys(data).map((key) => [key, jsonKeys.includes(key) ? emptyJson : '']));
+    delete secret.stringData;
+    notes.add('Secrets with blank values');
+  }
+}
+
+/** Removes whatever would make the API server call another server. */
+export function disableWebhooks(objects: ImportedObjects, notes: Notes): void {
+  for (const [key, { kind }] of objects) {
+    if (callers.test(key) && objects.delete(key)) notes.add(`${kind}s disabled (left out)`);
+  }
+  for (const { spec } of objectsOf<CustomResourceDefinition>(
+    objects,
+    'apiextensions.k8s.io/customresourcedefinitions',
+  )) {
+    if (spec.conversion?.strategy !== 'Webhook') continue;
+    spec.conversion = { strategy: 'None' };
+    notes.add('conversion webhooks disabled');
+  }
+}

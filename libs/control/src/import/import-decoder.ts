@@ -1,0 +1,83 @@
+import {
+  type ApiObject,
+  applyDefaults,
+  type CustomResourceDefinition,
+  checkShape,
+  convertVersion,
+  copyJson,
+  fieldErrorText,
+  parseApiVersion,
+  type ResourceInfo,
+  ResourceTable,
+  storageKeyOf,
+  strategyOf,
+  validateMeta,
+} from '@orrery/api';
+import { ImportError, type Notes, type SourceObject } from './imported-object.ts';
+
+/** Kubelets use uids as directory names. */
+const uidPattern = /^[\w-]{1,128}$/;
+
+/** Checks objects as the API server would on an update, and gives them their stored form. */
+export class ImportDecoder {
+  private readonly table = ResourceTable.builtIn();
+  /** By group and kind. */
+  private readonly definitions = new Map<string, CustomResourceDefinition['spec']>();
+
+  constructor(private readonly notes: Notes) {}
+
+  /** A CRD must come before its objects. Changes nothing in `source`. Throws `ImportError`. */
+  decode({ apiVersion, kind, ...rest }: SourceObject['object']): { key: string; object: ApiObject } {
+    const { group = '', version = '' } = parseApiVersion(apiVersion) ?? {};
+    const source = { apiVersion, kind, ...rest } as ApiObject;
+    const info = this.table.byKind(group, version, kind);
+    if (info === undefined) return this.decodeCustom(source, group, version);
+    const object = this.decodeBuiltIn(source, info);
+    if (info.resource === 'customresourcedefinitions') {
+      const { spec } = object as CustomResourceDefinition;
+      this.definitions.set(`${spec.group}/${spec.names.kind}`, spec);
+    }
+    return { key: keyOf(info.storage, object), object };
+  }
+
+  private decodeBuiltIn(source: ApiObject, info: ResourceInfo): ApiObject {
+    const stored = this.table.mustFind(info.storage);
+    const object = convertVersion(this.shaped(info.typeName, source) as ApiObject, info, stored);
+    checkIdentity(object);
+    applyDefaults(stored, object);
+    object.metadata.resourceVersion ||= '1';
+    const [problem] = strategyOf(stored).validateUpdate(object, object);
+    if (problem) throw new ImportError(problem.field.startsWith('data') ? 'invalid data' : fieldErrorText(problem));
+    return object;
+  }
+
+  private decodeCustom(source: ApiObject, group: string, version: string): { key: string; object: ApiObject } {
+    const definition = this.definitions.get(`${group}/${source.kind}`);
+    if (!definition?.versions.some(({ name }) => name === version))
+      throw new ImportError(`unknown kind in ${source.apiVersion}: it is not built in, and the input has no such CRD`);
+    const metadata = this.shaped('apimachinery.pkg.apis.meta.v1.ObjectMeta', source.metadata ?? {});
+    const object = { ...source, metadata } as ApiObject;
+    checkIdentity(object);
+    const nameErrors = (name: string) => (/^\.\.?$|[/%]/.test(name) ? ['must be a valid path segment'] : []);
+    const [problem] = validateMeta(object.metadata, definition.scope === 'Namespaced', nameErrors);
+    if (problem) throw new ImportError(fieldErrorText(problem));
+    return { key: keyOf({ group, resource: definition.names.plural }, object), object };
+  }
+
+  private shaped(typeName: string, value: unknown): unknown {
+    const { pruned, unknownFields, typeErrors } = checkShape(typeName, copyJson(value));
+    if (typeErrors[0] !== undefined) throw new ImportError(typeErrors[0]);
+    if (unknownFields.length > 0) this.notes.add('objects with unknown fields dropped');
+    return pruned;
+  }
+}
+
+function checkIdentity({ metadata }: ApiObject): void {
+  if (!metadata?.uid)
+    throw new ImportError('no uid: import takes the output of kubectl get; use kubectl apply for manifests');
+  if (!uidPattern.test(metadata.uid)) throw new ImportError('metadata.uid has characters that no uid has');
+}
+
+function keyOf(type: { readonly group: string; readonly resource: string }, { metadata }: ApiObject): string {
+  return storageKeyOf({ ...type, namespace: metadata.namespace ?? '', name: metadata.name });
+}
