@@ -1,5 +1,6 @@
 export { ManifestError } from '@orrery/cluster';
 export { SnapshotError } from '@orrery/control';
+export { ImportError, type ImportOptions } from '@orrery/control/import';
 export {
   type Cause,
   type Diff,
@@ -19,6 +20,8 @@ export * from './etcd-cluster.driver.ts';
 export { FaultyProcess, type FaultyProcessOptions } from './faults/faulty-process.ts';
 export * from './faulty-link.driver.ts';
 export * from './free-port.driver.ts';
+export type { ClusterFetch } from './other-clients/cluster-fetch.ts';
+export type { FakeTimers } from './other-clients/fake-timers.driver.ts';
 export * from './raw-api.ts';
 export type { SimulationRule } from './simulate.ts';
 export { startCluster, testStorage } from './start-cluster.ts';

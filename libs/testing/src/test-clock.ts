@@ -1,9 +1,15 @@
 import type { ClusterControl } from '@orrery/control';
-import type { Milliseconds } from '@orrery/runtime';
+import type { Milliseconds, VirtualTime } from '@orrery/runtime';
+import { driveFakeTimers, type FakeTimers } from './other-clients/fake-timers.driver.ts';
 
 /** A test cluster's clock, in virtual or real time, with the operations of `orrery time`. */
 export class TestClock {
-  constructor(private readonly control: ClusterControl) {}
+  private endDriving: (() => void) | undefined;
+
+  constructor(
+    private readonly control: ClusterControl,
+    private readonly virtualTime?: VirtualTime,
+  ) {}
 
   /** Milliseconds since the Unix epoch. */
   now(): Milliseconds {
@@ -22,5 +28,18 @@ export class TestClock {
   /** Rejects in virtual time. */
   resume(): Promise<void> {
     return this.control.setPaused(false);
+  }
+
+  /** Fakes `setTimeout`, `setInterval` and `Date` with `jest`, `vi` or `mock.timers`, and has them follow the cluster's virtual time until it closes. */
+  drive(timers: FakeTimers): void {
+    if (!this.virtualTime) throw new Error('fake timers follow only virtual time; leave out time: "real"');
+    this.release();
+    this.endDriving = driveFakeTimers(this.virtualTime, timers);
+  }
+
+  /** Gives the test its real timers back. */
+  release(): void {
+    this.endDriving?.();
+    this.endDriving = undefined;
   }
 }

@@ -46,6 +46,7 @@ import type { EtcdCluster } from './etcd-cluster.driver.ts';
 import { etcdUnit, keepEtcdData } from './etcd-disk.ts';
 import { attachRecording } from './failure-recordings.driver.ts';
 import { mortalBus } from './mortal-bus.ts';
+import { type ClusterFetch, clusterFetch } from './other-clients/cluster-fetch.ts';
 import { RawApi } from './raw-api.ts';
 import { RegistryHistory } from './registry-history.ts';
 import { Simulation, type SimulationRule } from './simulate.ts';
@@ -93,6 +94,8 @@ export class TestCluster {
   readonly api: ApiWatcher;
   /** The API's requests and answers as they are, statuses included. */
   readonly raw: RawApi;
+  /** For other client libraries, in virtual time. */
+  readonly fetch: ClusterFetch;
   /** YAML for kubectl; set with the option `https`. */
   readonly kubeconfig: string | undefined;
   /** Where the API listens on loopback; set with the option `https`. */
@@ -147,6 +150,7 @@ export class TestCluster {
     this.admin = this.adminOn(this.bus, this.host);
     this.api = this.admin;
     this.raw = new RawApi(this.bus, this.subjects, (work) => this.settle(work));
+    this.fetch = clusterFetch(this.bus, this.subjects, this.host.timers);
     this.informers = createInformers({ api: this.api, bus: this.bus, subjects: this.subjects, host: this.host });
     this.past = new RegistryHistory(this.bus, this.subjects);
     this.recorded = new TestPast({
@@ -190,7 +194,7 @@ export class TestCluster {
       chaos: () => this.chaos.connection(),
     };
     this.control = testControl(controlled, this.ownTime, this.waits);
-    this.clock = new TestClock(this.control);
+    this.clock = new TestClock(this.control, parts.time);
   }
 
   /** The cluster's clock; throws in a cluster that runs in real time. */
@@ -366,6 +370,7 @@ export class TestCluster {
 
   /** Ends everything. Nothing of the cluster is left, not even a timer. */
   async close(): Promise<void> {
+    this.clock.release();
     const abandoned = await this.waits.stop();
     await this.attachRecording(abandoned.at(-1));
     await this.keeper.close(abandoned, () => this.stopAll());

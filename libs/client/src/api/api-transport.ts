@@ -30,6 +30,8 @@ export interface ApiTransportResponse {
 export interface ApiTransportStream {
   readonly status: number;
   readonly warnings?: readonly string[];
+  /** Only over the bus. */
+  readonly contentType?: string;
   readonly body: AsyncIterable<Uint8Array>;
 }
 

@@ -73,7 +73,7 @@ export class BusApiTransport implements ApiTransport {
     );
     const first = await chunks.next();
     if (first.done === true) throw new ApiUnreachableError(request.path, 'unknown');
-    return { status: first.value.status, body: bodyOf(first.value, chunks) };
+    return { status: first.value.status, contentType: first.value.contentType, body: bodyOf(first.value, chunks) };
   }
 
   private *whole(request: ApiTransportRequest): Task<ApiTransportResponse> {

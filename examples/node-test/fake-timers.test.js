@@ -1,0 +1,17 @@
+import assert from 'node:assert/strict';
+import { mock, test } from 'node:test';
+import { ConfigMap } from 'orrery/api';
+import { startCluster } from 'orrery/testing';
+
+test('timers and Date follow the cluster', async () => {
+  const cluster = await startCluster({ services: ['storage', 'apiserver'], startTime: '2030-01-01T00:00:00Z' });
+  cluster.clock.drive(mock.timers);
+  const body = () => JSON.stringify({ metadata: { name: 'late' }, data: { hour: String(new Date().getUTCHours()) } });
+  const headers = { 'content-type': 'application/json' };
+  const create = () => cluster.fetch('/api/v1/namespaces/default/configmaps', { method: 'POST', headers, body: body() });
+  setTimeout(create, 3_600_000);
+
+  const created = await cluster.waitFor(ConfigMap, { name: 'late' }, Boolean, { timeout: '61m' });
+  await cluster.close();
+  assert.deepEqual(created.data, { hour: '1' });
+});
