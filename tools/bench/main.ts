@@ -3,6 +3,7 @@
  *
  *   npm run bench [--] [--profile] [name …]        all without a name; `api` stands for all whose names begin with `api-`
  */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { cpus, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,6 +15,7 @@ import { apiWatches } from './api-watches.bench.ts';
 import { stopAllPrograms } from './cluster/child-process.ts';
 import { stopAllClusters } from './cluster/orrery-cluster.ts';
 import { coldStart } from './cold-start.bench.ts';
+import { controlBenchmarks } from './control.bench.ts';
 import { dashboard } from './dashboard.bench.ts';
 import { historyCost, historyLookups } from './history.bench.ts';
 import { idleMemory } from './idle-memory.bench.ts';
@@ -46,6 +48,7 @@ const benchmarks: readonly Benchmark[] = [
   podMemory,
   largestCluster,
   virtualTime,
+  ...controlBenchmarks,
   realPods,
   nodeLatency,
   nodeFull,

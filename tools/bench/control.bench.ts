@@ -1,0 +1,90 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Deployment, Pod } from '@orrery/api/objects';
+import { ClusterSnapshot, startCluster } from '@orrery/testing';
+import { asList, foreignDeployments } from '../../test/support/foreign-dump.ts';
+import { exampleDeployment } from './cluster/example-objects.ts';
+import type { Benchmark, Figure, Target } from './report/figure.ts';
+import { standingTargets } from './report/standing-targets.ts';
+
+async function timed<T>(work: () => Promise<T>): Promise<[milliseconds: number, result: T]> {
+  const begun = performance.now();
+  const result = await work();
+  return [performance.now() - begun, result];
+}
+
+/** The restore undoes a rollout of ten more pods. The medians of three. */
+async function snapshotFigures(nodes: number, pods: number, target: Target): Promise<Figure[]> {
+  const cluster = await startCluster({ nodes });
+  const rollOut = async (name: string, replicas: number) => {
+    await cluster.api.create(Deployment, exampleDeployment(name, replicas));
+    await cluster.waitFor(Deployment, { name }, (deployment) => deployment?.status.readyReplicas === replicas);
+  };
+  await rollOut('web', pods);
+  const from = await cluster.snapshot();
+  const times = { restore: [] as number[], fork: [] as number[] };
+  for (let round = 0; round < 3; round++) {
+    await rollOut('more', 10);
+    times.restore.push((await timed(() => cluster.restore(from)))[0]);
+    const [milliseconds, fork] = await timed(() => startCluster({ from }));
+    times.fork.push(milliseconds);
+    await fork.close();
+  }
+  await cluster.close();
+  return Object.entries(times).map(([what, all]) => {
+    return {
+      name: `${what} with ${pods} pods on ${nodes} nodes`,
+      value: all.sort((a, b) => a - b)[1],
+      unit: 'ms',
+      target,
+    };
+  });
+}
+
+const snapshots: Benchmark = {
+  name: 'control-snapshots',
+  about: 'restore and fork of a test cluster',
+  run: async () => [
+    ...(await snapshotFigures(3, 100, standingTargets.forkSmallMs)),
+    ...(await snapshotFigures(50, 5_000, standingTargets.forkLargeMs)),
+  ],
+};
+
+const day: Benchmark = {
+  name: 'control-day',
+  about: "an advance by 24 hours of a cluster in real time with one idle node, as with orrery up's defaults",
+  async run() {
+    const cluster = await startCluster({ time: 'real' });
+    const [milliseconds] = await timed(() => cluster.clock.advance('24h'));
+    await cluster.close();
+    return [
+      { name: 'a day of cluster time', value: milliseconds / 1000, unit: 's', target: standingTargets.daySeconds },
+    ];
+  },
+};
+
+const importing: Benchmark = {
+  name: 'control-import',
+  about: 'from a JSON dump of 500 nodes and 15,000 pods until every kubelet has reported its pods',
+  async run({ folder }) {
+    const objects = foreignDeployments(500, 150, 100);
+    const file = join(folder, 'dump.json');
+    writeFileSync(file, asList(objects));
+    const [readMs, from] = await timed(async () => ClusterSnapshot.fromDump(file));
+    const [startMs, cluster] = await timed(async () => {
+      const started = await startCluster({ from });
+      await started.settle();
+      return started;
+    });
+    await cluster.time.advance('1m');
+    const before = new Set(objects.map(({ metadata }) => metadata.uid));
+    const { items } = await cluster.api.list(Pod);
+    const kept = items.filter(({ metadata, status }) => before.has(metadata.uid) && status.hostIP !== undefined).length;
+    await cluster.close();
+    const note = `reading ${(readMs / 1000).toFixed(1)} s; ${kept} of ${items.length} pods run where they were`;
+    const value = kept === 15_000 && items.length === kept ? (readMs + startMs) / 1000 : undefined;
+    return [{ name: 'import', value, unit: 's', target: standingTargets.importSeconds, note }];
+  },
+};
+
+export const controlBenchmarks = [snapshots, day, importing];
