@@ -8,10 +8,11 @@ test('timers and Date follow the cluster', async () => {
   cluster.clock.drive(mock.timers);
   const body = () => JSON.stringify({ metadata: { name: 'late' }, data: { hour: String(new Date().getUTCHours()) } });
   const headers = { 'content-type': 'application/json' };
-  const create = () => cluster.fetch('/api/v1/namespaces/default/configmaps', { method: 'POST', headers, body: body() });
+  const create = () =>
+    cluster.fetch('/api/v1/namespaces/default/configmaps', { method: 'POST', headers, body: body() });
   setTimeout(create, 3_600_000);
 
-  const created = await cluster.waitFor(ConfigMap, { name: 'late' }, Boolean, { timeout: '61m' });
+  const created = await cluster.waitFor(ConfigMap, { namespace: 'default', name: 'late' }, Boolean, { timeout: '61m' });
   await cluster.close();
   assert.deepEqual(created.data, { hour: '1' });
 });

@@ -33,6 +33,11 @@ describe('orrery envtest --preset bare', () => {
   });
   afterEach(() => user.leave());
 
+  it('starts its clock at --orrery-start-time', async () => {
+    await plane.start('--orrery-start-time=2033-01-01T00:00:00Z');
+    expect(await kubectl('create configmap a --output=jsonpath={.metadata.creationTimestamp}')).toMatch(/^2033-01-01/);
+  });
+
   it('runs only the API server, with the admission plugins and authorizers of its flags', async () => {
     await plane.start();
     const [{ data }] = JSON.parse(await user.orrery('list', '--json'));

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it, jest } from '@jest/globals';
 import { Node, Pod, Secret, Service } from '@orrery/api';
-import { ClusterSnapshot, startCluster, type TestCluster } from '@orrery/testing';
+import { ClusterSnapshot, type ImportOptions, startCluster, type TestCluster } from '@orrery/testing';
 import fc from 'fast-check';
 import { stringify } from 'yaml';
-import { asList, foreignObject, foreignWorkloads, nodeName } from '../support/foreign-dump.ts';
+import { asList, foreignObject, foreignWorkloads, type Json, nodeName } from '../support/foreign-dump.ts';
 
 jest.setTimeout(120_000);
 
@@ -15,20 +15,20 @@ let cluster: TestCluster;
 afterEach(() => cluster?.close());
 afterAll(() => rmSync(fformer, { recursive: true }));
 
-function imported(content, options) {
+function imported(content: Json[] | string | Buffer, options?: ImportOptions) {
   writeFileSync(join(fformer, 'dump'), Array.isArray(content) ? asList(content) : content);
   return ClusterSnapshot.fromDump(join(fformer, 'dump'), options);
 }
-const textOf = (snapshot) => Buffer.from(snapshot.toBytes()).toString();
-const factsOf = (pods) =>
+const textOf = (snapshot: ClusterSnapshot) => Buffer.from(snapshot.toBytes()).toString();
+const factsOf = (pods: Json[]) =>
   pods
     .map(({ metadata, spec, status: { podIP, containerStatuses } }) => {
       const [{ ready, restartCount, state, containerID }] = containerStatuses;
       return [metadata.name, metadata.uid, spec.nodeName, podIP, ready, restartCount, state, containerID.slice(-64)];
     })
     .sort();
-const podsIn = (objects) => objects.filter(({ kind }) => kind === 'Pod');
-const shopPods = async () => (await cluster.api.list(Pod, { namespace: 'shop' })).items;
+const podsIn = (objects: Json[]) => objects.filter(({ kind }) => kind === 'Pod');
+const shopPods = async (): Promise<Json[]> => (await cluster.api.list(Pod, { namespace: 'shop' })).items;
 const inShop = { namespace: 'shop' };
 
 describe('an imported cluster', () => {
@@ -41,11 +41,11 @@ describe('an imported cluster', () => {
     expect(factsOf(pods)).toEqual(factsOf(podsIn(objects)));
     const unmanaged = pods.filter(({ status }) => status.hostIP === undefined).map(({ metadata }) => metadata.name);
     expect(unmanaged).toEqual(['static']);
-    const { metadata, status } = await cluster.api.get(Node, { namespace: '', name: nodeName(1) });
-    expect(metadata.labels).toMatchObject(objects[1].metadata.labels);
-    expect(status.allocatable).toEqual(objects[1].status.allocatable);
-    expect(status.nodeInfo).toMatchObject(objects[1].status.nodeInfo);
-    expect(status.conditions.find(({ type }) => type === 'Ready').lastHeartbeatTime).toMatch(/^2031-05-01T10:1/);
+    const { metadata, status } = (await cluster.api.get(Node, { namespace: '', name: nodeName(1) })) as Json;
+    expect(metadata.labels).toMatchObject(objects[1]?.metadata.labels);
+    expect(status.allocatable).toEqual(objects[1]?.status.allocatable);
+    expect(status.nodeInfo).toMatchObject(objects[1]?.status.nodeInfo);
+    expect(status.conditions.find(({ type }: Json) => type === 'Ready').lastHeartbeatTime).toMatch(/^2031-05-01T10:1/);
   });
 
   it('replaces the pods of a lost node, from placeholders for what the dump lacks', async () => {
@@ -60,13 +60,13 @@ describe('an imported cluster', () => {
     const web = pods.filter(({ metadata }) => metadata.labels?.app === 'web0');
     expect(web.map(({ status }) => status.containerStatuses[0].ready)).toEqual(Array(6).fill(true));
     expect(pods.map(({ spec }) => spec.nodeName)).not.toContain(nodeName(2));
-    const [db] = pods.find(({ metadata }) => metadata.name === 'db-0').status.containerStatuses;
+    const [db] = pods.find(({ metadata }) => metadata.name === 'db-0')?.status.containerStatuses ?? [];
     expect(db.lastState.terminated.exitCode).toBe(1);
   });
 
   it('holds the node ports of its Services, and a restore frees those of others at once', async () => {
     cluster = await startCluster({ from: imported(foreignWorkloads()) });
-    const create = (nodePort) =>
+    const create = (nodePort: number) =>
       cluster.api.create(Service, {
         metadata: { ...inShop, name: 'other' },
         spec: { type: 'NodePort', ports: [{ port: 80, nodePort }] },
@@ -75,7 +75,7 @@ describe('an imported cluster', () => {
     const snapshot = await cluster.snapshot();
     await create(30081);
     await cluster.restore(snapshot);
-    expect((await create(30081)).spec.ports[0].nodePort).toBe(30081);
+    expect((await create(30081)).spec.ports?.[0]?.nodePort).toBe(30081);
   });
 
   it('has blank Secrets and no webhooks, unless asked', async () => {
@@ -93,17 +93,17 @@ describe('an imported cluster', () => {
     expect(textOf(imported(objects, { keepSecrets: true }))).toContain(data.token);
     expect(textOf(imported(objects, { keepWebhooks: true }))).toContain('127.0.0.1:9/policy');
     cluster = await startCluster({ from: imported(objects) });
-    expect((await cluster.api.get(Secret, { ...inShop, name: 'login' })).data).toEqual({ token: '' });
+    expect((await cluster.api.get(Secret, { ...inShop, name: 'login' }))?.data).toEqual({ token: '' });
   });
 });
 
 describe('the input of an import', () => {
   const objects = foreignWorkloads();
   const lists = [...Map.groupBy(objects, ({ kind }) => kind).values()].map((items) => ({
-    ...{ apiVersion: items[0].apiVersion, kind: `${items[0].kind}List` },
+    ...{ apiVersion: items[0]?.apiVersion, kind: `${items[0]?.kind}List` },
     items: items.map(({ apiVersion: _, kind: __, ...item }) => item),
   }));
-  const keyed = ({ content }) =>
+  const keyed = ({ content }: ClusterSnapshot) =>
     Object.fromEntries(content.objects.map(({ key, value }) => [key, JSON.parse(Buffer.from(value).toString())]));
   const logs = '==== START logs for container a of pod b/c ====\n{"kind": "x"}\n\0==== END logs for container a ====\n';
   const yaml = stringify({ apiVersion: 'v1', kind: 'List', items: objects });
@@ -125,8 +125,8 @@ describe('the input of an import', () => {
     expect(keyed(ClusterSnapshot.fromDump(join(fformer, 'directory')))).toEqual(keyed(imported(objects)));
   });
 
-  const without = (kind) => objects.filter((object) => object.kind !== kind);
-  const [pod] = podsIn(objects);
+  const without = (kind: string) => objects.filter((object) => object.kind !== kind);
+  const [pod = {}] = podsIn(objects);
   const widget = foreignObject('example.com/v1', 'Widget', 'one');
   it.each([
     ['an unknown kind', [...objects, widget], /Widget one: unknown kind in example.com\/v1/],
@@ -166,7 +166,7 @@ describe('the input of an import', () => {
         try {
           imported(text.slice(0, index) + piece + text.slice(index + value.length), { partial });
         } catch (error) {
-          expect(error.stack).toMatch(/^(Manifest|Import)Error/);
+          expect((error as Error).stack).toMatch(/^(Manifest|Import)Error/);
         }
       }),
       { seed: 1, numRuns: 1000 },

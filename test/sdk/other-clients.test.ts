@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
-import { CoreV1Api, KubeConfig, makeInformer } from '@kubernetes/client-node';
+import { CoreV1Api, KubeConfig, makeInformer, type V1ConfigMap } from '@kubernetes/client-node';
 import { ConfigMap, Secret } from '@orrery/api';
 import { startCluster, type TestCluster } from '@orrery/testing';
 
@@ -26,14 +26,14 @@ describe('cluster.fetch', () => {
     const created = await cluster.fetch(request);
     expect([created.status, created.headers.get('content-type')]).toEqual([201, 'application/json']);
 
-    const events = watch.body.getReader();
-    expect(JSON.parse(Buffer.from((await events.read()).value))).toEqual({
+    const events = (watch.body as ReadableStream).getReader();
+    expect(JSON.parse(Buffer.from((await events.read()).value).toString())).toEqual({
       type: 'ADDED',
       object: await created.json(),
     });
     aborting.abort();
     await expect(events.read()).rejects.toThrow(/abort/i);
-    expect((await (await cluster.fetch.as('ada')(path)).json()).message).toContain('User "ada" cannot list');
+    expect(await (await cluster.fetch.as('ada')(path)).text()).toMatch(/User ..ada.. cannot list/);
   });
 });
 
@@ -45,9 +45,10 @@ describe('an operator on @kubernetes/client-node', () => {
     const config = cluster.fetch.attach(new KubeConfig());
     const api = config.makeApiClient(CoreV1Api);
     const informer = makeInformer(config, path, () => api.listNamespacedConfigMap({ namespace }));
-    const mirror = ({ metadata: { name } }) => {
+    const mirror = (configMap: V1ConfigMap) => {
+      const name = configMap.metadata?.name;
       const body = { metadata: { name, annotations: { at: new Date().toISOString() } } };
-      api.createNamespacedSecret({ namespace, body }).catch(() => setTimeout(mirror, 60_000, { metadata: { name } }));
+      api.createNamespacedSecret({ namespace, body }).catch(() => setTimeout(mirror, 60_000, configMap));
     };
     informer.on('add', (configMap) => setTimeout(mirror, 300_000, configMap));
     await informer.start();
@@ -58,9 +59,9 @@ describe('an operator on @kubernetes/client-node', () => {
       duration: '330s',
     });
     const { metadata } = await cluster.api.create(ConfigMap, { metadata: { namespace, name: 'a' } });
-    const secret = await cluster.waitFor(Secret, { name: 'a' }, Boolean, { timeout: '10m' });
+    const secret = await cluster.waitFor(Secret, { namespace, name: 'a' }, Boolean, { timeout: '10m' });
     await informer.stop();
-    const after = Date.parse(secret.metadata.annotations.at) - Date.parse(metadata.creationTimestamp);
+    const after = Date.parse(secret?.metadata.annotations?.at ?? '') - Date.parse(metadata.creationTimestamp);
     return { seconds: Math.floor(after / 1000), history: await cluster.history() };
   }
 

@@ -1,23 +1,26 @@
 /** What `kubectl get -o json` prints of a cluster that is not Orrery: containerd, a CSI driver, static pods, upstream's hashes. */
 import { createHash } from 'node:crypto';
 
-const time = '2031-05-01T10:00:00Z';
-const hex = (text) => createHash('sha256').update(text).digest('hex');
-export const uidOf = (name) => hex(name).replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5');
-export const nodeName = (index) => `ip-10-0-${index >> 8}-${index & 255}.eu-west-1.compute.internal`;
+// biome-ignore lint/suspicious/noExplicitAny: JSON of any kind
+export type Json = Record<string, any>;
 
-export function foreignObject(apiVersion, kind, name, fields = {}, metadata = {}) {
+const time = '2031-05-01T10:00:00Z';
+const hex = (text: string) => createHash('sha256').update(text).digest('hex');
+export const uidOf = (name: string) => hex(name).replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5');
+export const nodeName = (index: number) => `ip-10-0-${index >> 8}-${index & 255}.eu-west-1.compute.internal`;
+
+export function foreignObject(apiVersion: string, kind: string, name: string, fields = {}, metadata = {}): Json {
   const identity = { uid: uidOf(`${kind}/${name}`), resourceVersion: '900001', creationTimestamp: time };
   return { apiVersion, kind, metadata: { name, ...identity, ...metadata }, ...fields };
 }
 
-const inShop = (apiVersion, kind, name, fields, metadata) =>
+const inShop = (apiVersion: string, kind: string, name: string, fields: Json, metadata = {}) =>
   foreignObject(apiVersion, kind, name, fields, { namespace: 'shop', ...metadata });
-const ownedBy = ({ apiVersion, kind, metadata: { name, uid } }) => ({
+const ownedBy = ({ apiVersion, kind, metadata: { name, uid } }: Json) => ({
   ownerReferences: [{ apiVersion, kind, name, uid, controller: true }],
 });
 
-function node(index) {
+function node(index: number) {
   const capacity = { cpu: '4', memory: '16Gi', pods: '58', 'example.com/gpu': '1' };
   const status = {
     capacity,
@@ -35,9 +38,9 @@ function node(index) {
   return foreignObject('v1', 'Node', nodeName(index), { spec: {}, status }, { labels });
 }
 
-function pod(name, index, nodeIndex, template, metadata) {
+function pod(name: string, index: number, nodeIndex: number, template: Json, metadata: Json) {
   const podIP = `100.${64 + (index >> 16)}.${(index >> 8) & 255}.${index & 255}`;
-  const containerStatuses = template.spec.containers.map((container) => ({
+  const containerStatuses = template.spec.containers.map((container: Json) => ({
     ...{ name: container.name, ready: true, started: true, restartCount: 3, state: { running: { startedAt: time } } },
     ...{ image: `sha256:${hex(container.image)}`, imageID: hex(container.image) },
     containerID: `containerd://${hex(name)}`,
@@ -60,14 +63,14 @@ function pod(name, index, nodeIndex, template, metadata) {
   return inShop('v1', 'Pod', name, { spec, status }, { ...metadata, labels });
 }
 
-function workload(kind, name, podSpec, spec, metadata = {}) {
+function workload(kind: string, name: string, podSpec: Json, spec: Json, metadata = {}) {
   const labels = { app: name };
   const template = { metadata: { labels }, spec: { serviceAccountName: 'app', ...podSpec } };
   return inShop('apps/v1', kind, name, { spec: { selector: { matchLabels: labels }, template, ...spec } }, metadata);
 }
 
 /** Nodes, and Deployments of `replicas` pods each with their ReplicaSets. */
-export function foreignDeployments(nodes, deployments, replicas) {
+export function foreignDeployments(nodes: number, deployments: number, replicas: number) {
   const env = [{ name: 'TOKEN', valueFrom: { secretKeyRef: { name: 'login', key: 'token' } } }];
   const containers = [{ name: 'web', image: 'web:1', env, resources: { requests: { cpu: '100m' } } }];
   const objects = Array.from({ length: deployments }, (_, at) => {
@@ -87,7 +90,7 @@ export function foreignDeployments(nodes, deployments, replicas) {
 
 /** `kubectl get nodes,all` of three nodes: also a StatefulSet with a PVC, a DaemonSet with hostPaths, a static pod and a NodePort Service. */
 export function foreignWorkloads() {
-  const mounting = (name, volume, more) => ({
+  const mounting = (name: string, volume: Json, more = {}) => ({
     containers: [{ name, image: name, volumeMounts: [{ name: 'data', mountPath: '/data' }], ...more }],
     volumes: [{ name: 'data', ...volume }],
   });
@@ -117,4 +120,4 @@ export function foreignWorkloads() {
   ];
 }
 
-export const asList = (items) => `${JSON.stringify({ apiVersion: 'v1', kind: 'List', items }, undefined, 2)}\n`;
+export const asList = (items: Json[]) => `${JSON.stringify({ apiVersion: 'v1', kind: 'List', items }, undefined, 2)}\n`;

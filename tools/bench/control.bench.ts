@@ -18,7 +18,11 @@ async function snapshotFigures(nodes: number, pods: number, target: Target): Pro
   const cluster = await startCluster({ nodes });
   const rollOut = async (name: string, replicas: number) => {
     await cluster.api.create(Deployment, exampleDeployment(name, replicas));
-    await cluster.waitFor(Deployment, { name }, (deployment) => deployment?.status.readyReplicas === replicas);
+    await cluster.waitFor(
+      Deployment,
+      { namespace: 'default', name },
+      (deployment) => deployment?.status.readyReplicas === replicas,
+    );
   };
   await rollOut('web', pods);
   const from = await cluster.snapshot();

@@ -11,7 +11,7 @@ test('timers and Date follow the cluster', async () => {
     cluster.fetch('/api/v1/namespaces/default/configmaps', { method: 'POST', headers, body: body() });
   setTimeout(create, 3_600_000);
 
-  const created = await cluster.waitFor(ConfigMap, { name: 'late' }, Boolean, { timeout: '61m' });
+  const created = await cluster.waitFor(ConfigMap, { namespace: 'default', name: 'late' }, Boolean, { timeout: '61m' });
   await cluster.close();
   expect(created?.data).toEqual({ hour: '1' });
 }, 60_000);

@@ -36,7 +36,9 @@ afterAll(async () => {
 
 describe('a fault of a NATS server', () => {
   it('pause freezes its process', async () => {
-    await during('pause', async () => /^State:\s+T/m.test(readFileSync(`/proc/${(await nats()).processId}/status`, 'utf8')));
+    await during('pause', async () =>
+      /^State:\s+T/m.test(readFileSync(`/proc/${(await nats()).processId}/status`, 'utf8')),
+    );
   });
 
   it('cut closes its routes', async () => {
@@ -48,7 +50,7 @@ describe('a fault of a NATS server', () => {
     let pid = 0;
     await during('cut', async () => {
       pid = (await nats()).processId;
-      return (await monitor()).num_routes === 0;
+      return ((await monitor()) as { num_routes: number }).num_routes === 0;
     });
   });
 

@@ -1,8 +1,9 @@
 import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Pod } from '@orrery/api';
 import { readyExperiment } from '@orrery/chaos';
-import { startCluster, type TestCluster } from '@orrery/testing';
+import { type ChaosFault, startCluster, type TestCluster } from '@orrery/testing';
 
 let cluster: TestCluster;
 beforeEach(async () => {
@@ -10,18 +11,20 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.close());
 
-const key = (name) => ({ namespace: 'default', name });
-const statusOf = async (name) => (await cluster.api.get(Pod, key(name))).status.containerStatuses[0];
+const key = (name: string) => ({ namespace: 'default', name });
+const statusOf = async (name: string) => (await cluster.api.get(Pod, key(name)))?.status.containerStatuses?.[0];
 
 describe('a fault of simulated pods', () => {
-  const probing = (command) => ({ readinessProbe: { periodSeconds: 1, exec: { command: command.split(' ') } } });
-  const pod = (name, fields) => ({
+  const probing = (command: string) => ({
+    readinessProbe: { periodSeconds: 1, exec: { command: command.split(' ') } },
+  });
+  const pod = (name: string, fields: object) => ({
     ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name, labels: { app: name } } },
     spec: { containers: [{ name: 'main', image: 'app', ...fields }] },
   });
   const readiness = async () => {
     await cluster.time.advance('10s');
-    return Promise.all(['server', 'client', 'resolver'].map(async (name) => (await statusOf(name)).ready));
+    return Promise.all(['server', 'client', 'resolver'].map(async (name) => (await statusOf(name))?.ready));
   };
 
   beforeEach(async () => {
@@ -35,7 +38,7 @@ describe('a fault of simulated pods', () => {
     expect(await readiness()).toEqual([true, true, true]);
   });
 
-  it.each([
+  it.each<[ChaosFault['kind'], string, boolean[]]>([
     ['cut', 'server', [false, false, true]],
     ['cut', 'client', [true, false, true]],
     ['dns-error', 'resolver', [true, true, false]],
@@ -52,7 +55,7 @@ describe('a fault of simulated pods', () => {
     await readiness();
     await cluster.chaos.inject({ kind: 'memory', pod: 'client', megabytes: 40 });
     await readiness();
-    expect((await statusOf('client')).restartCount).toBe(0);
+    expect((await statusOf('client'))?.restartCount).toBe(0);
     await cluster.chaos.inject({ kind: 'memory', pod: 'client', megabytes: 40 });
     await readiness();
     expect(await statusOf('client')).toMatchObject({
@@ -74,10 +77,10 @@ describe('a fault of simulated pods', () => {
 
 describe('an experiment', () => {
   const { spec: base } = readyExperiment('api-errors');
-  const faults = [{ kind: 'clock', service: 'scheduler', duration: '3s' }];
-  const experiment = (fields) => ({
+  const faults = [{ kind: 'clock', service: 'scheduler', duration: '3s' } as const];
+  const experiment = (fields: object) => ({
     metadata: { name: 'trial' },
-    spec: { question: '?', setup: base.setup, faults, probes: [{ kind: 'nodes' }], recovery: '3s', ...fields },
+    spec: { question: '?', setup: base.setup, faults, probes: [{ kind: 'nodes' } as const], recovery: '3s', ...fields },
   });
   const scaled = { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web' }, spec: { replicas: 9 } };
 
@@ -87,7 +90,7 @@ describe('an experiment', () => {
       { kind: 'nodes', tolerate: '7s' },
     ];
     const result = await cluster.chaos.run(experiment({ changes: [{ patch: scaled }], probes, recovery: '1m' }));
-    expect([result.verdict, result.probes[0].answers.at(-1).message]).toEqual(['Passed', '9 replicas']);
+    expect([result.verdict, result.probes[0]?.answers.at(-1)?.message]).toEqual(['Passed', '9 replicas']);
     const page = await cluster.chaos.report(result);
     for (const text of ['>change: Deployment web<', '>event: Scheduled<', '<td>7s<td>did not fail', 'if it recovers'])
       expect(page).toContain(text);
@@ -97,7 +100,8 @@ describe('an experiment', () => {
 
   it('runs a command without a shell, but not as an object unless allowed', async () => {
     const script = 'case $NAMESPACE in chaos-*) echo "got $1" >&2; [ "$1" = pass ];; esac';
-    const withWord = (word) => experiment({ probes: [{ kind: 'command', command: ['sh', '-c', script, 'sh', word] }] });
+    const withWord = (word: string) =>
+      experiment({ probes: [{ kind: 'command', command: ['sh', '-c', script, 'sh', word] }] });
     expect((await cluster.chaos.run(withWord('pass'))).verdict).toBe('Passed');
     expect((await cluster.chaos.run(withWord('$(id)'))).reason).toContain('exit code 1: got $(id)');
     const missing = experiment({ probes: [{ kind: 'command', command: ['no-such-binary'] }] });
@@ -105,12 +109,15 @@ describe('an experiment', () => {
 
     const Experiment = await cluster.chaos.startController();
     await cluster.api.create(Experiment, withWord('pass'));
-    const { status } = await cluster.waitFor(
+    const ended = await cluster.waitFor(
       Experiment,
-      { name: 'trial' },
+      { namespace: '', name: 'trial' },
       (one) => one?.status?.finishedAt !== undefined,
     );
-    expect([status.phase, status.reason]).toEqual(['Inconclusive', expect.stringContaining('--allow-commands')]);
+    expect([ended?.status?.phase, ended?.status?.reason]).toEqual([
+      'Inconclusive',
+      expect.stringContaining('--allow-commands'),
+    ]);
   });
 
   it.each([
@@ -119,18 +126,20 @@ describe('an experiment', () => {
     ['0', 'the result is 0'],
     ['up(', 'status 400: parse error'],
   ])('judges the Prometheus query %s', async (query, reason) => {
-    const results = {
+    const results: Record<string, object> = {
       'up{a="b&c"} == 1': { resultType: 'vector', result: [{ metric: {}, value: [1, '1'] }] },
       'up == 0': { resultType: 'vector', result: [] },
       0: { resultType: 'scalar', result: [1, '0'] },
     };
     const server = createServer((request, response) => {
-      const { pathname, searchParams } = new URL(request.url, 'http://localhost');
-      const data = pathname === '/prefix/api/v1/query' && results[searchParams.get('query')];
+      const { pathname, searchParams } = new URL(request.url ?? '', 'http://localhost');
+      const data = pathname === '/prefix/api/v1/query' && results[searchParams.get('query') ?? ''];
       response.writeHead(data ? 200 : 400).end(JSON.stringify(data ? { data } : { error: 'parse error' }));
     });
-    await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
-    const probes = [{ kind: 'prometheus', url: `http://127.0.0.1:${server.address().port}/prefix/`, query }];
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const probes = [
+      { kind: 'prometheus', url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/prefix/`, query },
+    ];
     const result = await cluster.chaos.run(experiment({ probes })).finally(() => server.close());
     expect(result.reason).toContain(reason);
   });

@@ -27,7 +27,7 @@ beforeAll(async () => {
   await machine.apply(...['server', 'other', 'client'].map((name) => webPod(name, 'node-1')));
   await machine.kubectl('wait', '--for=condition=Ready', 'pods', '--all', '--timeout=60s');
   await machine.kubectl('expose', 'pod', 'server', '--port=80', '--target-port=8080');
-  for (const name of Object.keys(addresses))
+  for (const name of ['server', 'other'] as const)
     addresses[name] = `${await machine.kubectl('get', 'pod', name, '-ojsonpath={.status.podIP}')}:8080`;
   await machine.inPod('client', retried(get('server')));
 });

@@ -44,11 +44,11 @@ function* neededByPod(pod: Pod): Iterable<Placeholder> {
   const { spec } = pod;
   const { namespace } = pod.metadata;
   const core = (kind: string, name: string) => ({ apiVersion: 'v1', kind, metadata: { namespace, name } });
-  for (const of of ['secret', 'configMap'] as const) {
-    for (const [name, keys] of requiredKeys(spec, of)) {
+  for (const source of ['secret', 'configMap'] as const) {
+    for (const [name, keys] of requiredKeys(spec, source)) {
       if (name === 'kube-root-ca.crt') continue;
       const data = Object.fromEntries(keys.map((key) => [key, '']));
-      yield { ...core(of === 'secret' ? 'Secret' : 'ConfigMap', name), data };
+      yield { ...core(source === 'secret' ? 'Secret' : 'ConfigMap', name), data };
     }
   }
   const { serviceAccountName, priorityClassName, runtimeClassName, preemptionPolicy } = spec;
