@@ -60,7 +60,7 @@ module.exports = {
         pathNot: [
           '^$1/',
           '^(apps|libs)/[^/]+/src/(index|basics|objects|yaml|simulation|http|cri|etcd|nest|main)\\.ts$',
-          '^libs/(proto/src/(chaos|otlp|csi|dra|device-plugin|plugin-registration)|grpc/src/plugins|cluster/src/(events|manifests|monitoring))\\.ts$',
+          '^libs/(proto/src/(chaos|otlp|csi|dra|device-plugin|plugin-registration)|grpc/src/plugins|control/src/import|cluster/src/(events|manifests|monitoring))\\.ts$',
         ],
       },
     },
@@ -73,6 +73,7 @@ module.exports = {
         path: '^(apps|libs)/',
         pathNot: [
           '^(apps/apiserver|apps/kubelet/src/static-pods|libs/custom-resource|libs/api)/',
+          '^libs/control/src/import/import-decoder\\.ts$',
           '^apps/dashboard/src/objects/sources/upstream-columns\\.ts$',
         ],
       },

@@ -34,6 +34,7 @@ export * from './resource/runtime-config.ts';
 export * from './schedule/cron-schedule.ts';
 export * from './schedule/iana-time-zones.ts';
 export * from './schedule/next-cron-time.ts';
+export { parseExactJson } from './schema/inexact-integers.ts';
 export * from './schema/json-object.ts';
 export { normalized } from './schema/normalized.ts';
 export * from './schema/type-schemas.ts';

@@ -98,6 +98,22 @@ describe("the tutorial's session", () => {
     await shell('kubectl delete pod busy');
   });
 
+  it('delays the packets of a pod, and adds to its memory, while a fault lasts', async () => {
+    await shell(`${create}; ${until('target', 'Running')}`, limitedPod('target', 'exec httpd -f -p 8080'));
+    const during = (fault: string, script: string) =>
+      shell(`${orrery} chaos inject ${fault} pod=target duration=10m > ${guestFolder}/fault & pid=$!
+        ${eventually(`grep -q begins ${guestFolder}/fault`)}; ${script}; kill -TERM $pid; wait $pid; rm ${guestFolder}/fault`);
+    const connect =
+      "curl -so /dev/null -w %{time_connect} $(kubectl get pod target -o jsonpath='{.status.podIP}'):8080";
+    await shell(connect);
+    expect(Number(await during('delay delay=700ms', connect))).toBeGreaterThan(0.7);
+    expect(Number(await shell(connect))).toBeLessThan(0.7);
+    const used =
+      "$(cat /sys/fs/cgroup/orrery/node-1/kubepods/pod$(kubectl get pod target -o jsonpath='{.metadata.uid}')/memory.current)";
+    await during('memory megabytes=16', eventually(`[ ${used} -gt 16000000 ]`));
+    expect(Number(await shell(`echo ${used}; kubectl delete pod target >&2`))).toBeLessThan(16_000_000);
+  });
+
   it('kills the whole container when one of its processes runs out of memory', async () => {
     const hungry = limitedPod('hungry', 'dd if=/dev/zero of=/dev/null bs=64M count=1; sleep 600');
     await shell(`${create}; ${until('hungry', 'Failed')}`, hungry);

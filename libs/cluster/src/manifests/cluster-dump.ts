@@ -1,4 +1,4 @@
-import { parseExactJson } from '@orrery/api';
+import { parseExactJson } from '@orrery/api/objects';
 import { type ManifestDocument, ManifestError, manifestsIn, parseManifests } from './parse-manifests.ts';
 
 const logsBegin = '==== START logs for ';

@@ -1,4 +1,4 @@
-import type { ApiObject } from '@orrery/api';
+import type { ApiObject } from '@orrery/api/objects';
 
 /** An object as it was read: nothing but `apiVersion` and `kind` is checked. */
 export interface SourceObject {

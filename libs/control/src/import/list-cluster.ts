@@ -1,4 +1,11 @@
-import { type ApiObject, apiVersionOf, codeOf, qualifiedResource, ResourceTable, resourceType } from '@orrery/api';
+import {
+  type ApiObject,
+  apiVersionOf,
+  codeOf,
+  qualifiedResource,
+  ResourceTable,
+  resourceType,
+} from '@orrery/api/objects';
 import type { DynamicClient, ServedResource } from '@orrery/client';
 import type { SourceObject } from './imported-object.ts';
 import { isKindLeftOut } from './left-out.ts';

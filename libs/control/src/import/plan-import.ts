@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { type ApiObject, encodeObject, type Pod, parseApiVersion } from '@orrery/api';
+import { type ApiObject, encodeObject, type Pod, parseApiVersion } from '@orrery/api/objects';
 import { formatTime, type Milliseconds, parseTime } from '@orrery/runtime';
 import type { Snapshot } from '../snapshot/snapshot-file.ts';
 import { blankSecrets, disableWebhooks } from './disarm.ts';

@@ -1,4 +1,4 @@
-import { isIpv4, type Node, type Pod } from '@orrery/api';
+import { isIpv4, type Node, type Pod } from '@orrery/api/objects';
 import { importedAnnotation, simulatedRuntimeName } from '@orrery/api/simulation';
 import { type ImportedObjects, type Notes, objectsOf } from './imported-object.ts';
 
