@@ -48,6 +48,13 @@ describe('an imported cluster', () => {
     expect(status.conditions.find(({ type }: Json) => type === 'Ready').lastHeartbeatTime).toMatch(/^2031-05-01T10:1/);
   });
 
+  it('keeps the pods of nodes that a partial dump lacks', async () => {
+    const objects = foreignWorkloads().filter(({ kind }) => kind !== 'Node');
+    cluster = await startCluster({ from: imported(objects, { partial: true }) });
+    await cluster.time.advance('2m');
+    expect(factsOf(await shopPods())).toEqual(factsOf(podsIn(objects)));
+  });
+
   it('replaces the pods of a lost node, from placeholders for what the dump lacks', async () => {
     cluster = await startCluster({ from: imported(foreignWorkloads()) });
     await cluster.api.delete(Pod, { ...inShop, name: 'db-0' });

@@ -17,5 +17,11 @@ export function importedShapeOf(node: Node | undefined): ImportedShape | undefin
   if (node === undefined || importedAt === undefined) return undefined;
   const { capacity, allocatable, nodeInfo } = node.status;
   const labels = Object.entries(node.metadata.labels ?? {}).filter(([name]) => kubeletLabel.test(name));
-  return { importedAt, labels: Object.fromEntries(labels), capacity, allocatable, nodeInfo };
+  return {
+    importedAt,
+    labels: Object.fromEntries(labels),
+    capacity,
+    allocatable,
+    nodeInfo: nodeInfo?.kubeletVersion ? nodeInfo : undefined,
+  };
 }

@@ -40,6 +40,14 @@ export function* placeholdersFor(objects: ImportedObjects): Iterable<Placeholder
   yield* objectsOf<PersistentVolumeClaim>(objects, 'core/persistentvolumeclaims').flatMap(volumeOf);
 }
 
+/** Ready and labelled from the start, or the controllers would remove its pods before its kubelet has reported. */
+export function placeholderNode(name: string): Placeholder {
+  const platform = { 'kubernetes.io/os': 'linux', 'kubernetes.io/arch': 'amd64' };
+  const labels = { ...platform, 'beta.kubernetes.io/os': 'linux', 'beta.kubernetes.io/arch': 'amd64' };
+  const status = { conditions: [{ type: 'Ready', status: 'True' }] };
+  return { apiVersion: 'v1', kind: 'Node', metadata: { name, labels }, status };
+}
+
 function* neededByPod(pod: Pod): Iterable<Placeholder> {
   const { spec } = pod;
   const { namespace } = pod.metadata;

@@ -13,7 +13,7 @@ import {
   type SourceObject,
 } from './imported-object.ts';
 import { isBootstrapObject, isKindLeftOut } from './left-out.ts';
-import { type Placeholder, placeholdersFor } from './placeholders.ts';
+import { type Placeholder, placeholderNode, placeholdersFor } from './placeholders.ts';
 import { simulateNodes } from './simulate-nodes.ts';
 
 export interface ImportOptions {
@@ -117,7 +117,7 @@ class ImportPlan {
       const name = pod.spec.nodeName;
       if (!name || this.objects.has(`/registry/core/nodes/_/${name}`)) continue;
       if (!this.options.partial) this.problems.push(`${objectText(pod)}: its Node ${name} is missing`);
-      this.addPlaceholder({ apiVersion: 'v1', kind: 'Node', metadata: { name } }, timeMs);
+      this.addPlaceholder(placeholderNode(name), timeMs);
     }
   }
 
