@@ -34,7 +34,9 @@ describe('a fault in words', () => {
     ['cut service=a count=1 share=1', 'only one of count, share and chance'],
     ['cut service=a count=0.5', 'must be a whole number'],
     ['kill service=a duration=1s', 'kill takes no duration'],
-    ['cut pod=a', 'pods take kill, crash-loop and evict'],
+    ['clock pod=a', 'pods take kill, crash-loop, cpu, memory, evict, cut'],
+    ['cut pod=a container=b', 'cut takes no container'],
+    ['delay pod=a peer=app=b', 'takes no peer, direction or rate'],
     ['evict service=a', 'evict needs pod or podLabels'],
     ['kill podLabels=a==(', 'fault: '],
   ])('%s is refused: %s', (line, message) => {
