@@ -135,10 +135,13 @@ describe('the control commands', () => {
 
     await user.orrery('fork', 'what-if', '--name=prod');
     const inFork = ['--kubeconfig=.local/state/orrery/what-if/kubeconfig', '-nshop'];
+    await user.orrery('settle', '--name=what-if');
+    const before = (await user.orrery('time', 'now', '--name=what-if')).trim();
     await kubectl(...inFork, 'drain', nodeName(1), '--ignore-daemonsets');
     await user.orrery('settle', '--name=what-if');
     const onNode = ['get', 'pods', `--field-selector=spec.nodeName=${nodeName(1)}`, '-oname'];
     expect(await kubectl(...inFork, ...onNode)).toBe('pod/agent-1\n');
+    expect(await user.orrery('diff', before, '--name=what-if')).toContain('- pods shop/web0-7d4b9c-1');
     await user.orrery('down', 'what-if', '--remove');
 
     await user.orrery('down', 'prod');
