@@ -33,8 +33,8 @@ export class Guest {
 
   /** Resolves when the guest runs scripts. */
   async boot(): Promise<void> {
-    const accelerator = (await hasKvm()) ? kvm : emulation;
-    const args = [...accelerator, ...machineOptions(await writeBootFiles(this.folder), this.consolePath)];
+    const files = await writeBootFiles(this.folder);
+    const args = [...((await hasKvm(files)) ? kvm : emulation), ...machineOptions(files, this.consolePath)];
     this.qemu = spawn('qemu-system-x86_64', args);
     this.qemu.stderr.on('data', (chunk) => {
       this.qemuErrors += chunk;
@@ -72,10 +72,10 @@ export class Guest {
   }
 }
 
-/** The device may be there and still refuse, as in a container. */
-async function hasKvm(): Promise<boolean> {
-  const args = [...kvm, '-nodefaults', '-display', 'none', '-S', '-monitor', 'stdio'];
-  return (await run('qemu-system-x86_64', args, { input: 'quit\n' })).exitCode === 0;
+/** In a nested VM, KVM may accept a guest and never run it. Without a root file system the kernel panics at once, and qemu exits. */
+async function hasKvm({ kernel }: BootFiles): Promise<boolean> {
+  const args = [...kvm, '-nodefaults', '-display', 'none', '-no-reboot', '-kernel', kernel, '-append', 'panic=-1'];
+  return (await run('timeout', ['--signal=KILL', '20', 'qemu-system-x86_64', ...args, '-m', '256'])).exitCode === 0;
 }
 
 function machineOptions({ kernel, initramfs, disk }: BootFiles, consolePath: string): string[] {
