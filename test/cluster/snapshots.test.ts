@@ -231,3 +231,16 @@ describe('with any changes', () => {
       { seed: 1, numRuns: 4, endOnFailure: true },
     ));
 });
+
+it("an advance renews the nodes' Leases, and not the leaders', which keep real time", async () => {
+  const cluster = await startCluster({ time: 'real' });
+  try {
+    await cluster.clock.advance('1h');
+    const renewals = await cluster.events();
+    const countOf = (lease: string) => renewals.filter((line) => line.includes(lease)).length;
+    expect(countOf('kube-node-lease/node-1')).toBeGreaterThan(340);
+    expect(countOf('kube-system/kube-scheduler')).toBeLessThan(100);
+  } finally {
+    await cluster.close();
+  }
+});

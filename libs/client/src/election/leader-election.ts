@@ -27,6 +27,8 @@ export interface LeaderElectionOptions {
   readonly renewDeadline?: Milliseconds;
   /** Pause between attempts. Default 2,000. */
   readonly retryPeriod?: Milliseconds;
+  /** An advance of the cluster's clock does not speed up renewals. Only where no other candidate follows that clock. Default no. */
+  readonly renewsInRealTime?: boolean;
   /** Told each time that the Lease cannot be read or written, unless another candidate was only quicker. */
   readonly onFailure?: (error: unknown) => void;
   /** Told each time that this candidate finds another one leading. */
@@ -133,13 +135,14 @@ export class LeaderElection {
   }
 
   private async renewUntil(signal: AbortSignal, lost: AbortController): Promise<void> {
-    let renewedAt = this.host.clock.monotonic();
+    const { clock, timers } = (this.options.renewsInRealTime && this.host.real) || this.host;
+    let renewedAt = clock.monotonic();
     while (!signal.aborted) {
-      await this.host.timers.sleep(this.retryPeriod, signal).catch(ignoreAbort);
+      await timers.sleep(this.retryPeriod, signal).catch(ignoreAbort);
       if (signal.aborted) return;
       const outcome = await this.tryAcquire();
-      if (outcome === 'held') renewedAt = this.host.clock.monotonic();
-      const silent = this.host.clock.monotonic() - renewedAt;
+      if (outcome === 'held') renewedAt = clock.monotonic();
+      const silent = clock.monotonic() - renewedAt;
       if (outcome === 'taken' || silent >= this.renewDeadline) {
         this.logger.warn('lost the lease', { outcome });
         this.held = undefined;

@@ -64,7 +64,12 @@ export class Manager implements Measured, CertificateHolder<Pick<ManagerOptions,
   /** This instance as a candidate. Provide it, so that status and `orrery step-down` find it. */
   leadership(options: Omit<LeadershipOptions, 'identity'>): Leadership {
     const { host, instance } = this.context;
-    const leadership = new Leadership(this.cluster.api, host, { ...options, identity: instance });
+    // A cluster with an adjustable clock has one instance of each service.
+    const leadership = new Leadership(this.cluster.api, host, {
+      ...options,
+      identity: instance,
+      renewsInRealTime: true,
+    });
     if (options.leaderElect) registerLeaderMetrics(this.metrics, options.lease.name, () => leadership.isLeader);
     return leadership;
   }
