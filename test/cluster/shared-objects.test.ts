@@ -45,6 +45,20 @@ describe('objects that are passed by reference', () => {
     expect(byReference.history).toEqual(overProtobuf.history);
   });
 
+  it('are also shared by lists of several messages, and in a fork', async () => {
+    const cluster = await clusterThatShares(true);
+    await cluster.api.create(Deployment, deployment('hello', 100));
+    await cluster.waitFor(Deployment, key, (object) => object?.status.readyReplicas === 100);
+    running.push(await cluster.fork());
+    for (const one of running) {
+      const pods = (await one.informer(Pod)).lister.list();
+      expect(new Set(pods.map(({ metadata }) => metadata.labels)).size).toBe(1);
+      const { items } = await one.api.list(Pod);
+      expect(pods).toEqual(items);
+      expect(items.some(Object.isFrozen)).toBe(false);
+    }
+  });
+
   it.each([
     ['a small one', 'one'],
     ['one that is too large to share', 'x'.repeat(100_000)],

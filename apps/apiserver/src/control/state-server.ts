@@ -1,3 +1,4 @@
+import { decodeObject, noteWrite } from '@orrery/api';
 import { encodeMessage, statev1 } from '@orrery/proto';
 import { REGISTRY_PREFIX } from '@orrery/registry-log';
 import { forEachBounded } from '@orrery/runtime';
@@ -24,6 +25,7 @@ export class StateServer {
     private readonly requests: RequestActivity,
     private readonly addresses: AddressRepair,
     private readonly context: ServiceContext,
+    private readonly sharesObjects = false,
   ) {
     this.leases = new ObjectLeases(store, context.host.clock);
   }
@@ -68,6 +70,7 @@ export class StateServer {
   private async write({ key, value, modRevision }: statev1.StoredObject): Promise<WriteOutcome> {
     const cause = causeBeside(ownCause('restore'));
     if (value.length === 0) return this.store.delete(key, modRevision, cause);
+    if (this.sharesObjects) noteWrite(key, decodeObject(value), value);
     const isEvent = key.startsWith(`${REGISTRY_PREFIX}core/events/`);
     return this.store.update(
       key,

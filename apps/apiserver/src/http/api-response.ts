@@ -10,6 +10,8 @@ export interface ApiResponse {
   readonly body: ResponseBody;
   /** What `body` parses to, frozen, for a client in this process. */
   readonly object?: object | undefined;
+  /** The same for a list, with a new array of frozen items; `undefined` unless all of them are shared. */
+  readonly sharedList?: () => object | undefined;
   readonly headers?: Readonly<Record<string, string>>;
   /** Texts of `Warning: 299` headers. */
   readonly warnings?: readonly string[];

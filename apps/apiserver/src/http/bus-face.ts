@@ -54,19 +54,14 @@ export class BusFace {
     const head = { status, contentType, warnings: [...warnings] };
     const pieces = body instanceof Uint8Array ? [body] : body;
     if (!(Symbol.asyncIterator in pieces) && (bodyLength(pieces) ?? 0) <= wholeBytesMax) {
-      const value = encodedWhole(head, pieces);
-      if (response.object !== undefined && contentType === jsonMediaType) attachObject(value, response.object);
-      yield { value };
+      yield { value: withObject(encodedWhole(head, pieces), response) };
       return;
     }
-    // The client may have to wait long for an event, and not for the news that it watches.
-    if (isWatch) yield { value: encoded({ ...head, body: nothing }) };
-    let first = !isWatch;
+    // By itself: a watch's first event may take long, and the bus copies a large message, which loses its object.
+    yield { value: withObject(encoded({ ...head, body: nothing }), response) };
     yield* forEachOf(bodyChunks(body), function* (chunk) {
-      yield { value: encoded(first ? { ...head, body: chunk } : { body: chunk }) };
-      first = false;
+      yield { value: encoded({ body: chunk }) };
     });
-    if (first) yield { value: encoded({ ...head, body: nothing }) };
   }
 
   /** The limit of bodies is that of the HTTPS face. */
@@ -74,6 +69,12 @@ export class BusFace {
     if (request.body.length > bodyBytesMax) return errorResponse(tooLarge(`limit is ${bodyBytesMax}`));
     return yield* awaited(this.pipeline.handle(request));
   }
+}
+
+function withObject(message: Uint8Array, { contentType, object, sharedList }: ApiResponse): Uint8Array {
+  const shared = contentType === jsonMediaType ? (object ?? sharedList?.()) : undefined;
+  if (shared !== undefined) attachObject(message, shared);
+  return message;
 }
 
 function encoded(chunk: Partial<apiv1.ResponseChunk>): Uint8Array {

@@ -29,9 +29,9 @@ export const RESOURCE_ROUTE = token<RequestRoutes['resource']>('RESOURCE_ROUTE')
     ),
     provide(
       STATE_SERVER,
-      [ACTIVITY, STORE, ObjectCache, AddressRepair, CONTEXT],
-      (activity, store, cache, addresses, context) =>
-        activity && new StateServer(store, cache, activity, addresses, context),
+      [ACTIVITY, STORE, ObjectCache, AddressRepair, CONTEXT, SERVER_CONFIG],
+      (activity, store, cache, addresses, context, { sharesObjects }) =>
+        activity && new StateServer(store, cache, activity, addresses, context, sharesObjects),
     ),
     provide(
       RESOURCE_ROUTE,

@@ -139,9 +139,11 @@ class StoredBytes implements Representation {
 
   list(objects: readonly CachedObject[], metadata: ListMetadata): ApiResponse {
     const { listKind } = this.info;
-    const head = JSON.stringify({ kind: listKind, apiVersion: apiVersionOf(this.info), metadata, items: [] });
-    const body = [encoder.encode(head.slice(0, -2)), ...itemPieces(objects, this.info), listEnd];
-    return { status: 200, contentType: 'application/json', body, negotiated: {} };
+    const head = { kind: listKind, apiVersion: apiVersionOf(this.info), metadata, items: [] };
+    const body = [encoder.encode(JSON.stringify(head).slice(0, -2)), ...itemPieces(objects, this.info), listEnd];
+    const sharedList = () =>
+      objects.every(({ shared }) => shared) ? { ...head, items: objects.map(({ shared }) => shared) } : undefined;
+    return { status: 200, contentType: 'application/json', body, sharedList, negotiated: {} };
   }
 
   watchEvent(type: WatchEventType, object: CachedObject): Uint8Array {

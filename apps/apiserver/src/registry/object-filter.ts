@@ -1,15 +1,20 @@
-import { type FieldMatcher, fieldsOf, type LabelMatcher, type ResourceInfo } from '@orrery/api';
+import { type FieldMatcher, fieldsOf, type LabelMatcher, type Pod, type ResourceInfo } from '@orrery/api';
 import type { CachedObject } from '../cache/cached-object.ts';
 
 /** Which objects of a resource a list or a watch is about. Looks into an object only when a selector demands it. */
 export class ObjectFilter {
+  /** Each kubelet lists its pods, so the other nodes' are ruled out without collecting their fields. */
+  private readonly nodeName: string | undefined;
+
   constructor(
     private readonly info: ResourceInfo,
     /** Keys that begin with it are meant. */
     readonly prefix: string,
     private readonly labels: LabelMatcher,
     private readonly fields: FieldMatcher,
-  ) {}
+  ) {
+    this.nodeName = info.group === '' && info.resource === 'pods' ? fields.exact('spec.nodeName') : undefined;
+  }
 
   /** Does every object under `prefix` match? */
   get everything(): boolean {
@@ -18,6 +23,7 @@ export class ObjectFilter {
 
   matches(cached: CachedObject): boolean {
     if (!cached.key.startsWith(this.prefix)) return false;
+    if (this.nodeName && (cached.object as Pod).spec.nodeName !== this.nodeName) return false;
     if (!this.labels.empty && !this.labels.matches(cached.object.metadata.labels)) return false;
     return this.fields.empty || this.fields.matches(fieldsOf(this.info, cached.object));
   }

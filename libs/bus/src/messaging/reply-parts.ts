@@ -12,7 +12,9 @@ export interface Part {
 
 /** `chunk` in parts of at most `bytesMax`, without a copy; an empty chunk is one empty part. */
 export function* partsOf(chunk: Uint8Array, bytesMax: number): Iterable<Part> {
-  for (let from = 0; from === 0 || from < chunk.length; from += bytesMax) {
+  // The same buffer, by which a receiver in this process finds what is attached to it.
+  if (chunk.length <= bytesMax) return yield { data: chunk, isContinued: false };
+  for (let from = 0; from < chunk.length; from += bytesMax) {
     const end = from + bytesMax;
     yield { data: chunk.subarray(from, end), isContinued: end < chunk.length };
   }

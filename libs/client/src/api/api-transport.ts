@@ -33,6 +33,8 @@ export interface ApiTransportStream {
   /** Only over the bus. */
   readonly contentType?: string;
   readonly body: AsyncIterable<Uint8Array>;
+  /** As in `ApiTransportResponse`. */
+  readonly object?: object | undefined;
 }
 
 /** Carries requests to an API server. Throws only where no answer came, or only a part of it. */

@@ -66,14 +66,17 @@ export class BusApiTransport implements ApiTransport {
   }
 
   async open(request: ApiTransportRequest, options: ApiStreamOptions = {}): Promise<ApiTransportStream> {
+    let object: object | undefined;
     const chunks = streamOf<apiv1.ResponseChunk>(
       this.exchange(request, options, function* (data) {
+        object ??= attachedObject(data);
         yield { value: apiv1.ResponseChunk.decode(data) };
       }),
     );
     const first = await chunks.next();
     if (first.done === true) throw new ApiUnreachableError(request.path, 'unknown');
-    return { status: first.value.status, contentType: first.value.contentType, body: bodyOf(first.value, chunks) };
+    const { status, contentType } = first.value;
+    return { status, contentType, body: bodyOf(first.value, chunks), object };
   }
 
   private *whole(request: ApiTransportRequest): Task<ApiTransportResponse> {

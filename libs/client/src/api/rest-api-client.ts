@@ -259,8 +259,9 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     }
     const answer = await this.transport.open(request);
     if (!isSuccess(answer.status)) throw failureOf(await wholeAnswer(answer));
-    for await (const piece of answer.body) reader.take(piece);
-    return reader.end();
+    const shared = this.sharesResults ? (answer.object as ObjectList<T> | undefined) : undefined;
+    for await (const piece of answer.body) if (shared === undefined) reader.take(piece);
+    return shared ?? reader.end();
   }
 
   private *repeated<R>(method: string, attemptOnce: () => Work<R>): Task<R> {

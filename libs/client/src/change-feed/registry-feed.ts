@@ -11,6 +11,7 @@ import { type Bus, LogExpiredError, openRegistryLog, SlowConsumerError, type Sub
 import { registryv1 } from '@orrery/proto';
 import { awaited, forEachOf, type Host, type Producer, streamOf } from '@orrery/runtime';
 import type { ApiWatcher } from '../api/api-watcher.ts';
+import { withSharedResults } from '../api/rest-api-client.ts';
 import { type ChangeFeed, type ChangeSelection, FeedExpiredError, type ObjectChange } from './change-feed.ts';
 import { type RegistryEvent, readRegistryEvent } from './registry-event.ts';
 import { WatchFeed } from './watch-feed.ts';
@@ -41,7 +42,7 @@ export class RegistryFeed<T extends ApiObject> implements ChangeFeed<T> {
 
   list(): Promise<ObjectList<T>> {
     const { namespace, fieldSelector } = this.selection;
-    return this.context.api.list(this.type, { namespace, fieldSelector });
+    return withSharedResults(this.context.api).list(this.type, { namespace, fieldSelector });
   }
 
   follow(resourceVersion: string, signal: AbortSignal): AsyncIterable<ObjectChange<T>> {
