@@ -1,22 +1,5 @@
-import { SeededRandom } from '@orrery/runtime';
+import { type Chance, type FaultPlan, mix } from '../trials/fault-plan.ts';
 import type { Fault } from './reconciler-test.ts';
-
-/** A place where a fault can strike. It is named by what happens there, not by time, so that it stays the same when other faults are left out. */
-export interface Chance {
-  readonly fault: Fault;
-  /** Index of the step. */
-  readonly step: number;
-  /** The request or the resource; empty for a fault of the whole step. */
-  readonly target: string;
-  /** Earlier chances of this fault at this target in this step. */
-  readonly occurrence: number;
-}
-
-/** Decides the faults of one trial. */
-export interface FaultPlan {
-  readonly name: string;
-  strikes(chance: Chance): boolean;
-}
 
 /** The share of its chances that each fault takes in a mix. */
 export const mixRates: Readonly<Record<Fault, number>> = {
@@ -36,12 +19,10 @@ export const mixRates: Readonly<Record<Fault, number>> = {
   'round-trip': 0,
 };
 
-export const calm: FaultPlan = { name: 'calm', strikes: () => false };
-
 export const roundTrips: FaultPlan = { name: 'round-trip', strikes: ({ fault }) => fault === 'round-trip' };
 
 /** The trials after the calm one: each kind of fault by itself, then the mixes. `resources` are those that the controller watches. */
-export function faultPlans(resources: readonly string[], seed: number, mixes: number): FaultPlan[] {
+export function faultPlans(resources: readonly string[], seed: number, mixes: number): FaultPlan<Fault>[] {
   const only = (fault: Fault, where = (_: Chance) => true, name: string = fault): FaultPlan => ({
     name,
     strikes: (chance) => chance.fault === fault && where(chance),
@@ -57,23 +38,6 @@ export function faultPlans(resources: readonly string[], seed: number, mixes: nu
     only('repeated-events'),
     only('downtime'),
     { name: 'slow', strikes: ({ fault }) => fault === 'slow' || fault === 'haste' },
-    ...Array.from({ length: mixes }, (_, index) => mix(seed, `mix ${index + 1}`)),
+    ...Array.from({ length: mixes }, (_, index) => mix(seed, `mix ${index + 1}`, mixRates)),
   ];
-}
-
-/** The plan in which exactly these chances are taken. */
-export function exactly(name: string, chances: readonly Chance[]): FaultPlan {
-  const ids = new Set(chances.map(idOf));
-  return { name, strikes: (chance) => ids.has(idOf(chance)) };
-}
-
-function mix(seed: number, name: string): FaultPlan {
-  return {
-    name,
-    strikes: (chance) => new SeededRandom(`${seed} ${name} ${idOf(chance)}`).next() < mixRates[chance.fault],
-  };
-}
-
-function idOf({ fault, step, target, occurrence }: Chance): string {
-  return `${fault} ${step} ${target} ${occurrence}`;
 }

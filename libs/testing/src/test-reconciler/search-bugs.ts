@@ -4,10 +4,12 @@ import { parseDuration } from '@orrery/runtime';
 import { keepMode, keepOpen } from '../cluster-keeper.driver.ts';
 import { attachRecording, recordingDirectory } from '../failure-recordings.driver.ts';
 import type { TestCluster } from '../test-cluster.ts';
-import { calm, exactly, type FaultPlan, faultPlans, mixRates, roundTrips } from './fault-plans.ts';
+import { calm, exactly, type FaultPlan } from '../trials/fault-plan.ts';
+import { shrink } from '../trials/shrink.ts';
+import { storyText } from '../trials/story.ts';
+import { faultPlans, mixRates, roundTrips } from './fault-plans.ts';
 import { type Fault, ReconcilerBugError, type ReconcilerReport, type ReconcilerTest } from './reconciler-test.ts';
 import { otherVersions } from './round-trip.ts';
-import { tell } from './story.ts';
 import { runTrial } from './trial.ts';
 import type { TrialRecord } from './trial-record.ts';
 
@@ -60,19 +62,15 @@ export async function searchBugs(
   return { trials, faults };
 }
 
-/** Leaves out faults, by halves and then one by one, as long as the same thing goes wrong. */
-async function shrunk(first: TrialRecord, run: Run): Promise<TrialRecord> {
-  let best = first;
-  let trialsLeft = shrinkTrialsMax;
-  for (let size = best.struck.length; size > 1; ) {
-    size = Math.ceil(size / 2);
-    for (let at = 0; at < best.struck.length && size < best.struck.length && trialsLeft > 0; trialsLeft--) {
-      const record = await run(exactly('shrinking', best.struck.toSpliced(at, size)));
-      if (record.finding?.headline === first.finding?.headline) best = record;
-      else at += size;
-    }
-  }
-  return best;
+function shrunk(first: TrialRecord, run: Run): Promise<TrialRecord> {
+  return shrink(first, {
+    trialsMax: shrinkTrialsMax,
+    partsOf: ({ struck }) => struck,
+    async retry(chances) {
+      const record = await run(exactly('shrinking', chances));
+      return record.finding?.headline === first.finding?.headline ? record : undefined;
+    },
+  });
 }
 
 function bugOf(
@@ -85,15 +83,15 @@ function bugOf(
   const names = reconcilers.map(({ settings }) => settings.name).join(', ');
   const circumstances = faults.length === 0 ? 'without any fault' : `after ${faults.join(' and ')}`;
   const isLeftOver = faults.length === 0 && replay !== calm.name;
-  const paragraphs = [
+  const story = storyText(
     `${names}: ${finding?.headline}, ${circumstances}`,
-    tell(lines).join('\n'),
+    lines,
     finding?.detail,
     isLeftOver && 'An earlier trial has passed the same steps: reset in "setUp" what lives outside of the cluster.',
     `To replay it, add to the test: seed: ${seed}, replay: '${replay}'`,
-  ];
+  );
   const options = finding?.cause === undefined ? undefined : { cause: finding.cause };
-  return new ReconcilerBugError(paragraphs.filter(Boolean).join('\n\n'), faults, { seed, replay }, options);
+  return new ReconcilerBugError(story, faults, { seed, replay }, options);
 }
 
 function checkTest(test: ReconcilerTest): void {

@@ -1,15 +1,8 @@
 import type { Clock, Milliseconds } from '@orrery/runtime';
-import type { Chance, FaultPlan } from './fault-plans.ts';
+import type { Chance, FaultPlan } from '../trials/fault-plan.ts';
+import type { Finding, StoryLine } from '../trials/story.ts';
+import { faultText } from './fault-texts.ts';
 import type { Fault } from './reconciler-test.ts';
-import { faultText, type StoryLine } from './story.ts';
-
-/** What has gone wrong in a trial. */
-export interface Finding {
-  /** The same for the same bug, whatever names and numbers `detail` has. */
-  readonly headline: string;
-  readonly detail: string;
-  readonly cause?: unknown;
-}
 
 /** Of one kind in one step, so that a controller gets through in the end. */
 const faultsMax = 100;
@@ -19,7 +12,7 @@ const failing: readonly Fault[] = ['error', 'lost-answer', 'conflict'];
 
 /** What happens in one trial: the faults that strike, the story, and the first finding. */
 export class TrialRecord {
-  readonly struck: Chance[] = [];
+  readonly struck: Chance<Fault>[] = [];
   readonly lines: StoryLine[] = [];
   /** What the controller has watched. */
   readonly resources = new Set<string>();
@@ -32,7 +25,7 @@ export class TrialRecord {
   private readonly occurrences = new Map<string, number>();
 
   constructor(
-    private readonly plan: FaultPlan,
+    private readonly plan: FaultPlan<Fault>,
     private readonly without: readonly Fault[],
     private readonly clock: Clock,
   ) {

@@ -3,7 +3,7 @@ import type { Operator } from '@orrery/operator';
 import { type Milliseconds, parseDuration, SystemTimers } from '@orrery/runtime';
 import { assembleCluster } from '../start-cluster.ts';
 import type { TestCluster } from '../test-cluster.ts';
-import type { FaultPlan } from './fault-plans.ts';
+import type { FaultPlan } from '../trials/fault-plan.ts';
 import type { ReconcilerTest, Step } from './reconciler-test.ts';
 import { lossInRoundTrip, type OtherVersion, otherVersions } from './round-trip.ts';
 import { TrialRecord } from './trial-record.ts';

@@ -7,7 +7,7 @@ import type { AnsweredCall } from '../faults/api-call.ts';
 import { FaultyProcess, type RequestFault } from '../faults/faulty-process.ts';
 import { FaultyWatch } from '../faults/faulty-watch.ts';
 import type { TestCluster } from '../test-cluster.ts';
-import { staleness } from './story.ts';
+import { staleness } from './fault-texts.ts';
 import type { TrialRecord } from './trial-record.ts';
 
 /** Problems that no further attempt mends. */

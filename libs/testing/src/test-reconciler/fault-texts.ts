@@ -1,14 +1,7 @@
 import type { Milliseconds } from '@orrery/runtime';
 import { slowness } from '../faults/faulty-process.ts';
-import type { Chance } from './fault-plans.ts';
+import type { Chance } from '../trials/fault-plan.ts';
 import type { Fault } from './reconciler-test.ts';
-
-export interface StoryLine {
-  /** Since the trial began. */
-  readonly at: Milliseconds;
-  readonly who: 'test' | 'FAULT' | 'controller';
-  readonly text: string;
-}
 
 /** Longer than a runtime waits for its own writes, so that the reconciler does meet the stale cache. */
 export const staleness: Milliseconds = 8000;
@@ -29,26 +22,6 @@ const faultTexts: Readonly<Record<Fault, (target: string) => string>> = {
   restart: () => 'the controller is restarted, with nothing to do',
 };
 
-export function faultText({ fault, target }: Chance): string {
+export function faultText({ fault, target }: Chance<Fault>): string {
   return faultTexts[fault](target);
-}
-
-/** Lines of the controller that are told on each side of a fault, and before the end. */
-const contextLines = 4;
-
-/** The lines that matter: steps, faults, and what the controller did around the faults and at the end. */
-export function tell(lines: readonly StoryLine[]): string[] {
-  const marks = [...lines.flatMap(({ who }, index) => (who === 'FAULT' ? [index] : [])), lines.length];
-  const told: string[] = [];
-  let leftOut = 0;
-  for (const [index, { at, who, text }] of lines.entries()) {
-    if (who === 'controller' && !marks.some((mark) => Math.abs(mark - index) <= contextLines)) {
-      leftOut += 1;
-      continue;
-    }
-    if (leftOut > 0) told.push(`${''.padEnd(10)}controller  … ${leftOut} more`);
-    leftOut = 0;
-    told.push(`${(at / 1000).toFixed(2).padStart(7)}s  ${who.padEnd(10)}  ${text}`);
-  }
-  return told;
 }
