@@ -161,7 +161,9 @@ export class AdjustableTime implements Clock, Timers {
     this.disarm();
     const at = this.pending.peek()?.at;
     if (at === undefined || at > (this.stop?.monotonic ?? at)) return;
-    this.alarm = { at, timer: this.real.timers.after(Math.ceil(at - this.monotonic()), () => this.fireDue()) };
+    // Node warns of a negative delay.
+    const delay = Math.max(0, Math.ceil(at - this.monotonic()));
+    this.alarm = { at, timer: this.real.timers.after(delay, () => this.fireDue()) };
   }
 
   private disarm(): void {
