@@ -26,7 +26,7 @@ const layers = [
   ],
   // Every app is a service but the command line.
   ['apps/(?!orrery/)[^/]+'],
-  ['libs/cluster', 'libs/testing', 'libs/sim'],
+  ['libs/cluster', 'libs/testing', 'libs/sim', 'libs/explore'],
   ['apps/orrery'],
 ];
 
@@ -60,7 +60,7 @@ module.exports = {
         pathNot: [
           '^$1/',
           '^(apps|libs)/[^/]+/src/(index|basics|objects|yaml|simulation|http|cri|etcd|nest|main)\\.ts$',
-          '^libs/(proto/src/(chaos|otlp|csi|dra|device-plugin|plugin-registration)|grpc/src/plugins|control/src/import|cluster/src/(events|manifests|monitoring))\\.ts$',
+          '^libs/(proto/src/(chaos|otlp|csi|dra|device-plugin|plugin-registration)|grpc/src/plugins|control/src/import|testing/src/trials|cluster/src/(events|manifests|monitoring))\\.ts$',
         ],
       },
     },

@@ -16,9 +16,11 @@ export {
 export { AbacPolicyError, readAbacPolicy } from './authorization/abac/abac-policy.ts';
 export { AuthorizationConfigurationError } from './authorization/configuration/authorization-configuration.ts';
 export { readAuthorizationConfiguration } from './authorization/configuration/read-authorization-configuration.ts';
+export type { InterceptedRequest, RequestInterceptor } from './client-faults/request-interceptor.ts';
 export type { ApiServerConfig } from './config/api-server-config.ts';
 export { machineFiles } from './config/read-file.driver.ts';
 export { readTracingConfiguration } from './config/read-tracing-configuration.ts';
+export type { ApiResponse } from './http/api-response.ts';
 export { chooseContainer, waitingText } from './node-proxy/container-choice.ts';
 export { decryptHistory, startPastApiServer } from './past/lazy-past.ts';
 export type { PastApiServer, PastEndpoint } from './past/past-api-server.ts';

@@ -10,6 +10,7 @@ import { controlCommands } from './control/control-commands.ts';
 import { typesCommand } from './crd-types/types-command.ts';
 import { dashboardCommand } from './dashboard/dashboard-command.ts';
 import { envtestFlags } from './envtest/envtest-flags.ts';
+import { exploreCommands } from './explore/explore-commands.ts';
 import { historyCommands } from './history/history-commands.ts';
 import { instanceCommands } from './instance-commands.ts';
 import { isSearch, searchFlags } from './logs/search-flags.ts';
@@ -108,6 +109,7 @@ export const commands: readonly Command[] = [
   }),
   ...historyCommands,
   ...controlCommands,
+  ...exploreCommands,
   ...instanceCommands,
   command({
     name: 'token create',

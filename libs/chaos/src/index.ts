@@ -10,10 +10,12 @@ export {
 } from './cluster/chaos-cluster.ts';
 export { ExperimentController } from './controller/experiment-controller.ts';
 export { ChaosError } from './description/chaos-error.ts';
+export { checkValue } from './description/check-value.ts';
 export { checkExperiment, Experiment, type ExperimentSpec, type NamedExperiment } from './description/experiment.ts';
 export { checkFault, type Fault, faultKinds } from './description/fault.ts';
 export { faultOfWords, faultText } from './description/fault-words.ts';
 export type { Probe } from './description/probe.ts';
 export type * from './description/result.ts';
 export { readyExperiment, readyExperiments } from './library/ready-experiments.ts';
+export { html } from './report/markup.ts';
 export { reportPage } from './report/report-page.ts';

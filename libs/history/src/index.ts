@@ -9,6 +9,7 @@ export { openRecording, saveRecording } from './recording/recording-paths.driver
 export { queriesHistory, RemoteHistory } from './remote/remote-history.ts';
 export { respondToQuery } from './remote/respond-to-query.ts';
 export { diffText } from './text/diff-text.ts';
+export { fieldText, unpainted } from './text/field-text.ts';
 export { whyText } from './text/why-text.ts';
 export { isUserRequest } from './why/cause-graph.ts';
 export * from './why/why.ts';

@@ -4,6 +4,7 @@ import type { AuditBackendsConfig } from '../audit/audit-backends.ts';
 import type { AuditPolicy } from '../audit/audit-policy.ts';
 import type { AuthenticationConfig } from '../authentication/authentication-config.ts';
 import type { AbacRule } from '../authorization/abac/abac-policy.ts';
+import type { RequestInterceptor } from '../client-faults/request-interceptor.ts';
 import type { EncryptionConfig } from '../encryption/encryption.ts';
 import type { EtcdConfig } from '../storage/etcd/etcd-config.ts';
 import type { LocalWebhooks } from '../webhooks/local-webhooks.ts';
@@ -31,6 +32,8 @@ export interface ApiServerConfig {
   readonly authorization?: AuthorizationConfig;
   /** Webhooks that are called without a socket; only a test cluster has any. */
   readonly localWebhooks?: LocalWebhooks;
+  /** Only a cluster of `orrery explore` has one. */
+  readonly interceptor?: RequestInterceptor;
   /**
    * CIDR of cluster IPs, or one of each family (`10.96.0.0/12,fd00::/108`): the first is the family of a Service that asks for none, and its first
    * address is the API's own.

@@ -82,6 +82,7 @@ const ROUTES = token<RequestRoutes>('ROUTES');
           authenticator: authentication.requests,
           audit: audit && auditTrail(config.audit, audit, registry, host),
           impersonation: new Impersonation(authorizer),
+          interceptor: config.interceptor,
           flowGate: new FlowGate(flowController, new RequestWidth(resources, cache)),
           authorizer,
           deadline: new RequestDeadline(host.timers),

@@ -14,6 +14,7 @@ import type { RequestAuthenticator } from '../authentication/request/request-aut
 import { nobody, type UserInfo } from '../authentication/user-info.ts';
 import type { Decision } from '../authorization/authorization-mode.ts';
 import { type Authorizer, refusalOf } from '../authorization/authorizer.ts';
+import type { RequestInterceptor } from '../client-faults/request-interceptor.ts';
 import type { DefinitionCatalog } from '../custom-resources/definition-catalog.ts';
 import type { FlowGate } from '../flow-control/flow-gate.ts';
 import type { ApiRequest } from '../http/api-request.ts';
@@ -53,6 +54,7 @@ export interface PipelineSteps {
   /** Without it nothing is written down. */
   readonly audit: AuditTrail | undefined;
   readonly impersonation: Impersonation;
+  readonly interceptor?: RequestInterceptor | undefined;
   readonly flowGate: Pick<FlowGate, 'pass'>;
   readonly authorizer: Authorizer;
   readonly deadline: RequestDeadline;
@@ -189,10 +191,15 @@ export class RequestPipeline {
     const { spans } = this.host;
     notes.span = spans && startRequestSpan(spans, { request, target, user, cause, startedAt });
     const queuedAt = this.host.clock.now();
-    return yield* this.steps.flowGate.pass(request, authorizedAs, user, headers, () => {
-      notes.waited(queuedAt, this.host.clock.now());
-      return this.route(request, exchange, user, cause);
-    });
+    const { flowGate, interceptor } = this.steps;
+    const pass = (passed: ApiRequest) =>
+      flowGate.pass(passed, authorizedAs, user, headers, () => {
+        notes.waited(queuedAt, this.host.clock.now());
+        return this.route(passed, exchange, user, cause);
+      });
+    if (target.kind === 'path' || interceptor?.user !== user.name) return yield* pass(request);
+    const proceed = (query = request.query) => taskPromise(pass({ ...request, query }));
+    return yield* awaited(interceptor.intercept({ request, target, proceed }));
   }
 
   private *authorize({ authorizedAs, notes }: Exchange, user: UserInfo): Task<void> {

@@ -1,0 +1,29 @@
+import type { Flags } from '../command-line/command.ts';
+
+export const exploreFlags = {
+  manifests: {
+    value: 'PATH',
+    multiple: true,
+    about: "CRDs, RBAC and sample objects (default: a kubebuilder project's)",
+  },
+  steps: {
+    value: 'FILE',
+    about: 'steps, checks and settings as YAML (default: create, delete and recreate the samples)',
+  },
+  budget: { value: 'DURATION', default: '10m', about: 'begin no trial after this time' },
+  jobs: { value: 'N', about: 'parallel trials (default: one more than there are CPUs, up to 8)' },
+  only: { value: 'LIST', about: 'only these kinds of trials: kill-after-write,field' },
+  without: { value: 'LIST', about: 'all kinds of trials but these' },
+  'fail-fast': { about: 'stop after the first finding' },
+  seed: { value: 'NUMBER', default: '1', about: 'decides the mixes of faults' },
+  'quiet-period': {
+    value: 'DURATION',
+    default: '200ms',
+    about: 'the operator is at rest after so long without activity',
+  },
+  'requeue-wait': { value: 'DURATION', default: '5s', about: 'how long the operator may sleep before its next change' },
+  timeout: { value: 'DURATION', default: '1m', about: "for the operator's start, and for each step" },
+  output: { value: 'DIR', default: 'orrery-findings', about: 'where findings are saved' },
+  junit: { value: 'FILE', about: 'write a JUnit report' },
+  replay: { value: 'FILE', about: 'run only the saved plan of a finding' },
+} satisfies Flags;

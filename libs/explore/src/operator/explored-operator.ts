@@ -1,0 +1,161 @@
+import { ApiError, isNotFound, keyOf } from '@orrery/api/objects';
+import type { ApiResponse, InterceptedRequest } from '@orrery/apiserver';
+import type { ApiClient } from '@orrery/client';
+import { formatDuration, type Host, type Milliseconds } from '@orrery/runtime';
+import type { TrialRecord } from '../plans/trial-record.ts';
+import { ExploreError } from '../scenario/scenario.ts';
+import type { LiveObjects } from '../state/live-objects.ts';
+import { OperatorCaches } from './operator-caches.ts';
+import type { Launch } from './operator-home.driver.ts';
+import { OperatorProcess } from './operator-process.driver.ts';
+import { isAbout, lostResponse, OperatorWrites, requestText } from './operator-writes.ts';
+
+export interface OperatorContext extends Pick<Host, 'clock' | 'timers'> {
+  readonly launch: Launch;
+  readonly record: TrialRecord;
+  readonly objects: LiveObjects;
+  readonly api: ApiClient;
+  readonly startTimeout: Milliseconds;
+}
+
+/** Of one request, without a rest in between. */
+const repeatsMax = 200;
+const reasonLengthMax = 200;
+
+/** The operator in a trial, through all its lives, as seen from the API server and the host. */
+export class ExploredOperator {
+  readonly caches: OperatorCaches;
+  readonly writes: OperatorWrites;
+  lastRequest = '';
+  private process: OperatorProcess | undefined;
+  private startedAt: Milliseconds = 0;
+  /** This life has listed or watched something. */
+  private hasStarted = false;
+  private hasRested = false;
+  private requestCount = 0;
+  private inFlight = 0;
+  private readonly repeats = new Map<string, number>();
+
+  constructor(private readonly context: OperatorContext) {
+    const { record, objects, api, timers } = context;
+    this.caches = new OperatorCaches(record, timers);
+    this.writes = new OperatorWrites(record, objects, api, () => void this.process?.kill());
+  }
+
+  /** Grows with each request and event. */
+  get activity(): number {
+    return this.requestCount + this.caches.sentCount;
+  }
+
+  get isBusy(): boolean {
+    const { process } = this;
+    return (
+      !process ||
+      process.isKilled ||
+      !this.hasStarted ||
+      this.inFlight > 0 ||
+      this.caches.isBehind ||
+      process.isComputing
+    );
+  }
+
+  get output(): string {
+    return this.process?.output.excerpt ?? '';
+  }
+
+  rested(): void {
+    this.hasRested = true;
+    this.repeats.clear();
+  }
+
+  /** Starts it if it is not running, and records a crash. Throws `ExploreError` if it cannot start at all. */
+  async supervise(): Promise<void> {
+    const { record, clock, launch, startTimeout } = this.context;
+    if (this.process === undefined || this.process.isKilled) return this.start();
+    const { failure, output } = this.process;
+    const isLate = !this.hasStarted && clock.monotonic() - this.startedAt >= startTimeout;
+    const problem =
+      failure ?? (isLate ? `has not listed or watched anything within ${formatDuration(startTimeout)}` : undefined);
+    if (problem && (output.isPortTaken || (!this.hasRested && record.step < 0))) {
+      const denied = [...record.denials.values()].map(({ detail }) => `\n${detail}`).join('');
+      throw new ExploreError(
+        `the operator does not start: ${launch.command[0]} ${problem}\n${output.excerpt}${denied}`,
+        output.isPortTaken,
+      );
+    }
+    // The rest of a stack trace may be on its way.
+    if (output.panicPlace) record.find(`the operator panics at ${output.panicPlace}`, output.excerpt);
+    else if (problem) record.find(`the operator ${problem}`, output.excerpt);
+  }
+
+  /** Also frees its leader election lock, which its next life would otherwise wait for. */
+  async kill(): Promise<void> {
+    const { objects, api } = this.context;
+    await this.process?.kill();
+    await objects.catchUp();
+    for (const { type, object } of objects.locks.values()) {
+      await api.delete(type, keyOf(object)).catch((error: unknown) => {
+        if (!isNotFound(error)) throw error;
+      });
+    }
+    objects.locks.clear();
+  }
+
+  async intercept(intercepted: InterceptedRequest): Promise<ApiResponse> {
+    if (this.process?.isKilled) return lostResponse;
+    const { target } = intercepted;
+    const isRead = target.verb === 'list' || target.verb === 'watch';
+    const isLock = target.name !== '' && [...this.context.objects.locks.values()].some((lock) => isAbout(target, lock));
+    const isRoutine = isLock || target.resource === 'leases' || target.resource === 'events';
+    try {
+      if (isRoutine) return await intercepted.proceed();
+      this.hasStarted ||= isRead;
+      return await this.counted(intercepted);
+    } catch (error) {
+      if (error instanceof ApiError) this.rejected(target, error);
+      throw error;
+    }
+  }
+
+  private async start(): Promise<void> {
+    await this.kill();
+    this.caches.forgetInformers();
+    this.hasStarted = false;
+    this.startedAt = this.context.clock.monotonic();
+    this.process = OperatorProcess.start(this.context.launch);
+  }
+
+  private async counted(intercepted: InterceptedRequest): Promise<ApiResponse> {
+    const { target, request } = intercepted;
+    this.noteRepeat(target);
+    this.inFlight += 1;
+    try {
+      if (target.verb === 'list' || target.verb === 'watch') return await this.caches[target.verb](intercepted);
+      return await (target.verb === 'get' || request.upgrade ? intercepted.proceed() : this.writes.pass(intercepted));
+    } finally {
+      this.inFlight -= 1;
+      this.requestCount += 1;
+    }
+  }
+
+  private noteRepeat(target: InterceptedRequest['target']): void {
+    const text = requestText(target);
+    const count = (this.repeats.get(text) ?? 0) + 1;
+    this.repeats.set(text, count);
+    this.lastRequest = text;
+    // One reconcile may create many objects, and read one many times.
+    const limit = target.name === '' || target.verb === 'get' ? 5 * repeatsMax : repeatsMax;
+    if (count >= limit)
+      this.context.record.find('the operator is in a hot loop', `It has sent "${text}" ${count} times without a rest.`);
+  }
+
+  private rejected(target: InterceptedRequest['target'], { status, message }: ApiError): void {
+    const { record } = this.context;
+    if (status.code === 403 && / cannot \w+ resource |attempting to grant RBAC/.test(message)) {
+      const headline = `RBAC denies the operator to ${requestText({ ...target, namespace: '', name: '' })}`;
+      record.denials.set(headline, { headline, detail: message });
+    } else if (status.code === 404 || message.includes('injected fault')) return;
+    const reason = status.code === 409 ? status.reason : message.slice(0, reasonLengthMax);
+    record.note('controller', `${requestText(target)}: rejected, ${reason}`);
+  }
+}

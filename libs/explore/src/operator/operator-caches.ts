@@ -1,0 +1,111 @@
+import { badRequest, expired } from '@orrery/api/objects';
+import type { ApiResponse, InterceptedRequest } from '@orrery/apiserver';
+import type { Milliseconds, Timers } from '@orrery/runtime';
+import type { TrialRecord } from '../plans/trial-record.ts';
+
+/** Much longer than a reconcile takes here. */
+const lag: Milliseconds = 300;
+
+/** The lists and watches that fill the operator's caches, and their faults. */
+export class OperatorCaches {
+  /** Grows with each chunk of events. */
+  sentCount = 0;
+  /** The resources that had events in this step. */
+  readonly watched = new Set<string>();
+  private readonly lagging = new Set<string>();
+  private delayedCount = 0;
+  /** Resolves with whether the held events are sent after all. */
+  private held: PromiseWithResolvers<boolean> | undefined;
+  private staleRevision: number | undefined;
+  /** Informers that have missed events, and have yet to list again. */
+  private readonly broken = new Set<string>();
+
+  constructor(
+    private readonly record: TrialRecord,
+    private readonly timers: Timers,
+  ) {}
+
+  get isBehind(): boolean {
+    return this.delayedCount > 0 || this.broken.size > 0;
+  }
+
+  beginStep(): void {
+    this.watched.clear();
+    this.lagging.clear();
+  }
+
+  forgetInformers(): void {
+    this.broken.clear();
+  }
+
+  /** No event is sent until `release`. Meanwhile, lists that accept any resourceVersion show `revision`. */
+  hold(revision?: number): void {
+    this.held ??= Promise.withResolvers();
+    this.staleRevision = revision;
+  }
+
+  /** `drop`: watches with held events expire instead. */
+  release(events: 'send' | 'drop'): void {
+    this.held?.resolve(events === 'send');
+    this.held = undefined;
+    this.staleRevision = undefined;
+  }
+
+  list(intercepted: InterceptedRequest): Promise<ApiResponse> {
+    const query = new URLSearchParams(intercepted.request.query);
+    this.broken.delete(informerOf(intercepted));
+    if (this.staleRevision !== undefined && query.get('resourceVersion') === '0' && !query.get('continue')) {
+      query.set('resourceVersion', String(this.staleRevision));
+      query.set('resourceVersionMatch', 'Exact');
+    }
+    return intercepted.proceed(query);
+  }
+
+  async watch(intercepted: InterceptedRequest): Promise<ApiResponse> {
+    const { query } = intercepted.request;
+    const isList = query.get('sendInitialEvents') === 'true' || !Number(query.get('resourceVersion'));
+    // A streaming list cannot begin in the past; client-go then falls back to a plain one.
+    if (query.has('sendInitialEvents') && this.staleRevision !== undefined)
+      throw badRequest('injected fault: stale-restart');
+    if (isList) this.broken.delete(informerOf(intercepted));
+    else if (this.broken.has(informerOf(intercepted))) return expiredWatch();
+    const response = await intercepted.proceed();
+    return Symbol.asyncIterator in response.body
+      ? { ...response, body: this.events(response.body, intercepted) }
+      : response;
+  }
+
+  private async *events(source: AsyncIterable<Uint8Array>, intercepted: InterceptedRequest): AsyncIterable<Uint8Array> {
+    const { resource } = intercepted.target;
+    for await (const chunk of source) {
+      if (this.held && !(await this.held.promise)) {
+        if (!intercepted.request.signal.aborted) this.broken.add(informerOf(intercepted));
+        return;
+      }
+      this.watched.add(resource);
+      if (this.record.strikes('stale-cache', resource)) this.lagging.add(resource);
+      if (this.lagging.has(resource)) {
+        this.delayedCount += 1;
+        await this.timers.sleep(lag);
+        this.delayedCount -= 1;
+      }
+      this.sentCount += 1;
+      yield chunk;
+    }
+  }
+}
+
+function informerOf({ target: { path, labelSelector, fieldSelector } }: InterceptedRequest): string {
+  return [path, labelSelector, fieldSelector].join(' ');
+}
+
+/** As an event, which is where clients look for it. */
+function expiredWatch(): ApiResponse {
+  const event = { type: 'ERROR', object: expired('too old resource version').status };
+  return {
+    status: 200,
+    contentType: 'application/json',
+    body: Buffer.from(`${JSON.stringify(event)}\n`),
+    negotiated: {},
+  };
+}

@@ -1,0 +1,70 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import type { Launch } from './operator-home.driver.ts';
+import { OperatorOutput } from './operator-output.ts';
+import { familyOf, isRunnable, killFamily } from './process-family.driver.ts';
+
+/** For the output of a process that has exited, whose pipes a descendant may hold open. */
+const lastOutputMs = 1000;
+
+/** One life of the operator, with all that it forks. None of it outlives this process. */
+export class OperatorProcess {
+  readonly output = new OperatorOutput();
+  /** How it has ended by itself: `exits with status 2`. */
+  failure: string | undefined;
+  isKilled = false;
+  private family: number[] | undefined;
+  private readonly ended: Promise<void>;
+  private readonly killAll = (): void => killFamily(this.directory, this.child.pid);
+
+  static start({ command: [binary = '', ...args], env, directory }: Launch): OperatorProcess {
+    return new OperatorProcess(
+      spawn(binary, args, { env, detached: true, windowsHide: true, stdio: ['ignore', 'pipe', 'pipe'] }),
+      directory,
+    );
+  }
+
+  private constructor(
+    private readonly child: ChildProcess,
+    private readonly directory: string,
+  ) {
+    process.on('exit', this.killAll);
+    for (const stream of [child.stdout, child.stderr])
+      stream?.setEncoding('utf8').on('data', (text: string) => this.output.add(text));
+    this.ended = this.end().then((failure) => {
+      process.off('exit', this.killAll);
+      if (!this.isKilled) this.failure = failure;
+    });
+  }
+
+  /** Only once it has started: a wrapper has forked the operator by then. */
+  get isComputing(): boolean {
+    this.family ??= familyOf(this.directory);
+    return this.family.some(isRunnable);
+  }
+
+  /** Sends SIGKILL at once, and resolves when it has exited. */
+  kill(): Promise<void> {
+    if (!this.isKilled && this.child.exitCode === null && this.child.signalCode === null) {
+      this.isKilled = true;
+      this.killAll();
+    }
+    return this.ended;
+  }
+
+  private end(): Promise<string> {
+    const { child } = this;
+    return new Promise((resolve) => {
+      child.on('error', ({ code, message }: NodeJS.ErrnoException) => {
+        resolve(
+          code === 'ENOENT' ? 'was not found' : code === 'EACCES' ? 'is not executable' : `cannot be run: ${message}`,
+        );
+      });
+      child.on('exit', (status, signal) => {
+        if (!this.isKilled) this.killAll();
+        const done = () => resolve(signal ? `is terminated by ${signal}` : `exits with status ${status}`);
+        child.on('close', done);
+        setTimeout(done, lastOutputMs).unref();
+      });
+    });
+  }
+}

@@ -1,0 +1,45 @@
+import { spawnSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+
+/** In the environment of an operator, with a value of its own. Its descendants inherit it, also those that leave its process group. */
+export const familyVariable = 'ORRERY_EXPLORE_DIR';
+/** A family that forks faster than it is killed is left after so many rounds. */
+const roundsMax = 20;
+
+/** Empty where there is no `/proc`. */
+export function familyOf(mark: string): number[] {
+  const entry = `${familyVariable}=${mark}\0`;
+  const pids = ifAlive(() => readdirSync('/proc'))?.filter((name) => /^\d+$/.test(name)) ?? [];
+  return pids.filter((pid) => ifAlive(() => readFileSync(`/proc/${pid}/environ`))?.includes(entry)).map(Number);
+}
+
+/** SIGKILL for the process group of `leader`, and for every process with the mark. */
+export function killFamily(mark: string, leader?: number): void {
+  if (leader !== undefined && process.platform === 'win32') spawnSync('taskkill', ['/pid', String(leader), '/t', '/f']);
+  else if (leader !== undefined) ifAlive(() => process.kill(-leader, 'SIGKILL'));
+  const killed = new Set<number>();
+  for (let round = 0; round < roundsMax; round++) {
+    const others = familyOf(mark).filter((pid) => !killed.has(pid));
+    if (others.length === 0) return;
+    for (const pid of others) {
+      killed.add(pid);
+      ifAlive(() => process.kill(pid, 'SIGKILL'));
+    }
+  }
+}
+
+/** Does a thread run, or wait for a CPU or the disk? Unlike CPU time, this also holds on a host that is too busy to run it. */
+export function isRunnable(pid: number): boolean {
+  return (ifAlive(() => readdirSync(`/proc/${pid}/task`)) ?? []).some((thread) =>
+    /\) [RD] [^)]*$/.test(ifAlive(() => readFileSync(`/proc/${pid}/task/${thread}/stat`, 'latin1')) ?? ''),
+  );
+}
+
+/** `undefined` if the process has exited meanwhile, or is somebody else's. */
+function ifAlive<T>(access: () => T): T | undefined {
+  try {
+    return access();
+  } catch {
+    return undefined;
+  }
+}

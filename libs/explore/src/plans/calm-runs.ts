@@ -1,0 +1,47 @@
+import { type Baseline, baselineOf, type State } from '../state/comparison.ts';
+import type { Change, LiveObject } from '../state/live-objects.ts';
+
+/** A write of the operator that has changed an object. */
+export interface ObservedWrite extends Pick<Change, 'key' | 'effect'> {
+  /** `update websites/status default/shop`. */
+  readonly target: string;
+  /** Earlier such writes in its step. */
+  readonly occurrence: number;
+  /** It names the resourceVersion that it expects. */
+  readonly isConditional: boolean;
+  /** Nobody has changed anything since the operator's previous write. */
+  readonly followsOwnWrite: boolean;
+}
+
+/** One step of a run without faults. */
+export interface ObservedStep {
+  readonly writes: readonly ObservedWrite[];
+  /** Creations and deletions by anybody, by `countId`. */
+  readonly counts: ReadonlyMap<string, number>;
+  /** The resources whose watches had events. */
+  readonly watched: readonly string[];
+  readonly state: State;
+  /** What was created or changed, as it is afterwards. */
+  readonly objects: readonly Pick<LiveObject, 'key' | 'object'>[];
+  /** Of the cluster afterwards. */
+  readonly snapshot: Uint8Array;
+}
+
+/** What a trial has to arrive at after a step. */
+export interface Expectation {
+  readonly baseline: Baseline;
+  /** The highest of the calm runs. */
+  readonly counts: ReadonlyMap<string, number>;
+}
+
+export function countId({ effect, key }: Pick<Change, 'key' | 'effect'>): string {
+  return `${effect} ${key}`;
+}
+
+export function expectationsOf(runs: readonly (readonly ObservedStep[])[]): Expectation[] {
+  return (runs[0] ?? []).map((_, index) => {
+    const steps = runs.flatMap((run) => run[index] ?? []);
+    const ascending = steps.flatMap(({ counts }) => [...counts]).sort(([, a], [, b]) => a - b);
+    return { baseline: baselineOf(steps.map(({ state }) => state)), counts: new Map(ascending) };
+  });
+}

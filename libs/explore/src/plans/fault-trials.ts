@@ -1,0 +1,121 @@
+import { isDeepStrictEqual } from 'node:util';
+import { driftPatch, isKeptByOwner, mix } from '@orrery/testing/trials';
+import { manifestId, type Step } from '../scenario/scenario.ts';
+import type { ObservedStep, ObservedWrite } from './calm-runs.ts';
+import type { Fault, TrialPlan } from './trial-plan.ts';
+
+/** A trial with one fault. */
+export interface FaultTrial extends TrialPlan {
+  readonly fault: Fault;
+  /** It would end as a calm run does, or as another trial. */
+  readonly isPruned: boolean;
+}
+
+interface Candidate {
+  readonly fault: Fault;
+  readonly step: number;
+  readonly target?: string;
+  readonly occurrence?: number;
+  readonly from?: number;
+  readonly to?: number;
+  readonly isPruned?: boolean;
+}
+
+const mixRates = { 'kill-after-write': 0.15, 'lost-response': 0.2, error: 0.15, conflict: 0.25, 'stale-cache': 0.4 };
+const mixCount = 3;
+
+/** Each fault at each place where a calm run has shown a chance for it; of each kind the most promising first. */
+export function faultTrials(steps: readonly Step[], calm: readonly ObservedStep[]): FaultTrial[] {
+  const candidates = [...atWrites(calm), ...atSteps(steps, calm), ...atRest(calm)];
+  return candidates.map(({ fault, step, target = '', occurrence = 0, from = step, to = step, isPruned = false }) => {
+    const place = [target, occurrence > 0 && `#${occurrence + 1}`, `in "${steps[step]?.name}"`]
+      .filter(Boolean)
+      .join(' ');
+    return {
+      name: `${fault} ${place}`,
+      from,
+      to,
+      chances: [{ fault, step, target, occurrence }],
+      fault,
+      isPruned: isPruned || (from === to && isRerun(steps, calm, step)),
+    };
+  });
+}
+
+/** The step repeats an earlier one, and nothing is left of what has happened since. */
+function isRerun(steps: readonly Step[], calm: readonly ObservedStep[], step: number): boolean {
+  const { action, objects, check } = steps[step] as Step;
+  const first = steps.findIndex((one) => one.action === action && isDeepStrictEqual(one.objects, objects));
+  const touched = calm.slice(first, step).flatMap((one) => one.objects);
+  return (
+    action === 'apply' &&
+    first < step &&
+    check === undefined &&
+    !touched.some(({ key }) => calm[step - 1]?.state.has(key))
+  );
+}
+
+/** Random combinations of the faults of `trials`. */
+export function mixTrials(trials: readonly FaultTrial[], stepCount: number, seed: number): TrialPlan[] {
+  const mixable = trials.filter(({ fault }) => fault in mixRates).flatMap(({ chances }) => chances);
+  return Array.from({ length: mixCount }, (_, index) => {
+    const { name, strikes } = mix<string>(seed, `mix ${index + 1}`, mixRates);
+    return { name, from: 0, to: stepCount - 1, chances: mixable.filter(strikes) };
+  }).filter(({ chances }) => chances.length > 1);
+}
+
+function* atWrites(calm: readonly ObservedStep[]): Iterable<Candidate> {
+  const writes = calm.flatMap(({ writes }, step) => writes.map((write) => ({ ...write, step })));
+  const rank = ({ effect, target, occurrence, step }: ObservedWrite & { step: number }) => {
+    const isRepeat = writes.some((other) => other.step < step && other.target === target);
+    return effect === 'deletes' ? 0 : 1 + occurrence + (isRepeat ? 2 : 0) + (target.includes('/status ') ? 1 : 0);
+  };
+  for (const write of writes.toSorted((a, b) => rank(a) - rank(b))) {
+    for (const fault of ['kill-after-write', 'lost-response', 'error'] as const) yield { ...write, fault };
+    yield { ...write, fault: 'kill-before-write', isPruned: write.followsOwnWrite };
+    yield { ...write, fault: 'conflict', isPruned: !write.isConditional };
+    if (write.effect !== 'deletes') continue;
+    // A repeated deletion does harm only once the name is in use again.
+    const to = calm.findIndex(({ state }, index) => index >= write.step && state.has(write.key));
+    yield { ...write, fault: 'stale-restart', to, isPruned: to < 0 || write.key.endsWith('*') };
+  }
+}
+
+function* atSteps(steps: readonly Step[], calm: readonly ObservedStep[]): Iterable<Candidate> {
+  const resources = new Set(calm.flatMap(({ watched }) => watched));
+  for (const [step, { action, objects }] of steps.entries()) {
+    const { watched = [], writes = [] } = calm[step] ?? {};
+    for (const target of resources)
+      yield { fault: 'stale-cache', step, target, isPruned: !watched.includes(target) || writes.length === 0 };
+    yield { fault: 'downtime', step };
+    // A trial from a snapshot would begin with a restart anyway.
+    yield { fault: 'restart', step, from: 0, to: Math.min(step + 1, steps.length - 1) };
+    const next = steps[step + 1]?.objects.map(manifestId);
+    if (next === undefined) continue;
+    const isPruned = !objects.some((object) => next.includes(manifestId(object)));
+    yield { fault: 'missed-states', step, to: step + 1, isPruned };
+    if (action === 'delete') yield { fault: 'recreate', step, to: step + 1, isPruned };
+  }
+}
+
+/** Once for each object, after the step that creates it. The operator takes that step too, so that it has what it remembers of the object. */
+function* atRest(calm: readonly ObservedStep[]): Iterable<Candidate> {
+  const seen = new Set<string>();
+  let hasLostNode = false;
+  for (const [step, { objects, writes }] of calm.entries()) {
+    for (const { key: target, object } of objects) {
+      if (seen.has(target)) continue;
+      seen.add(target);
+      const isOwned = isKeptByOwner(object) && writes.some(({ key, effect }) => key === target && effect === 'creates');
+      if (object.kind === 'Pod') {
+        if (calm[step]?.state.get(target)?.some((fields) => fields.get('status.phase') !== 'Running')) continue;
+        yield { fault: 'lost-pod', step, target };
+        if (!hasLostNode) yield { fault: 'lost-node', step, target };
+        hasLostNode = true;
+      } else if (isOwned) {
+        yield { fault: 'delete-owned', step, target };
+        if (driftPatch(object)) yield { fault: 'edit-owned', step, target };
+      }
+    }
+  }
+}

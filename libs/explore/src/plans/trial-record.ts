@@ -1,0 +1,43 @@
+import type { Clock, Milliseconds } from '@orrery/runtime';
+import { type Chance, exactly, type FaultPlan, type Finding, type StoryLine } from '@orrery/testing/trials';
+import { type Fault, faultTexts, type TrialPlan } from './trial-plan.ts';
+
+/** What happens in one trial: the faults that strike, the timeline, and the findings. */
+export class TrialRecord {
+  readonly struck: Chance<Fault>[] = [];
+  readonly lines: StoryLine[] = [];
+  /** The first one, which ends the trial. */
+  finding: Finding | undefined;
+  /** By headline. The trial goes on after them. */
+  readonly denials = new Map<string, Finding>();
+  step: number;
+  private readonly plan: FaultPlan;
+  private readonly begunAt: Milliseconds;
+
+  constructor(
+    { name, from, chances }: TrialPlan,
+    private readonly clock: Clock,
+  ) {
+    this.plan = exactly(name, chances);
+    this.step = from - 1;
+    this.begunAt = clock.monotonic();
+  }
+
+  /** Does the plan have this fault here? Each strikes once. */
+  strikes(fault: Fault, target = '', occurrence = 0): boolean {
+    const chance = { fault, step: this.step, target, occurrence };
+    if (!this.plan.strikes(chance) || exactly('struck', this.struck).strikes(chance)) return false;
+    this.struck.push(chance);
+    // That one only marks the state to restart on.
+    if (fault !== 'stale-restart') this.note('FAULT', faultTexts[fault](target));
+    return true;
+  }
+
+  note(who: StoryLine['who'], text: string): void {
+    if (this.finding === undefined) this.lines.push({ at: this.clock.monotonic() - this.begunAt, who, text });
+  }
+
+  find(headline: string, detail: string): void {
+    this.finding ??= { headline, detail };
+  }
+}

@@ -1,0 +1,62 @@
+import type { ManifestDocument } from '@orrery/cluster/manifests';
+import type { Milliseconds } from '@orrery/runtime';
+
+export type ManifestObject = ManifestDocument['object'];
+
+/** Something that a user does. */
+export interface Step {
+  readonly name: string;
+  /** `patch` is a JSON merge patch. */
+  readonly action: 'apply' | 'patch' | 'delete';
+  readonly objects: readonly ManifestObject[];
+  /** CEL that has to hold when the operator is at rest. */
+  readonly check?: string | undefined;
+}
+
+export interface Timing {
+  /** The operator is at rest after so long without a request, an event or CPU use. */
+  readonly quietPeriod: Milliseconds;
+  /** How long it may wait on a timer of its own before its next change. */
+  readonly requeueWait: Milliseconds;
+  /** For its start, and for each step. */
+  readonly timeout: Milliseconds;
+}
+
+/** All that a trial needs to know of the user's input. */
+export interface Scenario {
+  readonly command: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  /** What exists before the operator starts. */
+  readonly installation: readonly ManifestDocument[];
+  readonly serviceAccount: { readonly namespace: string; readonly name: string };
+  readonly steps: readonly Step[];
+  /** CEL that has to hold after each write of the operator. */
+  readonly always: readonly string[];
+  /** Wildcards over `Kind namespace/name field.path`. */
+  readonly ignore: readonly string[];
+  readonly nodes: number;
+  readonly webhookPort: number;
+  readonly timing: Timing;
+}
+
+/** The exploration cannot go on, because of its input or because the operator does not start. */
+export class ExploreError extends Error {
+  override readonly name = 'ExploreError';
+
+  constructor(
+    message: string,
+    /** The operator's port was taken, perhaps by its copy in a parallel trial. */
+    readonly isPortConflict = false,
+  ) {
+    super(message);
+  }
+}
+
+/** Equal for two manifests of one object. */
+export function manifestId({ kind, metadata }: ManifestObject): string {
+  return `${kind} ${metadata.namespace || 'default'}/${metadata.name}`;
+}
+
+export function userOf({ serviceAccount: { namespace, name } }: Scenario): string {
+  return `system:serviceaccount:${namespace}:${name}`;
+}

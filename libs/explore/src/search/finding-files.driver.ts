@@ -1,0 +1,92 @@
+import { createHash } from 'node:crypto';
+import { accessSync, constants, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { checkValue } from '@orrery/chaos';
+import { field } from '@orrery/operator';
+import { decodeText, errorMessage, plainLines } from '@orrery/runtime';
+import { storyText } from '@orrery/testing/trials';
+import { faultTexts, type TrialPlan } from '../plans/trial-plan.ts';
+import { ExploreError, type Step } from '../scenario/scenario.ts';
+import type { Failure } from './confirm.ts';
+import type { SavedFinding } from './report.ts';
+
+const chanceField = field.object({
+  fault: field.enum(Object.keys(faultTexts)),
+  step: field.integer({ minimum: 0 }),
+  target: field.string(),
+  occurrence: field.integer({ minimum: 0 }),
+});
+const editsField = field.object({
+  object: field.object({ apiVersion: field.string(), kind: field.string(), metadata: field.json() }),
+  field: field.string(),
+  edits: field.array(field.object({ text: field.string(), spec: field.json() })),
+});
+const planField = field.object({
+  name: field.string(),
+  steps: field.array(field.string()),
+  chances: field.array(chanceField),
+  field: editsField.optional(),
+});
+
+/** The directory of `--output`: a report, a plan and a recording for each finding. */
+export class FindingFiles {
+  constructor(
+    private readonly directory: string,
+    private readonly steps: readonly Step[],
+    private readonly commands: { replay(plan: string): string; dashboard(recording: string): string },
+  ) {}
+
+  /** Before any trial, so that no finding is lost to a wrong path. */
+  prepare(): void {
+    mkdirSync(this.directory, { recursive: true });
+    accessSync(this.directory, constants.W_OK);
+  }
+
+  recordingOf(headline: string): string {
+    return `${this.stemOf(headline)}.orrery`;
+  }
+
+  discard(headline: string): void {
+    rmSync(this.recordingOf(headline), { force: true });
+  }
+
+  save({ plan: { name, to, chances, field }, outcome, finding: { headline, detail } }: Failure): SavedFinding {
+    const stem = this.stemOf(headline);
+    const [plan, recording] = [`${stem}.json`, this.recordingOf(headline)];
+    const faults = [...new Set(chances.map(({ fault }) => fault))];
+    const cause = field
+      ? `after a change of ${field.field}`
+      : faults.length > 0
+        ? `after ${faults.join(' and ')}`
+        : 'without any fault';
+    const commands = `Replay:  ${this.commands.replay(plan)}\nInspect: ${this.commands.dashboard(recording)}`;
+    const story = plainLines(storyText(`${headline}, ${cause}`, outcome.lines, detail, commands));
+    const steps = this.steps.slice(0, to + 1).map((step) => step.name);
+    writeFileSync(plan, `${JSON.stringify({ name, steps, chances, field }, undefined, 2)}\n`);
+    writeFileSync(`${stem}.txt`, `${story}\n`);
+    return { headline, faults, story, plan, recording };
+  }
+
+  private stemOf(headline: string): string {
+    const words =
+      headline
+        .toLowerCase()
+        .replace(/^the /, '')
+        .match(/[a-z0-9]+/g) ?? [];
+    const digest = createHash('sha256').update(headline).digest('hex').slice(0, 6);
+    return join(this.directory, `${words.slice(0, 4).join('-').slice(0, 60)}-${digest}`);
+  }
+}
+
+/** Throws `ExploreError`. */
+export function readPlan(path: string, steps: readonly Step[]): TrialPlan {
+  try {
+    const saved = JSON.parse(decodeText(readFileSync(path))) as TrialPlan & { steps: string[] };
+    checkValue(planField, saved, 'plan');
+    if (saved.steps.some((name, index) => name !== steps[index]?.name))
+      throw new Error(`it was found with other steps: ${saved.steps.join(', ')}`);
+    return { ...saved, from: 0, to: saved.steps.length - 1 };
+  } catch (error) {
+    throw new ExploreError(`${path} cannot be replayed: ${errorMessage(error)}`);
+  }
+}

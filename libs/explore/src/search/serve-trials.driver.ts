@@ -1,0 +1,38 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { killFamily } from '../operator/process-family.driver.ts';
+import { ExploreError } from '../scenario/scenario.ts';
+import type { WorkerRequest, WorkerResponse } from './worker-messages.ts';
+
+/** The operator's home within a worker's directory. */
+const homeIn = (directory: string) => join(directory, 'home');
+
+/** Runs the parent's trials, one at a time, and exits with the parent. */
+export async function serveTrials(directory: string): Promise<void> {
+  const send = process.send?.bind(process);
+  if (send === undefined) throw new ExploreError('only orrery explore starts this command');
+  const exit = (): never => {
+    cleanUpWorker(directory);
+    process.exit();
+  };
+  for (const event of ['disconnect', 'SIGTERM', 'SIGINT', 'SIGHUP']) process.on(event, exit);
+  const respond = (response: WorkerResponse) => send(response, (error: Error | null) => error && exit());
+  const { install, runTrial } = await import('../trial/trial-cluster.ts');
+  process.on('message', async (request: WorkerRequest) => {
+    try {
+      respond({
+        result: await ('install' in request ? install(request.install) : runTrial(request.trial, homeIn(directory))),
+      });
+    } catch (error) {
+      if (!(error instanceof ExploreError)) throw error;
+      respond({ failure: { message: error.message, isPortConflict: error.isPortConflict } });
+    }
+  });
+  respond({});
+}
+
+/** By the worker and by its parent, because either may be killed. */
+export function cleanUpWorker(directory: string): void {
+  killFamily(homeIn(directory));
+  rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
+}

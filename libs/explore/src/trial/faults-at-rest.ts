@@ -1,0 +1,90 @@
+import { keyOf, type Pod } from '@orrery/api/objects';
+import type { Milliseconds } from '@orrery/runtime';
+import { driftPatch } from '@orrery/testing/trials';
+import { faultTexts } from '../plans/trial-plan.ts';
+import { baselineOf, differencesFrom, differencesText } from '../state/comparison.ts';
+import type { LiveObject } from '../state/live-objects.ts';
+import type { Rest } from './rest.ts';
+import type { TrialContext } from './trial-order.ts';
+import type { Verdict } from './verdict.ts';
+
+/** An operator may retry for as long as its caches are stale. */
+const stalenessMax: Milliseconds = 5000;
+
+/** The faults that strike when a step is done. `judge` waits for the step's expected state again. */
+export class FaultsAtRest {
+  constructor(
+    private readonly context: TrialContext,
+    private readonly rest: Rest,
+    private readonly verdict: Verdict,
+    private readonly judge: () => Promise<void>,
+  ) {}
+
+  async strike(): Promise<void> {
+    const { record, objects } = this.context;
+    if (record.strikes('restart')) await this.restart();
+    await this.restartOnOldState();
+    for (const one of objects.all) {
+      const disturb = this.disturbanceOf(one);
+      if (disturb === undefined) continue;
+      this.verdict.counts = () => false;
+      await disturb();
+      await objects.catchUp();
+      await this.judge();
+    }
+  }
+
+  /** Compared with the trial's own state, so that a new random value shows. The first restart may do work that was only due later. */
+  private async restart(): Promise<void> {
+    const { operator, objects, record, scenario } = this.context;
+    for (const isLast of [false, true]) {
+      const before = baselineOf([objects.state]);
+      await operator.kill();
+      await this.judge();
+      const differences = differencesFrom(before, objects.state, scenario.ignore);
+      if (differences.length === 0) return;
+      if (isLast)
+        record.find(`each restart changes ${differences[0]?.key}`, `Before → after:\n${differencesText(differences)}`);
+      record.note('FAULT', faultTexts.restart());
+    }
+  }
+
+  private async restartOnOldState(): Promise<void> {
+    const { operator, objects, record } = this.context;
+    const { staleMark } = operator.writes;
+    if (staleMark === undefined || !objects.state.has(staleMark.key)) return;
+    operator.writes.staleMark = undefined;
+    record.note('FAULT', faultTexts['stale-restart'](staleMark.write));
+    const { revision } = objects;
+    // Any operator recreates what an old state lacks, and removes it again.
+    this.verdict.counts = ({ effect, createdAt }) => effect === 'deletes' && createdAt <= revision;
+    await operator.kill();
+    operator.caches.hold(staleMark.revision);
+    await this.rest.untilQuiet(stalenessMax);
+    operator.caches.release('send');
+    await this.judge();
+  }
+
+  private disturbanceOf({ type, object, key }: LiveObject): (() => Promise<unknown>) | undefined {
+    const {
+      record,
+      cluster: { api },
+    } = this.context;
+    if (record.strikes('delete-owned', key)) return () => api.delete(type, keyOf(object));
+    if (record.strikes('lost-pod', key)) return () => api.delete(type, keyOf(object), { gracePeriodSeconds: 0 });
+    if (record.strikes('edit-owned', key))
+      return () => api.patch(type, keyOf(object), { type: 'strategic', body: driftPatch(object) ?? {} });
+    return record.strikes('lost-node', key) ? () => this.loseNode((object as Pod).spec.nodeName ?? '') : undefined;
+  }
+
+  /** It comes back, because pods with a local volume can run nowhere else. */
+  private async loseNode(node: string): Promise<void> {
+    const { cluster } = this.context;
+    await cluster.crash(`kubelet-${node}`);
+    for (const untilNotReadyThenEvicted of ['1m', '5m30s']) {
+      await cluster.clock.advance(untilNotReadyThenEvicted);
+      await this.rest.untilQuiet();
+    }
+    await cluster.start(`kubelet-${node}`);
+  }
+}

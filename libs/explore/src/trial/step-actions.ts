@@ -1,0 +1,29 @@
+import { ApiError, keyOf, parseApiVersion } from '@orrery/api/objects';
+import { ManifestError } from '@orrery/testing';
+import { type ManifestObject, manifestId, type Step } from '../scenario/scenario.ts';
+import type { LiveObject, LiveObjects } from '../state/live-objects.ts';
+import type { TrialContext } from './trial-order.ts';
+
+export function liveObjectOf(objects: LiveObjects, manifest: ManifestObject): LiveObject | undefined {
+  return objects.all.find(({ object }) => manifestId(object) === manifestId(manifest));
+}
+
+/** Does what a step says, and returns why it could not. */
+export async function act({ cluster, objects }: TrialContext, step: Step): Promise<string | undefined> {
+  try {
+    if (step.action === 'apply') await cluster.apply(step.objects);
+    for (const body of step.action === 'apply' ? [] : step.objects) {
+      const live = liveObjectOf(objects, body);
+      if (live === undefined) return `${manifestId(body)} does not exist`;
+      const type = { ...live.type, version: parseApiVersion(body.apiVersion)?.version ?? '' };
+      if (step.action === 'delete')
+        await cluster.api.delete(type, keyOf(live.object), { propagationPolicy: 'Background' });
+      else await cluster.api.patch(type, keyOf(live.object), { type: 'merge', body }, { fieldValidation: 'Strict' });
+    }
+    await objects.catchUp();
+    return undefined;
+  } catch (error) {
+    if (error instanceof ApiError || error instanceof ManifestError) return error.message;
+    throw error;
+  }
+}

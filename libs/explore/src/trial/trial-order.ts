@@ -1,0 +1,42 @@
+import type { Host } from '@orrery/runtime';
+import type { TestCluster } from '@orrery/testing';
+import type { Chance, Finding, StoryLine } from '@orrery/testing/trials';
+import type { ExploredOperator } from '../operator/explored-operator.ts';
+import type { Expectation, ObservedStep } from '../plans/calm-runs.ts';
+import type { Fault, TrialPlan } from '../plans/trial-plan.ts';
+import type { TrialRecord } from '../plans/trial-record.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import type { LiveObjects } from '../state/live-objects.ts';
+
+export interface TrialOrder {
+  readonly scenario: Scenario;
+  readonly plan: TrialPlan;
+  /** Of the cluster before the plan's first step. */
+  readonly snapshot: Uint8Array;
+  /** By step. Without them this is a calm run, which is only observed. */
+  readonly expectations?: readonly Expectation[] | undefined;
+  readonly seed: number;
+  /** The file for the cluster's history, in case of a finding. */
+  readonly recording?: string | undefined;
+}
+
+export interface TrialOutcome {
+  /** Denied requests, and last what has ended the trial. */
+  readonly findings: readonly Finding[];
+  readonly lines: readonly StoryLine[];
+  readonly struck: readonly Chance<Fault>[];
+  /** The last step that has begun. */
+  readonly step: number;
+  /** No fault has struck, and the API server has accepted no change of a field. */
+  readonly isVoid: boolean;
+  /** Of a calm run: the steps that it has completed. */
+  readonly observed: readonly ObservedStep[];
+}
+
+/** A running trial. Clock and timers are real. */
+export interface TrialContext extends TrialOrder, Pick<Host, 'clock' | 'timers'> {
+  readonly cluster: TestCluster;
+  readonly objects: LiveObjects;
+  readonly operator: ExploredOperator;
+  readonly record: TrialRecord;
+}

@@ -1,0 +1,107 @@
+import type { ObservedStep } from '../plans/calm-runs.ts';
+import { ExploreError, type Step } from '../scenario/scenario.ts';
+import type { Change } from '../state/live-objects.ts';
+import { editField } from './edit-field.ts';
+import { FaultsAtRest } from './faults-at-rest.ts';
+import { Rest, TrialOver } from './rest.ts';
+import { act, liveObjectOf } from './step-actions.ts';
+import { observeStep } from './step-observer.ts';
+import type { TrialContext, TrialOutcome } from './trial-order.ts';
+import { Verdict } from './verdict.ts';
+
+/** Takes an operator through the steps of a plan, with its faults. */
+export class Trial {
+  private readonly rest: Rest;
+  private readonly verdict: Verdict;
+  private readonly observed: ObservedStep[] = [];
+  /** Of this step. */
+  private changes: Change[] = [];
+
+  constructor(private readonly context: TrialContext) {
+    this.rest = new Rest(context);
+    this.verdict = new Verdict(context);
+  }
+
+  /** Throws `ExploreError`. */
+  async run(): Promise<TrialOutcome> {
+    const { scenario, plan, record, objects, operator } = this.context;
+    objects.onChange = (change) => {
+      this.changes.push(change);
+      operator.writes.changed(change);
+      this.verdict.changed(change);
+    };
+    let isEdited = false;
+    try {
+      await this.rest.until(() => true);
+      for (const step of scenario.steps.slice(plan.from, plan.to + 1)) await this.take(step);
+      if (plan.field) isEdited = await editField(this.context, this.rest, plan.field);
+    } catch (error) {
+      if (!(error instanceof TrialOver)) throw error;
+    }
+    const { lines, struck, step, denials, finding } = record;
+    const findings = [...denials.values(), ...(finding ? [finding] : [])];
+    return {
+      findings,
+      lines,
+      struck,
+      step,
+      isVoid: struck.length === 0 && !isEdited && !finding,
+      observed: this.observed,
+    };
+  }
+
+  private async take(step: Step): Promise<void> {
+    const { context, rest, verdict } = this;
+    const { record, operator } = context;
+    if (record.finding) throw new TrialOver();
+    record.step += 1;
+    this.changes = [];
+    operator.writes.observed = [];
+    operator.caches.beginStep();
+    const isDown = record.strikes('downtime');
+    const isMissed = record.strikes('missed-states');
+    if (isDown) await operator.kill();
+    if (isMissed) operator.caches.hold();
+    await this.act(step);
+    if (isDown || isMissed) await rest.skipToChange();
+    // A finalizer keeps the next step from hiding a deletion.
+    if (isMissed && this.isCarriedOut(step)) return;
+    operator.caches.release('drop');
+    if (record.strikes('recreate') && (await this.isCarriedOutSoon(step))) return;
+    await this.judge();
+    if (context.expectations === undefined) this.observed.push(await observeStep(context, this.changes));
+    await new FaultsAtRest(context, rest, verdict, () => this.judge()).strike();
+  }
+
+  /** A step may need the operator's webhook, or its work on the last step. */
+  private async act(step: Step): Promise<void> {
+    const { record, operator, expectations } = this.context;
+    record.note('test', step.name);
+    if ((await act(this.context, step)) === undefined) return;
+    operator.caches.release('drop');
+    await this.rest.until(() => false, 0);
+    const failure = await act(this.context, step);
+    if (failure === undefined) return record.note('test', `${step.name}, again now that the operator has caught up`);
+    if (expectations === undefined) throw new ExploreError(`the step "${step.name}" fails: ${failure}`);
+    record.find(`the step "${step.name}" fails`, failure);
+  }
+
+  private isCarriedOut({ action, objects }: Step): boolean {
+    return action !== 'delete' || objects.every((object) => !liveObjectOf(this.context.objects, object));
+  }
+
+  private async isCarriedOutSoon(step: Step): Promise<boolean> {
+    const { clock, scenario } = this.context;
+    const end = clock.monotonic() + scenario.timing.requeueWait;
+    while (!this.isCarriedOut(step) && clock.monotonic() < end) await this.rest.untilQuiet(0);
+    return this.isCarriedOut(step);
+  }
+
+  /** A trial goes on as soon as all is as expected. A calm run cannot know that, and waits for the operator's timers. */
+  private async judge(): Promise<void> {
+    const { verdict, context } = this;
+    await this.rest.until(() => context.expectations !== undefined && (!!verdict.excess || !verdict.problem));
+    context.record.finding ??= verdict.excess ?? verdict.problem;
+    if (context.record.finding) throw new TrialOver();
+  }
+}

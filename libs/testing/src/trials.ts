@@ -1,0 +1,5 @@
+/** What the searches for bugs share. It loads no service. */
+export * from './trials/drift.ts';
+export * from './trials/fault-plan.ts';
+export * from './trials/shrink.ts';
+export * from './trials/story.ts';

@@ -1,0 +1,82 @@
+// Small operators for Notes, each with one known bug that -bug turns on.
+package main
+
+import (
+	"context"
+	"flag"
+	"log"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/kubernetes/scheme"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log/zap"
+	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+)
+
+type operator struct {
+	sync func(context.Context, *Note) error
+	// gone is called for a Note that no longer exists.
+	gone func(context.Context, client.ObjectKey) error
+	// owns defaults to ConfigMaps.
+	owns client.Object
+	// specOnly: changes of a Note's status and metadata trigger no reconcile.
+	specOnly bool
+}
+
+var (
+	bug   = flag.Bool("bug", false, "have the bug")
+	probe = flag.String("probe", "0", "the address of the health probes")
+	api   client.Client
+)
+
+func (o operator) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
+	note := &Note{}
+	err := api.Get(ctx, request.NamespacedName, note)
+	if err == nil {
+		err = o.sync(ctx, note)
+	} else if err = client.IgnoreNotFound(err); err == nil && o.gone != nil {
+		err = o.gone(ctx, request.NamespacedName)
+	}
+	return ctrl.Result{}, err
+}
+
+func main() {
+	flag.Parse()
+	chosen, exists := operators[flag.Arg(0)]
+	if !exists {
+		log.Fatalf("there is no operator %q", flag.Arg(0))
+	}
+	ctrl.SetLogger(zap.New())
+	version := schema.GroupVersion{Group: "example.com", Version: "v1"}
+	scheme.Scheme.AddKnownTypes(version, &Note{}, &NoteList{})
+	metav1.AddToGroupVersion(scheme.Scheme, version)
+	manager, err := ctrl.NewManager(ctrl.GetConfigOrDie(), ctrl.Options{
+		Metrics:                 server.Options{BindAddress: "0"},
+		HealthProbeBindAddress:  *probe,
+		LeaderElection:          true,
+		LeaderElectionID:        "notes",
+		LeaderElectionNamespace: "default",
+	})
+	must(err)
+	api = manager.GetClient()
+	if chosen.owns == nil {
+		chosen.owns = &corev1.ConfigMap{}
+	}
+	var filter predicate.Predicate = predicate.Funcs{}
+	if chosen.specOnly {
+		filter = predicate.GenerationChangedPredicate{}
+	}
+	must(ctrl.NewControllerManagedBy(manager).For(&Note{}, builder.WithPredicates(filter)).Owns(chosen.owns).Complete(chosen))
+	must(manager.Start(ctrl.SetupSignalHandler()))
+}
+
+func must(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}

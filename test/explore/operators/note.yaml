@@ -1,0 +1,4 @@
+apiVersion: example.com/v1
+kind: Note
+metadata: {name: hello}
+spec: {text: first, title: Hello}
