@@ -1,5 +1,5 @@
 import { expect } from '@jest/globals';
-import { ConfigMap, isConflict, type ObjectKey, Secret } from '@orrery/api';
+import { ConfigMap, isConflict, type ObjectKey, Pod, Secret } from '@orrery/api';
 import { type ApiClient, controllerReference, type Informers } from '@orrery/client';
 import { done, may, Reconciler, type SyncContext, type SyncingReconciler } from '@orrery/controller';
 import { defineKind, field, type ObjectOf, type ReconcilerSource } from '@orrery/operator';
@@ -52,6 +52,7 @@ const change = (text: string): Step => ({
   act: (api) => Note.client(api).patch('a', { text }),
   check: hasText(text),
 });
+const hasPod = async (api: ApiClient) => (await api.get(Pod, key))?.status.phase === 'Running';
 const remove: Step = { name: 'delete', act: (api) => Note.client(api).delete('a') };
 const testOf = (...steps: Step[]): ReconcilerTest => ({ cluster, steps, setUp: () => buckets.clear() });
 const generated = (note: Note) => ({
@@ -202,7 +203,62 @@ export const knownBugs = {
     ),
     reconciler: (isBuggy) => (isBuggy ? (informers) => new WatchfulReconciler(informers) : FinalizingReconciler),
   },
+  'skips a generation that it has seen': {
+    fault: 'drift',
+    test: testOf(create('one'), change('two')),
+    reconciler: (isBuggy) =>
+      reconcilerOf(() => ({
+        async sync({ metadata, spec, status }, { apply, setStatus }) {
+          if (isBuggy && status?.done === String(metadata.generation)) return;
+          await apply(ConfigMap, { data: spec });
+          setStatus({ done: String(metadata.generation) });
+        },
+      })),
+  },
+  'remembers objects by name': {
+    fault: 'recreate',
+    test: {
+      steps: [
+        create('one', async (api) => {
+          const note = await api.get(Note, key);
+          return note?.status?.done === note?.metadata.uid;
+        }),
+      ],
+      cluster: { nodes: 0 },
+    },
+    reconciler: (isBuggy) =>
+      reconcilerOf(() => {
+        const uids = new Map<string, string>();
+        return {
+          sync({ metadata: { name, uid } }, { setStatus }) {
+            if (!isBuggy || !uids.has(name)) uids.set(name, uid);
+            setStatus({ done: uids.get(name) ?? '' });
+          },
+        };
+      }),
+  },
+  'does not replace a deleted pod': {
+    fault: 'lost-pod',
+    test: { steps: [create('one', hasPod)], replay: 'lost-pod' },
+    reconciler: (isBuggy) => () => new PodReconciler(isBuggy),
+  },
+  'does not replace an evicted pod': {
+    fault: 'lost-node',
+    test: { steps: [create('one', hasPod)], cluster: { nodes: 2 }, replay: 'lost-node' },
+    reconciler: (isBuggy) => () => new PodReconciler(isBuggy),
+  },
 } satisfies Record<string, KnownBug>;
+
+@Reconciler({ for: Note, owns: [Pod] })
+class PodReconciler {
+  constructor(private readonly isBuggy: boolean) {}
+
+  async sync(note: Note, { apply, setStatus }: SyncContext<Note>) {
+    if (this.isBuggy && note.status?.done) return;
+    await apply(Pod, { spec: { containers: [{ name: 'web', image: 'web' }] } });
+    setStatus({ done: 'yes' });
+  }
+}
 
 @Reconciler({ for: Note })
 class WatchfulReconciler {

@@ -16,6 +16,8 @@ export interface AnsweredCall extends ApiCall {
   readonly refusal?: string;
   /** What it has changed, for people; `undefined` where it has changed nothing. */
   readonly change?: string;
+  /** Of the object that it has created. */
+  readonly createdUid?: string;
 }
 
 const resourcePath =

@@ -128,8 +128,9 @@ export class FaultyProcess {
 
 function outcomeOf({ method }: ApiTransportRequest, before: ApiObject | undefined, answer: ApiTransportResponse) {
   if (answer.status >= 300) return { refusal: reasonIn(answer) };
-  if (method !== 'DELETE') return { change: changeOf(before, bodyOf(answer)) };
-  return before?.metadata.deletionTimestamp === undefined ? { change: 'deleted' } : {};
+  if (method === 'DELETE') return before?.metadata.deletionTimestamp === undefined ? { change: 'deleted' } : {};
+  const after = bodyOf(answer);
+  return { change: changeOf(before, after), ...(before === undefined && { createdUid: after.metadata?.uid }) };
 }
 
 function reasonIn(answer: ApiTransportResponse): string {

@@ -17,12 +17,22 @@ export const mixRates: Readonly<Record<Fault, number>> = {
   restart: 0.1,
   // Conversions do not depend on timing: their own trial is enough.
   'round-trip': 0,
+  // Nor do the faults at rest.
+  drift: 0,
+  recreate: 0,
+  'lost-pod': 0,
+  'lost-node': 0,
 };
 
 export const roundTrips: FaultPlan = { name: 'round-trip', strikes: ({ fault }) => fault === 'round-trip' };
 
-/** The trials after the calm one: each kind of fault by itself, then the mixes. `resources` are those that the controller watches. */
-export function faultPlans(resources: readonly string[], seed: number, mixes: number): FaultPlan<Fault>[] {
+/** The trials after the calm one: each kind of fault by itself, then the mixes. `resources` are those that the controller watches, and `offered` the faults that had a chance in the calm trial. */
+export function faultPlans(
+  resources: readonly string[],
+  offered: ReadonlySet<Fault>,
+  seed: number,
+  mixes: number,
+): FaultPlan<Fault>[] {
   const only = (fault: Fault, where = (_: Chance) => true, name: string = fault): FaultPlan => ({
     name,
     strikes: (chance) => chance.fault === fault && where(chance),
@@ -38,6 +48,9 @@ export function faultPlans(resources: readonly string[], seed: number, mixes: nu
     only('repeated-events'),
     only('downtime'),
     { name: 'slow', strikes: ({ fault }) => fault === 'slow' || fault === 'haste' },
+    ...(['drift', 'recreate', 'lost-pod', 'lost-node'] as const)
+      .filter((fault) => offered.has(fault))
+      .map((fault) => only(fault)),
     ...Array.from({ length: mixes }, (_, index) => mix(seed, `mix ${index + 1}`, mixRates)),
   ];
 }

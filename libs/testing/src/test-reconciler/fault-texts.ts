@@ -19,6 +19,10 @@ const faultTexts: Readonly<Record<Fault, (target: string) => string>> = {
   downtime: () => 'the controller is down during the next step',
   haste: () => 'the next step follows before the controller is done',
   'round-trip': (resource) => `a client reads ${resource} and writes them back unchanged`,
+  drift: (change) => `somebody ${change}`,
+  recreate: (object) => `${object} is deleted, and created again under its name`,
+  'lost-pod': (pod) => `${pod} is deleted`,
+  'lost-node': (node) => `${node} is down until its pods are evicted`,
   restart: () => 'the controller is restarted, with nothing to do',
 };
 

@@ -11,7 +11,11 @@ export type Fault =
   | 'downtime'
   | 'haste'
   | 'restart'
-  | 'round-trip';
+  | 'round-trip'
+  | 'drift'
+  | 'recreate'
+  | 'lost-pod'
+  | 'lost-node';
 
 /** Something that a user does, and what has to come of it. Both get the API with all rights, and the trial's cluster for `apply`, `logs` and the like. */
 export interface Step {

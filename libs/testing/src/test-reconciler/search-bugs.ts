@@ -51,9 +51,12 @@ export async function searchBugs(
     return record;
   };
 
-  const { resources } = await pass(calm);
+  const { resources, offered } = await pass(calm);
   const hasVersions = otherVersions(operator).length > 0;
-  const plans = [...(hasVersions ? [roundTrips] : []), ...faultPlans([...resources].sort(), seed, mixes)];
+  const plans = [
+    ...(hasVersions ? [roundTrips] : []),
+    ...faultPlans([...resources.keys()].sort(), offered, seed, mixes),
+  ];
   const names = [calm, ...plans].map(({ name }) => name);
   if (replay !== undefined && !names.includes(replay)) {
     throw new DeclarationError(`there is no trial "${replay}" to replay; there are ${names.join(', ')}`);

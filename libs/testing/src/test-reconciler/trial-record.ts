@@ -1,3 +1,4 @@
+import type { ApiObject, ResourceType } from '@orrery/api/objects';
 import type { Clock, Milliseconds } from '@orrery/runtime';
 import type { Chance, FaultPlan } from '../trials/fault-plan.ts';
 import type { Finding, StoryLine } from '../trials/story.ts';
@@ -15,7 +16,9 @@ export class TrialRecord {
   readonly struck: Chance<Fault>[] = [];
   readonly lines: StoryLine[] = [];
   /** What the controller has watched. */
-  readonly resources = new Set<string>();
+  readonly resources = new Map<string, ResourceType<ApiObject>>();
+  /** The faults that have had a chance. */
+  readonly offered = new Set<Fault>();
   finding: Finding | undefined;
   /** When the last line was noted. */
   lastAt: Milliseconds;
@@ -41,6 +44,7 @@ export class TrialRecord {
   /** Offers the plan a chance, and tells whether the fault strikes. */
   strikes(fault: Fault, target = ''): boolean {
     if (this.step < 0 || this.finding !== undefined || this.without.includes(fault)) return false;
+    this.offered.add(fault);
     const place = `${fault} ${target}`;
     const chance = { fault, step: this.step, target, occurrence: this.occurrences.get(place) ?? 0 };
     this.occurrences.set(place, chance.occurrence + 1);

@@ -4,6 +4,7 @@ import { type Milliseconds, parseDuration, SystemTimers } from '@orrery/runtime'
 import { assembleCluster } from '../start-cluster.ts';
 import type { TestCluster } from '../test-cluster.ts';
 import type { FaultPlan } from '../trials/fault-plan.ts';
+import { Disturbances } from './disturbances.ts';
 import type { ReconcilerTest, Step } from './reconciler-test.ts';
 import { lossInRoundTrip, type OtherVersion, otherVersions } from './round-trip.ts';
 import { TrialRecord } from './trial-record.ts';
@@ -43,9 +44,12 @@ export async function runTrial(
 
 class Trial {
   private readonly operator: TriedOperator;
+  private readonly disturbances: Disturbances;
   private readonly versions: readonly OtherVersion[];
   /** The controller has not been given the time to deal with the last step. */
   private isBehind = false;
+  /** Somebody else may have broken what `always` demands, and the controller is repairing it. */
+  private isDisturbed = false;
 
   constructor(
     operator: Operator,
@@ -54,6 +58,15 @@ class Trial {
     private readonly record: TrialRecord,
   ) {
     this.operator = new TriedOperator(operator, cluster, record, () => this.afterChange());
+    const kinds = operator.reconcilers.flatMap(({ settings }) => settings.for ?? []);
+    this.disturbances = new Disturbances({
+      cluster,
+      test,
+      record,
+      kinds,
+      created: this.operator.created,
+      rest: () => this.rest(),
+    });
     this.versions = otherVersions(operator);
   }
 
@@ -92,6 +105,17 @@ class Trial {
     }
     await this.roundTrips();
     await this.restart(step);
+    await this.disturb(step);
+  }
+
+  private async disturb(step: Step): Promise<void> {
+    for await (const { fault, target, strike } of this.disturbances.offers()) {
+      if (!this.record.strikes(fault, target)) continue;
+      this.isDisturbed = true;
+      await strike();
+      await this.check(step);
+      this.isDisturbed = false;
+    }
   }
 
   private async roundTrips(): Promise<void> {
@@ -162,7 +186,7 @@ class Trial {
 
   private async afterChange(): Promise<void> {
     if (this.operator.changeCount > changesMax) this.findNoRest();
-    const failure = await this.failureOf((api) => this.test.always?.(api));
+    const failure = await this.failureOf((api) => this.isDisturbed || this.test.always?.(api));
     if (failure !== undefined) this.record.find('"always" does not hold', failure.message, failure);
     if (!this.goesOn) this.operator.kill();
   }

@@ -32,6 +32,8 @@ export class TriedOperator {
   changeCount = 0;
   /** Its watches lose all events. */
   isBlind = false;
+  /** The uids of the objects that it has created. */
+  readonly created = new Set<string>();
   private instance: Instance | undefined;
   /** Of each resource's cache in this step. */
   private readonly delays = new Map<string, Milliseconds>();
@@ -96,7 +98,7 @@ export class TriedOperator {
   private withFaultyWatches({ api, host }: FaultyProcess, watches: FaultyWatch[]): ApiWatcher {
     const watch = async (type: ResourceType<ApiObject>, options: WatchOptions) => {
       const resource = resourceName(type);
-      this.record.resources.add(resource);
+      this.record.resources.set(resource, type);
       const faulty = new FaultyWatch(host, () => this.delayOf(resource));
       watches.push(faulty);
       return faulty.events(await api.watch(type, options));
@@ -116,9 +118,10 @@ export class TriedOperator {
     return (!needsChange || change !== undefined) && this.record.strikes(fault, text);
   }
 
-  private async answered({ text, change, refusal }: AnsweredCall): Promise<void> {
+  private async answered({ text, change, refusal, createdUid }: AnsweredCall): Promise<void> {
     if (refusal !== undefined) this.record.note('controller', `${text}: refused, ${refusal}`);
     if (change === undefined) return;
+    if (createdUid !== undefined) this.created.add(createdUid);
     this.changeCount += 1;
     this.record.note('controller', `${text}: ${change}`);
     await this.afterChange();

@@ -1,0 +1,122 @@
+import { type ApiObject, keyOf, keyText, Pod, type ResourceType } from '@orrery/api/objects';
+import type { TestCluster } from '../test-cluster.ts';
+import { driftPatch, isKeptByOwner } from '../trials/drift.ts';
+import type { Fault, ReconcilerTest } from './reconciler-test.ts';
+import type { TrialRecord } from './trial-record.ts';
+
+type Type = ResourceType<ApiObject>;
+
+interface Disturbance {
+  readonly fault: Fault;
+  readonly target: string;
+  strike(): Promise<unknown>;
+}
+
+interface DisturbedTrial {
+  readonly cluster: TestCluster;
+  readonly test: ReconcilerTest;
+  readonly record: TrialRecord;
+  /** What the reconcilers are for. */
+  readonly kinds: readonly Type[];
+  /** The uids of the objects that they have created. */
+  readonly created: ReadonlySet<string>;
+  rest(): Promise<void>;
+}
+
+/** What others do to a controller's objects when it is at rest. */
+export class Disturbances {
+  private readonly offered = new Set<string>();
+
+  constructor(private readonly trial: DisturbedTrial) {}
+
+  /** Each once, after the first step that makes it possible. */
+  async *offers(): AsyncIterable<Disturbance> {
+    for (const source of [this.drift(), this.recreations(), this.losses()]) {
+      for await (const one of source) {
+        const id = one.fault.startsWith('lost-') ? one.fault : `${one.fault} ${one.target}`;
+        if (this.offered.has(id)) continue;
+        this.offered.add(id);
+        yield one;
+      }
+    }
+  }
+
+  private async *drift(): AsyncIterable<Disturbance> {
+    const { cluster, record, created } = this.trial;
+    for (const type of [...record.resources.values()]) {
+      for (const object of await this.list(type)) {
+        if (!created.has(object.metadata.uid) || !isKeptByOwner(object) || object.kind === 'Pod') continue;
+        const [key, body] = [keyOf(object), driftPatch(object)];
+        // An earlier repair may have replaced it.
+        const change = (work: () => Promise<unknown>) => () =>
+          cluster.settle(cluster.api.get(type, key).then((found) => found && work()));
+        if (body)
+          yield {
+            fault: 'drift',
+            target: `edits ${textOf(object)}`,
+            strike: change(() => cluster.api.patch(type, key, { type: 'strategic', body })),
+          };
+        yield {
+          fault: 'drift',
+          target: `deletes ${textOf(object)}`,
+          strike: change(() => cluster.api.delete(type, key)),
+        };
+      }
+    }
+  }
+
+  /** Only of objects with their first spec, because a check may depend on an object's past, and only with the garbage collector. */
+  private async *recreations(): AsyncIterable<Disturbance> {
+    const { cluster, test, kinds } = this.trial;
+    if (!cluster.units.includes('controller-manager-1') || test.cluster?.controllers) return;
+    for (const type of kinds) {
+      const object = (await this.list(type)).find(
+        ({ metadata }) => metadata.generation === 1 && !metadata.ownerReferences,
+      );
+      if (object) yield { fault: 'recreate', target: textOf(object), strike: () => this.recreate(type, object) };
+    }
+  }
+
+  private async recreate(type: Type, object: ApiObject): Promise<void> {
+    const { cluster, rest, record, test } = this.trial;
+    const { namespace, name, labels, annotations } = object.metadata;
+    const exists = () => cluster.settle(cluster.api.get(type, keyOf(object)));
+    await cluster.settle(cluster.api.delete(type, keyOf(object)));
+    if (await exists()) await rest();
+    if (await exists()) await cluster.time.advance(test.patience ?? '1m');
+    const finalizers = (await exists())?.metadata.finalizers;
+    if (finalizers) return record.find('a finalizer is stuck', `${textOf(object)} still has ${finalizers.join(', ')}.`);
+    const draft = { ...object, status: undefined, metadata: { namespace, name, labels, annotations } };
+    await cluster.settle(cluster.api.create(type, draft));
+  }
+
+  private async *losses(): AsyncIterable<Disturbance> {
+    const { cluster } = this.trial;
+    const running = (await this.list(Pod)).filter(({ status }) => status.phase === 'Running');
+    const pod = running.find(isKeptByOwner);
+    const kubelet = `kubelet-${pod?.spec.nodeName}`;
+    if (pod === undefined || !cluster.units.includes(kubelet)) return;
+    yield {
+      fault: 'lost-pod',
+      target: textOf(pod),
+      strike: () => cluster.settle(cluster.api.delete(Pod, keyOf(pod), { gracePeriodSeconds: 0 })),
+    };
+    // Nothing is evicted when all nodes are down, and nobody would replace the test's own pods.
+    if (cluster.units.filter((unit) => unit.startsWith('kubelet-')).length < 2 || !running.every(isKeptByOwner)) return;
+    const strike = async (): Promise<void> => {
+      await cluster.crash(kubelet);
+      await cluster.time.advance('6m30s');
+      await cluster.start(kubelet);
+    };
+    yield { fault: 'lost-node', target: pod.spec.nodeName ?? '', strike };
+  }
+
+  private async list<T extends ApiObject>(type: ResourceType<T>): Promise<T[]> {
+    const { cluster, record } = this.trial;
+    return record.finding ? [] : (await cluster.settle(cluster.api.list(type))).items;
+  }
+}
+
+function textOf(object: ApiObject): string {
+  return `${object.kind} ${keyText(keyOf(object))}`;
+}
