@@ -48,7 +48,7 @@ func generatedName(ctx context.Context, note *Note) error {
 	if err := api.List(ctx, found, labels); err != nil {
 		return err
 	}
-	if len(found.Items) == 0 && (note.Status.Text == "" || !*bug) {
+	if len(found.Items) == 0 {
 		created := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: note.Namespace, GenerateName: "note-", Labels: labels}}
 		if !*bug {
 			created.Name = "note-" + string(note.UID)[:8]
@@ -90,7 +90,7 @@ func deleteByName(ctx context.Context, note *Note) error {
 		return keep(ctx, note, note.Name, constant)
 	}
 	owned := &corev1.ConfigMap{}
-	if api.Get(ctx, client.ObjectKeyFromObject(note), owned) == nil && metav1.IsControlledBy(owned, note) {
+	if api.Get(ctx, client.ObjectKeyFromObject(note), owned) == nil && (*bug || metav1.IsControlledBy(owned, note)) {
 		only := client.Preconditions{UID: &owned.UID}
 		if *bug {
 			only.UID = nil

@@ -2,6 +2,7 @@ import { badRequest, expired } from '@orrery/api/objects';
 import type { ApiResponse, InterceptedRequest } from '@orrery/apiserver';
 import type { Milliseconds, Timers } from '@orrery/runtime';
 import type { TrialRecord } from '../plans/trial-record.ts';
+import { isCustom } from '../state/compared-objects.ts';
 
 /** Much longer than a reconcile takes here. */
 const lag: Milliseconds = 300;
@@ -17,6 +18,7 @@ export class OperatorCaches {
   /** Resolves with whether the held events are sent after all. */
   private held: PromiseWithResolvers<boolean> | undefined;
   private staleRevision: number | undefined;
+  private isOnlyCustom = false;
   /** Informers that have missed events, and have yet to list again. */
   private readonly broken = new Set<string>();
 
@@ -39,7 +41,8 @@ export class OperatorCaches {
   }
 
   /** No event is sent until `release`. Meanwhile, lists that accept any resourceVersion show `revision`. */
-  hold(revision?: number): void {
+  hold(revision?: number, isOnlyCustom = false): void {
+    this.isOnlyCustom = isOnlyCustom;
     this.held ??= Promise.withResolvers();
     this.staleRevision = revision;
   }
@@ -54,7 +57,7 @@ export class OperatorCaches {
   list(intercepted: InterceptedRequest): Promise<ApiResponse> {
     const query = new URLSearchParams(intercepted.request.query);
     this.broken.delete(informerOf(intercepted));
-    if (this.staleRevision !== undefined && query.get('resourceVersion') === '0' && !query.get('continue')) {
+    if (this.isStale(intercepted) && query.get('resourceVersion') === '0' && !query.get('continue')) {
       query.set('resourceVersion', String(this.staleRevision));
       query.set('resourceVersionMatch', 'Exact');
     }
@@ -65,8 +68,7 @@ export class OperatorCaches {
     const { query } = intercepted.request;
     const isList = query.get('sendInitialEvents') === 'true' || !Number(query.get('resourceVersion'));
     // A streaming list cannot begin in the past; client-go then falls back to a plain one.
-    if (query.has('sendInitialEvents') && this.staleRevision !== undefined)
-      throw badRequest('injected fault: stale-restart');
+    if (query.has('sendInitialEvents') && this.isStale(intercepted)) throw badRequest('injected fault: stale-restart');
     if (isList) this.broken.delete(informerOf(intercepted));
     else if (this.broken.has(informerOf(intercepted))) return expiredWatch();
     const response = await intercepted.proceed();
@@ -75,10 +77,18 @@ export class OperatorCaches {
       : response;
   }
 
+  private isHeld({ target }: InterceptedRequest): boolean {
+    return this.held !== undefined && (!this.isOnlyCustom || isCustom(target));
+  }
+
+  private isStale(intercepted: InterceptedRequest): boolean {
+    return this.isHeld(intercepted) && this.staleRevision !== undefined;
+  }
+
   private async *events(source: AsyncIterable<Uint8Array>, intercepted: InterceptedRequest): AsyncIterable<Uint8Array> {
     const { resource } = intercepted.target;
     for await (const chunk of source) {
-      if (this.held && !(await this.held.promise)) {
+      if (this.isHeld(intercepted) && !(await this.held?.promise)) {
         if (!intercepted.request.signal.aborted) this.broken.add(informerOf(intercepted));
         return;
       }

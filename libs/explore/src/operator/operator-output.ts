@@ -5,7 +5,7 @@ const shownLinesMax = 12;
 const lineLengthMax = 300;
 /** Of Go's runtime, and of client-go and controller-runtime where they recover. */
 const panicStart = /^panic: |^fatal error: |Observed a panic/m;
-const goFrame = /^(\S+)\(.*\)\n\s+\S*?([^/\s]+\.go:\d+)/gm;
+const goFrame = /^(\S+)\(.*\)\n\s+(?:.*\/)?([^/\s]+\.go:\d+)\s/gm;
 const libraryFunction = /^(panic$|runtime[./]|k8s\.io\/|sigs\.k8s\.io\/controller-runtime)/;
 
 /** The end of what an operator has printed, or else what began with its first panic. */

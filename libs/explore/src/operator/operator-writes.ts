@@ -2,6 +2,7 @@ import { ApiError, internal, keyOf } from '@orrery/api/objects';
 import type { ApiResponse, InterceptedRequest } from '@orrery/apiserver';
 import type { ApiClient } from '@orrery/client';
 import type { ObservedWrite } from '../plans/calm-runs.ts';
+import { type Fault, restartsOnOldState } from '../plans/trial-plan.ts';
 import type { TrialRecord } from '../plans/trial-record.ts';
 import type { Change, LiveObject, LiveObjects } from '../state/live-objects.ts';
 
@@ -20,8 +21,10 @@ const valueLengthMax = 40;
 export class OperatorWrites {
   /** Of this step. */
   observed: ObservedWrite[] = [];
-  /** Where the plan's `stale-restart` goes back to. */
-  staleMark: { readonly revision: number; readonly write: string; readonly key: string } | undefined;
+  /** Where the plan's restart on old state goes back to. */
+  staleMark:
+    | { readonly fault: Fault; readonly revision: number; readonly write: string; readonly key: string }
+    | undefined;
   /** The operator's changes that no response has been matched with yet. */
   private unmatched: Change[] = [];
   private isLastWriter = false;
@@ -57,7 +60,8 @@ export class OperatorWrites {
     this.observed.push({ target: write, occurrence, key, effect, isConditional, followsOwnWrite });
     this.isLastWriter = objects.revision === Number(change.object.metadata.resourceVersion);
     record.note('controller', changeText(write, change));
-    if (record.strikes('stale-restart', write, occurrence)) this.staleMark = { revision, write, key };
+    for (const fault of restartsOnOldState)
+      if (record.strikes(fault, write, occurrence)) this.staleMark = { fault, revision, write, key };
     if (record.strikes('kill-after-write', write, occurrence)) return this.die();
     return record.strikes('lost-response', write, occurrence) ? lostResponse : response;
   }

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { driftPatch, isKeptByOwner, mix } from '@orrery/testing/trials';
 import { manifestId, type Step } from '../scenario/scenario.ts';
 import type { ObservedStep, ObservedWrite } from './calm-runs.ts';
-import type { Fault, TrialPlan } from './trial-plan.ts';
+import { type Fault, restartsOnOldState, type TrialPlan } from './trial-plan.ts';
 
 /** A trial with one fault. */
 export interface FaultTrial extends TrialPlan {
@@ -77,7 +77,7 @@ function* atWrites(calm: readonly ObservedStep[]): Iterable<Candidate> {
     if (write.effect !== 'deletes') continue;
     // A repeated deletion does harm only once the name is in use again.
     const to = calm.findIndex(({ state }, index) => index >= write.step && state.has(write.key));
-    yield { ...write, fault: 'stale-restart', to, isPruned: to < 0 || write.key.endsWith('*') };
+    for (const fault of restartsOnOldState) yield { ...write, fault, to, isPruned: to < 0 || write.key.endsWith('*') };
   }
 }
 

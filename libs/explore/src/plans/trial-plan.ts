@@ -5,6 +5,8 @@ import type { ManifestObject } from '../scenario/scenario.ts';
 export const faultTexts = {
   'kill-after-write': () => 'the operator is killed before the response reaches it, and starts again',
   'stale-restart': (write: string) => `the operator restarts, and its caches show the state from before "${write}"`,
+  'stale-owner': (write: string) =>
+    `the operator restarts, and its caches of custom resources show the state from before "${write}"`,
   'missed-states': () => 'the watches break: the operator sees only what is left after the next two steps',
   'stale-cache': (resource: string) => `the cache of ${resource} lags behind`,
   'lost-response': () => 'the response is lost',
@@ -19,6 +21,9 @@ export const faultTexts = {
   'lost-pod': (key: string) => `${key} is deleted`,
   'lost-node': (key: string) => `the node of ${key} is down until its pods are evicted`,
 };
+
+/** They mark a write, and strike once the object that it has deleted exists again. */
+export const restartsOnOldState = ['stale-restart', 'stale-owner'] as const;
 
 export type Fault = keyof typeof faultTexts;
 export type TrialKind = Fault | 'field' | 'mix';

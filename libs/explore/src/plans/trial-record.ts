@@ -1,6 +1,6 @@
 import type { Clock, Milliseconds } from '@orrery/runtime';
 import { type Chance, exactly, type FaultPlan, type Finding, type StoryLine } from '@orrery/testing/trials';
-import { type Fault, faultTexts, type TrialPlan } from './trial-plan.ts';
+import { type Fault, faultTexts, restartsOnOldState, type TrialPlan } from './trial-plan.ts';
 
 /** What happens in one trial: the faults that strike, the timeline, and the findings. */
 export class TrialRecord {
@@ -28,8 +28,7 @@ export class TrialRecord {
     const chance = { fault, step: this.step, target, occurrence };
     if (!this.plan.strikes(chance) || exactly('struck', this.struck).strikes(chance)) return false;
     this.struck.push(chance);
-    // That one only marks the state to restart on.
-    if (fault !== 'stale-restart') this.note('FAULT', faultTexts[fault](target));
+    if (!restartsOnOldState.some((later) => later === fault)) this.note('FAULT', faultTexts[fault](target));
     return true;
   }
 

@@ -1,4 +1,5 @@
 import { type Milliseconds, SystemClock, Turns } from '@orrery/runtime';
+import { storyText } from '@orrery/testing/trials';
 import { type Expectation, expectationsOf } from '../plans/calm-runs.ts';
 import { planTrials } from '../plans/plan-trials.ts';
 import type { TrialKind, TrialPlan } from '../plans/trial-plan.ts';
@@ -94,7 +95,12 @@ export class Exploration {
       if (this.calmHeadlines.length > 0) return [];
       const { headline, detail } = failed()?.findings.at(-1) ?? {};
       throw new ExploreError(
-        `a calm run has failed, but not each time: ${headline}\n${detail}\nAn operator that is only slow needs a longer --requeue-wait.`,
+        storyText(
+          `a calm run has failed, but not each time: ${headline}`,
+          failed()?.lines ?? [],
+          detail,
+          'An operator that is only slow needs a longer --requeue-wait or --timeout.',
+        ),
       );
     }
     const calm = outcomes[0]?.observed ?? [];

@@ -1,4 +1,4 @@
-import type { ApiObject } from '@orrery/api/objects';
+import { type ApiObject, ResourceTable, type ResourceType } from '@orrery/api/objects';
 
 /** Written all the time, or by the cluster for itself. */
 const housekeeping = new Set([
@@ -14,12 +14,17 @@ const housekeeping = new Set([
   'flowcontrol.apiserver.k8s.io/prioritylevelconfigurations',
   'networking.k8s.io/ipaddresses',
   'storage.k8s.io/csinodes',
+  'storage.k8s.io/csistoragecapacities',
 ]);
 const ownedByCluster = ['ReplicaSet Deployment', 'EndpointSlice Service', 'Job CronJob'];
 const perCluster = ['kube-root-ca.crt', 'extension-apiserver-authentication', 'kubernetes'];
 
 export function isHousekeeping({ group, resource }: { readonly group: string; readonly resource: string }): boolean {
   return housekeeping.has(`${group}/${resource}`);
+}
+
+export function isCustom({ group, version, resource }: ResourceType<ApiObject>): boolean {
+  return ResourceTable.builtIn().find(group, version, resource) === undefined;
 }
 
 /** A Lease, or the ConfigMap or Endpoints with which older clients elect a leader. */

@@ -44,8 +44,10 @@ export function differencesFrom(
   ignore: readonly string[] = [],
 ): Difference[] {
   const isMasked = ({ key, path, expected, actual: value }: Difference) =>
+    // An annotation such as `restartedAt` records how the object has come to its state.
+    (path.includes('annotations.') && /^(<time>(, )?)+$/.test(`${expected ?? ''}${value ?? ''}`)) ||
     masked.has(key) ||
-    masked.has(idOf(key, path)) ||
+    (value !== undefined && masked.has(idOf(key, path))) ||
     (!(expected && value) && masked.has(idOf(key, siblings(path)))) ||
     (!state.has(key) && renamed.has(kindOf(key)));
   const counts = [...renamed]

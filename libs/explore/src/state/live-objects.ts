@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type ApiObject, Namespace, parseApiVersion, ResourceTable, type ResourceType } from '@orrery/api/objects';
+import { type ApiObject, Namespace, parseApiVersion, type ResourceType } from '@orrery/api/objects';
 import { openRegistryLog } from '@orrery/bus';
 import { type RegistryEvent, readRegistryEvent } from '@orrery/client';
 import { registryv1 } from '@orrery/proto';
 import type { TestConnection } from '@orrery/testing';
-import { isCompared, isHousekeeping, isLeaderLock } from './compared-objects.ts';
+import { isCompared, isCustom, isHousekeeping, isLeaderLock } from './compared-objects.ts';
 import type { State } from './comparison.ts';
 import { type Fields, fieldsOf, objectKey, objectName } from './object-fields.ts';
 
@@ -95,7 +95,7 @@ export class LiveObjects {
     if (isByOperator && isLeaderLock(object)) this.locks.set(uid, { type, object });
     if (isHousekeeping(type) || !(this.byUid.has(uid) || isCompared(object))) return;
     const previous = this.byUid.get(uid);
-    const fields = fieldsOf(object, ResourceTable.builtIn().find(group, version, resource) === undefined);
+    const fields = fieldsOf(object, isCustom(type));
     const current = { type, object, fields, key: objectKey(object), createdAt: previous?.createdAt ?? this.revision };
     const isGone = entry.event.type === registryv1.Event_Type.TYPE_DELETED;
     if (isGone) this.byUid.delete(uid);

@@ -46,9 +46,7 @@ export async function editField(
   return true;
 }
 
-/** Kubernetes itself keeps PVCs, and the broken pods of a StatefulSet. Status and timestamps may record what has happened. */
-function hasToRevert({ key, path, actual }: Difference): boolean {
-  return (
-    !['Pod', 'PersistentVolumeClaim', 'Job'].includes(kindOf(key)) && !path.startsWith('status') && actual !== '<time>'
-  );
+/** Kubernetes itself keeps PVCs, and the broken pods of a StatefulSet. A status may record what has happened. */
+function hasToRevert({ key, path }: Difference): boolean {
+  return !['Pod', 'PersistentVolumeClaim', 'Job'].includes(kindOf(key)) && !path.startsWith('status');
 }

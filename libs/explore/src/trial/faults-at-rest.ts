@@ -54,12 +54,12 @@ export class FaultsAtRest {
     const { staleMark } = operator.writes;
     if (staleMark === undefined || !objects.state.has(staleMark.key)) return;
     operator.writes.staleMark = undefined;
-    record.note('FAULT', faultTexts['stale-restart'](staleMark.write));
+    record.note('FAULT', faultTexts[staleMark.fault](staleMark.write));
     const { revision } = objects;
     // Any operator recreates what an old state lacks, and removes it again.
     this.verdict.counts = ({ effect, createdAt }) => effect === 'deletes' && createdAt <= revision;
     await operator.kill();
-    operator.caches.hold(staleMark.revision);
+    operator.caches.hold(staleMark.revision, staleMark.fault === 'stale-owner');
     await this.rest.untilQuiet(stalenessMax);
     operator.caches.release('send');
     await this.judge();

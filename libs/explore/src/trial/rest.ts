@@ -25,17 +25,22 @@ export class Rest {
     await this.quiet(this.context.scenario.timing.quietPeriod, this.context.clock.monotonic() + limit);
   }
 
-  /** Until the operator is quiet and `isDone`, or nothing has changed for `wait`. */
-  async until(isDone: () => boolean, wait = this.context.scenario.timing.requeueWait): Promise<void> {
+  /** Until the operator is quiet and `condition` holds for the objects, or nothing has changed for `wait`. */
+  async until(condition: () => boolean, wait = this.context.scenario.timing.requeueWait): Promise<void> {
     const { objects, clock, scenario, operator } = this.context;
     this.begin(wait);
     let last = { version: objects.version, at: clock.monotonic() };
+    let judged = { revision: -1, isDone: false };
+    const isDone = (): boolean => {
+      if (judged.revision !== objects.revision) judged = { revision: objects.revision, isDone: condition() };
+      return judged.isDone;
+    };
     for (;;) {
       await this.quiet(briefQuiet);
       if (!isDone() && (await this.skipToChange())) continue;
       const { version } = objects;
       if (version !== last.version) last = { version, at: clock.monotonic() };
-      await this.quiet(Math.max(scenario.timing.quietPeriod, this.idle + 5 * pollInterval));
+      await this.quiet(scenario.timing.quietPeriod);
       operator.rested();
       if (isDone() || (objects.version === version && clock.monotonic() - last.at >= wait)) return;
     }

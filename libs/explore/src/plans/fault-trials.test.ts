@@ -1,0 +1,42 @@
+import { expect, it } from '@jest/globals';
+import type { ApiObject } from '@orrery/api/objects';
+import type { Step } from '../scenario/scenario.ts';
+import type { ObservedStep, ObservedWrite } from './calm-runs.ts';
+import { faultTrials } from './fault-trials.ts';
+
+const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' } } as ApiObject;
+const key = 'ConfigMap default/a';
+const step = (name: string, action: Step['action']): Step => ({ name, action, objects: [object] });
+const write = (target: string, effect: ObservedWrite['effect'], more = {}) => ({
+  target,
+  effect,
+  key,
+  occurrence: 0,
+  isConditional: false,
+  followsOwnWrite: false,
+  ...more,
+});
+const observed = (exists: boolean, ...writes: ObservedWrite[]): ObservedStep => ({
+  ...{ writes, counts: new Map(), watched: [], snapshot: new Uint8Array() },
+  state: new Map(exists ? [[key, []]] : []),
+  objects: exists ? [{ key, object }] : [],
+});
+const created = observed(
+  true,
+  write('create', 'creates'),
+  write('update', 'updates', { isConditional: true, followsOwnWrite: true }),
+);
+const trials = faultTrials(
+  [step('one', 'apply'), step('two', 'delete'), step('three', 'apply')],
+  [created, observed(false, write('delete', 'deletes')), created],
+).filter(({ isPruned }) => !isPruned);
+
+it.each([
+  ['kill-after-write', ['delete 1-1', 'create 0-0', 'update 0-0']],
+  ['kill-before-write', ['delete 1-1', 'create 0-0']],
+  ['conflict', ['update 0-0']],
+  ['stale-restart', ['delete 1-2']],
+])('keeps only the trials of %s that can differ', (kind, kept) => {
+  const ofKind = trials.filter(({ fault }) => fault === kind);
+  expect(ofKind.map(({ chances, from, to }) => `${chances[0]?.target} ${from}-${to}`)).toEqual(kept);
+});

@@ -1,0 +1,64 @@
+import { spawn } from 'node:child_process';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ExploreReport } from '@orrery/explore';
+import { orreryScript, Running, User } from '../support/command-user.ts';
+import { repository, succeeded } from '../support/orrery-command.ts';
+
+export const operatorsDirectory = join(repository, 'test/explore/operators');
+export const note = { apiVersion: 'example.com/v1', kind: 'Note', metadata: { name: 'hello' } };
+export const create = { name: 'create', apply: 'note.yaml' };
+
+/** A user with the CRD and a sample of Notes in the home directory. */
+export class Explorer extends User {
+  constructor() {
+    super();
+    for (const file of ['crd.yaml', 'note.yaml']) cpSync(join(operatorsDirectory, file), join(this.home, file));
+  }
+
+  /** With this process's environment, for Go's caches. */
+  async build(directory: string, binary: string): Promise<void> {
+    const args = ['-C', directory, 'build', '-buildvcs=false', '-ldflags=-s -w', '-o', join(this.home, binary)];
+    succeeded(await new Running(spawn('go', args)).ended);
+  }
+
+  /** `file` overrides the fields of the steps file. None of these operators waits on a timer. */
+  explore(file: object, ...args: string[]): Running {
+    writeFileSync(
+      join(this.home, 'steps.yaml'),
+      JSON.stringify({ manifests: ['crd.yaml'], nodes: 0, steps: [create], ...file }),
+    );
+    return this.start(
+      orreryScript,
+      'explore',
+      '--steps',
+      'steps.yaml',
+      '--jobs',
+      '1',
+      '--requeue-wait',
+      '500ms',
+      ...args,
+    );
+  }
+
+  async report(file: object, ...args: string[]): Promise<ExploreReport & { exitCode: number; stderr: string }> {
+    const { stdout, stderr, exitCode } = await this.explore(file, '--json', ...args).ended;
+    if (stdout === '') throw new Error(stderr);
+    return { ...JSON.parse(stdout), exitCode, stderr };
+  }
+
+  /** The user's processes and temporary directories. */
+  get leftovers(): string[] {
+    const isOwn = (pid: string) => {
+      try {
+        return readFileSync(`/proc/${pid}/environ`).includes(`TMPDIR=${this.home}`);
+      } catch {
+        return false;
+      }
+    };
+    return [
+      ...readdirSync('/proc').filter(isOwn),
+      ...readdirSync(this.home).filter((name) => name.startsWith('orrery-explore-')),
+    ];
+  }
+}
