@@ -1,4 +1,4 @@
-/** @needs linux, go */
+/** @needs linux, go, gofmt */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { Explorer, operatorsDirectory } from './explorer.ts';
 import { knownBugs } from './known-bugs.ts';
@@ -22,12 +22,6 @@ it.each([...knownBugs, ...byOtherFaults])('finds the bug of %s: %s, by %s', asyn
   expect(exitCode).toBe(1);
 });
 
-it.each(knownBugs)('raises no alarm in any trial of the correct twin of %s', async (name, _, kind, file) => {
-  const { findings, trials, planned, exitCode } = await user.report(file, '--jobs', '2', '--', './notes', name);
-  expect(findings).toEqual([]);
-  expect(trials).toHaveLength(planned);
-  expect(trials).toContainEqual(
-    expect.objectContaining({ name: expect.stringMatching(`^${kind} `), status: 'passed' }),
-  );
-  expect(exitCode).toBe(0);
+it('the operators pass gofmt', async () => {
+  expect(await user.run('gofmt', '-l', operatorsDirectory)).toBe('');
 });

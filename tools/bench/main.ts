@@ -17,6 +17,7 @@ import { stopAllClusters } from './cluster/orrery-cluster.ts';
 import { coldStart } from './cold-start.bench.ts';
 import { controlBenchmarks } from './control.bench.ts';
 import { dashboard } from './dashboard.bench.ts';
+import { explore } from './explore.bench.ts';
 import { historyCost, historyLookups } from './history.bench.ts';
 import { idleMemory } from './idle-memory.bench.ts';
 import { ingress } from './ingress.bench.ts';
@@ -49,6 +50,7 @@ const benchmarks: readonly Benchmark[] = [
   largestCluster,
   virtualTime,
   ...controlBenchmarks,
+  explore,
   realPods,
   nodeLatency,
   nodeFull,

@@ -13,6 +13,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
@@ -69,7 +70,10 @@ func main() {
 	}
 	var filter predicate.Predicate = predicate.Funcs{}
 	if chosen.specOnly {
-		filter = predicate.GenerationChangedPredicate{}
+		// GenerationChangedPredicate would drop a Note that was recreated while the watch was broken.
+		filter = predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
+			return e.ObjectOld.GetGeneration() != e.ObjectNew.GetGeneration() || e.ObjectOld.GetUID() != e.ObjectNew.GetUID()
+		}}
 	}
 	must(ctrl.NewControllerManagedBy(manager).For(&Note{}, builder.WithPredicates(filter)).Owns(chosen.owns).Complete(chosen))
 	must(manager.Start(ctrl.SetupSignalHandler()))

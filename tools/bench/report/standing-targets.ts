@@ -18,6 +18,7 @@ export const standingTargets = {
   forkLargeMs: { atMost: 1_000 },
   daySeconds: { atMost: 60 },
   importSeconds: { atMost: 30 },
+  trialSeconds: { atMost: 2 },
   thousandNodesSeconds: { atMost: 3 },
   simulatedPodP99Ms: { atMost: 50 },
   realPodShareOfUpstream: { atMost: 0.2 },

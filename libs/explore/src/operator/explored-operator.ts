@@ -15,6 +15,7 @@ export interface OperatorContext extends Pick<Host, 'clock' | 'timers'> {
   readonly record: TrialRecord;
   readonly objects: LiveObjects;
   readonly api: ApiClient;
+  readonly isCalm: boolean;
   readonly startTimeout: Milliseconds;
 }
 
@@ -34,11 +35,17 @@ export class ExploredOperator {
   private hasRested = false;
   private requestCount = 0;
   private inFlight = 0;
+  /** Those of them that only wait for the operator's caches. */
+  private heldBack = 0;
   private readonly repeats = new Map<string, number>();
 
   constructor(private readonly context: OperatorContext) {
     const { record, objects, api, timers } = context;
-    this.caches = new OperatorCaches(record, timers);
+    this.caches = new OperatorCaches(
+      record,
+      timers,
+      () => this.inFlight > this.heldBack || !!this.process?.isComputing,
+    );
     this.writes = new OperatorWrites(record, objects, api, () => void this.process?.kill());
   }
 
@@ -131,11 +138,23 @@ export class ExploredOperator {
     this.inFlight += 1;
     try {
       if (target.verb === 'list' || target.verb === 'watch') return await this.caches[target.verb](intercepted);
-      return await (target.verb === 'get' || request.upgrade ? intercepted.proceed() : this.writes.pass(intercepted));
+      return await (target.verb === 'get' || request.upgrade ? intercepted.proceed() : this.write(intercepted));
     } finally {
       this.inFlight -= 1;
       this.requestCount += 1;
     }
+  }
+
+  /** In a calm run its caches have each write before the response: a bug that struck there by chance would be masked. */
+  private async write(intercepted: InterceptedRequest): Promise<ApiResponse> {
+    const { sentCount } = this.caches;
+    const writeCount = this.writes.observed.length;
+    const response = await this.writes.pass(intercepted);
+    if (!this.context.isCalm || this.writes.observed.length === writeCount) return response;
+    this.heldBack += 1;
+    await this.caches.untilCurrent(intercepted.target.resource, sentCount);
+    this.heldBack -= 1;
+    return response;
   }
 
   private noteRepeat(target: InterceptedRequest['target']): void {

@@ -6,6 +6,11 @@ import { isCustom } from '../state/compared-objects.ts';
 
 /** Much longer than a reconcile takes here. */
 const lag: Milliseconds = 300;
+const pollInterval: Milliseconds = 10;
+/** A selector may keep a write from every watch. */
+const deliveryPollsMax = 15;
+/** By which a lag grows on a slow host. */
+const lagPollsMax = 100;
 
 /** The lists and watches that fill the operator's caches, and their faults. */
 export class OperatorCaches {
@@ -14,6 +19,8 @@ export class OperatorCaches {
   /** The resources that had events in this step. */
   readonly watched = new Set<string>();
   private readonly lagging = new Set<string>();
+  /** By each resource that it watches: `sentCount` at its last chunk. */
+  private readonly lastSent = new Map<string, number>();
   private delayedCount = 0;
   /** Resolves with whether the held events are sent after all. */
   private held: PromiseWithResolvers<boolean> | undefined;
@@ -25,6 +32,7 @@ export class OperatorCaches {
   constructor(
     private readonly record: TrialRecord,
     private readonly timers: Timers,
+    private readonly isWorking: () => boolean,
   ) {}
 
   get isBehind(): boolean {
@@ -54,6 +62,14 @@ export class OperatorCaches {
     this.staleRevision = undefined;
   }
 
+  /** Resolves when the operator has taken in an event of the resource that was sent after `sentCount`. */
+  async untilCurrent(resource: string, sentCount: number): Promise<void> {
+    if (!this.lastSent.has(resource)) return;
+    await this.pollWhile(() => (this.lastSent.get(resource) ?? 0) <= sentCount, deliveryPollsMax);
+    await this.timers.sleep(pollInterval);
+    await this.pollWhile(this.isWorking, deliveryPollsMax);
+  }
+
   list(intercepted: InterceptedRequest): Promise<ApiResponse> {
     const query = new URLSearchParams(intercepted.request.query);
     this.broken.delete(informerOf(intercepted));
@@ -77,6 +93,10 @@ export class OperatorCaches {
       : response;
   }
 
+  private async pollWhile(condition: () => boolean, pollsMax: number): Promise<void> {
+    for (let polls = 0; polls < pollsMax && condition(); polls++) await this.timers.sleep(pollInterval);
+  }
+
   private isHeld({ target }: InterceptedRequest): boolean {
     return this.held !== undefined && (!this.isOnlyCustom || isCustom(target));
   }
@@ -87,6 +107,7 @@ export class OperatorCaches {
 
   private async *events(source: AsyncIterable<Uint8Array>, intercepted: InterceptedRequest): AsyncIterable<Uint8Array> {
     const { resource } = intercepted.target;
+    this.lastSent.set(resource, this.sentCount);
     for await (const chunk of source) {
       if (this.isHeld(intercepted) && !(await this.held?.promise)) {
         if (!intercepted.request.signal.aborted) this.broken.add(informerOf(intercepted));
@@ -97,9 +118,11 @@ export class OperatorCaches {
       if (this.lagging.has(resource)) {
         this.delayedCount += 1;
         await this.timers.sleep(lag);
+        await this.pollWhile(this.isWorking, lagPollsMax);
         this.delayedCount -= 1;
       }
       this.sentCount += 1;
+      this.lastSent.set(resource, this.sentCount);
       yield chunk;
     }
   }

@@ -6,6 +6,8 @@ const lineLengthMax = 300;
 /** Of Go's runtime, and of client-go and controller-runtime where they recover. */
 const panicStart = /^panic: |^fatal error: |Observed a panic/m;
 const goFrame = /^(\S+)\(.*\)\n\s+(?:.*\/)?([^/\s]+\.go:\d+)\s/gm;
+/** zap adds a stack trace to each error, which would crowd out the messages. */
+const loggedFrame = /^\S+\n\t\S+\.go:\d+$/gm;
 const libraryFunction = /^(panic$|runtime[./]|k8s\.io\/|sigs\.k8s\.io\/controller-runtime)/;
 
 /** The end of what an operator has printed, or else what began with its first panic. */
@@ -31,7 +33,10 @@ export class OperatorOutput {
 
   /** Indented, for a report. */
   get excerpt(): string {
-    const lines = this.unescaped.split('\n').filter((line) => line.trim() !== '');
+    const lines = this.text
+      .replace(loggedFrame, '')
+      .split('\n')
+      .filter((line) => line.trim() !== '');
     const frames = this.ownFrames.map(([, name, place]) => `  ${name} (${place})`);
     const shown = this.hasPanicked
       ? [this.panicMessage, ...new Set(frames)].slice(0, shownLinesMax)

@@ -59,6 +59,7 @@ export async function runTrial(order: TrialOrder, directory: string): Promise<Tr
       record,
       objects,
       api: cluster.api,
+      isCalm: order.expectations === undefined,
       startTimeout: scenario.timing.timeout,
     });
     const outcome = await new Trial({ ...order, ...real, cluster, objects, operator, record }).run();
