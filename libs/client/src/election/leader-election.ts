@@ -85,6 +85,7 @@ export class LeaderElection {
   /** Ends leading, releases the Lease. May be called twice. */
   async stop(): Promise<void> {
     this.stopping.abort();
+    this.term?.lost.abort();
     await this.running;
   }
 
@@ -108,9 +109,9 @@ export class LeaderElection {
 
   private async serveTerm(lead: (signal: AbortSignal) => Promise<void>): Promise<void> {
     const lost = new AbortController();
-    const over = this.holdWhile(lead, lost);
-    this.term = { lost, over };
-    await over;
+    const over = Promise.withResolvers<void>();
+    this.term = { lost, over: over.promise };
+    await this.holdWhile(lead, lost).finally(over.resolve);
     this.term = undefined;
     // Every other candidate has tried by then.
     if (this.hasResigned) await this.pause(2 * this.retryPeriod);
@@ -118,7 +119,8 @@ export class LeaderElection {
   }
 
   private async holdWhile(lead: (signal: AbortSignal) => Promise<void>, lost: AbortController): Promise<void> {
-    const signal = AbortSignal.any([this.stopping.signal, lost.signal]);
+    const { signal } = lost;
+    if (this.stopping.signal.aborted) lost.abort();
     this.isLeading = true;
     this.logger.info('became leader');
     const renewing = this.renewUntil(signal, lost);

@@ -7,6 +7,8 @@ import type { Life } from './life.ts';
 export class MortalTimers implements Timers {
   /** Those that wait: nothing of them stays behind in the event loop, or in virtual time. */
   readonly #pending = new Set<Timer>();
+  /** Node never collects a signal from `AbortSignal.any` that has a listener, so a pending sleep would keep the dead process in memory. */
+  readonly #sleeps = new Map<() => void, AbortSignal>();
 
   constructor(
     private readonly timers: Timers,
@@ -15,6 +17,8 @@ export class MortalTimers implements Timers {
     life.onEnd(() => {
       for (const timer of this.#pending) timer.cancel();
       this.#pending.clear();
+      for (const [listener, signal] of this.#sleeps) signal.removeEventListener('abort', listener);
+      this.#sleeps.clear();
     });
   }
 
@@ -53,7 +57,7 @@ export class MortalTimers implements Timers {
   }
 
   sleep(delay: Milliseconds, signal?: AbortSignal): Promise<void> {
-    return sleepUsing((ms, callback) => this.after(ms, callback), delay, signal);
+    return sleepUsing((ms, callback) => this.after(ms, callback), delay, signal, this.#sleeps);
   }
 
   hold(work: Promise<unknown>): void {

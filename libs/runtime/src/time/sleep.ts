@@ -1,21 +1,25 @@
 import type { Milliseconds } from './clock.ts';
 import { AbortedError, type Timer, type Timers } from './timers.ts';
 
-/** `Timers.sleep`, built on `Timers.after`: the same for real and for virtual time. */
+/** `Timers.sleep`, built on `Timers.after`: the same for real and for virtual time. `listeners` has its abort listener while it waits. */
 export function sleepUsing(
   after: (delay: Milliseconds, callback: () => void) => Timer,
   delay: Milliseconds,
   signal?: AbortSignal,
+  listeners?: Map<() => void, AbortSignal>,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
     const aborted = (): void => {
       timer.cancel();
+      listeners?.delete(aborted);
       reject(new AbortedError('sleep', { cause: signal?.reason }));
     };
     const timer = after(delay, () => {
       signal?.removeEventListener('abort', aborted);
+      listeners?.delete(aborted);
       resolve();
     });
+    if (signal) listeners?.set(aborted, signal);
     if (signal?.aborted) aborted();
     else signal?.addEventListener('abort', aborted, { once: true });
   });
