@@ -76,6 +76,8 @@ describe('the limits of a rollout', () => {
     { name: 'as far as availability permits', size: 3, available: 0, old: 10, oldAvailable: 10, expected: [8] },
     { name: 'one new available', size: 5, available: 1, old: 8, oldAvailable: 8, expected: [7] },
     { name: 'not below the minimum', size: 5, available: 0, old: 8, oldAvailable: 8, expected: [] },
+    { name: 'its status lags behind a scale-down', size: 5, available: 2, old: 7, oldAvailable: 8, expected: [6] },
+    { name: "the new one's status lags", size: 2, available: 5, old: 7, oldAvailable: 7, expected: [6] },
     { name: 'broken ones first', size: 3, available: 0, old: 10, oldAvailable: 4, expected: [8] },
   ])('shrinks the old one: $name', ({ size, available, old, oldAvailable, expected }) => {
     const resizes = shrinkOld(deployment(), [replicaSet('old', old, oldAvailable)], replicaSet('new', size, available));

@@ -57,7 +57,7 @@ export function newReplicaSetSize(
 export function shrinkOld(deployment: Deployment, old: readonly ReplicaSet[], newReplicaSet: ReplicaSet): Resize[] {
   if (totalSize(old) === 0) return [];
   const minAvailable = desiredReplicas(deployment) - maxUnavailable(deployment);
-  const newUnavailable = sizeOf(newReplicaSet) - (newReplicaSet.status.availableReplicas ?? 0);
+  const newUnavailable = sizeOf(newReplicaSet) - stayingAvailable(newReplicaSet);
   const all = [...old, newReplicaSet];
   let unhealthyBudget = totalSize(all) - minAvailable - newUnavailable;
   if (unhealthyBudget <= 0) return [];
@@ -70,7 +70,7 @@ export function shrinkOld(deployment: Deployment, old: readonly ReplicaSet[], ne
     unhealthyBudget -= drop;
     sizes.set(replicaSet, size - drop);
   }
-  let healthyBudget = totalAvailable(all) - minAvailable;
+  let healthyBudget = all.reduce((total, replicaSet) => total + stayingAvailable(replicaSet), 0) - minAvailable;
   for (const replicaSet of oldestFirst) {
     if (healthyBudget <= 0) break;
     const size = sizes.get(replicaSet) ?? 0;
@@ -121,6 +121,11 @@ export function byCreation(a: ReplicaSet, b: ReplicaSet): number {
   const [timeA, timeB] = [a.metadata.creationTimestamp, b.metadata.creationTimestamp];
   if (timeA !== timeB) return timeA < timeB ? -1 : 1;
   return a.metadata.name < b.metadata.name ? -1 : 1;
+}
+
+/** Just after a scale-down, the status still counts the pods that are about to be deleted. */
+function stayingAvailable(replicaSet: ReplicaSet): number {
+  return Math.min(sizeOf(replicaSet), replicaSet.status.availableReplicas ?? 0);
 }
 
 function activeOrLatest(newReplicaSet: ReplicaSet | undefined, old: readonly ReplicaSet[]): ReplicaSet | undefined {
