@@ -39,7 +39,13 @@ export function untilSettled(wait: Wait, isSettled: () => boolean): Promise<void
     };
     const aborted = (): void => end(() => reject(new AbortedError(operation)));
     const timer = host.timers.after(timeout, () => fail('context deadline exceeded'));
-    const subscriptions = types.map((type) => informers.for(type).onChange(look));
+    // An informer replays its cache to a new listener, before there is a subscription to stop.
+    let isSubscribed = false;
+    const changed = (): void => {
+      if (isSubscribed) look();
+    };
+    const subscriptions = types.map((type) => informers.for(type).onChange(changed));
+    isSubscribed = true;
     signal.addEventListener('abort', aborted);
     if (signal.aborted) aborted();
     else look();
