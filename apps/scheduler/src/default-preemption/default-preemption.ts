@@ -38,7 +38,11 @@ export class DefaultPreemption implements Plugin {
   private choose({ pod }: PodInfo, attempt: FailedAttempt, candidates: readonly Victims[]): PostFilterResult {
     const best = bestVictims(candidates);
     if (best === undefined) return { message: 'preemption: no candidate node for preemption', victims: 0 };
-    return { nominatedNode: best.node, victims: best.pods.length, makeRoom: () => this.evict(pod, attempt, best) };
+    return {
+      nominatedNode: best.node,
+      victims: best.pods.length,
+      makeRoom: (signal) => this.evict(pod, attempt, best, signal),
+    };
   }
 
   private limits(nodeCount: number): { candidatesMax: number; offset: number } {
@@ -48,20 +52,21 @@ export class DefaultPreemption implements Plugin {
     return { candidatesMax, offset: this.context.host.random.integer(nodeCount) };
   }
 
-  private async evict(pod: Pod, attempt: FailedAttempt, { node, pods }: Victims): Promise<void> {
+  private async evict(pod: Pod, attempt: FailedAttempt, { node, pods }: Victims, signal: AbortSignal): Promise<void> {
     const staying = pods.filter(({ pod: victim }) => !victim.metadata.deletionTimestamp);
     const message = `Preempted by pod ${pod.metadata.uid} on node ${node}`;
     const tell = (victim: Pod, text: string): void => this.context.events.event(victim, 'Normal', 'Preempted', text);
     await Promise.all(
       staying.map(async (victim) => {
         if (attempt.withdraw?.(victim)) tell(victim.pod, `${message} (in kube-scheduler memory).`);
-        else if (await this.evictOne(victim.pod, pod)) tell(victim.pod, message);
+        else if (await this.evictOne(victim.pod, pod, signal)) tell(victim.pod, message);
       }),
     );
   }
 
   /** Answers whether the victim was there. */
-  private async evictOne(victim: Pod, preemptor: Pod): Promise<boolean> {
+  private async evictOne(victim: Pod, preemptor: Pod, signal: AbortSignal): Promise<boolean> {
+    signal.throwIfAborted();
     const { host } = this.context;
     const api = schedulingFor(this.context.api, preemptor);
     const condition = {
@@ -75,6 +80,7 @@ export class DefaultPreemption implements Plugin {
     try {
       const body = { metadata: { uid: victim.metadata.uid }, status: { conditions: [condition] } };
       await api.patch(Pod, keyOf(victim), { type: 'strategic', body }, { subresource: 'status' });
+      signal.throwIfAborted();
       await api.delete(Pod, keyOf(victim), { preconditions: { uid: victim.metadata.uid } });
     } catch (error) {
       // Another pod of its name has taken its place, or none.

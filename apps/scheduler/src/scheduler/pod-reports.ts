@@ -14,6 +14,8 @@ export interface ReportParts {
   readonly events: (schedulerName: string) => EventRecorder;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** A request can fail long after the term has ended, when the pod is the next leader's. */
+  readonly isLeading: () => boolean;
 }
 
 /** Tells users what becomes of a pod: by events, and in its status. Never fails: a report is lost rather than work. */
@@ -41,7 +43,8 @@ export class PodReports {
   }
 
   private async patchStatus(pod: Pod, body: object): Promise<void> {
-    const { api, logger } = this.parts;
+    const { api, logger, isLeading } = this.parts;
+    if (!isLeading()) return;
     try {
       await schedulingFor(api, pod).patch(Pod, keyOf(pod), { type: 'strategic', body }, { subresource: 'status' });
     } catch (error) {

@@ -53,7 +53,8 @@ export class Scheduler {
   private readonly logger: Logger;
   /** Pods between the choice of their node and their binding, where plugins have work to do. */
   private readonly reservations = new Map<string, Reservation>();
-  private readonly stopping = new AbortController();
+  /** Aborts when this instance stops leading. */
+  private term = new AbortController();
   private leading = false;
   /** What goes on beside the decisions: bindings, evictions, reports. */
   private readonly work = new Set<Promise<void>>();
@@ -69,7 +70,14 @@ export class Scheduler {
     this.pods = informers.for(Pod);
     const { lister: pods } = this.pods;
     this.causes = new AttemptCauses(api, host);
-    this.reports = new PodReports({ api, events, pods, clock: host.clock, logger: this.logger });
+    this.reports = new PodReports({
+      api,
+      events,
+      pods,
+      clock: host.clock,
+      logger: this.logger,
+      isLeading: () => this.leading,
+    });
     this.queue = new SchedulingQueue(host.clock, host.timers, () => this.wake(), {
       rules: rulesOf(profiles),
       onEnter: (place, event) => metrics.entered(place, event),
@@ -97,12 +105,14 @@ export class Scheduler {
   /** Schedules until `signal` aborts; then resolves when nothing is being written any more. */
   async lead(signal: AbortSignal): Promise<void> {
     this.leading = true;
+    this.term = new AbortController();
     this.wake();
     await new Promise<void>((resolve) => {
       if (signal.aborted) resolve();
       else signal.addEventListener('abort', () => resolve(), { once: true });
     });
     this.leading = false;
+    this.term.abort();
     await this.turn;
     this.cancelReservations();
     await Promise.all(this.work);
@@ -111,7 +121,7 @@ export class Scheduler {
   async stop(): Promise<void> {
     this.leading = false;
     this.queue.stop();
-    this.stopping.abort();
+    this.term.abort();
     this.cancelReservations();
     await this.follower.stop();
     await this.turn;
@@ -267,7 +277,7 @@ export class Scheduler {
     const failure = { reason: 'Unschedulable', message: attempt.failureMessage(), nominatedNode } as const;
     const told = this.reports.failed(queued.pod, failure);
     await Promise.all(displaced.map((other) => this.withdrawNomination(other)));
-    await makeRoom?.(this.stopping.signal).catch((error: unknown) => {
+    await makeRoom?.(this.term.signal).catch((error: unknown) => {
       this.logger.warn('no room was made', { pod: queued.pod.metadata.name, error });
       this.queue.clusterChanged();
     });

@@ -44,6 +44,8 @@ export class LeaderElection {
   private readonly logger: Logger;
   private observed: { readonly version: string; readonly at: Milliseconds } | undefined;
   private held: Lease | undefined;
+  /** When the last successful write of the Lease was sent. Others count its duration from no earlier. */
+  private writtenAt: Milliseconds = 0;
   private running: Promise<void> | undefined;
   private isLeading = false;
   private term: { readonly lost: AbortController; readonly over: Promise<void> } | undefined;
@@ -137,29 +139,43 @@ export class LeaderElection {
   }
 
   private async renewUntil(signal: AbortSignal, lost: AbortController): Promise<void> {
-    const { clock, timers } = (this.options.renewsInRealTime && this.host.real) || this.host;
+    const { clock, timers } = this.renewalTime;
     let renewedAt = clock.monotonic();
     while (!signal.aborted) {
       await timers.sleep(this.retryPeriod, signal).catch(ignoreAbort);
       if (signal.aborted) return;
+      const deadline = timers.after(this.renewalTimeout(), () => this.giveUp(lost, 'timeout'));
       const outcome = await this.tryAcquire();
+      deadline.cancel();
       if (outcome === 'held') renewedAt = clock.monotonic();
       const silent = clock.monotonic() - renewedAt;
-      if (outcome === 'taken' || silent >= this.renewDeadline) {
-        this.logger.warn('lost the lease', { outcome });
-        this.held = undefined;
-        lost.abort();
-      }
+      if (outcome === 'taken' || silent >= this.renewDeadline) this.giveUp(lost, outcome);
     }
+  }
+
+  private get renewalTime(): Pick<Host, 'clock' | 'timers'> {
+    return (this.options.renewsInRealTime && this.host.real) || this.host;
+  }
+
+  /** A request with its retries can hang for longer than the Lease lasts. A process that was stalled still gets one short attempt. */
+  private renewalTimeout(): Milliseconds {
+    const age = this.renewalTime.clock.monotonic() - this.writtenAt;
+    return this.retryPeriod + Math.max(0, this.renewDeadline - age);
+  }
+
+  private giveUp(lost: AbortController, outcome: string): void {
+    if (!lost.signal.aborted) this.logger.warn('lost the lease', { outcome });
+    this.held = undefined;
+    lost.abort();
   }
 
   private async tryAcquire(): Promise<'held' | 'taken' | 'failed'> {
     try {
       const lease = this.held ?? (await this.api.get(Lease, this.options.lease));
-      if (lease === undefined) return this.keep(await this.api.create(Lease, this.firstLease()));
+      if (lease === undefined) return await this.keep(this.api.create(Lease, this.firstLease()));
       this.mustNotBeAhead(lease);
       if (!this.mayTake(lease)) return 'taken';
-      return this.keep(await this.api.update(Lease, this.renewed(lease)));
+      return await this.keep(this.api.update(Lease, this.renewed(lease)));
     } catch (error) {
       this.held = undefined;
       if (isConflict(error) || isAlreadyExists(error)) return 'failed';
@@ -169,8 +185,10 @@ export class LeaderElection {
     }
   }
 
-  private keep(lease: Lease): 'held' {
-    this.held = lease;
+  private async keep(write: Promise<Lease>): Promise<'held'> {
+    const sentAt = this.renewalTime.clock.monotonic();
+    this.held = await write;
+    this.writtenAt = sentAt;
     return 'held';
   }
 
