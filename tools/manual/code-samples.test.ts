@@ -4,7 +4,7 @@ import { expect, it } from '@jest/globals';
 
 const read = (path: string) => readFileSync(join(import.meta.dirname, '../..', path), 'utf8');
 
-it.each(['docs/guides/controllers.md', 'docs/guides/testing.md'])(
+it.each(['docs/guides/controllers.md', 'docs/guides/testing.md', 'docs/guides/cluster-simulator.md'])(
   'shows in %s only code that tests run, as it is',
   (page) => {
     const manual = read(page);

@@ -102,7 +102,7 @@ async function runLong(): Promise<StepOutcome[]> {
       () => runJest('on etcd', [...parallel, 'test/api/', 'test/security/access/'], etcd),
       () => runJest('over protobuf', [...parallel, 'test/api/', 'test/controllers/'], overProtobuf),
       () => runJest('planted bugs', [...simulation, plantedBugs]),
-      () => runJest('simulation', [...simulation, 'storage.simulation'], { SIM_SEEDS: '200' }),
+      () => runJest('simulation', [...simulation, '(storage|cluster).simulation'], { SIM_SEEDS: '200' }),
     ),
     inTurn(
       () => runJest('long on the machine', [...machine, longTests, firstSession], { ORRERY_TEST_LONG: '1' }),

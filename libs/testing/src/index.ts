@@ -22,7 +22,9 @@ export * from './faulty-link.driver.ts';
 export * from './free-port.driver.ts';
 export type { ClusterFetch } from './other-clients/cluster-fetch.ts';
 export type { FakeTimers } from './other-clients/fake-timers.driver.ts';
+export { planTestCluster } from './plan-test-cluster.ts';
 export * from './raw-api.ts';
+export { silentClusterCertificates } from './silent-cluster-certificates.ts';
 export type { SimulationRule } from './simulate.ts';
 export { startCluster, testStorage } from './start-cluster.ts';
 export type * from './test-chaos.ts';
@@ -35,4 +37,6 @@ export type { ClusterDiffOptions, ClusterWhyOptions, PastCluster, Printable } fr
 export * from './test-reconciler/reconciler-test.ts';
 export * from './test-reconciler/test-reconciler.ts';
 export type { ReconcilerFactory } from './tested-controllers.ts';
+export { shrink } from './trials/shrink.ts';
+export { type Finding, type StoryLine, storyText } from './trials/story.ts';
 export type { WaitOptions } from './waits/cluster-waits.ts';

@@ -1,5 +1,15 @@
-/** A cluster inside a test, and `testReconciler`. */
+/** A cluster inside a test, `testReconciler` and `simulateCluster`. */
 
+export {
+  type ActionContext,
+  ClusterBugError,
+  type ClusterObjects,
+  type ClusterSimulation,
+  type ObjectChange,
+  type SimulatedRun,
+  type SimulationStep,
+  simulateCluster,
+} from '@orrery/sim/simulation';
 export {
   type ActiveFault,
   type ApplyOptions,

@@ -9,3 +9,8 @@ export class Violation extends Error {
     super(`${rule}: ${detail}`, options);
   }
 }
+
+/** A programming error, which no injected fault explains. */
+export function isBug(error: Error): boolean {
+  return ['InvariantError', 'TypeError', 'RangeError', 'ReferenceError', 'SyntaxError'].includes(error.name);
+}

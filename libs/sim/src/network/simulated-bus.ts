@@ -81,7 +81,8 @@ export class SimulatedBus extends WireBus {
   async *#follow(log: Log, options: FollowOptions): AsyncGenerator<LogEntry> {
     for await (const entry of log.follow(options)) {
       while (this.network.isCut(BROKER, this.node)) await this.life.timers.sleep(FOLLOW_RETRY_MS);
-      yield entry;
+      // A frozen process gets it when it is resumed.
+      yield this.life.askEagerly(() => entry);
     }
   }
 }

@@ -71,6 +71,11 @@ export class SimulatedNetwork {
     for (const name of to) this.#slow.set(`${from}>${name}`, extra);
   }
 
+  /** Undoes one `cut`. */
+  mend(from: string, to: string): void {
+    this.#cuts.delete(`${from}>${to}`);
+  }
+
   /** All links work again. */
   heal(): void {
     this.#cuts.clear();

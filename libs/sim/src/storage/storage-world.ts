@@ -3,7 +3,7 @@ import { raftv1 } from '@orrery/proto';
 import { Life, type LogFields, type Milliseconds, SeededRandom, VirtualTime } from '@orrery/runtime';
 import { type StorageConfig, StorageMember } from '@orrery/storage';
 import { RaftWireCheck } from '../checker/raft-wire-check.ts';
-import { Violation } from '../checker/violation.ts';
+import { isBug, Violation } from '../checker/violation.ts';
 import { Machine } from '../machine/machine.ts';
 import { SimulatedNetwork } from '../network/simulated-network.ts';
 import { Story } from '../story/story.ts';
@@ -254,10 +254,6 @@ export class StorageWorld {
       machine.start();
     });
   }
-}
-
-function isBug(error: Error): boolean {
-  return ['InvariantError', 'TypeError', 'RangeError', 'ReferenceError', 'SyntaxError'].includes(error.name);
 }
 
 /** Errors that an injected fault explains. */
