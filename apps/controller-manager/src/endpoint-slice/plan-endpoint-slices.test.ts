@@ -56,3 +56,15 @@ it('a service has slices for each of its families, and loses those of one that i
   ]);
   expect(planEndpointSlices(service, [], slices)).toEqual({ create: [], update: [], remove: [slices[1]] });
 });
+
+it.each([
+  ['no owner', []],
+  ['an earlier Service as its owner', [{ apiVersion: 'v1', kind: 'Service', name: 'web', uid: 'earlier' }]],
+])('replaces a slice that has %s', (_, ownerReferences) => {
+  const wanted = endpoints(0, 2);
+  const slices = after([], wanted).map((slice) => ({ ...slice, metadata: { ...slice.metadata, ownerReferences } }));
+  expect(planEndpointSlices(service, wanted, slices)).toEqual({
+    ...planEndpointSlices(service, wanted, []),
+    remove: slices,
+  });
+});

@@ -33,15 +33,18 @@ export function planEndpointSlices(
 ): EndpointSlicePlan {
   const current = existing.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   const families = familiesOf(service);
+  // A slice of an earlier Service of this name would outlive this one, and its changes would not be noticed.
+  const isUsable = ({ addressType, metadata }: EndpointSlice) =>
+    families.includes(addressType) && metadata.ownerReferences?.some(({ uid }) => uid === service.metadata.uid);
   const plans = families.map((family) =>
     planFamily(
       service,
       family,
       endpoints.filter(({ endpoint }) => endpoint.addresses[0]?.includes(':') === (family === 'IPv6')),
-      current.filter(({ addressType }) => addressType === family),
+      current.filter((slice) => slice.addressType === family && isUsable(slice)),
     ),
   );
-  const abandoned = current.filter(({ addressType }) => !families.includes(addressType));
+  const abandoned = current.filter((slice) => !isUsable(slice));
   return {
     create: plans.flatMap(({ create }) => create),
     update: plans.flatMap(({ update }) => update),
