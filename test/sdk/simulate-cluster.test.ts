@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from '@jest/globals';
-import { ConfigMap, Secret } from '@orrery/api';
+import { ConfigMap, keyOf, Secret } from '@orrery/api';
 import { Reconciler, type SyncContext } from '@orrery/controller';
 import { ClusterBugError, type ClusterSimulation, simulateCluster } from '@orrery/sim/simulation';
 import { Note } from './known-bugs.ts';
@@ -15,16 +15,16 @@ class NoteReconciler {
 /** Never updates what it has created. */
 @Reconciler({ for: Note, owns: [ConfigMap] })
 class LazyReconciler {
-  async sync({ metadata, spec }: Note, { cached, apply }: SyncContext<Note>) {
-    const existing = cached(ConfigMap).get(metadata);
-    await apply(ConfigMap, { data: existing?.data ?? { text: spec.text } });
+  async sync(note: Note, { cached, apply }: SyncContext<Note>) {
+    const existing = cached(ConfigMap).get(keyOf(note));
+    await apply(ConfigMap, { data: existing?.data ?? { text: note.spec.text } });
   }
 }
 
 @Reconciler({ for: Note })
 class UnauthorizedReconciler {
-  async sync({ metadata }: Note, { api }: SyncContext<Note>) {
-    await api.get(Secret, metadata);
+  async sync(note: Note, { api }: SyncContext<Note>) {
+    await api.get(Secret, keyOf(note));
   }
 }
 

@@ -23,6 +23,7 @@ export interface PreparedSimulation extends ClusterSimulation {
 export interface Trial extends Omit<SimulatedRun, 'timeline'> {
   readonly finding: Finding | undefined;
   readonly lines: readonly StoryLine[];
+  readonly problems: readonly string[];
 }
 
 /** Takes a fresh cluster through the plan, until it has recovered or a check fails. */
@@ -49,6 +50,7 @@ export async function runPlan(
       plan: begun,
       finding,
       lines: [...timeline.lines],
+      problems: timeline.problems,
       digest: log.digest,
       revisions: log.revision,
       faults,

@@ -20,7 +20,7 @@ export async function runSeeds(options: ClusterSimulation): Promise<SimulatedRun
   const runs: SimulatedRun[] = [];
   for (let seed = first; seed < first + seeds; seed++) {
     const trial = await runPlan(seed, options.plan ?? generatePlan(seed, options), simulation);
-    const { finding, lines, ...run } = trial;
+    const { finding, lines, problems: _, ...run } = trial;
     if (finding) throw bugError(await shortest({ ...trial, finding }, simulation), options);
     runs.push({
       ...run,
@@ -44,9 +44,16 @@ function shortest(failed: FailedTrial, simulation: PreparedSimulation): Promise<
   });
 }
 
-function bugError({ seed, plan, lines, finding }: FailedTrial, options: ClusterSimulation): ClusterBugError {
+function bugError({ seed, plan, lines, problems, finding }: FailedTrial, options: ClusterSimulation): ClusterBugError {
   const { headline, detail, cause } = finding;
   const title = `seed ${seed} fails "${headline}": ${detail}\n${topologyText(topologyOf(seed))}`;
-  const story = storyText(title, lines, 'This test reproduces it:', replayTest(headline, { ...options, seed, plan }));
+  const errors = problems.length > 0 && ['The last errors of your controllers:', ...problems].join('\n  ');
+  const story = storyText(
+    title,
+    lines,
+    errors,
+    'This test reproduces it:',
+    replayTest(headline, { ...options, seed, plan }),
+  );
   return new ClusterBugError(story, headline, { seed, plan }, cause === undefined ? undefined : { cause });
 }

@@ -69,7 +69,7 @@ async function prepareNamespace(world: ClusterWorld): Promise<void> {
 async function deploy(world: ClusterWorld, operator: Operator): Promise<void> {
   const { name, namespace, user } = operator;
   await install(world, [{ type: Namespace, object: { metadata: { name: namespace } } }, ...manifestsOf(operator)]);
-  const onProblem = (problem: ControllerProblem) => world.timeline.add('controller', problemText(problem));
+  const onProblem = (problem: ControllerProblem) => world.timeline.addProblem(problemText(problem));
   for (const replica of [1, 2]) {
     const machine = world.addMachine(`operator/${name}-${replica}`, (host, bus) => {
       const api = new BusApiClient(bus, world.subjects, user, { timers: host.timers, fieldManager: name });
