@@ -22,9 +22,9 @@ it('reports a varying value that is gone', () => {
   expect(found(calm, state(object('x', {})))).toEqual(['ConfigMap a/x has the wrong data.token']);
 });
 
-it('ignores times, addresses, nodes and annotations that only record a time', () => {
+it('ignores times, addresses, nodes and annotations that are empty or only record a time', () => {
   const calm = state(object('x', { peer: '10.244.0.2 on node-1 since 2030-01-01T00:00:00Z' }));
-  const annotations = { restartedAt: '2030-01-01T00:00:00Z' };
+  const annotations = { restartedAt: '2030-01-01T00:00:00Z', empty: '' };
   expect(
     found([calm], state(object('x', { peer: '10.244.1.7 on node-2 since 2031-01-01T00:00:00Z' }, { annotations }))),
   ).toEqual([]);

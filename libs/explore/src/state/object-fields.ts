@@ -66,6 +66,7 @@ function digests(values: Readonly<Record<string, string>> = {}): Record<string, 
   return Object.fromEntries(Object.entries(values).map(([key, value]) => [key, digest(value)]));
 }
 
+/** An empty value counts as none, as it does in Go. */
 function* leaves(value: unknown, path: string): Iterable<[string, string]> {
   if (Array.isArray(value)) {
     const names = value.map((item) => (isRecord(item) ? (item.name ?? item.type) : undefined));
@@ -77,7 +78,7 @@ function* leaves(value: unknown, path: string): Iterable<[string, string]> {
       if (incidental.has(key) || (key === 'message' && path.startsWith('status'))) continue;
       yield* leaves(item, path === '' ? key : `${path}.${normalized(key)}`);
     }
-  } else if (value !== undefined && value !== null) yield [path, normalized(String(value))];
+  } else if (value !== undefined && value !== null && value !== '') yield [path, normalized(String(value))];
 }
 
 function normalized(text: string): string {
