@@ -37,6 +37,4 @@ export type { ClusterDiffOptions, ClusterWhyOptions, PastCluster, Printable } fr
 export * from './test-reconciler/reconciler-test.ts';
 export * from './test-reconciler/test-reconciler.ts';
 export type { ReconcilerFactory } from './tested-controllers.ts';
-export { shrink } from './trials/shrink.ts';
-export { type Finding, type StoryLine, storyText } from './trials/story.ts';
 export type { WaitOptions } from './waits/cluster-waits.ts';

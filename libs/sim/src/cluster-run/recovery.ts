@@ -1,5 +1,5 @@
 import { parseDuration } from '@orrery/runtime';
-import type { Finding } from '@orrery/testing';
+import type { Finding } from '@orrery/testing/trials';
 import { convergenceChecks } from '../cluster-checks/convergence.ts';
 import type { ClusterSimulation } from '../cluster-model/cluster-simulation.ts';
 import type { ClusterWorld } from '../cluster-world/cluster-world.ts';

@@ -3,7 +3,7 @@ import { ChaosError } from '@orrery/chaos';
 import { ApiUnreachableError } from '@orrery/client';
 import type { Operator } from '@orrery/operator';
 import { errorMessage } from '@orrery/runtime';
-import type { Finding, StoryLine } from '@orrery/testing';
+import type { Finding, StoryLine } from '@orrery/testing/trials';
 import type { ClusterSimulation, SimulatedRun, SimulationStep } from '../cluster-model/cluster-simulation.ts';
 import { NoChoiceError, picker } from '../cluster-model/picker.ts';
 import { builtInActions } from '../cluster-steps/generate-plan.ts';

@@ -1,5 +1,5 @@
 import { defineOperator } from '@orrery/operator';
-import { type Finding, shrink, storyText } from '@orrery/testing';
+import { type Finding, shrink, storyText } from '@orrery/testing/trials';
 import { ClusterBugError, type ClusterSimulation, type SimulatedRun } from '../cluster-model/cluster-simulation.ts';
 import { topologyOf, topologyText } from '../cluster-model/topology.ts';
 import { generatePlan } from '../cluster-steps/generate-plan.ts';

@@ -10,7 +10,7 @@ import {
   VirtualTime,
   virtualHost,
 } from '@orrery/runtime';
-import type { Finding } from '@orrery/testing';
+import type { Finding } from '@orrery/testing/trials';
 import { isBug } from '../checker/violation.ts';
 import { Disturbances } from '../cluster-model/disturbances.ts';
 import { StoredObjects } from '../cluster-model/stored-objects.ts';

@@ -1,5 +1,5 @@
 import type { Clock } from '@orrery/runtime';
-import type { StoryLine } from '@orrery/testing';
+import type { StoryLine } from '@orrery/testing/trials';
 
 const problemsMax = 3;
 
