@@ -1,4 +1,4 @@
-import { isNotFound, Pod, type PodStatus } from '@orrery/api/objects';
+import { isConflict, isNotFound, keyOf, Pod, type PodStatus } from '@orrery/api/objects';
 import { type ApiClient, type WriteCause, withCause } from '@orrery/client';
 import type { Logger, Milliseconds, Timer, Timers } from '@orrery/runtime';
 import { meansTheSame } from '../pod-lifecycle/canonical-json.ts';
@@ -24,6 +24,8 @@ interface Entry {
   retry: Timer | undefined;
 }
 
+/** Conflicts in a row, before a write waits for `retryDelay`. */
+const conflictsMax = 5;
 const retryDelay: Milliseconds = 1_000;
 /** What others say of a pod in its status: a kubelet may not touch it. */
 export const othersFields = [
@@ -126,16 +128,12 @@ export class StatusWriter {
   }
 
   private async patch(entry: Entry): Promise<void> {
-    const { name, namespace = '', uid } = entry.pod.metadata;
+    const { name, namespace = '' } = entry.pod.metadata;
     while (!this.stopped && this.entries.get(entry.uid) === entry) {
       const { wanted: status } = entry;
       if (entry.isSent) return;
       try {
-        const body = { metadata: { uid }, status: statusPatch(entry.sent, status) };
-        const patch = { type: 'strategic', body } as const;
-        const written = await withCause(this.api, entry.cause).patch(Pod, { namespace, name }, patch, {
-          subresource: 'status',
-        });
+        const written = await this.send(entry, status);
         entry.written = Number(written.metadata.resourceVersion);
         entry.sent = status;
         entry.isSent = meansTheSame(entry.wanted, status);
@@ -145,6 +143,23 @@ export class StatusWriter {
         this.logger.warn('pod status not written', { pod: name, namespace, error });
         entry.retry = this.timers.after(retryDelay, () => this.write(entry));
         return;
+      }
+    }
+  }
+
+  /** Conditional on the resourceVersion: a request that has timed out may still arrive, and must not undo a later one. */
+  private async send(entry: Entry, status: PodStatus): Promise<Pod> {
+    const { pod } = entry;
+    const api = withCause(this.api, entry.cause);
+    let resourceVersion = String(Math.max(entry.written, Number(pod.metadata.resourceVersion)));
+    for (let conflicts = 1; ; conflicts++) {
+      const body = { metadata: { uid: pod.metadata.uid, resourceVersion }, status: statusPatch(entry.sent, status) };
+      try {
+        return await api.patch(Pod, keyOf(pod), { type: 'strategic', body }, { subresource: 'status' });
+      } catch (error) {
+        const current = isConflict(error) && conflicts < conflictsMax ? await api.get(Pod, keyOf(pod)) : undefined;
+        if (current?.metadata.uid !== pod.metadata.uid) throw error;
+        resourceVersion = current.metadata.resourceVersion;
       }
     }
   }
