@@ -16,7 +16,9 @@ it('tests a changed service and its dependants, and no other package', () => {
   expect(projects.filter((name) => name.startsWith('@orrery/')).sort()).toEqual([
     '@orrery/cluster',
     '@orrery/dns',
+    '@orrery/explore',
     '@orrery/orrery',
+    '@orrery/sim',
     '@orrery/testing',
   ]);
   expect(projects).toContain('test-network');
