@@ -1,3 +1,4 @@
+import { buffer } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { Pod } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
@@ -5,7 +6,7 @@ import { startCluster, type TestCluster } from '@orrery/testing';
 const key = { namespace: 'default', name: 'task' };
 const pod = {
   metadata: key,
-  spec: { restartPolicy: 'Never', containers: [{ name: 'main', image: 'app', command: ['sleep', '5'] }] },
+  spec: { activeDeadlineSeconds: 5, containers: [{ name: 'main', image: 'app' }] },
 };
 
 let cluster: TestCluster;
@@ -23,11 +24,11 @@ it('a status write that arrives after its timeout does not revive a terminated p
     if (Buffer.from(data).includes('"phase":"Running"')) delayed.push(data);
   });
   await cluster.settle(cluster.api.create(Pod, pod));
-  await cluster.waitFor(Pod, key, (current) => current?.status.phase === 'Succeeded');
+  await cluster.waitFor(Pod, key, (current) => current?.status.phase === 'Failed');
   await cluster.time.advance('5s');
   const before = await cluster.events('registry.core.pods');
   expect(delayed).not.toEqual([]);
-  for (const data of delayed) await cluster.settle(Array.fromAsync(bus.requestMany(subject, data)));
+  for (const data of delayed.splice(0)) await cluster.settle(buffer(bus.requestMany(subject, data)));
   expect(await cluster.events('registry.core.pods')).toEqual(before);
 });
 
@@ -37,5 +38,5 @@ it('a kubelet with a stale cache still writes the status at once', async () => {
   await cluster.chaos.inject({ kind: 'watch-lag', service: 'kubelet', delay: '20s' });
   await cluster.settle(cluster.api.patch(Pod, key, { type: 'merge', body: { metadata: { labels: { a: 'b' } } } }));
   await cluster.time.advance('5500ms');
-  expect((await cluster.settle(cluster.api.get(Pod, key)))?.status.phase).toBe('Succeeded');
+  expect((await cluster.settle(cluster.api.get(Pod, key)))?.status.phase).toBe('Failed');
 });
