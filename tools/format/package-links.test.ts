@@ -34,6 +34,7 @@ it('has packages name what their files import, and who builds on the launcher ev
   expect(read('apps/orrery/tsconfig.json').references).toEqual([{ path: '../../libs/service' }, { path: '../dns' }]);
   expect(Object.keys(read('libs/testing/package.json').dependencies)).toEqual(['@orrery/cluster', '@orrery/dns']);
   expect(read('package-lock.json').packages['apps/dns'].dependencies).toEqual({ '@orrery/service': '0.1.0' });
+  expect(read('package-lock.json').packages['node_modules/@orrery/dns']).toEqual({ resolved: 'apps/dns', link: true });
   expect(read('tsconfig.json').references).toHaveLength(5);
 });
 

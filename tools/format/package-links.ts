@@ -46,6 +46,8 @@ export function linkPackages(root: string): string[] {
     edit<{ packages: Record<string, Manifest> }>('package-lock.json', ({ packages }) => {
       packages[folder] ??= { ...manifest };
       addDependencies(packages[folder], versions);
+      // Without its link, `npm sbom` rejects the lockfile.
+      Object.assign(packages, { [`node_modules/${manifest.name}`]: { resolved: folder, link: true } });
     });
     const folders = wanted.map((other) => other.folder);
     edit<References>(`${folder}/tsconfig.json`, (own) => addReferences(own, folder, folders));
