@@ -50,5 +50,5 @@ it('passes an operator with webhooks, pruning and a finalizer in a whole cluster
       { name: 'create again', act: (api) => Shop.client(api).create('s', { shelves: ['c'] }), check: has('c') },
     ],
   });
-  expect(Object.keys(faults)).toHaveLength(13);
+  expect(Object.keys(faults)).toHaveLength(15);
 }, 300_000);

@@ -60,6 +60,10 @@ const generated = (note: Note) => ({
   data: note.spec,
 });
 
+async function repair(api: ApiClient, existing: readonly ConfigMap[], { spec }: Note): Promise<void> {
+  for (const one of existing) if (one.data?.text !== spec.text) await api.update(ConfigMap, { ...one, data: spec });
+}
+
 export const knownBugs = {
   'takes the first of two objects as a sign of both': {
     fault: 'kill-after-write',
@@ -120,7 +124,8 @@ export const knownBugs = {
     reconciler: (isBuggy) =>
       reconcilerOf(() => ({
         async sync(note, { api }) {
-          if ((await configMaps(api)).length > 0) return;
+          const existing = await configMaps(api);
+          if (existing.length > 0) return repair(api, existing, note);
           const attempt = () => api.create(ConfigMap, generated(note));
           await (isBuggy ? attempt().catch(attempt) : attempt());
         },
@@ -159,6 +164,7 @@ export const knownBugs = {
         async sync(note, { api, cached, setStatus }) {
           const existing = isBuggy ? cached(ConfigMap).ownedBy(note) : await configMaps(api);
           if (existing.length === 0) await api.create(ConfigMap, generated(note));
+          await repair(api, existing, note);
           setStatus({ done: 'yes' });
         },
       })),
