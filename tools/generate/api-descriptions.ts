@@ -53,8 +53,11 @@ export function generateDescriptions(factsFolder: string, outFolder: string): Re
 /** `api.core.v1.Pod` is `V1Pod`; names that several groups have carry the group: `CoreV1EndpointPort`. */
 function modelFile(typeName: string): string | undefined {
   const [group = '', version = '', name = ''] = typeName.split('.').slice(-3);
-  const model = `${capitalized(version)}${name}`;
-  const candidates = [`${capitalized(group)}${model}`, model].map((base) => join(models, `${base}.d.ts`));
+  // A kind that became stable after the client's release is described by its beta version.
+  const candidates = [version, 'v1beta2', 'v1beta1']
+    .map((each) => `${capitalized(each)}${name}`)
+    .flatMap((model) => [`${capitalized(group)}${model}`, model])
+    .map((base) => join(models, `${base}.d.ts`));
   return candidates.find((path) => existsSync(path));
 }
 

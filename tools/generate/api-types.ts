@@ -1,20 +1,15 @@
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import {
+  defaultKubernetesVersion,
+  existsIn,
+  factIn,
+  kubernetesVersions,
+  type VersionRange,
+} from '../../libs/api/src/release/versioned-fact.ts';
+import { readAllTypes, readFacts, type TypeFact } from './api-facts.ts';
 
-/** A field as `types.json` describes it. */
-interface FieldFact {
-  /** Type: a name, `[]name`, `map<name>` or a scalar such as `integer:int32`. */
-  t: string;
-  req?: 1;
-}
-
-interface TypeFact {
-  type?: string;
-  gvk?: string[];
-  fields?: Record<string, FieldFact>;
-}
-
-interface ResourceFact {
+interface ResourceFact extends VersionRange {
   group: string;
   version: string;
   resource: string;
@@ -49,8 +44,8 @@ function locate(typeName: string): { module: string; file: string; name: string 
 
 /** Writes one file of interfaces a group version, the kind tokens and the tables. */
 export function generateApi(factsFolder: string, outFolder: string): void {
-  const types = readJson<Record<string, TypeFact>>(join(factsFolder, 'types.json'));
-  const resources = readJson<ResourceFact[]>(join(factsFolder, 'resources.json'));
+  const types = readAllTypes(factsFolder);
+  const resources = readFacts<ResourceFact[]>(factsFolder, 'resources.json');
   rmSync(outFolder, { recursive: true, force: true });
   mkdirSync(outFolder, { recursive: true });
 
@@ -61,7 +56,7 @@ export function generateApi(factsFolder: string, outFolder: string): void {
     if (typeName in scalarTypes) continue;
     const { module, file, name } = locate(typeName);
     modules.set(module, file);
-    namesSeen.set(name, (namesSeen.get(name) ?? 0) + 1);
+    if (isInDefault(fact)) namesSeen.set(name, (namesSeen.get(name) ?? 0) + 1);
     const lines = files.get(file) ?? [];
     files.set(file, lines);
     lines.push(interfaceOf(name, fact, module, typeName, types));
@@ -78,7 +73,7 @@ export function generateApi(factsFolder: string, outFolder: string): void {
   const kindsSeen = new Map<string, number>();
   for (const { kind } of resources) kindsSeen.set(kind, (kindsSeen.get(kind) ?? 0) + 1);
   const chosen = new Map<string, ResourceFact>();
-  for (const fact of resources) {
+  for (const fact of resources.filter(isInDefault)) {
     const best = chosen.get(fact.kind);
     if (!best || rank(fact) > rank(best)) chosen.set(fact.kind, fact);
   }
@@ -95,7 +90,7 @@ export function generateApi(factsFolder: string, outFolder: string): void {
   }
   const kinds = new Set(chosen.keys());
   const flat: string[] = [];
-  for (const [typeName] of Object.entries(types)) {
+  for (const [typeName] of Object.entries(types).filter(([, fact]) => isInDefault(fact))) {
     const { module, file, name } = locate(typeName);
     if (typeName in scalarTypes || kinds.has(name) || namesSeen.get(name) !== 1 || !/-v\d+$/.test(file)) continue;
     flat.push(`export type ${name} = ${module}.${name};`);
@@ -114,7 +109,12 @@ export function generateApi(factsFolder: string, outFolder: string): void {
       `export type { ${[...modules.keys()].sort().join(', ')} };`,
     ].join('\n'),
   );
-  writeTables(outFolder, types, resources);
+  writeTables(outFolder, readFacts(factsFolder, 'types.json'), resources);
+}
+
+/** Tokens and unqualified names are those of the default version. */
+function isInDefault(fact: VersionRange): boolean {
+  return existsIn(fact, defaultKubernetesVersion);
 }
 
 function writeTables(outFolder: string, types: Record<string, TypeFact>, resources: readonly ResourceFact[]): void {
@@ -125,7 +125,9 @@ function writeTables(outFolder: string, types: Record<string, TypeFact>, resourc
     `/** Parsed on first use: a JSON text loads several times faster than the same object literal. */\nexport const resourcesJson: string = ${resourcesJson};`,
   );
   const texts = Object.entries(types).map(([name, fact]) => [name, JSON.stringify(fact)]);
-  const names = Object.entries(types).flatMap(([name, { gvk = [] }]) => gvk.map((kind) => [kind, name]));
+  const names = Object.entries(types).flatMap(([name, fact]) =>
+    kubernetesVersions.flatMap((version) => factIn(fact, version).gvk ?? []).map((kind) => [kind, name]),
+  );
   const table = (entries: string[][]) =>
     `Readonly<Record<string, string>> = ${JSON.stringify(Object.fromEntries(entries))};`;
   write(
@@ -155,7 +157,7 @@ function interfaceOf(
   if (!fact.fields) return `export type ${name} = unknown;\n`;
   const isKind = isKindFact(fact);
   const isMeta = typeName.endsWith('meta.v1.ObjectMeta');
-  const fields = Object.entries(fact.fields).map(([field, { t, req }]) => {
+  const fields = Object.entries(fact.fields).map(([field, { t, req, isOfOtherVersions }]) => {
     const there = req || (isKind && kindFieldsAlwaysThere.has(field)) || (isMeta && metadataAlwaysThere.has(field));
     const key = /^[A-Za-z_$][\w$]*$/.test(field) ? field : `'${field}'`;
     // The metadata of a template is what a user wrote, not what the server filled in.
@@ -163,7 +165,7 @@ function interfaceOf(
     const type = isTemplateMeta ? `Partial<${typescriptOf(t, module)}>` : typescriptOf(t, module);
     // Nor is a kind within a spec a stored object; the items of a list are.
     const isEmbedded = !isKind && isKindFact(types[t.replace(/^\[\]/, '')]);
-    return `  ${key}${there ? '' : '?'}: ${isEmbedded ? type.replace(/[\w.]+/, 'Embedded<$&>') : type};`;
+    return `  ${key}${there && !isOfOtherVersions ? '' : '?'}: ${isEmbedded ? type.replace(/[\w.]+/, 'Embedded<$&>') : type};`;
   });
   return `export interface ${name} {\n${fields.join('\n')}\n}\n`;
 }
@@ -193,10 +195,6 @@ function typescriptOf(t: string, module: string): string {
   if (t in scalarTypes) return scalarTypes[t] ?? 'unknown';
   const target = locate(t);
   return target.module === module ? target.name : `${target.module}.${target.name}`;
-}
-
-function readJson<T>(path: string): T {
-  return JSON.parse(readFileSync(path, 'utf8')) as T;
 }
 
 function write(folder: string, file: string, body: string): void {

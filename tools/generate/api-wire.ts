@@ -3,14 +3,10 @@
  * field. A client writes every scalar that is not optional in its own types, set or not, so that a zero on the wire means either "zero" or
  * "not set". It is taken for a value where the field is required, or where clients can leave it out and zero says something.
  */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-
-interface TypeFact {
-  gvk?: string[];
-  /** `zero`: what JSON makes of a zero value; absent where it leaves the field out. */
-  fields?: Record<string, { req?: 1; zero?: string }>;
-}
+import { readAllTypes, type TypeFact } from './api-facts.ts';
 
 interface WireField {
   readonly number: number;
@@ -33,7 +29,7 @@ const furtherRoots = [
 ];
 
 export function generateWire(factsFolder: string, outFolder: string): void {
-  const types = JSON.parse(readFileSync(join(factsFolder, 'types.json'), 'utf8')) as Record<string, TypeFact>;
+  const types = readAllTypes(factsFolder);
   const messages = readMessages(readFileSync(join(factsFolder, 'wire.txt'), 'utf8'));
 
   const table: Record<string, TableField[]> = {};

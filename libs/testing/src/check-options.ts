@@ -30,6 +30,8 @@ const known = Object.keys({
   disks: true,
   from: true,
   startTime: true,
+  version: true,
+  featureGates: true,
 } satisfies Record<keyof TestClusterOptions, true>);
 
 /** The compiler sees a misspelt option; plain JavaScript would get another cluster than it asked for. */

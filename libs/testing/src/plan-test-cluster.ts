@@ -18,13 +18,13 @@ export function planTestCluster(
   { nodes, certificates, apiPorts, etcd }: TestClusterFacts,
 ): ServicePlan[] {
   const { storageReplicas = 1, apiServers = 1, controllers = ['*'] } = options;
-  const { addOns, volumeProvisioner, simulatedBackends } = options;
+  const { addOns, volumeProvisioner, simulatedBackends, version: kubernetesVersion, featureGates } = options;
   const shape = { containers: 'simulated' as const, nodes, storageReplicas, apiPort: apiPorts[0] ?? 0, etcd };
   const choices = { controllers: [...controllers], addOns, volumeProvisioner, simulatedBackends, recorder: {} };
   const tracing = options.otlpEndpoint === undefined ? undefined : tracingTo(options.otlpEndpoint);
   const logCollector = options.logCollector || options.services?.includes('log-collector') ? {} : undefined;
   return planCluster(
-    { ...shape, ...choices, logCollector, tracing, controlApi: true },
+    { ...shape, ...choices, logCollector, tracing, kubernetesVersion, featureGates, controlApi: true },
     clusterLayout('/orrery'),
     certificates,
     options.moreServices,

@@ -13,6 +13,10 @@ export type TestSettings = {
 
 /** How a cluster in a test is to be. Everything has a default: `startCluster()` is a whole cluster with one node. */
 export interface TestClusterOptions {
+  /** The Kubernetes version, from `1.33` to `1.38`. Default: 1.36, with the fields of all its feature gates. */
+  readonly version?: string;
+  /** As upstream's `--feature-gates`: `{ HPAScaleToZero: true }`. A gate without effect gets a process warning. */
+  readonly featureGates?: Readonly<Record<string, boolean>>;
   /** Same seed, same history. Default 1. */
   readonly seed?: number;
   /**

@@ -1,3 +1,4 @@
+import type { ReleaseChoice } from '@orrery/api';
 import type { ApiRights, SimulatedBackendMode, TracingConfig } from '@orrery/service';
 import type { AdmissionSelection } from '../admission/plugin-selection.ts';
 import type { AuditBackendsConfig } from '../audit/audit-backends.ts';
@@ -10,7 +11,7 @@ import type { EtcdConfig } from '../storage/etcd/etcd-config.ts';
 import type { LocalWebhooks } from '../webhooks/local-webhooks.ts';
 
 /** Configuration of one API server. All keys and certificates are PEM texts, never paths. */
-export interface ApiServerConfig {
+export interface ApiServerConfig extends ReleaseChoice {
   /** Without it only the bus face exists. */
   readonly https?: HttpsConfig;
   /** The IP address under which nodes and pods reach the HTTPS port: the endpoint of `default/kubernetes`. */

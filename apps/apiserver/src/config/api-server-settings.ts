@@ -1,3 +1,4 @@
+import { releaseChoiceOf } from '@orrery/api/objects';
 import { frontProxyName, inEachFamily, type PlannedCluster } from '@orrery/service';
 import type { ApiServerConfig } from './api-server-config.ts';
 
@@ -13,6 +14,7 @@ export function apiServerSettings(cluster: PlannedCluster): ApiServerConfig {
   } = cluster;
   const { certificate: certificateAuthority } = certificates.authority;
   return {
+    ...releaseChoiceOf(cluster),
     https: {
       // Pods reach the API through the pod bridge; simulated ones do not reach anything.
       bindAddress: cluster.containers === 'runc' ? '0.0.0.0' : '127.0.0.1',

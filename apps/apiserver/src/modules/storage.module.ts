@@ -1,5 +1,5 @@
 import { Module } from '@nestjs/common';
-import { ResourceTable, servedRows } from '@orrery/api';
+import { KubernetesRelease, ResourceTable, servedRows } from '@orrery/api';
 import {
   CONTEXT,
   HOST,
@@ -72,8 +72,10 @@ export const STORE = token<KeyValueStore>('STORE');
       [ETCD_STORAGE, ObjectCache, CONTEXT],
       (storage, cache, context) => storage && etcdParts(storage, cache, context),
     ),
-    provide(ResourceTable, [SERVER_CONFIG], ({ runtimeConfig }) =>
-      withDefinitionRules(new ResourceTable(servedRows(ResourceTable.builtIn(), runtimeConfig))),
+    provide(ResourceTable, [SERVER_CONFIG], (config) =>
+      withDefinitionRules(
+        new ResourceTable(servedRows(ResourceTable.builtIn(KubernetesRelease.of(config)), config.runtimeConfig)),
+      ),
     ),
     provide(
       DefinitionCatalog,

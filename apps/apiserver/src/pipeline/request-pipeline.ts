@@ -4,6 +4,7 @@ import {
   methodNotAllowed,
   type ResourceCatalog,
   type ResourceInfo,
+  storedRowOf,
   unknownResource,
 } from '@orrery/api';
 import { awaited, type Host, type Task, taskPromise, type Work } from '@orrery/runtime';
@@ -232,9 +233,7 @@ export class RequestPipeline {
 
   /** What the registry works on. A custom resource is worked on in the version of the request, and converted where it is read and written. */
   private storedForm(info: ResourceInfo): ResourceInfo {
-    if (info.custom !== undefined) return info;
-    const { storage } = info;
-    return this.resources.find(storage.group, storage.version, storage.resource) ?? info;
+    return info.custom === undefined ? storedRowOf(this.resources, info) : info;
   }
 }
 

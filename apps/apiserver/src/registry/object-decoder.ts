@@ -57,7 +57,10 @@ export class ObjectDecoder {
     const body = decodeBody(request.body, contentType, info.kind);
     yield* awaited(context.notes.yieldIfBusy());
     const fields = info.custom === undefined ? this.fieldsOf(body.value, info) : customFields(body.value, context);
-    const judged = this.judged(info, inspect(fields, info), body.duplicateFields, fieldValidationOf(request.query));
+    const requested = fieldValidationOf(request.query);
+    // A newer client's fields: upstream skips unknown field numbers silently.
+    const validation = mediaTypeOf(contentType) === protobufMediaType ? 'Ignore' : requested;
+    const judged = this.judged(info, inspect(fields, info), body.duplicateFields, validation);
     for (const warning of judged.warnings) context.notes.warn(warning);
     yield* awaited(context.notes.yieldIfBusy());
     const object = completed(judged.fields, context);
@@ -97,7 +100,7 @@ export class ObjectDecoder {
     const fields = this.fieldsOf(value, expected);
     const { fields: judged, warnings } = this.judged(
       expected,
-      inspect(fields, { typeName }),
+      inspect(fields, { typeName, release: this.resources.all()[0]?.release }),
       duplicateFields,
       validation,
     );
@@ -194,14 +197,14 @@ function customFields(value: unknown, { request, info }: ResourceContext): Recor
 /** Compares fields with what the kind has; a kind without a type takes any. */
 function inspect(
   fields: Record<string, unknown>,
-  { custom, typeName }: Pick<ResourceInfo, 'custom' | 'typeName'>,
+  { custom, typeName, release }: Pick<ResourceInfo, 'custom' | 'typeName' | 'release'>,
 ): Inspected {
   if (custom !== undefined) {
     const { value, unknownFields, typeErrors } = custom.decode(fields);
     return { fields: value, unknownFields, typeErrors };
   }
   if (typeName === '') return { fields, unknownFields: [], typeErrors: [] };
-  const { pruned, unknownFields, typeErrors } = checkShape(typeName, fields);
+  const { pruned, unknownFields, typeErrors } = checkShape(typeName, fields, '', release?.types);
   return { fields: pruned as Record<string, unknown>, unknownFields, typeErrors };
 }
 

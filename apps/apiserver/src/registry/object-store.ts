@@ -236,10 +236,10 @@ export interface WriteOptions extends WriteOrigin {
 }
 
 /** Older releases stored zero values that are the same as none: left in, they would count as changes. */
-function currentOf({ typeName }: ResourceInfo, current: CachedObject, takesFrozen = false): CurrentObject {
+function currentOf({ typeName, release }: ResourceInfo, current: CachedObject, takesFrozen = false): CurrentObject {
   const { revision, shared } = current;
   const object = shared === undefined ? decodeObject(current.bytes) : takesFrozen ? shared : copyJson(shared);
-  return { object: typeName === '' ? object : normalized(typeName, object), revision };
+  return { object: typeName === '' ? object : normalized(typeName, object, release?.types), revision };
 }
 
 function cachedOf({ key, value, modRevision, stale }: StoredValue): CachedObject {

@@ -8,7 +8,7 @@ import {
   type ResourceTable,
   unknownResource,
 } from '@orrery/api';
-import { kubernetesVersion } from '@orrery/service';
+import { versionInfo } from '@orrery/service';
 import type { ApiRequest } from '../http/api-request.ts';
 import { type ApiResponse, jsonResponse, textResponse } from '../http/api-response.ts';
 import { parseAccept } from '../negotiation/accept.ts';
@@ -50,7 +50,7 @@ export class PathRoutes {
       case '/':
         return jsonResponse({ paths: this.rootPaths() });
       case '/version':
-        return jsonResponse(kubernetesVersion);
+        return jsonResponse(versionInfo(this.resources.table.release.version));
       case '/metrics':
         return textResponse(this.metricsText(), 200, metricsMediaType);
       case '/metrics/slis':

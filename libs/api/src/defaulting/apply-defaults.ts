@@ -1,7 +1,8 @@
 import type * as kinds from '../generated/kinds.ts';
+import { inRelease } from '../release/current-release.ts';
+import { releaseOf } from '../release/kubernetes-release.ts';
 import type { ResourceInfo } from '../resource/resource-table.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
-import { TypeSchemas } from '../schema/type-schemas.ts';
 import { zeroValue } from '../schema/zero-value.ts';
 import {
   defaultAdmissionPolicy,
@@ -116,17 +117,18 @@ export function applyDefaults(info: ResourceInfo, object: ApiObject): void {
   const defaulter = defaulters[`${info.group}/${info.version}/${info.kind}`] as
     | ((object: ApiObject) => void)
     | undefined;
-  defaulter?.(object);
+  if (defaulter) inRelease(releaseOf(info), () => defaulter(object));
 }
 
 function ensureParts(info: ResourceInfo, object: ApiObject): void {
   const fields = object as unknown as Record<string, unknown>;
   fields.metadata ??= {};
   if (info.typeName === '') return;
-  const schema = TypeSchemas.builtIn().get(info.typeName);
+  const { types } = releaseOf(info);
+  const schema = types.get(info.typeName);
   for (const name of ['spec', 'status']) {
     const field = schema.fields.get(name);
     // One kind's status is a pointer: none is not the same as an empty one, which lacks what it must have.
-    if (field?.type.kind === 'object' && field.alwaysPresent) fields[name] ??= zeroValue(field.type);
+    if (field?.type.kind === 'object' && field.alwaysPresent) fields[name] ??= zeroValue(field.type, types);
   }
 }

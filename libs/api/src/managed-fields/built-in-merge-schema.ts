@@ -8,13 +8,14 @@ import {
 } from './merge-schema.ts';
 
 /** The merge schema of a type of Kubernetes, by its name in the type facts (`api.core.v1.Pod`). */
-export function builtInMergeSchema(typeName: string): MapMergeSchema {
-  const schema = schemas.get(typeName) ?? new TypeMergeSchema(TypeSchemas.builtIn().get(typeName));
-  schemas.set(typeName, schema);
+export function builtInMergeSchema(typeName: string, types = TypeSchemas.builtIn()): MapMergeSchema {
+  const type = types.get(typeName);
+  const schema = schemas.get(type) ?? new TypeMergeSchema(type, types);
+  schemas.set(type, schema);
   return schema;
 }
 
-const schemas = new Map<string, MapMergeSchema>();
+const schemas = new WeakMap<ObjectSchema, MapMergeSchema>();
 
 /** Fields are read on first use: types contain each other. */
 class TypeMergeSchema implements MapMergeSchema {
@@ -23,7 +24,10 @@ class TypeMergeSchema implements MapMergeSchema {
   readonly atomic: boolean;
   private readonly read = new Map<string, MergeSchema>();
 
-  constructor(private readonly type: ObjectSchema) {
+  constructor(
+    private readonly type: ObjectSchema,
+    private readonly types: TypeSchemas,
+  ) {
     this.atomic = type.mapType === 'atomic';
   }
 
@@ -32,7 +36,7 @@ class TypeMergeSchema implements MapMergeSchema {
     if (known !== undefined) return known;
     const field = this.type.fields.get(name);
     if (field === undefined) return undefined;
-    const schema = fieldMergeSchema(field);
+    const schema = fieldMergeSchema(field, this.types);
     this.read.set(name, schema);
     return schema;
   }
@@ -43,9 +47,9 @@ class TypeMergeSchema implements MapMergeSchema {
 }
 
 /** What the field says goes before what its type says. */
-function fieldMergeSchema({ type, listType, listMapKeys, mapType }: FieldSchema): MergeSchema {
-  if (type.kind === 'list') return listMergeSchema(type.items, listType, listMapKeys);
-  const schema = typeMergeSchema(type);
+function fieldMergeSchema({ type, listType, listMapKeys, mapType }: FieldSchema, types: TypeSchemas): MergeSchema {
+  if (type.kind === 'list') return listMergeSchema(type.items, types, listType, listMapKeys);
+  const schema = typeMergeSchema(type, types);
   if (mapType === undefined || schema.kind !== 'map' || schema.atomic === (mapType === 'atomic')) return schema;
   return {
     kind: 'map',
@@ -56,14 +60,14 @@ function fieldMergeSchema({ type, listType, listMapKeys, mapType }: FieldSchema)
   };
 }
 
-function typeMergeSchema(type: FieldType): MergeSchema {
+function typeMergeSchema(type: FieldType, types: TypeSchemas): MergeSchema {
   switch (type.kind) {
     case 'object':
-      return builtInMergeSchema(type.typeName);
+      return builtInMergeSchema(type.typeName, types);
     case 'list':
-      return listMergeSchema(type.items, undefined, []);
+      return listMergeSchema(type.items, types, undefined, []);
     case 'map':
-      return { kind: 'map', atomic: false, field: () => undefined, values: typeMergeSchema(type.values) };
+      return { kind: 'map', atomic: false, field: () => undefined, values: typeMergeSchema(type.values, types) };
     case 'scalar':
       return scalars[type.scalar];
     case 'intOrString':
@@ -77,13 +81,18 @@ function typeMergeSchema(type: FieldType): MergeSchema {
   }
 }
 
-function listMergeSchema(items: FieldType, listType: ListMergeSchema['listType'] = 'atomic', keys: readonly string[]) {
+function listMergeSchema(
+  items: FieldType,
+  types: TypeSchemas,
+  listType: ListMergeSchema['listType'] = 'atomic',
+  keys: readonly string[],
+) {
   return {
     kind: 'list',
     listType,
     keys,
     get items() {
-      return typeMergeSchema(items);
+      return typeMergeSchema(items, types);
     },
   } as const satisfies ListMergeSchema;
 }

@@ -41,8 +41,8 @@ export class ResourceVersions implements ObjectVersions {
 }
 
 /** How objects of a resource merge, in its version. */
-export function mergeSchemaOf({ custom, typeName }: ResourceInfo): MergeSchema {
-  return custom?.mergeSchema ?? builtInMergeSchema(typeName);
+export function mergeSchemaOf({ custom, typeName, release }: ResourceInfo): MergeSchema {
+  return custom?.mergeSchema ?? builtInMergeSchema(typeName, release?.types);
 }
 
 /** An object of the resource that nobody has set a field of. */

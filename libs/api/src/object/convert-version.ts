@@ -26,6 +26,8 @@ export function convertVersion(
   to: Pick<ResourceInfo, 'group' | 'version' | 'kind'>,
 ): ApiObject {
   if (from.group === to.group && from.version === to.version) return object;
+  // Also for one that was stored as it was sent, while its storage version was switched off.
+  if (object.apiVersion === apiVersionOf(to)) return object;
   const converted = { ...object, apiVersion: apiVersionOf(to), kind: to.kind };
   if (to.kind === 'Event') return renameEventFields(converted, to.group === 'events.k8s.io');
   if (to.kind === 'HorizontalPodAutoscaler') {

@@ -59,11 +59,10 @@ const scalarSchemas: Readonly<Record<ScalarType, JsonSchema>> = {
 
 /** Writes the schemas of types. */
 export class SchemaWriter {
-  private readonly types = TypeSchemas.builtIn();
-
   constructor(
     private readonly dialect: Dialect,
     private readonly descriptions: TypeDescriptions,
+    private readonly types = TypeSchemas.builtIn(),
   ) {}
 
   /** The definition of a type by name. */
@@ -85,7 +84,7 @@ export class SchemaWriter {
   private object(typeName: string, described: TypeDescription): JsonSchema {
     const schema = this.types.get(typeName);
     const fields = [...schema.fields.values()];
-    const required = fields.filter((field) => field.required).map(({ name }) => name);
+    const required = fields.filter((field) => field.listedAsRequired).map(({ name }) => name);
     const properties = fields.map(
       (field) => [field.name, this.property(field, described.fields?.[field.name])] as const,
     );

@@ -25,4 +25,6 @@ export const openApiV2ProtobufMediaTypes: readonly string[] = [
   'application/com.github.proto-openapi.spec.v2@v1.0+protobuf',
 ];
 
-export const openApiInfo = { title: 'Kubernetes', version: 'v1.36.0' } as const;
+export function openApiInfoOf({ version }: { readonly version: string }): { title: string; version: string } {
+  return { title: 'Kubernetes', version: `v${version}.0` };
+}

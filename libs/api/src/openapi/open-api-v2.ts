@@ -1,9 +1,8 @@
 import type { ResourceTable } from '../resource/resource-table.ts';
-import { TypeSchemas } from '../schema/type-schemas.ts';
 import { customDefinitions } from './custom-definitions.ts';
 import type { TypeDescriptions } from './descriptions.ts';
 import { definitionName, dialectV2, type JsonSchema, refTo, SchemaWriter } from './json-schema.ts';
-import { jsonMediaTypes, openApiInfo, watchMediaTypes } from './media-types.ts';
+import { jsonMediaTypes, openApiInfoOf, watchMediaTypes } from './media-types.ts';
 import { type Operation, type PathOperations, pathsOf } from './operations.ts';
 import type { Parameter } from './parameters.ts';
 
@@ -44,12 +43,13 @@ export interface OpenApiV2 {
 
 /** The one document that describes all group versions. */
 export function buildOpenApiV2(table: ResourceTable, descriptions: TypeDescriptions): OpenApiV2 {
-  const writer = new SchemaWriter(dialectV2, descriptions);
-  const names = [...TypeSchemas.builtIn().names()].sort();
+  const { types } = table.release;
+  const writer = new SchemaWriter(dialectV2, descriptions, types);
+  const names = [...types.names()].sort();
   const paths = table.groupVersions().flatMap(({ group, version }) => pathsOf(table, group, version));
   return {
     swagger: '2.0',
-    info: openApiInfo,
+    info: openApiInfoOf(table.release),
     paths: Object.fromEntries(paths.map((path) => [path.path, pathItem(path)])),
     definitions: Object.fromEntries([
       ...names.map((name) => [definitionName(name), writer.definition(name)] as const),

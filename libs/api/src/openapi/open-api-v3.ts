@@ -5,7 +5,7 @@ import { TypeSchemas } from '../schema/type-schemas.ts';
 import { customDefinitions, typesOfCustomDefinitions } from './custom-definitions.ts';
 import type { TypeDescriptions } from './descriptions.ts';
 import { definitionName, dialectV3, type JsonSchema, refTo, SchemaWriter } from './json-schema.ts';
-import { jsonMediaTypes, openApiInfo, watchMediaTypes } from './media-types.ts';
+import { jsonMediaTypes, openApiInfoOf, watchMediaTypes } from './media-types.ts';
 import { type Operation, type PathOperations, pathsOf } from './operations.ts';
 import type { Parameter } from './parameters.ts';
 
@@ -63,14 +63,14 @@ export function buildOpenApiV3(
 ): OpenApiV3 | undefined {
   const paths = pathsOf(table, group, version);
   if (paths.length === 0) return undefined;
-  const writer = new SchemaWriter(dialectV3, descriptions);
+  const writer = new SchemaWriter(dialectV3, descriptions, table.release.types);
   const schemas = [
     ...reachable(writer, paths).map((name) => [definitionName(name), writer.definition(name)] as const),
     ...rowsOf(table, { group, version }).flatMap((info) => customDefinitions(info, dialectV3)),
   ];
   return {
     openapi: '3.0.0',
-    info: openApiInfo,
+    info: openApiInfoOf(table.release),
     paths: Object.fromEntries(paths.map((path) => [path.path, pathItem(path)])),
     components: { schemas: Object.fromEntries(schemas) },
   };
@@ -87,7 +87,7 @@ export function openApiV3Hash(table: ResourceTable, groupVersion: GroupVersion):
     facts,
     custom?.openApiSchema(3, dialectV3.refPrefix),
   ]);
-  const content = JSON.stringify([documentRevision, openApiInfo.version, rows]);
+  const content = JSON.stringify([documentRevision, table.release.version, rows]);
   return createHash('sha512').update(content).digest('hex').toUpperCase();
 }
 

@@ -60,17 +60,11 @@ export function pathsOf(table: ResourceTable, group: string, version: string): P
 
 /** Type of a kind; `undefined` for kinds without one, such as the options of connections. */
 export function typeOfKind(group: string, version: string, kind: string): string | undefined {
-  typesByKind ??= readTypesByKind();
+  typesByKind ??= TypeSchemas.builtIn().namesByKind();
   return typesByKind.get(`${group}/${version}/${kind}`);
 }
 
 let typesByKind: ReadonlyMap<string, string> | undefined;
-
-function readTypesByKind(): ReadonlyMap<string, string> {
-  const schemas = TypeSchemas.builtIn();
-  const objects = schemas.names().filter((typeName) => schemas.typeOf(typeName).kind === 'object');
-  return new Map(objects.flatMap((typeName) => schemas.get(typeName).kinds.map((kind) => [kind, typeName] as const)));
-}
 
 class ResourcePaths {
   private readonly base: string;

@@ -46,7 +46,7 @@ export class WireSchemas {
     private readonly namesByKind: ReadonlyMap<string, string>,
   ) {}
 
-  /** The messages of Kubernetes 1.36. */
+  /** The messages of all Kubernetes versions. */
   static builtIn(): WireSchemas {
     WireSchemas.builtInSchemas ??= new WireSchemas(
       JSON.parse(wireJson) as Record<string, FieldFact[]>,

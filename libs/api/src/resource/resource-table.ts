@@ -1,9 +1,9 @@
 import { invariant } from '@orrery/runtime';
-import { resourcesJson } from '../generated/resources-table.ts';
-import { TypeSchemas } from '../schema/type-schemas.ts';
+import { defaultRelease, type KubernetesRelease, releaseOf } from '../release/kubernetes-release.ts';
+import { existsIn, type VersionRange } from '../release/versioned-fact.ts';
 import type { Strategy } from '../strategy/strategy.ts';
+import { builtInRows } from './built-in-rows.ts';
 import type { CustomKind } from './custom-kind.ts';
-import { deprecationWarnings } from './deprecation-warnings.ts';
 import type { GroupVersion } from './group-version.ts';
 import type { ApiObject, GroupVersionResource } from './resource-type.ts';
 
@@ -18,7 +18,7 @@ export interface SubresourceInfo {
 }
 
 /** A row of the resource table: everything generic code knows about one resource in one version. */
-export interface ResourceInfo extends GroupVersionResource {
+export interface ResourceInfo extends GroupVersionResource, VersionRange {
   readonly kind: string;
   readonly listKind: string;
   readonly singular: string;
@@ -37,6 +37,10 @@ export interface ResourceInfo extends GroupVersionResource {
   readonly deprecationWarning?: string;
   /** What the definition of a custom resource rules. */
   readonly custom?: CustomKind;
+  /** Of the cluster that serves it; see `releaseOf`. */
+  readonly release?: KubernetesRelease;
+  /** The feature gate without which it is not served. */
+  readonly gate?: string;
 }
 
 /** Finds resources by path and by kind. */
@@ -50,7 +54,7 @@ export interface ResourceCatalog extends ResourceLookup {
 
 /** The resources that an API server serves. Immutable: custom resources make a new table with `with`. */
 export class ResourceTable implements ResourceCatalog {
-  private static builtInTable: ResourceTable | undefined;
+  private static readonly byRelease = new WeakMap<KubernetesRelease, Record<'own' | 'any', ResourceTable>>();
   private readonly byResource = new Map<string, ResourceInfo>();
   private readonly byKindName = new Map<string, ResourceInfo>();
 
@@ -62,10 +66,28 @@ export class ResourceTable implements ResourceCatalog {
     }
   }
 
-  /** All resources of Kubernetes 1.36. */
-  static builtIn(): ResourceTable {
-    ResourceTable.builtInTable ??= new ResourceTable(readFacts());
-    return ResourceTable.builtInTable;
+  /** All resources that a release can serve. */
+  static builtIn(release = defaultRelease): ResourceTable {
+    return ResourceTable.tablesOf(release).own;
+  }
+
+  /** Also those that only other Kubernetes versions have. */
+  static ofAnyVersion(release = defaultRelease): ResourceTable {
+    return ResourceTable.tablesOf(release).any;
+  }
+
+  private static tablesOf(release: KubernetesRelease): Record<'own' | 'any', ResourceTable> {
+    const known = ResourceTable.byRelease.get(release);
+    if (known) return known;
+    const rows = builtInRows(release);
+    const own = new ResourceTable(rows.filter((row) => existsIn(row, release.version)));
+    const tables = { own, any: new ResourceTable(rows) };
+    ResourceTable.byRelease.set(release, tables);
+    return tables;
+  }
+
+  get release(): KubernetesRelease {
+    return releaseOf(this.rows[0] ?? {});
   }
 
   get table(): ResourceTable {
@@ -108,6 +130,13 @@ export class ResourceTable implements ResourceCatalog {
   }
 }
 
+/** The row of the version in which a resource is stored. For a built-in resource that is the same in all releases, whether it is served or not. */
+export function storedRowOf(served: Pick<ResourceLookup, 'find'>, info: ResourceInfo): ResourceInfo {
+  const { group, version, resource } = info.storage;
+  const find = (table: Pick<ResourceLookup, 'find'>) => table.find(group, version, resource);
+  return find(served) ?? (info.custom ? undefined : find(ResourceTable.ofAnyVersion(info.release))) ?? info;
+}
+
 /** The resource as errors name it: `deployments.apps`, `pods`. */
 export function qualifiedResource(info: { readonly group: string; readonly resource: string }): string {
   return info.group === '' ? info.resource : `${info.resource}.${info.group}`;
@@ -148,62 +177,4 @@ export function routeOf(info: { readonly group: string; readonly resource: strin
   if (info.group !== '' || info.resource !== 'pods') return '';
   const { spec } = object as ApiObject & { readonly spec?: { readonly nodeName?: string } };
   return spec?.nodeName ?? '';
-}
-
-interface ResourceFact {
-  group: string;
-  version: string;
-  resource: string;
-  kind: string;
-  singular: string;
-  namespaced: boolean;
-  shortNames?: string[];
-  categories?: string[];
-  verbs: string[];
-  subresources?: { name: string; kind: string; verbs: string[] }[];
-}
-
-function readFacts(): ResourceInfo[] {
-  const facts = JSON.parse(resourcesJson) as ResourceFact[];
-  const typeNames = TypeSchemas.builtIn().namesByKind();
-  return facts.map((fact) => ({
-    group: fact.group,
-    version: fact.version,
-    resource: fact.resource,
-    kind: fact.kind,
-    listKind: `${fact.kind}List`,
-    singular: fact.singular,
-    namespaced: fact.namespaced,
-    shortNames: fact.shortNames ?? [],
-    categories: fact.categories ?? [],
-    verbs: fact.verbs,
-    subresources: (fact.subresources ?? []).map(({ name, kind, verbs }) => ({
-      name,
-      ...subresourceKind(fact, kind),
-      verbs,
-    })),
-    typeName: typeNames.get(`${fact.group}/${fact.version}/${fact.kind}`) ?? '',
-    storage: storageOf(fact, facts),
-    ...deprecationOf(fact),
-  }));
-}
-
-function deprecationOf({ group, version, kind }: ResourceFact): Pick<ResourceInfo, 'deprecationWarning'> {
-  const deprecationWarning = deprecationWarnings.get(`${group}/${version}/${kind}`);
-  return deprecationWarning === undefined ? {} : { deprecationWarning };
-}
-
-function storageOf(fact: ResourceFact, facts: readonly ResourceFact[]): GroupVersionResource {
-  const { resource } = fact;
-  if (fact.group === 'events.k8s.io') return { group: '', version: 'v1', resource };
-  const preferred = facts.find((other) => other.group === fact.group && other.resource === resource);
-  return { group: fact.group, version: preferred?.version ?? fact.version, resource };
-}
-
-/** `policy/v1/Eviction`, or a kind of the resource's own version. */
-function subresourceKind(fact: ResourceFact, kind: string): { group: string; version: string; kind: string } {
-  const parts = kind.split('/');
-  if (parts.length !== 3) return { group: fact.group, version: fact.version, kind };
-  const [group = '', version = '', name = ''] = parts;
-  return { group, version, kind: name };
 }

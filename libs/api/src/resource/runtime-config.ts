@@ -1,5 +1,5 @@
 import { apiVersionOf } from './group-version.ts';
-import type { ResourceInfo, ResourceTable } from './resource-table.ts';
+import { type ResourceInfo, ResourceTable } from './resource-table.ts';
 
 /** A setting of `runtimeConfig` cannot be read, or names nothing that there is. */
 export class RuntimeConfigError extends Error {
@@ -22,6 +22,7 @@ type Stability = 'ga' | 'beta' | 'alpha';
 export function servedRows(table: ResourceTable, settings: readonly string[] = []): readonly ResourceInfo[] {
   const switches = new Map(settings.map((setting) => parseSetting(setting, table)));
   return table.all().filter((row) => {
+    if (table.release.disabledGate(row.gate) !== undefined) return false;
     const stability = stabilityOf(row.version);
     return (
       switches.get(apiVersionOf(row)) ??
@@ -38,6 +39,15 @@ function parseSetting(setting: string, table: ResourceTable): [string, boolean] 
     throw new RuntimeConfigError(setting, 'must end in =true or =false');
   }
   const known = /^api\/(all|ga|beta|alpha)$/.test(name) || table.all().some((row) => apiVersionOf(row) === name);
+  if (
+    !known &&
+    ResourceTable.ofAnyVersion()
+      .all()
+      .some((row) => apiVersionOf(row) === name)
+  ) {
+    if (value === 'false') return [name, false];
+    throw new RuntimeConfigError(setting, `names an API that Kubernetes ${table.release.version} does not have`);
+  }
   if (!known)
     throw new RuntimeConfigError(setting, 'names no API: use api/all, api/ga, api/beta, api/alpha or group/version');
   return [name, value === 'true'];

@@ -7,8 +7,7 @@ type Fields = Record<string, unknown>;
  * A value of the right shape as `checkShape` would leave it: without zero values that are the same as none, with the fields that are always
  * there. Objects that older releases have stored are compared in this form. Changes nothing; gives the value itself where there is nothing to do.
  */
-export function normalized<T>(typeName: string, value: T): T {
-  const schemas = TypeSchemas.builtIn();
+export function normalized<T>(typeName: string, value: T, schemas = TypeSchemas.builtIn()): T {
   return normalizedValue(schemas, schemas.typeOf(typeName), value) as T;
 }
 
@@ -41,7 +40,7 @@ function normalizedFields(schemas: TypeSchemas, { fields, alwaysPresent }: Objec
   for (const field of alwaysPresent) {
     if ((changed ?? value)[field.name] !== undefined) continue;
     changed ??= { ...value };
-    changed[field.name] = absentValue(field);
+    changed[field.name] = absentValue(field, schemas);
   }
   return changed ?? value;
 }
@@ -50,7 +49,7 @@ function normalizedFields(schemas: TypeSchemas, { fields, alwaysPresent }: Objec
 function normalizedField(schemas: TypeSchemas, field: FieldSchema, value: unknown): unknown {
   const next = normalizedValue(schemas, field.type, value);
   if (next !== null && !isSameAsNone(field, next)) return next;
-  return field.alwaysPresent ? absentValue(field) : undefined;
+  return field.alwaysPresent ? absentValue(field, schemas) : undefined;
 }
 
 function normalizedItems(schemas: TypeSchemas, type: FieldType, items: readonly unknown[]): readonly unknown[] {

@@ -1,5 +1,13 @@
 import { invariant } from '@orrery/runtime';
 import { typeNamesByKind, typeTexts } from '../generated/types-table.ts';
+import {
+  defaultKubernetesVersion,
+  existsIn,
+  factIn,
+  type KubernetesVersion,
+  nearestIn,
+  type Versioned,
+} from '../release/versioned-fact.ts';
 
 /** The type of a field, a list's items or a map's values. */
 export type FieldType =
@@ -32,7 +40,12 @@ export type ZeroForm = 'omitted' | 'kept' | 'null' | 'written';
 export interface FieldSchema {
   readonly name: string;
   readonly type: FieldType;
+  /** As in the default version: upstream often corrects the marker without changing what it accepts. */
   readonly required: boolean;
+  /** As the OpenAPI document of this version says. */
+  readonly listedAsRequired?: boolean;
+  /** The feature gates that the field needs, separated by commas. */
+  readonly gate?: string | undefined;
   readonly zero: ZeroForm;
   /** There even where nobody names it, with its zero value or `null`. */
   readonly alwaysPresent: boolean;
@@ -76,13 +89,14 @@ interface FieldFact {
   map?: 'granular' | 'atomic';
   patch?: string;
   mergeKey?: string;
+  gate?: string;
 }
 
 interface TypeFact {
   type?: string;
   gvk?: string[];
   mapType?: 'granular' | 'atomic';
-  fields?: Record<string, FieldFact>;
+  fields?: Record<string, Versioned<FieldFact>>;
   unions?: UnionSchema[];
 }
 
@@ -114,19 +128,28 @@ const freeTypes: ReadonlySet<string> = new Set([
 
 /** All types of the API by name (`api.core.v1.Pod`). A type is read on first use. */
 export class TypeSchemas {
-  private static builtInSchemas: TypeSchemas | undefined;
+  private static readonly byVersion = new Map<KubernetesVersion, TypeSchemas>();
   private readonly read = new Map<string, ObjectSchema>();
 
   private constructor(
     /** The JSON of each `TypeFact`. */
     private readonly texts: Readonly<Record<string, string>>,
     private readonly kinds: Readonly<Record<string, string>> = {},
+    private readonly version = defaultKubernetesVersion,
   ) {}
 
-  /** The types of Kubernetes 1.36. */
+  /** The types of the default Kubernetes version. */
   static builtIn(): TypeSchemas {
-    TypeSchemas.builtInSchemas ??= new TypeSchemas(typeTexts, typeNamesByKind);
-    return TypeSchemas.builtInSchemas;
+    return TypeSchemas.ofVersion(defaultKubernetesVersion);
+  }
+
+  /** A type that `version` lacks is not among the `names`, but can be read, as in the closest version that has it: objects may be stored as one. */
+  static ofVersion(version: KubernetesVersion): TypeSchemas {
+    const known = TypeSchemas.byVersion.get(version);
+    if (known) return known;
+    const schemas = new TypeSchemas(typeTexts, typeNamesByKind, version);
+    TypeSchemas.byVersion.set(version, schemas);
+    return schemas;
   }
 
   /** Types of other groups: their fields with the type as the facts write it; `*` before it: held by a pointer. */
@@ -147,8 +170,11 @@ export class TypeSchemas {
     if (known) return known;
     const text = this.texts[typeName];
     invariant(text, `unknown type ${typeName}`);
-    const fact = JSON.parse(text) as TypeFact;
-    const fields = Object.entries(fact.fields ?? {}).map(([name, field]) => fieldSchema(name, field));
+    const fact = factIn(JSON.parse(text) as Versioned<TypeFact>, this.version);
+    const version = nearestIn(fact, this.version);
+    const fields = Object.entries(fact.fields ?? {})
+      .filter(([, field]) => existsIn(field, version))
+      .map(([name, field]) => fieldSchema(name, field, version));
     const schema: ObjectSchema = {
       typeName,
       fields: new Map(fields.map((field) => [field.name, field])),
@@ -170,24 +196,27 @@ export class TypeSchemas {
     return namedType(typeName);
   }
 
-  /** Name of the type of each kind, by `group/version/kind`. */
+  /** Name of the type of each kind of any version, by `group/version/kind`. */
   namesByKind(): ReadonlyMap<string, string> {
     return new Map(Object.entries(this.kinds));
   }
 
   names(): readonly string[] {
-    return Object.keys(this.texts);
+    return Object.entries(this.texts).flatMap(([name, text]) => (existsIn(JSON.parse(text), this.version) ? name : []));
   }
 }
 
-function fieldSchema(name: string, fact: FieldFact): FieldSchema {
+function fieldSchema(name: string, history: Versioned<FieldFact>, version: KubernetesVersion): FieldSchema {
+  const fact = factIn(history, version);
   const type = parseType(fact.t);
-  const required = fact.req === 1;
+  const required = factIn(history, defaultKubernetesVersion).req === 1;
   const zero = fact.zero ?? 'omitted';
   return {
     name,
     type,
     required,
+    listedAsRequired: fact.req === 1,
+    gate: fact.gate,
     zero,
     alwaysPresent: isAlwaysPresent(type, required, zero),
     defaultValue: fact.def,

@@ -3,6 +3,8 @@ import { shownErrors } from '../errors/field-error.ts';
 import { findingsOfEach } from '../errors/findings.ts';
 import { canonicalJson } from '../object/canonical-json.ts';
 import { deepEqual } from '../object/deep-equal.ts';
+import { dropDisabledFields } from '../release/disabled-fields.ts';
+import { releaseOf } from '../release/kubernetes-release.ts';
 import type { GroupVersion } from '../resource/group-version.ts';
 import type { ResourceInfo } from '../resource/resource-table.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
@@ -13,6 +15,7 @@ import type { KindRules } from './kind-rules.ts';
 import { prepareMetaForCreate, prepareMetaForUpdate } from './object-meta/object-meta-preparation.ts';
 import { validateMeta, validateMetaUpdate, validateStandardFinalizer } from './object-meta/object-meta-validation.ts';
 import { repeatsIn } from './repeats.ts';
+import { rulesInRelease } from './rules-in-release.ts';
 import type { Strategy, StrategyContext } from './strategy.ts';
 
 type SpecAndStatus = ApiObject & { spec?: unknown; status?: unknown };
@@ -24,11 +27,13 @@ export class GenericStrategy implements Strategy {
   readonly garbageCollection: Strategy['garbageCollection'];
   readonly defaultPropagationWarning: string | undefined;
   private readonly hasStatus: boolean;
+  private readonly rules: KindRules;
 
   constructor(
     private readonly info: ResourceInfo,
-    private readonly rules: KindRules,
+    rules: KindRules,
   ) {
+    this.rules = rulesInRelease(rules, releaseOf(info));
     this.allowsUnconditionalUpdate = rules.allowsUnconditionalUpdate ?? true;
     this.allowsCreateOnUpdate = rules.allowsCreateOnUpdate ?? false;
     this.garbageCollection = rules.garbageCollection;
@@ -37,15 +42,17 @@ export class GenericStrategy implements Strategy {
   }
 
   prepareForCreate(object: SpecAndStatus, context: StrategyContext): void {
+    this.dropDisabledFields(object);
     prepareMetaForCreate(object, this.info, context);
-    if (this.hasStatus && !this.rules.keepsStatusOnCreate) setStatus(object, emptyStatus(this.info.typeName));
+    if (this.hasStatus && !this.rules.keepsStatusOnCreate) setStatus(object, emptyStatus(this.info));
     if (this.rules.countsGenerations) object.metadata.generation = 1;
     this.rules.prepareForCreate?.(object, context);
   }
 
   prepareForUpdate(object: SpecAndStatus, old: SpecAndStatus, context: StrategyContext): void {
+    this.dropDisabledFields(object, old);
     prepareMetaForUpdate(object, old);
-    if (this.hasStatus) setStatus(object, old.status ?? emptyStatus(this.info.typeName));
+    if (this.hasStatus) setStatus(object, old.status ?? emptyStatus(this.info));
     this.rules.prepareForUpdate?.(object, old, context);
     if (this.rules.countsGenerations && !deepEqual(desiredState(object), desiredState(old))) {
       object.metadata.generation = (old.metadata.generation ?? 0) + 1;
@@ -53,13 +60,14 @@ export class GenericStrategy implements Strategy {
   }
 
   prepareForStatusUpdate(object: SpecAndStatus, old: SpecAndStatus, context: StrategyContext): void {
+    this.dropDisabledFields(object, old);
     prepareMetaForUpdate(object, old);
     const fields = object as unknown as Record<string, unknown>;
     for (const name of Object.keys(fields)) {
       if (!keptByStatusUpdate.has(name) && !(name in old)) delete fields[name];
     }
     for (const [name, value] of Object.entries(old)) if (!keptByStatusUpdate.has(name)) fields[name] = value;
-    if (this.hasStatus) setStatus(object, object.status ?? emptyStatus(this.info.typeName));
+    if (this.hasStatus) setStatus(object, object.status ?? emptyStatus(this.info));
     this.rules.prepareForStatusUpdate?.(object, old, context);
   }
 
@@ -71,8 +79,9 @@ export class GenericStrategy implements Strategy {
   ): void {
     const rules = this.rules.subresources?.[subresource];
     if (!rules) return;
+    this.dropDisabledFields(object, old);
     prepareMetaForUpdate(object, old);
-    if (this.hasStatus && !rules.writesStatus) setStatus(object, old.status ?? emptyStatus(this.info.typeName));
+    if (this.hasStatus && !rules.writesStatus) setStatus(object, old.status ?? emptyStatus(this.info));
     rules.prepare(object, old, context);
     if (rules.countsGenerations && !deepEqual(desiredState(object), desiredState(old))) {
       object.metadata.generation = (old.metadata.generation ?? 0) + 1;
@@ -120,6 +129,10 @@ export class GenericStrategy implements Strategy {
     return this.rules.gracePeriodSeconds?.(object, options.gracePeriodSeconds) ?? 0;
   }
 
+  private dropDisabledFields(object: ApiObject, old?: ApiObject): void {
+    dropDisabledFields(releaseOf(this.info), this.info.typeName, object, old);
+  }
+
   private findings(object: ApiObject, old: ApiObject | undefined, requested?: GroupVersion): FieldError[] {
     return [
       ...this.validateOwnMeta(object),
@@ -151,10 +164,11 @@ export class GenericStrategy implements Strategy {
  * The status of an object about which nobody has said anything yet: what upstream always writes is there.
  * There is none where the kind holds its status by a pointer.
  */
-function emptyStatus(typeName: string): unknown {
-  const field = typeName === '' ? undefined : TypeSchemas.builtIn().get(typeName).fields.get('status');
+function emptyStatus(info: ResourceInfo): unknown {
+  const { types } = releaseOf(info);
+  const field = info.typeName === '' ? undefined : types.get(info.typeName).fields.get('status');
   if (field === undefined) return {};
-  return field.alwaysPresent ? zeroValue(field.type) : undefined;
+  return field.alwaysPresent ? zeroValue(field.type, types) : undefined;
 }
 
 function setStatus(object: SpecAndStatus, status: unknown): void {

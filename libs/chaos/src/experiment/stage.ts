@@ -47,7 +47,7 @@ export class Stage {
     if (!served.namespaced) throw new ChaosError(`a ${kind} lives in no namespace, and would outlive the experiment`);
     const type = resourceType<ApiObject>(group, version, served.resource);
     const key = { namespace, name: metadata.name };
-    const merge = ResourceTable.builtIn().byKind(group, version, kind) ? 'strategic' : 'merge';
+    const merge = ResourceTable.ofAnyVersion().byKind(group, version, kind) ? 'strategic' : 'merge';
     const patch =
       how === 'applied' ? ({ type: 'apply', body, force: true } as const) : ({ type: merge, body } as const);
     try {

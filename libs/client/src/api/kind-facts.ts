@@ -3,7 +3,7 @@ import { type GroupVersionResource, type KindFacts, ResourceTable } from '@orrer
 export type { KindFacts };
 
 /** `undefined` for a custom resource that is known by its path alone. */
-export function kindFactsOf(type: GroupVersionResource, table = ResourceTable.builtIn()): KindFacts | undefined {
+export function kindFactsOf(type: GroupVersionResource, table = ResourceTable.ofAnyVersion()): KindFacts | undefined {
   if ('kind' in type && 'namespaced' in type) return type as KindFacts;
   return table.find(type.group, type.version, type.resource);
 }

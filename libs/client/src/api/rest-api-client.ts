@@ -70,7 +70,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     this.transport = options.observer ? observedTransport(transport, options.observer) : transport;
     this.attemptsMax = options.attemptsMax ?? 8;
     this.fieldManager = options.fieldManager;
-    this.resources = options.resources ?? ResourceTable.builtIn();
+    this.resources = options.resources ?? ResourceTable.ofAnyVersion();
   }
 
   /** The same client, whose writes declare `cause`. */

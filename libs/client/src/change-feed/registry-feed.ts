@@ -100,7 +100,7 @@ function selectorOf<T extends ApiObject>(
   { group, version, resource }: ResourceType<T>,
   { fieldSelector = '' }: ChangeSelection,
 ): (object: T) => boolean {
-  const info = ResourceTable.builtIn().find(group, version, resource);
+  const info = ResourceTable.ofAnyVersion().find(group, version, resource);
   if (fieldSelector === '' || info === undefined) return () => true;
   const selector = parseFieldSelector(fieldSelector);
   return (object) => selector.matches(fieldsOf(info, object));

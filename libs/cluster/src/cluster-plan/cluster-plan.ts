@@ -33,6 +33,8 @@ export interface ClusterShape
     | 'logCollector'
     | 'tracing'
     | 'dashboardPort'
+    | 'kubernetesVersion'
+    | 'featureGates'
   > {
   readonly containers: 'runc' | 'simulated';
   readonly nodes: readonly string[];

@@ -20,7 +20,7 @@ export async function listCluster(api: DynamicClient): Promise<{ sources: Source
   const { resources } = await api.discover();
   const wanted = resources.filter(({ group, kind, verbs }) => verbs.includes('list') && !isKindLeftOut(group, kind));
   const isBuiltIn = ({ group, version, resource }: ServedResource) =>
-    ResourceTable.builtIn().find(group, version, resource) !== undefined;
+    ResourceTable.ofAnyVersion().find(group, version, resource) !== undefined;
   const lists: SourceObject[][] = [];
   const skipped: string[] = [];
   const definitions = new Set<string>();

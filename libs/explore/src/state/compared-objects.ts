@@ -24,7 +24,7 @@ export function isHousekeeping({ group, resource }: { readonly group: string; re
 }
 
 export function isCustom({ group, version, resource }: ResourceType<ApiObject>): boolean {
-  return ResourceTable.builtIn().find(group, version, resource) === undefined;
+  return ResourceTable.ofAnyVersion().find(group, version, resource) === undefined;
 }
 
 /** A Lease, or the ConfigMap or Endpoints with which older clients elect a leader. */

@@ -66,7 +66,7 @@ function rightsOf({ settings, syncs, finalizes }: DeclaredReconciler): Right[] {
 }
 
 function isCustom(type: GroupVersionResource | undefined): type is GroupVersionResource {
-  return type !== undefined && ResourceTable.builtIn().find(type.group, type.version, type.resource) === undefined;
+  return type !== undefined && ResourceTable.ofAnyVersion().find(type.group, type.version, type.resource) === undefined;
 }
 
 /** One rule for each resource. */

@@ -1,10 +1,11 @@
+import type { ReleaseChoice } from '@orrery/api/objects';
 import type { NodeRootSettings } from '@orrery/runtime';
 import type { TracingConfig } from '../tracing/tracing-config.ts';
 import type { ClusterCertificates } from './cluster-certificates.ts';
 import type { ClusterLayout } from './cluster-layout.ts';
 
 /** A cluster for which services are planned. All paths are absolute, all keys PEM. */
-export interface PlannedCluster {
+export interface PlannedCluster extends ReleaseChoice {
   readonly containers: 'runc' | 'simulated';
   /**
    * With simulated pods: the cluster has what applications wait for when they are installed. That is a default StorageClass, addresses for load

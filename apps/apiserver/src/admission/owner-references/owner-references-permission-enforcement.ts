@@ -73,7 +73,8 @@ export class OwnerReferencesPermissionEnforcement implements AdmissionPlugin {
 
   private resourceOf(attributes: AdmissionAttributes, { apiVersion, kind }: OwnerReference): ResourceInfo {
     const [version = '', group = ''] = apiVersion.split('/').reverse();
-    const found = ResourceTable.builtIn().byKind(group, version, kind) ?? this.customResource(group, version, kind);
+    const found =
+      ResourceTable.ofAnyVersion().byKind(group, version, kind) ?? this.customResource(group, version, kind);
     if (found !== undefined) return found;
     const reason = `no matches for kind ${JSON.stringify(kind)} in version ${JSON.stringify(apiVersion)}`;
     throw admissionForbidden(

@@ -6,6 +6,7 @@ import {
   type ResourceTable,
   SelectorError,
   storagePrefix,
+  storedRowOf,
 } from '@orrery/api';
 import { runTask } from '@orrery/runtime';
 import type { ObjectCache } from '../../cache/object-cache.ts';
@@ -51,8 +52,8 @@ export class PolicyParams {
   }
 
   private async find(row: ResourceInfo, { name = '', selector }: ParamRef, namespace: string): Promise<ApiObject[]> {
-    const { group, version, resource } = row.storage;
-    const stored = this.table.find(group, version, resource) ?? row;
+    const { group, resource } = row.storage;
+    const stored = storedRowOf(this.table, row);
     const served = (object: ApiObject) => this.versions.convert(object, stored, row);
     if (name !== '') {
       if (selector !== undefined) {

@@ -52,7 +52,7 @@ function completed({ attributes, row, kind }: Invocation, before: ApiObject, res
   const excess = sizeExcess(result, admittedSizeMax);
   if (excess !== undefined) throw internal(new Error(`the mutated object has ${excess}`));
   // A result shares what it leaves alone with the object, which is about to change.
-  const after = structuredClone(decoded(result, kind));
+  const after = structuredClone(decoded(result, kind, row.release?.types));
   const changed = !deepEqual(before, after);
   if (carriesResource(row, attributes.subresource)) {
     applyDefaults(row, after);
@@ -72,11 +72,11 @@ function patched(object: ApiObject, operations: readonly unknown[]): ApiObject {
 let typeNames: ReadonlyMap<string, string> | undefined;
 
 /** As upstream's types would hold it. Kinds without facts (custom resources) are taken as they are. */
-function decoded(object: ApiObject, { group, version, kind }: GroupVersionKind): ApiObject {
+function decoded(object: ApiObject, { group, version, kind }: GroupVersionKind, types?: TypeSchemas): ApiObject {
   typeNames ??= TypeSchemas.builtIn().namesByKind();
   const typeName = typeNames.get(`${group}/${version}/${kind}`);
   if (typeName === undefined) return object;
-  const { pruned, typeErrors } = checkShape(typeName, object);
+  const { pruned, typeErrors } = checkShape(typeName, object, '', types);
   if (typeErrors[0] !== undefined) throw internal(new Error(typeErrors[0]));
   return { ...(pruned as ApiObject), kind, apiVersion: apiVersionOf({ group, version }) };
 }

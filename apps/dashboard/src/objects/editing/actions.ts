@@ -26,7 +26,7 @@ export async function actionsOf(api: ApiClient, kind: Kind, address: ObjectAddre
 }
 
 async function isScalable(api: ApiClient, kind: Kind, address: ObjectAddress): Promise<boolean> {
-  const builtIn = ResourceTable.builtIn().find(kind.group, kind.version, kind.resource);
+  const builtIn = ResourceTable.ofAnyVersion().find(kind.group, kind.version, kind.resource);
   if (builtIn) return builtIn.subresources.some(({ name }) => name === 'scale');
   try {
     await api.getSubresource(kind, address, 'scale');

@@ -14,7 +14,7 @@ export function kindsOf(resources: readonly (ServedResource & Partial<Pick<Resou
   return resources
     .filter(({ group, verbs }) => verbs.includes('list') && group !== 'events.k8s.io')
     .map(({ group, version, resource, kind, namespaced, verbs, shortNames = [] }) => {
-      const builtIn = ResourceTable.builtIn().find(group, version, resource);
+      const builtIn = ResourceTable.ofAnyVersion().find(group, version, resource);
       const id = qualifiedResource({ group, resource });
       const names = builtIn?.shortNames ?? shortNames;
       return { id, group, version, resource, kind, namespaced, verbs, shortNames: names, custom: !builtIn };

@@ -1,0 +1,77 @@
+import { TypeSchemas } from '../schema/type-schemas.ts';
+import { type FeatureGate, featureGates } from './feature-gates.ts';
+import { releaseChanges } from './release-changes.ts';
+import { parseKubernetesVersion, type ReleaseChoice } from './release-choice.ts';
+import { defaultKubernetesVersion, existsIn, isBefore, type KubernetesVersion } from './versioned-fact.ts';
+
+/** A feature gate, or an entry of `releaseChanges`. */
+export type Feature = keyof typeof featureGates | keyof typeof releaseChanges;
+
+const gates: ReadonlyMap<string, FeatureGate> = new Map(Object.entries(featureGates));
+
+/** A Kubernetes version with its feature gates: everything in which clusters of different versions differ. */
+export class KubernetesRelease {
+  /** Those without gates of their own, so that clusters share what is derived from them. */
+  private static readonly plain = new Map<KubernetesVersion | undefined, KubernetesRelease>();
+  readonly version: KubernetesVersion;
+  readonly types: TypeSchemas;
+  /** One for each chosen gate that does not have its full effect. */
+  readonly warnings: readonly string[];
+  private readonly features = new Set<string>();
+
+  private constructor(chosen: KubernetesVersion | undefined, settings: ReadonlyMap<string, boolean>) {
+    const version = chosen ?? defaultKubernetesVersion;
+    this.version = version;
+    this.types = TypeSchemas.ofVersion(version);
+    this.warnings = [...settings].flatMap(([name, isOn]) => gateWarning(name, isOn, version) ?? []);
+    for (const [name, gate] of gates) {
+      const byDefault = hasReached(version, gate.on) || (chosen === undefined && gate.onUnlessChosen);
+      const isOn = hasReached(version, gate.locked) || (settings.get(name) ?? byDefault);
+      if (isOn && existsIn(gate, version)) this.features.add(name);
+    }
+    for (const [name, range] of Object.entries(releaseChanges)) if (existsIn(range, version)) this.features.add(name);
+  }
+
+  /** Throws `ReleaseChoiceError`. */
+  static of({ kubernetesVersion, featureGates: settings = {} }: ReleaseChoice = {}): KubernetesRelease {
+    const chosen = kubernetesVersion === undefined ? undefined : parseKubernetesVersion(kubernetesVersion);
+    if (Object.keys(settings).length > 0) return new KubernetesRelease(chosen, new Map(Object.entries(settings)));
+    const release = KubernetesRelease.plain.get(chosen) ?? new KubernetesRelease(chosen, new Map());
+    KubernetesRelease.plain.set(chosen, release);
+    return release;
+  }
+
+  has(feature: Feature): boolean {
+    return this.features.has(feature);
+  }
+
+  /** The first gate that is off, of those that a fact names. */
+  disabledGate(names: string | undefined): string | undefined {
+    return names?.split(',').find((name) => !this.features.has(name));
+  }
+
+  toJSON(): string {
+    return this.version;
+  }
+}
+
+export const defaultRelease = KubernetesRelease.of();
+
+/** The release of the cluster that serves a resource. */
+export function releaseOf({ release }: { readonly release?: KubernetesRelease | undefined }): KubernetesRelease {
+  return release ?? defaultRelease;
+}
+
+function hasReached(version: KubernetesVersion, from: KubernetesVersion | undefined): boolean {
+  return from !== undefined && !isBefore(version, from);
+}
+
+function gateWarning(name: string, isOn: boolean, version: KubernetesVersion): string | undefined {
+  const gate = gates.get(name);
+  const subject = `feature gate ${name}=${isOn}`;
+  if (gate === undefined) return `${subject} is ignored: Orrery has no such gate`;
+  if (!existsIn(gate, version)) return `${subject} is ignored: Kubernetes ${version} has no such gate`;
+  if (!isOn && hasReached(version, gate.locked))
+    return `${subject} is ignored: it is always on in Kubernetes ${version}`;
+  return isOn && gate.isStoredOnly ? `${subject}: its fields are stored, but nothing acts on them` : undefined;
+}

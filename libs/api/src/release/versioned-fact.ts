@@ -1,0 +1,39 @@
+/** The Kubernetes versions that a cluster can serve, oldest first. `npm run api-facts` reads the API of each. */
+export const kubernetesVersions = ['1.33', '1.34', '1.35', '1.36', '1.37', '1.38'] as const;
+
+export type KubernetesVersion = (typeof kubernetesVersions)[number];
+
+/** The version that upstream's conformance suite has judged. */
+export const defaultKubernetesVersion: KubernetesVersion = '1.36';
+
+/** The first and the last version that has something. Absent: the oldest, and the newest. */
+export interface VersionRange {
+  readonly since?: KubernetesVersion;
+  readonly until?: KubernetesVersion;
+}
+
+/** A fact as of its first version, and what each later version changes of it; `null` removes a property. */
+export type Versioned<T> = T &
+  VersionRange & { readonly changes?: Readonly<Partial<Record<KubernetesVersion, Readonly<Record<string, unknown>>>>> };
+
+export function isBefore(version: KubernetesVersion, other: KubernetesVersion): boolean {
+  return kubernetesVersions.indexOf(version) < kubernetesVersions.indexOf(other);
+}
+
+/** The version of the range that is closest to `version`. */
+export function nearestIn({ since, until }: VersionRange, version: KubernetesVersion): KubernetesVersion {
+  if (since !== undefined && isBefore(version, since)) return since;
+  return until !== undefined && isBefore(until, version) ? until : version;
+}
+
+export function existsIn(range: VersionRange, version: KubernetesVersion): boolean {
+  return nearestIn(range, version) === version;
+}
+
+/** The fact with the changes up to `version`. */
+export function factIn<T extends object>(fact: Versioned<T>, version: KubernetesVersion): T & VersionRange {
+  if (fact.changes === undefined) return fact;
+  const { changes, ...result } = fact;
+  for (const each of kubernetesVersions) if (!isBefore(version, each)) Object.assign(result, changes[each]);
+  return Object.fromEntries(Object.entries(result).filter(([, value]) => value !== null)) as T;
+}

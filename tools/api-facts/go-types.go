@@ -1,0 +1,170 @@
+// Prints, as JSON, the type declarations of the API packages that the enclosing module requires:
+// names, types, struct tags and `+markers`. It prints no comment text.
+package main
+
+import (
+	"encoding/json"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"log"
+	"os"
+	"path"
+	"path/filepath"
+	"reflect"
+	"strconv"
+	"strings"
+)
+
+type field struct {
+	// Empty for an embedded struct.
+	Name    string   `json:"name"`
+	Type    string   `json:"type"`
+	JSON    string   `json:"json"`
+	Markers []string `json:"markers"`
+}
+
+type declaration struct {
+	// "struct", or the type that this one is defined as.
+	Type    string   `json:"type"`
+	IsAlias bool     `json:"isAlias"`
+	Fields  []field  `json:"fields"`
+	Markers []string `json:"markers"`
+}
+
+// Keys are qualified: "k8s.io/api/core/v1.Pod".
+type output struct {
+	Types     map[string]declaration `json:"types"`
+	Constants map[string]string      `json:"constants"`
+}
+
+// Arguments are IMPORT_PATH=DIRECTORY.
+func main() {
+	out := output{map[string]declaration{}, map[string]string{}}
+	for _, argument := range os.Args[1:] {
+		importPath, directory, _ := strings.Cut(argument, "=")
+		entries, err := os.ReadDir(directory)
+		if err != nil {
+			log.Fatal(err)
+		}
+		for _, entry := range entries {
+			name := entry.Name()
+			if strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") && !strings.Contains(name, "generated") {
+				parse(importPath, filepath.Join(directory, name)).addTo(out)
+			}
+		}
+	}
+	if err := json.NewEncoder(os.Stdout).Encode(out); err != nil {
+		log.Fatal(err)
+	}
+}
+
+type source struct {
+	*ast.File
+	positions  *token.FileSet
+	importPath string
+}
+
+func parse(importPath, name string) source {
+	positions := token.NewFileSet()
+	file, err := parser.ParseFile(positions, name, nil, parser.ParseComments|parser.SkipObjectResolution)
+	if err != nil {
+		log.Fatal(err)
+	}
+	return source{file, positions, importPath}
+}
+
+func (s source) addTo(out output) {
+	ast.Inspect(s.File, func(node ast.Node) bool {
+		switch node := node.(type) {
+		case *ast.FuncDecl:
+			return false
+		case *ast.TypeSpec:
+			out.Types[s.importPath+"."+node.Name.Name] = declaration{s.typeName(node.Type), node.Assign.IsValid(), s.fields(node.Type), s.typeMarkers(node)}
+		case *ast.ValueSpec:
+			for i, value := range node.Values {
+				if literal, ok := value.(*ast.BasicLit); ok && literal.Kind == token.STRING {
+					out.Constants[s.importPath+"."+node.Names[i].Name], _ = strconv.Unquote(literal.Value)
+				}
+			}
+		}
+		return true
+	})
+}
+
+func (s source) fields(expression ast.Expr) []field {
+	fields := []field{}
+	structure, ok := expression.(*ast.StructType)
+	if !ok {
+		return fields
+	}
+	for _, member := range structure.Fields.List {
+		found := field{Type: s.typeName(member.Type), Markers: markers(member.Doc)}
+		if len(member.Names) > 0 {
+			found.Name = member.Names[0].Name
+		}
+		if member.Tag != nil {
+			tag, _ := strconv.Unquote(member.Tag.Value)
+			found.JSON = reflect.StructTag(tag).Get("json")
+		}
+		fields = append(fields, found)
+	}
+	return fields
+}
+
+// A type's markers are in its doc comment, and in the comment that a blank line separates from it.
+func (s source) typeMarkers(node *ast.TypeSpec) []string {
+	found := []string{}
+	line := s.positions.Position(node.Pos()).Line
+	for _, distance := range []int{1, 2} {
+		for _, group := range s.Comments {
+			if s.positions.Position(group.End()).Line == line-distance {
+				found = append(markers(group), found...)
+				line = s.positions.Position(group.Pos()).Line
+				break
+			}
+		}
+	}
+	return found
+}
+
+func markers(group *ast.CommentGroup) []string {
+	found := []string{}
+	for _, line := range strings.Split(group.Text(), "\n") {
+		if marker, ok := strings.CutPrefix(strings.TrimSpace(line), "+"); ok {
+			found = append(found, marker)
+		}
+	}
+	return found
+}
+
+func (s source) typeName(expression ast.Expr) string {
+	switch node := expression.(type) {
+	case *ast.StructType:
+		return "struct"
+	case *ast.StarExpr:
+		return "*" + s.typeName(node.X)
+	case *ast.ArrayType:
+		return "[]" + s.typeName(node.Elt)
+	case *ast.MapType:
+		return "map<" + s.typeName(node.Value) + ">"
+	case *ast.SelectorExpr:
+		return s.imported(node.X.(*ast.Ident).Name) + "." + node.Sel.Name
+	case *ast.Ident:
+		if node.IsExported() {
+			return s.importPath + "." + node.Name
+		}
+		return node.Name
+	}
+	return "other"
+}
+
+func (s source) imported(name string) string {
+	for _, spec := range s.Imports {
+		importPath, _ := strconv.Unquote(spec.Path.Value)
+		if (spec.Name != nil && spec.Name.Name == name) || (spec.Name == nil && path.Base(importPath) == name) {
+			return importPath
+		}
+	}
+	return name
+}
