@@ -1,4 +1,5 @@
 import { UsageError } from '@orrery/cluster/basics';
+import { checkFlags } from './check/check-flags.ts';
 import { runFlags, upFlags } from './cluster-options/up-flags.ts';
 import { chosenCluster } from './clusters/known-clusters.driver.ts';
 import { type Command, command } from './command-line/command.ts';
@@ -53,10 +54,24 @@ export const commands: readonly Command[] = [
     name: 'upgrade',
     operands: ['[CLUSTER]'],
     summary: 'upgrade a running cluster to this version, without stopping its containers',
-    flags: timeoutFlag('15m'),
+    examples: ['orrery upgrade dev --kubernetes-version 1.37'],
+    flags: {
+      'kubernetes-version': {
+        value: 'VERSION',
+        about: 'also move to this later Kubernetes version; the cluster may be stopped',
+      },
+      ...timeoutFlag('15m'),
+    },
     run: async ({ values, operands, terminal }) => {
-      const { upgrade } = await import('./upgrade/upgrade-command.driver.ts');
-      await upgrade(chosenCluster(values, operands[0]), timeoutOf(values), terminal);
+      const [cluster, timeoutMs, version] = [
+        chosenCluster(values, operands[0]),
+        timeoutOf(values),
+        values['kubernetes-version'],
+      ];
+      if (version === undefined)
+        return (await import('./upgrade/upgrade-command.driver.ts')).upgrade(cluster, timeoutMs, terminal);
+      const { upgradeKubernetes } = await import('./upgrade/upgrade-kubernetes.driver.ts');
+      await upgradeKubernetes(cluster, version, timeoutMs, terminal);
     },
   }),
   command({
@@ -137,6 +152,17 @@ export const commands: readonly Command[] = [
     },
   }),
   typesCommand,
+  command({
+    name: 'check',
+    operands: ['PATH', '[PATH...]'],
+    summary: 'show what each Kubernetes version rejects, drops or deprecates in manifests',
+    examples: [
+      'orrery check config/crd/bases',
+      'helm template my-chart | orrery check - --kubernetes-version 1.35..1.38',
+    ],
+    flags: checkFlags,
+    run: async (call) => (await import('./check/check-command.driver.ts')).check(call),
+  }),
   command({
     name: 'envtest',
     operands: ['[DIR]'],

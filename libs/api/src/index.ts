@@ -57,7 +57,6 @@ export * from './quota/pod-resources.ts';
 export * from './quota/quota-evaluator.ts';
 export { isInScopes } from './quota/quota-scopes.ts';
 export * from './release/current-release.ts';
-export { disabledFields } from './release/disabled-fields.ts';
 export * from './release/kubernetes-release.ts';
 export * from './release/release-choice.ts';
 export * from './release/versioned-fact.ts';

@@ -1,4 +1,4 @@
-import { badRequest, timeout as timedOut } from '@orrery/api/objects';
+import { badRequest, chosenVersion, isBefore, timeout as timedOut } from '@orrery/api/objects';
 import { formatDuration, type Milliseconds, parseDuration, Turns } from '@orrery/runtime';
 import type { ClusterClock } from './cluster/cluster-clock.ts';
 import { ClusterState } from './cluster/cluster-state.ts';
@@ -82,6 +82,7 @@ export class ClusterControl {
   restore(snapshot: Snapshot): Promise<void> {
     const { cluster } = this;
     const restore = async (): Promise<void> => {
+      this.checkVersion(snapshot);
       await this.faults.deleteAll();
       await new Restoration(cluster, this.state, snapshot).restore();
     };
@@ -94,13 +95,19 @@ export class ClusterControl {
 
   /** Fills a new cluster, of which only storage and the API servers run yet. */
   load(snapshot: Snapshot): Promise<void> {
+    this.checkVersion(snapshot);
     return new Restoration(this.cluster, this.state, snapshot).load();
   }
 
   private async take(): Promise<Snapshot> {
     const nodes = this.cluster.units().flatMap(({ service, instance }) => (service === 'kubelet' ? instance : []));
     const objects = await this.state.read();
-    return { timeMs: this.now, nodes, objects };
+    return { timeMs: this.now, nodes, objects, kubernetesVersion: this.cluster.kubernetesVersion };
+  }
+
+  private checkVersion(snapshot: Snapshot): void {
+    const [saved, own] = [chosenVersion(snapshot), chosenVersion(this.cluster)];
+    if (isBefore(own, saved)) throw badRequest(`a snapshot of Kubernetes ${saved} cannot be downgraded to ${own}`);
   }
 
   private letWindowPass(signal: AbortSignal): Promise<void> {

@@ -61,7 +61,7 @@ export async function resolveObject(history: History, text: string, namespace: s
 }
 
 function builtInResources(): NamedResource[] {
-  return ResourceTable.builtIn()
+  return ResourceTable.ofAnyVersion()
     .all()
     .map(({ storage, namespaced, resource, singular, kind, shortNames, group, version }) => ({
       stored: { group: storage.group, resource: storage.resource, namespaced },

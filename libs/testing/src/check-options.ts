@@ -1,3 +1,4 @@
+import { featureGateWarnings } from '@orrery/api/basics';
 import type { GroupVersionResource, ObjectKey } from '@orrery/api/objects';
 import { kindFactsOf } from '@orrery/client';
 import { checkOptionNames, checkResourceType } from '@orrery/controller';
@@ -46,11 +47,20 @@ export function checkOptions(options: TestClusterOptions): void {
   const [beside] = (['nodes', 'disks', 'startTime'] as const).filter((name) => options[name] !== undefined);
   if (options.from !== undefined) checkSnapshot('from', options.from);
   if (options.from && beside) throw new TypeError(`a cluster from a snapshot takes no ${beside}: the snapshot decides`);
+  checkRelease(options);
   const { nodes = 1, simulatedBackends = 'healthy' } = options;
   if (simulatedBackends !== 'healthy' && simulatedBackends !== 'unreachable')
     throw new TypeError(`simulatedBackends is "healthy" or "unreachable", not ${JSON.stringify(simulatedBackends)}`);
   if (!Number.isInteger(nodes) || nodes < 0)
     throw new TypeError(`nodes is how many simulated nodes there are, 0 or more, not ${JSON.stringify(nodes)}`);
+}
+
+function checkRelease({ from, version = from?.options.version, featureGates = {} }: TestClusterOptions): void {
+  if (typeof (version ?? '') !== 'string') throw new TypeError(`version is a string such as "1.35", not ${version}`);
+  if (Object(featureGates) !== featureGates || Object.values(featureGates).some((isOn) => typeof isOn !== 'boolean'))
+    throw new TypeError(`featureGates is like { ImageVolume: true }, not ${JSON.stringify(featureGates)}`);
+  for (const warning of featureGateWarnings({ kubernetesVersion: version, featureGates }))
+    process.emitWarning(warning, 'FeatureGateWarning');
 }
 
 /** The value of an option that is a duration such as `30s`, or milliseconds. */

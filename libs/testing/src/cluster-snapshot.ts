@@ -14,12 +14,15 @@ export class ClusterSnapshot {
 
   /** Reads `toBytes()`, or a file that `orrery snapshot save` wrote. Clusters from it have `addOns`, like `orrery up`. Throws `SnapshotError`. */
   static fromBytes(bytes: Uint8Array): ClusterSnapshot {
-    return new ClusterSnapshot(decodeSnapshot(bytes, 'the data'), { addOns: true });
+    const content = decodeSnapshot(bytes, 'the data');
+    return new ClusterSnapshot(content, { addOns: true, version: content.kubernetesVersion });
   }
 
   /** A simulated copy of the cluster in a file or directory that `orrery import` takes. Throws `ManifestError` and `ImportError`. */
   static fromDump(path: string, options?: ImportOptions): ClusterSnapshot {
-    return new ClusterSnapshot(planImport(readDumpPath(path), options).snapshot, { simulatedBackends: 'healthy' });
+    const { kubernetesVersion: version, featureGates } = options ?? {};
+    const { snapshot } = planImport(readDumpPath(path), options);
+    return new ClusterSnapshot(snapshot, { simulatedBackends: 'healthy', version, featureGates });
   }
 
   toBytes(): Uint8Array {

@@ -183,6 +183,7 @@ export class TestCluster {
       this.plans.map((plan) => ({ unit: plan.unit, service: plan.definition ?? services[plan.service] }));
     this.chaos = new TestChaos(this, planned, parts.seed, parts.recordingDirectory);
     const controlled = {
+      kubernetesVersion: parts.options?.version,
       host: { ...this.host, ...this.host.real },
       bus: this.bus,
       subjects: this.subjects,

@@ -67,8 +67,15 @@ export class TestPast {
   async at(when: When): Promise<PastCluster> {
     const history = await this.history();
     const revision = await this.revisionOf(history, when);
-    const { runtimeConfig } = this.parts.apiServer ?? {};
-    const server = await startPastApiServer({ history, revision, host: this.host, runtimeConfig });
+    const { runtimeConfig, kubernetesVersion, featureGates } = this.parts.apiServer ?? {};
+    const server = await startPastApiServer({
+      history,
+      revision,
+      host: this.host,
+      runtimeConfig,
+      kubernetesVersion,
+      featureGates,
+    });
     const close = (): Promise<void> => {
       this.servers.delete(server);
       return server.close();

@@ -1,4 +1,4 @@
-import { ResourceTable } from '@orrery/api';
+import { KubernetesRelease, type ReleaseChoice, ResourceTable } from '@orrery/api';
 import { type Bus, MemoryBroker, Subjects } from '@orrery/bus';
 import { CertificateAuthority } from '@orrery/certificates';
 import { type ApiWatcher, BusApiClient } from '@orrery/client';
@@ -13,7 +13,7 @@ import { HttpsServer } from '../http/https-server.driver.ts';
 import { type PastState, pastPipeline } from './past-pipeline.ts';
 import { RecordedStore } from './recorded-store.ts';
 
-export interface PastOptions {
+export interface PastOptions extends ReleaseChoice {
   readonly history: History;
   readonly revision: number;
   /** In real time: TLS and clients are. Its disk is not used. */
@@ -50,13 +50,13 @@ export class PastApiServer {
   }
 
   /** Throws `HistoryError`. */
-  static async start({ history, revision, host, runtimeConfig }: PastOptions): Promise<PastApiServer> {
+  static async start({ history, revision, host, runtimeConfig, ...choice }: PastOptions): Promise<PastApiServer> {
     const moment = await momentOf(history, revision);
     const store = await RecordedStore.open(history, revision);
     const bus = new MemoryBroker({ timers: host.timers }).connect();
     const cache = new ObjectCache(store, bus, subjects, host);
     const rbac = new RbacPolicy(ResourceTable.builtIn(), cache);
-    const state = { moment, store, cache, rbac, runtimeConfig, host };
+    const state = { moment, store, cache, rbac, runtimeConfig, release: KubernetesRelease.of(choice), host };
     const server = new PastApiServer(state, bus);
     await server.startup.run({ stop: () => bus.close() });
     await server.startup.run({ start: () => cache.fill(), stop: () => cache.stop() });

@@ -1,4 +1,4 @@
-import { type ResourceInfo, ResourceTable, servedRows, storagePrefix } from '@orrery/api';
+import { type KubernetesRelease, type ResourceInfo, ResourceTable, servedRows, storagePrefix } from '@orrery/api';
 import type { Moment } from '@orrery/history';
 import { awaited, formatTime, type Host } from '@orrery/runtime';
 import { MetricsRegistry } from '@orrery/service';
@@ -36,6 +36,7 @@ export interface PastState {
   readonly cache: ObjectCache;
   readonly rbac: RbacPolicy;
   readonly runtimeConfig: readonly string[] | undefined;
+  readonly release: KubernetesRelease;
   readonly host: Host;
 }
 
@@ -92,8 +93,8 @@ function routesOf(
 }
 
 /** A recording does not say which APIs were enabled: alpha and beta resources are also served where they have objects. */
-function rowsOf({ store, runtimeConfig }: PastState): ResourceInfo[] {
-  const table = ResourceTable.builtIn();
+function rowsOf({ store, runtimeConfig, release }: PastState): ResourceInfo[] {
+  const table = ResourceTable.builtIn(release);
   const served = new Set(servedRows(table, runtimeConfig));
   const reachable = new Set([...served].map((row) => storagePrefix(row)));
   return table

@@ -3,9 +3,11 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { FileDisk } from '@orrery/runtime';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
+import { releaseArguments } from '../cluster-options/release-options.ts';
 import type { UpOptions } from '../cluster-options/up-options.ts';
 import { type Cluster, entriesOf, lastOptions } from '../clusters/known-clusters.driver.ts';
 import { oneOf } from '../command-line/option-values.ts';
+import { markVersion } from '../data-folder/data-folder.ts';
 import { launcherFolder } from '../data-folder/launcher-folder.driver.ts';
 import { FolderNotEmptyError, restoreMembers, statusOf } from '../storage/storage-command.driver.ts';
 import { quoted } from '../terminal/quoted.ts';
@@ -87,10 +89,12 @@ export async function restore(
       skipHashCheck: false,
     });
     await writeAll(root, keys);
+    await markVersion(new FileDisk(root), options.kubernetesVersion);
     const start = [
       ...['orrery', 'up', ...(name === undefined ? ['--data', root] : [name]), '--port', String(options.port)],
       ...(isHa ? ['--topology', 'ha'] : count > 1 ? ['--storage-replicas', String(count)] : []),
       ...['--containers', options.containers, ...(options.nodes > 1 ? ['--nodes', String(options.nodes)] : [])],
+      ...releaseArguments(options),
       ...(options.dualStack ? ['--dual-stack'] : []),
       ...(files.encryption in checksums ? ['--encryption-provider-config', join(root, files.encryption)] : []),
     ];

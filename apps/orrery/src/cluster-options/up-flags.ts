@@ -2,9 +2,11 @@ import type { Flags } from '../command-line/command.ts';
 import { timeoutFlag } from '../command-line/timeout-flag.ts';
 import { apiFileOptions } from './api-files.ts';
 import { logFlags } from './log-options.ts';
+import { releaseFlags } from './release-flags.ts';
 
 /** Flags that shape a cluster: `up` hands them to `run`. */
 export const clusterFlags = {
+  ...releaseFlags,
   bus: {
     value: 'auto|nats|memory',
     default: 'auto',

@@ -1,3 +1,4 @@
+import type { ReleaseChoice } from '@orrery/api/basics';
 import { UsageError } from '@orrery/cluster/basics';
 import type { ProxyMode, SimulatedBackendMode } from '@orrery/service';
 import type { Values } from '../command-line/command.ts';
@@ -6,12 +7,13 @@ import { type ApiFiles, apiFileFlags } from './api-files.ts';
 import { controlOptions } from './control-options.ts';
 import { type RecorderOptions, recorderOptions } from './history-options.ts';
 import { type LogOptions, logOptions } from './log-options.ts';
+import { releaseOptions } from './release-options.ts';
 import type { clusterFlags } from './up-flags.ts';
 
 type UpValues = Values<typeof clusterFlags>;
 
 /** How `orrery up` is to run a cluster. */
-export interface UpOptions {
+export interface UpOptions extends ReleaseChoice {
   /** `auto`: NATS where nats-server is installed, the in-memory bus elsewhere. */
   readonly bus: 'auto' | 'nats' | 'memory';
   /** Every service a process of its own instead of all in one. */
@@ -132,6 +134,7 @@ function singleOptions(values: UpValues): UpOptions {
     ...cloudOption(values['cloud-provider']),
     ...nodeOptions(values),
     ...runtimeOption(values),
+    ...releaseOptions(values),
     ...apiOptions(values),
     ...(values['otlp-endpoint'] !== undefined && { otlpEndpoint: values['otlp-endpoint'] }),
     ...schedulerOptions(values),

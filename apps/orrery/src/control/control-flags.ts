@@ -1,3 +1,4 @@
+import { releaseFlags } from '../cluster-options/release-flags.ts';
 import type { Flags } from '../command-line/command.ts';
 
 export const settleFlags = {
@@ -18,4 +19,5 @@ export const importFlags = {
   partial: { about: 'skip unknown and invalid objects, drop references to missing owners, add missing nodes' },
   'keep-secrets': { about: 'import the values of Secrets' },
   'keep-webhooks': { about: 'import webhooks and APIServices; those with a URL are called' },
+  ...releaseFlags,
 } satisfies Flags;

@@ -29,8 +29,20 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
 /** What shapes the API and the controllers, and nothing that reaches outside: no etcd, cloud provider, log or trace destination. */
 function forkOptions(source: UpOptions): Partial<UpOptions> {
   const { nodes, controllers, runtimeConfig, admission, dualStack, addOns, simulatedBackends, recorder } = source;
-  const { imported } = source;
-  return { nodes, controllers, runtimeConfig, admission, dualStack, addOns, simulatedBackends, recorder, imported };
+  const { imported, kubernetesVersion, featureGates } = source;
+  return {
+    nodes,
+    controllers,
+    runtimeConfig,
+    admission,
+    dualStack,
+    addOns,
+    simulatedBackends,
+    recorder,
+    imported,
+    kubernetesVersion,
+    featureGates,
+  };
 }
 
 async function snapshotOf(call: Call<typeof forkFlags>, source: Cluster, options: UpOptions): Promise<Snapshot> {
@@ -38,7 +50,7 @@ async function snapshotOf(call: Call<typeof forkFlags>, source: Cluster, options
   const disk = new FileDisk(source.root);
   if (at !== undefined) {
     const { nodes } = await withNodes(disk, options);
-    return { ...(await pastState(call, at)), nodes };
+    return { ...(await pastState(call, at)), nodes, kubernetesVersion: options.kubernetesVersion };
   }
   const store = new SnapshotStore(disk);
   if (saved !== undefined) return store.get(saved);

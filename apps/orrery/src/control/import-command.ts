@@ -1,9 +1,11 @@
+import { featureGateWarnings } from '@orrery/api/basics';
 import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
 import { UsageError } from '@orrery/cluster/basics';
 import { readDumpPath } from '@orrery/cluster/manifests';
 import { listCluster, planImport } from '@orrery/control/import';
 import { SystemTimers } from '@orrery/runtime';
 import { recorderOptions } from '../cluster-options/history-options.ts';
+import { releaseOptions } from '../cluster-options/release-options.ts';
 import type { Call } from '../command-line/command.ts';
 import type { importFlags } from './control-flags.ts';
 import { newNamedCluster, startCopy } from './start-copy.driver.ts';
@@ -15,14 +17,16 @@ export async function importCluster({ values, operands, terminal }: Call<typeof 
   if ((kubeconfig === undefined) === (files.length === 0))
     throw new UsageError('give either files or --kubeconfig after the name of the new cluster');
   if (context !== undefined && kubeconfig === undefined) throw new UsageError('--context needs --kubeconfig');
+  const release = releaseOptions(values);
+  for (const warning of featureGateWarnings(release)) terminal.warn(warning);
   const target = newNamedCluster(name);
   const { sources, skipped } =
     kubeconfig === undefined
       ? { sources: files.flatMap(readDumpPath), skipped: [] }
       : await readCluster(kubeconfig, context);
   if (skipped.length > 0) terminal.warn(`not read, because forbidden or not served by a CRD: ${skipped.join(', ')}`);
-  const { snapshot, report } = planImport(sources, { partial, keepSecrets, keepWebhooks });
-  const options = { imported: true, addOns: true, recorder: recorderOptions(undefined, undefined) };
+  const { snapshot, report } = planImport(sources, { ...release, partial, keepSecrets, keepWebhooks });
+  const options = { ...release, imported: true, addOns: true, recorder: recorderOptions(undefined, undefined) };
   const { value, lines } = await startCopy(target, snapshot, options, terminal);
   terminal.result(
     { ...value, report: { ...report, skipped } },

@@ -1,17 +1,16 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { buffer } from 'node:stream/consumers';
 import { UsageError } from '@orrery/cluster/basics';
-import { type ManifestDocument, ManifestError, parseManifests, readManifestPath } from '@orrery/cluster/manifests';
+import { ManifestError } from '@orrery/cluster/manifests';
 import type { Terminal } from '../terminal/terminal.ts';
+import { manifestsAt } from '../user-files/manifests-at.driver.ts';
 import { kindsModule } from './kinds-module.ts';
 import { servedKinds } from './served-kinds.ts';
 
 /** `orrery types`: prints the module for the CRDs at `paths`, or writes it to `out`. The path `-` is standard input. */
 export async function writeTypes(paths: readonly string[], out: string | undefined, terminal: Terminal): Promise<void> {
   if (out !== undefined && !/\.[cm]?ts$/.test(out)) throw new UsageError(`--out names a TypeScript file, not "${out}"`);
-  const documents = (await Promise.all(paths.map(documentsAt))).flat();
-  const kinds = servedKinds(documents);
+  const kinds = servedKinds(await manifestsAt(paths));
   if (kinds.length === 0)
     throw new ManifestError(paths.join(', '), 'no CustomResourceDefinition with a served version');
   const { source, names } = kindsModule(kinds);
@@ -19,8 +18,4 @@ export async function writeTypes(paths: readonly string[], out: string | undefin
   await mkdir(dirname(out), { recursive: true });
   await writeFile(out, source);
   terminal.result({ kinds: names, file: out }, `wrote ${names.join(', ')} to ${out}`);
-}
-
-async function documentsAt(path: string): Promise<ManifestDocument[]> {
-  return path === '-' ? parseManifests(await buffer(process.stdin), 'standard input') : readManifestPath(path);
 }

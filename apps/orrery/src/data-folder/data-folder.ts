@@ -21,18 +21,25 @@ export class DataFolderVersionError extends Error {
 /** Marks a new data folder as ours, or checks the mark of an existing one. Throws `DataFolderVersionError`. */
 export async function claimDataFolder(disk: Disk, folder: string): Promise<void> {
   const content = await disk.readFile(file);
-  if (!content) {
-    await disk.writeFile(file, Buffer.from(`${JSON.stringify({ format: FORMAT })}\n`));
-    return;
-  }
+  if (!content) return markVersion(disk, undefined);
   const text = Buffer.from(content).toString('utf8');
-  const found = formatIn(text);
+  const found = markIn(text)?.format;
   if (found !== FORMAT) throw new DataFolderVersionError(folder, String(found ?? `"${text.trim().slice(0, 40)}"`));
 }
 
-function formatIn(text: string): unknown {
+/** Records the Kubernetes version that was chosen for the cluster, if any. */
+export function markVersion(disk: Disk, kubernetesVersion: string | undefined): Promise<void> {
+  return disk.writeFile(file, Buffer.from(`${JSON.stringify({ format: FORMAT, kubernetesVersion })}\n`));
+}
+
+export async function markedVersion(disk: Disk): Promise<string | undefined> {
+  const content = await disk.readFile(file);
+  return content && markIn(Buffer.from(content).toString('utf8'))?.kubernetesVersion;
+}
+
+function markIn(text: string): { format?: unknown; kubernetesVersion?: string } | undefined {
   try {
-    return (JSON.parse(text) as { format?: unknown }).format;
+    return JSON.parse(text);
   } catch {
     return undefined;
   }

@@ -1,5 +1,6 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { featureGateWarnings } from '@orrery/api/basics';
 import { CertificateAuthority } from '@orrery/certificates';
 import { endWithParent, UsageError } from '@orrery/cluster/basics';
 import type { KeyPair } from '@orrery/service';
@@ -12,6 +13,7 @@ import { textOf } from '../user-files/user-files.driver.ts';
 import type { envtestFlags } from './envtest-flags.ts';
 import { authorizationConfiguration, envtestOptions } from './envtest-options.ts';
 import { type Credentials, envtestPlans } from './envtest-plans.ts';
+import { envtestRelease } from './envtest-release.ts';
 import { apiServerChoice, type Components, chosenComponents, environmentChoice } from './presets.ts';
 import { type ApiServerFlags, apiServerFlags, UpstreamFlags } from './upstream-flags.ts';
 
@@ -20,7 +22,8 @@ export async function asKubeApiServer({ values, operands, terminal }: Call<typeo
   const flags = new UpstreamFlags(operands, apiServerFlags);
   for (const name of flags.unknown()) terminal.warn(`--${name} is ignored`);
   const components = chosenComponents(values, environmentChoice(process.env), apiServerChoice(flags));
-  const options = envtestOptions(flags, components);
+  const options = { ...envtestOptions(flags, components), ...envtestRelease(values, process.env, flags) };
+  for (const warning of featureGateWarnings(options)) terminal.warn(warning);
   const credentials = await readCredentials(flags);
   const cluster = newTemporaryCluster();
   const { root } = cluster;

@@ -2,12 +2,15 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
+import { featureGateWarnings } from '@orrery/api/basics';
 import { UsageError } from '@orrery/cluster/basics';
 import { findProgram } from '@orrery/runtime';
+import { releaseArguments, releaseOptions } from '../cluster-options/release-options.ts';
 import { ownCommand } from '../clusters/own-program.ts';
 import type { Call } from '../command-line/command.ts';
 import type { envtestFlags } from './envtest-flags.ts';
 import { envtestPrograms, scriptHead } from './envtest-programs.ts';
+import { envtestRelease } from './envtest-release.ts';
 import { choiceFlags, chosenComponents, environmentChoice } from './presets.ts';
 
 const scriptBytesMax = 64 * 1024;
@@ -17,7 +20,8 @@ export function envtest({ values, operands, terminal }: Call<typeof envtestFlags
   // Validated here too, because envtest hides the errors of the API server.
   chosenComponents(values);
   chosenComponents(values, environmentChoice(process.env));
-  const choices = choiceFlags(values);
+  for (const warning of featureGateWarnings(envtestRelease(values, process.env))) terminal.warn(warning);
+  const choices = [...choiceFlags(values), ...releaseArguments(releaseOptions(values))];
   const programs = envtestPrograms({ orrery: [process.execPath, ownCommand], choices, kubectl: realKubectl() });
   const folder = resolve(operands[0] ?? cacheFolder(programs));
   const foreign = Object.keys(programs)

@@ -1,3 +1,4 @@
+import { releaseFlags } from '../cluster-options/release-flags.ts';
 import type { Flags } from '../command-line/command.ts';
 
 export const envtestFlags = {
@@ -12,4 +13,5 @@ export const envtestFlags = {
   },
   nodes: { value: 'N', about: 'simulated nodes; 0: no scheduler either (default 1; bare and cleanup have none)' },
   controllers: { value: 'LIST', about: 'NAME adds a controller to the preset, -NAME removes one, * adds all' },
+  ...releaseFlags,
 } satisfies Flags;

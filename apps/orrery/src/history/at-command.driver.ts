@@ -27,8 +27,8 @@ const endSignals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'S
 export async function runAt(call: Call<typeof readFlags>): Promise<void> {
   const { operands, terminal } = call;
   const [when = '', ...client] = operands;
-  const exit = await withHistory(call, async ({ history, revisionOf, runtimeConfig, host }) => {
-    const past = await startPastApiServer({ history, revision: await revisionOf(when), host, runtimeConfig });
+  const exit = await withHistory(call, async ({ history, revisionOf, api, host }) => {
+    const past = await startPastApiServer({ history, revision: await revisionOf(when), host, ...api });
     const signals = new CaughtSignals();
     try {
       return await withKubeconfig(past, async (served) => {

@@ -4,6 +4,7 @@ import { Subjects } from '@orrery/bus';
 import { clusterName, type UnitStatus, UsageError } from '@orrery/cluster/basics';
 import { type History, HistoryError, openRecording, RemoteHistory } from '@orrery/history';
 import { askAdmin, isRunning, SocketPathError } from '../admin/admin-socket.driver.ts';
+import type { ApiOptions } from '../cluster-options/runtime-config.ts';
 import { type Cluster, chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import { launcherFolder } from '../data-folder/launcher-folder.driver.ts';
@@ -17,7 +18,7 @@ export interface HistorySource {
   /** The cluster runs, so the history reaches the present. */
   readonly isLive: boolean;
   /** As of the cluster's last start; unknown for a file. */
-  readonly runtimeConfig?: readonly string[] | undefined;
+  readonly api?: ApiOptions;
   readonly encryptionPath?: string | undefined;
 }
 
@@ -40,10 +41,10 @@ export async function openHistory({ values }: Call<typeof sourceFlags>): Promise
     throw error;
   });
   const history = isLive ? historyThroughLauncher(cluster) : await ofStopped(cluster);
-  const { runtimeConfig, apiFiles } = lastOptions(cluster) ?? {};
+  const { runtimeConfig, kubernetesVersion, featureGates, apiFiles } = lastOptions(cluster) ?? {};
   const typedPath = apiFiles?.['encryption-provider-config'];
   const encryptionPath = typedPath && isLive ? resolve(await launcherFolder(cluster.root), typedPath) : typedPath;
-  return { history, isLive, runtimeConfig, encryptionPath };
+  return { history, isLive, api: { runtimeConfig, kubernetesVersion, featureGates }, encryptionPath };
 }
 
 function ofStopped(cluster: Cluster): Promise<History> {

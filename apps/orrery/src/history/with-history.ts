@@ -1,6 +1,7 @@
 import { type History, resolveMoment } from '@orrery/history';
 import { errorMessage, type Host, MemoryLogger, systemHost } from '@orrery/runtime';
 import { AdminError, askAdmin } from '../admin/admin-socket.driver.ts';
+import type { ApiOptions } from '../cluster-options/runtime-config.ts';
 import { type Cluster, chosenCluster } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import type { readFlags } from './history-flags.ts';
@@ -10,7 +11,7 @@ import { type HistorySource, openHistory } from './open-history.driver.ts';
 export interface OpenHistory {
   /** Decrypted, as far as there are keys. */
   readonly history: History;
-  readonly runtimeConfig: readonly string[] | undefined;
+  readonly api: ApiOptions | undefined;
   readonly host: Host;
   /** Durations count back from now while the cluster runs, otherwise from the end of the recording. */
   revisionOf(when: string): Promise<number>;
@@ -24,14 +25,14 @@ export async function withHistory<T>(
   work: (open: OpenHistory) => Promise<T>,
 ): Promise<T> {
   const source = await openHistory(call);
-  const { history, isLive, runtimeConfig } = source;
+  const { history, isLive, api } = source;
   // Clients get errors in their responses; the terminal is theirs.
   const host = systemHost({ dataFolder: '.', logger: new MemoryLogger([], {}, loggedMax) });
   const revisionOf = async (when: string) =>
     resolveMoment(history, when, isLive ? await clusterNow(chosenCluster(call.values), host) : undefined);
   const decrypted = await decrypt(call, source, host);
   try {
-    return await work({ history: decrypted ?? history, runtimeConfig, host, revisionOf });
+    return await work({ history: decrypted ?? history, api, host, revisionOf });
   } finally {
     await decrypted?.close();
   }

@@ -15,7 +15,11 @@ import { joiningGroup } from './bootstrap-token.ts';
 import { clusterInfoKey } from './cluster-discovery.ts';
 
 /** The choices of `orrery up` that hold for the nodes of all machines. */
-export interface NodeFacts extends Pick<PlannedCluster, 'network' | 'proxyMode' | 'kubeletConfiguration' | 'tracing'> {
+export interface NodeFacts
+  extends Pick<
+    PlannedCluster,
+    'network' | 'proxyMode' | 'kubeletConfiguration' | 'tracing' | 'kubernetesVersion' | 'featureGates'
+  > {
   readonly without?: readonly string[];
 }
 

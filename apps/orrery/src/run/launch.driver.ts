@@ -6,6 +6,7 @@ import { timedOut } from '../admin/wait-timeout.ts';
 import { controlArguments } from '../cluster-options/control-options.ts';
 import { recorderArguments } from '../cluster-options/history-options.ts';
 import { logArguments } from '../cluster-options/log-options.ts';
+import { releaseArguments } from '../cluster-options/release-options.ts';
 import { ownProgram } from '../clusters/own-program.ts';
 import { handOver } from '../data-folder/folder-owner.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -102,6 +103,7 @@ export function argumentsOf(options: RunOptions): string[] {
       ? ['--storage-replicas', String(options.storageReplicas)]
       : ['--storage', options.storage]),
     ...(options.etcdPort === undefined ? [] : ['--etcd-port', String(options.etcdPort)]),
+    ...releaseArguments(options),
     ...controlArguments(options),
     ...recorderArguments(options.recorder),
     ...logArguments(options.logs),

@@ -1,3 +1,4 @@
+import type { ReleaseChoice } from '@orrery/api/basics';
 import { type ClusterLauncher, type ClusterLayout, services, UsageError } from '@orrery/cluster';
 import { adjustableClock, ClusterControl, decodeSnapshot, serveControl } from '@orrery/control';
 import {
@@ -15,7 +16,7 @@ import { initialSnapshotFile } from './initial-snapshot.ts';
 /** The cluster's clock less the real one, so that a restart does not set it back. */
 const clockFile = 'clock.json';
 
-type Options = ControlOptions & { readonly containers: string; readonly processes: boolean };
+type Options = ControlOptions & ReleaseChoice & { readonly containers: string; readonly processes: boolean };
 
 /** The control API of a launcher's cluster. */
 export class LauncherControl {
@@ -56,6 +57,7 @@ export class LauncherControl {
       host,
       bus,
       subjects,
+      kubernetesVersion: this.options.kubernetesVersion,
       disk: this.disk,
       clock: this.time ? adjustableClock(this.time) : (fixedClockReason(this.options) ?? ''),
       clockChanged: () => this.saveClock(),

@@ -2,6 +2,7 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { releaseChoiceOf } from '@orrery/api/basics';
 import { PROTOCOL_VERSION } from '@orrery/bus';
 import type { CertificateNames, ClusterCertificates, Predecessor } from '@orrery/cluster';
 import {
@@ -42,9 +43,10 @@ import type { Mode } from '../cluster-options/mode-choice.ts';
 import { lastStart } from '../clusters/last-start.driver.ts';
 import { readStartNote } from '../clusters/start-note.driver.ts';
 import type { UpOptions } from '../command-line/command-line.ts';
-import { claimDataFolder } from '../data-folder/data-folder.ts';
+import { claimDataFolder, markVersion } from '../data-folder/data-folder.ts';
 import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.ts';
 import { keepPrivate } from '../data-folder/private-files.driver.ts';
+import { withStoredRelease } from '../data-folder/stored-release.ts';
 import { eventFeed } from '../events/event-feed.ts';
 import { checkExternalRuntime } from '../external-runtime/external-runtime.driver.ts';
 import { prepareMachineNetwork } from '../machine-network/machine-network.driver.ts';
@@ -89,7 +91,7 @@ export async function runCluster(
     explainingDenial(root),
   );
   const { layout, host, childProcesses: processes } = parts;
-  const { options, nodes } = await withNodes(disk, asked);
+  const { options, nodes } = await withNodes(disk, await withStoredRelease(asked, { disk, root }, takesOver));
   const network = networkOf({ ...options, nodes }, layout);
   if (options.nodeIps) checkNodeAddresses(options.nodeIps, network);
   if (options.containers === 'runc') await checkProxyMode(options.proxyMode, processes);
@@ -102,6 +104,7 @@ export async function runCluster(
   // Before the machine is changed: planning refuses wrong choices.
   const plans = adapt(planWith(made));
   if (wasLeft) await removeOtherNodes(layout, options, host.logger);
+  await markVersion(disk, options.kubernetesVersion);
   await disk.writeFile('cluster.json', Buffer.from(`${JSON.stringify(options)}\n`));
   if (options.containers === 'runc') await prepareMachineNetwork(processes, root, network);
   const ha =
@@ -138,6 +141,7 @@ export async function runCluster(
       network: { ...network, ...nameServersOf(options) },
       proxyMode: options.proxyMode,
       without: options.without,
+      ...releaseChoiceOf(options),
       ...kubeletChoice(options),
       ...tracingChoice(options),
     };

@@ -2,8 +2,9 @@ import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { featureGateWarnings } from '@orrery/api/basics';
 import { machineCniFolder, onProcessEnd } from '@orrery/cluster/basics';
-import { plainLines } from '@orrery/runtime';
+import { FileDisk, plainLines } from '@orrery/runtime';
 import { askAdmin, isRunning } from '../admin/admin-socket.driver.ts';
 import { WaitTimeoutError } from '../admin/wait-timeout.ts';
 import { chooseMode, containerWarnings, type Mode } from '../cluster-options/mode-choice.ts';
@@ -15,7 +16,8 @@ import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts'
 import type { Call } from '../command-line/command.ts';
 import { type UpOptions, UsageError } from '../command-line/command-line.ts';
 import { timeoutOf } from '../command-line/timeout-flag.ts';
-import { handOver, makeDataFolder } from '../data-folder/folder-owner.driver.ts';
+import { explainingDenial, handOver, makeDataFolder } from '../data-folder/folder-owner.driver.ts';
+import { withStoredRelease } from '../data-folder/stored-release.ts';
 import { hostChecks } from '../host/host-checks.ts';
 import { hostFacts } from '../host/host-facts.driver.ts';
 import { sudoCaller } from '../host/sudo.driver.ts';
@@ -35,12 +37,12 @@ const dashboardTimeoutMs = 3000;
 export async function up({ values, operands, terminal }: Call<typeof upFlags>): Promise<void> {
   const { ephemeral, 'kubeconfig-merge': merges } = values;
   const chosen = chosenCluster(values, operands[0]);
-  const asked = optionsOf(values, chosen.name !== undefined);
+  const typed = optionsOf(values, chosen.name !== undefined);
   const owner = ownerOf(values);
   const timeoutMs = timeoutOf(values);
   const isTemporary = ephemeral && chosen.name === undefined && values.data === undefined;
-  if (!isTemporary) await checkVacant(chosen, ephemeral);
-  if (!isTemporary) checkAgainstLastStart(chosen.root, asked);
+  const asked = isTemporary ? typed : await fittedTo(chosen, typed, ephemeral);
+  for (const warning of featureGateWarnings(asked)) terminal.warn(warning);
   // What is wrong with these is better said before anything starts.
   if (asked.storage !== undefined) (await import('../run/etcd-choice.driver.ts')).etcdChoice(asked);
   if (merges) (await userKubeconfig()).checkUserKubeconfig();
@@ -63,7 +65,7 @@ export async function up({ values, operands, terminal }: Call<typeof upFlags>): 
   const text = greeting({
     ...placeOf(cluster),
     tookMs,
-    mode: modeOf(options),
+    mode: [...(asked.kubernetesVersion ? [`Kubernetes ${asked.kubernetesVersion}`] : []), modeOf(options)].join(', '),
     simulated: containers === 'simulated',
     dashboard,
   });
@@ -82,6 +84,14 @@ function dashboardAddress({ adminSocket }: Cluster): Promise<string | undefined>
     ({ url }) => url,
     () => undefined,
   );
+}
+
+/** The options with what the data directory has decided. Throws where they contradict it. */
+async function fittedTo(cluster: Cluster, options: UpOptions, ephemeral: boolean): Promise<UpOptions> {
+  const { root } = cluster;
+  await checkVacant(cluster, ephemeral);
+  checkAgainstLastStart(root, options);
+  return withStoredRelease(options, { disk: new FileDisk(root), root }).catch(explainingDenial(root));
 }
 
 export async function checkVacant(cluster: Cluster, ephemeral: boolean): Promise<void> {

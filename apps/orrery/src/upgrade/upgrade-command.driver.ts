@@ -17,6 +17,12 @@ import type { Terminal } from '../terminal/terminal.ts';
 
 /** Has this version run the cluster that another one runs, with the same options. Containers run on. Throws `UpgradeError` and `VersionSkewError`. */
 export async function upgrade(cluster: Cluster, timeoutMs: number, terminal: Terminal): Promise<void> {
+  const { seconds, ...result } = await relaunch(cluster, {}, timeoutMs, terminal);
+  terminal.result(result, `upgraded from protocol version ${result.from} to ${result.to} in ${seconds} s`);
+}
+
+/** Replaces the launcher of a running cluster, and then its services. */
+export async function relaunch(cluster: Cluster, changes: Partial<RunOptions>, timeoutMs: number, terminal: Terminal) {
   const { root } = cluster;
   const options = lastOptions(cluster) as RunOptions | undefined;
   if (options === undefined || !(await isRunning(cluster.adminSocket))) {
@@ -40,13 +46,10 @@ export async function upgrade(cluster: Cluster, timeoutMs: number, terminal: Ter
   if (isJoined) await records.end('launcher', 'SIGTERM');
   const args = isJoined
     ? ['run-node', ...(options.nodeIps ? [`--node-ip=${options.nodeIps.join()}`] : []), ...logArguments(options.logs)]
-    : ['run', ...argumentsOf(options), '--take-over'];
+    : ['run', ...argumentsOf({ ...options, ...changes }), '--take-over'];
   const pid = await launchCommand(cluster, args, { timeoutMs, awaited: 'the upgrade, which goes on' }, terminal);
   const seconds = ((performance.now() - begun) / 1000).toFixed(1);
-  terminal.result(
-    { data: root, pid, from, to: PROTOCOL_VERSION },
-    `upgraded from protocol version ${from} to ${PROTOCOL_VERSION} in ${seconds} s`,
-  );
+  return { data: root, pid, from, to: PROTOCOL_VERSION, seconds };
 }
 
 async function versionOf({ adminSocket }: Cluster, timeoutMs: number): Promise<number> {

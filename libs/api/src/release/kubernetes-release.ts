@@ -2,7 +2,7 @@ import { TypeSchemas } from '../schema/type-schemas.ts';
 import { type FeatureGate, featureGates } from './feature-gates.ts';
 import { releaseChanges } from './release-changes.ts';
 import { parseKubernetesVersion, type ReleaseChoice } from './release-choice.ts';
-import { defaultKubernetesVersion, existsIn, isBefore, type KubernetesVersion } from './versioned-fact.ts';
+import { defaultKubernetesVersion, existsIn, hasReached, type KubernetesVersion } from './versioned-fact.ts';
 
 /** A feature gate, or an entry of `releaseChanges`. */
 export type Feature = keyof typeof featureGates | keyof typeof releaseChanges;
@@ -15,15 +15,12 @@ export class KubernetesRelease {
   private static readonly plain = new Map<KubernetesVersion | undefined, KubernetesRelease>();
   readonly version: KubernetesVersion;
   readonly types: TypeSchemas;
-  /** One for each chosen gate that does not have its full effect. */
-  readonly warnings: readonly string[];
   private readonly features = new Set<string>();
 
   private constructor(chosen: KubernetesVersion | undefined, settings: ReadonlyMap<string, boolean>) {
     const version = chosen ?? defaultKubernetesVersion;
     this.version = version;
     this.types = TypeSchemas.ofVersion(version);
-    this.warnings = [...settings].flatMap(([name, isOn]) => gateWarning(name, isOn, version) ?? []);
     for (const [name, gate] of gates) {
       const byDefault = hasReached(version, gate.on) || (chosen === undefined && gate.onUnlessChosen);
       const isOn = hasReached(version, gate.locked) || (settings.get(name) ?? byDefault);
@@ -60,18 +57,4 @@ export const defaultRelease = KubernetesRelease.of();
 /** The release of the cluster that serves a resource. */
 export function releaseOf({ release }: { readonly release?: KubernetesRelease | undefined }): KubernetesRelease {
   return release ?? defaultRelease;
-}
-
-function hasReached(version: KubernetesVersion, from: KubernetesVersion | undefined): boolean {
-  return from !== undefined && !isBefore(version, from);
-}
-
-function gateWarning(name: string, isOn: boolean, version: KubernetesVersion): string | undefined {
-  const gate = gates.get(name);
-  const subject = `feature gate ${name}=${isOn}`;
-  if (gate === undefined) return `${subject} is ignored: Orrery has no such gate`;
-  if (!existsIn(gate, version)) return `${subject} is ignored: Kubernetes ${version} has no such gate`;
-  if (!isOn && hasReached(version, gate.locked))
-    return `${subject} is ignored: it is always on in Kubernetes ${version}`;
-  return isOn && gate.isStoredOnly ? `${subject}: its fields are stored, but nothing acts on them` : undefined;
 }

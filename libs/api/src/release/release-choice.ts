@@ -1,4 +1,4 @@
-import { type KubernetesVersion, kubernetesVersions } from './versioned-fact.ts';
+import { defaultKubernetesVersion, type KubernetesVersion, kubernetesVersions } from './versioned-fact.ts';
 
 /** Which Kubernetes a cluster is. */
 export interface ReleaseChoice {
@@ -16,6 +16,11 @@ export class ReleaseChoiceError extends Error {
 /** Only the choice, of settings that have more. */
 export function releaseChoiceOf({ kubernetesVersion, featureGates }: ReleaseChoice = {}): ReleaseChoice {
   return { ...(kubernetesVersion !== undefined && { kubernetesVersion }), ...(featureGates && { featureGates }) };
+}
+
+/** Throws `ReleaseChoiceError`. */
+export function chosenVersion({ kubernetesVersion = defaultKubernetesVersion }: ReleaseChoice): KubernetesVersion {
+  return parseKubernetesVersion(kubernetesVersion);
 }
 
 /** `1.35`, `v1.35`, `1.35.2` and `1.35.x` are all `1.35`. Throws `ReleaseChoiceError`. */

@@ -20,6 +20,10 @@ export function isBefore(version: KubernetesVersion, other: KubernetesVersion): 
   return kubernetesVersions.indexOf(version) < kubernetesVersions.indexOf(other);
 }
 
+export function hasReached(version: KubernetesVersion, from: KubernetesVersion | undefined): boolean {
+  return from !== undefined && !isBefore(version, from);
+}
+
 /** The version of the range that is closest to `version`. */
 export function nearestIn({ since, until }: VersionRange, version: KubernetesVersion): KubernetesVersion {
   if (since !== undefined && isBefore(version, since)) return since;

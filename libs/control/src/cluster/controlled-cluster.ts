@@ -20,6 +20,8 @@ export interface ControlledCluster {
   readonly subjects: Subjects;
   /** The clock, or why there is none to adjust. */
   readonly clock: ClusterClock | string;
+  /** Absent where the cluster names none. */
+  readonly kubernetesVersion?: string | undefined;
   /** Holds the saved snapshots. */
   readonly disk: Disk;
   /** Called after each change of the clock. */

@@ -5,8 +5,11 @@ import {
   checkShape,
   convertVersion,
   copyJson,
+  existsIn,
   fieldErrorText,
+  KubernetesRelease,
   parseApiVersion,
+  type ReleaseChoice,
   type ResourceInfo,
   ResourceTable,
   storageKeyOf,
@@ -20,11 +23,16 @@ const uidPattern = /^[\w-]{1,128}$/;
 
 /** Checks objects as the API server would on an update, and gives them their stored form. */
 export class ImportDecoder {
-  private readonly table = ResourceTable.builtIn();
+  private readonly table: ResourceTable;
   /** By group and kind. */
   private readonly definitions = new Map<string, CustomResourceDefinition['spec']>();
 
-  constructor(private readonly notes: Notes) {}
+  constructor(
+    private readonly notes: Notes,
+    choice: ReleaseChoice,
+  ) {
+    this.table = ResourceTable.ofAnyVersion(KubernetesRelease.of(choice));
+  }
 
   /** A CRD must come before its objects. Changes nothing in `source`. Throws `ImportError`. */
   decode({ apiVersion, kind, ...rest }: SourceObject['object']): { key: string; object: ApiObject } {
@@ -41,6 +49,8 @@ export class ImportDecoder {
   }
 
   private decodeBuiltIn(source: ApiObject, info: ResourceInfo): ApiObject {
+    const { version } = this.table.release;
+    if (!existsIn(info, version)) this.notes.add(`objects of API versions that Kubernetes ${version} does not serve`);
     const stored = this.table.mustFind(info.storage);
     const object = convertVersion(this.shaped(info.typeName, source) as ApiObject, info, stored);
     checkIdentity(object);
@@ -65,7 +75,7 @@ export class ImportDecoder {
   }
 
   private shaped(typeName: string, value: unknown): unknown {
-    const { pruned, unknownFields, typeErrors } = checkShape(typeName, copyJson(value));
+    const { pruned, unknownFields, typeErrors } = checkShape(typeName, copyJson(value), '', this.table.release.types);
     if (typeErrors[0] !== undefined) throw new ImportError(typeErrors[0]);
     if (unknownFields.length > 0) this.notes.add('objects with unknown fields dropped');
     return pruned;

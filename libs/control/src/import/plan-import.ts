@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { type ApiObject, encodeObject, type Pod, parseApiVersion } from '@orrery/api/objects';
+import { type ApiObject, encodeObject, type Pod, parseApiVersion, type ReleaseChoice } from '@orrery/api/objects';
 import { formatTime, type Milliseconds, parseTime } from '@orrery/runtime';
 import type { Snapshot } from '../snapshot/snapshot-file.ts';
 import { blankSecrets, disableWebhooks } from './disarm.ts';
@@ -16,7 +16,7 @@ import { isBootstrapObject, isKindLeftOut } from './left-out.ts';
 import { type Placeholder, placeholderNode, placeholdersFor } from './placeholders.ts';
 import { simulateNodes } from './simulate-nodes.ts';
 
-export interface ImportOptions {
+export interface ImportOptions extends ReleaseChoice {
   readonly keepSecrets?: boolean | undefined;
   /** Also APIServices and conversion webhooks. */
   readonly keepWebhooks?: boolean | undefined;
@@ -49,10 +49,12 @@ export function planImport(
 class ImportPlan {
   private readonly objects: ImportedObjects = new Map();
   private readonly notes = new Notes();
-  private readonly decoder = new ImportDecoder(this.notes);
+  private readonly decoder: ImportDecoder;
   private readonly problems: string[] = [];
 
-  constructor(private readonly options: ImportOptions) {}
+  constructor(private readonly options: ImportOptions) {
+    this.decoder = new ImportDecoder(this.notes, options);
+  }
 
   make(sources: readonly SourceObject[]) {
     const { objects, notes, options } = this;
@@ -73,7 +75,7 @@ class ImportPlan {
     const count = (resource: string) => objectsOf(objects, resource).length;
     const sizes = { objects: objects.size, nodes: count('core/nodes'), pods: count('core/pods') };
     return {
-      snapshot: { timeMs, nodes, objects: stored },
+      snapshot: { timeMs, nodes, objects: stored, kubernetesVersion: options.kubernetesVersion },
       report: { ...sizes, changes: Object.fromEntries(notes.counts) },
     };
   }

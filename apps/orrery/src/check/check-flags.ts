@@ -1,0 +1,14 @@
+import { releaseFlags, versionRange } from '../cluster-options/release-flags.ts';
+import { clusterFlags } from '../cluster-options/up-flags.ts';
+import type { Flags } from '../command-line/command.ts';
+
+export const checkFlags = {
+  ...releaseFlags,
+  'kubernetes-version': { value: 'LIST', about: `versions and ranges: 1.33,1.36..1.38 (default: ${versionRange})` },
+  'runtime-config': clusterFlags['runtime-config'],
+  'fail-on': {
+    value: 'LIST',
+    default: 'rejected,dropped',
+    about: 'exit with 1 for these: rejected, dropped, deprecated, warning, skipped',
+  },
+} satisfies Flags;

@@ -1,0 +1,92 @@
+import { type KubernetesVersion, kubernetesVersions } from '@orrery/api/basics';
+import type { ManifestDocument } from '@orrery/cluster/manifests';
+import { plain } from '@orrery/runtime';
+import { table } from '../terminal/table.ts';
+import type { Paint } from '../terminal/terminal.ts';
+import { type Finding, verdicts } from './finding.ts';
+
+interface SharedFinding extends Finding {
+  readonly versions: KubernetesVersion[];
+}
+
+interface CheckedObject {
+  readonly origin: string;
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly namespace?: string;
+  readonly name: string;
+  readonly findings: readonly SharedFinding[];
+}
+
+/** The output of `--json`. */
+export interface CheckReport {
+  readonly versions: readonly KubernetesVersion[];
+  readonly objects: readonly CheckedObject[];
+}
+
+/** A rejection can quote a whole schema. */
+const messageLengthMax = 600;
+
+/** `results`: for each version, the findings of each document. */
+export function checkReport(
+  documents: readonly ManifestDocument[],
+  results: ReadonlyMap<KubernetesVersion, readonly (readonly Finding[])[]>,
+): CheckReport {
+  const objects = documents.map(({ origin, object: { apiVersion, kind, metadata } }, index) => {
+    const shared = new Map<string, SharedFinding>();
+    for (const [version, findings] of results) {
+      for (const finding of findings[index] ?? []) {
+        const versions = new Set(shared.get(finding.message)?.versions).add(version);
+        shared.set(finding.message, { ...finding, versions: [...versions] });
+      }
+    }
+    const name = metadata.name || (metadata.generateName ?? '');
+    const findings = [...shared.values()].sort((a, b) => verdicts.indexOf(a.verdict) - verdicts.indexOf(b.verdict));
+    return { origin, apiVersion, kind, namespace: metadata.namespace, name, findings };
+  });
+  return { versions: [...results.keys()], objects };
+}
+
+/** A table of the objects with findings, the findings, and their counts. */
+export function reportText(report: CheckReport, paint: Paint): string {
+  const { versions } = report;
+  const shown = report.objects.filter(({ findings }) => findings.length > 0);
+  if (shown.length === 0) return summaryOf(report);
+  const rows = shown.map((object) => [
+    titleOf(object),
+    ...versions.map((version) => object.findings.find((found) => found.versions.includes(version))?.verdict ?? 'ok'),
+  ]);
+  const overview = table(['OBJECT', ...versions], rows, paint, (row) =>
+    rows[row]?.includes('rejected') ? 'red' : undefined,
+  );
+  const details = shown.map((object) =>
+    [paint('bold', plain(`${titleOf(object)} (${object.origin})`)), ...object.findings.map(findingLine)].join('\n'),
+  );
+  return [overview, ...details, summaryOf(report)].join('\n\n');
+}
+
+function titleOf({ kind, namespace, name }: CheckedObject): string {
+  return `${kind} ${namespace ? `${namespace}/` : ''}${name}`;
+}
+
+function findingLine({ verdict, message, versions }: SharedFinding): string {
+  const half = messageLengthMax / 2;
+  const text = message.length > messageLengthMax ? `${message.slice(0, half)} … ${message.slice(-half)}` : message;
+  return `  ${verdict} on ${versionsText(versions)}: ${text.split('\n').map(plain).join('\n    ')}`;
+}
+
+function summaryOf({ versions, objects }: CheckReport): string {
+  const worst = objects.map(({ findings }) => findings[0]?.verdict ?? 'ok');
+  const counts = ['ok', ...verdicts].flatMap((verdict) => {
+    const count = worst.filter((each) => each === verdict).length;
+    return count > 0 ? `${count} ${verdict}` : [];
+  });
+  const subject = objects.length === 1 ? '1 object' : `${objects.length} objects`;
+  return `${subject} on Kubernetes ${versionsText(versions)}: ${counts.join(', ')}`;
+}
+
+/** `1.33 to 1.36`, or a list where there are few or there is a gap. */
+function versionsText(versions: readonly KubernetesVersion[]): string {
+  const isRange = versions.length > 2 && kubernetesVersions.join().includes(versions.join());
+  return isRange ? `${versions[0]} to ${versions.at(-1)}` : versions.join(', ');
+}

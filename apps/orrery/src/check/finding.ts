@@ -1,0 +1,9 @@
+/** What a version does with an object, other than accept it silently. The worst first. */
+export const verdicts = ['rejected', 'dropped', 'deprecated', 'warning', 'skipped'] as const;
+
+export type Verdict = (typeof verdicts)[number];
+
+export interface Finding {
+  readonly verdict: Verdict;
+  readonly message: string;
+}

@@ -1,0 +1,42 @@
+import { chosenVersion } from '@orrery/api/basics';
+import { FileDisk } from '@orrery/runtime';
+import { isRunning } from '../admin/admin-socket.driver.ts';
+import { releaseOptions } from '../cluster-options/release-options.ts';
+import { type Cluster, lastOptions } from '../clusters/known-clusters.driver.ts';
+import { lastStart } from '../clusters/last-start.driver.ts';
+import { claimDataFolder, markVersion } from '../data-folder/data-folder.ts';
+import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.ts';
+import { storedRelease, withStoredRelease } from '../data-folder/stored-release.ts';
+import { UpgradeError } from '../take-over/take-over.ts';
+import type { Terminal } from '../terminal/terminal.ts';
+import { releaseUpgrade } from './release-upgrade.ts';
+import { relaunch } from './upgrade-command.driver.ts';
+
+/** Moves a running or stopped cluster to a later Kubernetes version. All versions store objects alike, so none is rewritten. */
+export async function upgradeKubernetes(
+  cluster: Cluster,
+  version: string,
+  timeoutMs: number,
+  terminal: Terminal,
+): Promise<void> {
+  const { root } = cluster;
+  const asked = releaseOptions({ 'kubernetes-version': version });
+  if (lastStart(root)?.joined)
+    throw new UpgradeError('a joined node has the version of its cluster: upgrade that, then run orrery upgrade here');
+  const disk = new FileDisk(root);
+  const stored = await storedRelease(disk).catch(explainingDenial(root));
+  if (stored === undefined) throw new UpgradeError(`there is no cluster in ${root}; orrery list shows the clusters`);
+  await claimDataFolder(disk, root);
+  const [from, to] = [chosenVersion(stored), chosenVersion(await withStoredRelease(asked, { disk, root }, true))];
+  const { options, warnings } = releaseUpgrade(lastOptions(cluster) ?? stored, to);
+  for (const warning of warnings) terminal.warn(warning);
+  const result = { data: root, kubernetesVersion: { from, to } };
+  const text = `upgraded from Kubernetes ${from} to ${to}`;
+  if (await isRunning(cluster.adminSocket)) {
+    const { seconds, ...launched } = await relaunch(cluster, options, timeoutMs, terminal);
+    return terminal.result({ ...launched, ...result }, `${text} in ${seconds} s`);
+  }
+  await markVersion(disk, to).catch(explainingDenial(root));
+  handOver(root);
+  terminal.result(result, `${text}; orrery up starts the cluster`);
+}
