@@ -25,13 +25,17 @@ function normalizedValue(schemas: TypeSchemas, type: FieldType, value: unknown):
   }
 }
 
-function normalizedFields(schemas: TypeSchemas, { fields, alwaysPresent }: ObjectSchema, value: Fields): Fields {
+function normalizedFields(
+  schemas: TypeSchemas,
+  { fields, alwaysPresent, removedFields }: ObjectSchema,
+  value: Fields,
+): Fields {
   let changed: Fields | undefined;
   for (const name in value) {
     const field = fields.get(name);
     const given = value[name];
-    if (field === undefined || given === undefined) continue;
-    const next = normalizedField(schemas, field, given);
+    if (given === undefined || (field === undefined && !removedFields?.includes(name))) continue;
+    const next = field && normalizedField(schemas, field, given);
     if (next === given) continue;
     changed ??= { ...value };
     if (next === undefined) delete changed[name];

@@ -77,6 +77,8 @@ export interface ObjectSchema {
   readonly kinds: readonly string[];
   readonly unions: readonly UnionSchema[];
   readonly alwaysPresent: readonly FieldSchema[];
+  /** Fields that only earlier Kubernetes versions have; objects stored before an upgrade may still hold them. */
+  readonly removedFields?: readonly string[];
 }
 
 interface FieldFact {
@@ -179,6 +181,9 @@ export class TypeSchemas {
       typeName,
       fields: new Map(fields.map((field) => [field.name, field])),
       alwaysPresent: fields.filter((field) => field.alwaysPresent),
+      removedFields: Object.entries(fact.fields ?? {}).flatMap(([name, { until }]) =>
+        existsIn({ until }, version) ? [] : name,
+      ),
       mapType: fact.mapType,
       kinds: fact.gvk ?? [],
       unions: fact.unions ?? [],
