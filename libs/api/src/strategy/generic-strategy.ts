@@ -26,6 +26,7 @@ export class GenericStrategy implements Strategy {
   readonly allowsCreateOnUpdate: boolean;
   readonly garbageCollection: Strategy['garbageCollection'];
   readonly defaultPropagationWarning: string | undefined;
+  private readonly countsGenerations: boolean;
   private readonly hasStatus: boolean;
   private readonly rules: KindRules;
 
@@ -38,6 +39,8 @@ export class GenericStrategy implements Strategy {
     this.allowsCreateOnUpdate = rules.allowsCreateOnUpdate ?? false;
     this.garbageCollection = rules.garbageCollection;
     this.defaultPropagationWarning = rules.defaultPropagationWarning;
+    const { countsGenerations: counts = false } = rules;
+    this.countsGenerations = typeof counts === 'boolean' ? counts : releaseOf(info).has(counts);
     this.hasStatus = info.subresources.some(({ name }) => name === 'status');
   }
 
@@ -45,7 +48,7 @@ export class GenericStrategy implements Strategy {
     this.dropDisabledFields(object);
     prepareMetaForCreate(object, this.info, context);
     if (this.hasStatus && !this.rules.keepsStatusOnCreate) setStatus(object, emptyStatus(this.info));
-    if (this.rules.countsGenerations) object.metadata.generation = 1;
+    if (this.countsGenerations) object.metadata.generation = 1;
     this.rules.prepareForCreate?.(object, context);
   }
 
@@ -54,7 +57,7 @@ export class GenericStrategy implements Strategy {
     prepareMetaForUpdate(object, old);
     if (this.hasStatus) setStatus(object, old.status ?? emptyStatus(this.info));
     this.rules.prepareForUpdate?.(object, old, context);
-    if (this.rules.countsGenerations && !deepEqual(desiredState(object), desiredState(old))) {
+    if (this.countsGenerations && !deepEqual(desiredState(object), desiredState(old))) {
       object.metadata.generation = (old.metadata.generation ?? 0) + 1;
     }
   }

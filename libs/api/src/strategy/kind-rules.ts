@@ -1,4 +1,5 @@
 import type { FieldError } from '../errors/field-error.ts';
+import type { Feature } from '../release/kubernetes-release.ts';
 import type { GroupVersion } from '../resource/group-version.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
 import type { Strategy, StrategyContext } from './strategy.ts';
@@ -19,8 +20,8 @@ export interface SubresourceRules<T extends ApiObject = ApiObject> {
 export interface KindRules<T extends ApiObject = ApiObject> {
   /** The texts of what is wrong with a name; RFC 1123 subdomains unless given. */
   nameErrors?(name: string): string[];
-  /** Changes of `spec` (of all fields but metadata and status, where there is none) are counted in `metadata.generation`. */
-  readonly countsGenerations?: boolean;
+  /** Changes of `spec` (of all fields but metadata and status, where there is none) are counted in `metadata.generation`: always, or with a feature. */
+  readonly countsGenerations?: boolean | Feature;
   /** A client may create the object with a status: nodes register themselves with theirs. */
   readonly keepsStatusOnCreate?: boolean;
   /** False where an update must name the resourceVersion that it replaces. */

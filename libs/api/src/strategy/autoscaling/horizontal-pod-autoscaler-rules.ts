@@ -9,6 +9,7 @@ import {
 import type { HorizontalPodAutoscalerSpec, HPAScalingPolicy, HPAScalingRules } from '../../generated/autoscaling-v2.ts';
 import type { HorizontalPodAutoscaler } from '../../generated/kinds.ts';
 import { Quantity } from '../../quantity/quantity.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
 import { validateNonNegatives } from '../field-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
@@ -23,8 +24,9 @@ const policyTypes = ['Percent', 'Pods'];
 type Spec = HorizontalPodAutoscalerSpec;
 
 export const horizontalPodAutoscalerRules: KindRules<HorizontalPodAutoscaler> = {
+  countsGenerations: 'HPAGeneration',
   validate: ({ spec }, old) => [
-    ...validateReplicas(spec, old?.spec.minReplicas === 0 ? 0 : 1),
+    ...validateReplicas(spec, isEnabled('HPAScaleToZero') || old?.spec.minReplicas === 0 ? 0 : 1),
     ...validateObjectReference(spec.scaleTargetRef, 'spec.scaleTargetRef', targetVersion(spec, old?.spec)),
     ...validateMetrics(spec, describedVersion(old?.spec)),
     ...validateScalingToZero(spec),
