@@ -1,5 +1,6 @@
 import type { Container, Pod } from '../generated/kinds.ts';
-import { defaultPodResources } from './pod-resources-defaults.ts';
+import { isEnabled } from '../release/current-release.ts';
+import { defaultPodResources } from '../strategy/pod/pod-resources-defaults.ts';
 import { defaultPodSpec } from './pod-spec-defaults.ts';
 
 /** A pod of its own; what is here does not apply to pod templates. */
@@ -10,7 +11,7 @@ export function defaultPod(pod: Pod): void {
     defaultRequestsFromLimits(container.resources);
     if (spec.hostNetwork) defaultHostPorts(container);
   }
-  defaultPodResources(spec);
+  if (isEnabled('PodLevelResources') && !isEnabled('PodLevelResourcesFixDefaulting')) defaultPodResources(spec);
   spec.enableServiceLinks ??= true;
   if ((spec.terminationGracePeriodSeconds ?? 0) < 0) spec.terminationGracePeriodSeconds = 1;
   if (pod.status) mirrorPodIp(pod.status);

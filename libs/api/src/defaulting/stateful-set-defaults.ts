@@ -1,4 +1,5 @@
 import type { StatefulSet } from '../generated/kinds.ts';
+import { isEnabled } from '../release/current-release.ts';
 import { defaultPersistentVolumeClaim } from './persistent-volume-defaults.ts';
 import { defaultPodTemplate } from './pod-template-defaults.ts';
 
@@ -11,7 +12,11 @@ export function defaultStatefulSet({ spec }: StatefulSet): void {
     spec.updateStrategy.rollingUpdate ??= {};
   }
   const { type, rollingUpdate } = spec.updateStrategy;
-  if (type === 'RollingUpdate' && rollingUpdate) rollingUpdate.partition ??= 0;
+  if (type === 'RollingUpdate' && rollingUpdate) {
+    rollingUpdate.partition ??= 0;
+    if (isEnabled('statefulSetsDefaultMaxUnavailable') && isEnabled('MaxUnavailableStatefulSet'))
+      rollingUpdate.maxUnavailable ??= 1;
+  }
   const retention = spec.persistentVolumeClaimRetentionPolicy ?? {};
   retention.whenDeleted ||= 'Retain';
   retention.whenScaled ||= 'Retain';

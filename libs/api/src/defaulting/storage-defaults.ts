@@ -1,4 +1,5 @@
 import type { CSIDriver, StorageClass } from '../generated/kinds.ts';
+import { isEnabled } from '../release/current-release.ts';
 
 export function defaultStorageClass(storageClass: StorageClass): void {
   storageClass.reclaimPolicy ??= 'Delete';
@@ -13,4 +14,6 @@ export function defaultCsiDriver({ spec }: CSIDriver): void {
   if ((spec.volumeLifecycleModes?.length ?? 0) === 0) spec.volumeLifecycleModes = ['Persistent'];
   spec.requiresRepublish ??= false;
   spec.seLinuxMount ??= false;
+  if (isEnabled('csiDriversDefaultPodScheduling') && isEnabled('VolumeLimitScaling'))
+    spec.preventPodSchedulingIfMissing ??= false;
 }

@@ -24,6 +24,8 @@ export interface FieldError {
   readonly supported?: readonly string[];
   /** The text leaves the value out, where it would repeat half of the object. */
   readonly omitsValue?: true;
+  /** An update may keep the value: another Kubernetes version or other feature gates accept it. */
+  readonly ratchets?: true;
 }
 
 interface TypeText {

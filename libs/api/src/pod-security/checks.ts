@@ -48,6 +48,7 @@ const sysctls129 = [
   'net.ipv4.tcp_keepalive_probes',
 ];
 const sysctls132 = [...sysctls129, 'net.ipv4.tcp_rmem', 'net.ipv4.tcp_wmem'];
+const sysctls137 = [...sysctls132, 'net.ipv4.tcp_slow_start_after_idle', 'net.ipv4.tcp_notsent_lowat'];
 
 /** The Pod Security Standards, in the order in which violations are told: baseline first, then by id. */
 export const standardChecks: readonly StandardCheck[] = [
@@ -90,6 +91,7 @@ export const standardChecks: readonly StandardCheck[] = [
       [27, sysctls(sysctls127)],
       [29, sysctls(sysctls129)],
       [32, sysctls(sysctls132)],
+      [37, sysctls(sysctls137)],
     ],
   },
   { id: 'windowsHostProcess', level: 'baseline', since: [[0, windowsHostProcess]] },

@@ -1,6 +1,6 @@
 import { TypeSchemas } from '../schema/type-schemas.ts';
 import { type FeatureGate, featureGates } from './feature-gates.ts';
-import { releaseChanges } from './release-changes.ts';
+import { type ReleaseChange, releaseChanges } from './release-changes.ts';
 import { parseKubernetesVersion, type ReleaseChoice } from './release-choice.ts';
 import { defaultKubernetesVersion, existsIn, hasReached, type KubernetesVersion } from './versioned-fact.ts';
 
@@ -26,7 +26,9 @@ export class KubernetesRelease {
       const isOn = hasReached(version, gate.locked) || (settings.get(name) ?? byDefault);
       if (isOn && existsIn(gate, version)) this.features.add(name);
     }
-    for (const [name, range] of Object.entries(releaseChanges)) if (existsIn(range, version)) this.features.add(name);
+    for (const [name, change] of Object.entries<ReleaseChange>(releaseChanges)) {
+      if (existsIn(change, version) && (chosen !== undefined || !change.onlyIfChosen)) this.features.add(name);
+    }
   }
 
   /** Throws `ReleaseChoiceError`. */

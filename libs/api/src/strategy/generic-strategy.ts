@@ -14,6 +14,8 @@ import { dnsSubdomainErrors } from '../selectors/label-format.ts';
 import type { KindRules } from './kind-rules.ts';
 import { prepareMetaForCreate, prepareMetaForUpdate } from './object-meta/object-meta-preparation.ts';
 import { validateMeta, validateMetaUpdate, validateStandardFinalizer } from './object-meta/object-meta-validation.ts';
+import { dropDisabledPodFields } from './pod/disabled-pod-fields.ts';
+import { withoutRatcheted } from './ratcheting.ts';
 import { repeatsIn } from './repeats.ts';
 import { rulesInRelease } from './rules-in-release.ts';
 import type { Strategy, StrategyContext } from './strategy.ts';
@@ -133,14 +135,16 @@ export class GenericStrategy implements Strategy {
   }
 
   private dropDisabledFields(object: ApiObject, old?: ApiObject): void {
+    dropDisabledPodFields(this.info, object, old);
     dropDisabledFields(releaseOf(this.info), this.info.typeName, object, old);
   }
 
   private findings(object: ApiObject, old: ApiObject | undefined, requested?: GroupVersion): FieldError[] {
+    const validate = (one: ApiObject | undefined) => (one && this.rules.validate?.(one, old, requested)) ?? [];
     return [
       ...this.validateOwnMeta(object),
       ...this.validateRequired(object),
-      ...(this.rules.validate?.(object, old, requested) ?? []),
+      ...withoutRatcheted(validate(object), () => validate(old)),
     ];
   }
 

@@ -7,6 +7,7 @@ import {
   mutatingAdmissionPolicyRules,
   validatingAdmissionPolicyRules,
 } from './admission-registration/admission-policy-rules.ts';
+import { reservingStaticNames } from './admission-registration/static-names.ts';
 import { webhookConfigurationRules } from './admission-registration/webhook-configuration-rules.ts';
 import { apiServiceRules } from './api-service/api-service-rules.ts';
 import { horizontalPodAutoscalerRules } from './autoscaling/horizontal-pod-autoscaler-rules.ts';
@@ -87,12 +88,16 @@ export const rulesByResource: Readonly<Record<string, Rules>> = {
   '/secrets': secretRules,
   '/serviceaccounts': serviceAccountRules,
   '/services': serviceRules,
-  'admissionregistration.k8s.io/mutatingadmissionpolicies': mutatingAdmissionPolicyRules,
-  'admissionregistration.k8s.io/mutatingadmissionpolicybindings': mutatingAdmissionPolicyBindingRules,
-  'admissionregistration.k8s.io/mutatingwebhookconfigurations': webhookConfigurationRules,
-  'admissionregistration.k8s.io/validatingadmissionpolicies': validatingAdmissionPolicyRules,
-  'admissionregistration.k8s.io/validatingadmissionpolicybindings': validatingAdmissionPolicyBindingRules,
-  'admissionregistration.k8s.io/validatingwebhookconfigurations': webhookConfigurationRules,
+  'admissionregistration.k8s.io/mutatingadmissionpolicies': reservingStaticNames(mutatingAdmissionPolicyRules),
+  'admissionregistration.k8s.io/mutatingadmissionpolicybindings': reservingStaticNames(
+    mutatingAdmissionPolicyBindingRules,
+  ),
+  'admissionregistration.k8s.io/mutatingwebhookconfigurations': reservingStaticNames(webhookConfigurationRules),
+  'admissionregistration.k8s.io/validatingadmissionpolicies': reservingStaticNames(validatingAdmissionPolicyRules),
+  'admissionregistration.k8s.io/validatingadmissionpolicybindings': reservingStaticNames(
+    validatingAdmissionPolicyBindingRules,
+  ),
+  'admissionregistration.k8s.io/validatingwebhookconfigurations': reservingStaticNames(webhookConfigurationRules),
   'apiextensions.k8s.io/customresourcedefinitions': countedAndConditional,
   'apiregistration.k8s.io/apiservices': apiServiceRules,
   'apps/controllerrevisions': controllerRevisionRules,

@@ -1,13 +1,25 @@
-import { type Pod, type PodSecurityStandard, podViolations, standardText, violationReasons } from '@orrery/api';
+import {
+  type KubernetesRelease,
+  type Pod,
+  type PodSecurityStandard,
+  podViolations,
+  standardText,
+  violationReasons,
+} from '@orrery/api';
 
 /** Pods of a namespace that are looked at when its policy becomes stricter. */
 const podsMax = 3_000;
 
 /** What to tell somebody who makes a namespace stricter than its pods are: one line for each kind of violation. */
-export function existingPodWarnings(namespace: string, pods: readonly Pod[], standard: PodSecurityStandard): string[] {
+export function existingPodWarnings(
+  namespace: string,
+  pods: readonly Pod[],
+  standard: PodSecurityStandard,
+  release: KubernetesRelease,
+): string[] {
   const namesByReasons = new Map<string, string[]>();
   for (const pod of pods.slice(0, podsMax)) {
-    const reasons = violationReasons(podViolations(pod, standard));
+    const reasons = violationReasons(podViolations(pod, standard, release));
     if (reasons === '') continue;
     namesByReasons.set(reasons, [...(namesByReasons.get(reasons) ?? []), pod.metadata.name].sort());
   }

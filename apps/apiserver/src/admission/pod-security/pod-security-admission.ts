@@ -2,11 +2,13 @@ import {
   compareLevels,
   internal,
   invalid,
+  type KubernetesRelease,
   Namespace,
   Pod,
   type PodSecurityPolicy,
   type PodSecurityStandard,
   podViolations,
+  releaseOf,
   sameStandard,
   standardText,
   violationDetails,
@@ -73,7 +75,7 @@ export class PodSecurityAdmission implements ConfigurablePlugin {
     if (attributes.operation === 'CREATE' ? !isExempt : !isStricter(policy.enforce, before.policy.enforce)) return;
     const warnings = isExempt
       ? [exemptionWarning(name, policy, labels, defaults) ?? []].flat()
-      : existingPodWarnings(name, this.countedPods(name), policy.enforce);
+      : existingPodWarnings(name, this.countedPods(name), policy.enforce, releaseOf(attributes.info));
     for (const warning of warnings) attributes.warn(warning);
   }
 
@@ -85,7 +87,7 @@ export class PodSecurityAdmission implements ConfigurablePlugin {
     if (this.isExemptClass(attributes, pod)) return;
     const { enforce } = policy;
     attributes.annotate(`${auditPrefix}enforce-policy`, standardText(enforce));
-    const violations = podViolations(pod, enforce);
+    const violations = podViolations(pod, enforce, releaseOf(attributes.info));
     if (violations.length > 0) {
       this.audit(attributes, policy, pod);
       const detail = `violates PodSecurity ${quoted(enforce)}: ${violationDetails(violations)}`;
@@ -127,12 +129,12 @@ export class PodSecurityAdmission implements ConfigurablePlugin {
 
   private report(attributes: AdmissionAttributes, policy: PodSecurityPolicy, pod: TemplatePod): void {
     this.audit(attributes, policy, pod);
-    const warning = violationText(pod, policy.warn);
+    const warning = violationText(pod, policy.warn, releaseOf(attributes.info));
     if (warning !== undefined) attributes.warn(warning);
   }
 
   private audit(attributes: AdmissionAttributes, { audit }: PodSecurityPolicy, pod: TemplatePod): void {
-    const finding = violationText(pod, audit);
+    const finding = violationText(pod, audit, releaseOf(attributes.info));
     if (finding !== undefined) attributes.annotate(`${auditPrefix}audit-violations`, finding);
   }
 
@@ -151,8 +153,12 @@ export class PodSecurityAdmission implements ConfigurablePlugin {
   }
 }
 
-function violationText(pod: TemplatePod, standard: PodSecurityStandard): string | undefined {
-  const violations = podViolations(pod, standard);
+function violationText(
+  pod: TemplatePod,
+  standard: PodSecurityStandard,
+  release: KubernetesRelease,
+): string | undefined {
+  const violations = podViolations(pod, standard, release);
   if (violations.length === 0) return undefined;
   return `would violate PodSecurity ${quoted(standard)}: ${violationDetails(violations)}`;
 }

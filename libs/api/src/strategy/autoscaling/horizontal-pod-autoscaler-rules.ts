@@ -38,6 +38,7 @@ export const horizontalPodAutoscalerRules: KindRules<HorizontalPodAutoscaler> = 
 
 /** Of all that can be scaled only ReplicationControllers have no group. What an older release has accepted stays. */
 function targetVersion({ scaleTargetRef: target }: Spec, old: Spec | undefined): ReferencedVersion {
+  if (!isEnabled('autoscalerReferencesNeedApiVersion')) return 'anything';
   const before = old?.scaleTargetRef;
   if (before && before.kind === target?.kind && before.apiVersion === target.apiVersion) return 'anything';
   return target?.kind === 'ReplicationController' ? 'version' : 'group';
@@ -51,7 +52,7 @@ function describedVersion(old: Spec | undefined): ReferencedVersion {
   const wasMalformed = (old?.metrics ?? []).some(
     ({ object }) => versionProblems(object?.describedObject?.apiVersion ?? '', 'version').length > 0,
   );
-  return wasMalformed ? 'anything' : 'version';
+  return wasMalformed || !isEnabled('autoscalerReferencesNeedApiVersion') ? 'anything' : 'version';
 }
 
 function validateReplicas({ minReplicas, maxReplicas = 0 }: HorizontalPodAutoscalerSpec, lowest: number): FieldError[] {
@@ -59,13 +60,18 @@ function validateReplicas({ minReplicas, maxReplicas = 0 }: HorizontalPodAutosca
   if (minReplicas !== undefined && minReplicas < lowest) {
     findings.push(invalidValue('spec.minReplicas', minReplicas, `must be greater than or equal to ${lowest}`));
   }
-  if (maxReplicas === 0) findings.push(required('spec.maxReplicas', 'must be set and greater than 0'));
-  if (maxReplicas < 0)
-    findings.push(invalidValue('spec.maxReplicas', maxReplicas, 'must be greater than or equal to 1'));
+  if (maxReplicas < 1) findings.push(maxReplicasError(maxReplicas, 'spec.maxReplicas'));
   if (minReplicas !== undefined && maxReplicas < minReplicas) {
     findings.push(invalidValue('spec.maxReplicas', maxReplicas, 'must be greater than or equal to `minReplicas`'));
   }
   return findings;
+}
+
+function maxReplicasError(count: number, field: string): FieldError {
+  if (!isEnabled('autoscalerMaxReplicasIsRequired')) return invalidValue(field, count, 'must be greater than 0');
+  return count === 0
+    ? required(field, 'must be set and greater than 0')
+    : invalidValue(field, count, 'must be greater than or equal to 1');
 }
 
 /** Without pods there is nothing that could be measured in them. */

@@ -1,5 +1,6 @@
 import { type FieldError, invalidValue, required } from '../../errors/field-error.ts';
 import type { Job, JobSpec, PodTemplateSpec } from '../../generated/kinds.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { dnsLabelErrors } from '../../selectors/label-format.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateLabelSelector } from '../object-meta/label-selector-validation.ts';
@@ -125,8 +126,24 @@ function validateCompletions(spec: JobSpec, old: JobSpec): FieldError[] {
 function validateTemplateUpdate(job: Job, old: Job): FieldError[] {
   const idle = !old.status.startTime || holds(old.status, 'Suspended');
   const open = old.spec.suspend === true && idle;
-  const before = open ? withSchedulingOf(old.spec.template, job.spec.template) : old.spec.template;
+  const mayMove = open && (!old.status.startTime || isEnabled('MutableSchedulingDirectivesForSuspendedJobs'));
+  let before = mayMove ? withSchedulingOf(old.spec.template, job.spec.template) : old.spec.template;
+  if (open && isEnabled('MutablePodResourcesForSuspendedJobs')) before = withResourcesOf(before, job.spec.template);
   return validateImmutable(job.spec.template, before, 'spec.template');
+}
+
+function withResourcesOf(old: PodTemplateSpec, { spec }: PodTemplateSpec): PodTemplateSpec {
+  if (!old.spec || !spec) return old;
+  const withResources = <T extends { name: string; resources?: object }>(list: T[] | undefined, now: T[] | undefined) =>
+    list?.map((one, i) => (now?.[i]?.name === one.name ? { ...one, resources: now[i].resources } : one));
+  return {
+    ...old,
+    spec: {
+      ...old.spec,
+      containers: withResources(old.spec.containers, spec.containers) ?? [],
+      initContainers: withResources(old.spec.initContainers, spec.initContainers),
+    },
+  };
 }
 
 function withSchedulingOf(old: PodTemplateSpec, { metadata, spec }: PodTemplateSpec): PodTemplateSpec {
@@ -136,8 +153,6 @@ function withSchedulingOf(old: PodTemplateSpec, { metadata, spec }: PodTemplateS
     ...otherAffinity,
     ...(spec.affinity?.nodeAffinity && { nodeAffinity: spec.affinity.nodeAffinity }),
   };
-  const withResources = <T extends { name: string; resources?: object }>(list: T[] | undefined, now: T[] | undefined) =>
-    list?.map((one, i) => (now?.[i]?.name === one.name ? { ...one, resources: now[i].resources } : one));
   const none = spec.affinity === undefined && Object.keys(affinity).length === 0;
   return {
     ...old,
@@ -148,8 +163,6 @@ function withSchedulingOf(old: PodTemplateSpec, { metadata, spec }: PodTemplateS
       nodeSelector: spec.nodeSelector,
       tolerations: spec.tolerations,
       schedulingGates: spec.schedulingGates,
-      containers: withResources(old.spec.containers, spec.containers) ?? [],
-      initContainers: withResources(old.spec.initContainers, spec.initContainers),
     },
   } as PodTemplateSpec;
 }

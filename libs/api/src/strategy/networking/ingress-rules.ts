@@ -8,11 +8,13 @@ import type {
   IngressSpec,
   IngressTLS,
 } from '../../generated/kinds.ts';
-import { dnsLabelErrors, dnsSubdomainErrors } from '../../selectors/label-format.ts';
+import { dnsSubdomainErrors } from '../../selectors/label-format.ts';
 import { wildcardSubdomainErrors } from '../domain-name/domain-name-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { portNameErrors, validatePortNumber } from '../pod/port-validation.ts';
+import { ratcheting } from '../ratcheting.ts';
 import { validateIp } from '../service/ip-validation.ts';
+import { serviceNameErrors } from '../service/service-name.ts';
 import { validateTypedReference } from './typed-reference-validation.ts';
 
 const classAnnotation = 'kubernetes.io/ingress.class';
@@ -133,7 +135,9 @@ function validateBackend({ resource, service }: Partial<IngressBackend>, at: str
   if (!service) return [invalidValue(at, '', 'resource or service backend is required')];
   const { name = '', port: { name: portName, number } = {} } = service;
   const findings =
-    name === '' ? [required(`${at}.service.name`)] : invalidTexts(`${at}.service.name`, name, dnsLabelErrors(name));
+    name === ''
+      ? [required(`${at}.service.name`)]
+      : ratcheting(invalidTexts(`${at}.service.name`, name, serviceNameErrors(name)));
   if (portName && number) return [...findings, invalidValue(at, '', 'cannot set both port name & port number')];
   if (portName) findings.push(...invalidTexts(`${at}.service.port.name`, portName, portNameErrors(portName)));
   else if (number) findings.push(...validatePortNumber(number, `${at}.service.port.number`));

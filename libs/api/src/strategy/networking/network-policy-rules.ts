@@ -12,6 +12,7 @@ import { validateGivenChoice } from '../choice-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateLabelSelector } from '../object-meta/label-selector-validation.ts';
 import { portNameErrors, validatePortNumber } from '../pod/port-validation.ts';
+import { cidrWarnings, standardCidr, validateLegacyCidr } from '../service/legacy-ip-fields.ts';
 import { validateNetwork } from './canonical-ip-validation.ts';
 
 const policyTypes = ['Ingress', 'Egress'];
@@ -25,7 +26,18 @@ export const networkPolicyRules: KindRules<NetworkPolicy> = {
     ...(spec.egress ?? []).flatMap(({ ports, to }, i) => validateRule(ports, to, `spec.egress[${i}]`, 'to')),
     ...validatePolicyTypes(spec.policyTypes ?? [], 'spec.policyTypes'),
   ],
+  warnings: ({ spec }) => [
+    ...(spec.ingress ?? []).flatMap(({ from = [] }, i) => peerWarnings(from, `spec.ingress[${i}].from`)),
+    ...(spec.egress ?? []).flatMap(({ to = [] }, i) => peerWarnings(to, `spec.egress[${i}].to`)),
+  ],
 };
+
+function peerWarnings(peers: readonly NetworkPolicyPeer[], path: string): string[] {
+  return peers.flatMap(({ ipBlock }, i) => [
+    ...cidrWarnings(ipBlock?.cidr ?? '', `${path}[${i}].ipBlock.cidr`),
+    ...(ipBlock?.except ?? []).flatMap((cidr, j) => cidrWarnings(cidr, `${path}[${i}].ipBlock.except[${j}]`)),
+  ]);
+}
 
 function validateRule(
   ports: readonly NetworkPolicyPort[] = [],
@@ -73,14 +85,16 @@ function validatePeer({ podSelector, namespaceSelector, ipBlock }: NetworkPolicy
 
 function validateIpBlock({ cidr, except = [] }: IPBlock, at: string): FieldError[] {
   if (!cidr) return [required(`${at}.cidr`)];
-  const findings = validateNetwork(cidr, `${at}.cidr`);
-  if (findings.length > 0) return findings;
-  return except.flatMap((one, i) => {
+  const findings = validateLegacyCidr(cidr, `${at}.cidr`, validateNetwork);
+  if (findings.some(({ ratchets }) => !ratchets)) return findings;
+  const outer = parseCidr(standardCidr(cidr));
+  const exceptions = except.flatMap((one, i) => {
     const field = `${at}.except[${i}]`;
-    const malformed = validateNetwork(one, field);
-    if (malformed.length > 0 || isStrictSubnet(parseCidr(cidr), parseCidr(one))) return malformed;
+    const malformed = validateLegacyCidr(one, field, validateNetwork);
+    if (malformed.length > 0 || isStrictSubnet(outer, parseCidr(standardCidr(one)))) return malformed;
     return [invalidValue(field, one, 'must be a strict subset of `cidr`')];
   });
+  return [...findings, ...exceptions];
 }
 
 function validatePolicyTypes(types: readonly string[], path: string): FieldError[] {

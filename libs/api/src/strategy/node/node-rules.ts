@@ -14,6 +14,7 @@ import { taintEffects } from '../pod/toleration-validation.ts';
 import { repeatsIn } from '../repeats.ts';
 import { validateAmount } from '../resource-amounts/resource-amounts-validation.ts';
 import { isDualStack, validateCidr } from '../service/ip-validation.ts';
+import { cidrWarnings } from '../service/legacy-ip-fields.ts';
 import { validateConfigSource, validateConfigStatus } from './node-config-validation.ts';
 
 export const nodeRules: KindRules<Node> = {
@@ -36,6 +37,7 @@ export const nodeRules: KindRules<Node> = {
   warnings: ({ spec }) => [
     ...(spec.configSource ? ['spec.configSource: the feature is no longer supported in-tree'] : []),
     ...(spec.externalID ? ['spec.externalID: this field is deprecated, and is unused by Kubernetes'] : []),
+    ...(spec.podCIDRs ?? []).flatMap((cidr, i) => cidrWarnings(cidr, `spec.podCIDRs[${i}]`)),
   ],
 };
 

@@ -12,10 +12,7 @@ import { validateProfilesMatch } from '../pod/security-profile-validation.ts';
 export function validatePodTemplate(template: PodTemplateSpec | undefined, path: string): FieldError[] {
   if (!template) return [required(path)];
   const { metadata, spec } = template;
-  const findings = [
-    ...validateLabels(metadata?.labels, `${path}.labels`),
-    ...validateAnnotations(metadata?.annotations, `${path}.annotations`),
-  ];
+  const findings = validateTemplateMetadata(template, path);
   if (!spec) return [...findings, required(`${path}.spec`)];
   findings.push(...validatePodAnnotations(metadata?.annotations, spec, `${path}.annotations`));
   findings.push(...validatePodSpec(spec, `${path}.spec`));
@@ -25,6 +22,13 @@ export function validatePodTemplate(template: PodTemplateSpec | undefined, path:
     findings.push(forbiddenField(`${path}.spec.ephemeralContainers`, text));
   }
   return findings;
+}
+
+export function validateTemplateMetadata({ metadata }: PodTemplateSpec, path: string): FieldError[] {
+  return [
+    ...validateLabels(metadata?.labels, `${path}.labels`),
+    ...validateAnnotations(metadata?.annotations, `${path}.annotations`),
+  ];
 }
 
 /** What upstream says of a selector that cannot be used, by kind; there it does not look at the template then. */
@@ -38,6 +42,7 @@ export function validateRunningPodTemplate(
   template: PodTemplateSpec | undefined,
   selector: LabelSelector | undefined,
   kind: string,
+  validateTemplate: (template: PodTemplateSpec, path: string) => FieldError[] = validatePodTemplate,
 ): FieldError[] {
   const path = 'spec.template';
   const malformedText = malformedSelectorTexts[kind];
@@ -46,7 +51,7 @@ export function validateRunningPodTemplate(
   }
   if (!template) return [required(path)];
   const findings = validateSelected(template, selector, path);
-  findings.push(...validatePodTemplate(template, path));
+  findings.push(...validateTemplate(template, path));
   const { restartPolicy, activeDeadlineSeconds } = template.spec ?? {};
   if (restartPolicy && restartPolicy !== 'Always') {
     findings.push(notSupported(`${path}.spec.restartPolicy`, restartPolicy, ['Always']));

@@ -1,17 +1,34 @@
-import { type FieldError, notSupported, required, tooMany } from '../../errors/field-error.ts';
+import { type FieldError, forbiddenField, notSupported, required, tooMany } from '../../errors/field-error.ts';
 import type { Container } from '../../generated/kinds.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
+import { ratcheting } from '../ratcheting.ts';
 
 const restartPolicies = ['Always', 'Never', 'OnFailure'];
-const actions = ['Restart', 'RestartAllContainers'];
 const operators = ['In', 'NotIn'];
 const rulesMax = 20;
 const exitCodesMax = 255;
 
 type Rule = NonNullable<Container['restartPolicyRules']>[number];
 
-/** When a container of its own accord is started again, regardless of its pod. */
 export function validateContainerRestartPolicy(container: Container, path: string): FieldError[] {
+  if (isEnabled('ContainerRestartRules') || container.restartPolicy === undefined)
+    return validatePolicy(container, path);
+  return ratcheting([forbiddenField(`${path}.restartPolicy`, 'may not be set for non-init containers')]);
+}
+
+export function validateInitContainerRestartPolicy(container: Container, path: string): FieldError[] {
+  const { restartPolicy, restartPolicyRules: rules = [] } = container;
+  if (!isEnabled('ContainerRestartRules'))
+    return ratcheting(validateGivenChoice(restartPolicy, ['Always'], `${path}.restartPolicy`));
+  if (restartPolicy !== 'Always' || rules.length === 0 || isEnabled('RestartAllContainersOnContainerExits'))
+    return validatePolicy(container, path);
+  const text = 'restartPolicyRules are not allowed for init containers with restart policy Always';
+  return ratcheting([forbiddenField(`${path}.restartPolicyRules`, text)]);
+}
+
+/** When a container of its own accord is started again, regardless of its pod. */
+function validatePolicy(container: Container, path: string): FieldError[] {
   const { restartPolicy, restartPolicyRules: rules = [] } = container;
   const field = `${path}.restartPolicyRules`;
   const findings: FieldError[] = [];
@@ -24,7 +41,8 @@ export function validateContainerRestartPolicy(container: Container, path: strin
 }
 
 function validateRule({ action, exitCodes }: Rule, path: string): FieldError[] {
-  const findings = actions.includes(action) ? [] : [notSupported(`${path}.action`, action ?? '', actions)];
+  const actions = isEnabled('RestartAllContainersOnContainerExits') ? ['Restart', 'RestartAllContainers'] : ['Restart'];
+  const findings = ratcheting(validateGivenChoice(action ?? '', actions, `${path}.action`));
   if (exitCodes === undefined) return [...findings, required(`${path}.exitCodes`, 'must be specified')];
   const { operator, values = [] } = exitCodes;
   if (!operators.includes(operator)) {

@@ -3,13 +3,13 @@ import { findingsOfEach } from '../../errors/findings.ts';
 import type { Container, EphemeralContainer } from '../../generated/kinds.ts';
 import { dnsLabelErrors } from '../../selectors/label-format.ts';
 import { validateChoice } from '../choice-validation.ts';
-import { validateContainerRestartPolicy } from './container-restart-validation.ts';
+import { validateContainerRestartPolicy, validateInitContainerRestartPolicy } from './container-restart-validation.ts';
 import { validateEnv, validateEnvFrom } from './env-validation.ts';
 import { validateDevices, validateMounts } from './mount-validation.ts';
 import type { PodContext } from './pod-context.ts';
 import { validateContainerPorts, validateHostPortConflicts } from './port-validation.ts';
 import { validateProbes } from './probe-validation.ts';
-import { validateResizePolicy } from './resize-policy-validation.ts';
+import { validateInitResizePolicy, validateResizePolicy } from './resize-policy-validation.ts';
 import { validateResources } from './resources-validation.ts';
 import { validateSecurityContext } from './security-context-validation.ts';
 
@@ -44,10 +44,11 @@ export function validateInitContainers(
     const at = `${path}[${i}]`;
     return [
       ...validateCommon(container, pod, at),
-      ...validateContainerRestartPolicy(container, at),
+      ...validateInitContainerRestartPolicy(container, at),
       ...validateUnique(container.name, names, `${at}.name`),
       ...validateHostPortConflicts([container], path),
       ...(isRestartable(container) ? validateProbes(container, pod, at) : validateNoProbes(container, at)),
+      ...(isRestartable(container) ? [] : validateInitResizePolicy(container, `${at}.resizePolicy`)),
     ];
   });
 }

@@ -1,7 +1,7 @@
 import { type FieldError, invalidTexts, invalidValue, required } from '../../errors/field-error.ts';
 import type { PodSpec } from '../../generated/kinds.ts';
 import { dnsSubdomainErrors, dnsSubdomainWithUnderscoreErrors } from '../../selectors/label-format.ts';
-import { validateIp } from '../service/ip-validation.ts';
+import { validateLegacyIp } from '../service/legacy-ip-fields.ts';
 
 /** Limits of the resolver in Linux' C library. */
 const nameserversMax = 3;
@@ -23,7 +23,7 @@ export function validateDnsConfig({ dnsConfig, dnsPolicy }: PodSpec, path: strin
     const text = `must not have more than ${nameserversMax} nameservers`;
     findings.push(invalidValue(`${path}.nameservers`, nameservers, text));
   }
-  findings.push(...nameservers.flatMap((ip, i) => validateIp(ip, `${path}.nameservers[${i}]`)));
+  findings.push(...nameservers.flatMap((ip, i) => validateLegacyIp(ip, `${path}.nameservers[${i}]`)));
   findings.push(...validateSearches(searches, `${path}.searches`));
   for (const [i, { name }] of options.entries()) {
     if (!name) findings.push(required(`${path}.options[${i}]`, 'must not be empty'));
@@ -51,7 +51,7 @@ function validateSearches(searches: readonly string[], path: string): FieldError
 /** Entries for the pod's hosts file. */
 export function validateHostAliases(aliases: NonNullable<PodSpec['hostAliases']>, path: string): FieldError[] {
   return aliases.flatMap(({ ip, hostnames = [] }, i) => [
-    ...validateIp(ip ?? '', `${path}[${i}].ip`),
+    ...validateLegacyIp(ip ?? '', `${path}[${i}].ip`),
     ...hostnames.flatMap((name, j) => invalidTexts(`${path}[${i}].hostnames[${j}]`, name, dnsSubdomainErrors(name))),
   ]);
 }

@@ -1,6 +1,7 @@
 import { type FieldError, invalidTexts, invalidValue, required, valueNotFound } from '../../errors/field-error.ts';
 import { findingsOfEach } from '../../errors/findings.ts';
 import type { EnvFromSource, EnvVar, EnvVarSource, Volume } from '../../generated/kinds.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { dnsLabelErrors, dnsSubdomainErrors } from '../../selectors/label-format.ts';
 import { configKeyErrors } from '../config/config-key.ts';
 import { validateFieldRef, validateResourceFieldRef } from './downward-api-validation.ts';
@@ -9,6 +10,8 @@ import { validateDescendingPath } from './path-validation.ts';
 const envNameText = "a valid environment variable name must consist only of printable ASCII characters other than '='";
 const noSourceText =
   'must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`';
+const noSourceTextWithoutFiles =
+  'must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef` or `secretKeyRef`';
 const tooManySourcesText = 'may not have more than one field specified at a time';
 
 const envFieldPaths = [
@@ -69,7 +72,8 @@ function validateSource(variable: EnvVar, source: EnvVarSource, volumes: Volumes
     else findings.push(...invalidTexts(`${path}.${kind}.key`, ref.key, configKeyErrors(ref.key)));
   }
   if (fileKeyRef) findings.push(...validateFileKeyRef(fileKeyRef, volumes, `${path}.fileKeyRef`));
-  if (chosen === 0) findings.push(invalidValue(path, '', noSourceText));
+  if (chosen === 0)
+    findings.push(invalidValue(path, '', isEnabled('EnvFiles') ? noSourceText : noSourceTextWithoutFiles));
   else if (variable.value) findings.push(invalidValue(path, '', 'may not be specified when `value` is not empty'));
   else if (chosen > 1) findings.push(invalidValue(path, '', tooManySourcesText));
   return findings;

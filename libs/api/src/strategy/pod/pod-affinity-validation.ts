@@ -34,7 +34,7 @@ function validateTerm(term: PodAffinityTerm, path: string): FieldError[] {
 }
 
 /** Label keys whose values the pod itself gives: each in one list only, and not also in the selector. */
-function validateLabelKeys(term: PodAffinityTerm, path: string): FieldError[] {
+export function validateLabelKeys(term: Partial<PodAffinityTerm>, path: string): FieldError[] {
   const { labelSelector, matchLabelKeys = [], mismatchLabelKeys = [] } = term;
   const findings = [
     ...validateKeys(matchLabelKeys, labelSelector, `${path}.matchLabelKeys`),

@@ -1,11 +1,14 @@
 import type { Container, LabelSelector, Pod, PodSpec } from '../../generated/kinds.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
 import { Quantity } from '../../quantity/quantity.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { containersOf } from './containers-of.ts';
+import { completePodResources } from './pod-resources-defaults.ts';
 import { appArmorAnnotationPrefix, validateAppArmorProfile } from './security-profile-validation.ts';
 
 /** A new pod's first status, and what its labels and annotations mean for its spec. */
 export function preparePod(pod: Pod): void {
+  if (isEnabled('PodLevelResourcesFixDefaulting')) completePodResources(pod.spec);
   pod.status = { phase: 'Pending', qosClass: qosClassOf(pod) };
   if ((pod.spec.schedulingGates?.length ?? 0) > 0) {
     const message = 'Scheduling is blocked due to non-empty scheduling gates';
@@ -14,6 +17,7 @@ export function preparePod(pod: Pod): void {
   }
   mergeLabelKeys(pod);
   copyAppArmorAnnotations(pod);
+  if (isEnabled('appArmorFieldsSetAnnotations')) annotateAppArmorProfiles(pod);
 }
 
 /** Upstream fills in what a kubelet's status update leaves out: the class, and the generations that were observed before. */
@@ -49,6 +53,7 @@ function mergeLabelKeys({ metadata: { labels = {} }, spec }: Pod): void {
       merge(term?.labelSelector, term?.mismatchLabelKeys, 'NotIn');
     }
   }
+  if (!isEnabled('MatchLabelKeysInPodTopologySpreadSelectorMerge')) return;
   for (const { labelSelector, matchLabelKeys } of spec.topologySpreadConstraints ?? []) {
     merge(labelSelector, matchLabelKeys, 'In');
   }
@@ -67,6 +72,21 @@ function copyAppArmorAnnotations({ metadata: { annotations }, spec }: Pod): void
   }
 }
 
+/** For kubelets that read only the annotations. */
+function annotateAppArmorProfiles({ metadata, spec }: Pod): void {
+  if (spec.os?.name === 'windows') return;
+  for (const { container } of containersOf(spec, '')) {
+    const profile = container.securityContext?.appArmorProfile ?? spec.securityContext?.appArmorProfile;
+    if (!profile) continue;
+    const annotation = ['unconfined', 'runtime/default', `localhost/${profile.localhostProfile}`].find((text) =>
+      deepEqual(profileOf(text), profile),
+    );
+    if (annotation === undefined) continue;
+    metadata.annotations ??= {};
+    metadata.annotations[appArmorAnnotationPrefix + container.name] ??= annotation;
+  }
+}
+
 function profileOf(annotation: string) {
   if (annotation === 'unconfined') return { type: 'Unconfined' };
   if (annotation === 'runtime/default') return { type: 'RuntimeDefault' };
@@ -80,7 +100,9 @@ export type QosClass = 'Guaranteed' | 'Burstable' | 'BestEffort';
 export function qosClassOf({ spec }: { readonly spec: PodSpec }): QosClass {
   const containers = [...(spec.containers ?? []), ...(spec.initContainers ?? [])];
   const podLevel = spec.resources;
-  const parts = podLevel?.requests || podLevel?.limits ? [{ resources: podLevel }] : containers;
+  const countsEmpty = isEnabled('emptyPodResourcesDecideQosClass') && !isEnabled('PodLevelResourcesFixKubeletQOSClass');
+  const parts =
+    podLevel && (countsEmpty || podLevel.requests || podLevel.limits) ? [{ resources: podLevel }] : containers;
   if (!parts.some(({ resources }) => asksForAny(resources?.requests) || asksForAny(resources?.limits)))
     return 'BestEffort';
   return parts.every(isGuaranteed) ? 'Guaranteed' : 'Burstable';

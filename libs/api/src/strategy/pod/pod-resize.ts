@@ -1,10 +1,13 @@
 import { type FieldError, forbiddenField, invalidValue } from '../../errors/field-error.ts';
 import type { Container, Pod, PodSpec } from '../../generated/kinds.ts';
 import { semanticEqual } from '../../object/semantic-equal.ts';
+import { Quantity } from '../../quantity/quantity.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import type { SubresourceRules } from '../kind-rules.ts';
 import { isRestartable } from './container-validation.ts';
 import { mirrorAnnotation } from './pod-annotations-validation.ts';
 import { qosClassOf } from './pod-preparation.ts';
+import { completePodResources } from './pod-resources-defaults.ts';
 
 type Sized = Pick<Container, 'resources'>;
 type Amounts = Readonly<Record<string, string>>;
@@ -16,12 +19,15 @@ export const podResizeRules: SubresourceRules<Pod> = {
     const containers = withResources(pod.spec.containers, old.spec.containers);
     const initContainers = withResources(pod.spec.initContainers, old.spec.initContainers);
     const { resources: _, ...unchanged } = old.spec;
+    const { resources } = (isEnabled('InPlacePodLevelResourcesVerticalScaling') ? pod : old).spec;
     pod.spec = {
       ...unchanged,
       containers: containers ?? [],
       ...(initContainers && { initContainers }),
-      ...(pod.spec.resources && { resources: pod.spec.resources }),
+      ...(resources && { resources: { ...resources } }),
     };
+    if (isEnabled('PodLevelResourcesFixDefaulting') && !semanticEqual(resources, old.spec.resources))
+      completePodResources(pod.spec);
   },
   validate: validateResize,
 };
@@ -62,6 +68,9 @@ function validateResize(pod: Pod, old: Pod): FieldError[] {
 
 function refusalOf({ metadata, spec }: Pod): string | undefined {
   if (metadata.annotations?.[mirrorAnnotation] !== undefined) return 'static pods cannot be resized';
+  if ((spec.resources?.requests || spec.resources?.limits) && !isEnabled('InPlacePodLevelResourcesVerticalScaling')) {
+    return 'pods with pod-level resources cannot be resized';
+  }
   return spec.os?.name === 'windows' ? 'windows pods cannot be resized' : undefined;
 }
 
@@ -88,28 +97,42 @@ function validateContainers({ spec }: Pod, { spec: old }: Pod): FieldError[] {
       if (!now) return [];
       const path = `spec.${list}[${i}]`;
       const runsOnce = list === 'initContainers' && !isRestartable(before);
-      if (
-        runsOnce &&
-        !semanticEqual(now, before) &&
-        now.resizePolicy?.some(({ restartPolicy }) => restartPolicy === 'RestartContainer')
-      ) {
-        return [
-          forbiddenField(
-            path,
-            'non-sidecar init containers with a resize policy of RestartContainer cannot be resized',
-          ),
-        ];
-      }
+      const rejections = runsOnce && !semanticEqual(now, before) ? validateInitResize(now, path) : [];
+      if (rejections.length > 0) return rejections;
       const immutable =
         list === 'containers'
           ? forbiddenField('spec', 'only cpu and memory resources are mutable')
           : forbiddenField(path, 'only cpu and memory resources for init or sidecar containers are mutable');
       return [
         ...validateRemoval(now, before, `${path}.resources`),
+        ...validateMemoryLimit(now, before, `${path}.resources.limits[memory]`),
         ...(differsInSizeOnly(now, before) ? [] : [immutable]),
       ];
     }),
   );
+}
+
+function validateInitResize({ resizePolicy = [] }: Container, path: string): FieldError[] {
+  if (!isEnabled('InPlacePodVerticalScalingInitContainers')) {
+    return [forbiddenField('spec', 'resources for non-sidecar init containers are immutable')];
+  }
+  const text = 'non-sidecar init containers with a resize policy of RestartContainer cannot be resized';
+  return resizePolicy.some(({ restartPolicy }) => restartPolicy === 'RestartContainer')
+    ? [forbiddenField(path, text)]
+    : [];
+}
+
+function validateMemoryLimit(now: Container, before: Container, field: string): FieldError[] {
+  const policy = now.resizePolicy?.find(({ resourceName }) => resourceName === 'memory');
+  if (isEnabled('memoryLimitsShrinkInPlace') || policy?.restartPolicy === 'RestartContainer') return [];
+  const [limit, old] = [now, before].map(({ resources }) => Quantity.tryParse(resources?.limits?.memory ?? ''));
+  if (!limit || (old && limit.compare(old) >= 0)) return [];
+  return [
+    forbiddenField(
+      field,
+      `memory limits cannot be ${old ? 'decreased' : 'added'} unless resizePolicy is RestartContainer`,
+    ),
+  ];
 }
 
 function validatePodLevel({ spec }: Pod, { spec: old }: Pod): FieldError[] {

@@ -1,6 +1,8 @@
 import { type FieldError, forbiddenField, invalidValue, notSupported } from '../../errors/field-error.ts';
 import type { PodSpec } from '../../generated/kinds.ts';
 import { Quantity } from '../../quantity/quantity.ts';
+import { isEnabled } from '../../release/current-release.ts';
+import { ratcheting } from '../ratcheting.ts';
 import { validateResourceName } from '../resource-amounts/resource-amounts-validation.ts';
 import { isPodLevelResource, podLevelResources } from '../resource-amounts/resource-names.ts';
 import { aggregateContainers } from './container-requests.ts';
@@ -10,6 +12,9 @@ import { validateResources } from './resources-validation.ts';
 export function validatePodResources(spec: PodSpec, claimNames: ReadonlySet<string>, path: string): FieldError[] {
   const { resources } = spec;
   if (!resources) return [];
+  if (spec.os?.name === 'windows' && isEnabled('podResourcesAreForbiddenOnWindows')) {
+    return ratcheting([forbiddenField(path, 'may not be set for a windows pod')]);
+  }
   return [
     ...(resources.claims ? [forbiddenField(`${path}.claims`, 'claims cannot be set for Resources at pod-level')] : []),
     ...validateResources(resources, claimNames, path, validatePodResourceName),
@@ -26,8 +31,8 @@ function validatePodResourceName(name: string, field: string): FieldError[] {
 
 function validateRequestsCover(spec: PodSpec, path: string): FieldError[] {
   return [...aggregateContainers(spec, 'requests')].flatMap(([name, asked]) => {
-    const own = Quantity.tryParse(spec.resources?.requests?.[name] ?? '') ?? Quantity.zero;
-    if (asked.compare(own) <= 0) return [];
+    const own = Quantity.tryParse(spec.resources?.requests?.[name] ?? '');
+    if (own === undefined || asked.compare(own) <= 0) return [];
     const text = `must be greater than or equal to aggregate container requests of ${asked}`;
     return [invalidValue(`${path}.requests[${name}]`, own.toString(), text)];
   });

@@ -7,10 +7,13 @@ import {
   required,
 } from '../../errors/field-error.ts';
 import type { PodSpec } from '../../generated/kinds.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { dnsLabelErrors, dnsSubdomainErrors, lengthText, qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { validateChoice } from '../choice-validation.ts';
 import { validateLabels } from '../object-meta/object-meta-validation.ts';
+import { ratcheting } from '../ratcheting.ts';
 import { validateContainers, validateInitContainers } from './container-validation.ts';
+import { containersOf } from './containers-of.ts';
 import { validateDnsConfig, validateHostAliases } from './dns-validation.ts';
 import { validateEphemeralContainers } from './ephemeral-container-validation.ts';
 import { validateNodeAffinity } from './node-selector-validation.ts';
@@ -58,6 +61,7 @@ export function validatePodSpec(spec: PodSpec, path: string, podName = ''): Fiel
     ...validateTopologySpread(spec.topologySpreadConstraints ?? [], `${path}.topologySpreadConstraints`),
     ...validateHostProcess(spec, path),
     ...validateHostUsers(spec, path),
+    ...validateUserNamespaceDevices(spec, path),
     ...validateNames(spec, path),
     ...validateDeadline(spec.activeDeadlineSeconds, `${path}.activeDeadlineSeconds`),
     ...validateHostname(spec, path),
@@ -99,6 +103,14 @@ function validateHostUsers(spec: PodSpec, path: string): FieldError[] {
   return shared
     .filter(([, isShared]) => isShared)
     .map(([field]) => forbiddenField(`${path}.${field}`, 'when `pod.Spec.HostUsers` is false'));
+}
+
+function validateUserNamespaceDevices(spec: PodSpec, path: string): FieldError[] {
+  if (spec.hostUsers !== false || !isEnabled('userNamespacesForbidVolumeDevices')) return [];
+  const withDevices = containersOf(spec, path).filter(({ container }) => container.volumeDevices?.length);
+  return ratcheting(
+    withDevices.map(({ path: at }) => forbiddenField(`${at}.volumeDevices`, 'when `hostUsers` is false')),
+  );
 }
 
 /** Names of other objects. */

@@ -1,4 +1,5 @@
 import type { NodeSelectorTerm, ObjectMeta, Pod, PodSpec, PodTemplateSpec, Volume } from '../../generated/kinds.ts';
+import { ipWarnings } from '../service/legacy-ip-fields.ts';
 import { fractionWarnings, warningsOfClaimSpec } from '../storage/claim-warnings.ts';
 import { warningsOfContainers, warningsOfPorts } from './container-warnings.ts';
 import { containersOf } from './containers-of.ts';
@@ -68,6 +69,8 @@ function warningsOf(spec: PodSpec, metadata: Partial<ObjectMeta> = {}, prefix: s
     ...warningsOfProfiles(spec, metadata.annotations ?? {}, prefix),
     ...warningsOfContainers(spec, path),
     ...warningsOfPorts(spec, path),
+    ...(spec.dnsConfig?.nameservers ?? []).flatMap((ip, i) => ipWarnings(ip, `${path}.dnsConfig.nameservers[${i}]`)),
+    ...(spec.hostAliases ?? []).flatMap(({ ip = '' }, i) => ipWarnings(ip, `${path}.hostAliases[${i}].ip`)),
     ...(grace < 0 ? [`${path}.terminationGracePeriodSeconds: ${negativeText}`] : []),
     ...warningsOfAffinity(spec, `${path}.affinity`),
   ];

@@ -1,6 +1,8 @@
 import { duplicateValue, type FieldError, invalidValue } from '../../errors/field-error.ts';
 import type { Container } from '../../generated/kinds.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { validateChoice } from '../choice-validation.ts';
+import { ratcheting } from '../ratcheting.ts';
 
 const resizableResources = ['cpu', 'memory'];
 const resizePolicies = ['NotRequired', 'RestartContainer'];
@@ -23,4 +25,15 @@ export function validateResizePolicy(
     }
     return findings;
   });
+}
+
+/** Of an init container that is not a sidecar. */
+export function validateInitResizePolicy({ resizePolicy = [] }: Container, path: string): FieldError[] {
+  if (!isEnabled('initContainersCannotRestartOnResize')) return [];
+  const text = "must not be set to 'RestartContainer' for non-sidecar initContainers";
+  return resizePolicy.flatMap(({ restartPolicy }, i) =>
+    restartPolicy === 'RestartContainer'
+      ? ratcheting([invalidValue(`${path}[${i}].restartPolicy`, restartPolicy, text)])
+      : [],
+  );
 }

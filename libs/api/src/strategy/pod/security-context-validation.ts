@@ -1,6 +1,8 @@
 import { duplicateValue, type FieldError, invalidValue, required } from '../../errors/field-error.ts';
 import type { PodSecurityContext, PodSpec, SecurityContext } from '../../generated/kinds.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
+import { ratcheting } from '../ratcheting.ts';
 import { validateAppArmorProfile, validateSeccompProfile } from './security-profile-validation.ts';
 import { validateWindowsOptions } from './windows-options-validation.ts';
 
@@ -52,6 +54,7 @@ function validateEscalation(context: SecurityContext, path: string): FieldError[
 /** What a pod says for all its containers. Upstream also looks for the pod's own switches under this path. */
 export function validatePodSecurityContext(spec: PodSpec, path: string): FieldError[] {
   const context = spec.securityContext ?? {};
+  const changePolicies = isEnabled('SELinuxMount') ? ['MountOption', 'Recursive'] : ['Recursive'];
   const findings = [
     ...validateId(context.fsGroup, `${path}.fsGroup`),
     ...validateId(context.runAsUser, `${path}.runAsUser`),
@@ -70,7 +73,7 @@ export function validatePodSecurityContext(spec: PodSpec, path: string): FieldEr
     ...validateWindowsOptions(context.windowsOptions, `${path}.windowsOptions`),
     ...validateAppArmorProfile(context.appArmorProfile, `${path}.appArmorProfile`),
     ...validateGivenChoice(context.supplementalGroupsPolicy, ['Merge', 'Strict'], `${path}.supplementalGroupsPolicy`),
-    ...validateGivenChoice(context.seLinuxChangePolicy, ['MountOption', 'Recursive'], `${path}.seLinuxChangePolicy`),
+    ...ratcheting(validateGivenChoice(context.seLinuxChangePolicy, changePolicies, `${path}.seLinuxChangePolicy`)),
   ];
 }
 

@@ -8,9 +8,12 @@ import {
   required,
 } from '../../errors/field-error.ts';
 import type { TopologySpreadConstraint } from '../../generated/kinds.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
 import { validateLabelSelector } from '../object-meta/label-selector-validation.ts';
+import { ratcheting } from '../ratcheting.ts';
+import { validateLabelKeys } from './pod-affinity-validation.ts';
 
 const actions = ['DoNotSchedule', 'ScheduleAnyway'];
 const nodePolicies = ['Honor', 'Ignore'];
@@ -37,7 +40,7 @@ export function validateTopologySpread(constraints: readonly TopologySpreadConst
       ...validateMinDomains(constraint, `${at}.minDomains`),
       ...validateGivenChoice(constraint.nodeAffinityPolicy, nodePolicies, `${at}.nodeAffinityPolicy`),
       ...validateGivenChoice(constraint.nodeTaintsPolicy, nodePolicies, `${at}.nodeTaintsPolicy`),
-      ...validateMatchLabelKeys(constraint, `${at}.matchLabelKeys`),
+      ...ratcheting(validateMatchLabelKeys(constraint, at)),
       ...validateLabelSelector(constraint.labelSelector, `${at}.labelSelector`),
     ];
   });
@@ -54,15 +57,20 @@ function validateMinDomains({ minDomains, whenUnsatisfiable }: TopologySpreadCon
 /** The pod's own values have been added to the selector as expressions of one value: what else names the key is the client's. */
 function validateMatchLabelKeys(
   { matchLabelKeys = [], labelSelector }: TopologySpreadConstraint,
-  path: string,
+  constraintPath: string,
 ): FieldError[] {
   if (matchLabelKeys.length === 0) return [];
+  const isMerged = isEnabled('MatchLabelKeysInPodTopologySpreadSelectorMerge');
+  if (isMerged && isEnabled('spreadLabelKeysAreValidatedLikeAffinity')) {
+    return validateLabelKeys({ matchLabelKeys, labelSelector }, constraintPath);
+  }
+  const path = `${constraintPath}.matchLabelKeys`;
   if (!labelSelector) return [forbiddenField(path, 'must not be specified when labelSelector is not set')];
   const expressions = Map.groupBy(labelSelector.matchExpressions ?? [], ({ key }) => key);
   return matchLabelKeys.flatMap((key, i) => {
     const at = `${path}[${i}]`;
     const times = expressions.get(key)?.length ?? 0;
-    const isSelected = key in (labelSelector.matchLabels ?? {}) || times > 1;
+    const isSelected = key in (labelSelector.matchLabels ?? {}) || times > (isMerged ? 1 : 0);
     const findings = invalidTexts(at, key, qualifiedNameErrors(key));
     return isSelected
       ? [...findings, invalidValue(at, key, 'exists in both matchLabelKeys and labelSelector')]

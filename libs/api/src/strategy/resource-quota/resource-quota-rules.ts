@@ -1,6 +1,7 @@
 import { type FieldError, invalidValue, required } from '../../errors/field-error.ts';
 import type { ResourceQuota, ResourceQuotaSpec } from '../../generated/kinds.ts';
 import { Quantity } from '../../quantity/quantity.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { immutableText } from '../object-meta/object-meta-validation.ts';
 import {
@@ -52,7 +53,8 @@ export const resourceQuotaRules: KindRules<ResourceQuota> = {
     ...(metadata.resourceVersion ? [] : [required('resourceVersion')]),
     ...validateStatus(status),
   ],
-  warnings: ({ spec }, old) => (old ? [] : warningsOfRequests(spec.hard)),
+  warnings: ({ spec }, old) =>
+    old || !isEnabled('quotasWarnOfRequestsAboveLimits') ? [] : warningsOfRequests(spec.hard),
 };
 
 /** Requests that no pod could use up, since its limits would be too high. */

@@ -9,7 +9,8 @@ import {
 } from '../../errors/field-error.ts';
 import type { Service } from '../../generated/kinds.ts';
 import { dnsSubdomainErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
-import { validateCidr, validateIp } from './ip-validation.ts';
+import { validateIp } from './ip-validation.ts';
+import { validateLegacyCidr } from './legacy-ip-fields.ts';
 
 const sourceRangesAnnotation = 'service.beta.kubernetes.io/load-balancer-source-ranges';
 const onlyLoadBalancerText = "may only be used when `type` is 'LoadBalancer'";
@@ -41,7 +42,10 @@ function validateSourceRanges({ metadata, spec }: Service): FieldError[] {
   const findings = spec.type === 'LoadBalancer' ? [] : [forbiddenField(field, onlyLoadBalancerText)];
   const texts = isField ? ranges : (annotation?.trim() ?? '').split(',').filter((text) => text !== '');
   // For the annotation's sake, blanks around a range are put up with.
-  return [...findings, ...texts.flatMap((text, i) => validateCidr(text.trim(), isField ? `${field}[${i}]` : field))];
+  return [
+    ...findings,
+    ...texts.flatMap((text, i) => validateLegacyCidr(text.trim(), isField ? `${field}[${i}]` : field)),
+  ];
 }
 
 /** What a load balancer reports of itself. */

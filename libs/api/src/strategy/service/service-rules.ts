@@ -1,10 +1,12 @@
 import { type FieldError, forbiddenField, invalidValue } from '../../errors/field-error.ts';
 import type { Service, ServiceSpec } from '../../generated/kinds.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
-import { dnsLabelErrors } from '../../selectors/label-format.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateClusterIpsUpdate } from './cluster-ips-validation.ts';
+import { cidrWarnings, ipWarnings } from './legacy-ip-fields.ts';
 import { validateServiceStatus } from './load-balancer-validation.ts';
+import { serviceNameErrors } from './service-name.ts';
 import {
   isExternallyAccessible,
   isHeadless,
@@ -15,7 +17,7 @@ import {
 import { topologyHintsAnnotation, validateService } from './service-validation.ts';
 
 export const serviceRules: KindRules<Service> = {
-  nameErrors: dnsLabelErrors,
+  nameErrors: serviceNameErrors,
   allowsCreateOnUpdate: true,
   prepareForCreate: (service) => {
     service.status = { loadBalancer: {} };
@@ -116,12 +118,12 @@ function warningsOfService({ metadata, spec }: Service): string[] {
     const text = 'is deprecated, please use service.kubernetes.io/topology-mode instead';
     warnings.push(`annotation ${topologyHintsAnnotation} ${text}`);
   }
-  if (headless) {
+  if (headless && isEnabled('headlessServicesWarnOfIgnoredFields')) {
     if (spec.loadBalancerIP) warnings.push('spec.loadBalancerIP is ignored for headless services');
     if (hasExternalIps) warnings.push('spec.externalIPs is ignored for headless services');
     if (spec.sessionAffinity !== 'None') warnings.push('spec.SessionAffinity is ignored for headless services');
   }
-  if (hasExternalIps && !headless && spec.type !== 'ExternalName') {
+  if (hasExternalIps && !headless && spec.type !== 'ExternalName' && isEnabled('externalIpsAreDeprecated')) {
     warnings.push('spec.externalIPs is deprecated and may no longer be implemented in some clusters');
   }
   if (hasExternalIps && spec.type === 'ExternalName') {
@@ -130,8 +132,20 @@ function warningsOfService({ metadata, spec }: Service): string[] {
   if (spec.type !== 'ExternalName' && spec.externalName) {
     warnings.push('spec.externalName is ignored when spec.type is not "ExternalName"');
   }
-  if (spec.trafficDistribution === 'PreferClose') {
+  if (spec.trafficDistribution === 'PreferClose' && isEnabled('preferCloseIsDeprecated')) {
     warnings.push('spec.trafficDistribution: "PreferClose" is deprecated; use "PreferSameZone"');
   }
-  return warnings;
+  return [...warnings, ...addressWarnings(spec)];
+}
+
+function addressWarnings({
+  externalIPs = [],
+  loadBalancerIP = '',
+  loadBalancerSourceRanges = [],
+}: ServiceSpec): string[] {
+  return [
+    ...externalIPs.flatMap((ip, i) => ipWarnings(ip, `spec.externalIPs[${i}]`)),
+    ...ipWarnings(loadBalancerIP, 'spec.loadBalancerIP'),
+    ...loadBalancerSourceRanges.flatMap((cidr, i) => cidrWarnings(cidr, `spec.loadBalancerSourceRanges[${i}]`)),
+  ];
 }

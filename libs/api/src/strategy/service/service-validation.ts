@@ -4,16 +4,18 @@ import {
   forbiddenField,
   invalidTexts,
   invalidValue,
-  notSupported,
   required,
 } from '../../errors/field-error.ts';
 import type { Service, ServicePort, ServiceSpec } from '../../generated/kinds.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { dnsLabelErrors, dnsSubdomainErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { validateChoice, validateGivenChoice } from '../choice-validation.ts';
 import { validateLabels } from '../object-meta/object-meta-validation.ts';
 import { validatePortNumber, validatePortReference, validateProtocol } from '../pod/port-validation.ts';
+import { ratcheting } from '../ratcheting.ts';
 import { validateClusterIps } from './cluster-ips-validation.ts';
-import { validateIp, validateNonSpecialIp } from './ip-validation.ts';
+import { validateNonSpecialIp } from './ip-validation.ts';
+import { standardIp, validateLegacyIp } from './legacy-ip-fields.ts';
 import { validateLoadBalancer } from './load-balancer-validation.ts';
 import { isExternallyAccessible, isHeadless, needsHealthCheckPort } from './service-needs.ts';
 
@@ -135,22 +137,21 @@ function validateAffinity({ sessionAffinity, sessionAffinityConfig: config }: Se
 
 function validateExternalIps(ips: readonly string[]): FieldError[] {
   return ips.flatMap((ip, i) => {
-    const findings = validateIp(ip, `spec.externalIPs[${i}]`);
-    return findings.length > 0 ? findings : validateNonSpecialIp(ip, `spec.externalIPs[${i}]`);
+    const findings = validateLegacyIp(ip, `spec.externalIPs[${i}]`);
+    return findings.length > 0 ? findings : validateNonSpecialIp(standardIp(ip), `spec.externalIPs[${i}]`);
   });
 }
 
 function validateTrafficPolicies(spec: ServiceSpec): FieldError[] {
   const { type = '', internalTrafficPolicy: internal, trafficDistribution: distribution } = spec;
+  const distributions = isEnabled('PreferSameTrafficDistribution') ? trafficDistributions : ['PreferClose'];
   const needsInternal = type === 'ClusterIP' || type === 'NodePort' || type === 'LoadBalancer';
   return [
     ...validateExternalTraffic(spec),
     ...validateHealthCheckPort(spec),
     ...(internal === undefined && needsInternal ? [required('spec.internalTrafficPolicy')] : []),
     ...validateGivenChoice(internal, trafficPolicies, 'spec.internalTrafficPolicy'),
-    ...(distribution !== undefined && !trafficDistributions.includes(distribution)
-      ? [notSupported('spec.trafficDistribution', distribution, trafficDistributions)]
-      : []),
+    ...ratcheting(validateGivenChoice(distribution, distributions, 'spec.trafficDistribution')),
   ];
 }
 

@@ -9,6 +9,7 @@ import {
 import type { PersistentVolumeClaim, PersistentVolumeClaimSpec } from '../../generated/kinds.ts';
 import { semanticEqual } from '../../object/semantic-equal.ts';
 import { Quantity } from '../../quantity/quantity.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { differenceText } from '../difference-text.ts';
 import type { KindRules } from '../kind-rules.ts';
@@ -72,14 +73,21 @@ function validateClaimUpdate(claim: PersistentVolumeClaim, old: PersistentVolume
   }
   findings.push(...validateShrinking(claim, old));
   findings.push(...validateImmutable(claim.spec.volumeMode, old.spec.volumeMode, 'volumeMode'));
+  return [...findings, ...validateAttributesClassUpdate(claim, old)];
+}
+
+function validateAttributesClassUpdate({ spec }: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
   const field = 'spec.volumeAttributesClassName';
-  const { volumeAttributesClassName: className } = claim.spec;
-  if (old.spec.volumeAttributesClassName !== undefined && className === undefined) {
-    findings.push(forbiddenField(field, 'update from non-nil value to nil is forbidden'));
-  } else if (old.spec.volumeAttributesClassName && className === '') {
-    findings.push(forbiddenField(field, 'update from non-nil value to an empty string is forbidden'));
+  const [now, before] = [spec.volumeAttributesClassName, old.spec.volumeAttributesClassName];
+  if (now || now === before || before === undefined) return [];
+  if (!isEnabled('volumeAttributesClassCanBeUnset')) {
+    return [
+      forbiddenField(field, `update from non-nil value to ${now === '' ? 'an empty string' : 'nil'} is forbidden`),
+    ];
   }
-  return findings;
+  if (old.status?.currentVolumeAttributesClassName === undefined) return [];
+  const text = 'is forbidden when status.currentVolumeAttributesClassName is not nil';
+  return [forbiddenField(field, `update to ${now === '' ? 'empty string' : 'nil'} ${text}`)];
 }
 
 /** Both specs without what may differ: the volume is bound once, a class is given once, a bound claim may be resized. */
@@ -96,7 +104,7 @@ function comparableSpecs(
   if (claim.status?.phase === 'Bound') {
     const storage = before.resources?.requests?.storage;
     if (after.resources?.requests && storage !== undefined) after.resources.requests.storage = storage;
-    if (after.volumeAttributesClassName !== undefined) {
+    if (after.volumeAttributesClassName !== undefined || isEnabled('volumeAttributesClassCanBeUnset')) {
       const className = before.volumeAttributesClassName;
       if (className === undefined) delete after.volumeAttributesClassName;
       else after.volumeAttributesClassName = className;

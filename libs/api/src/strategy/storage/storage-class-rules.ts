@@ -1,10 +1,19 @@
-import { duplicateValue, type FieldError, forbiddenField, invalidTexts, required } from '../../errors/field-error.ts';
+import {
+  duplicateValue,
+  type FieldError,
+  forbiddenField,
+  invalidTexts,
+  invalidValue,
+  required,
+} from '../../errors/field-error.ts';
 import type { TopologySelectorTerm } from '../../generated/core-v1.ts';
 import type { StorageClass } from '../../generated/kinds.ts';
 import { canonicalJson } from '../../object/canonical-json.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { labelValueErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { validateChoice, validateGivenChoice } from '../choice-validation.ts';
+import { immutableText } from '../field-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateImmutable } from '../object-meta/object-meta-validation.ts';
 import { repeatsIn } from '../repeats.ts';
@@ -18,7 +27,11 @@ export const storageClassRules: KindRules<StorageClass> = {
   validateUpdate: (storageClass, old) => [
     ...(['parameters', 'provisioner', 'reclaimPolicy'] as const)
       .filter((name) => !deepEqual(storageClass[name], old[name]))
-      .map((name) => forbiddenField(name, `updates to ${name} are forbidden.`)),
+      .map((name) =>
+        isEnabled('storageClassUpdatesAreInvalid')
+          ? invalidValue(name, storageClass[name] ?? null, immutableText)
+          : forbiddenField(name, `updates to ${name} are forbidden.`),
+      ),
     ...validateImmutable(storageClass.volumeBindingMode, old.volumeBindingMode, 'volumeBindingMode'),
   ],
 };

@@ -1,13 +1,19 @@
 import { type FieldError, forbiddenField, invalidTexts, invalidValue, required } from '../../errors/field-error.ts';
 import type { PodTemplateSpec, StatefulSet, StatefulSetSpec } from '../../generated/kinds.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { dnsLabelErrors } from '../../selectors/label-format.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
 import { validateNonNegatives } from '../field-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateNonNegative } from '../object-meta/object-meta-validation.ts';
 import { changedTemplateWarnings } from '../pod-template/changed-template-warnings.ts';
-import { validateControllerSelector, validateRunningPodTemplate } from '../pod-template/pod-template-validation.ts';
+import {
+  validateControllerSelector,
+  validatePodTemplate,
+  validateRunningPodTemplate,
+  validateTemplateMetadata,
+} from '../pod-template/pod-template-validation.ts';
 import { validateClaimSpec } from '../storage/claim-spec-validation.ts';
 import { magnitudeOf, validateAtMostWhole, validateIntOrPercent } from './int-or-percent.ts';
 import {
@@ -40,12 +46,14 @@ export const statefulSetRules: KindRules<StatefulSet> = {
     ...validateUpdateStrategy(spec.updateStrategy ?? {}, 'spec.updateStrategy'),
     ...validateRetentionPolicy(spec.persistentVolumeClaimRetentionPolicy, 'spec.persistentVolumeClaimRetentionPolicy'),
     // They never change: what an older release has accepted stays.
-    ...(old ? [] : validateClaimTemplates(spec)),
+    ...(old || !isEnabled('statefulSetTemplatesAreValidated') ? [] : validateClaimTemplates(spec)),
     ...validateNonNegatives(spec, ['replicas', 'minReadySeconds'], 'spec'),
     ...validateNonNegative(spec.ordinals?.start ?? 0, 'spec.ordinals.start'),
     ...(spec.serviceName ? invalidTexts('spec.serviceName', spec.serviceName, dnsLabelErrors(spec.serviceName)) : []),
     ...validateControllerSelector(spec.selector, 'statefulset'),
-    ...validateRunningPodTemplate(templateOfPods(spec), spec.selector, 'StatefulSet'),
+    ...validateRunningPodTemplate(templateOfPods(spec), spec.selector, 'StatefulSet', (template, path) =>
+      validateTemplate(template, old?.spec, path),
+    ),
   ],
   validateUpdate: ({ spec }, old) => {
     const same = { ...spec, ...Object.fromEntries(changeable.map((name) => [name, old.spec[name]])) };
@@ -66,6 +74,14 @@ export const statefulSetRules: KindRules<StatefulSet> = {
   },
 };
 
+/** A template that an older release accepted without validation may stay invalid. */
+function validateTemplate(template: PodTemplateSpec, old: StatefulSetSpec | undefined, path: string): FieldError[] {
+  if (!isEnabled('statefulSetTemplatesAreValidated')) return validateTemplateMetadata(template, path);
+  const findings = validatePodTemplate(template, path);
+  const wasInvalid = findings.length > 0 && old && validatePodTemplate(templateOfPods(old), path).length > 0;
+  return wasInvalid ? validateTemplateMetadata(template, path) : findings;
+}
+
 function validatePodManagementPolicy(policy: string | undefined): FieldError[] {
   if (!policy) return [required('spec.podManagementPolicy')];
   if (podPolicies.includes(policy)) return [];
@@ -77,7 +93,8 @@ function validateUpdateStrategy(
   path: string,
 ): FieldError[] {
   const at = `${path}.rollingUpdate`;
-  switch (type) {
+  const recreates = type === 'Recreate' && isEnabled('StatefulSetRecreateStrategy');
+  switch (recreates ? 'OnDelete' : type) {
     case '':
       return [required(path)];
     case 'OnDelete':

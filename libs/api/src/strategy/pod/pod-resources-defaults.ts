@@ -1,7 +1,7 @@
-import type { PodSpec } from '../generated/kinds.ts';
-import type { Quantity } from '../quantity/quantity.ts';
-import { aggregateContainers } from '../strategy/pod/container-requests.ts';
-import { isHugePages, isOvercommitAllowed, isPodLevelResource } from '../strategy/resource-amounts/resource-names.ts';
+import type { PodSpec } from '../../generated/kinds.ts';
+import { Quantity } from '../../quantity/quantity.ts';
+import { isHugePages, isOvercommitAllowed, isPodLevelResource } from '../resource-amounts/resource-names.ts';
+import { aggregateContainers } from './container-requests.ts';
 
 /** What a pod as a whole asks for follows from its containers, where it says something but not everything (KEP-2837). */
 export function defaultPodResources(spec: PodSpec): void {
@@ -15,6 +15,20 @@ export function defaultPodResources(spec: PodSpec): void {
   resources.limits = filledIn(resources.limits, limits, (name) => isHugePages(name) && !requested.has(name));
   if (Object.keys(resources.limits ?? {}).length > 0) defaultRequests(spec, resources);
   for (const list of ['limits', 'requests'] as const) if (resources[list] === undefined) delete resources[list];
+}
+
+/** With PodLevelResourcesFixDefaulting, after admission: requests need no limit to be defaulted, and a resource that all containers limit gets one. */
+export function completePodResources(spec: PodSpec): void {
+  const { resources, containers = [], initContainers = [] } = spec;
+  if (!resources || Object.keys({ ...resources.requests, ...resources.limits }).length === 0) return;
+  defaultPodResources(spec);
+  defaultRequests(spec, resources);
+  for (const [name, total] of aggregateContainers(spec, 'limits')) {
+    if (!isCountable(name) || ![...containers, ...initContainers].every((one) => one.resources?.limits?.[name]))
+      continue;
+    const request = Quantity.tryParse(resources.requests?.[name] ?? '') ?? total;
+    resources.limits = { [name]: (request.compare(total) > 0 ? request : total).toString(), ...resources.limits };
+  }
 }
 
 /** What the containers ask for together; else, as for a container, the limit. */
