@@ -1,3 +1,4 @@
+import { defaultRelease, type Feature } from '@orrery/api';
 import type { AdmissionPlugin } from './admission.ts';
 import type { ConfigurablePlugin, PluginConfigurations } from './plugin-configurations.ts';
 
@@ -79,10 +80,18 @@ const offByDefault: ReadonlySet<string> = new Set([
   'AlwaysDeny',
 ]);
 
+/** Plugins that can always be named, but run only with their feature. */
+const features: Readonly<Record<string, Feature>> = {
+  MutatingAdmissionPolicy: 'MutatingAdmissionPolicy',
+  PodResizeValidator: 'podResizesAreCheckedAgainstNodes',
+  PodTopologyLabels: 'PodTopologyLabelsAdmission',
+};
+
 /** The plugins that run, in upstream's order and as configured. Throws `UnknownAdmissionPluginError` and `PluginConfigurationError`. */
 export function selectPlugins(
   plugins: readonly AdmissionPlugin[],
   selection: AdmissionSelection = {},
+  release = defaultRelease,
 ): AdmissionPlugin[] {
   const { enable = [], disable = [], configuration = {} } = selection;
   const known = order.filter((name) => plugins.some((plugin) => plugin.name === name));
@@ -91,6 +100,7 @@ export function selectPlugins(
   }
   return plugins
     .filter(({ name }) => runs(name, selection))
+    .filter(({ name }) => features[name] === undefined || release.has(features[name]))
     .sort((a, b) => order.indexOf(a.name) - order.indexOf(b.name))
     .map((plugin) => (isConfigurable(plugin) ? plugin.configured(configuration) : plugin));
 }

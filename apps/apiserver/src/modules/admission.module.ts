@@ -4,6 +4,8 @@ import { HOST, MetricsRegistry, provide, provideClass, token } from '@orrery/ser
 import { AdmissionChain } from '../admission/admission.ts';
 import { AdmissionReader } from '../admission/admission-reader.ts';
 import { builtInPlugins } from '../admission/built-in-plugins.ts';
+import { PodCertificateGuard } from '../admission/certificates/pod-certificate-guard.ts';
+import { SignerAuthorization } from '../admission/certificates/signer-authorization.ts';
 import { DeviceGuard } from '../admission/devices/device-guard.ts';
 import { RequestMatcher } from '../admission/matching/request-matcher.ts';
 import { selectPlugins } from '../admission/plugin-selection.ts';
@@ -65,7 +67,8 @@ export const POD_RULES = token<PodRules | undefined>('POD_RULES');
       ({ config, catalog, cache, objects, lookup, versions, authorizer, rbac, client, podRules, registry, host }) => {
         const matcher = new RequestMatcher(catalog, lookup);
         const metrics = new AdmissionMetrics(registry);
-        const reader = new AdmissionReader(ResourceTable.builtIn(), lookup, cache);
+        const { release } = catalog.table;
+        const reader = new AdmissionReader(ResourceTable.ofAnyVersion(release), lookup, cache);
         const plugins = [
           ...builtInPlugins({ reader, objects, authorizer, host }),
           ...webhookPlugins({ matcher, authorizer, versions, client, cache, metrics, host }),
@@ -84,7 +87,10 @@ export const POD_RULES = token<PodRules | undefined>('POD_RULES');
           new EscalationGuard(rbac, authorizer),
           new ExpressionValidation(),
           new DeviceGuard(reader, authorizer),
-          ...selectPlugins(plugins, config.admission),
+          ...(release.has('podCertificateRequestsAreStable')
+            ? [new PodCertificateGuard(new SignerAuthorization(authorizer), host.clock)]
+            : []),
+          ...selectPlugins(plugins, config.admission, release),
           // Last: webhooks may have changed images and labels.
           ...(podRules ? [new PodRuleAdmission(podRules, cache, host.clock)] : []),
         ]);

@@ -1,5 +1,5 @@
 import { Module } from '@nestjs/common';
-import { ResourceTable } from '@orrery/api';
+import { CSINode, ResourceTable } from '@orrery/api';
 import { HOST, MetricsRegistry, provide, token } from '@orrery/service';
 import { Authorizer } from '../authorization/authorizer.ts';
 import type { ConfiguredAuthorization } from '../authorization/configuration/configured-authorization.ts';
@@ -26,16 +26,17 @@ export const CONFIGURED_AUTHORIZATION = token<ConfiguredAuthorization | undefine
       CHAIN,
       {
         config: SERVER_CONFIG,
+        table: ResourceTable,
         rbac: RbacPolicy,
         references: NodeReferences,
         cache: ObjectCache,
         metrics: MetricsRegistry,
         host: HOST,
       },
-      ({ rbac, references, cache, ...others }) =>
+      ({ table, rbac, references, cache, ...others }) =>
         authorizerChain({
           ...others,
-          nodes: new NodeAuthorization(references, () => cache.waitUntilFresh()),
+          nodes: new NodeAuthorization(references, () => cache.waitUntilFresh(), reportsStorageHealth(table)),
           roles: new RbacAuthorization(rbac),
         }),
     ),
@@ -45,3 +46,8 @@ export const CONFIGURED_AUTHORIZATION = token<ConfiguredAuthorization | undefine
   exports: [RbacPolicy, NodeReferences, Authorizer, CONFIGURED_AUTHORIZATION],
 })
 export class AuthorizationModule {}
+
+function reportsStorageHealth({ release }: ResourceTable): boolean {
+  const { subresources } = ResourceTable.builtIn(release).mustFind(CSINode);
+  return release.has('CSIVolumeHealth') && subresources.some(({ name }) => name === 'status');
+}

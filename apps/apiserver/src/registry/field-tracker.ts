@@ -8,7 +8,7 @@ import {
   type ManagedFieldsEntry,
   managedFieldsProblem,
   type ResourceInfo,
-  type ResourceTable,
+  ResourceTable,
   ResourceVersions,
   settableFields,
 } from '@orrery/api';
@@ -80,12 +80,14 @@ export class FieldTracker {
 
   private newManager(info: ResourceInfo, subresource: string): FieldManager {
     const apiVersion = apiVersionOf(info);
+    // A manager keeps its fields when the version that it wrote is no longer served, as after an upgrade.
+    const kinds = info.custom ? this.resources : ResourceTable.ofAnyVersion(info.release);
     return new FieldManager({
       apiVersion,
       subresource,
       versions: new ResourceVersions(
         info,
-        (group, version, kind) => this.resources.byKind(group, version, kind),
+        (group, version, kind) => kinds.byKind(group, version, kind),
         (object, from, to) => this.versions.convert(object, from, to),
       ),
       settable: settableFields(info, subresource),

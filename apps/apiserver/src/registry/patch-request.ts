@@ -10,6 +10,7 @@ import {
   PatchError,
   patchText,
   rejectedRequest,
+  type TypeSchemas,
   tooLarge,
   unsupportedMediaType,
 } from '@orrery/api';
@@ -63,7 +64,7 @@ export function applyPatch(
 ): PatchedValue {
   const { form } = patch;
   try {
-    const value = patched(patch, document, typeName);
+    const value = patched(patch, document, typeName, context.info.release?.types);
     const findings = fieldValidationOf(context.request.query) === 'Ignore' ? [] : findingsOf(patch);
     return { value, findings, text: () => (form === 'strategic' ? patchText(patch.value) : JSON.stringify(value)) };
   } catch (error) {
@@ -72,12 +73,12 @@ export function applyPatch(
   }
 }
 
-function patched({ form, value }: PatchRequest, document: ApiObject, typeName: string): unknown {
+function patched({ form, value }: PatchRequest, document: ApiObject, typeName: string, types?: TypeSchemas): unknown {
   switch (form) {
     case 'json':
       return applyJsonPatch(document, value);
     case 'strategic':
-      return applyStrategicMergePatch(typeName, document, value);
+      return applyStrategicMergePatch(typeName, document, value, types);
     default:
       return applyMergePatch(document, value);
   }

@@ -77,9 +77,8 @@ export const defaulters: Readonly<Record<string, Defaulter>> = {
   'batch/v1/CronJob': defaultCronJob,
   'batch/v1/Job': defaultJob,
   'discovery.k8s.io/v1/EndpointSlice': defaultEndpointSlice,
-  'certificates.k8s.io/v1beta1/PodCertificateRequest': (object: kinds.PodCertificateRequest) => {
-    object.spec.maxExpirationSeconds ??= 86_400;
-  },
+  'certificates.k8s.io/v1beta1/PodCertificateRequest': defaultPodCertificateRequest,
+  'certificates.k8s.io/v1/PodCertificateRequest': defaultPodCertificateRequest,
   'flowcontrol.apiserver.k8s.io/v1/FlowSchema': defaultFlowSchema,
   'flowcontrol.apiserver.k8s.io/v1/PriorityLevelConfiguration': defaultPriorityLevelConfiguration,
   'networking.k8s.io/v1/IngressClass': (object: kinds.IngressClass) => {
@@ -131,4 +130,8 @@ function ensureParts(info: ResourceInfo, object: ApiObject): void {
     // One kind's status is a pointer: none is not the same as an empty one, which lacks what it must have.
     if (field?.type.kind === 'object' && field.alwaysPresent) fields[name] ??= zeroValue(field.type, types);
   }
+}
+
+function defaultPodCertificateRequest({ spec }: kinds.PodCertificateRequest): void {
+  spec.maxExpirationSeconds ??= 86_400;
 }

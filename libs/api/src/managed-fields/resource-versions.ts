@@ -47,6 +47,6 @@ export function mergeSchemaOf({ custom, typeName, release }: ResourceInfo): Merg
 
 /** An object of the resource that nobody has set a field of. */
 export function emptyObjectOf(info: ResourceInfo, apiVersion: string): ApiObject {
-  const empty = info.custom === undefined ? emptyObject(info.typeName) : {};
+  const empty = info.custom === undefined ? emptyObject(info.typeName, info.release?.types) : {};
   return { metadata: {}, ...empty, kind: info.kind, apiVersion } as ApiObject;
 }

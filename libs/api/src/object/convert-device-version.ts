@@ -11,6 +11,7 @@ const exactFields = [
   'adminAccess',
   'tolerations',
   'capacity',
+  'derivedAttributes',
 ] as const;
 
 /** Fields that v1beta1 has in a device's `basic` and later versions in the device itself: all but the name. */

@@ -1,5 +1,6 @@
 import type { HorizontalPodAutoscaler as HorizontalPodAutoscalerV1 } from '../generated/autoscaling-v1.ts';
 import type { HorizontalPodAutoscaler } from '../generated/autoscaling-v2.ts';
+import type { PodCertificateRequest } from '../generated/kinds.ts';
 import { apiVersionOf } from '../resource/group-version.ts';
 import type { ResourceInfo } from '../resource/resource-table.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
@@ -36,7 +37,20 @@ export function convertVersion(
       : autoscalerToV2(converted as HorizontalPodAutoscalerV1);
   }
   if (to.group === 'resource.k8s.io') return convertDeviceVersion(converted, from.version, to.version);
+  if (to.kind === 'PodCertificateRequest') return convertKeyFields(converted, to.version);
   return converted;
+}
+
+/** Two fields that v1 lacks, and that v1beta1 always writes. */
+function convertKeyFields(request: ApiObject, toVersion: string): ApiObject {
+  const { spec } = request as Partial<PodCertificateRequest>;
+  // A bookmark has none.
+  if (spec === undefined) return request;
+  const { pkixPublicKey = '', proofOfPossession = '', ...stable } = spec;
+  return {
+    ...request,
+    spec: toVersion === 'v1' ? stable : { ...stable, pkixPublicKey, proofOfPossession },
+  } as ApiObject;
 }
 
 function renameEventFields(event: ApiObject, toEventsGroup: boolean): ApiObject {

@@ -1,8 +1,8 @@
-import { type FieldType, type ObjectSchema, TypeSchemas } from '../schema/type-schemas.ts';
+import type { FieldType, ObjectSchema, TypeSchemas } from '../schema/type-schemas.ts';
 import { PatchError } from './patch-error.ts';
 
 /** The type that a part of the document has; `undefined` in free JSON and in the values of maps. */
-export type PatchSchema = ObjectSchema | undefined;
+export type PatchSchema = { readonly object: ObjectSchema; readonly types: TypeSchemas } | undefined;
 
 /** How strategic merge treats one field. */
 export interface FieldRule {
@@ -13,6 +13,8 @@ export interface FieldRule {
   /** Lists of objects: the field that tells the items apart. */
   readonly mergeKey: string | undefined;
   readonly type: FieldType | undefined;
+  /** The type below the field: of the object itself, or of a list's items. */
+  readonly child?: PatchSchema;
   /** The type that holds the field, for errors. */
   readonly owner: string;
 }
@@ -22,8 +24,8 @@ const free: FieldRule = { merge: false, replace: false, mergeKey: undefined, typ
 /** Fails for a field that the type does not have, as upstream words it. */
 export function fieldRule(schema: PatchSchema, key: string): FieldRule {
   if (!schema) return free;
-  const owner = schema.typeName.split('.').at(-1) ?? '';
-  const field = schema.fields.get(key);
+  const owner = schema.object.typeName.split('.').at(-1) ?? '';
+  const field = schema.object.fields.get(key);
   if (!field) {
     throw new PatchError(
       'unmergeable',
@@ -35,21 +37,17 @@ export function fieldRule(schema: PatchSchema, key: string): FieldRule {
     replace: field.patchStrategies.includes('replace'),
     mergeKey: field.mergeKey,
     type: field.type,
+    child: schemaOf(field.type, schema.types),
     owner,
   };
 }
 
-/** The type below a field: of the object itself, of a list's items, of a map's values. */
-export function childSchema({ type }: FieldRule): PatchSchema {
-  return schemaOf(type);
-}
-
-function schemaOf(type: FieldType | undefined): PatchSchema {
-  switch (type?.kind) {
+function schemaOf(type: FieldType, types: TypeSchemas): PatchSchema {
+  switch (type.kind) {
     case 'object':
-      return TypeSchemas.builtIn().get(type.typeName);
+      return { object: types.get(type.typeName), types };
     case 'list':
-      return schemaOf(type.items);
+      return schemaOf(type.items, types);
     default:
       return undefined;
   }

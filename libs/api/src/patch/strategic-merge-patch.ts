@@ -1,21 +1,26 @@
 import { JsonTally } from '../limits/json-size.ts';
-import { type ObjectSchema, TypeSchemas } from '../schema/type-schemas.ts';
+import { TypeSchemas } from '../schema/type-schemas.ts';
 import { dropDirectives, itemDirective, readDirectives } from './directives.ts';
 import { goText } from './go-text.ts';
 import { isJsonArray, isJsonObject, type JsonArray, type JsonObject, type JsonValue } from './json-value.ts';
 import { mergeList } from './merge-list.ts';
 import { orderItems, placesAfter } from './order-items.ts';
 import { PatchError } from './patch-error.ts';
-import { childSchema, type FieldRule, fieldRule, type PatchSchema } from './patch-rules.ts';
+import { type FieldRule, fieldRule, type PatchSchema } from './patch-rules.ts';
 
 /**
  * Applies a strategic merge patch to an object of a built-in type: like a merge patch, but lists merge by their merge key where
  * the type says so, and directives (`$patch`, `$retainKeys`, `$deleteFromPrimitiveList/…`, `$setElementOrder/…`) steer it.
  * The document is not changed. Throws `PatchError`.
  */
-export function applyStrategicMergePatch<T>(typeName: string, document: T, patch: unknown): T {
+export function applyStrategicMergePatch<T>(
+  typeName: string,
+  document: T,
+  patch: unknown,
+  types = TypeSchemas.builtIn(),
+): T {
   if (!isJsonObject(patch) || !isJsonObject(document)) throw new PatchError('malformed', 'invalid JSON document');
-  const schema: ObjectSchema = TypeSchemas.builtIn().get(typeName);
+  const schema = { object: types.get(typeName), types };
   return mergeObject(document, patch, schema, new JsonTally()) as T;
 }
 
@@ -63,7 +68,7 @@ function mergeValue(
 ): JsonValue {
   if (isJsonObject(original) && isJsonObject(patch)) {
     const rule = fieldRule(schema, key);
-    return rule.replace ? patch : mergeObject(original, patch, childSchema(rule), repeats);
+    return rule.replace ? patch : mergeObject(original, patch, rule.child, repeats);
   }
   if (isJsonArray(original) && isJsonArray(patch)) {
     const rule = fieldRule(schema, key);
@@ -77,7 +82,7 @@ function mergeLists(original: JsonArray, patch: JsonArray, rule: FieldRule, repe
     if (isRepeat && !repeats.add(item)) {
       throw new PatchError('tooLarge', `list items whose merge key the patch repeats add up to ${repeats.excess}`);
     }
-    return mergeObject(item, change, childSchema(rule), repeats);
+    return mergeObject(item, change, rule.child, repeats);
   });
 }
 

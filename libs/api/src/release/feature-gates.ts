@@ -84,6 +84,7 @@ export const featureGates = {
   MutableCSINodeAllocatableCount: { on: '1.35', locked: '1.36' },
   MutablePodResourcesForSuspendedJobs: { since: '1.35', on: '1.36' },
   MutableSchedulingDirectivesForSuspendedJobs: { since: '1.35', on: '1.36' },
+  MutatingAdmissionPolicy: { on: '1.36' },
   NetworkIsolatedPods: { since: '1.38', isStoredOnly: true },
   NodeControllerLeaseCircuitBreaker: { since: '1.37', on: '1.37' },
   NodeDeclaredFeatures: { since: '1.35', on: '1.36', locked: '1.37' },

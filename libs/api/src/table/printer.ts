@@ -1,3 +1,4 @@
+import { formatTime, parseTime } from '@orrery/runtime';
 import { described } from '../generated/column-descriptions.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
 import { ageOf } from './human-duration.ts';
@@ -61,6 +62,16 @@ export const ageColumn: Column<ApiObject> = {
   type: 'string',
   description: described['apimachinery.pkg.apis.meta.v1.ObjectMeta.creationTimestamp'],
   cell: (object, nowMs) => ageOf(object.metadata.creationTimestamp, nowMs),
+};
+
+export const createdAtColumn: Column<ApiObject> = {
+  name: 'Created At',
+  type: 'date',
+  description: ageColumn.description,
+  cell: ({ metadata }) => {
+    const createdMs = metadata.creationTimestamp ? parseTime(metadata.creationTimestamp) : undefined;
+    return createdMs === undefined ? '<unknown>' : formatTime(createdMs);
+  },
 };
 
 /** A column of text; an absent value shows as `otherwise`. */

@@ -13,7 +13,16 @@ import type {
   ValidatingWebhookConfiguration,
 } from '../generated/kinds.ts';
 import { humanDuration } from './human-duration.ts';
-import { ageColumn, columnPrinter, nameColumn, numberColumn, type Printer, textColumn, wide } from './printer.ts';
+import {
+  ageColumn,
+  type Column,
+  columnPrinter,
+  nameColumn,
+  numberColumn,
+  type Printer,
+  textColumn,
+  wide,
+} from './printer.ts';
 import { requirementsText } from './selector-text.ts';
 
 const none = '<none>';
@@ -59,7 +68,7 @@ export const clusterTrustBundlePrinter = columnPrinter<ClusterTrustBundle>(
   ),
 );
 
-export const podCertificateRequestPrinter = columnPrinter<PodCertificateRequest>(
+export const podCertificateRequestColumns: readonly Column<PodCertificateRequest>[] = [
   nameColumn,
   textColumn(
     'PodName',
@@ -85,7 +94,9 @@ export const podCertificateRequestPrinter = columnPrinter<PodCertificateRequest>
     const last = status.conditions?.find(({ status: holds }) => holds === 'True');
     return last?.type ?? 'Pending';
   }),
-);
+];
+
+export const podCertificateRequestPrinter = columnPrinter(...podCertificateRequestColumns);
 
 export const mutatingWebhookPrinter = webhookPrinter<MutatingWebhookConfiguration>();
 export const validatingWebhookPrinter = webhookPrinter<ValidatingWebhookConfiguration>();

@@ -1,8 +1,8 @@
-import { formatTime, parseTime } from '@orrery/runtime';
 import type { ResourceInfo } from '../resource/resource-table.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
-import { ageColumn, columnPrinter, nameColumn, type Printer } from './printer.ts';
+import { columnPrinter, createdAtColumn, nameColumn, type Printer } from './printer.ts';
 import { printerOf } from './printers.ts';
+import { releasePrinterOf } from './release-printers.ts';
 import type { Table, TableRow } from './table-document.ts';
 
 export interface TableOptions {
@@ -21,7 +21,7 @@ export interface TableOptions {
 /** Prints objects of one resource as rows, with upstream's columns for each kind. */
 export function renderTable(info: ResourceInfo, objects: readonly ApiObject[], options: TableOptions): Table {
   const { nowMs, includeObject, apiVersion = 'meta.k8s.io/v1', includeColumns = true } = options;
-  const printer = info.custom?.printer ?? printerOf(info.group, info.kind) ?? defaultPrinter;
+  const printer = info.custom?.printer ?? releasePrinterOf(info) ?? printerOf(info.group, info.kind) ?? defaultPrinter;
   const inOrder = printer.sort?.(objects) ?? objects;
   return {
     kind: 'Table',
@@ -36,15 +36,7 @@ export function renderTable(info: ResourceInfo, objects: readonly ApiObject[], o
 }
 
 /** Upstream's table for kinds without columns of their own, custom ones among them. */
-const defaultPrinter: Printer = columnPrinter(nameColumn, {
-  name: 'Created At',
-  type: 'date',
-  description: ageColumn.description,
-  cell: ({ metadata }) => {
-    const createdMs = metadata.creationTimestamp ? parseTime(metadata.creationTimestamp) : undefined;
-    return createdMs === undefined ? '<unknown>' : formatTime(createdMs);
-  },
-});
+const defaultPrinter: Printer = columnPrinter(nameColumn, createdAtColumn);
 
 /** Printers may rely on spec and status: an object stored without them shows zero values instead of failing the whole list. */
 function complete(object: ApiObject): ApiObject {

@@ -9,9 +9,13 @@ export class SignerAuthorization {
 
   /** Refuses the request, with `purpose` in the text, unless the user may. */
   async check(attributes: AdmissionAttributes, verb: string, signerName: string, purpose: string): Promise<void> {
-    const domain = signerName.split('/', 1)[0] ?? '';
-    for (const name of [signerName, `${domain}/*`]) if (await this.isAllowed(attributes, verb, name)) return;
+    if (await this.allows(attributes, verb, signerName)) return;
     throw admissionForbidden(attributes, `user not permitted to ${purpose} signerName ${JSON.stringify(signerName)}`);
+  }
+
+  async allows(attributes: AdmissionAttributes, verb: string, signerName: string): Promise<boolean> {
+    const domain = signerName.split('/', 1)[0] ?? '';
+    return (await this.isAllowed(attributes, verb, signerName)) || this.isAllowed(attributes, verb, `${domain}/*`);
   }
 
   private async isAllowed({ user }: AdmissionAttributes, verb: string, name: string): Promise<boolean> {

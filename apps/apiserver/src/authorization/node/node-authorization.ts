@@ -24,6 +24,8 @@ export class NodeAuthorization implements AuthorizationMode {
     private readonly references: NodeReferences,
     /** Resolves when the references are those of every write that was acknowledged before the call. */
     private readonly whenFresh: () => Promise<unknown>,
+    /** Nodes write the status of their CSINode. */
+    private readonly reportsStorageHealth = false,
   ) {}
 
   decide(user: UserInfo, request: RequestInfo): Answer {
@@ -71,7 +73,9 @@ export class NodeAuthorization implements AuthorizationMode {
         return no('can only access node lease with the same name as the requesting node');
       case 'csinodes.storage.k8s.io':
         if (!ownVerbs.includes(verb)) return no('can only get, create, update, patch, or delete a CSINode');
-        if (subresource !== '') return no('cannot authorize CSINode subresources');
+        if (subresource !== '' && !(subresource === 'status' && this.reportsStorageHealth)) {
+          return no('cannot authorize CSINode subresources');
+        }
         if (verb === 'create' || name === node) return allowed;
         return no('can only access CSINode with the same name as the requesting node');
       case 'resourceslices.resource.k8s.io':

@@ -1,7 +1,7 @@
 import type { ClusterRole, ClusterRoleBinding, ResourceTable } from '@orrery/api';
 import { kubeletClientName } from '@orrery/service';
 import type { SystemObject } from '../../registry/system-writer.ts';
-import { defaultClusterRoles } from './default-cluster-roles.ts';
+import { defaultClusterRoles, stableKindGrants } from './default-cluster-roles.ts';
 import { controllerRoles, optionalControllerRoles } from './default-controller-roles.ts';
 import { policyRule, type RoleRules } from './default-rule.ts';
 import { rbacGroup } from './rbac-policy.ts';
@@ -57,6 +57,7 @@ const namespaceRoles: Readonly<Record<string, RoleRules>> = {
 const clusterSubjects: Readonly<Record<string, readonly string[]>> = {
   'cluster-admin': ['Group system:masters'],
   'system:basic-user': ['Group system:authenticated'],
+  'system:cluster-trust-bundle-discovery': ['Group system:serviceaccounts'],
   'system:discovery': ['Group system:authenticated'],
   'system:kube-controller-manager': [managerUser],
   'system:kube-dns': ['ServiceAccount kube-dns'],
@@ -96,25 +97,34 @@ let known: DefaultPolicy | undefined;
 
 /** With the usual resources it is made once for all API servers of a process, of which tests have many. */
 export function defaultPolicy(served: ResourceTable): DefaultPolicy {
-  const optional = optionalControllerRoles.filter(([type]) => served.find(type.group, type.version, type.resource));
-  if (optional.length > 0) return makePolicy(Object.assign({}, controllerRoles, ...optional.map(([, roles]) => roles)));
+  const optional = optionalControllerRoles.filter(
+    ([{ group, version, resource }]) => served.find(group, version, resource) ?? served.find(group, 'v1', resource),
+  );
+  const grants = stableKindGrants.filter(([, [, group, resource]]) => served.find(group, 'v1', resource));
+  if (optional.length + grants.length > 0) {
+    return makePolicy(Object.assign({}, controllerRoles, ...optional.map(([, roles]) => roles)), grants);
+  }
   known ??= makePolicy(controllerRoles);
   return known;
 }
 
-function makePolicy(ofControllers: RoleRules): DefaultPolicy {
+function makePolicy(ofControllers: RoleRules, grants: typeof stableKindGrants = []): DefaultPolicy {
+  const clusterRoles = { ...defaultClusterRoles };
+  for (const [name, rule] of grants) clusterRoles[name] = [...(clusterRoles[name] ?? []), rule];
   const controllers = Object.keys(ofControllers);
   return {
     clusterroles: [
       ...Object.keys(collectingRoles).map(collectingRole),
-      ...Object.entries(defaultClusterRoles).map(([name, rules]) => role(name, '', rules)),
+      ...Object.entries(clusterRoles).map(([name, rules]) => role(name, '', rules)),
       ...Object.entries(ofControllers).map(([name, rules]) => role(controllerRoleName(name), '', rules)),
     ],
     roles: Object.entries(namespaceRoles).flatMap(([namespace, roles]) =>
       Object.entries(roles).map(([name, rules]) => role(name, namespace, rules)),
     ),
     clusterrolebindings: [
-      ...Object.entries(clusterSubjects).map(([name, subjects]) => binding(name, '', name, subjects)),
+      ...Object.entries(clusterSubjects)
+        .filter(([name]) => name in clusterRoles)
+        .map(([name, subjects]) => binding(name, '', name, subjects)),
       ...controllers.map((name) =>
         binding(controllerRoleName(name), '', controllerRoleName(name), [`ServiceAccount ${name}`]),
       ),

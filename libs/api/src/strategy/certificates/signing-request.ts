@@ -19,7 +19,7 @@ const hashOfAlgorithm: Readonly<Record<string, string | null>> = {
 export function signingRequestError(base64: string): string | undefined {
   const [block] = pemBlocks(Buffer.from(base64, 'base64').toString('utf8'));
   if (block?.type !== 'CERTIFICATE REQUEST') return 'PEM block type must be CERTIFICATE REQUEST';
-  const request = partsOf(block.bytes);
+  const request = parseSigningRequest(block.bytes);
   if (!request) return 'asn1: structure error: malformed certificate request';
   return isSigned(request) ? undefined : 'x509: signature verification failed';
 }
@@ -32,7 +32,8 @@ interface SigningRequest {
   readonly signature: Buffer;
 }
 
-function partsOf(bytes: Buffer): SigningRequest | undefined {
+/** Of DER; `undefined` where it is malformed. */
+export function parseSigningRequest(bytes: Buffer): SigningRequest | undefined {
   const [info, algorithm, signature] = readDer(bytes)?.children ?? [];
   const publicKey = info?.children[2];
   const identifier = algorithm?.children[0];
@@ -50,7 +51,7 @@ function isBitString(value: DerValue | undefined): value is DerValue {
   return value?.tag === 0x03;
 }
 
-function isSigned({ info, publicKey, algorithm, signature }: SigningRequest): boolean {
+export function isSigned({ info, publicKey, algorithm, signature }: SigningRequest): boolean {
   const hash = hashOfAlgorithm[algorithm];
   if (hash === undefined) return false;
   try {

@@ -5,6 +5,7 @@ import {
   notSupported,
   required,
   tooLong,
+  tooMany,
 } from '../../errors/field-error.ts';
 import type { DeviceTaintRule, ResourceSlice } from '../../generated/kinds.ts';
 import type {
@@ -15,15 +16,18 @@ import type {
   ResourceSliceSpec,
 } from '../../generated/resource-v1.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import {
   dnsLabelErrors,
   dnsSubdomainErrors,
   labelValueErrors,
   qualifiedNameErrors,
 } from '../../selectors/label-format.ts';
+import { validateConditions } from '../condition/condition-validation.ts';
 import { validateRequiredFormat } from '../field-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateImmutable } from '../object-meta/object-meta-validation.ts';
+import { keepMetadata } from '../object-meta/status-metadata.ts';
 import { validateNodeSelector } from '../pod/node-selector-validation.ts';
 import { validateList, validateSet } from './bounded-list-validation.ts';
 import { validateAttributeName, validateDriverName, validatePoolName } from './device-format.ts';
@@ -72,11 +76,30 @@ export const resourceSliceRules: KindRules<ResourceSlice> = {
   ],
 };
 
+const ruleConditionsMax = 8;
+
 export const deviceTaintRuleRules: KindRules<DeviceTaintRule> = {
   countsGenerations: true,
   prepareForCreate: ({ spec }, { now }) => dateTaints(spec.taint && [spec.taint], now),
-  prepareForUpdate: ({ spec }, old, { now }) =>
-    dateTaints(spec.taint && [spec.taint], now, old.spec.taint && [old.spec.taint]),
+  prepareForUpdate: ({ spec }, old, { now }) => {
+    const [taint, before] = [spec.taint, old.spec.taint];
+    // Toleration periods start again with a new effect, unless the client sets a time itself.
+    const restarts = taint?.effect !== before?.effect && taint?.timeAdded === before?.timeAdded;
+    if (taint && restarts && isEnabled('deviceTaintRulesAreStable')) taint.timeAdded = now;
+    dateTaints(taint && [taint], now, before && [before]);
+  },
+  prepareForStatusUpdate: (rule, old) => {
+    if (isEnabled('deviceTaintRulesAreStable')) keepMetadata(rule, old);
+  },
+  validateStatusUpdate: ({ status: { conditions = [] } }) => {
+    if (!isEnabled('deviceTaintRulesAreStable')) return [];
+    if (conditions.length <= ruleConditionsMax) return validateConditions(conditions, 'status.conditions');
+    return [tooMany('status.conditions', conditions.length, ruleConditionsMax)];
+  },
+  warnings: ({ spec }) =>
+    isEnabled('emptyDeviceSelectorsGetAWarning') && deepEqual(spec.deviceSelector, {})
+      ? ['spec.deviceSelector: an empty selector matches every device from every driver in the cluster']
+      : [],
   validate: ({ spec }, old) => {
     const { driver, pool, device } = spec.deviceSelector ?? {};
     return [

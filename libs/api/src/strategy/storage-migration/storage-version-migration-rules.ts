@@ -1,5 +1,7 @@
-import { type FieldError, invalidValue, required } from '../../errors/field-error.ts';
+import { type FieldError, invalidTexts, invalidValue, required } from '../../errors/field-error.ts';
 import type { StorageVersionMigration } from '../../generated/kinds.ts';
+import { isEnabled } from '../../release/current-release.ts';
+import { dns1035LabelErrors, dnsSubdomainErrors } from '../../selectors/label-format.ts';
 import { validateConditions } from '../condition/condition-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateImmutable } from '../object-meta/object-meta-validation.ts';
@@ -9,7 +11,15 @@ const terminal = ['Succeeded', 'Failed'] as const;
 
 export const storageVersionMigrationRules: KindRules<StorageVersionMigration> = {
   countsGenerations: true,
-  validate: ({ spec }) => (spec.resource?.resource ? [] : [required('spec.resource.resource', 'resource is required')]),
+  validate: ({ spec }) => {
+    const { group = '', resource = '' } = spec.resource ?? {};
+    if (resource === '') return [required('spec.resource.resource', 'resource is required')];
+    if (!isEnabled('storageVersionMigrationsAreStable')) return [];
+    return [
+      ...invalidTexts('spec.resource.resource', resource, dns1035LabelErrors(resource)),
+      ...invalidTexts('spec.resource.group', group, group === '' ? [] : dnsSubdomainErrors(group)),
+    ];
+  },
   // Upstream's paths of these fields start at the resource.
   validateUpdate: ({ spec }, old) => [
     ...validateImmutable(spec.resource?.group ?? '', old.spec.resource?.group ?? '', 'group'),
@@ -42,10 +52,12 @@ function validateStates(
 ): FieldError[] {
   const is = (state: string, { conditions } = status) =>
     conditions?.some(({ type, status: value }) => type === state && value === 'True') ?? false;
+  // The stable API lets `Running` stay true beside an outcome.
+  const isRunning = is('Running') && !isEnabled('storageVersionMigrationsAreStable');
   const texts = [
     ...(is('Succeeded') && is('Failed') ? ['Both success and failed conditions cannot be true at the same time'] : []),
-    ...(is('Succeeded') && is('Running') ? ['Running condition cannot be true when success condition is true'] : []),
-    ...(is('Failed') && is('Running') ? ['Running condition cannot be true when failed condition is true'] : []),
+    ...(is('Succeeded') && isRunning ? ['Running condition cannot be true when success condition is true'] : []),
+    ...(is('Failed') && isRunning ? ['Running condition cannot be true when failed condition is true'] : []),
     ...terminal
       .filter((state) => is(state, old) && !is(state))
       .map((state) => (state === 'Succeeded' ? 'Success' : state))

@@ -1,0 +1,9 @@
+import type { ApiObject } from '../../resource/resource-type.ts';
+
+/** For kinds whose status subresource cannot change metadata. Changes `object`. */
+export function keepMetadata({ metadata }: ApiObject, old: ApiObject): void {
+  for (const name of ['labels', 'annotations', 'finalizers', 'ownerReferences'] as const) {
+    if (old.metadata[name] === undefined) delete metadata[name];
+    else Object.assign(metadata, { [name]: old.metadata[name] });
+  }
+}
