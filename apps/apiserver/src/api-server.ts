@@ -56,6 +56,7 @@ function partsInOrder(parts: ApiServerParts, logger: Logger): Part[] {
     audit,
     encryption,
     authorization,
+    parts.staticManifests,
     webhooks,
     etcd && {
       start: () => etcd.storage.connection.mustAnswer(logger),

@@ -10,7 +10,7 @@ import { ObjectCache } from './cache/object-cache.ts';
 import { DefaultObjectsKeeper } from './flow-control/default-objects-keeper.ts';
 import { FlowController } from './flow-control/flow-controller.ts';
 import { BusFace } from './http/bus-face.ts';
-import { AdmissionModule } from './modules/admission.module.ts';
+import { AdmissionModule, STATIC_MANIFESTS } from './modules/admission.module.ts';
 import { AUTHENTICATION, AuthenticationModule } from './modules/authentication.module.ts';
 import { AuthorizationModule, CONFIGURED_AUTHORIZATION } from './modules/authorization.module.ts';
 import { ControlModule, STATE_SERVER } from './modules/control.module.ts';
@@ -47,6 +47,7 @@ import { HttpsWebhookClient } from './webhooks/https-webhook-client.driver.ts';
         cache: ObjectCache,
         webhooks: HttpsWebhookClient,
         authorization: CONFIGURED_AUTHORIZATION,
+        staticManifests: STATIC_MANIFESTS,
         rbac: RbacPolicy,
         nodeReferences: NodeReferences,
         authentication: AUTHENTICATION,

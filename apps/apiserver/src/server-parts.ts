@@ -1,5 +1,6 @@
 import { token } from '@orrery/service';
 import type { PolicyStatusController } from './admission/policy/policy-status-controller.ts';
+import type { StaticManifests } from './admission/static-manifests/static-manifests.ts';
 import type { ApiAggregation } from './aggregation/api-aggregation.ts';
 import type { AuditBackends } from './audit/audit-backends.ts';
 import type { Authentication } from './authentication/create-authentication.ts';
@@ -30,6 +31,7 @@ export interface ApiServerParts {
   readonly authentication: Authentication;
   /** Reads the file that says who decides. */
   readonly authorization: ConfiguredAuthorization | undefined;
+  readonly staticManifests: StaticManifests | undefined;
   readonly encryption: Encryption | undefined;
   readonly cache: ObjectCache;
   /** Follow what authorization depends on. */

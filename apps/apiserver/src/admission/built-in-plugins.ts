@@ -23,6 +23,7 @@ import { OwnerReferencesPermissionEnforcement } from './owner-references/owner-r
 import { PodSecurityAdmission } from './pod-security/pod-security-admission.ts';
 import { AlwaysPullImages } from './pods/always-pull-images.ts';
 import { LimitPodHardAntiAffinityTopology } from './pods/limit-pod-hard-anti-affinity-topology.ts';
+import { NodeDeclaredFeatureValidator } from './pods/node-declared-feature-validator.ts';
 import { PodNodeSelector } from './pods/pod-node-selector.ts';
 import { PodResizeValidator } from './pods/pod-resize-validator.ts';
 import { PodTopologyLabels } from './pods/pod-topology-labels.ts';
@@ -79,6 +80,7 @@ export function builtInPlugins({ reader, objects, authorizer, host }: PluginDepe
     new DefaultIngressClass(reader),
     new DenyServiceExternalIPs(),
     new PodTopologyLabels(reader),
+    new NodeDeclaredFeatureValidator(reader),
     new PodResizeValidator(reader),
     new ResourceQuotaAdmission(reader, objects, host.clock),
     new AlwaysDeny(),

@@ -1,4 +1,5 @@
 import type { AdmissionPlugin } from './admission.ts';
+import type { StaticManifestsConfiguration } from './configuration/static-manifests-configuration.ts';
 import type { EventRateLimitConfiguration } from './event-rate-limit/event-rate-limit-configuration.ts';
 import type { ImagePolicyConfiguration } from './image-policy/image-policy-configuration.ts';
 import type { PodSecurityConfiguration } from './pod-security/pod-security-configuration.ts';
@@ -7,15 +8,17 @@ import type { ResourceQuotaConfiguration } from './resource-quota/resource-quota
 import type { ClusterTolerations } from './tolerations/cluster-tolerations.ts';
 import type { WebhookAdmissionConfiguration } from './webhook/webhook-admission-configuration.ts';
 
-/** What an `AdmissionConfiguration` says to single plugins. Data only: all files have been read, certificates and keys are PEM texts. */
+/** What an `AdmissionConfiguration` says to single plugins. Data only: all files but static manifests have been read, certificates and keys are PEM texts. */
 export interface PluginConfigurations {
   readonly EventRateLimit?: EventRateLimitConfiguration;
   readonly ImagePolicyWebhook?: ImagePolicyConfiguration;
+  readonly MutatingAdmissionPolicy?: StaticManifestsConfiguration;
   readonly MutatingAdmissionWebhook?: WebhookAdmissionConfiguration;
   readonly PodNodeSelector?: ClusterNodeSelectors;
   readonly PodSecurity?: PodSecurityConfiguration;
   readonly PodTolerationRestriction?: ClusterTolerations;
   readonly ResourceQuota?: ResourceQuotaConfiguration;
+  readonly ValidatingAdmissionPolicy?: StaticManifestsConfiguration;
   readonly ValidatingAdmissionWebhook?: WebhookAdmissionConfiguration;
 }
 

@@ -54,6 +54,7 @@ const order = [
   'DefaultIngressClass',
   'DenyServiceExternalIPs',
   'PodTopologyLabels',
+  'NodeDeclaredFeatureValidator',
   'PodResizeValidator',
   'MutatingAdmissionPolicy',
   'MutatingAdmissionWebhook',
@@ -80,11 +81,12 @@ const offByDefault: ReadonlySet<string> = new Set([
   'AlwaysDeny',
 ]);
 
-/** Plugins that can always be named, but run only with their feature. */
-const features: Readonly<Record<string, Feature>> = {
-  MutatingAdmissionPolicy: 'MutatingAdmissionPolicy',
-  PodResizeValidator: 'podResizesAreCheckedAgainstNodes',
-  PodTopologyLabels: 'PodTopologyLabelsAdmission',
+/** Plugins that can always be named, but run only with their features. */
+const features: Readonly<Record<string, readonly Feature[]>> = {
+  MutatingAdmissionPolicy: ['MutatingAdmissionPolicy'],
+  NodeDeclaredFeatureValidator: ['NodeDeclaredFeatures', 'podUpdatesNeedDeclaredFeatures'],
+  PodResizeValidator: ['podResizesAreCheckedAgainstNodes'],
+  PodTopologyLabels: ['PodTopologyLabelsAdmission'],
 };
 
 /** The plugins that run, in upstream's order and as configured. Throws `UnknownAdmissionPluginError` and `PluginConfigurationError`. */
@@ -100,7 +102,7 @@ export function selectPlugins(
   }
   return plugins
     .filter(({ name }) => runs(name, selection))
-    .filter(({ name }) => features[name] === undefined || release.has(features[name]))
+    .filter(({ name }) => (features[name] ?? []).every((feature) => release.has(feature)))
     .sort((a, b) => order.indexOf(a.name) - order.indexOf(b.name))
     .map((plugin) => (isConfigurable(plugin) ? plugin.configured(configuration) : plugin));
 }

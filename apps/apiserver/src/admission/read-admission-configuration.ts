@@ -9,6 +9,7 @@ import {
   WrongKindFault,
 } from '../config/decode-configuration.ts';
 import type { FileReader } from './configuration/admission-files.ts';
+import { readPolicyConfiguration } from './configuration/static-manifests-configuration.ts';
 import { readEventRateLimitConfiguration } from './event-rate-limit/event-rate-limit-configuration.ts';
 import { readImagePolicyConfiguration } from './image-policy/image-policy-configuration.ts';
 import { PluginConfigurationError, type PluginConfigurations } from './plugin-configurations.ts';
@@ -38,11 +39,13 @@ interface PluginEntry {
 const readers: Readers = {
   EventRateLimit: readEventRateLimitConfiguration,
   ImagePolicyWebhook: readImagePolicyConfiguration,
+  MutatingAdmissionPolicy: (document) => readPolicyConfiguration(document, 'MutatingAdmissionPolicyConfiguration'),
   MutatingAdmissionWebhook: readWebhookAdmissionConfiguration,
   PodNodeSelector: readClusterNodeSelectors,
   PodSecurity: readPodSecurityConfiguration,
   PodTolerationRestriction: readClusterTolerations,
   ResourceQuota: readResourceQuotaConfiguration,
+  ValidatingAdmissionPolicy: (document) => readPolicyConfiguration(document, 'ValidatingAdmissionPolicyConfiguration'),
   ValidatingAdmissionWebhook: readWebhookAdmissionConfiguration,
 };
 /** Plugins whose own file could once stand in the place of the whole, by what such a file begins with. */

@@ -1,5 +1,6 @@
-import { readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 
 /** Reads a file by its path on the machine. Throws errors whose texts are Go's. */
 export type ReadFile = (path: string) => Promise<Uint8Array>;
@@ -42,6 +43,15 @@ export const machineFiles: NamedFiles = {
     }
   },
 };
+
+/** The contents of a directory's YAML and JSON files, by path. Subdirectories are skipped. */
+export function readManifestFiles(directory: string): Map<string, Uint8Array> {
+  const paths = readdirSync(directory)
+    .sort()
+    .map((name) => join(directory, name));
+  const manifests = paths.filter((path) => /\.(ya?ml|json)$/i.test(path) && machineFiles.isRegular(path));
+  return new Map(manifests.map((path) => [path, machineFiles.read(path)]));
+}
 
 function fileError(action: 'open' | 'stat', path: string, cause: unknown): Error {
   const { code = '', message } = cause as NodeJS.ErrnoException;

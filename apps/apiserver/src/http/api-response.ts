@@ -19,6 +19,8 @@ export interface ApiResponse {
   readonly negotiated?: { readonly protobuf?: (timers: Timers) => Promise<ResponseBody> };
   /** Aborts when the server has given up on the client of a stream: one that does not take what is written is disconnected. */
   readonly cutOff?: AbortSignal;
+  /** Sent in gzip to a client that accepts it, which other streams are not. */
+  readonly isCompressibleStream?: boolean;
   /** An injected fault: the client gets a reset stream instead. */
   readonly isLost?: boolean;
   /** The connection was taken over (exec, port-forward): nothing is left to send. */

@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import { createGzip } from 'node:zlib';
+import { createGzip, gzipSync } from 'node:zlib';
 import { type ApiResponse, bodyChunks, bodyLength } from './api-response.ts';
 
 /** Smaller answers are not worth it: upstream's threshold. */
@@ -7,13 +7,14 @@ const compressedBytesMin = 128 * 1024;
 /** Upstream's choice: speed. */
 const level = 1;
 
-/** The answer in gzip, where the client takes that and the answer is large. Streams (watches, logs) stay as they are. */
+/** The answer in gzip, where the client takes that and the answer is large. Most streams (watches, logs) stay as they are. */
 export function compressed(response: ApiResponse, acceptEncoding: string | undefined): ApiResponse {
   const length = bodyLength(response.body);
-  if (length === undefined || length <= compressedBytesMin || !acceptsGzip(acceptEncoding)) return response;
+  const isWorthIt = length === undefined ? response.isCompressibleStream : length > compressedBytesMin;
+  if (!isWorthIt || !acceptsGzip(acceptEncoding)) return response;
   return {
     ...response,
-    body: gzipped(response),
+    body: length === undefined ? gzipMembers(response) : gzipped(response),
     headers: { ...response.headers, 'content-encoding': 'gzip', vary: 'Accept-Encoding' },
   };
 }
@@ -32,4 +33,9 @@ async function* gzipped({ body }: ApiResponse): AsyncIterable<Uint8Array> {
     source.destroy();
     gzip.destroy();
   }
+}
+
+/** A whole gzip member for each chunk, as upstream: no event waits in a buffer, and an idle watch holds no compressor. */
+async function* gzipMembers({ body }: ApiResponse): AsyncIterable<Uint8Array> {
+  for await (const chunk of bodyChunks(body)) yield gzipSync(chunk, { level });
 }

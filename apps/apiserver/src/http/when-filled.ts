@@ -10,9 +10,11 @@ export function whenFilled(
   cache: { readonly filled: boolean; readonly problem: string | undefined },
   health: { answer(path: string, query: URLSearchParams): Promise<ApiResponse> | undefined },
   pipeline: { handle: Handler },
+  /** Requests that pass at any time, because they remove what keeps the cache from filling. */
+  isRepair: (request: ApiRequest) => boolean,
 ): Handler {
   return async (request) => {
-    if (cache.filled) return pipeline.handle(request);
+    if (cache.filled || isRepair(request)) return pipeline.handle(request);
     const unavailable = (): ApiResponse => errorResponse(serviceUnavailable(`the API server starts: ${cache.problem}`));
     return (await health.answer(request.path, request.query)) ?? unavailable();
   };

@@ -7,11 +7,13 @@ import { builtInPlugins } from '../admission/built-in-plugins.ts';
 import { PodCertificateGuard } from '../admission/certificates/pod-certificate-guard.ts';
 import { SignerAuthorization } from '../admission/certificates/signer-authorization.ts';
 import { DeviceGuard } from '../admission/devices/device-guard.ts';
+import { storedConfigurations } from '../admission/matching/configuration-source.ts';
 import { RequestMatcher } from '../admission/matching/request-matcher.ts';
 import { selectPlugins } from '../admission/plugin-selection.ts';
 import { ExpressionValidation } from '../admission/policy/expression-validation.ts';
 import { policyPlugins } from '../admission/policy/policy-plugins.ts';
 import { EscalationGuard } from '../admission/rbac/escalation-guard.ts';
+import { StaticManifests } from '../admission/static-manifests/static-manifests.ts';
 import { webhookPlugins } from '../admission/webhook/webhook-plugins.ts';
 import { Authorizer } from '../authorization/authorizer.ts';
 import { RbacPolicy } from '../authorization/rbac/rbac-policy.ts';
@@ -31,6 +33,8 @@ import { WEBHOOKS, WebhooksModule } from './webhooks.module.ts';
 
 /** Where pods are simulated. */
 export const POD_RULES = token<PodRules | undefined>('POD_RULES');
+/** Where a plugin has a `staticManifestsDir`. */
+export const STATIC_MANIFESTS = token<StaticManifests | undefined>('STATIC_MANIFESTS');
 
 /** The admission chain, and the objects as its plugins read them. */
 @Module({
@@ -48,6 +52,10 @@ export const POD_RULES = token<PodRules | undefined>('POD_RULES');
       [SERVER_CONFIG, ObjectCache, ObjectLookup, DefinitionCatalog],
       ({ simulatedPodCidr }, ...parts) => (simulatedPodCidr === undefined ? undefined : new PodRules(...parts)),
     ),
+    provide(STATIC_MANIFESTS, [SERVER_CONFIG, ResourceTable, HOST], ({ admission }, { release }, host) => {
+      const manifests = new StaticManifests(admission?.configuration ?? {}, release, host);
+      return manifests.isConfigured ? manifests : undefined;
+    }),
     provide(
       AdmissionChain,
       {
@@ -61,27 +69,46 @@ export const POD_RULES = token<PodRules | undefined>('POD_RULES');
         rbac: RbacPolicy,
         client: WEBHOOKS,
         podRules: POD_RULES,
+        manifests: STATIC_MANIFESTS,
         registry: MetricsRegistry,
         host: HOST,
       },
-      ({ config, catalog, cache, objects, lookup, versions, authorizer, rbac, client, podRules, registry, host }) => {
+      ({
+        config,
+        catalog,
+        cache,
+        objects,
+        lookup,
+        versions,
+        authorizer,
+        rbac,
+        client,
+        podRules,
+        manifests,
+        registry,
+        host,
+      }) => {
         const matcher = new RequestMatcher(catalog, lookup);
         const metrics = new AdmissionMetrics(registry);
         const { release } = catalog.table;
         const reader = new AdmissionReader(ResourceTable.ofAnyVersion(release), lookup, cache);
         const plugins = [
           ...builtInPlugins({ reader, objects, authorizer, host }),
-          ...webhookPlugins({ matcher, authorizer, versions, client, cache, metrics, host }),
-          ...policyPlugins({
-            table: catalog,
-            matcher,
-            lookup,
-            cache,
-            authorizer,
-            versions,
-            metrics,
-            clock: host.clock,
-          }),
+          // Each of these plugins runs once for each source, static manifests first.
+          ...[...(manifests ? [manifests] : []), storedConfigurations(cache)].flatMap((source) => [
+            ...webhookPlugins({ matcher, authorizer, versions, client, source, metrics, host }),
+            ...policyPlugins({
+              table: catalog,
+              matcher,
+              lookup,
+              source,
+              cache,
+              authorizer,
+              versions,
+              metrics,
+              clock: host.clock,
+            }),
+          ]),
         ];
         return new AdmissionChain([
           new EscalationGuard(rbac, authorizer),
@@ -97,6 +124,6 @@ export const POD_RULES = token<PodRules | undefined>('POD_RULES');
       },
     ),
   ],
-  exports: [ObjectStore, ObjectLookup, POD_RULES, AdmissionChain],
+  exports: [ObjectStore, ObjectLookup, POD_RULES, STATIC_MANIFESTS, AdmissionChain],
 })
 export class AdmissionModule {}

@@ -24,6 +24,7 @@ import { RequestMetrics } from '../metrics/request-metrics.ts';
 import { RequestDeadline } from '../pipeline/request-deadline.ts';
 import { RequestPipeline, type RequestRoutes } from '../pipeline/request-pipeline.ts';
 import { WriteCauses } from '../pipeline/write-causes.ts';
+import { isUnsafeDeletion } from '../registry/unreadable-object-deleter.ts';
 import { HealthRoutes } from '../server-info/health-routes.ts';
 import { AUTHENTICATION, AuthenticationModule } from './authentication.module.ts';
 import { AuthorizationModule } from './authorization.module.ts';
@@ -95,12 +96,12 @@ const ROUTES = token<RequestRoutes>('ROUTES');
     ),
     provide(
       HTTPS,
-      [SERVER_CONFIG, ObjectCache, HealthRoutes, RequestPipeline, HOST],
-      (config, cache, health, pipeline, host) => {
+      [SERVER_CONFIG, ObjectCache, HealthRoutes, RequestPipeline, ResourceTable, HOST],
+      (config, cache, health, pipeline, { release }, host) => {
         if (config.https === undefined) return undefined;
         const server = new HttpsServer(
           { ...config.https, proxyCertificateAuthority: config.authentication?.proxy?.certificateAuthority },
-          whenFilled(cache, health, pipeline),
+          whenFilled(cache, health, pipeline, (request) => isUnsafeDeletion(request, release)),
           host.timers,
         );
         host.death?.addEventListener('abort', () => void server.stop());

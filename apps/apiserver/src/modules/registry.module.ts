@@ -18,6 +18,7 @@ import { ObjectUpdater } from '../registry/object-updater.ts';
 import type { ResourceContext } from '../registry/resource-context.ts';
 import { ResourceHandler } from '../registry/resource-handler.ts';
 import { SystemWriter } from '../registry/system-writer.ts';
+import { UnreadableObjectDeleter } from '../registry/unreadable-object-deleter.ts';
 import type { WriteHook } from '../registry/write-hook.ts';
 import { addedRanges } from '../service-addresses/added-ranges.ts';
 import { AddressAllocator } from '../service-addresses/address-allocator.ts';
@@ -28,7 +29,7 @@ import { WatchHandler } from '../watch/watch-handler.ts';
 import { AdmissionModule } from './admission.module.ts';
 import { AuthorizationModule } from './authorization.module.ts';
 import { SERVER_CONFIG } from './server-config.ts';
-import { STORE, StorageModule } from './storage.module.ts';
+import { RAW_STORE, STORE, StorageModule } from './storage.module.ts';
 import { WebhooksModule } from './webhooks.module.ts';
 
 const WRITE_HOOKS = token<readonly WriteHook[]>('WRITE_HOOKS');
@@ -65,6 +66,7 @@ const WRITE_HOOKS = token<readonly WriteHook[]>('WRITE_HOOKS');
     provideClass(ObjectCreator, [ObjectStore, AdmissionChain, WRITE_HOOKS, FieldTracker, HOST]),
     provideClass(ObjectUpdater, [ObjectStore, ObjectCreator, AdmissionChain, WRITE_HOOKS, FieldTracker, HOST]),
     provideClass(ObjectDeleter, [ObjectStore, AdmissionChain, WRITE_HOOKS, HOST]),
+    provideClass(UnreadableObjectDeleter, [STORE, RAW_STORE, Authorizer]),
     provideClass(SystemWriter, [ObjectLookup, ObjectCreator, ObjectUpdater, ObjectDeleter]),
     provide(
       ResourceHandler,
@@ -74,6 +76,7 @@ const WRITE_HOOKS = token<readonly WriteHook[]>('WRITE_HOOKS');
         creator: ObjectCreator,
         updater: ObjectUpdater,
         deleter: ObjectDeleter,
+        unreadable: UnreadableObjectDeleter,
         decoder: ObjectDecoder,
         fields: FieldTracker,
         authorizer: Authorizer,

@@ -33,7 +33,7 @@ export interface EtcdParts {
 
 const ETCD_STORAGE = token<EtcdStorage | undefined>('ETCD_STORAGE');
 /** Below encryption at rest. */
-const RAW_STORE = token<KeyValueStore>('RAW_STORE');
+export const RAW_STORE = token<KeyValueStore>('RAW_STORE');
 export const ETCD = token<EtcdParts | undefined>('ETCD');
 export const ENCRYPTION = token<Encryption | undefined>('ENCRYPTION');
 export const STORE = token<KeyValueStore>('STORE');
@@ -83,7 +83,7 @@ export const STORE = token<KeyValueStore>('STORE');
       (table, cache, { controlApi }) => new DefinitionCatalog(table, cache, controlApi ? controlResources() : []),
     ),
   ],
-  exports: [MetricsRegistry, ETCD, ENCRYPTION, STORE, ObjectCache, ResourceTable, DefinitionCatalog],
+  exports: [MetricsRegistry, ETCD, ENCRYPTION, RAW_STORE, STORE, ObjectCache, ResourceTable, DefinitionCatalog],
 })
 export class StorageModule {}
 

@@ -1,4 +1,12 @@
-import { badRequest, booleanParameter, type FieldError, forbiddenField, invalid, notSupported } from '@orrery/api';
+import {
+  badRequest,
+  booleanParameter,
+  defaultRelease,
+  type FieldError,
+  forbiddenField,
+  invalid,
+  notSupported,
+} from '@orrery/api';
 import { type IntegerParameter, integerParameter } from '../http/query-parameters.ts';
 
 export type ResourceVersionMatch = '' | 'Exact' | 'NotOlderThan';
@@ -22,7 +30,7 @@ const match = 'resourceVersionMatch';
 const int64: IntegerParameter = { bits: 64 };
 
 /** Reads and checks the options by upstream's rules. Throws `BadRequest` for what cannot be read, `Invalid` for what cannot be combined. */
-export function listOptionsOf(query: URLSearchParams, verb: 'list' | 'watch'): ListOptions {
+export function listOptionsOf(query: URLSearchParams, verb: 'list' | 'watch', release = defaultRelease): ListOptions {
   const text = (name: string): string => query.get(name) ?? '';
   const resourceVersionMatch = text(match);
   const options = {
@@ -35,6 +43,10 @@ export function listOptionsOf(query: URLSearchParams, verb: 'list' | 'watch'): L
   };
   const errors =
     verb === 'list' ? listErrors(options, resourceVersionMatch) : watchErrors(options, resourceVersionMatch);
+  if (verb === 'watch' && options.sendInitialEvents !== undefined && !release.has('WatchList')) {
+    const detail = 'sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled';
+    errors.push(forbiddenField('sendInitialEvents', detail));
+  }
   if (errors.length > 0) throw invalid({ group: 'meta.k8s.io', kind: 'ListOptions' }, '', errors);
   return { ...options, resourceVersionMatch: resourceVersionMatch as ResourceVersionMatch };
 }

@@ -73,9 +73,9 @@ export class ObjectDeleter {
       }),
     );
     if (removesNext) {
-      const isRemoved = !write.dryRun && (await this.removeMarked(address, write, result.object));
-      result = { ...result, outcome: 'deleted' };
-      if (!isRemoved) return result;
+      const deletionRevision = write.dryRun ? undefined : await this.removeMarked(address, write, result.object);
+      result = { ...result, outcome: 'deleted', deletionRevision };
+      if (deletionRevision === undefined) return result;
     }
     if (result.outcome === 'deleted' && deleted !== undefined && !write.dryRun) {
       for (const hook of this.hooks) await runTask(hook.afterDelete(stored, deleted));
@@ -97,20 +97,24 @@ export class ObjectDeleter {
     });
   }
 
-  /** False where another request has removed it in the meantime. */
-  private async removeMarked(address: ObjectAddress, write: WriteOptions, marked: CachedObject): Promise<boolean> {
+  /** The revision of the removal; `undefined` where another request has removed it in the meantime. */
+  private async removeMarked(
+    address: ObjectAddress,
+    write: WriteOptions,
+    marked: CachedObject,
+  ): Promise<number | undefined> {
     const { uid } = marked.object.metadata;
     try {
-      await runTask(
+      const { deletionRevision } = await runTask(
         this.objects.change(address, write, (current) => {
           if (current?.object.metadata.uid !== uid) throw notFound(address.stored, address.name);
           return { kind: 'delete' };
         }),
       );
-      return true;
+      return deletionRevision;
     } catch (error) {
       if (!isNotFound(error)) throw error;
-      return false;
+      return undefined;
     }
   }
 }

@@ -39,6 +39,8 @@ export interface ChangeResult {
   /** The object after the change; where it was deleted, its last stored state, or what the update that let it go asked for. */
   readonly object: CachedObject;
   readonly outcome: 'created' | 'changed' | 'unchanged' | 'deleted';
+  /** Of the write that removed the object. */
+  readonly deletionRevision?: number | undefined;
 }
 
 export interface ObjectAddress {
@@ -178,7 +180,7 @@ export class ObjectStore {
     );
     if (!outcome.succeeded) return { moved: outcome.current };
     this.cache.noteWritten(outcome.revision);
-    return { result: { object: current, outcome: 'deleted' } };
+    return { result: { object: current, outcome: 'deleted', deletionRevision: outcome.revision } };
   }
 
   private *put(

@@ -7,10 +7,10 @@ import {
   isRecord,
   methodNotAllowed,
   type ResourceInfo,
+  releaseOf,
   type Status,
 } from '@orrery/api';
 import { awaited, type Clock, runTask, type Task } from '@orrery/runtime';
-import type { CachedObject } from '../cache/cached-object.ts';
 import { type ApiResponse, jsonResponse } from '../http/api-response.ts';
 import { integerParameter } from '../http/query-parameters.ts';
 import { negotiate, negotiateCustom } from '../negotiation/accept.ts';
@@ -25,11 +25,14 @@ import type { ObjectDecoder } from './object-decoder.ts';
 import type { ObjectDeleter } from './object-deleter.ts';
 import { adoptName } from './object-metadata.ts';
 import type { ObjectReader } from './object-reader.ts';
+import type { ChangeResult } from './object-store.ts';
 import type { ObjectUpdater } from './object-updater.ts';
 import { dedupOwnerReferences } from './owner-references.ts';
 import { applyPatch, type PatchRequest, patchFormOf, readPatch } from './patch-request.ts';
 import type { ResourceContext } from './resource-context.ts';
 import { overlayOf } from './subresource-overlay.ts';
+import { successStatus } from './success-status.ts';
+import { isUnsafeDeletion, type UnreadableObjectDeleter } from './unreadable-object-deleter.ts';
 import { checkWriteOptions } from './write-options.ts';
 
 /** Kinds whose deletion answers with the object instead of a Status, as upstream's do. */
@@ -50,6 +53,7 @@ export interface RegistryParts {
   readonly creator: ObjectCreator;
   readonly updater: ObjectUpdater;
   readonly deleter: ObjectDeleter;
+  readonly unreadable: UnreadableObjectDeleter;
   readonly decoder: ObjectDecoder;
   readonly fields: FieldTracker;
   /** Throws `Forbidden` unless the user may create the object that a request for something else would make. */
@@ -62,6 +66,7 @@ export class ResourceHandler {
   constructor(private readonly parts: RegistryParts) {}
 
   *handle(context: ResourceContext): Task<ApiResponse> {
+    if (isUnsafeDeletion(context.request, releaseOf(context.info))) return yield* awaited(this.deleteUnsafely(context));
     switch (context.target.verb) {
       case 'get':
         return this.represent(context).object(yield* awaited(this.parts.reader.get(context)));
@@ -157,14 +162,21 @@ export class ResourceHandler {
   private async delete(context: ResourceContext): Promise<ApiResponse> {
     const representation = this.represent(context);
     const options = deletionOptionsOf(context);
-    const { object, outcome } = await this.parts.deleter.delete(context, options);
+    const result = await this.parts.deleter.delete(context, options);
+    const { object, outcome } = result;
     const { stored } = context;
     const showsObject = stored.group === '' && deletedObjectResources.has(stored.resource);
     if (outcome !== 'deleted' || showsObject) {
       const accepted = outcome !== 'deleted' && options.orphanDependents === false;
       return representation.object(object, accepted ? 202 : 200);
     }
-    return jsonResponse(deletedStatus(context.info, object));
+    return jsonResponse(deletedStatus(context.info, result));
+  }
+
+  private async deleteUnsafely(context: ResourceContext): Promise<ApiResponse> {
+    const { info, target } = context;
+    await this.parts.unreadable.delete(context, deletionOptionsOf(context));
+    return jsonResponse({ ...successStatus(info), details: { name: target.name, kind: info.kind } });
   }
 
   private async deleteCollection(context: ResourceContext): Promise<ApiResponse> {
@@ -225,8 +237,8 @@ export function deletionOptionsOf({ request, notes }: ResourceContext): Deletion
   };
 }
 
-function deletedStatus(info: ResourceInfo, { object }: CachedObject): Status {
-  const { name, uid } = object.metadata;
+function deletedStatus(info: ResourceInfo, result: ChangeResult): Status {
+  const { name, uid } = result.object.object.metadata;
   const details = { name, ...(info.group !== '' && { group: info.group }), kind: info.resource, uid };
-  return { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', details };
+  return { ...successStatus(info, result), details };
 }

@@ -23,6 +23,7 @@ import {
   type ResourceContext,
   writeOptionsOf,
 } from '../registry/resource-context.ts';
+import { successStatus } from '../registry/success-status.ts';
 
 const bindingKind = { group: '', version: 'v1', kind: 'Binding' };
 
@@ -52,11 +53,11 @@ export class BindingHandler {
     // Upstream does not make a proper status of these.
     if (findings.length > 0) throw unknownFailure(fieldErrorsText(findings));
     const address = { stored: this.pods, namespace: target.namespace, name };
-    yield* this.objects.change(address, writeOptionsOf(context), (current) => ({
+    const result = yield* this.objects.change(address, writeOptionsOf(context), (current) => ({
       kind: 'put',
       object: this.bound({ ...context, info: this.pods, target: { ...target, name } }, current, binding),
     }));
-    return jsonResponse({ kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', code: 201 }, 201);
+    return jsonResponse({ ...successStatus(this.pods, result), code: 201 }, 201);
   }
 
   private *admit(context: ResourceContext, binding: Binding): Task<void> {

@@ -19,7 +19,9 @@ import type { DeletionOptions } from '../registry/deletion.ts';
 import type { ObjectDecoder } from '../registry/object-decoder.ts';
 import type { ObjectDeleter } from '../registry/object-deleter.ts';
 import type { ObjectReader } from '../registry/object-reader.ts';
+import type { ChangeResult } from '../registry/object-store.ts';
 import { createOptionsOf, type ResourceContext, writeOptionsOf } from '../registry/resource-context.ts';
+import { successStatus } from '../registry/success-status.ts';
 import type { SystemWriter } from '../registry/system-writer.ts';
 import {
   covers,
@@ -66,9 +68,9 @@ export class EvictionHandler {
   async handle(context: ResourceContext): Promise<ApiResponse> {
     negotiate(context.request.header('accept'), 'plain');
     const options = await this.accepted(context);
-    const pod = await this.deleteUncounted(context, options);
-    if (pod !== undefined) await this.deleteCounted(context, options, pod);
-    return jsonResponse({ kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', code: 201 }, 201);
+    const attempt = await this.deleteUncounted(context, options);
+    const result = 'pod' in attempt ? await this.deleteCounted(context, options, attempt.pod) : attempt;
+    return jsonResponse({ ...successStatus(context.info, result), code: 201 }, 201);
   }
 
   /** The options of the deletion, once admission has let the eviction pass. */
@@ -95,28 +97,30 @@ export class EvictionHandler {
   }
 
   /** Deletes a pod that no budget is asked for; gives any other one back. */
-  private async deleteUncounted(context: ResourceContext, options: EvictionOptions): Promise<Pod | undefined> {
+  private async deleteUncounted(
+    context: ResourceContext,
+    options: EvictionOptions,
+  ): Promise<ChangeResult | { pod: Pod }> {
     for (let attempt = 1; ; attempt += 1) {
       const pod = (await this.parts.reader.get(context)).object as Pod;
-      if (needsBudget(pod)) return pod;
+      if (needsBudget(pod)) return { pod };
       const isOwn = options.preconditions?.resourceVersion !== undefined;
       try {
-        await this.evict(context, isOwn || !mayBecomeReady(pod) ? options : asSeen(options, pod));
-        return undefined;
+        return await this.evict(context, isOwn || !mayBecomeReady(pod) ? options : asSeen(options, pod));
       } catch (error) {
         if (isOwn || !isConflict(error) || attempt === attemptsMax) throw error;
       }
     }
   }
 
-  private async deleteCounted(context: ResourceContext, options: EvictionOptions, pod: Pod): Promise<void> {
+  private async deleteCounted(context: ResourceContext, options: EvictionOptions, pod: Pod): Promise<ChangeResult> {
     // A budget that was made just before counts already.
     await this.parts.cache.waitUntilFresh();
     const budget = this.budgetOf(pod);
     const uncounted = budget !== undefined && goesUncounted(pod, budget);
     if (budget !== undefined && !uncounted) await this.spend(budget, pod, writeOptionsOf(context).dryRun);
     try {
-      await this.evict(context, uncounted ? asSeen(options, pod) : options);
+      return await this.evict(context, uncounted ? asSeen(options, pod) : options);
     } catch (error) {
       // It may have become healthy: the budget has to be asked again.
       const isOwn = options.preconditions?.resourceVersion !== undefined;
@@ -125,10 +129,10 @@ export class EvictionHandler {
     }
   }
 
-  private async evict(context: ResourceContext, options: EvictionOptions): Promise<void> {
+  private evict(context: ResourceContext, options: EvictionOptions): Promise<ChangeResult> {
     const lastTransitionTime = formatTime(this.parts.host.clock.now());
     // The pod's owner can then tell the disruption from a failure of the pod's own.
-    await this.parts.deleter.delete(context, options, ({ status }: Pod) => {
+    return this.parts.deleter.delete(context, options, ({ status }: Pod) => {
       const others = (status.conditions ?? []).filter(({ type }) => type !== evicted.type);
       status.conditions = [...others, { ...evicted, lastTransitionTime }];
     });

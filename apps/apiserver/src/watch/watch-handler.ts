@@ -1,4 +1,4 @@
-import { apiVersionOf, expired } from '@orrery/api';
+import { apiVersionOf, expired, releaseOf } from '@orrery/api';
 import type { Host } from '@orrery/runtime';
 import type { CachedObject } from '../cache/cached-object.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';
@@ -46,7 +46,8 @@ export class WatchHandler {
 
   private async start(context: ResourceContext, representation: Representation): Promise<ApiResponse> {
     const { request, info, stored } = context;
-    const options = listOptionsOf(request.query, 'watch');
+    const release = releaseOf(info);
+    const options = listOptionsOf(request.query, 'watch', release);
     const filter = filterOf(context);
     const revision = parseResourceVersion(options.resourceVersion);
     const sendInitial = options.sendInitialEvents === true;
@@ -54,6 +55,7 @@ export class WatchHandler {
     const fromNow = revision === undefined || revision === 0 || sendInitial;
     const resource = this.cache.resource(stored.storage.group, stored.storage.resource);
     const withInitial = fromNow && options.sendInitialEvents !== false;
+    const isWatchList = sendInitial && options.allowWatchBookmarks;
     const stream = new WatchStream(
       {
         resource,
@@ -63,7 +65,7 @@ export class WatchHandler {
         initial: withInitial ? resource.range(filter.prefix) : [],
         after: fromNow ? this.cache.revision : revision,
         bookmarks: options.allowWatchBookmarks,
-        markInitialEnd: sendInitial && options.allowWatchBookmarks,
+        markInitialEnd: isWatchList,
         timeoutMs: this.timeoutMs(options),
         revision: () => this.cache.revision,
         sent: this.metrics.sender(info),
@@ -74,7 +76,13 @@ export class WatchHandler {
       this.host,
       request.signal,
     );
-    return { status: 200, contentType: representation.watchMediaType, body: stream.lines(), cutOff: stream.cutOff };
+    return {
+      status: 200,
+      contentType: representation.watchMediaType,
+      body: stream.lines(),
+      cutOff: stream.cutOff,
+      isCompressibleStream: isWatchList && release.has('WatchListCompression'),
+    };
   }
 
   private timeoutMs({ timeoutSeconds = 0 }: ListOptions): number {

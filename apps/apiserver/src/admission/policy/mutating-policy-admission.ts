@@ -4,7 +4,7 @@ import { MatchConditionsError } from '../../expressions/match-conditions.ts';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
-import { isAdmissionConfiguration, type RequestMatcher } from '../matching/request-matcher.ts';
+import type { RequestMatcher } from '../matching/request-matcher.ts';
 import type { Reinvocation } from '../reinvocation.ts';
 import type { Invocation } from '../webhook/webhook.ts';
 import { type Evaluate, type ExpressionContext, evaluateFor } from './expression-activation.ts';
@@ -49,7 +49,6 @@ export class MutatingPolicyAdmission implements AdmissionPlugin {
   ) {}
 
   *admit(attributes: AdmissionAttributes, reinvocation: Reinvocation): Task<void> {
-    if (isAdmissionConfiguration(attributes.requested)) return;
     const failures: Failure[] = [];
     const mutators = yield* this.mutators(attributes, failures);
     if (mutators.length > 0) {
@@ -62,7 +61,7 @@ export class MutatingPolicyAdmission implements AdmissionPlugin {
 
   private *mutators(attributes: AdmissionAttributes, failures: Failure[]): Task<Mutator[]> {
     const found: Mutator[] = [];
-    for (const { policy, bindings } of this.source.list()) {
+    for (const { policy, bindings } of this.source.list(attributes.requested)) {
       const { spec } = policy.policy;
       const invocation = yield* awaited(policyInvocation(this.matcher, attributes, spec.matchConstraints));
       if (invocation === undefined) continue;

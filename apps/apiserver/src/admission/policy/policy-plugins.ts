@@ -12,6 +12,7 @@ import type { ObjectVersions } from '../../custom-resources/object-versions.ts';
 import type { AdmissionMetrics } from '../../metrics/admission-metrics.ts';
 import type { ObjectLookup } from '../../registry/object-lookup.ts';
 import type { AdmissionPlugin } from '../admission.ts';
+import type { ConfigurationSource } from '../matching/configuration-source.ts';
 import type { RequestMatcher } from '../matching/request-matcher.ts';
 import { MutatingPolicy } from './mutating-policy.ts';
 import { MutatingPolicyAdmission } from './mutating-policy-admission.ts';
@@ -26,6 +27,7 @@ export interface PolicyDependencies {
   readonly table: Pick<ResourceTable, 'byKind' | 'find'>;
   readonly matcher: RequestMatcher;
   readonly lookup: ObjectLookup;
+  readonly source: ConfigurationSource;
   readonly cache: ObjectCache;
   readonly authorizer: Authorizer;
   readonly versions: ObjectVersions;
@@ -38,6 +40,7 @@ export function policyPlugins({
   table,
   matcher,
   lookup,
+  source,
   cache,
   authorizer,
   versions,
@@ -46,13 +49,13 @@ export function policyPlugins({
 }: PolicyDependencies): AdmissionPlugin[] {
   const params = new PolicyParams(table, lookup, cache, versions);
   const mutating = new PolicySource<MutatingPolicy, MutatingAdmissionPolicyBinding>(
-    cache,
+    source,
     'mutatingadmissionpolicies',
     'mutatingadmissionpolicybindings',
     (object) => new MutatingPolicy(object as MutatingAdmissionPolicy),
   );
   const validating = new PolicySource<ValidatingPolicy, ValidatingAdmissionPolicyBinding>(
-    cache,
+    source,
     'validatingadmissionpolicies',
     'validatingadmissionpolicybindings',
     (object) => new ValidatingPolicy(object as ValidatingAdmissionPolicy),

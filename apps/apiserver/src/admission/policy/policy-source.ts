@@ -1,8 +1,7 @@
-import type { ApiObject } from '@orrery/api';
-import type { CachedObject } from '../../cache/cached-object.ts';
-import type { ObjectCache } from '../../cache/object-cache.ts';
+import type { ApiObject, ResourceInfo } from '@orrery/api';
+import type { ConfigurationSource } from '../matching/configuration-source.ts';
 
-const group = 'admissionregistration.k8s.io';
+type Entry = { readonly object: ApiObject };
 
 /** A policy, ready to be used, with all bindings to it. */
 export interface BoundPolicy<Policy, Binding> {
@@ -13,25 +12,25 @@ export interface BoundPolicy<Policy, Binding> {
 
 type BindingObject = ApiObject & { readonly spec: { readonly policyName?: string } };
 
-/** Policies of one sort that have bindings, in the order of their names, as the cache has them now. */
+/** Policies of one sort that have bindings, in the order of their names, as the source has them now. */
 export class PolicySource<Policy, Binding extends BindingObject> {
-  private policies: readonly CachedObject[] | undefined;
-  private bindings: readonly CachedObject[] | undefined;
+  private policies: readonly Entry[] | undefined;
+  private bindings: readonly Entry[] | undefined;
   private known: readonly BoundPolicy<Policy, Binding>[] = [];
   /** What was made of a policy, while it stays as it is. */
-  private compiled = new Map<CachedObject, Policy>();
+  private compiled = new Map<Entry, Policy>();
 
   constructor(
-    private readonly cache: ObjectCache,
+    private readonly source: ConfigurationSource,
     private readonly resource: 'validatingadmissionpolicies' | 'mutatingadmissionpolicies',
     private readonly bindingResource: 'validatingadmissionpolicybindings' | 'mutatingadmissionpolicybindings',
     private readonly compile: (object: ApiObject) => Policy,
   ) {}
 
-  list(): readonly BoundPolicy<Policy, Binding>[] {
-    // The cache gives the same arrays until something changes.
-    const policies = this.cache.resource(group, this.resource).range('');
-    const bindings = this.cache.resource(group, this.bindingResource).range('');
+  list(requested: ResourceInfo): readonly BoundPolicy<Policy, Binding>[] {
+    if (this.source.exempts(requested)) return [];
+    const policies = this.source.objectsOf(this.resource);
+    const bindings = this.source.objectsOf(this.bindingResource);
     if (policies === this.policies && bindings === this.bindings) return this.known;
     this.policies = policies;
     this.bindings = bindings;
@@ -42,8 +41,8 @@ export class PolicySource<Policy, Binding extends BindingObject> {
     return this.known;
   }
 
-  private bound(policies: readonly CachedObject[], bindings: readonly Binding[]): BoundPolicy<Policy, Binding>[] {
-    const compiled = new Map<CachedObject, Policy>();
+  private bound(policies: readonly Entry[], bindings: readonly Binding[]): BoundPolicy<Policy, Binding>[] {
+    const compiled = new Map<Entry, Policy>();
     const bound: BoundPolicy<Policy, Binding>[] = [];
     for (const cached of policies) {
       const own = bindings.filter(({ spec }) => spec.policyName === cached.object.metadata.name);

@@ -4,7 +4,7 @@ import type { AdmissionMetrics, PolicyCheck } from '../../metrics/admission-metr
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
-import { isAdmissionConfiguration, type RequestMatcher } from '../matching/request-matcher.ts';
+import type { RequestMatcher } from '../matching/request-matcher.ts';
 import type { Invocation } from '../webhook/webhook.ts';
 import { type ExpressionContext, evaluateFor } from './expression-activation.ts';
 import { bindingMatches, policyInvocation } from './policy-match.ts';
@@ -47,9 +47,9 @@ export class ValidatingPolicyAdmission implements AdmissionPlugin {
   ) {}
 
   *validate(attributes: AdmissionAttributes): Task<void> {
-    if (isAdmissionConfiguration(attributes.requested)) return;
     const denials: Denial[] = [];
-    for (const bound of this.source.list()) denials.push(...(yield* awaited(this.denialsOf(attributes, bound))));
+    for (const bound of this.source.list(attributes.requested))
+      denials.push(...(yield* awaited(this.denialsOf(attributes, bound))));
     const [first] = denials;
     if (first !== undefined) throw refused(attributes, first);
   }

@@ -48,7 +48,7 @@ export class MutatingWebhookAdmission implements ConfigurablePlugin {
   }
 
   *admit(attributes: AdmissionAttributes, reinvocation: Reinvocation): Task<void> {
-    const hooks = this.source.list();
+    const hooks = this.source.list(attributes.requested);
     if (hooks.length === 0) return;
     const memory = reinvocation.memoryOf(this, freshRound);
     // Somebody else has changed the object since: all that want to see it again have to.

@@ -30,7 +30,7 @@ export class ValidatingWebhookAdmission implements ConfigurablePlugin {
 
   *validate(attributes: AdmissionAttributes): Task<void> {
     const invoked: { hook: Hook; invocation: Invocation }[] = [];
-    for (const hook of this.source.list()) {
+    for (const hook of this.source.list(attributes.requested)) {
       const invocation = yield* awaited(this.caller.invocation(attributes, hook));
       if (invocation !== undefined) invoked.push({ hook, invocation });
     }

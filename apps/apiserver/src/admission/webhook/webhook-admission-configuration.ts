@@ -1,11 +1,15 @@
 import { isAbsolute } from 'node:path';
-import { fieldErrorsText, forbiddenField, invalidValue, TypeSchemas } from '@orrery/api';
+import { fieldErrorsText, invalidValue, TypeSchemas } from '@orrery/api';
 import type { YamlDocument } from '@orrery/api/yaml';
 import { ConfigurationFault, type ConfigurationKind, decodeConfiguration } from '../../config/decode-configuration.ts';
 import type { FileReader } from '../configuration/admission-files.ts';
+import {
+  type StaticManifestsConfiguration,
+  staticManifestsOf,
+} from '../configuration/static-manifests-configuration.ts';
 import { readKubeconfigUsers, type WebhookKubeconfig } from './webhook-kubeconfig.ts';
 
-export interface WebhookAdmissionConfiguration {
+export interface WebhookAdmissionConfiguration extends StaticManifestsConfiguration {
   /** Who the API server is to which webhooks. */
   readonly kubeconfig?: WebhookKubeconfig;
 }
@@ -29,8 +33,6 @@ const configurationKind: ConfigurationKind = {
   }),
   isStrict: true,
 };
-const staticManifestsText =
-  'staticManifestsDir requires the ManifestBasedAdmissionControlConfig feature gate to be enabled';
 
 /** Throws `ConfigurationFault`. */
 export function readWebhookAdmissionConfiguration(
@@ -38,13 +40,13 @@ export function readWebhookAdmissionConfiguration(
   readFile: FileReader,
 ): WebhookAdmissionConfiguration {
   const file = decodeConfiguration<ConfigurationFile>(document, configurationKind);
-  const { kubeConfigFile = '', staticManifestsDir = '' } = file;
+  const { kubeConfigFile = '' } = file;
   if (kubeConfigFile !== '' && !isAbsolute(kubeConfigFile)) {
     const finding = invalidValue('kubeConfigFile', kubeConfigFile, 'must be an absolute file path');
     throw new ConfigurationFault(fieldErrorsText([finding]));
   }
-  if (staticManifestsDir !== '') {
-    throw new ConfigurationFault(fieldErrorsText([forbiddenField('staticManifestsDir', staticManifestsText)]));
-  }
-  return kubeConfigFile === '' ? {} : { kubeconfig: readKubeconfigUsers(kubeConfigFile, readFile) };
+  return {
+    ...staticManifestsOf(file),
+    ...(kubeConfigFile !== '' && { kubeconfig: readKubeconfigUsers(kubeConfigFile, readFile) }),
+  };
 }

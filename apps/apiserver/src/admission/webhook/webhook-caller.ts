@@ -11,7 +11,7 @@ import type { ObjectVersions } from '../../custom-resources/object-versions.ts';
 import type { AdmissionMetrics, WebhookCall } from '../../metrics/admission-metrics.ts';
 import type { WebhookCall as ClientCall, ClientCredentials, WebhookClient } from '../../webhooks/webhook-client.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
-import { isAdmissionConfiguration, type MatchCriteria, type RequestMatcher } from '../matching/request-matcher.ts';
+import type { MatchCriteria, RequestMatcher } from '../matching/request-matcher.ts';
 import { reviewedObjects } from '../reviewed-objects.ts';
 import { admissionKind } from './admission-kind.ts';
 import {
@@ -51,7 +51,6 @@ export class WebhookCaller {
   /** `undefined`: this webhook is not to be asked. Throws an `ApiError` where that cannot be told. */
   async invocation(attributes: AdmissionAttributes, hook: AnyWebhook): Promise<Invocation | undefined> {
     const { requested, subresource } = attributes;
-    if (isAdmissionConfiguration(requested)) return undefined;
     const row = await this.matcher.match(attributes, criteriaOf(hook.webhook));
     if (row === undefined) return undefined;
     const kind = admissionKind(row, subresource);

@@ -1,11 +1,11 @@
 import type { MutatingWebhookConfiguration, ValidatingWebhookConfiguration } from '@orrery/api';
 import type { Host } from '@orrery/runtime';
 import type { Authorizer } from '../../authorization/authorizer.ts';
-import type { ObjectCache } from '../../cache/object-cache.ts';
 import type { ObjectVersions } from '../../custom-resources/object-versions.ts';
 import type { AdmissionMetrics } from '../../metrics/admission-metrics.ts';
 import type { WebhookClient } from '../../webhooks/webhook-client.ts';
 import type { AdmissionPlugin } from '../admission.ts';
+import type { ConfigurationSource } from '../matching/configuration-source.ts';
 import type { RequestMatcher } from '../matching/request-matcher.ts';
 import { MutatingWebhookAdmission } from './mutating-webhook-admission.ts';
 import { ValidatingWebhookAdmission } from './validating-webhook-admission.ts';
@@ -19,7 +19,7 @@ export interface WebhookDependencies {
   readonly authorizer: Authorizer;
   readonly versions: Pick<ObjectVersions, 'convert'>;
   readonly client: WebhookClient;
-  readonly cache: ObjectCache;
+  readonly source: ConfigurationSource;
   readonly metrics: AdmissionMetrics;
   readonly host: Pick<Host, 'clock' | 'ids' | 'logger'>;
 }
@@ -30,14 +30,14 @@ export function webhookPlugins({
   authorizer,
   versions,
   client,
-  cache,
+  source,
   metrics,
   host,
 }: WebhookDependencies): AdmissionPlugin[] {
   const conditions = new WebhookConditions({ authorizer, versions });
   const caller = new WebhookCaller(matcher, conditions, versions, client, metrics, host);
-  const mutating = new WebhookSource<MutatingWebhookConfiguration>(cache, 'mutatingwebhookconfigurations');
-  const validating = new WebhookSource<ValidatingWebhookConfiguration>(cache, 'validatingwebhookconfigurations');
+  const mutating = new WebhookSource<MutatingWebhookConfiguration>(source, 'mutatingwebhookconfigurations');
+  const validating = new WebhookSource<ValidatingWebhookConfiguration>(source, 'validatingwebhookconfigurations');
   return [
     new MutatingWebhookAdmission(mutating, caller, versions, host.logger),
     new ValidatingWebhookAdmission(validating, caller, host.logger),

@@ -1,11 +1,11 @@
 import type {
   MutatingWebhook,
   MutatingWebhookConfiguration,
+  ResourceInfo,
   ValidatingWebhook,
   ValidatingWebhookConfiguration,
 } from '@orrery/api';
-import type { CachedObject } from '../../cache/cached-object.ts';
-import type { ObjectCache } from '../../cache/object-cache.ts';
+import type { ConfigurationSource } from '../matching/configuration-source.ts';
 import type { ConfiguredWebhook } from './webhook.ts';
 
 type Configuration = MutatingWebhookConfiguration | ValidatingWebhookConfiguration;
@@ -13,19 +13,19 @@ type WebhookOf<Config extends Configuration> = Config extends MutatingWebhookCon
   ? MutatingWebhook
   : ValidatingWebhook;
 
-/** All webhooks of one sort, in the order of their configurations' names, as the cache has them now. */
+/** All webhooks of one sort, in the order of their configurations' names, as the source has them now. */
 export class WebhookSource<Config extends Configuration> {
-  private configurations: readonly CachedObject[] | undefined;
+  private configurations: readonly object[] | undefined;
   private known: readonly ConfiguredWebhook<WebhookOf<Config>>[] = [];
 
   constructor(
-    private readonly cache: ObjectCache,
+    private readonly source: ConfigurationSource,
     private readonly resource: 'mutatingwebhookconfigurations' | 'validatingwebhookconfigurations',
   ) {}
 
-  list(): readonly ConfiguredWebhook<WebhookOf<Config>>[] {
-    // The cache gives the same array until something changes.
-    const configurations = this.cache.resource('admissionregistration.k8s.io', this.resource).range('');
+  list(requested: ResourceInfo): readonly ConfiguredWebhook<WebhookOf<Config>>[] {
+    if (this.source.exempts(requested)) return [];
+    const configurations = this.source.objectsOf(this.resource);
     if (configurations === this.configurations) return this.known;
     this.configurations = configurations;
     this.known = configurations.flatMap(({ object }) => webhooksOf(object as Config));
