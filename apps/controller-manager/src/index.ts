@@ -1,3 +1,4 @@
+import { releaseChoiceOf } from '@orrery/api/objects';
 import { inEachFamily, plannedMonitoring, type Service, serviceModule } from '@orrery/service';
 import type { ControllerManagerConfig } from './config/controller-manager-config.ts';
 import { controllerAccounts, controllerUser } from './leading/controller-accounts.ts';
@@ -22,6 +23,7 @@ export const controllerManagerService: Service<ControllerManagerConfig> = {
     certificateAuthority: cluster.certificates.authority.certificate,
     clusterSigning: cluster.certificates.authority,
     serviceAccountKey: cluster.certificates.serviceAccountKey,
+    ...releaseChoiceOf(cluster),
     ...plannedMonitoring(cluster, 'controller-manager'),
   }),
   tracing: ({ tracing }) => tracing,

@@ -1,4 +1,4 @@
-import type { Service } from '@orrery/api/objects';
+import type { ReleaseChoice, Service } from '@orrery/api/objects';
 import type { CriEndpoint } from '@orrery/cri';
 import type { Disk, Milliseconds } from '@orrery/runtime';
 import type { TracingConfig } from '@orrery/service';
@@ -7,7 +7,7 @@ import type { ProbeNetwork } from './probes/probe-network.ts';
 import type { VolumeDriver } from './volumes/volume-driver.ts';
 
 /** What a launcher tells a kubelet. */
-export interface KubeletConfig {
+export interface KubeletConfig extends ReleaseChoice {
   readonly nodeName: string;
   readonly nodeIp: string;
   /** The second address of a node with both families. */

@@ -1,3 +1,4 @@
+import { releaseChoiceOf } from '@orrery/api/objects';
 import { UnixSocketCriEndpoint } from '@orrery/cri';
 import { FileDisk, type Host, NodeRoot, type NodeRootSettings } from '@orrery/runtime';
 import type { PlannedCluster } from '@orrery/service';
@@ -11,6 +12,8 @@ import { HostVolumes } from './volumes/host-volumes.driver.ts';
 export interface KubeletSettings
   extends Pick<
     KubeletConfig,
+    | 'kubernetesVersion'
+    | 'featureGates'
     | 'nodeName'
     | 'nodeIp'
     | 'nodeIpv6'
@@ -60,6 +63,7 @@ export function kubeletSettings(cluster: PlannedCluster, node: string): KubeletS
   const nodeIpv6 = own?.ipv6Address ?? (real ? network.ipv6?.gatewayIp : undefined);
   return {
     nodeName: node,
+    ...releaseChoiceOf(cluster),
     ...(nodeIpv6 && { nodeIpv6 }),
     configuration: {
       ...(real && { evictionHard: defaultEvictionHard }),

@@ -1,4 +1,4 @@
-import type { Node, Pod, Service } from '@orrery/api/objects';
+import { KubernetesRelease, type Node, type Pod, type Service } from '@orrery/api/objects';
 import { ApiEventRecorder, type ClusterSource, type Informer } from '@orrery/client';
 import type { Cri } from '@orrery/cri';
 import { MemoryPluginSockets, type PluginSockets } from '@orrery/grpc/plugins';
@@ -69,7 +69,8 @@ export async function startNodeParts(base: NodeBase): Promise<NodeParts> {
   const allocatable = imported?.allocatable ?? nodeAllocatable(capacity, policy);
   const [driver, tree] = await Promise.all([cgroupDriverOf(cri, policy), machine.cgroups?.()]);
   const requests = new NodeRequests();
-  const statuses = new StatusWriter(api, host.timers, host.logger);
+  const release = KubernetesRelease.of(config);
+  const statuses = new StatusWriter(api, host.timers, host.logger, release);
   const objects = new CachedObjects(api, host.clock);
   const folders = new PodFolders(config.folder);
   const logFolder = new NodeLogFolder(config.folder, config.podLogsFolder);
@@ -99,6 +100,7 @@ export async function startNodeParts(base: NodeBase): Promise<NodeParts> {
   const durations = kubeletDurations(base.metrics, host.clock);
   const context: NodeContext = {
     ...shared,
+    release,
     runtime: new PodRuntime(cri),
     runtimeName: runtimeVersion.name,
     images: upkeep.puller,

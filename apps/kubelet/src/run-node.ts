@@ -88,6 +88,7 @@ function nodeRegistration(
     nodeIp: config.nodeIp,
     nodeIpv6: config.nodeIpv6,
     state: context.state,
+    release: context.release,
     taints: [...policy.registerWithTaints, ...(config.hasCloudProvider ? [uninitializedTaint] : [])],
     labels: context.imported?.labels ?? config.labels ?? {},
     nodeInfo: context.imported?.nodeInfo,

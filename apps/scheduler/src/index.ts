@@ -1,3 +1,4 @@
+import { releaseChoiceOf } from '@orrery/api/objects';
 import { plannedMonitoring, type Service, serviceModule } from '@orrery/service';
 import { readSettings } from './configuration/read-settings.driver.ts';
 import type { SchedulerConfig, SchedulerSettings } from './scheduler-config.ts';
@@ -12,7 +13,11 @@ export const schedulerService: Service<SchedulerConfig, SchedulerSettings> = {
   name: 'scheduler',
   user: 'system:kube-scheduler',
   follows: 'everything',
-  settings: (cluster) => ({ leaderElect: true, ...plannedMonitoring(cluster, 'scheduler') }),
+  settings: (cluster) => ({
+    leaderElect: true,
+    ...releaseChoiceOf(cluster),
+    ...plannedMonitoring(cluster, 'scheduler'),
+  }),
   configure: readSettings,
   tracing: ({ tracing }) => tracing,
   module: serviceModule(async () => (await import('./scheduler.module.ts')).SchedulerModule),

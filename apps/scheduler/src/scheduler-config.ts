@@ -1,9 +1,10 @@
+import type { ReleaseChoice } from '@orrery/api/objects';
 import type { MonitoringConfig, TracingConfig } from '@orrery/service';
 import type { SchedulerConfiguration } from './configuration/configuration-types.ts';
 import type { PluginFactory } from './framework/plugin.ts';
 
 /** What stands in the settings of a scheduler. */
-export interface SchedulerSettings {
+export interface SchedulerSettings extends ReleaseChoice {
   /** Pods that name another scheduler are left alone. Default `default-scheduler`; `config` may say otherwise. */
   readonly schedulerName?: string;
   /** Only the holder of the Lease `kube-system/kube-scheduler` schedules. Without it there must be one scheduler only. */

@@ -1,4 +1,5 @@
 import { Module } from '@nestjs/common';
+import { KubernetesRelease } from '@orrery/api/objects';
 import { CONFIG, CONTEXT, HOST, Leadership, Manager, provide, provideClass, type Token, token } from '@orrery/service';
 import type { SchedulerConfiguration } from './configuration/configuration-types.ts';
 import { makeProfiles } from './configuration/make-profiles.ts';
@@ -26,7 +27,7 @@ const PROFILES = token<Profile[]>('PROFILES');
     provide(CONFIGURATION, [SCHEDULER_CONFIG], configurationOf),
     provide(Manager, [CONTEXT, SCHEDULER_CONFIG, CONFIGURATION], (context, config, { clientConnection }) => {
       const { kubeconfig = clientConnection.kubeconfig, monitoring } = config;
-      return new Manager(context, { user: 'system:kube-scheduler', kubeconfig, monitoring });
+      return new Manager(context, { user: 'system:kube-scheduler', kubeconfig, monitoring, skipsUnserved: true });
     }),
     provide(Leadership, [SCHEDULER_CONFIG, CONFIGURATION, Manager], (config, { leaderElection }, manager) => {
       const {
@@ -43,8 +44,13 @@ const PROFILES = token<Profile[]>('PROFILES');
     provide(
       PROFILES,
       [SCHEDULER_CONFIG, CONFIGURATION, Manager, EVENTS],
-      ({ plugins = {} }, configuration, { cluster: { api, host }, informers }, events) =>
-        makeProfiles(configuration, builtInPlugins, plugins, { informers, api, host, events }),
+      ({ plugins = {}, ...config }, configuration, { cluster: { api, host }, informers }, events) =>
+        makeProfiles(configuration, builtInPlugins(KubernetesRelease.of(config)), plugins, {
+          informers,
+          api,
+          host,
+          events,
+        }),
     ),
     provide(
       Extenders,

@@ -26,6 +26,7 @@ export * from './api/kubeconfig.ts';
 export type { FileReader } from './api/kubeconfig-entry.ts';
 export { loadKubeconfig, readKubeconfigFile } from './api/kubeconfig-file.driver.ts';
 export type { ApiObserver } from './api/observed-transport.ts';
+export { portableType } from './api/portable-types.ts';
 export * from './api/resource-path.ts';
 export * from './api/rest-api-client.ts';
 export * from './cause/current-trigger.ts';

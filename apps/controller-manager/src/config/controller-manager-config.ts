@@ -1,8 +1,9 @@
+import type { ReleaseChoice } from '@orrery/api/objects';
 import type { KeyPair } from '@orrery/certificates';
 import type { Milliseconds } from '@orrery/runtime';
 import type { MonitoringConfig, TracingConfig } from '@orrery/service';
 
-export interface ControllerManagerConfig {
+export interface ControllerManagerConfig extends ReleaseChoice {
   /** As kube-controller-manager's `--controllers`: `*` for all, `name` for one, `-name` for all but one. Default: all. */
   readonly controllers?: readonly string[];
   /** Exports spans over OTLP. Default: none are recorded. */

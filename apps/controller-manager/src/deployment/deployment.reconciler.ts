@@ -2,6 +2,8 @@ import {
   Deployment,
   isAlreadyExists,
   isNamespaceTerminating,
+  type KubernetesRelease,
+  keptFields,
   keyOf,
   type ObjectKey,
   Pod,
@@ -52,6 +54,7 @@ export class DeploymentReconciler {
     informers: Informers,
     private readonly events: EventRecorder,
     private readonly clock: Clock,
+    private readonly release: KubernetesRelease,
   ) {
     this.deployments = informers.for(Deployment).lister;
     this.replicaSets = new OwnedObjects(informers, ReplicaSet, Deployment);
@@ -184,7 +187,11 @@ export class DeploymentReconciler {
     const newReplicaSet = findNewReplicaSet(deployment, replicaSets);
     const current = withRevision(deployment, newReplicaSet);
     const conditions = this.withFound(current, newReplicaSet);
-    const counted = deploymentStatus(current, replicaSets, newReplicaSet, conditions, now);
+    const counted = keptFields(
+      this.release,
+      'api.apps.v1.DeploymentStatus',
+      deploymentStatus(current, replicaSets, newReplicaSet, conditions, now),
+    );
     const isRollingOut = current.spec.paused !== true && current.metadata.deletionTimestamp === undefined;
     const observed = { ...current, status: { ...current.status, conditions } };
     const status = isRollingOut

@@ -4,10 +4,9 @@ import {
   type ObjectKey,
   type OwnerReference,
   parseApiVersion,
-  resourceType,
   semanticEqual,
 } from '@orrery/api/objects';
-import type { ApiClient, EventRecorder } from '@orrery/client';
+import { type ApiClient, type EventRecorder, portableType } from '@orrery/client';
 import {
   done,
   type Outcome,
@@ -108,7 +107,7 @@ export class GarbageCollectorReconciler {
     if (resource === undefined) return 'unresolved';
     // A cluster-scoped object cannot have an owner in a namespace. That is a mistake, and no reason to delete it.
     if (resource.namespaced && node.key.namespace === '') return 'solid';
-    const type = resourceType<ApiObject>(resource.group, resource.version, resource.resource);
+    const type = portableType(resource);
     const namespace = resource.namespaced ? node.key.namespace : '';
     const found = await api.get(type, { namespace, name: owner.name });
     return found?.metadata.uid === owner.uid ? 'solid' : 'dangling';

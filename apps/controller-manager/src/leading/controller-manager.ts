@@ -1,3 +1,4 @@
+import { KubernetesRelease } from '@orrery/api/objects';
 import { type ControllerMetrics, ControllerRuntime, type LeaderTerms } from '@orrery/controller';
 import type { HealthCheck, Leadership, Manager } from '@orrery/service';
 import type { ControllerManagerConfig } from '../config/controller-manager-config.ts';
@@ -47,8 +48,8 @@ export class ControllerManager implements HealthCheck {
 
   private async lead(signal: AbortSignal): Promise<void> {
     const { cluster } = this.manager;
-    const runtime = new ControllerRuntime(cluster, { metrics: this.controllerMetrics });
-    const graph = new ObjectGraph(cluster);
+    const runtime = new ControllerRuntime({ ...cluster, skipsUnserved: true }, { metrics: this.controllerMetrics });
+    const graph = new ObjectGraph(cluster, KubernetesRelease.of(this.config));
     const register = (): void => {
       this.register(runtime, graph);
       // Each controller begins when it has what it needs; few need the graph.

@@ -1,3 +1,4 @@
+import { KubernetesRelease } from '@orrery/api/objects';
 import type { CertificateAuthority } from '@orrery/certificates';
 import { ApiEventRecorder, type DynamicClient, type EventRecorder, type Informers } from '@orrery/client';
 import type { ReconcilerInstance } from '@orrery/controller';
@@ -68,9 +69,9 @@ export interface ControllerDependencies {
 /** All controllers, by upstream's names. */
 export const controllers: Readonly<Record<string, (from: ControllerDependencies) => ReconcilerInstance>> = {
   'deployment-controller': (from) =>
-    new DeploymentReconciler(from.informers, events(from, 'deployment-controller'), from.host.clock),
+    new DeploymentReconciler(from.informers, events(from, 'deployment-controller'), from.host.clock, release(from)),
   'replicaset-controller': (from) =>
-    new ReplicaSetReconciler(from.informers, events(from, 'replicaset-controller'), from.host.clock),
+    new ReplicaSetReconciler(from.informers, events(from, 'replicaset-controller'), from.host.clock, release(from)),
   'replicationcontroller-controller': (from) =>
     new ReplicationControllerReconciler(from.informers, events(from, 'replication-controller'), from.host.clock),
   'statefulset-controller': (from) =>
@@ -157,4 +158,8 @@ export const controllers: Readonly<Record<string, (from: ControllerDependencies)
 
 function events({ api, host }: ControllerDependencies, component: string): EventRecorder {
   return new ApiEventRecorder(api, host, { component });
+}
+
+function release({ config }: ControllerDependencies): KubernetesRelease {
+  return KubernetesRelease.of(config);
 }

@@ -1,8 +1,9 @@
-import { type ApiObject, CustomResourceDefinition, type ObjectList, resourceType } from '@orrery/api/objects';
+import { type ApiObject, CustomResourceDefinition, defaultRelease, type ObjectList } from '@orrery/api/objects';
 import { type Bus, type LogEntry, LogExpiredError, openRegistryLog, type Subjects } from '@orrery/bus';
 import {
   type ApiWatcher,
   type DynamicClient,
+  portableType,
   type RegistryEvent,
   readRegistryEvent,
   withTrigger,
@@ -75,12 +76,15 @@ export class ObjectGraph {
   /** The log has been read up to here; 0 before the resources are known. */
   private revision = 0;
 
-  constructor(private readonly context: ObjectGraphContext) {
+  constructor(
+    private readonly context: ObjectGraphContext,
+    release = defaultRelease,
+  ) {
     const { api, host } = context;
     this.encrypted = new ResourceInformers(api, host, this.applyInformed);
     this.encrypted.onKnown((resource) => this.keepInformed(resource), this.stopping.signal);
     if ('bus' in context) {
-      this.lister = new ResourceLister(api, host, (resource, list, gone) => this.merge(resource, list, gone));
+      this.lister = new ResourceLister(api, host, release, (resource, list, gone) => this.merge(resource, list, gone));
       this.reader = this.lister;
     } else this.reader = new ResourceInformers(api, host, this.applyInformed);
   }
@@ -276,12 +280,12 @@ export class ObjectGraph {
     }
     const { object } = read;
     const version = this.resources.get(resourceKey(event))?.version ?? event.version;
-    this.put(graphNode(resourceType(event.group, version, event.resource), object.kind, object));
+    this.put(graphNode(portableType({ group: event.group, version, resource: event.resource }), object.kind, object));
   }
 
   private readonly applyInformed: ResourceListener = ({ group, version, resource, kind }, { previous, current }) => {
     if (isDefinition({ group, resource })) this.news.abort();
-    if (current !== undefined) this.put(graphNode(resourceType(group, version, resource), kind, current));
+    if (current !== undefined) this.put(graphNode(portableType({ group, version, resource }), kind, current));
     else if (previous !== undefined) this.remove(previous.metadata.uid);
   };
 
@@ -307,7 +311,7 @@ export class ObjectGraph {
     this.resources.set(resourceKey(resource), resource);
     if (before === undefined || before.version === resource.version) return;
     if (this.encrypted.follows(resource)) this.encrypted.read(resource);
-    const type = resourceType<ApiObject>(resource.group, resource.version, resource.resource);
+    const type = portableType(resource);
     for (const node of this.index.ofResource(resource.group, resource.resource)) this.index.put({ ...node, type });
   }
 
@@ -324,8 +328,8 @@ export class ObjectGraph {
   /** `deleted`: what the log has reported as gone since the list was asked for. */
   private merge(resource: GraphResource, list: ObjectList<ApiObject>, deleted: ReadonlySet<string>): void {
     if (this.encrypted.isKnown(resource)) return;
-    const { group, version, kind, kept } = resource;
-    const type = resourceType<ApiObject>(group, version, resource.resource);
+    const { group, kind, kept } = resource;
+    const type = portableType(resource);
     const listed = new Set(list.items.map(({ metadata }) => metadata.uid));
     const revision = Number(list.metadata.resourceVersion);
     // The log has told of it since. A cluster that was restored from a backup may begin again behind what is remembered from before.

@@ -1,5 +1,12 @@
-import { type ApiObject, type ObjectKey, type ObjectList, resourceType } from '@orrery/api/objects';
-import { type ApiWatcher, type ChangeFeed, FeedInformer, type ObjectChange, WatchFeed } from '@orrery/client';
+import type { ApiObject, ObjectKey, ObjectList } from '@orrery/api/objects';
+import {
+  type ApiWatcher,
+  type ChangeFeed,
+  FeedInformer,
+  type ObjectChange,
+  portableType,
+  WatchFeed,
+} from '@orrery/client';
 import type { Host } from '@orrery/runtime';
 import { type GraphResource, resourceKey } from './graph-resources.ts';
 import { ResourceReader } from './resource-reader.ts';
@@ -51,7 +58,7 @@ export class ResourceInformers extends ResourceReader {
   read(resource: GraphResource): void {
     if (this.followed.get(resourceKey(resource))?.resource.version === resource.version) return;
     this.forget(resource);
-    const type = resourceType<ApiObject>(resource.group, resource.version, resource.resource);
+    const type = portableType(resource);
     const feed = new MetadataFeed(new WatchFeed(type, {}, this.api, this.host.random));
     const informer = new FeedInformer(type, {}, feed, this.host);
     informer.onChange((change) => this.changed(resource, change));

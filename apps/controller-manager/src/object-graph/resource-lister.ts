@@ -1,5 +1,12 @@
-import { type ApiObject, isNotFound, type ObjectList, resourceType } from '@orrery/api/objects';
-import type { ApiClient } from '@orrery/client';
+import {
+  type ApiObject,
+  defaultRelease,
+  isNotFound,
+  type KubernetesRelease,
+  type ObjectList,
+  resourceType,
+} from '@orrery/api/objects';
+import { type ApiClient, portableType } from '@orrery/client';
 import { backoffDelay, forEachBounded, type Host, type Milliseconds, type Timer } from '@orrery/runtime';
 import { type GraphResource, resourceKey } from './graph-resources.ts';
 import { ResourceReader } from './resource-reader.ts';
@@ -32,6 +39,7 @@ export class ResourceLister extends ResourceReader {
   constructor(
     private readonly api: ApiClient,
     host: Host,
+    private readonly release: KubernetesRelease,
     private readonly receive: ListReceiver,
   ) {
     super(host);
@@ -130,8 +138,10 @@ export class ResourceLister extends ResourceReader {
 
   /** `undefined` where the API server does not serve the resource, as is usual for those that are not stable yet. */
   private async listServed({ group, version, resource }: GraphResource): Promise<ObjectList<ApiObject> | undefined> {
+    const stored = resourceType<ApiObject>(group, version, resource);
     try {
-      return await this.api.list(resourceType<ApiObject>(group, version, resource));
+      // The default release prefers the storage versions, so trying others would only cost requests.
+      return await this.api.list(this.release === defaultRelease ? stored : portableType(stored));
     } catch (error) {
       if (isNotFound(error)) return undefined;
       throw error;

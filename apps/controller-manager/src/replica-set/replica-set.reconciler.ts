@@ -1,14 +1,19 @@
-import { type ObjectKey, Pod, ReplicaSet } from '@orrery/api/objects';
+import { type KubernetesRelease, keptFields, type ObjectKey, Pod, ReplicaSet } from '@orrery/api/objects';
 import type { EventRecorder, Informers } from '@orrery/client';
 import { type Outcome, type ReconcileContext, Reconciler, watchAdoptable } from '@orrery/controller';
 import type { Clock } from '@orrery/runtime';
 import { ReplicaManager, type ReplicatedKind } from './replica-manager.ts';
 
-const replicaSets: ReplicatedKind<ReplicaSet> = {
-  type: ReplicaSet,
-  asReplicaSet: (replicaSet) => replicaSet,
-  withStatus: (replicaSet, status) => ({ ...replicaSet, status }),
-};
+function replicaSets(release: KubernetesRelease): ReplicatedKind<ReplicaSet> {
+  return {
+    type: ReplicaSet,
+    asReplicaSet: (replicaSet) => replicaSet,
+    withStatus: (replicaSet, status) => ({
+      ...replicaSet,
+      status: keptFields(release, 'api.apps.v1.ReplicaSetStatus', status),
+    }),
+  };
+}
 
 /** Keeps `spec.replicas` pods per ReplicaSet. */
 @Reconciler({
@@ -21,8 +26,8 @@ const replicaSets: ReplicatedKind<ReplicaSet> = {
 export class ReplicaSetReconciler {
   private readonly manager: ReplicaManager<ReplicaSet>;
 
-  constructor(informers: Informers, events: EventRecorder, clock: Clock) {
-    this.manager = new ReplicaManager(replicaSets, informers, events, clock);
+  constructor(informers: Informers, events: EventRecorder, clock: Clock, release: KubernetesRelease) {
+    this.manager = new ReplicaManager(replicaSets(release), informers, events, clock);
   }
 
   start(_enqueue: unknown, signal: AbortSignal): void {

@@ -1,4 +1,11 @@
-import { isAlreadyExists, isNotFound, Node, type NodeStatus, type Taint } from '@orrery/api/objects';
+import {
+  isAlreadyExists,
+  isNotFound,
+  type KubernetesRelease,
+  Node,
+  type NodeStatus,
+  type Taint,
+} from '@orrery/api/objects';
 import type { ApiClient, EventRecorder, EventType, Lister } from '@orrery/client';
 import type { Cri } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
@@ -9,6 +16,7 @@ import type { NodeState } from './node-state.ts';
 import { allocatableOf, nodeStatus, nodeStatusPatch, runtimeProblem } from './node-status.ts';
 
 export interface NodeRegistrationOptions {
+  readonly release: KubernetesRelease;
   readonly nodeName: string;
   readonly nodeIp: string;
   readonly nodeIpv6: string | undefined;

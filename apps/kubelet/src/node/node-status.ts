@@ -1,12 +1,17 @@
-import { deepEqual, type NodeCondition, type NodeStatus } from '@orrery/api/objects';
+import {
+  deepEqual,
+  type KubernetesRelease,
+  keptFields,
+  type NodeCondition,
+  type NodeStatus,
+} from '@orrery/api/objects';
 import type * as cri from '@orrery/proto/cri';
 import { nodeAddresses } from '../pod-lifecycle/pod-addresses.ts';
 import type { MachineFacts } from './machine.ts';
 import type { NodeState } from './node-state.ts';
 
-export const kubeletVersion = 'v1.36.0-orrery';
-
 export interface NodeStatusInput {
+  readonly release: KubernetesRelease;
   readonly nodeName: string;
   readonly nodeIp: string;
   readonly nodeIpv6?: string | undefined;
@@ -33,7 +38,7 @@ const declaredFeatures = [
   'InPlacePodLevelResourcesVerticalScaling',
   'InPlacePodVerticalScalingInitContainers',
   'RestartAllContainersOnContainerExits',
-];
+] as const;
 
 /** Reason and message of each pressure while the node has it, and while it has not. */
 const pressureWords = [
@@ -56,8 +61,8 @@ const pressureWords = [
 
 /** All that the node reports of itself. */
 export function nodeStatus(input: NodeStatusInput): NodeStatus {
-  const { facts, runtime, state, nodeName, capacity, allocatable, kubeletPort } = input;
-  return {
+  const { facts, runtime, state, nodeName, capacity, allocatable, kubeletPort, release } = input;
+  return keptFields(release, 'api.core.v1.NodeStatus', {
     addresses: [
       ...nodeAddresses(input).map((address) => ({ type: 'InternalIP', address })),
       { type: 'Hostname', address: nodeName },
@@ -67,7 +72,7 @@ export function nodeStatus(input: NodeStatusInput): NodeStatus {
     conditions: nodeConditions(input),
     ...(kubeletPort === undefined ? {} : { daemonEndpoints: { kubeletEndpoint: { Port: kubeletPort } } }),
     images: nodeImages(input.images),
-    declaredFeatures,
+    declaredFeatures: declaredFeatures.filter((feature) => release.has(feature)),
     ...(runtime?.runtimeHandlers.length && {
       runtimeHandlers: runtime.runtimeHandlers.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
     }),
@@ -79,12 +84,12 @@ export function nodeStatus(input: NodeStatusInput): NodeStatus {
       kernelVersion: facts.kernelVersion,
       osImage: facts.osImage,
       containerRuntimeVersion: input.runtimeVersion,
-      kubeletVersion,
+      kubeletVersion: `v${release.version}.0-orrery`,
       kubeProxyVersion: '',
       operatingSystem: facts.operatingSystem,
       architecture: facts.architecture,
     },
-  };
+  });
 }
 
 /** Extended resources that others have added to the capacity can be allocated too, and no more once they are gone from it: `null` takes them away. */

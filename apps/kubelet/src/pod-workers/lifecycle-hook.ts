@@ -32,7 +32,11 @@ export async function runHook(
   }
   if (handler.httpGet) {
     await context.probeNetwork.http(
-      httpProbe(handler.httpGet, { ...target, timeoutMs: timeoutMs ?? requestTimeout }, 'kube-lifecycle'),
+      httpProbe(
+        handler.httpGet,
+        { ...target, timeoutMs: timeoutMs ?? requestTimeout },
+        `kube-lifecycle/${context.release.version}`,
+      ),
     );
     return;
   }

@@ -1,4 +1,4 @@
-import type { Service } from '@orrery/api/objects';
+import type { KubernetesRelease, Service } from '@orrery/api/objects';
 import type { ApiClient } from '@orrery/client';
 import type { Cri } from '@orrery/cri';
 import type { Disk, Host } from '@orrery/runtime';
@@ -27,6 +27,7 @@ import type { StatusWriter } from './status-writer.ts';
 
 /** What all pod workers of one node share. */
 export interface NodeContext {
+  readonly release: KubernetesRelease;
   readonly host: Host;
   readonly api: ApiClient;
   readonly events: PodEvents;

@@ -125,7 +125,10 @@ export class PodWorker {
     const { clock, timers } = host;
     const isSimulated = context.runtimeName === simulatedRuntimeName;
     this.simulation = isSimulated ? new SimulationUpdates(cri) : undefined;
-    this.probes = new PodProbes({ clock, timers, cri, probeNetwork, isSimulated, metrics: probeMetrics, events }, wake);
+    this.probes = new PodProbes(
+      { release: context.release, clock, timers, cri, probeNetwork, isSimulated, metrics: probeMetrics, events },
+      wake,
+    );
     this.messages = new TerminationMessages(context);
     this.terminator = new PodTerminator(context, this.killer);
   }

@@ -1,4 +1,4 @@
-import { isConflict, isNotFound, keyOf, Pod, type PodStatus } from '@orrery/api/objects';
+import { defaultRelease, isConflict, isNotFound, keptFields, keyOf, Pod, type PodStatus } from '@orrery/api/objects';
 import { type ApiClient, type WriteCause, withCause } from '@orrery/client';
 import type { Logger, Milliseconds, Timer, Timers } from '@orrery/runtime';
 import { meansTheSame } from '../pod-lifecycle/canonical-json.ts';
@@ -44,10 +44,12 @@ export class StatusWriter {
     private readonly api: ApiClient,
     private readonly timers: Timers,
     private readonly logger: Logger,
+    private readonly release = defaultRelease,
   ) {}
 
   /** Returns at once. */
-  set(pod: Pod, status: PodStatus, cause = podCause(pod)): void {
+  set(pod: Pod, whole: PodStatus, cause = podCause(pod)): void {
+    const status = keptFields(this.release, 'api.core.v1.PodStatus', whole);
     const entry = this.entries.get(pod.metadata.uid) ?? this.newEntry(pod);
     // A status that waits to be written stays the work of the sync that first came to it.
     const isNew = !meansTheSame(status, entry.wanted);

@@ -1,3 +1,4 @@
+import type { KubernetesRelease } from '@orrery/api/objects';
 import type { Cri } from '@orrery/cri';
 import type { Clock, Timers } from '@orrery/runtime';
 import type { PodEvents } from '../events/pod-events.ts';
@@ -6,6 +7,7 @@ import type { ProbeNetwork } from './probe-network.ts';
 
 /** What probes need of the node. */
 export interface ProbeContext {
+  readonly release: KubernetesRelease;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly cri: Cri;

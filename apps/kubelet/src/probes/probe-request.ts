@@ -11,10 +11,10 @@ export interface RequestTarget {
 }
 
 /** The request that an `httpGet` action means. Throws where its port has no number. */
-export function httpProbe(action: HTTPGetAction, target: RequestTarget, agent = 'kube-probe'): HttpProbe {
+export function httpProbe(action: HTTPGetAction, target: RequestTarget, userAgent: string): HttpProbe {
   const headers = (action.httpHeaders ?? []).map(({ name, value }) => ({ name, value }));
   const has = (wanted: string) => headers.some(({ name }) => name.toLowerCase() === wanted);
-  if (!has('user-agent')) headers.push({ name: 'User-Agent', value: `${agent}/1.36` });
+  if (!has('user-agent')) headers.push({ name: 'User-Agent', value: userAgent });
   if (!has('accept')) headers.push({ name: 'Accept', value: '*/*' });
   const path = action.path ?? '/';
   return {

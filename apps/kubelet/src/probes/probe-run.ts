@@ -54,11 +54,11 @@ async function execProbe({ cri }: ProbeContext, command: string[], target: Reque
 }
 
 async function getProbe(
-  { probeNetwork }: ProbeContext,
+  { probeNetwork, release }: ProbeContext,
   action: NonNullable<Probe['httpGet']>,
   target: RequestTarget,
 ): Promise<ProbeResult> {
-  const { status, body } = await probeNetwork.http(httpProbe(action, target));
+  const { status, body } = await probeNetwork.http(httpProbe(action, target, `kube-probe/${release.version}`));
   if (status >= 300 && status < 400)
     return { kind: 'success', output: body, warning: `Probe terminated redirects, Response body: ${body}` };
   if (status >= 200 && status < 300) return { kind: 'success', output: body };

@@ -1,3 +1,4 @@
+import type { KubernetesRelease } from '@orrery/api/objects';
 import { DefaultPreemption } from '../default-preemption/default-preemption.ts';
 import { DynamicResources } from '../dynamic-resources/dynamic-resources.ts';
 import { extendedResourceClasses } from '../dynamic-resources/extended-resource-classes.ts';
@@ -38,18 +39,25 @@ const pureRules = {
 } satisfies Record<string, (context: Pick<PluginContext, 'args'>) => Plugin>;
 
 /** All built-in plugins by name, in the order in which a node is asked; cheap and selective ones first. */
-export const builtInPlugins: Readonly<Record<string, PluginFactory>> = {
-  ...pureRules,
-  NodeResourcesFit: ({ args, informers }) => createNodeResourcesFit(args, extendedResourceClasses(informers)),
-  PodTopologySpread: ({ args, informers }) => createPodTopologySpread(args, kindredSelector(informers)),
-  InterPodAffinity: ({ args, informers }) => createInterPodAffinity(args, followedNamespaces(informers)),
-  VolumeRestrictions: (context) => new VolumeRestrictions(context),
-  NodeVolumeLimits: (context) => new NodeVolumeLimits(context),
-  VolumeBinding: (context) => new VolumeBinding(context),
-  VolumeZone: (context) => new VolumeZone(context),
-  DynamicResources: (context) => new DynamicResources(context),
-  DefaultPreemption: (context) => new DefaultPreemption(context),
-};
+export function builtInPlugins(release: KubernetesRelease): Readonly<Record<string, PluginFactory>> {
+  return {
+    ...pureRules,
+    NodeResourcesFit: ({ args, informers }) => createNodeResourcesFit(args, extendedResourceClasses(informers)),
+    PodTopologySpread: ({ args, informers }) => createPodTopologySpread(args, kindredSelector(informers)),
+    InterPodAffinity: ({ args, informers }) => createInterPodAffinity(args, followedNamespaces(informers)),
+    VolumeRestrictions: (context) => new VolumeRestrictions(context),
+    NodeVolumeLimits: (context) => new NodeVolumeLimits(context),
+    VolumeBinding: (context) => new VolumeBinding(context),
+    VolumeZone: (context) => new VolumeZone(context),
+    DynamicResources: (context) => new DynamicResources(context),
+    DefaultPreemption: (context) => new DefaultPreemption(context),
+    // Without the gate no node declares anything.
+    NodeDeclaredFeatures: () =>
+      release.has('NodeDeclaredFeatures')
+        ? nodeDeclaredFeatures
+        : { ...nodeDeclaredFeatures, consider: () => undefined },
+  };
+}
 
 /** The pure rules with their default arguments. */
 export const plugins: readonly Plugin[] = Object.values(pureRules).map((make) => make({ args: {} }));

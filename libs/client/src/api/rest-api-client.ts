@@ -5,6 +5,7 @@ import {
   apiVersionOf,
   codeOf,
   type Draft,
+  type GroupVersionResource,
   isNotFound,
   isRecord,
   isServiceUnavailable,
@@ -35,7 +36,9 @@ import { emitFieldWarnings } from './field-warnings.ts';
 import { kindFactsOf, resourceName } from './kind-facts.ts';
 import { ObjectListReader } from './object-list-reader.ts';
 import { type ApiObserver, observedTransport } from './observed-transport.ts';
+import { eventsInVersionOf, inVersionOf, isPortable, listInVersionOf } from './portable-types.ts';
 import { collectionPath, objectPath, queryText } from './resource-path.ts';
+import { servedVersionTransport } from './served-version-transport.ts';
 
 export interface RestApiClientOptions {
   /**
@@ -59,6 +62,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
   private readonly transport: ApiTransport;
   /** By resource name, as of the last discovery that a write has needed. */
   private readonly discoveredKinds = new Map<string, string>();
+  private readonly portableTransports = new Map<GroupVersionResource, ApiTransport>();
   private cause: WriteCause | undefined;
   private sharesResults = false;
 
@@ -94,7 +98,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
 
   async get<T extends ApiObject>(type: ResourceType<T>, key: LookupKey): Promise<T | undefined> {
     try {
-      return await this.call<T>('GET', objectPath(type, key));
+      return await this.call<T>('GET', objectPath(type, key), { type });
     } catch (error) {
       if (isNotFound(error)) return undefined;
       throw error;
@@ -104,7 +108,8 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
   async list<T extends ApiObject>(type: ResourceType<T>, options: ListOptions = {}): Promise<ObjectList<T>> {
     const accept = options.metadataOnly === true ? metadataAccept : undefined;
     const request = { ...getRequest(chosenPath(type, options)), accept, traceParent: this.cause?.span?.traceParent() };
-    const list = await runTask(this.repeated('GET', () => this.readList<T>(request)));
+    const served = await runTask(this.repeated('GET', () => this.readList<T>(this.transportFor(type), request)));
+    const list = isPortable(type) ? listInVersionOf(type, served) : served;
     const kind = this.kindOf(type);
     for (const item of list.items) {
       item.apiVersion ??= apiVersionOf(type);
@@ -117,13 +122,14 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     type: ResourceType<T>,
     options: WatchOptions,
   ): Promise<AsyncIterable<WatchEvent<T>>> {
-    invariant(this.transport.open !== undefined, 'a transport that only gives whole answers cannot watch');
+    const transport = this.transportFor(type);
+    invariant(transport.open !== undefined, 'a transport that only gives whole answers cannot watch');
     const { namespace = '', signal, ...parameters } = options;
     const query = queryText({ watch: 'true', allowWatchBookmarks: 'true', ...parameters });
     const request = getRequest(collectionPath(type, namespace) + query);
-    const answer = await this.transport.open(request, { signal, silenceMaxMs: watchSilenceMaxMs });
+    const answer = await transport.open(request, { signal, silenceMaxMs: watchSilenceMaxMs });
     if (!isSuccess(answer.status)) throw failureOf(await wholeAnswer(answer));
-    return eventsOf(answer.body);
+    return isPortable(type) ? eventsInVersionOf(type, eventsOf(answer.body)) : eventsOf(answer.body);
   }
 
   create<T extends ApiObject, D = never>(
@@ -139,15 +145,18 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     const kind = object.kind ?? this.kindOf(type) ?? (yield* awaited(this.discoverKind(type)));
     const body = { ...object, apiVersion: object.apiVersion ?? apiVersionOf(type), ...(kind && { kind }) };
     const path = collectionPath(type, object.metadata.namespace ?? '') + this.writeQuery(options);
-    return yield* this.calling<T>('POST', path, { body });
+    return yield* this.calling<T>('POST', path, { type, body });
   }
 
   update<T extends ApiObject>(type: ResourceType<T>, object: T, options?: WriteOptions): Promise<T> {
-    return this.call<T>('PUT', objectPath(type, keyIn(object)) + this.writeQuery(options), { body: object });
+    return this.call<T>('PUT', objectPath(type, keyIn(object)) + this.writeQuery(options), { type, body: object });
   }
 
   updateStatus<T extends ApiObject>(type: ResourceType<T>, object: T, options?: WriteOptions): Promise<T> {
-    return this.call<T>('PUT', objectPath(type, keyIn(object), 'status') + this.writeQuery(options), { body: object });
+    return this.call<T>('PUT', objectPath(type, keyIn(object), 'status') + this.writeQuery(options), {
+      type,
+      body: object,
+    });
   }
 
   patch<T extends ApiObject>(type: ResourceType<T>, key: LookupKey, patch: Patch, options?: PatchOptions): Promise<T> {
@@ -165,13 +174,13 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     if (patch.type === 'apply' && !('kind' in patch.body) && this.kindOf(type) === undefined)
       yield* awaited(this.discoverKind(type));
     const body = this.patchBody(type, key, patch);
-    return yield* this.calling<T>('PATCH', path, { body, contentType: patchContentTypes[patch.type] });
+    return yield* this.calling<T>('PATCH', path, { type, body, contentType: patchContentTypes[patch.type] });
   }
 
   async delete<T extends ApiObject>(type: ResourceType<T>, key: LookupKey, options?: DeleteOptions): Promise<void> {
     const body = { kind: 'DeleteOptions', apiVersion: 'v1', ...options };
     try {
-      await this.call('DELETE', objectPath(type, key), { body });
+      await this.call('DELETE', objectPath(type, key), { type, body });
     } catch (error) {
       if (!isNotFound(error)) throw error;
     }
@@ -183,7 +192,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     options?: DeleteOptions,
   ): Promise<void> {
     const body = { kind: 'DeleteOptions', apiVersion: 'v1', ...options };
-    await this.call('DELETE', chosenPath(type, which), { body, accept: metadataAccept });
+    await this.call('DELETE', chosenPath(type, which), { type, body, accept: metadataAccept });
   }
 
   async discover(): Promise<Discovery> {
@@ -198,7 +207,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     key: LookupKey,
     subresource: string,
   ): Promise<B> {
-    return this.call<B>('GET', objectPath(type, key, subresource));
+    return this.call<B>('GET', objectPath(type, key, subresource), { type });
   }
 
   createSubresource<T extends ApiObject, B extends object>(
@@ -207,12 +216,12 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     subresource: string,
     body: object,
   ): Promise<B> {
-    return this.call<B>('POST', objectPath(type, key, subresource), { body });
+    return this.call<B>('POST', objectPath(type, key, subresource), { type, body });
   }
 
   /** PUTs to a subresource: `finalize`, `ephemeralcontainers`. */
   updateSubresource<T extends ApiObject>(type: ResourceType<T>, object: T, subresource: string): Promise<T> {
-    return this.call<T>('PUT', objectPath(type, keyIn(object), subresource), { body: object });
+    return this.call<T>('PUT', objectPath(type, keyIn(object), subresource), { type, body: object });
   }
 
   private call<R>(method: ApiTransportRequest['method'], path: string, options?: CallOptions): Promise<R> {
@@ -222,7 +231,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
   private *calling<R>(
     method: ApiTransportRequest['method'],
     path: string,
-    { body, contentType = 'application/json', accept }: CallOptions = {},
+    { type, body, contentType = 'application/json', accept }: CallOptions = {},
   ): Task<R> {
     const traceParent = this.cause?.span?.traceParent();
     const request =
@@ -237,11 +246,19 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
             cause: this.cause && causeText(this.cause),
             traceParent,
           };
-    return yield* this.repeated(method, () => this.send<R>(request));
+    const result = yield* this.repeated(method, () => this.send<R>(this.transportFor(type), request));
+    return type && isPortable(type) ? inVersionOf(type, result) : result;
   }
 
-  private *send<R>(request: ApiTransportRequest): Task<R> {
-    const response = yield* awaited(this.transport.send(request));
+  private transportFor(type: GroupVersionResource | undefined): ApiTransport {
+    if (type === undefined || !isPortable(type)) return this.transport;
+    const transport = this.portableTransports.get(type) ?? servedVersionTransport(this.transport, type);
+    this.portableTransports.set(type, transport);
+    return transport;
+  }
+
+  private *send<R>(transport: ApiTransport, request: ApiTransportRequest): Task<R> {
+    const response = yield* awaited(transport.send(request));
     if (response.warnings?.length)
       emitFieldWarnings(`${request.method} ${request.path.split('?')[0]}`, response.warnings);
     return this.sharesResults && response.object !== undefined && isSuccess(response.status)
@@ -249,15 +266,18 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
       : readAnswer<R>(response);
   }
 
-  private async readList<T extends ApiObject>(request: ApiTransportRequest): Promise<ObjectList<T>> {
+  private async readList<T extends ApiObject>(
+    transport: ApiTransport,
+    request: ApiTransportRequest,
+  ): Promise<ObjectList<T>> {
     const reader = new ObjectListReader<T>();
-    if (this.transport.open === undefined) {
-      const { status, body } = await this.transport.send(request);
+    if (transport.open === undefined) {
+      const { status, body } = await transport.send(request);
       if (!isSuccess(status)) throw failureOf({ status, body });
       reader.take(body);
       return reader.end();
     }
-    const answer = await this.transport.open(request);
+    const answer = await transport.open(request);
     if (!isSuccess(answer.status)) throw failureOf(await wholeAnswer(answer));
     const shared = this.sharesResults ? (answer.object as ObjectList<T> | undefined) : undefined;
     for await (const piece of answer.body) if (shared === undefined) reader.take(piece);
@@ -312,6 +332,7 @@ export function withSharedResults<Api extends object>(api: Api): Api {
 }
 
 interface CallOptions {
+  readonly type?: GroupVersionResource;
   readonly body?: object;
   readonly contentType?: string;
   readonly accept?: string;

@@ -11,6 +11,7 @@ import { type Bus, LogExpiredError, openRegistryLog, SlowConsumerError, type Sub
 import { registryv1 } from '@orrery/proto';
 import { awaited, forEachOf, type Host, type Producer, streamOf } from '@orrery/runtime';
 import type { ApiWatcher } from '../api/api-watcher.ts';
+import { inVersionOf } from '../api/portable-types.ts';
 import { withSharedResults } from '../api/rest-api-client.ts';
 import { type ChangeFeed, type ChangeSelection, FeedExpiredError, type ObjectChange } from './change-feed.ts';
 import { type RegistryEvent, readRegistryEvent } from './registry-event.ts';
@@ -90,7 +91,8 @@ export class RegistryFeed<T extends ApiObject> implements ChangeFeed<T> {
     if (isElsewhere) return { kind: 'bookmark', resourceVersion };
     if (type === registryv1.Event_Type.TYPE_DELETED) return { kind: 'gone', key: { namespace, name }, resourceVersion };
     if (object.length === 0) return { kind: 'bookmark', resourceVersion };
-    const current = read.object as T;
+    // The log has the storage version.
+    const current = this.type.group === '' ? (read.object as T) : inVersionOf(this.type, read.object as T);
     if (this.selects(current)) return { kind: 'present', object: current, resourceVersion };
     return { kind: 'gone', key: keyOf(current), resourceVersion };
   }

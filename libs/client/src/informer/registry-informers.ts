@@ -2,7 +2,9 @@ import type { ApiObject, ResourceType } from '@orrery/api/objects';
 import { type Host, invariant } from '@orrery/runtime';
 import type { ApiWatcher } from '../api/api-watcher.ts';
 import { kindFactsOf } from '../api/kind-facts.ts';
+import { isPortable } from '../api/portable-types.ts';
 import type { ChangeFeed, ChangeSelection } from '../change-feed/change-feed.ts';
+import { OptionalFeed } from '../change-feed/optional-feed.ts';
 import { RegistryFeed } from '../change-feed/registry-feed.ts';
 import { WatchFeed } from '../change-feed/watch-feed.ts';
 import { FeedInformer } from './feed-informer.ts';
@@ -13,6 +15,8 @@ import type { InformerContext } from './registry-informer.ts';
 export interface WatchInformerContext {
   readonly api: ApiWatcher;
   readonly host: Host;
+  /** Built-in kinds that only some Kubernetes versions have count as empty where they are not served. Default: their informers fail. */
+  readonly skipsUnserved?: boolean | undefined;
 }
 
 /** Informers for one process. Nothing runs before `start`; informers that are asked for later run after the next `start`. */
@@ -62,8 +66,11 @@ class FeedInformers implements Informers {
 
   private feedOf<T extends ApiObject>(type: ResourceType<T>, selection: ChangeSelection): ChangeFeed<T> {
     const { context } = this;
-    return 'bus' in context && kindFactsOf(type)?.converted !== true
-      ? new RegistryFeed(type, selection, context)
-      : new WatchFeed(type, selection, context.api, context.host.random);
+    const feed =
+      'bus' in context && kindFactsOf(type)?.converted !== true
+        ? new RegistryFeed(type, selection, context)
+        : new WatchFeed(type, selection, context.api, context.host.random);
+    const isOptional = 'skipsUnserved' in context && context.skipsUnserved && isPortable(type);
+    return isOptional ? new OptionalFeed(feed, context.host.timers) : feed;
   }
 }

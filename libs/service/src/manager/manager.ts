@@ -20,6 +20,8 @@ export interface ManagerOptions {
   /** Path of a kubeconfig: the service then uses that cluster, over HTTPS. */
   readonly kubeconfig?: string | undefined;
   readonly fieldManager?: string;
+  /** See `WatchInformerContext`. */
+  readonly skipsUnserved?: boolean;
   /** Where `serveMonitoring` listens. */
   readonly monitoring?: MonitoringConfig | undefined;
 }
@@ -51,7 +53,7 @@ export class Manager implements Measured, CertificateHolder<Pick<ManagerOptions,
       kubeconfig,
       this.observer,
     );
-    this.informers = createInformers(this.cluster);
+    this.informers = createInformers({ ...this.cluster, skipsUnserved: options.skipsUnserved });
     this.monitoringConfig = monitoring;
   }
 
