@@ -4,6 +4,7 @@ export * from './addresses/cidr.ts';
 export * from './addresses/ip-address.ts';
 export * from './addresses/object-addresses.ts';
 export type * from './devices/device-parts.ts';
+export * from './devices/device-taint-rules.ts';
 export * from './devices/resource-claims-of-pod.ts';
 export type { ApiGroupDiscovery, ApiGroupDiscoveryList } from './discovery/aggregated-discovery.ts';
 export * from './errors/api-error.ts';

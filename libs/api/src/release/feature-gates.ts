@@ -119,7 +119,7 @@ export const featureGates = {
   UserNamespacesSupport: { on: '1.33', locked: '1.36' },
   VolumeAttributesClass: { on: '1.34', locked: '1.36' },
   VolumeBindMountOptions: { since: '1.37', isStoredOnly: true },
-  VolumeLimitScaling: { since: '1.35', on: '1.37', onUnlessChosen: true, isStoredOnly: true },
+  VolumeLimitScaling: { since: '1.35', on: '1.37', onUnlessChosen: true },
   WatchList: { on: '1.34' },
   WatchListCompression: { since: '1.37', on: '1.37' },
   WorkloadAwarePreemption: { since: '1.36', until: '1.36', onUnlessChosen: true, isStoredOnly: true },

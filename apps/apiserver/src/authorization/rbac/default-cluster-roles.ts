@@ -217,7 +217,6 @@ export const defaultClusterRoles: RoleRules = {
 /** Rules that a role has only where their resource is served as v1. */
 export const stableKindGrants: readonly (readonly [role: string, rule: readonly [string, string, string]])[] = [
   ['system:cluster-trust-bundle-discovery', ['read', 'certificates.k8s.io', 'clustertrustbundles']],
-  ['system:kube-scheduler', ['read', 'resource.k8s.io', 'devicetaintrules']],
   ['system:node', ['read', 'certificates.k8s.io', 'clustertrustbundles']],
   ['system:node', ['read create', 'certificates.k8s.io', 'podcertificaterequests']],
 ];

@@ -1,6 +1,8 @@
 import {
   ClusterTrustBundle,
+  type Feature,
   type GroupVersionResource,
+  PodCertificateRequest,
   PodGroup,
   StorageVersion,
   StorageVersionMigration,
@@ -285,6 +287,10 @@ export const optionalControllerRoles: readonly (readonly [GroupVersionResource, 
     },
   ],
   [
+    PodCertificateRequest,
+    { podcertificaterequestcleaner: [['read delete', 'certificates.k8s.io', 'podcertificaterequests']] },
+  ],
+  [
     PodGroup,
     {
       'podgroup-protection-controller': [
@@ -314,4 +320,14 @@ export const optionalControllerRoles: readonly (readonly [GroupVersionResource, 
       ],
     },
   ],
+];
+
+const deviceEvictor = 'system:controller:device-taint-eviction-controller';
+
+/** Rules that a role has only with a feature. */
+export const featureGrants: readonly (readonly [Feature, role: string, rule: readonly [string, string, string]])[] = [
+  ['DRADeviceTaintRules', deviceEvictor, ['patch update', 'resource.k8s.io', 'devicetaintrules/status']],
+  ['DRADeviceTaintRules', deviceEvictor, ['read', 'resource.k8s.io', 'devicetaintrules']],
+  ['DRADeviceTaintRules', 'system:kube-scheduler', ['read', 'resource.k8s.io', 'devicetaintrules']],
+  ['NodeControllerLeaseCircuitBreaker', 'system:controller:node-controller', ['get', 'coordination.k8s.io', 'leases']],
 ];

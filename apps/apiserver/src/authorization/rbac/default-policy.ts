@@ -2,7 +2,7 @@ import type { ClusterRole, ClusterRoleBinding, ResourceTable } from '@orrery/api
 import { kubeletClientName } from '@orrery/service';
 import type { SystemObject } from '../../registry/system-writer.ts';
 import { defaultClusterRoles, stableKindGrants } from './default-cluster-roles.ts';
-import { controllerRoles, optionalControllerRoles } from './default-controller-roles.ts';
+import { controllerRoles, featureGrants, optionalControllerRoles } from './default-controller-roles.ts';
 import { policyRule, type RoleRules } from './default-rule.ts';
 import { rbacGroup } from './rbac-policy.ts';
 
@@ -101,6 +101,7 @@ export function defaultPolicy(served: ResourceTable): DefaultPolicy {
     ([{ group, version, resource }]) => served.find(group, version, resource) ?? served.find(group, 'v1', resource),
   );
   const grants = stableKindGrants.filter(([, [, group, resource]]) => served.find(group, 'v1', resource));
+  for (const [feature, ...grant] of featureGrants) if (served.release.has(feature)) grants.push(grant);
   if (optional.length + grants.length > 0) {
     return makePolicy(Object.assign({}, controllerRoles, ...optional.map(([, roles]) => roles)), grants);
   }
@@ -110,13 +111,13 @@ export function defaultPolicy(served: ResourceTable): DefaultPolicy {
 
 function makePolicy(ofControllers: RoleRules, grants: typeof stableKindGrants = []): DefaultPolicy {
   const clusterRoles = { ...defaultClusterRoles };
+  for (const [name, rules] of Object.entries(ofControllers)) clusterRoles[controllerRoleName(name)] = rules;
   for (const [name, rule] of grants) clusterRoles[name] = [...(clusterRoles[name] ?? []), rule];
   const controllers = Object.keys(ofControllers);
   return {
     clusterroles: [
       ...Object.keys(collectingRoles).map(collectingRole),
       ...Object.entries(clusterRoles).map(([name, rules]) => role(name, '', rules)),
-      ...Object.entries(ofControllers).map(([name, rules]) => role(controllerRoleName(name), '', rules)),
     ],
     roles: Object.entries(namespaceRoles).flatMap(([namespace, roles]) =>
       Object.entries(roles).map(([name, rules]) => role(name, namespace, rules)),

@@ -161,7 +161,8 @@ function validateCertificate(certificate: Projection['podCertificate'], path: st
   const findings = validateSignerName(signerName ?? '', `${path}.signerName`);
   if (!keyTypes.includes(keyType)) findings.push(notSupported(`${path}.keyType`, keyType ?? '', keyTypes));
   if (seconds !== undefined && (seconds < certificateSecondsMin || seconds > certificateSecondsMax)) {
-    const text = `if provided, maxExpirationSeconds must be between ${certificateSecondsMin} and ${certificateSecondsMax} seconds, inclusive`;
+    const bound = seconds < certificateSecondsMin ? `>= ${certificateSecondsMin}` : `<= ${certificateSecondsMax}`;
+    const text = `if provided, maxExpirationSeconds must be ${bound}`;
     findings.push(invalidValue(`${path}.maxExpirationSeconds`, seconds, text));
   }
   const files = certificatePaths.filter((field) => certificate[field]);
