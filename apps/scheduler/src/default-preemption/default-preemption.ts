@@ -1,4 +1,4 @@
-import { isConflict, isNotFound, keyOf, Pod, PodDisruptionBudget } from '@orrery/api/objects';
+import { isConflict, isNotFound, type KubernetesRelease, keyOf, Pod, PodDisruptionBudget } from '@orrery/api/objects';
 import { formatTime } from '@orrery/runtime';
 import type { PodInfo } from '../cluster-cache/node-info.ts';
 import type { FailedAttempt, Plugin, PluginContext, PostFilterResult, Victims } from '../framework/plugin.ts';
@@ -22,12 +22,18 @@ export class DefaultPreemption implements Plugin {
   readonly wakeOn = [];
   private readonly budgets;
 
-  constructor(private readonly context: PluginContext) {
+  constructor(
+    private readonly context: PluginContext,
+    private readonly release: KubernetesRelease,
+  ) {
     this.budgets = context.informers.for(PodDisruptionBudget).lister;
   }
 
   postFilter(pod: PodInfo, attempt: FailedAttempt): PostFilterResult | Promise<PostFilterResult> {
-    const budgets = new DisruptionBudgets(this.budgets.list());
+    const budgets = new DisruptionBudgets(
+      this.budgets.list(),
+      this.release.has('preemptionHonoursEmptyBudgetSelectors'),
+    );
     const plan = planPreemption(pod, attempt, budgets, (nodeCount) => this.limits(nodeCount));
     if (plan.kind === 'not eligible') return { message: `preemption: ${plan.message}`, victims: 0 };
     if (plan.kind === 'no candidates') return { message: `preemption: ${plan.message}`, nominatedNode: '', victims: 0 };

@@ -5,10 +5,13 @@ import type { PodInfo } from '../cluster-cache/node-info.ts';
 export class DisruptionBudgets {
   private readonly budgets: readonly { readonly budget: PodDisruptionBudget; readonly selector: LabelMatcher }[];
 
-  constructor(budgets: readonly PodDisruptionBudget[]) {
+  constructor(
+    budgets: readonly PodDisruptionBudget[],
+    private readonly emptyMatchesAll = false,
+  ) {
     this.budgets = budgets.flatMap((budget) => {
       const selector = selectorOf(budget);
-      return selector === undefined ? [] : [{ budget, selector }];
+      return selector === undefined || (selector.empty && !emptyMatchesAll) ? [] : [{ budget, selector }];
     });
   }
 
@@ -23,7 +26,7 @@ export class DisruptionBudgets {
 
   /** Whether every budget of the pod lets it go. */
   private take({ pod: { metadata } }: PodInfo, left: number[]): boolean {
-    if (Object.keys(metadata.labels ?? {}).length === 0) return true;
+    if (!this.emptyMatchesAll && Object.keys(metadata.labels ?? {}).length === 0) return true;
     let isAllowed = true;
     this.budgets.forEach(({ budget, selector }, index) => {
       if (budget.metadata.namespace !== metadata.namespace || !selector.matches(metadata.labels)) return;
@@ -36,11 +39,10 @@ export class DisruptionBudgets {
   }
 }
 
-/** A budget that selects nothing, everything, or cannot be read protects no pod from preemption. */
+/** A budget whose selector cannot be read protects no pod from preemption. */
 function selectorOf({ spec }: PodDisruptionBudget): LabelMatcher | undefined {
   try {
-    const selector = labelSelectorMatcher(spec.selector);
-    return selector.empty ? undefined : selector;
+    return labelSelectorMatcher(spec.selector);
   } catch (error) {
     if (error instanceof SelectorError) return undefined;
     throw error;

@@ -28,6 +28,8 @@ export interface DeviceMarket {
   readonly classOf: (name: string) => DeviceClass | undefined;
   /** Names the part of a device that several claims may have. */
   readonly newShareId: () => string;
+  /** A request for all devices finds none on a node with an incomplete pool. Default: the whole attempt fails. */
+  readonly skipsIncompletePools?: boolean;
 }
 
 /**
@@ -108,6 +110,7 @@ class DeviceSearch {
     for (const { id, problem, devices } of this.pools) {
       if (problem !== undefined && option.count !== undefined) continue;
       if (problem !== undefined) {
+        if (this.market.skipsIncompletePools) return [];
         const head = `claim ${this.nameOf(claim)}, request ${option.path}: asks for all devices`;
         throw new Error(`${head}, but resource pool ${id} is currently ${problem}`);
       }

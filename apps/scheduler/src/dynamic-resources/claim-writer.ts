@@ -3,6 +3,8 @@ import {
   deviceProtection,
   isConflict,
   isReservedForPod,
+  type KubernetesRelease,
+  keptFields,
   keyOf,
   keyText,
   Pod,
@@ -21,6 +23,7 @@ export class ClaimWriter {
   constructor(
     private readonly api: ApiClient,
     private readonly clock: Clock,
+    private readonly release: KubernetesRelease,
   ) {}
 
   /** `allocation`: left out where the claim has its devices already. */
@@ -91,7 +94,10 @@ export class ClaimWriter {
       status: {
         ...status,
         allocation: allocation
-          ? { ...allocation, allocationTimestamp: formatTime(this.clock.now()) }
+          ? keptFields(this.release, 'api.resource.v1.AllocationResult', {
+              ...allocation,
+              allocationTimestamp: formatTime(this.clock.now()),
+            })
           : status.allocation,
         reservedFor: [...(status.reservedFor ?? []), { resource: 'pods', name, uid }],
       },

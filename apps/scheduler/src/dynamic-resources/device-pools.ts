@@ -1,4 +1,12 @@
-import { type Device, matchesAnyTerm, type Node, type NodeSelector, type ResourceSlice } from '@orrery/api/objects';
+import {
+  type Device,
+  type DeviceTaintRule,
+  matchesAnyTerm,
+  type Node,
+  type NodeSelector,
+  type ResourceSlice,
+  taintsByRules,
+} from '@orrery/api/objects';
 
 /** A device with where it comes from. */
 export interface PooledDevice {
@@ -31,8 +39,9 @@ export class DevicePools {
   private readonly everywhere: Pool[] = [];
   private readonly byNode = new Map<string, Pool[]>();
 
-  constructor(slices: readonly ResourceSlice[]) {
-    const pools = Map.groupBy(slices, ({ spec }) => `${spec.driver}/${spec.pool.name}`);
+  constructor(slices: readonly ResourceSlice[], rules: readonly DeviceTaintRule[] = []) {
+    const tainted = rules.length === 0 ? slices : slices.map((slice) => withTaints(slice, rules));
+    const pools = Map.groupBy(tainted, ({ spec }) => `${spec.driver}/${spec.pool.name}`);
     const sorted = [...pools].sort(([a], [b]) => (a < b ? -1 : 1)).map(([id, ofPool]) => poolOf(id, ofPool));
     // Devices that have to be prepared first are the second choice.
     for (const { pool, newest } of sorted.sort((a, b) => Number(isSlow(a.pool)) - Number(isSlow(b.pool)))) {
@@ -49,6 +58,15 @@ export class DevicePools {
       return reachable.length === 0 ? [] : [{ id, problem, devices: reachable }];
     });
   }
+}
+
+function withTaints(slice: ResourceSlice, rules: readonly DeviceTaintRule[]): ResourceSlice {
+  const { driver, pool } = slice.spec;
+  const devices = slice.spec.devices?.map((device) => ({
+    ...device,
+    taints: [...(device.taints ?? []), ...taintsByRules(rules, { driver, pool: pool.name, device: device.name })],
+  }));
+  return { ...slice, spec: { ...slice.spec, devices } };
 }
 
 function poolOf(id: string, slices: readonly ResourceSlice[]): { pool: Pool; newest: ResourceSlice[] } {

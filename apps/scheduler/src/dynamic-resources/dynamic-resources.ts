@@ -1,7 +1,9 @@
 import {
   type AllocationResult,
   DeviceClass,
+  DeviceTaintRule,
   deepEqual,
+  type KubernetesRelease,
   Node,
   type Pod,
   ResourceClaim,
@@ -69,15 +71,16 @@ export class DynamicResources implements Plugin {
   ];
   private readonly informers: Informers;
   private readonly slices: Lister<ResourceSlice>;
+  private readonly rules: Lister<DeviceTaintRule> | undefined;
   private readonly claims: ClaimsInQuestion;
   private readonly writer: ClaimWriter;
   private readonly prepared: PreparedDevices;
   private readonly market: DeviceMarket;
   private readonly classOfResource: ClassOfResource;
-  /** Made anew after the slices have changed. */
+  /** Made anew after the slices or the taint rules have changed. */
   private pools: DevicePools | undefined;
 
-  constructor({ api, informers, host, events, args }: PluginContext) {
+  constructor({ api, informers, host, events, args }: PluginContext, release: KubernetesRelease) {
     const { bindingTimeout = '10m' } = args as DynamicResourcesArgs;
     const slices = informers.for(ResourceSlice);
     const classes = informers.for(DeviceClass).lister;
@@ -85,17 +88,24 @@ export class DynamicResources implements Plugin {
     this.slices = slices.lister;
     this.claims = claimsInQuestion(informers);
     this.classOfResource = extendedResourceClasses(informers);
-    this.writer = new ClaimWriter(api, host.clock);
+    this.writer = new ClaimWriter(api, host.clock, release);
     this.prepared = new PreparedDevices(informers, events, host, parseDuration(bindingTimeout) ?? 600_000);
     this.market = {
       usage: this.claims.usage,
       selectors: new DeviceSelectors(),
       classOf: (name) => classes.get({ namespace: '', name }),
       newShareId: () => host.ids.uuid(),
+      skipsIncompletePools: release.has('incompletePoolFailsOnlyItsNodes'),
     };
-    slices.onChange(() => {
+    const forgetPools = () => {
       this.pools = undefined;
-    });
+    };
+    slices.onChange(forgetPools);
+    if (!release.has('DRADeviceTaintRules')) return;
+    const rules = informers.for(DeviceTaintRule);
+    this.rules = rules.lister;
+    rules.onChange(forgetPools);
+    this.wakeOn.push(wakeUp(DeviceTaintRule));
   }
 
   /** Its claims are being made from their templates. */
@@ -148,7 +158,7 @@ export class DynamicResources implements Plugin {
   }
 
   private opinion(pod: Pod, claims: readonly ResourceClaim[], classes: readonly [string, string][]): PodOpinion {
-    this.pools ??= new DevicePools(this.slices.list());
+    this.pools ??= new DevicePools(this.slices.list(), this.rules?.list());
     const { pools, market } = this;
     const unallocated = claims.filter(({ status }) => status.allocation === undefined);
     const plans = new Map<string, NodePlan>();

@@ -1,7 +1,9 @@
 import {
+  CSIDriver,
   CSINode,
   claimClass,
   claimsOfPod,
+  type KubernetesRelease,
   type ObjectKey,
   PersistentVolume,
   PersistentVolumeClaim,
@@ -31,29 +33,45 @@ export class NodeVolumeLimits implements Plugin {
     wakeUp(VolumeAttachment, undefined, ({ current }) => current === undefined),
   ];
   private readonly csiNodes: Lister<CSINode>;
+  private readonly drivers: Lister<CSIDriver> | undefined;
   private readonly claims: Lister<PersistentVolumeClaim>;
   private readonly volumes: Lister<PersistentVolume>;
   private readonly classes: Lister<StorageClass>;
   private readonly attachments: Lister<VolumeAttachment>;
 
-  constructor({ informers }: PluginContext) {
+  constructor({ informers }: PluginContext, release: KubernetesRelease) {
     const indexes = { [nodeIndex]: ({ spec }: VolumeAttachment) => [spec.nodeName] };
     this.csiNodes = informers.for(CSINode).lister;
     this.claims = informers.for(PersistentVolumeClaim).lister;
     this.volumes = informers.for(PersistentVolume).lister;
     this.classes = informers.for(StorageClass).lister;
     this.attachments = informers.for(VolumeAttachment, { indexes }).lister;
+    if (!release.has('missingCsiDriversPreventScheduling') || !release.has('VolumeLimitScaling')) return;
+    this.drivers = informers.for(CSIDriver).lister;
+    this.wakeOn.push(wakeUp(CSIDriver));
   }
 
   consider({ pod }: PodInfo): PodOpinion | undefined {
     const wanted = this.volumesOf([pod]);
     if (wanted.size === 0) return undefined;
-    return { filter: (node) => (this.hasRoom(node, wanted) ? accepted : tooMany) };
+    const required = [...wanted.values()].filter(
+      (name) => this.drivers?.get({ namespace: '', name })?.spec.preventPodSchedulingIfMissing,
+    );
+    return {
+      filter: (node) => {
+        const missing = required.find((driver) => !this.driversOn(node).some(({ name }) => name === driver));
+        if (missing !== undefined) return [`${missing} CSI driver is not installed on the node`];
+        return this.hasRoom(node, wanted) ? accepted : tooMany;
+      },
+    };
+  }
+
+  private driversOn({ name }: NodeInfo) {
+    return this.csiNodes.get({ namespace: '', name })?.spec.drivers ?? [];
   }
 
   private hasRoom(node: NodeInfo, wanted: VolumesByDriver): boolean {
-    const drivers = this.csiNodes.get({ namespace: '', name: node.name })?.spec.drivers ?? [];
-    const limits = drivers.filter(({ allocatable }) => allocatable?.count !== undefined);
+    const limits = this.driversOn(node).filter(({ allocatable }) => allocatable?.count !== undefined);
     if (!limits.some(({ name }) => [...wanted.values()].includes(name))) return true;
     const present = this.volumesOf([...node.podInfos()].map((info) => info.pod));
     for (const [id, driver] of this.attachedTo(node.name)) present.set(id, driver);

@@ -1,4 +1,11 @@
-import { deepEqual, type LabelSelector, Node, Pod, type TopologySpreadConstraint } from '@orrery/api/objects';
+import {
+  deepEqual,
+  defaultRelease,
+  type LabelSelector,
+  Node,
+  Pod,
+  type TopologySpreadConstraint,
+} from '@orrery/api/objects';
 import type { NodeInfo } from '../cluster-cache/node-info.ts';
 import { accepted, forGood, type Plugin, type PodOpinion, scoreMax, wakeUp } from '../framework/plugin.ts';
 import { ConstraintReader, type ReadConstraint } from './spread-constraint.ts';
@@ -26,10 +33,11 @@ const noTopology = forGood("node(s) didn't match pod topology spread constraints
 export function createPodTopologySpread(
   args: PodTopologySpreadArgs = {},
   kindredOf: KindredSelector = () => undefined,
+  release = defaultRelease,
 ): Plugin {
   const isSystem = args.defaultingType !== 'List';
   const defaults = isSystem ? systemConstraints : (args.defaultConstraints ?? []);
-  const reader = new ConstraintReader();
+  const reader = new ConstraintReader(release.has('emptySpreadSelectorMatchesAll'));
 
   const constraintsOf = (pod: Pod): readonly TopologySpreadConstraint[] => {
     const own = pod.spec.topologySpreadConstraints ?? [];

@@ -31,13 +31,19 @@ const countsMax = 64;
 export class ConstraintReader {
   private readonly known = new BoundedMap<string, Omit<ReadConstraint, 'maxSkew' | 'minDomains'>>(countsMax);
 
+  constructor(private readonly emptyMatchesAll: boolean) {}
+
   /** With `needsAll`, nodes count that have the labels of all the constraints. */
   read({ pod }: PodInfo, constraints: readonly TopologySpreadConstraint[], needsAll: boolean): ReadConstraint[] {
     const keys = needsAll ? constraints.map(({ topologyKey }) => topologyKey) : [];
     return constraints.map((constraint) => {
       const { maxSkew, minDomains = 1 } = constraint;
       const id = JSON.stringify([pod.metadata.namespace, keys, ...identityOf(pod, constraint)]);
-      return { ...this.known.useOrCreate(id, () => readConstraint(pod, constraint, keys)), maxSkew, minDomains };
+      return {
+        ...this.known.useOrCreate(id, () => readConstraint(pod, constraint, keys, this.emptyMatchesAll)),
+        maxSkew,
+        minDomains,
+      };
     });
   }
 }
@@ -63,6 +69,7 @@ function readConstraint(
   pod: Pod,
   constraint: TopologySpreadConstraint,
   keys: readonly string[],
+  emptyMatchesAll: boolean,
 ): Omit<ReadConstraint, 'maxSkew' | 'minDomains'> {
   const { topologyKey } = constraint;
   const { namespace } = pod.metadata;
@@ -70,7 +77,7 @@ function readConstraint(
   const isMeant = ({ metadata }: Pod): boolean =>
     metadata.namespace === namespace &&
     !metadata.deletionTimestamp &&
-    !selector.empty &&
+    (emptyMatchesAll || !selector.empty) &&
     selector.matches(metadata.labels);
   const includes = inclusionOf(pod, constraint, keys);
   const counts = new SpreadCounts((info) => {

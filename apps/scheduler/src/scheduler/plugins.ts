@@ -43,14 +43,14 @@ export function builtInPlugins(release: KubernetesRelease): Readonly<Record<stri
   return {
     ...pureRules,
     NodeResourcesFit: ({ args, informers }) => createNodeResourcesFit(args, extendedResourceClasses(informers)),
-    PodTopologySpread: ({ args, informers }) => createPodTopologySpread(args, kindredSelector(informers)),
+    PodTopologySpread: ({ args, informers }) => createPodTopologySpread(args, kindredSelector(informers), release),
     InterPodAffinity: ({ args, informers }) => createInterPodAffinity(args, followedNamespaces(informers)),
     VolumeRestrictions: (context) => new VolumeRestrictions(context),
-    NodeVolumeLimits: (context) => new NodeVolumeLimits(context),
+    NodeVolumeLimits: (context) => new NodeVolumeLimits(context, release),
     VolumeBinding: (context) => new VolumeBinding(context),
     VolumeZone: (context) => new VolumeZone(context),
-    DynamicResources: (context) => new DynamicResources(context),
-    DefaultPreemption: (context) => new DefaultPreemption(context),
+    DynamicResources: (context) => new DynamicResources(context, release),
+    DefaultPreemption: (context) => new DefaultPreemption(context, release),
     // Without the gate no node declares anything.
     NodeDeclaredFeatures: () =>
       release.has('NodeDeclaredFeatures')
