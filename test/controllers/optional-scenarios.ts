@@ -1,8 +1,18 @@
-import { ClusterTrustBundle, Pod, PodGroup, Secret, StorageVersion, StorageVersionMigration } from '@orrery/api';
+import {
+  ClusterTrustBundle,
+  Pod,
+  PodCertificateRequest,
+  PodGroup,
+  Secret,
+  StorageVersion,
+  StorageVersionMigration,
+} from '@orrery/api';
+import { newStubRequest } from '@orrery/certificates';
 import { secretCreator, secretUser } from '../support/secrets.fixture.ts';
 import { type ControllerScenario, key } from './controller-scenario.ts';
 
 const cluster = { settings: { apiserver: { runtimeConfig: ['api/all=true'] } } };
+const { request: stubPKCS10Request } = await newStubRequest('ED25519');
 
 /** Of the controllers that are off by default. */
 export const optionalScenarios: Readonly<Record<string, ControllerScenario>> = {
@@ -17,6 +27,25 @@ export const optionalScenarios: Readonly<Record<string, ControllerScenario>> = {
       (await api.list(ClusterTrustBundle)).items.map(({ metadata }) => /:[0-9a-f]{24}$/.test(metadata.name)),
       [true],
     ],
+  },
+  'podcertificaterequest-cleaner-controller': {
+    cluster,
+    given: async (api) => {
+      const holder = {
+        podName: 'a',
+        podUID: 'a',
+        serviceAccountName: 'b',
+        serviceAccountUID: 'b',
+        nodeName: 'c',
+        nodeUID: 'c',
+      };
+      await api.create(PodCertificateRequest, {
+        metadata: key,
+        spec: { ...holder, signerName: 'example.com/pods', stubPKCS10Request },
+      });
+    },
+    lifetime: '8m',
+    outcome: async (api) => [(await api.list(PodCertificateRequest)).items, []],
   },
   'podgroup-protection-controller': {
     cluster,

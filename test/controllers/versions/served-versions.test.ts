@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, expect, it } from '@jest/globals';
+import { afterEach, expect, it, jest } from '@jest/globals';
 import { ClusterTrustBundle, ConfigMap, Pod, ResourceClaim, ResourceQuota, resourceType } from '@orrery/api/objects';
 import { MemoryBroker, Subjects } from '@orrery/bus';
 import { createInformers } from '@orrery/client';
@@ -10,10 +10,12 @@ import { schedulerService } from '@orrery/scheduler';
 import { type Startable, startService } from '@orrery/service';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { claimDevice, named, publishDevice, requests } from './devices.fixture.ts';
+import { recordWarnings } from './process-warnings.ts';
 
 let cluster: TestCluster;
 const running: { stop(): unknown }[] = [];
 afterEach(async () => {
+  jest.restoreAllMocks();
   for (const part of running.splice(0).reverse()) await part.stop();
   await cluster.close();
 });
@@ -40,6 +42,7 @@ async function allocatesCountsAndCollects(meanwhile?: () => Promise<void>): Prom
 }
 
 it.each(['v1beta1', 'v1beta2'])('components use DRA where it is served only as %s', async (version) => {
+  const warnings = recordWarnings();
   cluster = await startCluster(withBetaDevices(version));
   await allocatesCountsAndCollects(async () => {
     // With a long registry log, the object graph lists its resources.
@@ -48,9 +51,10 @@ it.each(['v1beta1', 'v1beta2'])('components use DRA where it is served only as %
     await cluster.settle(Promise.all(fillers));
     await cluster.start('controller-manager-1');
   });
+  expect(warnings.mock.calls.filter((call) => `${call}`.includes('UnknownField'))).toEqual([]);
 });
 
-it('components with only a kubeconfig find the served version, and skip what is not served', async () => {
+it('components with a kubeconfig find the served version, and skip what is not served', async () => {
   const services = ['storage', 'apiserver', 'container-runtime', 'kubelet'] as const;
   cluster = await startCluster({ ...withBetaDevices('v1beta1'), services, time: 'real', https: true });
   const directory = mkdtempSync(join(tmpdir(), 'orrery-kubeconfig-'));
@@ -63,7 +67,7 @@ it('components with only a kubeconfig find the served version, and skip what is 
     const context = { host, bus, subjects: new Subjects('outside'), instance: `${service.name}-1` };
     running.push(await startService(service, config, context, { processId: process.pid, version: 'test' }));
   }
-  await startOutside(schedulerService, common);
+  await startOutside(schedulerService, { ...common, kubernetesVersion: '1.33' });
   const certificateAuthority = cluster.certificates.authority.certificate;
   await startOutside(controllerManagerService, { ...common, clusterCidr: '10.244.0.0/16', certificateAuthority });
 
@@ -81,7 +85,7 @@ it('a token works in the served version, and an informer has the version of its 
   await cluster.settle(
     cluster.api.patch(
       ClusterTrustBundle,
-      { name: 'logged' },
+      { namespace: '', name: 'logged' },
       { type: 'apply', body: { spec } },
       { fieldManager: 'test' },
     ),

@@ -1,4 +1,5 @@
-/** Run only where they are named. */
+import type { Feature } from '@orrery/api/objects';
+/** Run only where they are named, or by `controllerGates`. */
 export const offByDefault: ReadonlySet<string> = new Set([
   'bootstrap-signer-controller',
   'token-cleaner-controller',
@@ -6,9 +7,17 @@ export const offByDefault: ReadonlySet<string> = new Set([
   'simulated-secret-controller',
   // Their APIs are off by default too.
   'kube-apiserver-serving-clustertrustbundle-publisher-controller',
+  'podcertificaterequest-cleaner-controller',
   'podgroup-protection-controller',
   'storage-version-migrator-controller',
   'storageversion-garbage-collector-controller',
+]);
+
+/** These also run where their feature gate is on. */
+export const controllerGates: ReadonlyMap<string, Feature> = new Map([
+  ['kube-apiserver-serving-clustertrustbundle-publisher-controller', 'ClusterTrustBundle'],
+  ['podcertificaterequest-cleaner-controller', 'PodCertificateRequest'],
+  ['storage-version-migrator-controller', 'StorageVersionMigrator'],
 ]);
 
 /**
@@ -18,7 +27,6 @@ export const offByDefault: ReadonlySet<string> = new Set([
 export const idleControllers: readonly string[] = [
   'cloud-node-lifecycle-controller',
   'node-route-controller',
-  'podcertificaterequest-cleaner-controller',
   'resourcepoolstatusrequest-controller',
   'selinux-warning-controller',
   'service-lb-controller',

@@ -1,19 +1,17 @@
-import {
-  type AllocationResult,
-  isReservedForPod,
-  type ObjectKey,
-  Pod,
-  ResourceClaim,
-  ResourceSlice,
-  resourceClaimsOfPod,
-} from '@orrery/api/objects';
+import { type KubernetesRelease, type ObjectKey, Pod, ResourceClaim, ResourceSlice } from '@orrery/api/objects';
 import type { EventRecorder, Informers, Lister } from '@orrery/client';
 import { done, type Outcome, type ReconcileContext, Reconciler, requeueAfter, watch } from '@orrery/controller';
 import type { Clock, Milliseconds } from '@orrery/runtime';
 import { evictPod } from '../taint-eviction/evict-pod.ts';
-import { type EvictionPlan, planEviction } from '../taint-eviction/plan-eviction.ts';
-
-type GivenDevice = NonNullable<NonNullable<AllocationResult['devices']>['results']>[number];
+import type { EvictionPlan } from '../taint-eviction/plan-eviction.ts';
+import {
+  devicesOfClaim,
+  devicesOfPod,
+  type GivenDevice,
+  planDeviceEviction,
+  podsOfClaim,
+} from './allocated-devices.ts';
+import { TaintRules } from './taint-rules.ts';
 
 const poolIndex = 'driver and pool';
 const disruption = {
@@ -36,25 +34,35 @@ export class DeviceTaintEvictionReconciler {
   private readonly pods: Lister<Pod>;
   private readonly claims: Lister<ResourceClaim>;
   private readonly slices: Lister<ResourceSlice>;
+  private readonly rules: TaintRules | undefined;
 
   constructor(
     informers: Informers,
     private readonly events: EventRecorder,
     private readonly clock: Clock,
+    release: KubernetesRelease,
   ) {
     const ofSlice = { [poolIndex]: ({ spec }: ResourceSlice) => [poolOf(spec.driver, spec.pool.name)] };
     this.pods = informers.for(Pod).lister;
     this.claims = informers.for(ResourceClaim, { indexes: { [poolIndex]: poolsOfClaim } }).lister;
     this.slices = informers.for(ResourceSlice, { indexes: ofSlice }).lister;
+    this.rules = release.has('DRADeviceTaintRules') ? new TaintRules(informers, clock) : undefined;
+  }
+
+  start(enqueue: (key: ObjectKey) => void, signal: AbortSignal): void {
+    this.rules?.start(enqueue, signal);
   }
 
   async reconcile(key: ObjectKey, context: ReconcileContext): Promise<Outcome> {
+    // A key without a namespace is a rule's.
+    if (this.rules && key.namespace === '') return this.rules.reconcile(key, context);
     const pod = this.pods.get(key);
     if (!pod?.spec.nodeName || pod.metadata.deletionTimestamp !== undefined) return done();
     const now = this.clock.now();
-    const plans = this.devicesOf(pod).map((device) => this.planFor(device, now));
+    const plans = devicesOfPod(pod, this.claims).map((device) => this.planFor(device, now));
     if (plans.some(({ kind }) => kind === 'evict')) {
       this.events.event(pod, 'Normal', 'DeviceTaintManagerEviction', 'Marking for deletion');
+      this.rules?.noteEviction(pod);
       await evictPod(pod, disruption, now, context);
       return done();
     }
@@ -62,31 +70,15 @@ export class DeviceTaintEvictionReconciler {
     return delays.length === 0 ? done() : requeueAfter(Math.min(...delays));
   }
 
-  private devicesOf(pod: Pod): GivenDevice[] {
-    return resourceClaimsOfPod(pod).flatMap((key) => {
-      const claim = this.claims.get(key);
-      return claim !== undefined && isReservedForPod(claim, pod) ? devicesOfClaim(claim) : [];
-    });
-  }
-
-  private planFor({ driver, pool, device, tolerations = [] }: GivenDevice, now: Milliseconds): EvictionPlan {
+  private planFor(given: GivenDevice, now: Milliseconds): EvictionPlan {
+    const { driver, pool, device } = given;
     const slices = this.slices.byIndex(poolIndex, poolOf(driver, pool));
     const generation = Math.max(...slices.map(({ spec }) => spec.pool.generation));
     const taints = slices
       .filter(({ spec }) => spec.pool.generation === generation)
       .flatMap(({ spec }) => spec.devices?.find(({ name }) => name === device)?.taints ?? []);
-    // Unlike a pod's, their order does not count: one without a time wins, and otherwise the shortest.
-    const rank = ({ tolerationSeconds }: (typeof tolerations)[number]) => tolerationSeconds ?? -Number.MAX_VALUE;
-    return planEviction(
-      taints,
-      tolerations.toSorted((a, b) => rank(a) - rank(b)),
-      now,
-    );
+    return planDeviceEviction(given, [...taints, ...(this.rules?.taintsOf(given) ?? [])], now);
   }
-}
-
-function devicesOfClaim({ status }: ResourceClaim): GivenDevice[] {
-  return status.allocation?.devices?.results ?? [];
 }
 
 function poolsOfClaim(claim: ResourceClaim): string[] {
@@ -95,9 +87,4 @@ function poolsOfClaim(claim: ResourceClaim): string[] {
 
 function poolOf(driver: string, pool: string): string {
   return `${driver}/${pool}`;
-}
-
-function podsOfClaim({ metadata, status }: ResourceClaim): ObjectKey[] {
-  const { namespace = '' } = metadata;
-  return (status.reservedFor ?? []).flatMap(({ resource, name }) => (resource === 'pods' ? [{ namespace, name }] : []));
 }

@@ -1,4 +1,11 @@
-import { HorizontalPodAutoscaler, keyOf, keyText, type ObjectKey, semanticEqual } from '@orrery/api/objects';
+import {
+  HorizontalPodAutoscaler,
+  type KubernetesRelease,
+  keyOf,
+  keyText,
+  type ObjectKey,
+  semanticEqual,
+} from '@orrery/api/objects';
 import type { DynamicClient, EventRecorder, Informers, Lister } from '@orrery/client';
 import { done, type Outcome, type ReconcileContext, Reconciler, requeueAfter, withCondition } from '@orrery/controller';
 import { type Clock, errorMessage, formatTime, type Milliseconds } from '@orrery/runtime';
@@ -8,6 +15,7 @@ import { MetricsJudge } from './metrics-judge.ts';
 import { MetricsReader } from './metrics-reader.ts';
 import { type Finding, type SizePlan, sizeFromMetrics, sizeWithoutMetrics } from './plan-size.ts';
 import { type ScaleTarget, ScaleTargets } from './scale-targets.ts';
+import { isScaledToZero, zeroFinding } from './scaled-to-zero.ts';
 import { ScalingHistory } from './scaling-history.ts';
 
 /** Metrics change without any event. */
@@ -28,6 +36,8 @@ interface Report {
   readonly findings: readonly Finding[];
   /** What changes beside the conditions. */
   readonly status?: Partial<HorizontalPodAutoscaler['status']>;
+  /** The autoscaler, where the look has already written to it. */
+  readonly written?: HorizontalPodAutoscaler | undefined;
 }
 
 const scaleFound: Finding = {
@@ -52,6 +62,7 @@ export class HorizontalPodAutoscalerReconciler {
     api: DynamicClient,
     private readonly events: EventRecorder,
     private readonly clock: Clock,
+    private readonly release: KubernetesRelease,
   ) {
     this.autoscalers = informers.for(HorizontalPodAutoscaler).lister;
     this.targets = new ScaleTargets(api);
@@ -68,7 +79,7 @@ export class HorizontalPodAutoscalerReconciler {
     if (rest > 0) return requeueAfter(rest);
     const report = await this.look(autoscaler, context);
     if (context.signal.aborted) return done();
-    await this.writeStatus(autoscaler, report, context);
+    await this.writeStatus(report.written ?? autoscaler, report, context);
     this.looks.set(keyText(key), { at: this.clock.monotonic(), spec: autoscaler.spec });
     return requeueAfter(lookInterval);
   }
@@ -94,12 +105,14 @@ export class HorizontalPodAutoscalerReconciler {
     }
     const current = target.scale.spec.replicas ?? 0;
     const history = this.historyOf(autoscaler, current);
-    const plan = sizeWithoutMetrics(autoscaler, current);
-    if (plan !== undefined) return this.resize(autoscaler, target, plan, { findings: [scaleFound] }, context);
+    const wasAtZero = this.release.has('HPAScaleToZero') && isScaledToZero(autoscaler);
+    const findings = wasAtZero ? [scaleFound, zeroFinding(current)] : [scaleFound];
+    const plan = sizeWithoutMetrics(autoscaler, current, wasAtZero);
+    if (plan !== undefined) return this.resize(autoscaler, target, plan, { findings }, context);
 
     const { wanted, finding, failure = '', statuses } = await this.metrics.judge(autoscaler, target.scale);
     const measured = { currentReplicas: current, currentMetrics: [...statuses] };
-    const report: Report = { findings: [scaleFound, finding], status: measured };
+    const report: Report = { findings: [...findings, finding], status: measured };
     if (wanted === undefined) {
       this.events.event(autoscaler, 'Warning', 'FailedComputeMetricsReplicas', failure);
       return report;
@@ -139,6 +152,9 @@ export class HorizontalPodAutoscalerReconciler {
     if (replicas === currentReplicas || signal.aborted) {
       return { findings, status: { ...status, desiredReplicas: currentReplicas } };
     }
+    const zero = this.release.has('HPAScaleToZero') ? [zeroFinding(replicas)] : [];
+    // Before the scale: if this write were lost after it, the target would count as paused for ever.
+    const written = replicas === 0 ? await this.writeStatus(autoscaler, { findings: zero }, { api }) : undefined;
     const what = `New size: ${replicas}; reason: ${reason}`;
     try {
       await this.targets.rescale(target, replicas, api);
@@ -147,14 +163,18 @@ export class HorizontalPodAutoscalerReconciler {
       this.events.event(autoscaler, 'Warning', 'FailedRescale', `${what}; error: ${text}`);
       const message = `the HPA controller was unable to update the target scale: ${text}`;
       const failed = { type: 'AbleToScale', status: 'False', reason: 'FailedUpdateScale', message };
-      return { findings: [...findings, failed], status };
+      return { findings: [...findings, failed, ...(written ? zero : [])], status, written };
     }
     this.events.event(autoscaler, 'Normal', 'SuccessfulRescale', what);
     this.remember(autoscaler, currentReplicas, replicas);
     const message = `the HPA controller was able to update the target scale to ${replicas}`;
     const resized = { type: 'AbleToScale', status: 'True', reason: 'SucceededRescale', message };
     const lastScaleTime = formatTime(this.clock.now());
-    return { findings: [...findings, resized], status: { ...status, desiredReplicas: replicas, lastScaleTime } };
+    return {
+      findings: [...findings, resized, ...zero],
+      written,
+      status: { ...status, desiredReplicas: replicas, lastScaleTime },
+    };
   }
 
   private remember(autoscaler: HorizontalPodAutoscaler, from: number, to: number): void {
@@ -166,17 +186,18 @@ export class HorizontalPodAutoscalerReconciler {
   private async writeStatus(
     autoscaler: HorizontalPodAutoscaler,
     { findings, status: changes }: Report,
-    { api }: ReconcileContext,
-  ): Promise<void> {
+    { api }: Pick<ReconcileContext, 'api'>,
+  ): Promise<HorizontalPodAutoscaler> {
+    const observed = this.release.has('HPAGeneration') && { observedGeneration: autoscaler.metadata.generation };
     const now = this.clock.now();
     const conditions = findings.reduce(
-      (all, finding) => withCondition(all, finding, now),
+      (all, finding) => withCondition(all, { ...finding, ...observed }, now),
       autoscaler.status.conditions ?? [],
     );
-    const status = { ...autoscaler.status, ...changes, conditions };
-    if (semanticEqual(status, autoscaler.status)) return;
+    const status = { ...autoscaler.status, ...changes, ...observed, conditions };
+    if (semanticEqual(status, autoscaler.status)) return autoscaler;
     try {
-      await api.updateStatus(HorizontalPodAutoscaler, { ...autoscaler, status });
+      return await api.updateStatus(HorizontalPodAutoscaler, { ...autoscaler, status });
     } catch (error) {
       const message = errorMessage(error);
       this.events.event(autoscaler, 'Warning', 'FailedUpdateStatus', message);

@@ -34,9 +34,13 @@ export interface MetricsVerdict {
 }
 
 /** Where no metric decides: the target is switched off, or is out of its bounds. */
-export function sizeWithoutMetrics({ spec }: HorizontalPodAutoscaler, current: number): SizePlan | undefined {
+export function sizeWithoutMetrics(
+  { spec }: HorizontalPodAutoscaler,
+  current: number,
+  mayLeaveZero = false,
+): SizePlan | undefined {
   const { minReplicas = 1, maxReplicas } = spec;
-  if (current === 0) {
+  if (current === 0 && !mayLeaveZero) {
     const message = 'scaling is disabled since the replica count of the target is zero';
     const finding = { type: 'ScalingActive', status: 'False', reason: 'ScalingDisabled', message };
     return { replicas: 0, reason: '', findings: [finding] };

@@ -47,6 +47,7 @@ export const controllerAccounts: Readonly<Record<string, string>> = {
   'pod-garbage-collector-controller': 'pod-garbage-collector',
   'kube-apiserver-serving-clustertrustbundle-publisher-controller':
     'kube-apiserver-serving-clustertrustbundle-publisher',
+  'podcertificaterequest-cleaner-controller': 'podcertificaterequestcleaner',
   'podgroup-protection-controller': 'podgroup-protection-controller',
   'storage-version-migrator-controller': 'storage-version-migrator-controller',
   'storageversion-garbage-collector-controller': 'storage-version-garbage-collector',

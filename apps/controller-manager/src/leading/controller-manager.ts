@@ -25,7 +25,7 @@ export class ControllerManager implements HealthCheck {
     private readonly controllerMetrics: ControllerMetrics,
     private readonly signingAuthority: SigningAuthority,
   ) {
-    this.names = enabledControllers(config.controllers);
+    this.names = enabledControllers(config.controllers, config);
     manager.metrics.computed(
       'gauge',
       {

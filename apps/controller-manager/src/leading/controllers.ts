@@ -8,6 +8,7 @@ import { BootstrapSignerReconciler } from '../bootstrap-tokens/bootstrap-signer.
 import { TokenCleanerReconciler } from '../bootstrap-tokens/token-cleaner.reconciler.ts';
 import { CertificateApprovingReconciler } from '../certificate-approving/certificate-approving.reconciler.ts';
 import { CertificateCleanerReconciler } from '../certificate-cleaner/certificate-cleaner.reconciler.ts';
+import { PodCertificateCleanerReconciler } from '../certificate-cleaner/pod-certificate-cleaner.reconciler.ts';
 import { CertificateSigningReconciler } from '../certificate-signing/certificate-signing.reconciler.ts';
 import { ClusterRoleAggregationReconciler } from '../cluster-role-aggregation/cluster-role-aggregation.reconciler.ts';
 import type { ControllerManagerConfig } from '../config/controller-manager-config.ts';
@@ -89,6 +90,7 @@ export const controllers: Readonly<Record<string, (from: ControllerDependencies)
       from.api,
       events(from, 'horizontal-pod-autoscaler'),
       from.host.clock,
+      release(from),
     ),
   'disruption-controller': (from) =>
     new DisruptionReconciler(from.informers, from.api, events(from, 'controllermanager'), from.host.clock),
@@ -102,7 +104,8 @@ export const controllers: Readonly<Record<string, (from: ControllerDependencies)
   'ephemeral-volume-controller': (from) =>
     new EphemeralVolumeReconciler(from.informers, events(from, 'ephemeral_volume')),
   'resourceclaim-controller': (from) => new ResourceClaimReconciler(from.informers, events(from, 'resource_claim')),
-  'persistentvolumeclaim-protection-controller': ({ informers }) => new PvcProtectionReconciler(informers),
+  'persistentvolumeclaim-protection-controller': (from) =>
+    new PvcProtectionReconciler(from.informers, from.host.clock, release(from)),
   'persistentvolume-protection-controller': ({ informers }) => new PvProtectionReconciler(informers),
   'volumeattributesclass-protection-controller': ({ informers }) => new VacProtectionReconciler(informers),
   'endpointslice-controller': ({ informers }) => new EndpointSliceReconciler(informers),
@@ -134,7 +137,13 @@ export const controllers: Readonly<Record<string, (from: ControllerDependencies)
   'node-ipam-controller': (from) =>
     new NodeIpamReconciler(from.informers, events(from, 'cidrAllocator'), from.config.clusterCidr),
   'node-lifecycle-controller': (from) =>
-    new NodeLifecycleReconciler(from.informers, events(from, 'node-controller'), from.host.clock, from.metrics),
+    new NodeLifecycleReconciler(
+      from.informers,
+      events(from, 'node-controller'),
+      from.host.clock,
+      release(from),
+      from.metrics,
+    ),
   'taint-eviction-controller': (from) =>
     new TaintEvictionReconciler(from.informers, events(from, 'taint-eviction-controller'), from.host.clock),
   'device-taint-eviction-controller': (from) =>
@@ -142,6 +151,7 @@ export const controllers: Readonly<Record<string, (from: ControllerDependencies)
       from.informers,
       events(from, 'device-taint-eviction-controller'),
       from.host.clock,
+      release(from),
     ),
   'garbage-collector-controller': (from) =>
     new GarbageCollectorReconciler(from.graph, events(from, 'garbage-collector-controller')),
@@ -149,9 +159,11 @@ export const controllers: Readonly<Record<string, (from: ControllerDependencies)
     new PodGarbageCollectorReconciler(informers, host.clock, config.terminatedPodGcThreshold),
   'kube-apiserver-serving-clustertrustbundle-publisher-controller': ({ informers, config }) =>
     new TrustBundleReconciler(informers, config.certificateAuthority),
+  'podcertificaterequest-cleaner-controller': ({ informers, host }) =>
+    new PodCertificateCleanerReconciler(informers, host.clock),
   'podgroup-protection-controller': ({ informers }) => new PodGroupProtectionReconciler(informers),
-  'storage-version-migrator-controller': ({ informers, api, host }) =>
-    new StorageVersionMigratorReconciler(informers, api, host.clock),
+  'storage-version-migrator-controller': (from) =>
+    new StorageVersionMigratorReconciler(from.informers, from.api, from.host.clock, release(from)),
   'storageversion-garbage-collector-controller': ({ informers, host }) =>
     new StorageVersionGcReconciler(informers, host.clock),
 };

@@ -1,4 +1,12 @@
-import { isServicePod, Lease, Node, type ObjectKey, Pod, semanticEqual } from '@orrery/api/objects';
+import {
+  isServicePod,
+  type KubernetesRelease,
+  Lease,
+  Node,
+  type ObjectKey,
+  Pod,
+  semanticEqual,
+} from '@orrery/api/objects';
 import type { EventRecorder, Informers, Lister } from '@orrery/client';
 import {
   conditionOf,
@@ -31,6 +39,8 @@ const leaseNamespace = 'kube-node-lease';
 interface Heard {
   readonly sign: string;
   readonly at: Milliseconds;
+  /** The `renewTime` that the API server had while the cache was behind. */
+  readonly liveRenewTime?: string;
 }
 
 /** Notices nodes that fall silent, and marks nodes with the taints that follow from their conditions. */
@@ -50,6 +60,7 @@ export class NodeLifecycleReconciler {
     informers: Informers,
     private readonly events: EventRecorder,
     private readonly clock: Clock,
+    private readonly release: KubernetesRelease,
     registry = new MetricsRegistry(),
   ) {
     this.evictions = registry.counter({
@@ -69,6 +80,8 @@ export class NodeLifecycleReconciler {
       return done();
     }
     const wait = this.listen(node);
+    const checksLease = wait === 0 && this.release.has('NodeControllerLeaseCircuitBreaker');
+    if (checksLease && (await this.hasRenewedLease(node, context))) return requeueAfter(gracePeriod);
     const now = this.clock.now();
     const current = wait > 0 ? node : await this.markSilent(node, now, context);
     if (context.signal.aborted) return done();
@@ -98,6 +111,18 @@ export class NodeLifecycleReconciler {
     this.heard.set(node.metadata.name, heard);
     const grace = ready === undefined ? startupGracePeriod : gracePeriod;
     return Math.max(0, heard.at + grace - now);
+  }
+
+  /** Reads past the cache, whose lag must not get a healthy node's pods evicted. */
+  private async hasRenewedLease({ metadata: { name }, status }: Node, { api }: ReconcileContext): Promise<boolean> {
+    const heard = this.heard.get(name);
+    if (heard === undefined || conditionOf(status.conditions, 'Ready')?.status === 'Unknown') return false;
+    const key = { namespace: leaseNamespace, name };
+    const known = heard.liveRenewTime ?? this.leases.get(key)?.spec.renewTime;
+    const liveRenewTime = (await api.get(Lease, key))?.spec.renewTime;
+    if (liveRenewTime === undefined || liveRenewTime === known) return false;
+    this.heard.set(name, { ...heard, at: this.clock.monotonic(), liveRenewTime });
+    return true;
   }
 
   private registered(node: Node): void {

@@ -1,4 +1,11 @@
-import { claimOfVolume, claimsOfPod, type ObjectKey, PersistentVolumeClaim, Pod } from '@orrery/api/objects';
+import {
+  claimOfVolume,
+  claimsOfPod,
+  type KubernetesRelease,
+  type ObjectKey,
+  PersistentVolumeClaim,
+  Pod,
+} from '@orrery/api/objects';
 import { type Informers, isControlledBy, type Lister } from '@orrery/client';
 import {
   done,
@@ -9,10 +16,12 @@ import {
   Reconciler,
   watch,
 } from '@orrery/controller';
+import type { Clock } from '@orrery/runtime';
+import { planUnusedCondition } from './plan-unused-condition.ts';
 
 const finalizer = 'kubernetes.io/pvc-protection';
 
-/** Keeps claims that are being deleted until no pod uses them any more. */
+/** Keeps claims that are being deleted until no pod uses them any more, and reports since when a claim is unused. */
 @Reconciler({
   for: PersistentVolumeClaim,
   watches: [watch(Pod, claimsOfPod)],
@@ -22,7 +31,11 @@ export class PvcProtectionReconciler {
   private readonly claims: Lister<PersistentVolumeClaim>;
   private readonly pods: PodsOfClaims;
 
-  constructor(informers: Informers) {
+  constructor(
+    informers: Informers,
+    private readonly clock: Clock,
+    private readonly release: KubernetesRelease,
+  ) {
     this.claims = informers.for(PersistentVolumeClaim).lister;
     this.pods = new PodsOfClaims(informers);
   }
@@ -30,7 +43,13 @@ export class PvcProtectionReconciler {
   async reconcile(key: ObjectKey, { api }: ReconcileContext): Promise<Outcome> {
     const claim = this.claims.get(key);
     if (claim === undefined) return done();
-    await guardWithFinalizer(api, PersistentVolumeClaim, claim, finalizer, async () => {
+    const conditions =
+      this.release.has('PersistentVolumeClaimUnusedSinceTime') &&
+      planUnusedCondition(claim, this.pods.of(key), this.clock.now());
+    const current = conditions
+      ? await api.updateStatus(PersistentVolumeClaim, { ...claim, status: { ...claim.status, conditions } })
+      : claim;
+    await guardWithFinalizer(api, PersistentVolumeClaim, current, finalizer, async () => {
       if (this.pods.of(key).some((pod) => uses(pod, claim))) return true;
       // What the cache has not seen yet must not lose its volume.
       const { items } = await api.list(Pod, { namespace: key.namespace });

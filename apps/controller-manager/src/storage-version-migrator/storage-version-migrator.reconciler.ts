@@ -6,6 +6,7 @@ import {
   isForbidden,
   isInvalid,
   isNotFound,
+  type KubernetesRelease,
   keyOf,
   type ObjectKey,
   type ResourceType,
@@ -25,6 +26,7 @@ import {
 } from '@orrery/controller';
 import { type Clock, errorMessage, formatTime, type Milliseconds, parseTime } from '@orrery/runtime';
 import { endedStatus, startedStatus } from './definition-status.ts';
+import { MigrationProgress } from './migration-progress.ts';
 
 type Migration = StorageVersionMigration;
 
@@ -49,12 +51,13 @@ export class StorageVersionMigratorReconciler {
     informers: Informers,
     private readonly discovery: Pick<DynamicClient, 'discover'>,
     private readonly clock: Clock,
+    private readonly release: KubernetesRelease,
   ) {
     this.migrations = informers.for(StorageVersionMigration).lister;
   }
 
   async reconcile(key: ObjectKey, context: ReconcileContext): Promise<Outcome> {
-    const { api, signal } = context;
+    const { api } = context;
     const open = this.migrations.list().filter((one) => resourceKey(one).name === key.name && !hasEnded(one));
     const migration = open.find(({ status }) => status.resourceVersion) ?? open[0];
     if (migration === undefined) return done();
@@ -76,8 +79,27 @@ export class StorageVersionMigratorReconciler {
     }
     const type = resourceType(group, served.version, resource);
     if (!migration.status.resourceVersion) return this.begin(migration, type, api);
-    const failure = await rewrite(type, BigInt(migration.status.resourceVersion), context);
-    return signal.aborted ? done() : this.end(migration, api, failure);
+    return this.migrate(migration, type, context);
+  }
+
+  private async migrate(
+    migration: Migration,
+    type: ResourceType<ApiObject>,
+    context: ReconcileContext,
+  ): Promise<Outcome> {
+    const { api, signal } = context;
+    const objects = () => olderObjects(type, BigInt(migration.status.resourceVersion ?? 0), context);
+    const progress = this.release.has('storageMigrationsReportProgress')
+      ? await MigrationProgress.start(migration, objects(), api)
+      : undefined;
+    let failure: string | undefined;
+    for await (const object of objects()) {
+      failure = await rewrite(type, object, api);
+      if (failure !== undefined) break;
+      await progress?.advance();
+    }
+    if (signal.aborted) return done();
+    return this.end(progress?.migration ?? migration, api, failure, progress?.message(failure === undefined));
   }
 
   private async begin(migration: Migration, type: ResourceType<ApiObject>, api: ApiClient): Promise<Outcome> {
@@ -90,12 +112,17 @@ export class StorageVersionMigratorReconciler {
     return done();
   }
 
-  private async end(migration: Migration, api: ApiClient, failure: string | undefined): Promise<Outcome> {
+  private async end(
+    migration: Migration,
+    api: ApiClient,
+    failure: string | undefined,
+    message = 'Migration completed',
+  ): Promise<Outcome> {
     const now = this.clock.now();
     await tellDefinition(migration, api, (definition) => endedStatus(definition, failure === undefined, now));
     const type = failure === undefined ? 'Succeeded' : 'Failed';
     const conditions = [
-      { type: 'Running', status: 'False', reason: 'MigrationCompleted', message: 'Migration completed' },
+      { type: 'Running', status: 'False', reason: 'MigrationCompleted', message },
       { type, status: 'True', reason: `StorageVersionMigration${type}`, message: failure ?? '' },
     ].map((condition) => ({ ...condition, lastTransitionTime: formatTime(now) }));
     await api.updateStatus(StorageVersionMigration, { ...migration, status: { ...migration.status, conditions } });
@@ -103,31 +130,35 @@ export class StorageVersionMigratorReconciler {
   }
 }
 
-/** Sends an empty change for each object last written at `begunAt` or before. Answers the refusal that ends the migration, if there is one. */
-async function rewrite(
+/** The objects last written at `begunAt` or before. */
+async function* olderObjects(
   type: ResourceType<ApiObject>,
   begunAt: bigint,
   { api, signal }: ReconcileContext,
-): Promise<string | undefined> {
+): AsyncIterable<ApiObject> {
   let next: string | undefined;
   do {
     const page = await api.list(type, { limit: pageSize, continue: next, metadataOnly: true });
     for (const object of page.items) {
-      const { resourceVersion } = object.metadata;
-      if (signal.aborted) return undefined;
-      if (BigInt(resourceVersion) > begunAt) continue;
-      try {
-        await api.patch(type, keyOf(object), { type: 'merge', body: { metadata: { resourceVersion } } });
-      } catch (error) {
-        // Another client's write or deletion has done the work.
-        if (isConflict(error) || isNotFound(error)) continue;
-        if (!isInvalid(error) && !isForbidden(error) && !isBadRequest(error)) throw error;
-        return `migration encountered unhandled error: ${errorMessage(error)}`;
-      }
+      if (signal.aborted) return;
+      if (BigInt(object.metadata.resourceVersion) <= begunAt) yield object;
     }
     next = page.metadata.continue;
   } while (next);
-  return undefined;
+}
+
+/** Sends an empty change. Returns the rejection that ends the migration, if there is one. */
+async function rewrite(type: ResourceType<ApiObject>, object: ApiObject, api: ApiClient): Promise<string | undefined> {
+  const { resourceVersion } = object.metadata;
+  try {
+    await api.patch(type, keyOf(object), { type: 'merge', body: { metadata: { resourceVersion } } });
+    return undefined;
+  } catch (error) {
+    // Another client's write or deletion has done the work.
+    if (isConflict(error) || isNotFound(error)) return undefined;
+    if (!isInvalid(error) && !isForbidden(error) && !isBadRequest(error)) throw error;
+    return `migration encountered unhandled error: ${errorMessage(error)}`;
+  }
 }
 
 /** Changes the status of the resource's definition, where it is a custom resource. */
