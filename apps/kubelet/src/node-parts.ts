@@ -148,6 +148,7 @@ function sandboxSettings({ config, policy, facts }: NodeBase, driver: NodePolicy
     clusterDns: policy.clusterDns ?? config.clusterDns ?? [],
     clusterDomain: policy.clusterDomain ?? config.clusterDomain ?? 'cluster.local',
     machineDns: parseResolvConf(facts.resolvConf),
+    skipsScopedNameservers: KubernetesRelease.of(config).has('podsSkipScopedNameservers'),
   };
 }
 

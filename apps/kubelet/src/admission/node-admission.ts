@@ -26,7 +26,7 @@ export class NodeAdmission {
 
   private async findRoom(pod: Pod): Promise<PodFailure | undefined> {
     const { api, state, policy, sandbox } = this.context;
-    const forbidden = sysctlProblem(pod, policy.allowedUnsafeSysctls);
+    const forbidden = sysctlProblem(pod, policy.allowedUnsafeSysctls, this.context.release);
     const refusal = forbidden
       ? rejection('SysctlForbidden', `forbidden sysctl: ${forbidden}`)
       : stateFailure(pod, state);

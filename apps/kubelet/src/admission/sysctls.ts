@@ -1,4 +1,4 @@
-import type { Pod } from '@orrery/api/objects';
+import { defaultRelease, type Pod } from '@orrery/api/objects';
 
 /** Settings that cannot harm the node or another pod. */
 const safeSysctls = [
@@ -9,6 +9,7 @@ const safeSysctls = [
     (name) => `net.ipv4.tcp_${name}`,
   ),
 ];
+const tcpSendSysctls = ['net.ipv4.tcp_notsent_lowat', 'net.ipv4.tcp_slow_start_after_idle'];
 
 /** A name may be written as its path: `net/ipv4/conf/eth0.1/rp_filter` is `net.ipv4.conf.eth0/1.rp_filter`. */
 export function dottedSysctl(name: string): string {
@@ -23,12 +24,17 @@ export function sysctlNamespace(name: string): 'Net' | 'IPC' | undefined {
 }
 
 /** Why the pod may not have its sysctls; undefined where it may. */
-export function sysctlProblem({ spec }: Pod, allowedUnsafe: readonly string[]): string | undefined {
+export function sysctlProblem(
+  { spec }: Pod,
+  allowedUnsafe: readonly string[],
+  release = defaultRelease,
+): string | undefined {
+  const safe = release.has('tcpSendSysctlsAreSafe') ? [...safeSysctls, ...tcpSendSysctls] : safeSysctls;
   for (const sysctl of spec.securityContext?.sysctls ?? []) {
     const name = dottedSysctl(sysctl.name);
     const covers = (pattern: string) =>
       pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
-    if (![...safeSysctls, ...allowedUnsafe.map(dottedSysctl)].some(covers)) return `"${name}" not allowlisted`;
+    if (![...safe, ...allowedUnsafe.map(dottedSysctl)].some(covers)) return `"${name}" not allowlisted`;
     const namespace = sysctlNamespace(name);
     if (namespace === 'Net' ? spec.hostNetwork : spec.hostIPC)
       return `"${name}" not allowed with host ${namespace} enabled`;

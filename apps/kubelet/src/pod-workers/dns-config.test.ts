@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { PodSpec } from '@orrery/api/objects';
+import type { Pod, PodSpec } from '@orrery/api/objects';
 import { testPod } from '../pod-lifecycle/test-pod.fixture.ts';
 import { dnsConfig, parseResolvConf } from './dns-config.ts';
 
@@ -29,4 +29,12 @@ describe('a pod’s DNS configuration', () => {
     ],
   ];
   it.each(cases)('%s', (_title, spec, expected) => expect(dnsConfig(testPod(spec), settings)).toEqual(expected));
+});
+
+it('can keep scoped nameservers to pods on the host network', () => {
+  const machineDns = parseResolvConf('nameserver fe80::1%3\nnameserver 192.0.2.1');
+  const node = { clusterDns: [], clusterDomain: 'cluster.local', machineDns, skipsScopedNameservers: true };
+  const servers = (hostNetwork: boolean) =>
+    dnsConfig({ spec: { dnsPolicy: 'Default', hostNetwork } } as Pod, node).servers;
+  expect([servers(false), servers(true)]).toEqual([['192.0.2.1'], machineDns.servers]);
 });

@@ -6,6 +6,8 @@ export interface DnsSettings {
   readonly clusterDomain: string;
   /** The machine's own `/etc/resolv.conf`. */
   readonly machineDns: cri.DNSConfig;
+  /** Only pods on the host network inherit a server such as `fe80::1%eth0`, which names an interface of the host. */
+  readonly skipsScopedNameservers?: boolean;
 }
 
 const searchesMax = 32;
@@ -38,11 +40,15 @@ export function parseResolvConf(text: string): cri.DNSConfig {
   return config;
 }
 
-function policyConfig({ spec, metadata }: Pod, { clusterDns, clusterDomain, machineDns }: DnsSettings): cri.DNSConfig {
+function policyConfig({ spec, metadata }: Pod, settings: DnsSettings): cri.DNSConfig {
+  const { clusterDns, clusterDomain, machineDns, skipsScopedNameservers } = settings;
   const policy = spec.dnsPolicy ?? 'ClusterFirst';
   if (policy === 'None') return { servers: [], searches: [], options: [] };
   const clusterFirst = policy === 'ClusterFirstWithHostNet' || (policy === 'ClusterFirst' && !spec.hostNetwork);
-  if (!clusterFirst || clusterDns.length === 0) return machineDns;
+  if (!clusterFirst || clusterDns.length === 0) {
+    if (!skipsScopedNameservers || spec.hostNetwork) return machineDns;
+    return { ...machineDns, servers: machineDns.servers.filter((server) => !server.includes('%')) };
+  }
   const searches = [`${metadata.namespace ?? ''}.svc.${clusterDomain}`, `svc.${clusterDomain}`, clusterDomain];
   return {
     servers: [...clusterDns],

@@ -17,12 +17,19 @@ interface Credential {
   readonly key: string;
   readonly chain: string;
   readonly refreshAt: Milliseconds;
+  readonly expiresAt: Milliseconds;
+  /** Reasons of the events about it so far. */
+  readonly warned: Set<string>;
 }
+
+const overdueAfter: Milliseconds = 600_000;
 
 /** Both are there during a renewal. */
 interface Progress {
   issued?: Credential;
   asked?: { readonly request: ObjectKey; readonly key: string };
+  /** Final, also when the request has been cleaned up. */
+  rejection?: string;
 }
 
 /** Makes keys for pods, and has signers certify them by PodCertificateRequests. A kubelet that starts anew asks anew. */
@@ -37,7 +44,9 @@ export class PodCertificates {
     const ofPod = this.pods.get(pod.metadata.uid) ?? new Map<string, Progress>();
     const progress = ofPod.get(place) ?? {};
     this.pods.set(pod.metadata.uid, ofPod.set(place, progress));
-    await this.collect(progress);
+    await this.collect(pod, progress);
+    if (progress.issued) this.warnIfLate(pod, progress.issued);
+    if (progress.rejection !== undefined) throw new VolumeError(progress.rejection);
     if (this.tools.host.clock.now() >= (progress.issued?.refreshAt ?? 0))
       progress.asked ??= await this.ask(pod, source);
     if (progress.issued === undefined) throw new VolumeError('credential bundle is not issued yet');
@@ -48,7 +57,17 @@ export class PodCertificates {
     this.pods.delete(podUid);
   }
 
-  private async collect(progress: Progress): Promise<void> {
+  private warnIfLate(pod: Pod, { refreshAt, expiresAt, warned }: Credential): void {
+    const warnAfter = (time: Milliseconds, reason: string, message: string) => {
+      if (this.tools.host.clock.now() <= time || warned.has(reason)) return;
+      warned.add(reason);
+      this.tools.events.event(pod, 'Warning', reason, message);
+    };
+    warnAfter(refreshAt + overdueAfter, 'CertificateOverdueForRefresh', 'PodCertificate refresh overdue');
+    warnAfter(expiresAt, 'CertificateExpired', 'PodCertificate expired');
+  }
+
+  private async collect(pod: Pod, progress: Progress): Promise<void> {
     const { asked } = progress;
     if (asked === undefined) return;
     // A node that reads a request which is gone is refused; a list tells that it is gone.
@@ -56,13 +75,19 @@ export class PodCertificates {
       namespace: asked.request.namespace,
       fieldSelector: `spec.nodeName=${this.tools.nodeName},metadata.name=${asked.request.name}`,
     });
-    const { conditions: [outcome] = [], certificateChain: chain = '', beginRefreshAt = '' } = items[0]?.status ?? {};
-    if (outcome !== undefined && outcome.type !== 'Issued') {
-      throw new VolumeError(
-        `PodCertificateRequest was permanently ${outcome.type.toLowerCase()}: reason="${outcome.reason}" message="${outcome.message}"`,
-      );
+    const {
+      conditions: [outcome] = [],
+      certificateChain: chain = '',
+      beginRefreshAt = '',
+      notAfter = '',
+    } = items[0]?.status ?? {};
+    if (outcome?.type === 'Issued') {
+      const times = { refreshAt: parseTime(beginRefreshAt) ?? 0, expiresAt: parseTime(notAfter) ?? Infinity };
+      progress.issued = { key: asked.key, chain, ...times, warned: new Set() };
+    } else if (outcome) {
+      progress.rejection = `PodCertificateRequest was permanently ${outcome.type.toLowerCase()}: reason="${outcome.reason}" message="${outcome.message}"`;
+      this.tools.events.event(pod, 'Warning', outcome.type, progress.rejection);
     }
-    if (outcome) progress.issued = { key: asked.key, chain, refreshAt: parseTime(beginRefreshAt) ?? 0 };
     if (outcome || items.length === 0) progress.asked = undefined;
   }
 
