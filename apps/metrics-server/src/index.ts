@@ -1,3 +1,4 @@
+import { releaseChoiceOf } from '@orrery/api/objects';
 import { metricsServerUser, type Service, serviceModule } from '@orrery/service';
 import type { MetricsServerConfig } from './metrics-server-config.ts';
 
@@ -17,9 +18,10 @@ export const metricsServerService: Service<MetricsServerConfig> = {
     { verbs: ['get', 'create', 'update'], apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], namespace },
   ],
   follows: [{ group: 'apiregistration.k8s.io', resource: 'apiservices' }],
-  settings: ({ network, certificates: { metricsServer, authority, frontProxyAuthority }, containers }) =>
+  settings: ({ network, certificates: { metricsServer, authority, frontProxyAuthority }, containers, ...cluster }) =>
     containers === 'runc' && metricsServer
       ? {
+          ...releaseChoiceOf(cluster),
           address: network.gatewayIp,
           keyPair: metricsServer,
           kubeletAuthority: authority.certificate,

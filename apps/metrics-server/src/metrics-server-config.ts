@@ -1,7 +1,8 @@
+import type { ReleaseChoice } from '@orrery/api/objects';
 import type { KeyPair } from '@orrery/service';
 
 /** Certificates and keys are PEM. */
-export interface MetricsServerConfig {
+export interface MetricsServerConfig extends ReleaseChoice {
   /** IPv4, not loopback: where it listens, on a free port, and where the API server finds it. */
   readonly address: string;
   /** IPv4 address to listen on. Default: `address`. */

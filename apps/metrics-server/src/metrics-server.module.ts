@@ -9,7 +9,7 @@ import {
   provideManager,
   type Token,
 } from '@orrery/service';
-import { MetricsApi } from './metrics-api/metrics-api.ts';
+import { MetricsApi, servedVersions } from './metrics-api/metrics-api.ts';
 import { MetricsListener } from './metrics-api/metrics-listener.driver.ts';
 import { MetricsServer } from './metrics-server.ts';
 import type { MetricsServerConfig } from './metrics-server-config.ts';
@@ -33,7 +33,11 @@ const SERVER_CONFIG: Token<MetricsServerConfig> = CONFIG;
           host,
         ),
     ),
-    provide(MetricsApi, [Manager, NodeUsages], ({ cluster }, usages) => new MetricsApi(cluster.api, usages)),
+    provide(
+      MetricsApi,
+      [Manager, NodeUsages, SERVER_CONFIG],
+      ({ cluster }, usages, config) => new MetricsApi(cluster.api, usages, servedVersions(config)),
+    ),
     provideClass(MetricsListener, [SERVER_CONFIG, MetricsApi]),
     provideClass(MetricsServer, [SERVER_CONFIG, Manager, MetricsListener]),
   ],

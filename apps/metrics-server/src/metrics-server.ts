@@ -1,6 +1,7 @@
 import { APIService } from '@orrery/api/objects';
 import { CoalescedSync, withCause } from '@orrery/client';
 import type { HealthCheck, Manager } from '@orrery/service';
+import { servedVersions } from './metrics-api/metrics-api.ts';
 import type { MetricsListener } from './metrics-api/metrics-listener.driver.ts';
 import { apiServiceKey, register, unregister } from './metrics-api/registration.ts';
 import type { MetricsServerConfig } from './metrics-server-config.ts';
@@ -20,16 +21,17 @@ export class MetricsServer implements HealthCheck {
     const { cluster, informers, startup } = this.manager;
     const { api } = cluster;
     const { timers, logger } = cluster.host;
-    const registrations = informers.for(APIService, { fieldSelector: `metadata.name=${apiServiceKey.name}` });
-    const current = () => registrations.lister.get(apiServiceKey);
+    const registrations = servedVersions(this.config).map((version) => {
+      const key = apiServiceKey(version);
+      const informer = informers.for(APIService, { fieldSelector: `metadata.name=${key.name}` });
+      return { version, informer, current: () => informer.lister.get(key) };
+    });
     const sync = new CoalescedSync(
-      (triggers) =>
-        register(
-          withCause(api, { controller: 'metrics-server', triggers }),
-          current(),
-          this.config.address,
-          listener.port,
-        ),
+      async (triggers) => {
+        const client = withCause(api, { controller: 'metrics-server', triggers });
+        for (const { version, current } of registrations)
+          await register(client, version, current(), this.config.address, listener.port);
+      },
       timers,
       logger,
     );
@@ -38,12 +40,13 @@ export class MetricsServer implements HealthCheck {
       () => listener.stop(),
     );
     await startup.run(informers);
-    await startup.run({
-      stop: () =>
-        unregister(api, current()).catch((error: unknown) => logger.warn('metrics API stays registered', { error })),
-    });
+    for (const { current } of registrations)
+      await startup.run({
+        stop: () =>
+          unregister(api, current()).catch((error: unknown) => logger.warn('metrics API stays registered', { error })),
+      });
     await startup.run(sync);
-    await startup.run(registrations.onChange(() => sync.request()));
+    for (const { informer } of registrations) await startup.run(informer.onChange(() => sync.request()));
     sync.request();
   }
 

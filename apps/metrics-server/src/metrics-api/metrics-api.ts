@@ -1,30 +1,46 @@
-import { booleanParameter, methodNotAllowed, Node, notFound, Pod, unknownResource } from '@orrery/api/objects';
+import {
+  booleanParameter,
+  KubernetesRelease,
+  methodNotAllowed,
+  Node,
+  notFound,
+  Pod,
+  type ReleaseChoice,
+  unknownResource,
+} from '@orrery/api/objects';
 import type { ApiClient, ListOptions } from '@orrery/client';
 import type { NodeUsages } from '../usage/node-usages.ts';
 import { type Measured, nodeMetrics, podMetrics, toTable } from './metrics-objects.ts';
 
 export const group = 'metrics.k8s.io';
-export const version = 'v1beta1';
-const apiVersion = `${group}/${version}`;
-const route = new RegExp(`^/apis/${apiVersion}(?:/namespaces/([a-z0-9-]+)(?=/pods))?/(nodes|pods)(?:/([a-z0-9.-]+))?$`);
+const route = /^(?:\/namespaces\/([a-z0-9-]+)(?=\/pods))?\/(nodes|pods)(?:\/([a-z0-9.-]+))?$/;
 
 const resources = [
   { name: 'nodes', kind: 'NodeMetrics', namespaced: false },
   { name: 'pods', kind: 'PodMetrics', namespaced: true },
 ].map((resource) => ({ ...resource, singularName: '', verbs: ['get', 'list'] }));
 
+/** All have the same fields. */
+export function servedVersions(choice: ReleaseChoice): string[] {
+  return KubernetesRelease.of(choice).has('metricsApiIsStable') ? ['v1', 'v1beta1'] : ['v1beta1'];
+}
+
 /** The resource metrics API, whatever the transport. */
 export class MetricsApi {
   constructor(
     private readonly api: Pick<ApiClient, 'list'>,
     private readonly usages: NodeUsages,
+    private readonly versions: readonly string[],
   ) {}
 
   /** Throws `ApiError`. */
   async answer(method: string, { pathname, searchParams: query }: URL, accept = ''): Promise<object> {
-    const path = pathname.replace(/\/$/, '');
-    if (path === `/apis/${apiVersion}`)
-      return { kind: 'APIResourceList', apiVersion: 'v1', groupVersion: apiVersion, resources };
+    const apiVersion = this.versions
+      .map((version) => `${group}/${version}`)
+      .find((served) => `${pathname}/`.startsWith(`/apis/${served}/`));
+    if (apiVersion === undefined) throw unknownResource();
+    const path = pathname.slice(`/apis/${apiVersion}`.length).replace(/\/$/, '');
+    if (path === '') return { kind: 'APIResourceList', apiVersion: 'v1', groupVersion: apiVersion, resources };
     const [, namespace, resource = '', name] = route.exec(path) ?? [];
     const { kind, namespaced } = resources.find((one) => one.name === resource) ?? {};
     if (!kind || (namespaced && name && !namespace)) throw unknownResource();

@@ -1,8 +1,8 @@
-import { APIService, EndpointSlice, isAlreadyExists, Service } from '@orrery/api/objects';
+import { APIService, EndpointSlice, isAlreadyExists, keyOf, Service } from '@orrery/api/objects';
 import type { ApiClient } from '@orrery/client';
-import { group, version } from './metrics-api.ts';
+import { group } from './metrics-api.ts';
 
-export const apiServiceKey = { namespace: '', name: `${version}.${group}` };
+export const apiServiceKey = (version: string) => ({ namespace: '', name: `${version}.${group}` });
 const serviceKey = { namespace: 'kube-system', name: 'orrery-metrics' };
 
 /**
@@ -11,6 +11,7 @@ const serviceKey = { namespace: 'kube-system', name: 'orrery-metrics' };
  */
 export async function register(
   api: ApiClient,
+  version: string,
   current: APIService | undefined,
   address: string,
   port: number,
@@ -26,14 +27,14 @@ export async function register(
     groupPriorityMinimum: 100,
     versionPriority: 100,
   };
-  await api.create(APIService, { metadata: apiServiceKey, spec }).catch((error: unknown) => {
+  await api.create(APIService, { metadata: apiServiceKey(version), spec }).catch((error: unknown) => {
     if (!isAlreadyExists(error)) throw error;
   });
 }
 
 /** An API that is registered and does not answer keeps namespaces from being deleted. */
 export async function unregister(api: ApiClient, current: APIService | undefined): Promise<void> {
-  if (current && isOurs(current)) await api.delete(APIService, apiServiceKey);
+  if (current && isOurs(current)) await api.delete(APIService, keyOf(current));
 }
 
 function isOurs({ spec: { service } }: APIService): boolean {
