@@ -13,9 +13,8 @@ import { deepEqual } from '../../object/deep-equal.ts';
 import { isEnabled } from '../../release/current-release.ts';
 import { labelValueErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { validateChoice, validateGivenChoice } from '../choice-validation.ts';
-import { immutableText } from '../field-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
-import { validateImmutable } from '../object-meta/object-meta-validation.ts';
+import { immutableText, validateImmutable } from '../object-meta/object-meta-validation.ts';
 import { repeatsIn } from '../repeats.ts';
 import { validateDriver, validateParameters } from './class-parameters-validation.ts';
 
