@@ -3,7 +3,7 @@ import { FunctionTable } from './checker/function-table.ts';
 import { checkLiterals } from './checker/literal-checks.ts';
 import { CompiledExpression } from './compiled-expression.ts';
 import type { CelLibrary } from './library/cel-function.ts';
-import { kubernetesLibraries } from './library/kubernetes-libraries.ts';
+import { kubernetesLibraries, unavailableLibraries } from './library/kubernetes-libraries.ts';
 import { CelCompileError } from './syntax/cel-issue.ts';
 import { parse } from './syntax/parser.ts';
 import { type CelType, openObjectType, runtimeTypeText, types, typeText } from './types/cel-type.ts';
@@ -34,6 +34,10 @@ interface Declarations {
   readonly functions: FunctionTable;
   readonly variables: ReadonlyMap<string, CelType>;
   readonly structs: ReadonlyMap<string, CelType>;
+  readonly hasBindings?: boolean;
+  /** Libraries that only the `stored` expressions may call. */
+  readonly unavailable?: readonly CelLibrary[];
+  readonly stored?: ReadonlySet<string>;
 }
 
 const typeNames: readonly (readonly [string, CelType])[] = [
@@ -86,14 +90,29 @@ export class CelEnvironment {
     });
   }
 
+  /** The same with the `cel.bind` macro. */
+  withBindings(): CelEnvironment {
+    return new CelEnvironment({ ...this.declared, hasBindings: true });
+  }
+
+  /**
+   * For validating a write `inRelease`: only the libraries of that release, and those in `granted`. The `stored` expressions, which the old object
+   * has already (trimmed), keep all libraries.
+   */
+  forNewExpressions(stored: ReadonlySet<string>, granted: readonly CelLibrary[] = []): CelEnvironment {
+    const unavailable = unavailableLibraries().filter((library) => !granted.includes(library));
+    return new CelEnvironment({ ...this.declared, unavailable, stored });
+  }
+
   variable(name: string): CelType | undefined {
     return this.declared.variables.get(name);
   }
 
   /** Throws `CelCompileError`, or `CelResultTypeError` where only the type of the result is wrong. */
   compile(expression: string, { results }: CompileOptions = {}): CompiledExpression {
-    const { functions, variables, structs } = this.declared;
-    const root = parse(expression);
+    const { variables, structs, hasBindings = false } = this.declared;
+    const functions = this.functionsFor(expression);
+    const root = parse(expression, { sortBy: functions.has('@sortByAssociatedKeys'), bind: hasBindings });
     const checked = check(expression, root, {
       functions,
       variable: (name) => variables.get(name) ?? typeVariables.get(name),
@@ -107,6 +126,12 @@ export class CelEnvironment {
       throw new CelResultTypeError(expression, results, resultType);
     }
     return compiled;
+  }
+
+  private functionsFor(expression: string): FunctionTable {
+    const { functions, unavailable = [], stored } = this.declared;
+    if (stored?.has(expression.trim())) return functions;
+    return unavailable.reduce((table, library) => table.without(library), functions);
   }
 }
 

@@ -89,7 +89,7 @@ export class DefinitionCatalog implements ResourceCatalog {
     const rows = new Map(
       definitions.map((cached) => {
         const definition = cached.object as CustomResourceDefinition;
-        return [cached, this.rows.get(cached) ?? definedResources(definition)] as const;
+        return [cached, this.rows.get(cached) ?? definedResources(definition, this.builtIn.release)] as const;
       }),
     );
     this.seen = definitions;

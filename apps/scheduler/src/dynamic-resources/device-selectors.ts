@@ -2,14 +2,14 @@ import type { Device, DeviceAttribute } from '@orrery/api/objects';
 import { Quantity } from '@orrery/api/objects';
 import {
   CelCompileError,
-  CelEnvironment,
   CelRuntimeError,
   type CelValue,
   type CompiledExpression,
   CostBudget,
+  deviceEnvironment,
+  deviceTypeName,
   MapValue,
   ObjectValue,
-  objectType,
   quantityValue,
   semverValue,
   types,
@@ -19,15 +19,6 @@ import {
 const costMax = 1_000_000;
 /** Expressions that are kept; a cluster has few different ones. */
 const expressionsMax = 1_000;
-
-const typeName = 'kubernetes.DRADevice';
-const deviceType = objectType(typeName, () => ({
-  driver: types.string,
-  allowMultipleAllocations: types.bool,
-  attributes: types.map(types.string, types.map(types.string, types.dyn)),
-  capacity: types.map(types.string, types.map(types.string, types.opaque('kubernetes.Quantity'))),
-}));
-const environment = CelEnvironment.kubernetes.with({ device: deviceType });
 
 /** Evaluates the expressions by which classes and requests choose devices. */
 export class DeviceSelectors {
@@ -52,7 +43,7 @@ export class DeviceSelectors {
   private compile(expression: string): CompiledExpression {
     const known = this.compiled.get(expression);
     if (known !== undefined) return known;
-    const compiled = environment.compile(expression, { results: [types.bool, types.dyn] });
+    const compiled = deviceEnvironment.compile(expression, { results: [types.bool, types.dyn] });
     if (this.compiled.size >= expressionsMax) this.compiled.clear();
     this.compiled.set(expression, compiled);
     return compiled;
@@ -67,7 +58,7 @@ function deviceValue(driver: string, { attributes = {}, capacity = {}, allowMult
     capacity: new ByDomain(driver, capacity, ({ value }) => quantityValue(Quantity.parse(value))),
   };
   return new ObjectValue(
-    typeName,
+    deviceTypeName,
     () => Object.keys(fields),
     (name) => fields[name],
   );

@@ -1,9 +1,10 @@
-import type { CelOverload } from '../library/cel-function.ts';
+import type { CelLibrary, CelOverload } from '../library/cel-function.ts';
 
 /** All functions of an environment by name and style of call. */
 export class FunctionTable {
   private readonly byCall = new Map<string, CelOverload[]>();
   private readonly names = new Set<string>();
+  private readonly reduced = new WeakMap<CelLibrary, FunctionTable>();
 
   constructor(readonly overloads: readonly CelOverload[]) {
     for (const overload of overloads) {
@@ -13,6 +14,13 @@ export class FunctionTable {
       else same.push(overload);
       this.names.add(overload.name);
     }
+  }
+
+  without(library: CelLibrary): FunctionTable {
+    const table =
+      this.reduced.get(library) ?? new FunctionTable(this.overloads.filter((one) => !library.includes(one)));
+    this.reduced.set(library, table);
+    return table;
   }
 
   has(name: string): boolean {

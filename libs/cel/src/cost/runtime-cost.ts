@@ -48,6 +48,7 @@ const byName: Readonly<Record<string, CostRule>> = {
   max: elements,
   min: elements,
   indexOf: elements,
+  includes: elements,
   lastIndexOf: elements,
   url: traverseFirst,
   lowerAscii: traverseFirst,

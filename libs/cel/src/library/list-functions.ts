@@ -2,7 +2,7 @@ import { type CelType, types } from '../types/cel-type.ts';
 import { type CelValue, UintValue } from '../values/cel-value.ts';
 import { DurationValue } from '../values/duration-value.ts';
 import { celEquals, compareBytes, compareNumbers, compareStrings, isNumeric } from '../values/equality.ts';
-import type { ListValue } from '../values/list-value.ts';
+import { ListValue } from '../values/list-value.ts';
 import type { Meter } from '../values/meter.ts';
 import { CelRuntimeError, noSuchOverload } from '../values/runtime-errors.ts';
 import { TimestampValue } from '../values/timestamp-value.ts';
@@ -68,6 +68,18 @@ export const listFunctions: CelLibrary = [
     [listOfA, listOfA],
     bool,
     (left: ListValue, right: ListValue, meter: Meter) => [...left].some((item) => contains(right, item, meter)),
+  ),
+];
+
+/** Version 1 of Kubernetes' lists. A target that is no list counts as a list of itself. */
+export const listInclusion: CelLibrary = [
+  method(
+    'includes',
+    'list_includes_dyn_dyn',
+    [types.dyn, types.dyn],
+    bool,
+    (target: CelValue, value: CelValue, meter: Meter) =>
+      target instanceof ListValue ? contains(target, value, meter) : celEquals(target, value, meter),
   ),
 ];
 

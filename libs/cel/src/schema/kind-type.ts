@@ -2,37 +2,39 @@ import { type FieldType, TypeSchemas } from '@orrery/api/objects';
 import { type CelType, type ObjectType, objectType, types } from '../types/cel-type.ts';
 import { escapeFieldName } from './escape-name.ts';
 
-const known = new Map<string, ObjectType>();
+const knownByVersion = new WeakMap<TypeSchemas, Map<string, ObjectType>>();
 
 /** The type of a built-in type with fields, by its name in the type facts (`api.core.v1.Pod`). */
-export function typeOfKind(typeName: string): ObjectType {
+export function typeOfKind(typeName: string, schemas = TypeSchemas.builtIn()): ObjectType {
+  const known = knownByVersion.get(schemas) ?? new Map<string, ObjectType>();
+  knownByVersion.set(schemas, known);
   let type = known.get(typeName);
   if (type === undefined) {
-    type = objectType(typeName, () => fieldsOf(typeName));
+    type = objectType(typeName, () => fieldsOf(typeName, schemas));
     known.set(typeName, type);
   }
   return type;
 }
 
 /** Under their escaped names and under their own: objects that are not wrapped by a schema have their own. */
-function fieldsOf(typeName: string): Record<string, CelType> {
+function fieldsOf(typeName: string, schemas: TypeSchemas): Record<string, CelType> {
   const fields: Record<string, CelType> = {};
-  for (const { name, type } of TypeSchemas.builtIn().get(typeName).fields.values()) {
-    const celType = typeOfField(type);
+  for (const { name, type } of schemas.get(typeName).fields.values()) {
+    const celType = typeOfField(type, schemas);
     fields[name] = celType;
     fields[escapeFieldName(name) ?? name] = celType;
   }
   return fields;
 }
 
-function typeOfField(type: FieldType): CelType {
+function typeOfField(type: FieldType, schemas: TypeSchemas): CelType {
   switch (type.kind) {
     case 'object':
-      return typeOfKind(type.typeName);
+      return typeOfKind(type.typeName, schemas);
     case 'list':
-      return types.list(typeOfField(type.items));
+      return types.list(typeOfField(type.items, schemas));
     case 'map':
-      return types.map(types.string, typeOfField(type.values));
+      return types.map(types.string, typeOfField(type.values, schemas));
     case 'scalar':
       return scalars[type.scalar];
     case 'quantity':

@@ -1,9 +1,11 @@
+import { isEnabled } from '@orrery/api/objects';
 import { type CelType, objectType, types } from '../types/cel-type.ts';
 import { type CelSchema, schemaIn } from './cel-schema.ts';
 import { escapeFieldName } from './escape-name.ts';
 
 /** Largest body of a request, which bounds what a schema leaves open. */
 const requestBytesMax = 3 * 1024 * 1024;
+const nameLengthMax = 253;
 const lengths = { duration: 32, date: 12, dateTime: 33 } as const;
 /** Least bytes of a value in JSON. */
 const sizes = { bool: 4, number: 1, string: 2, object: 2, list: 2, duration: 3, date: 12, dateTime: 21 } as const;
@@ -50,7 +52,7 @@ function sizedType(schema: CelSchema, isRoot: boolean, name: string): SizedType 
     case 'array':
       return listType(schema, name);
     case 'object':
-      return objectOrMapType(isRoot ? withMetadata(schema) : schema, name);
+      return objectOrMapType(isRoot ? withBoundedMetadata(schema) : schema, name);
     case 'string':
       return textType(schema);
     case 'boolean':
@@ -135,6 +137,22 @@ export function withMetadata(schema: CelSchema): CelSchema {
   const { properties = {} } = schema;
   const metadata: CelSchema = { type: 'object', properties: { name: text, generateName: text } };
   return { ...schema, properties: { ...properties, kind: text, apiVersion: text, metadata } };
+}
+
+/** Without `celCostBoundsObjectNames`, upstream reads the declared bounds of the names only where the schema declares all that `withMetadata` adds. */
+function withBoundedMetadata(schema: CelSchema): CelSchema {
+  const { kind, apiVersion, metadata } = schema.properties ?? {};
+  const { name, generateName } = metadata?.properties ?? {};
+  const isDeclared = [kind, apiVersion, name, generateName].every((field) => field?.type === 'string');
+  const whole = withMetadata(schema);
+  const boundsNames = isEnabled('celCostBoundsObjectNames');
+  if (!isDeclared && !boundsNames) return whole;
+  const bounded = (field: CelSchema | undefined): CelSchema => ({
+    type: 'string',
+    maxLength: field?.maxLength ?? (boundsNames ? nameLengthMax : undefined),
+  });
+  const properties = { name: bounded(name), generateName: bounded(generateName) };
+  return { ...whole, properties: { ...whole.properties, metadata: { type: 'object', properties } } };
 }
 
 function positive(value: number): number {

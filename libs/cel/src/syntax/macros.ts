@@ -24,8 +24,15 @@ export class MacroError extends Error {
   }
 }
 
+/** The macros that not every environment has. */
+export interface OptionalMacros {
+  readonly sortBy: boolean;
+  /** `cel.bind(name, value, expression)`. */
+  readonly bind: boolean;
+}
+
 /** What the call stands for, or `undefined` where it is no macro. Throws `MacroError`. */
-export function expandMacro(call: MacroCall, build: NodeBuilder): Expression | undefined {
+export function expandMacro(call: MacroCall, build: NodeBuilder, macros: OptionalMacros): Expression | undefined {
   const { name, target, args } = call;
   if (target === undefined) return name === 'has' && args.length === 1 ? has(call, build) : undefined;
   switch (`${name}/${args.length}`) {
@@ -50,7 +57,9 @@ export function expandMacro(call: MacroCall, build: NodeBuilder): Expression | u
     case 'transformMapEntry/4':
       return transform(call, target, build);
     case 'sortBy/2':
-      return sortBy(call, target, build);
+      return macros.sortBy ? sortBy(call, target, build) : undefined;
+    case 'bind/3':
+      return macros.bind && target.kind === 'ident' && target.name === 'cel' ? bind(call, build) : undefined;
     case 'optMap/2':
     case 'optFlatMap/2':
       return mapOptional(call, target, build);
@@ -173,6 +182,11 @@ function sortBy(call: MacroCall, target: Expression, build: NodeBuilder): Expres
   const input = (): Expression => build.ident(offset, sortedName);
   const keys = collect({ ...call, name: 'map' }, input(), build);
   return binding(offset, sortedName, target, build.method(offset, input(), '@sortByAssociatedKeys', keys), build);
+}
+
+function bind({ offset, args }: MacroCall, build: NodeBuilder): Expression {
+  const [variable = ''] = variablesOf(args.slice(0, 1));
+  return binding(offset, variable, args[1] as Expression, args[2] as Expression, build);
 }
 
 /** `target.optMap(v, expr)`. */

@@ -8,7 +8,7 @@ import type {
   StructField,
 } from './expression.ts';
 import { type Token, tokenize } from './lexer.ts';
-import { expandMacro, MacroError } from './macros.ts';
+import { expandMacro, MacroError, type OptionalMacros } from './macros.ts';
 import { NodeBuilder, nestingMax, tooDeep } from './node-builder.ts';
 import { keywords, reserved } from './reserved-words.ts';
 
@@ -20,13 +20,13 @@ const expressionStart =
   "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
 
 /** Parses an expression, macros expanded. Throws `CelCompileError`. */
-export function parse(source: string): Expression {
+export function parse(source: string, macros: OptionalMacros): Expression {
   const length = [...source].length;
   if (length > lengthMax) {
     const message = `expression code point size exceeds limit: size: ${length}, limit ${lengthMax}`;
     throw new CelCompileError(source, [{ offset: 0, message }]);
   }
-  return new Parser(source).parse();
+  return new Parser(source, macros).parse();
 }
 
 class Parser {
@@ -35,7 +35,10 @@ class Parser {
   private position = 0;
   private nesting = 0;
 
-  constructor(private readonly source: string) {
+  constructor(
+    private readonly source: string,
+    private readonly macros: OptionalMacros,
+  ) {
     this.tokens = tokenize(source);
     this.build = new NodeBuilder(source);
   }
@@ -242,7 +245,7 @@ class Parser {
   private callOf(open: number, name: string, target: Expression | undefined, nameOffset: number): Expression {
     const args = this.list(')', () => this.expression());
     try {
-      const expanded = expandMacro({ offset: open, name, target, args }, this.build);
+      const expanded = expandMacro({ offset: open, name, target, args }, this.build, this.macros);
       if (expanded !== undefined) return expanded;
     } catch (error) {
       if (error instanceof MacroError) throw this.issue(error.offset, error.message);

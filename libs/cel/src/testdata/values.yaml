@@ -181,5 +181,10 @@ authorizer:
   - ['authorizer.group("apps").resource("deployments").subresource("scale").name("x").check("get").allowed()', false]
   - ['authorizer.serviceAccount("default", "robot").path("/healthz").check("get").reason()', path robot]
   - ['authorizer.path("/healthz").check("get").errored()', false]
+inclusion:
+  - ['[1, 2].includes(2)', true]
+  - ['[1, 2].includes(3)', false]
+  - ['"ab".includes("ab")', true]
+  - ['"ab".includes("a")', false]
 patches:
   - ['jsonpatch.escapeKey("a/b~c")', a~1b~0c]

@@ -6,6 +6,8 @@ import {
   type StrategyContext,
   validateImmutable,
 } from '@orrery/api';
+import { StoredRules } from '../rules/stored-rules.ts';
+import { formatWarnings } from '../validation/known-formats.ts';
 import { validateApproval } from './api-approval.ts';
 import { conditionIsTrue, withCondition } from './definition-condition.ts';
 import { validateNames } from './names-validation.ts';
@@ -24,9 +26,10 @@ export const definitionRules: KindRules<CustomResourceDefinition> = {
   prepareForDelete: beginCleanup,
   validate: (definition, old) => [
     ...validateName(definition),
-    ...validateAll(definition),
+    ...validateAll(definition, old),
     ...validateApproval(definition, old),
   ],
+  warnings: formatWarnings,
   validateUpdate: validateUnchanged,
   validateStatusUpdate: (definition) => validateNames(acceptedNames(definition), 'status.acceptedNames'),
 };
@@ -63,9 +66,9 @@ function validateName({ metadata, spec }: CustomResourceDefinition): FieldError[
   return [invalidValue('metadata.name', metadata.name, 'must be spec.names.plural+"."+spec.group')];
 }
 
-function validateAll(definition: CustomResourceDefinition): FieldError[] {
+function validateAll(definition: CustomResourceDefinition, old: CustomResourceDefinition | undefined): FieldError[] {
   return [
-    ...validateSpec(definition.spec, 'spec'),
+    ...validateSpec(definition.spec, 'spec', new StoredRules(old?.spec)),
     ...validateNames(acceptedNames(definition), 'status.acceptedNames'),
     ...validateStoredVersions(definition),
     ...validatePreserving(definition),

@@ -9,6 +9,7 @@ import {
   notSupported,
   required,
 } from '@orrery/api';
+import type { StoredRules } from '../rules/stored-rules.ts';
 import { ValidationBudget } from '../validation/validation-budget.ts';
 import { validateCompiledSize } from './compiled-size.ts';
 import { validateConversion } from './conversion-validation.ts';
@@ -22,7 +23,7 @@ import {
 } from './version-validation.ts';
 
 /** A definition's spec, with the findings where upstream reports them. */
-export function validateSpec(spec: CustomResourceDefinitionSpec, path: string): FieldError[] {
+export function validateSpec(spec: CustomResourceDefinitionSpec, path: string, stored: StoredRules): FieldError[] {
   const excess = validateCompiledSize(spec.versions ?? [], `${path}.versions`);
   if (excess.length > 0) return excess;
   const { versions = [] } = spec;
@@ -35,7 +36,7 @@ export function validateSpec(spec: CustomResourceDefinitionSpec, path: string): 
       schema?.openAPIV3Schema ? [] : [required(`${versionsPath}[${i}].schema.openAPIV3Schema`)],
     ),
     ...versions.flatMap((version, i) => validateVersion(version, `${versionsPath}[${i}]`)),
-    ...new SharedParts(spec).validatePerVersion(versionsPath),
+    ...new SharedParts(spec, stored).validatePerVersion(versionsPath),
     ...(new Set(names).size < names.length
       ? [invalidValue(versionsPath, versions, 'must contain unique version names')]
       : []),
@@ -43,7 +44,7 @@ export function validateSpec(spec: CustomResourceDefinitionSpec, path: string): 
       ? []
       : [invalidValue(versionsPath, versions, 'must have exactly one version marked as storage version')]),
     ...validateWantedNames(spec.names ?? {}, `${path}.names`),
-    ...new SharedParts(spec).validateShared(path),
+    ...new SharedParts(spec, stored).validateShared(path),
     ...validateConversion(spec.conversion, `${path}.conversion`),
   ];
 }
@@ -79,11 +80,14 @@ class SharedParts {
   private readonly budget = new ValidationBudget();
   private readonly shared = new Map<PartName, boolean>();
 
-  constructor(private readonly spec: CustomResourceDefinitionSpec) {}
+  constructor(
+    private readonly spec: CustomResourceDefinitionSpec,
+    private readonly stored: StoredRules,
+  ) {}
 
   validatePerVersion(path: string): FieldError[] {
     return (this.spec.versions ?? []).flatMap((version, i) => [
-      ...(this.isShared('schema') ? [] : validateSchemaOf(version, `${path}[${i}].schema`, this.budget)),
+      ...(this.isShared('schema') ? [] : validateSchemaOf(version, `${path}[${i}].schema`, this.budget, this.stored)),
       ...(this.isShared('subresources') ? [] : validateScaleOf(version, `${path}[${i}].subresources`)),
       ...(this.isShared('additionalPrinterColumns')
         ? []
@@ -97,7 +101,7 @@ class SharedParts {
     if (!first) return [];
     return [
       ...(this.isShared('schema')
-        ? validateSchemaOf(this.withAnyStatus(first), `${path}.validation`, this.budget)
+        ? validateSchemaOf(this.withAnyStatus(first), `${path}.validation`, this.budget, this.stored)
         : []),
       ...(this.isShared('subresources') ? validateScaleOf(first, `${path}.subresources`) : []),
       ...(this.isShared('additionalPrinterColumns')
@@ -128,9 +132,10 @@ function validateSchemaOf(
   version: CustomResourceDefinitionVersion,
   path: string,
   budget: ValidationBudget,
+  stored: StoredRules,
 ): FieldError[] {
   const schema = version.schema?.openAPIV3Schema;
-  return schema ? validateVersionSchema(schema, hasStatus(version), path, budget) : [];
+  return schema ? validateVersionSchema(schema, hasStatus(version), path, budget, stored) : [];
 }
 
 function validateScaleOf({ subresources }: CustomResourceDefinitionVersion, path: string): FieldError[] {

@@ -11,9 +11,11 @@ import {
   tooMany,
 } from '@orrery/api';
 import { validateRules } from '../rules/rule-validation.ts';
+import type { StoredRules } from '../rules/stored-rules.ts';
 import { resolveFieldPath } from '../schema/resolve-field-path.ts';
 import type { Schema } from '../schema/schema-node.ts';
 import { validateStructural } from '../schema/structural-validation.ts';
+import { withKnownFormats } from '../validation/known-formats.ts';
 import { ValidationBudget } from '../validation/validation-budget.ts';
 import { validateDefaults } from './defaults-validation.ts';
 import { validateSchema } from './schema-validation.ts';
@@ -63,14 +65,15 @@ export function validateVersionSchema(
   hasStatus: boolean,
   path: string,
   budget = new ValidationBudget(),
+  stored?: StoredRules,
 ): FieldError[] {
   const at = `${path}.openAPIV3Schema`;
   const findings = hasStatus ? validateRoot(schema, at) : [];
   if (schema.nullable) findings.push(forbiddenField(`${at}.nullable`, 'nullable cannot be true at the root'));
   const structural = validateStructural(schema, at);
-  const faults = structural.length > 0 ? structural : validateDefaults(schema, at, budget);
+  const faults = structural.length > 0 ? structural : validateDefaults(withKnownFormats(schema), at, budget);
   const schemaFindings = validateSchema(schema, at);
-  const ruleFindings = faults.length > 0 ? [] : validateRules(schema, at, schemaFindings);
+  const ruleFindings = faults.length > 0 ? [] : validateRules(schema, at, schemaFindings, stored);
   return [...findings, ...faults, ...schemaFindings, ...ruleFindings];
 }
 

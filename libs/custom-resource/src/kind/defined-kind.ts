@@ -6,6 +6,7 @@ import type {
   CustomResourceDefinitionVersion,
   DecodedCustomResource,
   JsonSchema,
+  KubernetesRelease,
   MergeSchema,
   Printer,
   ScalePaths,
@@ -39,7 +40,11 @@ export class DefinedKind implements CustomKind {
   private readonly hasSchema: boolean;
   private compiledRules: { readonly rules: SchemaRules | undefined } | undefined;
 
-  constructor(definition: CustomResourceDefinition, version: CustomResourceDefinitionVersion) {
+  constructor(
+    definition: CustomResourceDefinition,
+    version: CustomResourceDefinitionVersion,
+    private readonly release: KubernetesRelease,
+  ) {
     const { metadata, spec } = definition;
     const schema = version.schema?.openAPIV3Schema;
     this.definition = metadata.name;
@@ -56,7 +61,7 @@ export class DefinedKind implements CustomKind {
 
   /** Compiled when they are first needed: there may be hundreds of definitions. */
   get rules(): SchemaRules | undefined {
-    this.compiledRules ??= { rules: SchemaRules.of(this.schema) };
+    this.compiledRules ??= { rules: SchemaRules.of(this.schema, this.release) };
     return this.compiledRules.rules;
   }
 

@@ -4,7 +4,9 @@ import type {
   ResourceInfo,
   SubresourceInfo,
 } from '@orrery/api';
+import { defaultRelease, inRelease, type KubernetesRelease } from '@orrery/api';
 import { conditionIsTrue } from '../definition/definition-condition.ts';
+import { withKnownFormats } from '../validation/known-formats.ts';
 import { CustomResourceStrategy } from './custom-resource-strategy.ts';
 import { DefinedKind } from './defined-kind.ts';
 import { byVersionPriority } from './version-priority.ts';
@@ -13,7 +15,7 @@ const verbs = ['delete', 'deletecollection', 'get', 'list', 'patch', 'create', '
 const subresourceVerbs = ['get', 'patch', 'update'];
 
 /** The rows of the resource table that a definition stands for: one for each served version, none before its names are accepted. */
-export function definedResources(definition: CustomResourceDefinition): ResourceInfo[] {
+export function definedResources(definition: CustomResourceDefinition, release = defaultRelease): ResourceInfo[] {
   if (!conditionIsTrue(definition, 'Established') && !conditionIsTrue(definition, 'NamesAccepted')) return [];
   const { versions } = definition.spec;
   const storage = versions.find((version) => version.storage);
@@ -21,23 +23,24 @@ export function definedResources(definition: CustomResourceDefinition): Resource
   return versions
     .filter(({ served }) => served)
     .sort((a, b) => byVersionPriority(a.name, b.name))
-    .map((version) => resourceOf(definition, version, storage.name));
+    .map((version) => resourceOf(definition, version, storage.name, release));
 }
 
 /** The row of the storage version, whether it is served or not: for the server's own dealings with stored objects. */
 export function storedResource(definition: CustomResourceDefinition): ResourceInfo | undefined {
   const storage = definition.spec.versions.find((version) => version.storage);
-  return storage && resourceOf(definition, storage, storage.name);
+  return storage && resourceOf(definition, storage, storage.name, defaultRelease);
 }
 
 function resourceOf(
   definition: CustomResourceDefinition,
   version: CustomResourceDefinitionVersion,
   storageVersion: string,
+  release: KubernetesRelease,
 ): ResourceInfo {
   const { group, scope, names: wanted } = definition.spec;
   const names = definition.status?.acceptedNames ?? wanted;
-  const custom = new DefinedKind(definition, version);
+  const custom = new DefinedKind(definition, version, release);
   const { subresources } = version;
   const row = {
     group,
@@ -54,10 +57,11 @@ function resourceOf(
     typeName: '',
     storage: { group, version: storageVersion, resource: wanted.plural },
     custom,
+    release,
   };
   const strategy = new CustomResourceStrategy({
     info: row,
-    schema: custom.schema,
+    schema: inRelease(release, () => withKnownFormats(custom.schema)),
     rules: () => custom.rules,
     hasStatus: subresources?.status !== undefined,
     scale: custom.scale,

@@ -20,14 +20,14 @@ export interface CompiledRule {
 }
 
 /** Compiles the rules of one node of a schema. `isRoot`: the node is a whole object of the API. */
-export function compileRules(schema: Schema, isRoot: boolean): CompiledRule[] {
+export function compileRules(schema: Schema, isRoot: boolean, base = CelEnvironment.kubernetes): CompiledRule[] {
   const rules = schema['x-kubernetes-validations'] ?? [];
   if (rules.length === 0) return [];
   const self = typeOfSchema(celSchemaOf(schema), { isRoot: isRoot || isEmbedded(schema) });
   if (self === undefined) return [];
   return rules.map((rule) => {
     const oldSelf = rule.optionalOldSelf ? types.optional(self) : self;
-    const environment = CelEnvironment.kubernetes.with({ self, oldSelf });
+    const environment = base.with({ self, oldSelf });
     const { program, problem } = tryCompile(environment, rule.rule, 'bool');
     const { program: message, problem: messageProblem } = rule.messageExpression
       ? tryCompile(environment, rule.messageExpression, 'string')

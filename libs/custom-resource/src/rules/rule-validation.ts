@@ -1,5 +1,5 @@
 import { type FieldError, forbiddenField, invalidValue, type ValidationRule } from '@orrery/api';
-import { type CompiledExpression, valueCountMax } from '@orrery/cel';
+import { type CelEnvironment, type CompiledExpression, valueCountMax } from '@orrery/cel';
 import {
   celSchemaOf,
   childPath,
@@ -11,6 +11,7 @@ import {
   valuesOf,
 } from '../schema/schema-node.ts';
 import { compileRules } from './compiled-rules.ts';
+import { StoredRules } from './stored-rules.ts';
 
 /** Upstream's limits for estimates in cel-go's units: of one rule, and of all rules of a schema. */
 const ruleCostMax = 10_000_000;
@@ -37,8 +38,13 @@ interface Place {
  * Do all rules of a schema compile, and are they cheap enough? Parts of the schema with findings of their own are left out: what expressions see
  * of them is not known.
  */
-export function validateRules(schema: Schema, path: string, findings: readonly FieldError[] = []): FieldError[] {
-  const validation = new RuleValidation(findings);
+export function validateRules(
+  schema: Schema,
+  path: string,
+  findings: readonly FieldError[] = [],
+  stored = new StoredRules(),
+): FieldError[] {
+  const validation = new RuleValidation(findings, stored.environment, !stored.hasSchema(schema));
   validation.node(schema, { path, count: 1, uncorrelatable: undefined }, true);
   return [...validation.errors, ...validation.totalErrors(path)];
 }
@@ -50,7 +56,11 @@ class RuleValidation {
   /** Sorted. */
   private readonly faultyFields: readonly string[];
 
-  constructor(findings: readonly FieldError[]) {
+  constructor(
+    findings: readonly FieldError[],
+    private readonly environment: CelEnvironment,
+    private readonly limitsCost: boolean,
+  ) {
     this.faultyFields = findings.map(({ field }) => field).sort();
   }
 
@@ -87,7 +97,7 @@ class RuleValidation {
   }
 
   private rules(schema: Schema, { path, count, uncorrelatable }: Place, isRoot: boolean): void {
-    for (const [i, compiled] of compileRules(schema, isRoot).entries()) {
+    for (const [i, compiled] of compileRules(schema, isRoot, this.environment).entries()) {
       const at = `${childPath(path, 'x-kubernetes-validations')}[${i}]`;
       const { rule, program, problem, message, messageProblem, usesOldSelf } = compiled;
       const occurrences = count ?? valueCountMax(celSchemaOf(schema), isRoot || isEmbedded(schema));
@@ -108,7 +118,7 @@ class RuleValidation {
   }
 
   private cost(program: CompiledExpression | undefined, occurrences: number, path: string, subject: string): void {
-    if (!program) return;
+    if (!program || !this.limitsCost) return;
     const { max } = program.estimateCost();
     const cost = max === 0 ? 0 : max * occurrences;
     if (cost > ruleCostMax) this.errors.push(forbiddenField(path, costText(subject, cost, ruleCostMax)));

@@ -1,10 +1,12 @@
 import {
   type ApiObject,
+  defaultRelease,
   duplicateValue,
   type FieldError,
   forbiddenField,
   invalidField,
   invalidValue,
+  type KubernetesRelease,
   required,
   type Sliced,
   type ValidationRule,
@@ -42,17 +44,20 @@ const messageBytesMax = 5 * 1024;
 
 /** The `x-kubernetes-validations` of a schema, compiled. */
 export class SchemaRules {
-  private constructor(private readonly root: RuleNode) {}
+  private constructor(
+    private readonly root: RuleNode,
+    private readonly release: KubernetesRelease,
+  ) {}
 
   /** `undefined` where the schema has none. */
-  static of(schema: Schema): SchemaRules | undefined {
+  static of(schema: Schema, release = defaultRelease): SchemaRules | undefined {
     const root = ruleNode(schema, true);
-    return root && new SchemaRules(root);
+    return root && new SchemaRules(root, release);
   }
 
   /** `old`: before an update. What is unchanged may go on breaking rules that came later. */
   *validate(object: ApiObject, old: ApiObject | undefined): Sliced<FieldError[]> {
-    const run = new RuleRun();
+    const run = new RuleRun(this.release);
     yield* run.node(this.root, object, old && { value: old, schema: this.root.schema }, '', false);
     return run.errors;
   }
@@ -103,6 +108,8 @@ class RuleRun {
   private spent = 0;
   private spentInSlice = 0;
   private exhausted = false;
+
+  constructor(private readonly release: KubernetesRelease) {}
 
   *node(node: RuleNode, value: unknown, old: OldValue | undefined, path: string, unchanged: boolean): Sliced<void> {
     if (value === null || value === undefined || this.exhausted) return;
@@ -184,7 +191,8 @@ class RuleRun {
       return void failed(this.charge(budget) ? this.failureText(error, rule) : outOfBudget);
     }
     const field = rule.fieldPath ? pathOf(rule.fieldPath, schema, path) : at;
-    this.errors.push(findingOf(rule, field, ruled, this.message(compiled, activation) ?? messageOf(rule)));
+    const shown = this.release.has('celRuleErrorsShowValues') ? ruled.value : (schema.type ?? '');
+    this.errors.push(findingOf(rule, field, shown, this.message(compiled, activation) ?? messageOf(rule)));
   }
 
   private failureText(error: CelRuntimeError, rule: ValidationRule): string {
@@ -238,13 +246,8 @@ function pathOf(fieldPath: string, schema: Schema, path: string): string {
 }
 
 /** Objects and lists are not repeated in the text. */
-function findingOf(
-  { reason }: ValidationRule,
-  field: string,
-  { value, schema }: RuledValue,
-  detail: string,
-): FieldError {
-  const omitsValue = schema.type === 'object' || schema.type === 'array';
+function findingOf({ reason }: ValidationRule, field: string, value: unknown, detail: string): FieldError {
+  const omitsValue = typeof value === 'object';
   switch (reason) {
     case 'FieldValueForbidden':
       return forbiddenField(field, detail);

@@ -1,16 +1,19 @@
 import {
   type FieldError,
+  inRelease,
   invalid,
   invalidValue,
   type MutatingAdmissionPolicy,
   type MutatingWebhookConfiguration,
+  releaseOf,
   type ValidatingAdmissionPolicy,
   type ValidatingWebhookConfiguration,
 } from '@orrery/api';
-import { type CelEnvironment, types } from '@orrery/cel';
+import { type CelEnvironment, expressionsIn, types } from '@orrery/cel';
 import { type Compilation, compileExpression } from '../../expressions/compilation.ts';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
+import { deviceSelectorChecks } from './device-selector-validation.ts';
 import {
   appliedObjectType,
   expressionEnvironment,
@@ -21,31 +24,42 @@ import type { MatchCondition, Variable } from './policy-spec.ts';
 import { PolicyVariables } from './policy-variables.ts';
 
 /**
- * Refuses policies and webhooks with expressions that do not compile. Part of the validation of these kinds, which cannot do it itself
+ * Rejects policies, webhooks and device selectors with expressions that do not compile. Part of the validation of these kinds, which cannot do it itself
  * because it knows nothing of CEL.
  */
 export class ExpressionValidation implements AdmissionPlugin {
   readonly name = 'ExpressionValidation';
 
-  validate({ info, operation, subresource, object }: AdmissionAttributes): void {
-    if (info.group !== 'admissionregistration.k8s.io' || subresource !== '' || object === undefined) return;
+  validate({ info, operation, subresource, object, old }: AdmissionAttributes): void {
+    if (subresource !== '' || object === undefined) return;
     if (operation !== 'CREATE' && operation !== 'UPDATE') return;
-    const check = checks[info.resource];
-    const findings = check === undefined ? [] : check(object as never);
+    const check = checks.get(info.group)?.[info.resource];
+    if (check === undefined || info.custom) return;
+    const findings = inRelease(releaseOf(info), () => check(object as never, expressionsIn(old)));
     if (findings.length > 0) throw invalid(info, object.metadata.name, findings);
   }
 }
 
-const checks: Readonly<Record<string, (object: never) => FieldError[]>> = {
+/** By resource. `stored`: the expressions of the old object. */
+type Checks = Readonly<Record<string, (object: never, stored: ReadonlySet<string>) => FieldError[]>>;
+
+const admissionChecks: Checks = {
   validatingadmissionpolicies: validatingPolicyFindings,
   mutatingadmissionpolicies: mutatingPolicyFindings,
   validatingwebhookconfigurations: webhookFindings,
   mutatingwebhookconfigurations: webhookFindings,
 };
 
-function validatingPolicyFindings({ spec }: ValidatingAdmissionPolicy): FieldError[] {
+const checks = new Map<string, Checks>([
+  ['admissionregistration.k8s.io', admissionChecks],
+  ['resource.k8s.io', deviceSelectorChecks],
+]);
+
+function validatingPolicyFindings({ spec }: ValidatingAdmissionPolicy, stored: ReadonlySet<string>): FieldError[] {
   const { variables = [], matchConditions = [], validations = [], auditAnnotations = [], paramKind } = spec;
-  const base = expressionEnvironment({ hasParams: paramKind !== undefined, hasAuthorizer: true });
+  const base = expressionEnvironment({ hasParams: paramKind !== undefined, hasAuthorizer: true }).forNewExpressions(
+    stored,
+  );
   const composed = new PolicyVariables(variables, base);
   const { environment } = composed;
   return [
@@ -72,9 +86,11 @@ function validatingPolicyFindings({ spec }: ValidatingAdmissionPolicy): FieldErr
   ];
 }
 
-function mutatingPolicyFindings({ spec }: MutatingAdmissionPolicy): FieldError[] {
+function mutatingPolicyFindings({ spec }: MutatingAdmissionPolicy, stored: ReadonlySet<string>): FieldError[] {
   const { variables = [], matchConditions = [], mutations = [], paramKind } = spec;
-  const base = expressionEnvironment({ hasParams: paramKind !== undefined, hasAuthorizer: true });
+  const base = expressionEnvironment({ hasParams: paramKind !== undefined, hasAuthorizer: true }).forNewExpressions(
+    stored,
+  );
   const composed = new PolicyVariables(variables, base);
   const environment = mutationEnvironment(composed.environment);
   return [
@@ -95,10 +111,11 @@ function mutatingPolicyFindings({ spec }: MutatingAdmissionPolicy): FieldError[]
   ];
 }
 
-function webhookFindings({
-  webhooks = [],
-}: ValidatingWebhookConfiguration | MutatingWebhookConfiguration): FieldError[] {
-  const environment = expressionEnvironment({ hasParams: false, hasAuthorizer: true });
+function webhookFindings(
+  { webhooks = [] }: ValidatingWebhookConfiguration | MutatingWebhookConfiguration,
+  stored: ReadonlySet<string>,
+): FieldError[] {
+  const environment = expressionEnvironment({ hasParams: false, hasAuthorizer: true }).forNewExpressions(stored);
   return webhooks.flatMap(({ matchConditions = [] }, index) =>
     conditionFindings(matchConditions, `webhooks[${index}].matchConditions`, environment),
   );

@@ -3,6 +3,7 @@ import {
   parseApiVersion,
   type ResourceInfo,
   type ResourceLookup,
+  releaseOf,
   type ValidatingAdmissionPolicy,
 } from '@orrery/api';
 import {
@@ -100,7 +101,8 @@ function rowsOf({ spec }: ValidatingAdmissionPolicy, table: ResourceLookup): Res
   return [...rows].sort((a, b) => (key(a) < key(b) ? -1 : 1)).slice(0, kindsMax);
 }
 
-function typeOfRow({ custom, typeName, kind }: ResourceInfo): CelType | undefined {
-  if (custom === undefined) return typeName === '' ? undefined : typeOfKind(typeName);
+function typeOfRow(row: ResourceInfo): CelType | undefined {
+  const { custom, typeName, kind } = row;
+  if (custom === undefined) return typeName === '' ? undefined : typeOfKind(typeName, releaseOf(row).types);
   return typeOfSchema(custom.openApiSchema(3, '') as CelSchema, { isRoot: true, name: kind });
 }

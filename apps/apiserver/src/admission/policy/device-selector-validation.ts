@@ -1,0 +1,41 @@
+import {
+  type DeviceClass,
+  type FieldError,
+  invalidValue,
+  isEnabled,
+  type ResourceClaim,
+  type ResourceClaimTemplate,
+} from '@orrery/api';
+import { newDeviceSelectorEnvironment, types } from '@orrery/cel';
+import { compileExpression } from '../../expressions/compilation.ts';
+
+type Stored = ReadonlySet<string>;
+type Selecting = Pick<DeviceClass['spec'], 'selectors'>;
+
+/** By resource: the device selectors that do not compile. `stored`: the expressions of the old object, which may stay. */
+export const deviceSelectorChecks = {
+  deviceclasses: ({ spec }: DeviceClass, stored: Stored) => selectorFindings(spec, 'spec', stored),
+  resourceclaims: ({ spec }: ResourceClaim, stored: Stored) => claimFindings(spec, 'spec', stored),
+  resourceclaimtemplates: ({ spec }: ResourceClaimTemplate, stored: Stored) =>
+    claimFindings(spec.spec, 'spec.spec', stored),
+};
+
+function claimFindings(spec: ResourceClaim['spec'] | undefined, path: string, stored: Stored): FieldError[] {
+  return (spec?.devices?.requests ?? []).flatMap(({ exactly = {}, firstAvailable = [] }, i) => {
+    const at = `${path}.devices.requests[${i}]`;
+    return [
+      ...selectorFindings(exactly, `${at}.exactly`, stored),
+      ...firstAvailable.flatMap((request, j) => selectorFindings(request, `${at}.firstAvailable[${j}]`, stored)),
+    ];
+  });
+}
+
+function selectorFindings({ selectors = [] }: Selecting, path: string, stored: Stored): FieldError[] {
+  if (!isEnabled('deviceSelectorsAreCompiled')) return [];
+  return selectors.flatMap(({ cel }, i) => {
+    const source = cel?.expression ?? '';
+    if (stored.has(source.trim())) return [];
+    const { problem } = compileExpression(newDeviceSelectorEnvironment(), source, [types.bool, types.dyn]);
+    return problem === '' ? [] : [invalidValue(`${path}.selectors[${i}].cel.expression`, source, problem)];
+  });
+}

@@ -1,0 +1,152 @@
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import {
+  CustomResourceDefinition,
+  isBefore,
+  type KubernetesVersion,
+  kubernetesVersions,
+  ValidatingAdmissionPolicy,
+} from '@orrery/api';
+import { startCluster, type TestCluster } from '@orrery/testing';
+
+const apiOnly = { services: ['storage', 'apiserver'], nodes: 0 } as const;
+const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+const admission = '/apis/admissionregistration.k8s.io/v1';
+const policies = `${admission}/validatingadmissionpolicies`;
+const metadata = { name: 'a' };
+const ruled = (rule: string) => ({ 'x-kubernetes-validations': [{ rule }] });
+const addresses = { properties: { ips: { type: 'array', items: { type: 'string', ...ruled('isIP(self)') } } } };
+
+function crd(schema: object) {
+  const versions = [
+    { name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object', ...schema } } },
+  ];
+  return {
+    metadata: { name: 'things.example.com' },
+    spec: { group: 'example.com', scope: 'Cluster', names: { plural: 'things', kind: 'Thing' }, versions },
+  };
+}
+
+function policy(expression: string) {
+  const resourceRules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] }];
+  return { metadata, spec: { matchConstraints: { resourceRules }, validations: [{ expression }] } };
+}
+
+function webhook(expression: string) {
+  const call = {
+    sideEffects: 'None',
+    admissionReviewVersions: ['v1'],
+    clientConfig: { service: { name: 'a', namespace: 'a' } },
+  };
+  return { metadata, webhooks: [{ name: 'a.example.com', ...call, matchConditions: [{ name: 'a', expression }] }] };
+}
+
+/** `accepted` with the warnings, or the message of the rejection. */
+async function send(cluster: TestCluster, path: string, body: object, method = 'POST'): Promise<string> {
+  const headers = { 'content-type': method === 'PATCH' ? 'application/merge-patch+json' : 'application/json' };
+  const response = await cluster.fetch(`https://localhost${path}`, { method, headers, body: JSON.stringify(body) });
+  const { message } = (await response.json()) as { message: string };
+  return response.ok ? `accepted${response.headers.get('warning') ?? ''}` : message;
+}
+
+describe.each([...kubernetesVersions])('Kubernetes %s', (version) => {
+  let cluster: TestCluster;
+  const dryRun = (path: string, body: object) => send(cluster, `${path}?dryRun=All`, body);
+  const accepted = /^accepted$/;
+  const changes = (since: KubernetesVersion, before: RegExp, after = accepted) =>
+    isBefore(version, since) ? before : after;
+
+  beforeAll(async () => {
+    cluster = await startCluster({ ...apiOnly, version });
+  });
+  afterAll(() => cluster.close());
+
+  it.each<[string, KubernetesVersion, RegExp]>([
+    ["isSemver('1.0.0')", '1.34', /undeclared reference to 'isSemver'/],
+    ['[1].sortBy(x, x) == [1]', '1.35', /undeclared reference to 'sortBy'/],
+    ['[1].includes(1)', '1.38', /undeclared reference to 'includes'/],
+  ])('compiles %s from %s', async (expression, since, error) => {
+    const expected = changes(since, error);
+    expect(await dryRun(crds, crd(ruled(expression)))).toMatch(expected);
+    expect(await dryRun(policies, policy(expression))).toMatch(expected);
+    expect(await dryRun(`${admission}/validatingwebhookconfigurations`, webhook(expression))).toMatch(expected);
+  });
+
+  it('compiles device selectors', async () => {
+    const selectors = [{ cel: { expression: "cel.bind(d, device.driver, [d].sort() == ['a'])" } }];
+    const outcome = await dryRun('/apis/resource.k8s.io/v1/deviceclasses', { metadata, spec: { selectors } });
+    expect(outcome).toMatch(changes('1.34', /could not find/, changes('1.35', /reference to 'sort'/)));
+  });
+
+  it('estimates costs', async () => {
+    expect(await dryRun(crds, crd(addresses))).toMatch(changes('1.34', accepted, /exceeds budget/));
+    expect(await dryRun(crds, crd(ruled('self.metadata.name.contains(self.metadata.name)')))).toMatch(
+      changes('1.37', /exceeds budget/),
+    );
+  });
+
+  it('validates custom resources by the formats that it knows, and warns of others', async () => {
+    const properties = {
+      name: { type: 'string', format: 'k8s-short-name' },
+      count: { type: 'integer', format: 'int32' },
+      never: { type: 'string', ...ruled('false') },
+    };
+    const thing = (fields: object) =>
+      dryRun('/apis/example.com/v1/things', { apiVersion: 'example.com/v1', kind: 'Thing', metadata, ...fields });
+
+    expect(await send(cluster, crds, crd({ properties }))).toMatch(
+      version === '1.34' ? /unrecognized format/ : accepted,
+    );
+    await cluster.waitFor(
+      CustomResourceDefinition,
+      { name: 'things.example.com' },
+      ({ status }) => !!status.conditions?.length,
+    );
+
+    expect(await thing({ name: 'A_' })).toMatch(changes('1.35', accepted, /k8s-short-name/));
+    expect(await thing({ count: 2 ** 33 })).toMatch(changes('1.36', accepted, /int32/));
+    expect(await thing({ never: 'x' })).toMatch(changes('1.35', /Invalid value: "string"/, /Invalid value: "x"/));
+  });
+
+  it('type-checks policies against its own fields', async () => {
+    await send(cluster, policies, policy('has(object.spec.hostnameOverride)'));
+    const { status } = await cluster.waitFor(ValidatingAdmissionPolicy, metadata, (one) => !!one.status?.typeChecking);
+    expect(status.typeChecking?.expressionWarnings ?? []).toHaveLength(version === '1.33' ? 1 : 0);
+  });
+
+  it('enforces its own Pod Security Standards as the latest', async () => {
+    await send(cluster, '/api/v1/namespaces', {
+      metadata: { name: 'a', labels: { 'pod-security.kubernetes.io/enforce': 'baseline' } },
+    });
+    await send(cluster, '/api/v1/namespaces/a/serviceaccounts', { metadata: { name: 'default' } });
+    const pod = (spec: object, container = {}) =>
+      dryRun('/api/v1/namespaces/a/pods', {
+        metadata,
+        spec: { containers: [{ name: 'c', image: 'i', ...container }], ...spec },
+      });
+
+    expect(await pod({}, { livenessProbe: { tcpSocket: { host: 'h', port: 1 } } })).toMatch(
+      changes('1.34', accepted, /baseline:latest/),
+    );
+    expect(await pod({ securityContext: { sysctls: [{ name: 'net.ipv4.tcp_notsent_lowat', value: '1' }] } })).toMatch(
+      changes('1.37', /forbidden sysctls/),
+    );
+  });
+});
+
+it.each([
+  { version: '1.33', path: crds, object: crd(addresses), error: 'exceeds budget' },
+  { version: undefined, path: crds, object: crd(ruled("isImage('a')")), error: 'undeclared' },
+  { version: undefined, path: policies, object: policy("isImage('a')"), error: 'undeclared' },
+])(
+  'a stored expression stays updatable where a new one gets "$error" ($path)',
+  async ({ version, path, object, error }) => {
+    const old = await startCluster({ ...apiOnly, version });
+    expect(await send(old, path, object).finally(() => old.close())).toBe('accepted');
+    await using cluster = await startCluster({ ...apiOnly, version: '1.37', disks: old.disks, seed: 2 });
+
+    expect(await send(cluster, `${path}/${object.metadata.name}`, { metadata: { labels: { a: 'b' } } }, 'PATCH')).toBe(
+      'accepted',
+    );
+    expect(await send(cluster, path, object)).toContain(error);
+  },
+);
