@@ -3,6 +3,7 @@ export const fieldGates: Readonly<Record<string, string>> = {
   'BasicDevice.nodeSelector': 'DRAPartitionableDevices',
   'ContainerStatus.allocatedResources': 'InPlacePodVerticalScaling',
   'DeploymentStatus.terminatingReplicas': 'DeploymentReplicaSetTerminatingReplicas',
+  'EndpointHints.forNodes': 'PreferSameTrafficDistribution',
   'JobSpec.managedBy': 'JobManagedBy',
   'JobSpec.podReplacementPolicy': 'JobPodReplacementPolicy',
   'Lifecycle.stopSignal': 'ContainerStopSignals',

@@ -42,10 +42,9 @@ function webhook(expression: string) {
 
 /** `accepted` with the warnings, or the message of the rejection. */
 async function send(cluster: TestCluster, path: string, body: object, method = 'POST'): Promise<string> {
-  const headers = { 'content-type': method === 'PATCH' ? 'application/merge-patch+json' : 'application/json' };
-  const response = await cluster.fetch(`https://localhost${path}`, { method, headers, body: JSON.stringify(body) });
-  const { message } = (await response.json()) as { message: string };
-  return response.ok ? `accepted${response.headers.get('warning') ?? ''}` : message;
+  const contentType = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
+  const response = await cluster.raw.request(method, path, body, { contentType });
+  return response.status < 300 ? ['accepted', ...response.warnings].join(': ') : response.body.message;
 }
 
 describe.each([...kubernetesVersions])('Kubernetes %s', (version) => {
@@ -77,7 +76,15 @@ describe.each([...kubernetesVersions])('Kubernetes %s', (version) => {
     expect(outcome).toMatch(changes('1.34', /could not find/, changes('1.35', /reference to 'sort'/)));
   });
 
+  it('drops unknown keywords of nested schemas', async () => {
+    const list = { type: 'array', items: { type: 'string', optional: true } };
+    const { body } = await cluster.raw.post(`${crds}?dryRun=All`, crd({ properties: { list } }));
+    expect(body.spec.versions[0].schema.openAPIV3Schema.properties.list.items).toEqual({ type: 'string' });
+  });
+
   it('estimates costs', async () => {
+    const port = { 'x-kubernetes-int-or-string': true, maxLength: 10, ...ruled('self.contains(self)') };
+    expect(await dryRun(crds, crd({ properties: { port } }))).toMatch(changes('1.34', /exceeds budget/));
     expect(await dryRun(crds, crd(addresses))).toMatch(changes('1.34', accepted, /exceeds budget/));
     expect(await dryRun(crds, crd(ruled('self.metadata.name.contains(self.metadata.name)')))).toMatch(
       changes('1.37', /exceeds budget/),
@@ -104,6 +111,7 @@ describe.each([...kubernetesVersions])('Kubernetes %s', (version) => {
 
     expect(await thing({ name: 'A_' })).toMatch(changes('1.35', accepted, /k8s-short-name/));
     expect(await thing({ count: 2 ** 33 })).toMatch(changes('1.36', accepted, /int32/));
+    expect(await thing({ count: 'x' })).toMatch(changes('1.34', /"null": some validation/, /null: some validation/));
     expect(await thing({ never: 'x' })).toMatch(changes('1.35', /Invalid value: "string"/, /Invalid value: "x"/));
   });
 

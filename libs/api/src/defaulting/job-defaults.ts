@@ -1,4 +1,5 @@
 import type { Job } from '../generated/kinds.ts';
+import { isEnabled } from '../release/current-release.ts';
 import { defaultPodTemplate } from './pod-template-defaults.ts';
 
 const backoffLimitDefault = 6;
@@ -8,7 +9,10 @@ const backoffLimitPerIndexDefault = 2 ** 31 - 1;
 export function defaultJob({ metadata, spec }: Job): void {
   const hadLabels = Object.keys(metadata.labels ?? {}).length > 0;
   const templateLabels = spec.template?.metadata?.labels;
-  if (!hadLabels && templateLabels) metadata.labels = { ...templateLabels };
+  if (!hadLabels && templateLabels) {
+    // Upstream shares the map, so the labels that are generated for the template later appear on the Job too.
+    metadata.labels = isEnabled('defaultJobLabelsIncludeGeneratedOnes') ? templateLabels : { ...templateLabels };
+  }
   spec.template = defaultPodTemplate(spec.template);
   if (spec.completions === undefined && spec.parallelism === undefined) spec.completions = 1;
   spec.parallelism ??= 1;

@@ -61,11 +61,18 @@ class DisabledFieldFinder {
     // Ends the recursion of JSONSchemaProps, the only type that contains itself. It has no field that can be disabled.
     this.leads.set(type.typeName, []);
     const leads = [...this.release.types.get(type.typeName).fields.values()]
+      .filter(({ name }) => !isOverlooked(`${type.typeName}.${name}`, this.release))
       .map((field) => ({ name: field.name, type: field.type, gate: this.release.disabledGate(field.gate) }))
       .filter((field) => field.gate !== undefined || this.leadsOf(field.type).length > 0);
     this.leads.set(type.typeName, leads);
     return leads;
   }
+}
+
+/** Upstream stores these, and all below them, even with the gate off. */
+function isOverlooked(field: string, release: KubernetesRelease): boolean {
+  if (/^api\.resource\..*\.tolerations$/.test(field)) return !release.has('claimsDropDisabledTolerations');
+  return /\.(volumeClaimTemplates?|ContainerStatus\.stopSignal)$/.test(field);
 }
 
 function itemTypeOf(type: FieldType): FieldType | undefined {

@@ -135,6 +135,7 @@ export class GenericStrategy implements Strategy {
   }
 
   private dropDisabledFields(object: ApiObject, old?: ApiObject): void {
+    this.rules.dropDisabled?.(object, old);
     dropDisabledPodFields(this.info, object, old);
     dropDisabledFields(releaseOf(this.info), this.info.typeName, object, old);
   }

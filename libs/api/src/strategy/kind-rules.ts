@@ -31,6 +31,8 @@ export interface KindRules<T extends ApiObject = ApiObject> {
   readonly defaultPropagationWarning?: string;
   /** Finalizers need not say whose they are: most kinds demand a domain in front. */
   readonly allowsBareFinalizers?: boolean;
+  /** What a disabled feature gate removes beyond its own fields, which are still there. Changes `object`. */
+  dropDisabled?(object: T, old: T | undefined): void;
   prepareForCreate?(object: T, context: StrategyContext): void;
   prepareForUpdate?(object: T, old: T, context: StrategyContext): void;
   prepareForStatusUpdate?(object: T, old: T, context: StrategyContext): void;

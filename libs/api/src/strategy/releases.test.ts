@@ -19,8 +19,9 @@ interface Outcome {
 interface Case extends Partial<Record<'metadata' | 'spec' | 'status' | 'update' | 'resize', object>> {
   name: string;
   gates?: Record<string, boolean>;
-  /** The first version to try. */
+  /** The first and the last version to try. */
   from?: KubernetesVersion;
+  until?: KubernetesVersion;
   since: KubernetesVersion;
   before?: Outcome;
   after?: Outcome;
@@ -30,7 +31,8 @@ const kinds: { kind: string; base?: object; cases: Case[] }[] = parse(
   readFileSync(new URL('./testdata/releases.yaml', import.meta.url), 'utf8'),
 );
 const context = { now: '2026-01-02T03:04:05Z', namespace: 'default', newUid: () => 'uid-1', nameSuffix: () => 'x' };
-const versionsFrom = (since?: KubernetesVersion) => kubernetesVersions.filter((one) => existsIn({ since }, one));
+const versionsFrom = (since?: KubernetesVersion, until?: KubernetesVersion) =>
+  kubernetesVersions.filter((one) => existsIn({ since, until }, one));
 
 function rowOf(path: string, kubernetesVersion: string, featureGates?: Case['gates']): ResourceInfo {
   const [kind = '', version = '', group = ''] = path.split('/').reverse();
@@ -66,8 +68,8 @@ function submit(row: ResourceInfo, base: object, one: Case) {
 }
 
 describe.each(kinds)('$kind by Kubernetes version', ({ kind, base = {}, cases }) => {
-  it.each(cases)('$name changes in $since, and accepted objects stay updatable', (one) => {
-    for (const version of versionsFrom(one.from)) {
+  it.each(cases)('$name: from $since, and accepted objects stay updatable', (one) => {
+    for (const version of versionsFrom(one.from, one.until)) {
       const row = rowOf(kind, version, one.gates);
       const expected = (isBefore(version, one.since) ? one.before : one.after) ?? {};
       const containing = (parts: string[] = []) => [version, parts.map((part) => expect.stringContaining(part))];

@@ -45,7 +45,8 @@ export function valueCountMax(schema: CelSchema, isRoot: boolean): number {
 
 function sizedType(schema: CelSchema, isRoot: boolean, name: string): SizedType | undefined {
   if (schema['x-kubernetes-int-or-string']) {
-    const lengthMax = schema.maxLength === undefined ? requestBytesMax - 2 : 4 * positive(schema.maxLength);
+    const maxLength = isEnabled('celCostBoundsIntOrString') ? schema.maxLength : undefined;
+    const lengthMax = maxLength === undefined ? requestBytesMax - 2 : 4 * positive(maxLength);
     return { type: { kind: 'dyn', lengthMax }, sizeMin: 1 };
   }
   switch (schema.type) {

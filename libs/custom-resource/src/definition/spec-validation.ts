@@ -42,7 +42,7 @@ export function validateSpec(spec: CustomResourceDefinitionSpec, path: string, s
       : []),
     ...(versions.filter(({ storage }) => storage).length === 1
       ? []
-      : [invalidValue(versionsPath, versions, 'must have exactly one version marked as storage version')]),
+      : [invalidValue(versionsPath, spec.versions ?? null, 'must have exactly one version marked as storage version')]),
     ...validateWantedNames(spec.names ?? {}, `${path}.names`),
     ...new SharedParts(spec, stored).validateShared(path),
     ...validateConversion(spec.conversion, `${path}.conversion`),

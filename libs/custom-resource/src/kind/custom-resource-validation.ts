@@ -4,6 +4,7 @@ import {
   type FieldError,
   invalidValue,
   type ResourceInfo,
+  releaseOf,
   type ScalePaths,
   type Sliced,
   type SlicedValidation,
@@ -20,7 +21,7 @@ import { validateScaleSpec, validateScaleStatus } from './scale-validation.ts';
 
 /** What the objects of one version of a CRD are validated against. */
 export interface ValidationSource {
-  readonly info: Pick<ResourceInfo, 'group' | 'version' | 'kind' | 'namespaced'>;
+  readonly info: Pick<ResourceInfo, 'group' | 'version' | 'kind' | 'namespaced' | 'release'>;
   readonly schema: Schema;
   readonly rules: () => SchemaRules | undefined;
   readonly scale: ScalePaths | undefined;
@@ -31,7 +32,7 @@ export class CustomResourceValidation implements SlicedValidation {
   constructor(private readonly source: ValidationSource) {}
 
   *validate(object: ApiObject): Sliced<FieldError[]> {
-    const { info, schema, scale, rules } = this.source;
+    const { info, schema, scale } = this.source;
     const typeErrors = validateTypeMeta(object, info);
     if (typeErrors.length > 0) return typeErrors;
     const findings = [
@@ -42,11 +43,11 @@ export class CustomResourceValidation implements SlicedValidation {
       ...validateEmbedded(object, schema),
       ...validateListUniqueness(object, schema),
     ];
-    return [...findings, ...(yield* ruleFindings(rules(), findings, object, undefined))];
+    return [...findings, ...(yield* ruleFindings(this.source, findings, object, undefined))];
   }
 
   *validateUpdate(object: ApiObject, old: ApiObject): Sliced<FieldError[]> {
-    const { info, schema, scale, rules } = this.source;
+    const { info, schema, scale } = this.source;
     const typeErrors = validateTypeMeta(object, info);
     if (typeErrors.length > 0) return typeErrors;
     const findings = [
@@ -58,11 +59,11 @@ export class CustomResourceValidation implements SlicedValidation {
       ...validateEmbedded(object, schema),
       ...newListErrors(object, old, schema),
     ];
-    return [...findings, ...(yield* ruleFindings(rules(), findings, object, old))];
+    return [...findings, ...(yield* ruleFindings(this.source, findings, object, old))];
   }
 
   *validateStatusUpdate(object: ApiObject, old: ApiObject): Sliced<FieldError[]> {
-    const { info, schema, scale, rules } = this.source;
+    const { info, schema, scale } = this.source;
     const typeErrors = validateTypeMeta(object, info);
     if (typeErrors.length > 0) return typeErrors;
     const findings = [
@@ -71,7 +72,7 @@ export class CustomResourceValidation implements SlicedValidation {
       ...validateScaleStatus(object, scale),
       ...newListErrors(object, old, schema),
     ];
-    return [...findings, ...(yield* ruleFindings(rules(), findings, object, old))];
+    return [...findings, ...(yield* ruleFindings(this.source, findings, object, old))];
   }
 }
 
@@ -113,14 +114,15 @@ const blocking: ReadonlySet<FieldError['type']> = new Set([
 
 /** Rules are not asked about an object whose shape they could not rely on. */
 function* ruleFindings(
-  rules: SchemaRules | undefined,
+  source: ValidationSource,
   findings: readonly FieldError[],
   object: ApiObject,
   old: ApiObject | undefined,
 ): Sliced<FieldError[]> {
+  const rules = source.rules();
   if (!rules) return [];
   if (!findings.some(({ type }) => blocking.has(type))) return yield* rules.validate(object, old);
   const detail =
     'some validation rules were not checked because the object was invalid; correct the existing errors to complete validation';
-  return [invalidValue('<nil>', null, detail)];
+  return [invalidValue('<nil>', releaseOf(source.info).has('errorsQuoteNull') ? 'null' : null, detail)];
 }

@@ -161,6 +161,8 @@ function entriesMax(schema: Schema): number | undefined {
 
 function costText(subject: string, cost: number, costMax: number): string {
   const factor = cost / costMax;
-  const shown = factor > 100 ? 'more than 100x' : factor < 1.5 ? `${factor.toFixed(6)}x` : `${factor.toFixed(1)}x`;
+  // Go rounds a tie to the even digit.
+  const toEven = factor % 1 === 0.25 ? factor - 0.05 : factor;
+  const shown = factor > 100 ? 'more than 100x' : factor < 1.5 ? `${factor.toFixed(6)}x` : `${toEven.toFixed(1)}x`;
   return `${subject} exceeds budget by factor of ${shown} (try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared)`;
 }

@@ -27,6 +27,15 @@ export function valueSchemaOf(schema: Schema): Schema | undefined {
   return typeof values === 'object' ? values : undefined;
 }
 
+/** The schema and all that are nested in it. Those below `items` have not been checked for their shape. */
+export function nodesOf(value: unknown, found: Schema[] = []): Schema[] {
+  if (Array.isArray(value)) for (const item of value) nodesOf(item, found);
+  if (!isJsonObject(value)) return found;
+  found.push(value);
+  const { properties, items, additionalProperties, allOf, anyOf, oneOf, not } = value;
+  return nodesOf([Object.values(properties ?? {}), items, additionalProperties, allOf, anyOf, oneOf, not], found);
+}
+
 /** Own fields only: `constructor` is a name like any other. */
 export function propertyOf(schema: Schema | undefined, name: string): Schema | undefined {
   return schema?.properties && Object.hasOwn(schema.properties, name) ? schema.properties[name] : undefined;

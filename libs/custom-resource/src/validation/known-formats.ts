@@ -1,5 +1,5 @@
 import { type CustomResourceDefinition, isEnabled } from '@orrery/api';
-import { itemsOf, type Schema, valueSchemaOf } from '../schema/schema-node.ts';
+import { nodesOf, type Schema } from '../schema/schema-node.ts';
 import { formatCheck } from './formats.ts';
 
 const numberFormats = new Map([
@@ -31,21 +31,8 @@ function unknownFormats(crd: CustomResourceDefinition | undefined): Set<string |
   );
 }
 
-function nodesOfUnknownFormat(schema: Schema | undefined, found: Schema[] = []): Schema[] {
-  if (!schema) return found;
-  const { type, format, properties = {}, allOf = [], anyOf = [], oneOf = [], not } = schema;
-  if (format && !isKnown(format, type || 'string')) found.push(schema);
-  const nested = [
-    ...Object.values(properties),
-    itemsOf(schema),
-    valueSchemaOf(schema),
-    ...allOf,
-    ...anyOf,
-    ...oneOf,
-    not,
-  ];
-  for (const node of nested) nodesOfUnknownFormat(node, found);
-  return found;
+function nodesOfUnknownFormat(schema: Schema | undefined): Schema[] {
+  return nodesOf(schema).filter(({ type, format }) => format && !isKnown(String(format), type || 'string'));
 }
 
 function isKnown(format: string, type: string): boolean {

@@ -4,6 +4,7 @@ import type { KindRules } from '../kind-rules.ts';
 import { validateImmutable } from '../object-meta/object-meta-validation.ts';
 import { configKeyErrors } from './config-key.ts';
 import { configSizeMaxBytes, validateFrozen } from './config-map-rules.ts';
+import { tlsSecretWarnings } from './tls-secret-warnings.ts';
 
 /** Keys that a secret of a well-known type must have. */
 const keysOfType: Readonly<Record<string, readonly string[]>> = {
@@ -27,6 +28,7 @@ export const secretRules: KindRules<Secret> = {
     if (sizeBytes > configSizeMaxBytes) findings.push(tooLong('data', configSizeMaxBytes));
     return [...findings, ...validateType(secret)];
   },
+  warnings: tlsSecretWarnings,
   validateUpdate: (secret, old) => [
     ...validateImmutable(secret.type, old.type, 'type'),
     ...validateFrozen(secret, old, ['data']),

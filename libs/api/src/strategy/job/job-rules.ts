@@ -50,8 +50,10 @@ export const jobRules: KindRules<Job> = {
  */
 function selectOwnPods({ metadata, spec }: Job): void {
   spec.template.metadata ??= {} as NonNullable<JobSpec['template']['metadata']>;
+  const sharesLabels = metadata.labels === spec.template.metadata.labels;
   spec.template.metadata.labels = { ...ownLabels({ metadata }), ...spec.template.metadata.labels };
-  if (Object.keys(metadata.labels ?? {}).length === 0) metadata.labels = { ...spec.template.metadata.labels };
+  if (sharesLabels || Object.keys(metadata.labels ?? {}).length === 0)
+    metadata.labels = { ...spec.template.metadata.labels };
   const [uidLabel] = uidLabels;
   spec.selector = {
     ...spec.selector,

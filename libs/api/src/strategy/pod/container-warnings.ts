@@ -1,4 +1,5 @@
 import type { Container, ContainerPort, EnvVar, EphemeralContainer, PodSpec } from '../../generated/kinds.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { fractionWarnings } from '../storage/claim-warnings.ts';
 import { containersOf } from './containers-of.ts';
 
@@ -48,6 +49,21 @@ export function warningsOfPorts(spec: PodSpec, path: string): string[] {
       });
       const withoutPort = port.hostIP && !port.hostPort;
       return withoutPort ? [`${field}: hostIP set without hostPort: ${goText(port)}`, ...clashes] : clashes;
+    }),
+  );
+}
+
+export function warningsOfPortNames(spec: PodSpec, path: string): string[] {
+  if (!isEnabled('duplicatePortNamesGetWarnings')) return [];
+  const firstFields = new Map<string, string>();
+  return containersOf(spec, path).flatMap(({ container: { ports = [] }, path: at }) =>
+    ports.flatMap(({ name }, i) => {
+      if (!name) return [];
+      const field = `${at}.ports[${i}]`;
+      const first = firstFields.get(name) ?? field;
+      firstFields.set(name, first);
+      const effect = `services and probes that select ports by name will use ${first}`;
+      return first === field ? [] : [`${field}: duplicate port name ${JSON.stringify(name)} with ${first}, ${effect}`];
     }),
   );
 }

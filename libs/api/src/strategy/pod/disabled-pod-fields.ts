@@ -17,6 +17,7 @@ export function dropDisabledPodFields(info: ResourceInfo, object: object, old: o
   const release = releaseOf(info);
   const before = old && podSpecOf(info, old);
   if (!release.has('ImageVolume') && imageVolumeNames(before).size === 0) dropImageVolumes(spec);
+  if (!release.has('ContainerStopSignals') && withStopSignal(before).length === 0) dropSignalOnlyLifecycles(spec);
   if (release.has('ContainerRestartRules') || !release.has('containerRestartPolicyIsDroppedWhenDisabled')) return;
   if (withGatedRestartPolicy(before).length > 0) return;
   for (const container of withGatedRestartPolicy(spec)) delete container.restartPolicy;
@@ -41,6 +42,18 @@ function dropImageVolumes(spec: PodSpec): void {
   for (const { container } of containersOf(spec, '')) {
     container.volumeMounts = container.volumeMounts?.filter(({ name }) => !names.has(name));
     if (!container.volumeMounts?.length) delete container.volumeMounts;
+  }
+}
+
+function withStopSignal(spec: PodSpec | undefined): Pick<Container, 'lifecycle'>[] {
+  return (spec ? containersOf(spec, '') : [])
+    .map(({ container }) => container)
+    .filter(({ lifecycle }) => lifecycle?.stopSignal);
+}
+
+function dropSignalOnlyLifecycles(spec: PodSpec): void {
+  for (const container of withStopSignal(spec)) {
+    if (!container.lifecycle?.postStart && !container.lifecycle?.preStop) delete container.lifecycle;
   }
 }
 

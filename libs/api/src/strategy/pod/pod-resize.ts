@@ -47,7 +47,8 @@ function withResources(containers: Container[] | undefined, old: Container[] | u
 
 function validateResize(pod: Pod, old: Pod): FieldError[] {
   const refusal = refusalOf(old);
-  if (refusal) return [forbiddenField('', refusal)];
+  // Upstream's text for an empty path.
+  if (refusal) return [forbiddenField('[]', refusal)];
   const findings = validateContainerNames(pod.spec, old.spec);
   if (findings.length > 0) return findings;
   const qosClass = old.status.qosClass ?? qosClassOf(old);

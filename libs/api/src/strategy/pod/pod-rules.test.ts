@@ -84,7 +84,7 @@ describe('a resize', () => {
 
   it('is not for pods that a kubelet only shows', () => {
     const mirror = podOf({ ...running.spec, nodeName: 'n' }, { annotations: { 'kubernetes.io/config.mirror': 'x' } });
-    expect(changed('resize', mirror, () => {}).texts).toEqual([': Forbidden: static pods cannot be resized']);
+    expect(changed('resize', mirror, () => {}).texts).toEqual(['[]: Forbidden: static pods cannot be resized']);
   });
 });
 

@@ -100,9 +100,8 @@ function validateHostUsers(spec: PodSpec, path: string): FieldError[] {
     ['HostPID', spec.hostPID],
     ['HostIPC', spec.hostIPC],
   ] as const;
-  return shared
-    .filter(([, isShared]) => isShared)
-    .map(([field]) => forbiddenField(`${path}.${field}`, 'when `pod.Spec.HostUsers` is false'));
+  const text = `when \`${isEnabled('hostUsersErrorsUseFieldName') ? 'hostUsers' : 'pod.Spec.HostUsers'}\` is false`;
+  return shared.filter(([, isShared]) => isShared).map(([field]) => forbiddenField(`${path}.${field}`, text));
 }
 
 function validateUserNamespaceDevices(spec: PodSpec, path: string): FieldError[] {

@@ -1,7 +1,7 @@
 import type { NodeSelectorTerm, ObjectMeta, Pod, PodSpec, PodTemplateSpec, Volume } from '../../generated/kinds.ts';
 import { ipWarnings } from '../service/legacy-ip-fields.ts';
 import { fractionWarnings, warningsOfClaimSpec } from '../storage/claim-warnings.ts';
-import { warningsOfContainers, warningsOfPorts } from './container-warnings.ts';
+import { warningsOfContainers, warningsOfPortNames, warningsOfPorts } from './container-warnings.ts';
 import { containersOf } from './containers-of.ts';
 import {
   appArmorAnnotationPrefix,
@@ -69,6 +69,7 @@ function warningsOf(spec: PodSpec, metadata: Partial<ObjectMeta> = {}, prefix: s
     ...warningsOfProfiles(spec, metadata.annotations ?? {}, prefix),
     ...warningsOfContainers(spec, path),
     ...warningsOfPorts(spec, path),
+    ...warningsOfPortNames(spec, path),
     ...(spec.dnsConfig?.nameservers ?? []).flatMap((ip, i) => ipWarnings(ip, `${path}.dnsConfig.nameservers[${i}]`)),
     ...(spec.hostAliases ?? []).flatMap(({ ip = '' }, i) => ipWarnings(ip, `${path}.hostAliases[${i}].ip`)),
     ...(grace < 0 ? [`${path}.terminationGracePeriodSeconds: ${negativeText}`] : []),
@@ -114,9 +115,12 @@ function warningsOfAnnotations(annotations: Readonly<Record<string, string>>, pa
 }
 
 function warningsOfVolume(volume: Volume, path: string): string[] {
+  // What is left of a source whose feature gate is off.
+  const hasEmptySource = volume.projected?.sources?.some((source) => Object.keys(source).length === 0);
   const template = volume.ephemeral?.volumeClaimTemplate;
   return [
     ...deprecatedVolumes.filter(([source]) => volume[source]).map(([, name, text]) => `${path}.${name}: ${text}`),
+    ...(hasEmptySource ? [`volume ${JSON.stringify(volume.name)} (Projected) has no sources provided`] : []),
     ...(template?.spec ? warningsOfClaimSpec(template.spec, `${path}.ephemeral.volumeClaimTemplate.spec`) : []),
   ];
 }

@@ -22,7 +22,8 @@ type Annotations = Readonly<Record<string, string>>;
 export function validateSeccompProfile(profile: SeccompProfile | undefined, path: string): FieldError[] {
   if (!profile) return [];
   const { type, localhostProfile } = profile;
-  const findings = validateType(type, 'seccompProfile', `${path}.type`);
+  // With SecurityProfileOCI off, `oci` has been dropped.
+  const findings = type === 'OCI' && profile.oci ? [] : validateType(type, 'seccompProfile', `${path}.type`);
   const field = `${path}.localhostProfile`;
   if (type !== 'Localhost') {
     const text = 'can only be set when seccomp type is Localhost';

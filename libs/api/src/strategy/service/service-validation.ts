@@ -22,7 +22,7 @@ import { isExternallyAccessible, isHeadless, needsHealthCheckPort } from './serv
 const types = ['ClusterIP', 'ExternalName', 'LoadBalancer', 'NodePort'];
 const affinities = ['ClientIP', 'None'];
 const trafficPolicies = ['Cluster', 'Local'];
-const trafficDistributions = ['PreferClose', 'PreferSameNode', 'PreferSameZone'];
+const trafficDistributions = ['PreferClose', 'PreferSameZone', 'PreferSameNode'];
 const affinitySecondsMax = 86_400;
 const topologyModeAnnotation = 'service.kubernetes.io/topology-mode';
 export const topologyHintsAnnotation = 'service.kubernetes.io/topology-aware-hints';

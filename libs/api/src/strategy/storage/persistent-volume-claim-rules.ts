@@ -30,6 +30,11 @@ const resizeStatuses = [
 ];
 
 export const persistentVolumeClaimRules: KindRules<PersistentVolumeClaim> = {
+  // Without its namespace the reference would name another object.
+  dropDisabled: ({ spec }, old) => {
+    if (isEnabled('CrossNamespaceVolumeDataSource') || old?.spec.dataSourceRef) return;
+    if (spec.dataSourceRef?.namespace) delete spec.dataSourceRef;
+  },
   prepareForCreate: (claim) => {
     claim.status = { phase: 'Pending' };
     dropUnknownSource(claim.spec);

@@ -87,6 +87,54 @@
       from: '1.34'
       since: '1.36'
       before: {errors: [cannot be resized]}
+    - name: a lifecycle with only a stop signal is dropped
+      spec: {containers: [{name: c, image: i, lifecycle: {stopSignal: SIGINT}}]}
+      since: '1.33'
+      after: {stored: {spec.containers.0.lifecycle: null}}
+    - name: a dropped projection
+      spec: {volumes: [{name: v, projected: {sources: [{clusterTrustBundle: {name: a, path: p}}]}}]}
+      since: '1.37'
+      before: {warnings: [no sources provided]}
+    - name: a claim template keeps disabled fields
+      spec: {volumes: [{name: v, ephemeral: {volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}, volumeAttributesClassName: a}}}}]}
+      since: '1.33'
+      after: {stored: {spec.volumes.0.ephemeral.volumeClaimTemplate.spec.volumeAttributesClassName: a}}
+    - name: one port name in two containers
+      spec: {containers: [{name: c, image: i, ports: [{name: p, containerPort: 1}]}, {name: d, image: i, ports: [{name: p, containerPort: 2}]}]}
+      since: '1.33'
+      after: {warnings: ['spec.containers[1].ports[0]: duplicate port name "p" with spec.containers[0].ports[0]']}
+    - {name: hostPID in a user namespace, spec: {hostUsers: false, hostPID: true}, since: '1.34', before: {errors: [Spec.HostUsers]}, after: {errors: ['`hostUsers`']}}
+    - name: fields of alpha gates
+      gates: {SecurityProfileOCI: true, AtomicWriteVolumeUserFields: true, EmptyDirVolumeMode: true, H2CContainerProbe: true, VolumeBindMountOptions: true, NetworkIsolatedPods: true, CgroupNamespacesSupport: true}
+      spec:
+        podNetwork: Default
+        securityContext: {seccompProfile: {type: OCI, oci: {ref: example.com/profile}}}
+        volumes: [{name: v, emptyDir: {mode: 448}}, {name: w, secret: {secretName: a, defaultUser: 1}}]
+        containers: [{name: c, image: i, hostCgroupNamespace: false, livenessProbe: {httpGet: {port: 1, protocol: HTTP2}}, volumeMounts: [{name: v, mountPath: /v, bindMountOptions: [noexec]}]}]
+      from: '1.38'
+      since: '1.38'
+      after: {stored: {spec.podNetwork: Default, spec.volumes.0.emptyDir.mode: 448, spec.containers.0.livenessProbe.httpGet.protocol: HTTP2}}
+- kind: discovery.k8s.io/v1/EndpointSlice
+  base: {addressType: IPv4, endpoints: [{addresses: [10.0.0.1], hints: {forNodes: [{name: a}]}}]}
+  cases:
+    - {name: node hints, since: '1.34', before: {stored: {endpoints.0.hints: {}}}, after: {stored: {endpoints.0.hints.forNodes.0.name: a}}}
+- kind: v1/Secret
+  base: {type: kubernetes.io/tls, data: {tls.crt: '', tls.key: ''}}
+  cases:
+    - {name: no certificate, since: '1.33', after: {warnings: [PEM data in certificate input]}}
+- kind: apps/v1/DaemonSet
+  cases:
+    - {name: no selector, spec: {template: {spec: {containers: [{name: c, image: i}]}}}, since: '1.33', after: {errors: [does not match]}}
+- kind: resource.k8s.io/v1/ResourceClaim
+  cases:
+    - name: tolerations without their gate
+      gates: {DRADeviceTaints: false}
+      spec: {devices: {requests: [{name: a, exactly: {deviceClassName: a, tolerations: [{operator: Exists}]}}]}}
+      from: '1.34'
+      until: '1.37'
+      since: '1.35'
+      before: {stored: {spec.devices.requests.0.exactly.tolerations.length: 1}}
+      after: {stored: {spec.devices.requests.0.exactly.tolerations: null}}
 - kind: v1/Service
   base: {spec: {ports: [{port: 80}]}}
   cases:
@@ -126,6 +174,7 @@
       update: {template: {spec: {nodeSelector: {a: b}}}}
       since: '1.36'
       before: {errors: [immutable]}
+    - {name: labels from the template, spec: {template: {metadata: {labels: {a: b}}}}, since: '1.33', after: {stored: {metadata.labels.job-name: a}}}
 - kind: batch/v1/CronJob
   cases:
     - name: default status of a pod condition
@@ -154,6 +203,10 @@
       update: {volumeAttributesClassName: null}
       since: '1.34'
       before: {errors: [immutable, to nil is forbidden]}
+    - name: a data source in another namespace is dropped
+      spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}, dataSourceRef: {kind: PersistentVolumeClaim, name: a, namespace: b}}
+      since: '1.33'
+      after: {stored: {spec.dataSourceRef: null, spec.dataSource: null}}
 - kind: storage.k8s.io/v1/CSIDriver
   cases:
     - {name: tokens in attributes, spec: {tokenRequests: [{audience: a}]}, since: '1.35', after: {warnings: [is unset]}}

@@ -20,7 +20,8 @@ export const daemonSetRules: KindRules<DaemonSet> = {
     setTemplateGeneration(daemonSet, templateGenerationOf(old) + (changed ? 1 : 0));
   },
   validate: ({ spec }) => [
-    ...validateControllerSelector(spec.selector, 'daemonset'),
+    // A missing selector is reported as one that does not match the template.
+    ...(spec.selector ? validateControllerSelector(spec.selector, 'daemonset') : []),
     ...validateRunningPodTemplate(spec.template, spec.selector, 'DaemonSet'),
     ...validateNonNegatives(spec, ['minReadySeconds'], 'spec'),
     ...validateUpdateStrategy(spec.updateStrategy ?? {}, 'spec.updateStrategy'),
