@@ -33,6 +33,7 @@ export const releaseChanges = {
   defaultJobLabelsIncludeGeneratedOnes: { onlyIfChosen: true },
   deviceSelectorsAreCompiled: { onlyIfChosen: true },
   deviceTaintRulesAreStable: { since: '1.37' },
+  dnsNameLengthsAreInCharacters: { onlyIfChosen: true },
   duplicatePortNamesGetWarnings: { onlyIfChosen: true },
   emptyDeviceSelectorsGetAWarning: { since: '1.38' },
   emptyPodResourcesDecideQosClass: { onlyIfChosen: true },

@@ -1,3 +1,5 @@
+import { isEnabled } from '../release/current-release.ts';
+
 /** Upstream's rules for label keys and values, and their wording. Each function gives the texts of what is wrong. */
 
 const qualifiedNameText =
@@ -77,13 +79,14 @@ export function pathSegmentErrors(value: string): string[] {
   return ['/', '%'].filter((part) => value.includes(part)).map((part) => `may not contain '${part}'`);
 }
 
-export function lengthText(lengthMax: number): string {
-  return `must be no more than ${lengthMax} bytes`;
+export function lengthText(lengthMax: number, unit = 'bytes'): string {
+  return `must be no more than ${lengthMax} ${unit}`;
 }
 
 function check(value: string, lengthMax: number, pattern: RegExp, text: string): string[] {
   const errors: string[] = [];
-  if (value.length > lengthMax) errors.push(lengthText(lengthMax));
+  if (value.length > lengthMax)
+    errors.push(lengthText(lengthMax, isEnabled('dnsNameLengthsAreInCharacters') ? 'characters' : 'bytes'));
   if (!pattern.test(value)) errors.push(text);
   return errors;
 }

@@ -3,6 +3,7 @@ import { shownErrors } from '../errors/field-error.ts';
 import { findingsOfEach } from '../errors/findings.ts';
 import { canonicalJson } from '../object/canonical-json.ts';
 import { deepEqual } from '../object/deep-equal.ts';
+import { inRelease } from '../release/current-release.ts';
 import { dropDisabledFields } from '../release/disabled-fields.ts';
 import { releaseOf } from '../release/kubernetes-release.ts';
 import type { GroupVersion } from '../resource/group-version.ts';
@@ -152,7 +153,7 @@ export class GenericStrategy implements Strategy {
   private validateOwnMeta(object: ApiObject): FieldError[] {
     const nameErrors = (name: string) => this.rules.nameErrors?.(name) ?? dnsSubdomainErrors(name);
     const { metadata } = object;
-    const findings = validateMeta(metadata, this.info.namespaced, nameErrors);
+    const findings = inRelease(releaseOf(this.info), () => validateMeta(metadata, this.info.namespaced, nameErrors));
     if (this.rules.allowsBareFinalizers) return findings;
     const { finalizers = [] } = metadata;
     return [
