@@ -8,6 +8,7 @@ import type { CelValue } from './values/cel-value.ts';
 
 /** An expression that can be evaluated, any number of times. */
 export class CompiledExpression {
+  private estimate: CostEstimate | undefined;
   private readonly folding = new ConstantFolding();
 
   constructor(
@@ -23,9 +24,10 @@ export class CompiledExpression {
     return this.checked.types.get(this.checked.root.id) ?? types.dyn;
   }
 
-  /** What one evaluation may cost in the current release with the largest values that the types of its variables allow; `max` is `Infinity` where nothing bounds it. */
+  /** What one evaluation may cost with the largest values that the types of its variables allow; `max` is `Infinity` where nothing bounds it. */
   estimateCost(): CostEstimate {
-    return estimateCost(this.checked, this.self);
+    this.estimate ??= estimateCost(this.checked, this.self);
+    return this.estimate;
   }
 
   /** Names of the declared variables that the expression reads. */

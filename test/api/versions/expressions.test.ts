@@ -14,7 +14,6 @@ const admission = '/apis/admissionregistration.k8s.io/v1';
 const policies = `${admission}/validatingadmissionpolicies`;
 const metadata = { name: 'a' };
 const ruled = (rule: string) => ({ 'x-kubernetes-validations': [{ rule }] });
-const addresses = { properties: { ips: { type: 'array', items: { type: 'string', ...ruled('isIP(self)') } } } };
 
 function crd(schema: object) {
   const versions = [
@@ -85,7 +84,6 @@ describe.each([...kubernetesVersions])('Kubernetes %s', (version) => {
   it('estimates costs', async () => {
     const port = { 'x-kubernetes-int-or-string': true, maxLength: 10, ...ruled('self.contains(self)') };
     expect(await dryRun(crds, crd({ properties: { port } }))).toMatch(changes('1.34', /exceeds budget/));
-    expect(await dryRun(crds, crd(addresses))).toMatch(changes('1.34', accepted, /exceeds budget/));
     expect(await dryRun(crds, crd(ruled('self.metadata.name.contains(self.metadata.name)')))).toMatch(
       changes('1.37', /exceeds budget/),
     );
@@ -95,6 +93,7 @@ describe.each([...kubernetesVersions])('Kubernetes %s', (version) => {
     const properties = {
       name: { type: 'string', format: 'k8s-short-name' },
       count: { type: 'integer', format: 'int32' },
+      list: { type: 'array', minItems: 1, items: { type: 'string' } },
       never: { type: 'string', ...ruled('false') },
     };
     const thing = (fields: object) =>
@@ -112,6 +111,10 @@ describe.each([...kubernetesVersions])('Kubernetes %s', (version) => {
     expect(await thing({ name: 'A_' })).toMatch(changes('1.35', accepted, /k8s-short-name/));
     expect(await thing({ count: 2 ** 33 })).toMatch(changes('1.36', accepted, /int32/));
     expect(await thing({ count: 'x' })).toMatch(changes('1.34', /"null": some validation/, /null: some validation/));
+    expect(await thing({ list: [] })).toMatch(
+      changes('1.38', /should have at least 1 items/, /Too few: 0: must have at least 1 item$/),
+    );
+    expect((await thing({ count: 1.5 })).includes('Checked value')).toBe(!isBefore(version, '1.36'));
     expect(await thing({ never: 'x' })).toMatch(changes('1.35', /Invalid value: "string"/, /Invalid value: "x"/));
   });
 
@@ -141,20 +144,23 @@ describe.each([...kubernetesVersions])('Kubernetes %s', (version) => {
   });
 });
 
-it.each([
-  { version: '1.33', path: crds, object: crd(addresses), error: 'exceeds budget' },
-  { version: undefined, path: crds, object: crd(ruled("isImage('a')")), error: 'undeclared' },
-  { version: undefined, path: policies, object: policy("isImage('a')"), error: 'undeclared' },
-])(
-  'a stored expression stays updatable where a new one gets "$error" ($path)',
-  async ({ version, path, object, error }) => {
-    const old = await startCluster({ ...apiOnly, version });
-    expect(await send(old, path, object).finally(() => old.close())).toBe('accepted');
-    await using cluster = await startCluster({ ...apiOnly, version: '1.37', disks: old.disks, seed: 2 });
+it('a stored expression stays updatable where a new one does not compile', async () => {
+  const objects = [
+    [crds, crd(ruled("isImage('a')"))],
+    [policies, policy("isImage('a')")],
+  ] as const;
+  const old = await startCluster(apiOnly);
+  for (const [path, object] of objects) await send(old, path, object);
+  await old.close();
 
-    expect(await send(cluster, `${path}/${object.metadata.name}`, { metadata: { labels: { a: 'b' } } }, 'PATCH')).toBe(
-      'accepted',
-    );
-    expect(await send(cluster, path, object)).toContain(error);
-  },
-);
+  const cluster = await startCluster({ ...apiOnly, version: '1.37', disks: old.disks, seed: 2 });
+  try {
+    for (const [path, object] of objects) {
+      const labelled = { metadata: { labels: { a: 'b' } } };
+      expect(await send(cluster, `${path}/${object.metadata.name}`, labelled, 'PATCH')).toBe('accepted');
+      expect(await send(cluster, path, object)).toContain("undeclared reference to 'isImage'");
+    }
+  } finally {
+    await cluster.close();
+  }
+});

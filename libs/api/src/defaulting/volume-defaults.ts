@@ -1,4 +1,5 @@
 import type { DownwardAPIVolumeFile, Volume } from '../generated/kinds.ts';
+import { isEnabled } from '../release/current-release.ts';
 import { pullPolicyOf } from './container-defaults.ts';
 import { defaultNetworkDisks } from './network-disk-defaults.ts';
 import { defaultPersistentVolumeClaimSpec } from './persistent-volume-defaults.ts';
@@ -16,7 +17,7 @@ export function defaultVolume(volume: Volume): void {
     volume.downwardAPI.defaultMode ??= fileModeDefault;
     defaultFieldRefs(volume.downwardAPI.items);
   }
-  if (volume.image) volume.image.pullPolicy ||= pullPolicyOf(volume.image.reference ?? '');
+  if (volume.image && isEnabled('ImageVolume')) volume.image.pullPolicy ||= pullPolicyOf(volume.image.reference ?? '');
   const claim = volume.ephemeral?.volumeClaimTemplate;
   if (claim) defaultPersistentVolumeClaimSpec(claim.spec);
   defaultProjected(volume);

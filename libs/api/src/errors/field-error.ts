@@ -10,6 +10,7 @@ export type FieldErrorType =
   | 'forbidden'
   | 'tooLong'
   | 'tooMany'
+  | 'tooFew'
   | 'notFound'
   | 'internal'
   | 'typeInvalid';
@@ -18,7 +19,7 @@ export type FieldErrorType =
 export interface FieldError {
   readonly type: FieldErrorType;
   readonly field: string;
-  /** Shown for `invalid`, `typeInvalid`, `notSupported`, `notFound`, `duplicate` and `tooMany`. */
+  /** Shown for `invalid`, `typeInvalid`, `notSupported`, `notFound`, `duplicate`, `tooMany` and `tooFew`. */
   readonly badValue?: unknown;
   readonly detail: string;
   readonly supported?: readonly string[];
@@ -42,6 +43,7 @@ const typeTexts: Record<FieldErrorType, TypeText> = {
   forbidden: { text: 'Forbidden', reason: 'FieldValueForbidden', showsValue: false },
   tooLong: { text: 'Too long', reason: 'FieldValueTooLong', showsValue: false },
   tooMany: { text: 'Too many', reason: 'FieldValueTooMany', showsValue: true },
+  tooFew: { text: 'Too few', reason: 'FieldValueTooFew', showsValue: true },
   notFound: { text: 'Not found', reason: 'FieldValueNotFound', showsValue: true },
   internal: { text: 'Internal error', reason: 'InternalError', showsValue: false },
   typeInvalid: { text: 'Invalid value', reason: 'FieldValueTypeInvalid', showsValue: true },

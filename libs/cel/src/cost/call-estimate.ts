@@ -1,4 +1,3 @@
-import { isEnabled } from '@orrery/api/objects';
 import type { CelOverload } from '../library/cel-function.ts';
 import type { Expression } from '../syntax/expression.ts';
 import type { CelType } from '../types/cel-type.ts';
@@ -61,13 +60,13 @@ const byName: Readonly<Record<string, EstimateRule>> = {
   includes: (operands) => (operands[0]?.type.kind === 'list' ? listTraversal(operands) : { cost: sizeOf(operands[0]) }),
   url: traversedInPlace,
   'jsonpatch.escapeKey': traversedInPlace,
-  cidr: parsed(1),
-  isIP: parsed(1),
-  isCIDR: parsed(1),
-  quantity: parsed(1),
-  isQuantity: parsed(1),
-  semver: parsed(1),
-  isSemver: parsed(1),
+  cidr: traversed,
+  isIP: traversed,
+  isCIDR: traversed,
+  quantity: traversed,
+  isQuantity: traversed,
+  semver: traversed,
+  isSemver: traversed,
   lowerAscii: traversedInPlace,
   upperAscii: traversedInPlace,
   substring: traversedInPlace,
@@ -80,11 +79,11 @@ const byName: Readonly<Record<string, EstimateRule>> = {
   validate: ([, text]) => ({
     cost: scale(scale(sizeOf(text), stringTraversalFactor), formatPatternLength * regexLengthFactor),
   }),
-  'ip.isCanonical': parsed(2),
+  'ip.isCanonical': ([text]) => ({ cost: scale(sizeOf(text), 2 * stringTraversalFactor) }),
 };
 
 const byOverload: Readonly<Record<string, EstimateRule>> = {
-  string_to_ip: parsed(1),
+  string_to_ip: traversed,
   cidr_contains_ip: () => ({ cost: compared(2) }),
   cidr_contains_ip_string: ([, text]) => ({ cost: add(compared(2), scale(sizeOf(text), stringTraversalFactor)) }),
   cidr_contains_cidr: () => ({ cost: add(compared(2), compared(1), one) }),
@@ -150,12 +149,6 @@ export function estimateCall({ name, id }: CelOverload, { target, args }: CallAr
 
 function traversed([text]: readonly Operand[]): CallEstimate {
   return { cost: scale(sizeOf(text), stringTraversalFactor) };
-}
-
-function parsed(passes: number): EstimateRule {
-  return ([text]) => ({
-    cost: isEnabled('celCostCountsParsing') ? scale(sizeOf(text), passes * stringTraversalFactor) : one,
-  });
 }
 
 function traversedInPlace([text]: readonly Operand[]): CallEstimate {

@@ -8,7 +8,7 @@ import {
   TypeSchemas,
   validateImmutable,
 } from '@orrery/api';
-import { StoredRules } from '../rules/stored-rules.ts';
+import { CelEnvironment, expressionsIn } from '@orrery/cel';
 import { nodesOf } from '../schema/schema-node.ts';
 import { formatWarnings } from '../validation/known-formats.ts';
 import { validateApproval } from './api-approval.ts';
@@ -84,7 +84,7 @@ function validateName({ metadata, spec }: CustomResourceDefinition): FieldError[
 
 function validateAll(definition: CustomResourceDefinition, old: CustomResourceDefinition | undefined): FieldError[] {
   return [
-    ...validateSpec(definition.spec, 'spec', new StoredRules(old?.spec)),
+    ...validateSpec(definition.spec, 'spec', CelEnvironment.kubernetes.forNewExpressions(expressionsIn(old?.spec))),
     ...validateNames(acceptedNames(definition), 'status.acceptedNames'),
     ...validateStoredVersions(definition),
     ...validatePreserving(definition),

@@ -9,7 +9,7 @@ import {
   notSupported,
   required,
 } from '@orrery/api';
-import type { StoredRules } from '../rules/stored-rules.ts';
+import type { CelEnvironment } from '@orrery/cel';
 import { ValidationBudget } from '../validation/validation-budget.ts';
 import { validateCompiledSize } from './compiled-size.ts';
 import { validateConversion } from './conversion-validation.ts';
@@ -23,7 +23,11 @@ import {
 } from './version-validation.ts';
 
 /** A definition's spec, with the findings where upstream reports them. */
-export function validateSpec(spec: CustomResourceDefinitionSpec, path: string, stored: StoredRules): FieldError[] {
+export function validateSpec(
+  spec: CustomResourceDefinitionSpec,
+  path: string,
+  environment: CelEnvironment,
+): FieldError[] {
   const excess = validateCompiledSize(spec.versions ?? [], `${path}.versions`);
   if (excess.length > 0) return excess;
   const { versions = [] } = spec;
@@ -36,7 +40,7 @@ export function validateSpec(spec: CustomResourceDefinitionSpec, path: string, s
       schema?.openAPIV3Schema ? [] : [required(`${versionsPath}[${i}].schema.openAPIV3Schema`)],
     ),
     ...versions.flatMap((version, i) => validateVersion(version, `${versionsPath}[${i}]`)),
-    ...new SharedParts(spec, stored).validatePerVersion(versionsPath),
+    ...new SharedParts(spec, environment).validatePerVersion(versionsPath),
     ...(new Set(names).size < names.length
       ? [invalidValue(versionsPath, versions, 'must contain unique version names')]
       : []),
@@ -44,7 +48,7 @@ export function validateSpec(spec: CustomResourceDefinitionSpec, path: string, s
       ? []
       : [invalidValue(versionsPath, spec.versions ?? null, 'must have exactly one version marked as storage version')]),
     ...validateWantedNames(spec.names ?? {}, `${path}.names`),
-    ...new SharedParts(spec, stored).validateShared(path),
+    ...new SharedParts(spec, environment).validateShared(path),
     ...validateConversion(spec.conversion, `${path}.conversion`),
   ];
 }
@@ -82,12 +86,14 @@ class SharedParts {
 
   constructor(
     private readonly spec: CustomResourceDefinitionSpec,
-    private readonly stored: StoredRules,
+    private readonly environment: CelEnvironment,
   ) {}
 
   validatePerVersion(path: string): FieldError[] {
     return (this.spec.versions ?? []).flatMap((version, i) => [
-      ...(this.isShared('schema') ? [] : validateSchemaOf(version, `${path}[${i}].schema`, this.budget, this.stored)),
+      ...(this.isShared('schema')
+        ? []
+        : validateSchemaOf(version, `${path}[${i}].schema`, this.budget, this.environment)),
       ...(this.isShared('subresources') ? [] : validateScaleOf(version, `${path}[${i}].subresources`)),
       ...(this.isShared('additionalPrinterColumns')
         ? []
@@ -101,7 +107,7 @@ class SharedParts {
     if (!first) return [];
     return [
       ...(this.isShared('schema')
-        ? validateSchemaOf(this.withAnyStatus(first), `${path}.validation`, this.budget, this.stored)
+        ? validateSchemaOf(this.withAnyStatus(first), `${path}.validation`, this.budget, this.environment)
         : []),
       ...(this.isShared('subresources') ? validateScaleOf(first, `${path}.subresources`) : []),
       ...(this.isShared('additionalPrinterColumns')
@@ -132,10 +138,10 @@ function validateSchemaOf(
   version: CustomResourceDefinitionVersion,
   path: string,
   budget: ValidationBudget,
-  stored: StoredRules,
+  environment: CelEnvironment,
 ): FieldError[] {
   const schema = version.schema?.openAPIV3Schema;
-  return schema ? validateVersionSchema(schema, hasStatus(version), path, budget, stored) : [];
+  return schema ? validateVersionSchema(schema, hasStatus(version), path, budget, environment) : [];
 }
 
 function validateScaleOf({ subresources }: CustomResourceDefinitionVersion, path: string): FieldError[] {

@@ -10,8 +10,8 @@ import {
   type SelectableField,
   tooMany,
 } from '@orrery/api';
+import type { CelEnvironment } from '@orrery/cel';
 import { validateRules } from '../rules/rule-validation.ts';
-import type { StoredRules } from '../rules/stored-rules.ts';
 import { resolveFieldPath } from '../schema/resolve-field-path.ts';
 import type { Schema } from '../schema/schema-node.ts';
 import { validateStructural } from '../schema/structural-validation.ts';
@@ -65,7 +65,7 @@ export function validateVersionSchema(
   hasStatus: boolean,
   path: string,
   budget = new ValidationBudget(),
-  stored?: StoredRules,
+  environment?: CelEnvironment,
 ): FieldError[] {
   const at = `${path}.openAPIV3Schema`;
   const findings = hasStatus ? validateRoot(schema, at) : [];
@@ -73,7 +73,7 @@ export function validateVersionSchema(
   const structural = validateStructural(schema, at);
   const faults = structural.length > 0 ? structural : validateDefaults(withKnownFormats(schema), at, budget);
   const schemaFindings = validateSchema(schema, at);
-  const ruleFindings = faults.length > 0 ? [] : validateRules(schema, at, schemaFindings, stored);
+  const ruleFindings = faults.length > 0 ? [] : validateRules(schema, at, schemaFindings, environment);
   return [...findings, ...faults, ...schemaFindings, ...ruleFindings];
 }
 

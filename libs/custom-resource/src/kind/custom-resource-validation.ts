@@ -37,7 +37,7 @@ export class CustomResourceValidation implements SlicedValidation {
     if (typeErrors.length > 0) return typeErrors;
     const findings = [
       ...validateMeta(object.metadata, info.namespaced, dnsSubdomainErrors),
-      ...(yield* validateValueSliced(object, schema)),
+      ...(yield* validateValueSliced(object, schema, '', undefined, info.release)),
       ...validateScaleSpec(object, scale),
       ...validateScaleStatus(object, scale),
       ...validateEmbedded(object, schema),
@@ -53,7 +53,7 @@ export class CustomResourceValidation implements SlicedValidation {
     const findings = [
       ...validateMetaUpdate(object.metadata, old.metadata),
       ...validateMeta(object.metadata, info.namespaced, dnsSubdomainErrors),
-      ...(yield* validateValueSliced(object, schema, '', { value: old, schema })),
+      ...(yield* validateValueSliced(object, schema, '', { value: old, schema }, info.release)),
       ...validateScaleSpec(object, scale),
       ...validateScaleStatus(object, scale),
       ...validateEmbedded(object, schema),
@@ -68,7 +68,7 @@ export class CustomResourceValidation implements SlicedValidation {
     if (typeErrors.length > 0) return typeErrors;
     const findings = [
       ...validateMetaUpdate(object.metadata, old.metadata),
-      ...(yield* validateStatus(object, old, schema)),
+      ...(yield* validateStatus(object, old, this.source)),
       ...validateScaleStatus(object, scale),
       ...newListErrors(object, old, schema),
     ];
@@ -85,12 +85,12 @@ function validateTypeMeta(object: ApiObject, info: ValidationSource['info']): Fi
   ];
 }
 
-function* validateStatus(object: ApiObject, old: ApiObject, schema: Schema): Sliced<FieldError[]> {
+function* validateStatus(object: ApiObject, old: ApiObject, { schema, info }: ValidationSource): Sliced<FieldError[]> {
   const { status } = object as { status?: unknown };
   const statusSchema = propertyOf(schema, 'status');
   if (status === undefined || !statusSchema) return [];
   const before: OldValue | undefined = 'status' in old ? { value: old.status, schema: statusSchema } : undefined;
-  return (yield* validateValueSliced(status, statusSchema, '', before)).map(underStatus);
+  return (yield* validateValueSliced(status, statusSchema, '', before, info.release)).map(underStatus);
 }
 
 /** The texts of findings speak of fields of the status, as upstream's do. */

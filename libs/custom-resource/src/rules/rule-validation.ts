@@ -1,5 +1,5 @@
 import { type FieldError, forbiddenField, invalidValue, type ValidationRule } from '@orrery/api';
-import { type CelEnvironment, type CompiledExpression, valueCountMax } from '@orrery/cel';
+import { CelEnvironment, type CompiledExpression, valueCountMax } from '@orrery/cel';
 import {
   celSchemaOf,
   childPath,
@@ -11,7 +11,6 @@ import {
   valuesOf,
 } from '../schema/schema-node.ts';
 import { compileRules } from './compiled-rules.ts';
-import { StoredRules } from './stored-rules.ts';
 
 /** Upstream's limits for estimates in cel-go's units: of one rule, and of all rules of a schema. */
 const ruleCostMax = 10_000_000;
@@ -42,9 +41,9 @@ export function validateRules(
   schema: Schema,
   path: string,
   findings: readonly FieldError[] = [],
-  stored = new StoredRules(),
+  environment = CelEnvironment.kubernetes,
 ): FieldError[] {
-  const validation = new RuleValidation(findings, stored.environment, !stored.hasSchema(schema));
+  const validation = new RuleValidation(findings, environment);
   validation.node(schema, { path, count: 1, uncorrelatable: undefined }, true);
   return [...validation.errors, ...validation.totalErrors(path)];
 }
@@ -59,7 +58,6 @@ class RuleValidation {
   constructor(
     findings: readonly FieldError[],
     private readonly environment: CelEnvironment,
-    private readonly limitsCost: boolean,
   ) {
     this.faultyFields = findings.map(({ field }) => field).sort();
   }
@@ -118,7 +116,7 @@ class RuleValidation {
   }
 
   private cost(program: CompiledExpression | undefined, occurrences: number, path: string, subject: string): void {
-    if (!program || !this.limitsCost) return;
+    if (!program) return;
     const { max } = program.estimateCost();
     const cost = max === 0 ? 0 : max * occurrences;
     if (cost > ruleCostMax) this.errors.push(forbiddenField(path, costText(subject, cost, ruleCostMax)));

@@ -1,9 +1,11 @@
 import {
   canonicalJson,
+  defaultRelease,
   type FieldError,
   fieldErrorText,
   findingsMax,
   forbiddenField,
+  type KubernetesRelease,
   runAtOnce,
   type Sliced,
   shownErrors,
@@ -26,6 +28,7 @@ import { type OldValue, oldField, oldItems, UnchangedValues } from './unchanged-
 import { smallStepsPerStep, ValidationBudget, ValidationTooCostlyError } from './validation-budget.ts';
 import {
   compositeFailure,
+  fewerThan,
   forbiddenProperty,
   longerThan,
   missing,
@@ -44,7 +47,7 @@ export function validateValue(
   old?: OldValue,
   budget = new ValidationBudget(),
 ): FieldError[] {
-  return runAtOnce(validateValueSliced(value, schema, path, old, budget));
+  return runAtOnce(validateValueSliced(value, schema, path, old, defaultRelease, budget));
 }
 
 /** `validateValue` for a caller that can pause. */
@@ -53,10 +56,11 @@ export function* validateValueSliced(
   schema: Schema,
   path = '',
   old?: OldValue,
+  release = defaultRelease,
   budget = new ValidationBudget(),
 ): Sliced<FieldError[]> {
   try {
-    const { errors } = yield* new ValueValidation(budget).node(value, schema, path, old);
+    const { errors } = yield* new ValueValidation(budget, release).node(value, schema, path, old);
     const byText = new Map(shownErrors(errors).map((error) => [fieldErrorText(error), error]));
     return [...byText.values()];
   } catch (error) {
@@ -84,7 +88,10 @@ class Verdict {
 class ValueValidation {
   private readonly unchanged = new UnchangedValues();
 
-  constructor(private readonly budget: ValidationBudget) {}
+  constructor(
+    private readonly budget: ValidationBudget,
+    private readonly release: KubernetesRelease,
+  ) {}
 
   /** `forgives`: an unchanged value has no errors. Not so for the schemas in `allOf` and its like, which are only a part of the value's. */
   *node(value: unknown, schema: Schema, path: string, old: OldValue | undefined, forgives = true): Sliced<Verdict> {
@@ -100,7 +107,7 @@ class ValueValidation {
         yield* this.junctors(value, schema, path, old, verdict);
       if (typeof value === 'string') yield* this.text(value, schema, path, verdict);
       else if (typeof value === 'number' || typeof value === 'bigint')
-        verdict.add(numberErrors(value, schema, path), 2);
+        verdict.add(numberErrors(value, schema, path, this.release), 2);
       else if (Array.isArray(value)) yield* this.list(value, schema, path, old, verdict);
     }
     verdict.add(enumErrors(value, schema, path, this.budget));
@@ -135,7 +142,7 @@ class ValueValidation {
         verdict.merge(yield* this.node(item, items, `${path}[${i}]`, before(item)));
     }
     if (minItems !== undefined && list.length < minItems) {
-      verdict.add([outOfBounds(path, list.length, `should have at least ${minItems} items`)]);
+      verdict.add([fewerThan(path, list.length, minItems, 'items', this.release)]);
     }
     if (maxItems !== undefined && list.length > maxItems) verdict.add([moreThan(path, list.length, maxItems)]);
     verdict.matched += 2;
@@ -148,7 +155,7 @@ class ValueValidation {
     old: OldValue | undefined,
     verdict: Verdict,
   ): Sliced<void> {
-    verdict.add(countErrors(object, schema, path), 1);
+    verdict.add(countErrors(object, schema, path, this.release), 1);
     const names = Object.keys(object);
     this.budget.spend((names.length + (schema.required?.length ?? 0)) / 2);
     for (const name of names) {
@@ -269,10 +276,10 @@ function lengthErrors(text: string, { minLength, maxLength }: Schema, path: stri
   return [];
 }
 
-function numberErrors(number: number | bigint, schema: Schema, path: string): FieldError[] {
+function numberErrors(number: number | bigint, schema: Schema, path: string, release: KubernetesRelease): FieldError[] {
   const { minimum, maximum, exclusiveMinimum, exclusiveMaximum, multipleOf } = schema;
   const value = Number(number);
-  const errors = capacityErrors(number, schema, 'Checked', path);
+  const errors = release.has('crdNumberFormats') ? capacityErrors(number, schema, 'Checked', path) : [];
   if (multipleOf !== undefined) {
     errors.push(...capacityErrors(multipleOf, schema, 'MultipleOf', path));
     if (!isMultiple(value, multipleOf)) {
@@ -331,12 +338,17 @@ function enumErrors(value: unknown, { enum: allowed }: Schema, path: string, bud
 /** Made once for each enum: both it and the list of values to check may be long. */
 const enums = new WeakMap<readonly unknown[], { readonly texts: ReadonlySet<string>; readonly error: FieldError }>();
 
-function countErrors(object: JsonObject, { minProperties, maxProperties }: Schema, path: string): FieldError[] {
+function countErrors(
+  object: JsonObject,
+  { minProperties, maxProperties }: Schema,
+  path: string,
+  release: KubernetesRelease,
+): FieldError[] {
   if (minProperties === undefined && maxProperties === undefined) return [];
   const count = Object.keys(object).length;
   const errors: FieldError[] = [];
   if (minProperties !== undefined && count < minProperties) {
-    errors.push(outOfBounds(path, count, `should have at least ${minProperties} properties`));
+    errors.push(fewerThan(path, count, minProperties, 'properties', release));
   }
   if (maxProperties !== undefined && count > maxProperties) errors.push(moreThan(path, count, maxProperties));
   return errors;

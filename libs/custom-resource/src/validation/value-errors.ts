@@ -1,4 +1,13 @@
-import { type FieldError, invalidValue, notSupported, required, tooLong, tooMany, typeInvalid } from '@orrery/api';
+import {
+  type FieldError,
+  invalidValue,
+  type KubernetesRelease,
+  notSupported,
+  required,
+  tooLong,
+  tooMany,
+  typeInvalid,
+} from '@orrery/api';
 
 /*
  * Findings about values in upstream's words. Its validator writes `in body` behind each path; a finding that is about several schemas
@@ -27,6 +36,18 @@ export function longerThan(path: string, lengthMax: number): FieldError {
 
 export function moreThan(path: string, actual: number, countMax: number): FieldError {
   return tooMany(fieldOf(path), actual, countMax);
+}
+
+export function fewerThan(
+  path: string,
+  actual: number,
+  countMin: number,
+  noun: 'items' | 'properties',
+  release: KubernetesRelease,
+): FieldError {
+  if (!release.has('crdErrorsSayTooFew')) return outOfBounds(path, actual, `should have at least ${countMin} ${noun}`);
+  const detail = `must have at least ${countMin} ${countMin === 1 ? 'item' : 'items'}`;
+  return { type: 'tooFew', field: fieldOf(path), badValue: actual, detail };
 }
 
 /** `detail` follows `<path> in body `. */

@@ -1,7 +1,6 @@
-import { isMaskedCidr, parseCidr } from '../../addresses/cidr.ts';
 import { canonicalIp } from '../../addresses/ip-address.ts';
 import { type FieldError, invalidValue } from '../../errors/field-error.ts';
-import { validateCidr, validateIp } from '../service/ip-validation.ts';
+import { validateCidr, validateIp, validateNetwork } from '../service/ip-validation.ts';
 
 /** The texts of what is wrong with an address that serves as a name: each address has only one. */
 export function canonicalIpErrors(ip: string): string[] {
@@ -9,13 +8,6 @@ export function canonicalIpErrors(ip: string): string[] {
   if (malformed.length > 0) return malformed;
   const canonical = canonicalIp(ip);
   return ip === canonical ? [] : [canonicalText(canonical)];
-}
-
-/** A network's address and prefix length, with no bits behind the prefix. */
-export function validateNetwork(cidr: string, field: string): FieldError[] {
-  const findings = validateCidr(cidr, field);
-  if (findings.length > 0 || isMaskedCidr(parseCidr(cidr))) return findings;
-  return [invalidValue(field, cidr, 'must not have bits set beyond the prefix length')];
 }
 
 /** As `validateNetwork`, and written in the one way that is canonical. */

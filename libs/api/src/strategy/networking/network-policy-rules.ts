@@ -12,8 +12,8 @@ import { validateGivenChoice } from '../choice-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateLabelSelector } from '../object-meta/label-selector-validation.ts';
 import { portNameErrors, validatePortNumber } from '../pod/port-validation.ts';
+import { validateNetwork } from '../service/ip-validation.ts';
 import { cidrWarnings, standardCidr, validateLegacyCidr } from '../service/legacy-ip-fields.ts';
-import { validateNetwork } from './canonical-ip-validation.ts';
 
 const policyTypes = ['Ingress', 'Egress'];
 const protocols = ['TCP', 'UDP', 'SCTP'];

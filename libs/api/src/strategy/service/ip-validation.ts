@@ -1,3 +1,4 @@
+import { isMaskedCidr, parseCidr } from '../../addresses/cidr.ts';
 import { canonicalIp, isIp, isIpv4, isIpv6, isMappedIpv4, parseIpAddress } from '../../addresses/ip-address.ts';
 import { type FieldError, invalidValue } from '../../errors/field-error.ts';
 
@@ -22,6 +23,13 @@ export function validateCidr(cidr: string, field: string): FieldError[] {
   }
   if (!isIp(ip) || Number(bits) > bitsMax) return [invalidValue(field, cidr, cidrText)];
   return isMapped(ip) ? [invalidValue(field, cidr, 'must not have an IPv4-mapped IPv6 address')] : [];
+}
+
+/** A network's address and prefix length, with no bits behind the prefix. */
+export function validateNetwork(cidr: string, field: string): FieldError[] {
+  const findings = validateCidr(cidr, field);
+  if (findings.length > 0 || isMaskedCidr(parseCidr(cidr))) return findings;
+  return [invalidValue(field, cidr, 'must not have bits set beyond the prefix length')];
 }
 
 /** An address at which somebody can be reached from elsewhere. */

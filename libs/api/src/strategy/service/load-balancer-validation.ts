@@ -8,8 +8,9 @@ import {
   required,
 } from '../../errors/field-error.ts';
 import type { Service } from '../../generated/kinds.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { dnsSubdomainErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
-import { validateIp } from './ip-validation.ts';
+import { validateCidr, validateIp, validateNetwork } from './ip-validation.ts';
 import { validateLegacyCidr } from './legacy-ip-fields.ts';
 
 const sourceRangesAnnotation = 'service.beta.kubernetes.io/load-balancer-source-ranges';
@@ -42,9 +43,10 @@ function validateSourceRanges({ metadata, spec }: Service): FieldError[] {
   const findings = spec.type === 'LoadBalancer' ? [] : [forbiddenField(field, onlyLoadBalancerText)];
   const texts = isField ? ranges : (annotation?.trim() ?? '').split(',').filter((text) => text !== '');
   // For the annotation's sake, blanks around a range are put up with.
+  const validate = isEnabled('sourceRangesMustBeNetworks') ? validateNetwork : validateCidr;
   return [
     ...findings,
-    ...texts.flatMap((text, i) => validateLegacyCidr(text.trim(), isField ? `${field}[${i}]` : field)),
+    ...texts.flatMap((text, i) => validateLegacyCidr(text.trim(), isField ? `${field}[${i}]` : field, validate)),
   ];
 }
 

@@ -140,6 +140,11 @@
   cases:
     - {name: a leading digit, metadata: {name: 1a}, since: '1.36', before: {errors: [DNS-1035]}}
     - {name: a long name, metadata: {name: aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa}, since: '1.33', after: {errors: [63 characters]}}
+    - name: a source range with bits beyond the prefix
+      spec: {type: LoadBalancer, loadBalancerSourceRanges: [10.0.0.1/8]}
+      since: '1.36'
+      before: {warnings: [ambiguous]}
+      after: {errors: [beyond the prefix]}
     - {name: PreferSameZone, spec: {trafficDistribution: PreferSameZone}, since: '1.34', before: {errors: [Unsupported]}}
     - {name: PreferClose, spec: {trafficDistribution: PreferClose}, since: '1.35', after: {warnings: [deprecated]}}
     - {name: externalIPs, spec: {externalIPs: [10.0.0.1]}, since: '1.36', after: {warnings: [deprecated]}}
