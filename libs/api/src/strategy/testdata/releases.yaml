@@ -88,9 +88,10 @@
       since: '1.36'
       before: {errors: [cannot be resized]}
     - name: a lifecycle with only a stop signal is dropped
-      spec: {containers: [{name: c, image: i, lifecycle: {stopSignal: SIGINT}}]}
-      since: '1.33'
-      after: {stored: {spec.containers.0.lifecycle: null}}
+      spec: {os: {name: linux}, containers: [{name: c, image: i, lifecycle: {stopSignal: SIGINT}}]}
+      since: '1.38'
+      before: {stored: {spec.containers.0.lifecycle: null}}
+      after: {stored: {spec.containers.0.lifecycle.stopSignal: SIGINT}}
     - name: a dropped projection
       spec: {volumes: [{name: v, projected: {sources: [{clusterTrustBundle: {name: a, path: p}}]}}]}
       since: '1.37'
