@@ -104,8 +104,8 @@ describe.each([...kubernetesVersions])('Kubernetes %s', (version) => {
     );
     await cluster.waitFor(
       CustomResourceDefinition,
-      { name: 'things.example.com' },
-      ({ status }) => !!status.conditions?.length,
+      { namespace: '', name: 'things.example.com' },
+      (one) => !!one?.status.conditions?.length,
     );
 
     expect(await thing({ name: 'A_' })).toMatch(changes('1.35', accepted, /k8s-short-name/));
@@ -120,8 +120,12 @@ describe.each([...kubernetesVersions])('Kubernetes %s', (version) => {
 
   it('type-checks policies against its own fields', async () => {
     await send(cluster, policies, policy('has(object.spec.hostnameOverride)'));
-    const { status } = await cluster.waitFor(ValidatingAdmissionPolicy, metadata, (one) => !!one.status?.typeChecking);
-    expect(status.typeChecking?.expressionWarnings ?? []).toHaveLength(version === '1.33' ? 1 : 0);
+    const checked = await cluster.waitFor(
+      ValidatingAdmissionPolicy,
+      { namespace: '', ...metadata },
+      (one) => !!one?.status?.typeChecking,
+    );
+    expect(checked?.status.typeChecking?.expressionWarnings ?? []).toHaveLength(version === '1.33' ? 1 : 0);
   });
 
   it('enforces its own Pod Security Standards as the latest', async () => {
