@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, it } from '@jest/globals';
-import { existsIn, factIn, type KubernetesVersion } from '../../libs/api/src/release/versioned-fact.ts';
+import { existsIn, factIn, type KubernetesVersion } from '../../libs/api/src/version/versioned-fact.ts';
 import { factFiles } from './fact-files.ts';
 import { type GoApi, readGoApi } from './go-api.ts';
 

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { isBefore, type KubernetesVersion } from '../../libs/api/src/release/versioned-fact.ts';
+import { isBefore, type KubernetesVersion } from '../../libs/api/src/version/versioned-fact.ts';
 
 export interface GoField {
   /** `''` for an embedded struct. */

@@ -1,7 +1,7 @@
 /** Rewrites `libs/api/facts` from the Go API of each Kubernetes version. Needs the Go version of the newest one, and is no part of the build. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { kubernetesVersions } from '../../libs/api/src/release/versioned-fact.ts';
+import { kubernetesVersions } from '../../libs/api/src/version/versioned-fact.ts';
 import { factFiles } from './fact-files.ts';
 import { readGoApi } from './go-api.ts';
 

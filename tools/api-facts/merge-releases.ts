@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { KubernetesVersion, Versioned } from '../../libs/api/src/release/versioned-fact.ts';
+import type { KubernetesVersion, Versioned } from '../../libs/api/src/version/versioned-fact.ts';
 import type { FieldFact } from './field-facts.ts';
 import { fieldGates } from './field-gates.ts';
 import type { TypeFact } from './type-facts.ts';

@@ -6,7 +6,7 @@ import {
   factIn,
   nearestIn,
   type Versioned,
-} from '../../libs/api/src/release/versioned-fact.ts';
+} from '../../libs/api/src/version/versioned-fact.ts';
 
 /** A field as `types.json` describes it. */
 interface FieldFact {

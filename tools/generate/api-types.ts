@@ -6,7 +6,7 @@ import {
   factIn,
   kubernetesVersions,
   type VersionRange,
-} from '../../libs/api/src/release/versioned-fact.ts';
+} from '../../libs/api/src/version/versioned-fact.ts';
 import { readAllTypes, readFacts, type TypeFact } from './api-facts.ts';
 
 interface ResourceFact extends VersionRange {

@@ -1,4 +1,4 @@
 /** Versions and feature gates without the API's tables, for the command line. */
 export { featureGateWarnings } from './release/feature-gate-warnings.ts';
 export * from './release/release-choice.ts';
-export * from './release/versioned-fact.ts';
+export * from './version/versioned-fact.ts';

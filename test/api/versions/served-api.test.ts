@@ -1,6 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { encodeProtobuf, protobufMediaType } from '@orrery/api';
 import { kubernetesVersions, Pod } from '@orrery/api/objects';
+import type { DynamicClient } from '@orrery/client';
 import { ClusterSnapshot, startCluster, type TestCluster, type TestClusterOptions } from '@orrery/testing';
 
 const bare = {
@@ -90,7 +91,7 @@ describe('clusters of all versions in one process', () => {
 
   it('serve their past in their own version', async () => {
     const past = await clusters.get('1.37')?.at('now');
-    expect((await past?.api.discover())?.resources).toContainEqual(
+    expect((await (past?.api as DynamicClient | undefined)?.discover())?.resources).toContainEqual(
       expect.objectContaining({ version: 'v1', kind: 'ClusterTrustBundle' }),
     );
   });

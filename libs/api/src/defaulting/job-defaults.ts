@@ -1,5 +1,4 @@
 import type { Job } from '../generated/kinds.ts';
-import { isEnabled } from '../release/current-release.ts';
 import { defaultPodTemplate } from './pod-template-defaults.ts';
 
 const backoffLimitDefault = 6;
@@ -11,7 +10,7 @@ export function defaultJob({ metadata, spec }: Job): void {
   const templateLabels = spec.template?.metadata?.labels;
   if (!hadLabels && templateLabels) {
     // Upstream shares the map, so the labels that are generated for the template later appear on the Job too.
-    metadata.labels = isEnabled('defaultJobLabelsIncludeGeneratedOnes') ? templateLabels : { ...templateLabels };
+    metadata.labels = templateLabels;
   }
   spec.template = defaultPodTemplate(spec.template);
   if (spec.completions === undefined && spec.parallelism === undefined) spec.completions = 1;

@@ -1,6 +1,6 @@
+import { existsIn, hasReached, type KubernetesVersion } from '../version/versioned-fact.ts';
 import { type FeatureGate, featureGates } from './feature-gates.ts';
 import { chosenVersion, type ReleaseChoice } from './release-choice.ts';
-import { existsIn, hasReached, type KubernetesVersion } from './versioned-fact.ts';
 
 /** One for each chosen gate that does not have its full effect. Throws `ReleaseChoiceError`. */
 export function featureGateWarnings(choice: ReleaseChoice): string[] {

@@ -1,4 +1,4 @@
-import type { KubernetesVersion, VersionRange } from './versioned-fact.ts';
+import type { KubernetesVersion, VersionRange } from '../version/versioned-fact.ts';
 
 /** The life of one of upstream's feature gates. */
 export interface FeatureGate extends VersionRange {

@@ -1,11 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { ResourceTable } from '../resource/resource-table.ts';
+import { kubernetesVersions } from '../version/versioned-fact.ts';
 import { featureGateWarnings } from './feature-gate-warnings.ts';
 import { featureGates } from './feature-gates.ts';
 import { defaultRelease, KubernetesRelease } from './kubernetes-release.ts';
 import { parseFeatureGates, parseKubernetesVersion, ReleaseChoiceError } from './release-choice.ts';
-import { kubernetesVersions } from './versioned-fact.ts';
 
 const releases = kubernetesVersions.map((kubernetesVersion) => KubernetesRelease.of({ kubernetesVersion }));
 

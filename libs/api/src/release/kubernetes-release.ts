@@ -1,8 +1,8 @@
 import { TypeSchemas } from '../schema/type-schemas.ts';
+import { defaultKubernetesVersion, existsIn, hasReached, type KubernetesVersion } from '../version/versioned-fact.ts';
 import { type FeatureGate, featureGates } from './feature-gates.ts';
 import { type ReleaseChange, releaseChanges } from './release-changes.ts';
 import { parseKubernetesVersion, type ReleaseChoice } from './release-choice.ts';
-import { defaultKubernetesVersion, existsIn, hasReached, type KubernetesVersion } from './versioned-fact.ts';
 
 /** A feature gate, or an entry of `releaseChanges`. */
 export type Feature = keyof typeof featureGates | keyof typeof releaseChanges;

@@ -1,4 +1,4 @@
-import { defaultKubernetesVersion, type KubernetesVersion, kubernetesVersions } from './versioned-fact.ts';
+import { defaultKubernetesVersion, type KubernetesVersion, kubernetesVersions } from '../version/versioned-fact.ts';
 
 /** Which Kubernetes a cluster is. */
 export interface ReleaseChoice {

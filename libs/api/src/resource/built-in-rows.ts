@@ -1,6 +1,6 @@
 import { resourcesJson } from '../generated/resources-table.ts';
 import type { KubernetesRelease } from '../release/kubernetes-release.ts';
-import { existsIn, factIn, type KubernetesVersion, type VersionRange } from '../release/versioned-fact.ts';
+import { existsIn, factIn, type KubernetesVersion, type VersionRange } from '../version/versioned-fact.ts';
 import { deprecationWarnings } from './deprecation-warnings.ts';
 import type { ResourceInfo } from './resource-table.ts';
 import type { GroupVersionResource } from './resource-type.ts';

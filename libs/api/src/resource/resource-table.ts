@@ -1,7 +1,7 @@
 import { invariant } from '@orrery/runtime';
 import { defaultRelease, type KubernetesRelease, releaseOf } from '../release/kubernetes-release.ts';
-import { existsIn, type VersionRange } from '../release/versioned-fact.ts';
 import type { Strategy } from '../strategy/strategy.ts';
+import { existsIn, type VersionRange } from '../version/versioned-fact.ts';
 import { builtInRows } from './built-in-rows.ts';
 import type { CustomKind } from './custom-kind.ts';
 import type { GroupVersion } from './group-version.ts';

@@ -7,7 +7,7 @@ import {
   type KubernetesVersion,
   nearestIn,
   type Versioned,
-} from '../release/versioned-fact.ts';
+} from '../version/versioned-fact.ts';
 
 /** The type of a field, a list's items or a map's values. */
 export type FieldType =

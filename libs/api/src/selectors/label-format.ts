@@ -1,5 +1,3 @@
-import { isEnabled } from '../release/current-release.ts';
-
 /** Upstream's rules for label keys and values, and their wording. Each function gives the texts of what is wrong. */
 
 const qualifiedNameText =
@@ -85,8 +83,7 @@ export function lengthText(lengthMax: number, unit = 'bytes'): string {
 
 function check(value: string, lengthMax: number, pattern: RegExp, text: string): string[] {
   const errors: string[] = [];
-  if (value.length > lengthMax)
-    errors.push(lengthText(lengthMax, isEnabled('dnsNameLengthsAreInCharacters') ? 'characters' : 'bytes'));
+  if (value.length > lengthMax) errors.push(lengthText(lengthMax, 'characters'));
   if (!pattern.test(value)) errors.push(text);
   return errors;
 }

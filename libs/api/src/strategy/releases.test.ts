@@ -5,9 +5,9 @@ import { applyDefaults } from '../defaulting/apply-defaults.ts';
 import { fieldErrorText } from '../errors/field-error.ts';
 import { applyMergePatch } from '../patch/merge-patch.ts';
 import { KubernetesRelease } from '../release/kubernetes-release.ts';
-import { existsIn, isBefore, type KubernetesVersion, kubernetesVersions } from '../release/versioned-fact.ts';
 import { type ResourceInfo, ResourceTable } from '../resource/resource-table.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
+import { existsIn, isBefore, type KubernetesVersion, kubernetesVersions } from '../version/versioned-fact.ts';
 import { strategyOf } from './strategy-of.ts';
 
 interface Outcome {

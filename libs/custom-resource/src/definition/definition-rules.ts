@@ -2,7 +2,6 @@ import {
   type CustomResourceDefinition,
   type FieldError,
   invalidValue,
-  isEnabled,
   type KindRules,
   type StrategyContext,
   TypeSchemas,
@@ -39,7 +38,7 @@ export const definitionRules: KindRules<CustomResourceDefinition> = {
 
 function prepare(definition: CustomResourceDefinition): void {
   addStoredVersion(definition);
-  if (isEnabled('crdNestedSchemasArePruned')) dropUnknownKeywords(definition);
+  dropUnknownKeywords(definition);
 }
 
 /** Decoding takes what is below `items` and `additionalProperties` as it is. Upstream drops unknown keywords there without a warning. */

@@ -9,7 +9,7 @@ const numberFormats = new Map([
 
 /** The schema that values are validated by: without the formats that the current release does not know. */
 export function withKnownFormats(schema: Schema): Schema {
-  if (!isEnabled('crdUnknownFormatsAreIgnored') || nodesOfUnknownFormat(schema).length === 0) return schema;
+  if (nodesOfUnknownFormat(schema).length === 0) return schema;
   const copy = structuredClone(schema);
   for (const node of nodesOfUnknownFormat(copy)) delete node.format;
   return copy;

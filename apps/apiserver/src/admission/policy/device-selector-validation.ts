@@ -2,7 +2,6 @@ import {
   type DeviceClass,
   type FieldError,
   invalidValue,
-  isEnabled,
   type ResourceClaim,
   type ResourceClaimTemplate,
 } from '@orrery/api';
@@ -31,7 +30,6 @@ function claimFindings(spec: ResourceClaim['spec'] | undefined, path: string, st
 }
 
 function selectorFindings({ selectors = [] }: Selecting, path: string, stored: Stored): FieldError[] {
-  if (!isEnabled('deviceSelectorsAreCompiled')) return [];
   return selectors.flatMap(({ cel }, i) => {
     const source = cel?.expression ?? '';
     if (stored.has(source.trim())) return [];

@@ -1,10 +1,9 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import type { Secret } from '../../generated/kinds.ts';
-import { isEnabled } from '../../release/current-release.ts';
 
 /** A TLS Secret is accepted even if its certificate and key are not a pair. */
 export function tlsSecretWarnings({ type, data = {} }: Secret): string[] {
-  if (type !== 'kubernetes.io/tls' || !isEnabled('tlsSecretsGetWarnings')) return [];
+  if (type !== 'kubernetes.io/tls') return [];
   const certificate = Buffer.from(data['tls.crt'] ?? '', 'base64');
   const key = Buffer.from(data['tls.key'] ?? '', 'base64');
   if (!certificate.includes('-----BEGIN ')) return ['tls: failed to find any PEM data in certificate input'];

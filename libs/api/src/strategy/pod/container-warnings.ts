@@ -1,5 +1,4 @@
 import type { Container, ContainerPort, EnvVar, EphemeralContainer, PodSpec } from '../../generated/kinds.ts';
-import { isEnabled } from '../../release/current-release.ts';
 import { fractionWarnings } from '../storage/claim-warnings.ts';
 import { containersOf } from './containers-of.ts';
 
@@ -54,7 +53,6 @@ export function warningsOfPorts(spec: PodSpec, path: string): string[] {
 }
 
 export function warningsOfPortNames(spec: PodSpec, path: string): string[] {
-  if (!isEnabled('duplicatePortNamesGetWarnings')) return [];
   const firstFields = new Map<string, string>();
   return containersOf(spec, path).flatMap(({ container: { ports = [] }, path: at }) =>
     ports.flatMap(({ name }, i) => {

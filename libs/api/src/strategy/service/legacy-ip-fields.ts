@@ -33,7 +33,7 @@ export function standardCidr(cidr: string): string {
 }
 
 export function ipWarnings(ip: string, field: string): string[] {
-  if (!isEnabled('irregularAddressesGetWarnings') || validateIp(standardIp(ip), field).length > 0) return [];
+  if (validateIp(standardIp(ip), field).length > 0) return [];
   if (standardIp(ip) !== ip)
     return [`${field}: non-standard IP address "${ip}" ${invalidText()}: use "${standardIp(ip)}"`];
   if (canonicalIp(ip) === ip) return [];
@@ -42,7 +42,7 @@ export function ipWarnings(ip: string, field: string): string[] {
 
 export function cidrWarnings(text: string, field: string): string[] {
   const standard = standardCidr(text);
-  if (!isEnabled('irregularAddressesGetWarnings') || validateCidr(standard, field).length > 0) return [];
+  if (validateCidr(standard, field).length > 0) return [];
   const cidr = parseCidr(standard);
   const [ip = '', length] = standard.split('/');
   const network = `${addressInCidr(cidr, 0)}/${length}`;
