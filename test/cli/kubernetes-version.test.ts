@@ -98,6 +98,7 @@ it("envtest serves the chosen version, with the suite's feature gates", async ()
   const plane = new EnvtestControlPlane(user, 'bin');
   await plane.start('--feature-gates=HostnameOverride=true');
   expect(await plane.kubectl('get --raw /version')).toContain('v1.34.0');
-  const run = 'run web --image=web --overrides={"spec":{"hostnameOverride":"db"}} -o jsonpath={.spec.hostnameOverride}';
-  expect(await plane.kubectl(run)).toBe('db');
+  const spec = { hostnameOverride: 'db', containers: [{ name: 'web', image: 'web' }] };
+  plane.write('pod.json', JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web' }, spec }));
+  expect(await plane.kubectl('create -f pod.json -o jsonpath={.spec.hostnameOverride}')).toBe('db');
 });

@@ -120,7 +120,7 @@ describe('a request with bad input', () => {
       'a name that is too long',
       configMaps,
       configMap({ metadata: { name: 'a'.repeat(254) } }),
-      `ConfigMap "${'a'.repeat(254)}" is invalid: metadata.name: Invalid value: "${'a'.repeat(254)}": must be no more than 253 bytes`,
+      `ConfigMap "${'a'.repeat(254)}" is invalid: metadata.name: Invalid value: "${'a'.repeat(254)}": must be no more than 253 characters`,
     ],
   ])('%s is invalid', async (_, path, body, message) => {
     expect(refused(await send(cluster, 'POST', path, body))).toEqual({

@@ -89,6 +89,18 @@ describe('clusters of all versions in one process', () => {
     expect([response?.status, response?.warnings, response?.body.spec.hostnameOverride]).toEqual([201, [], undefined]);
   });
 
+  it('give no manager the fields that Go always writes', async () => {
+    const labels = { app: 'db' };
+    const spec = { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: podWith({}).spec } };
+    for (const { raw } of clusters.values()) {
+      const { body } = await raw.post('/apis/apps/v1/namespaces/default/statefulsets', {
+        metadata: { name: 'db' },
+        spec,
+      });
+      expect(JSON.stringify(body.metadata.managedFields)).not.toMatch(/f:serviceName|f:creationTimestamp/);
+    }
+  });
+
   it('serve their past in their own version', async () => {
     const past = await clusters.get('1.37')?.at('now');
     expect((await (past?.api as DynamicClient | undefined)?.discover())?.resources).toContainEqual(

@@ -100,11 +100,11 @@ describe.each([undefined, '1.33', '1.37', '1.38'])('the API server of version %s
     );
   });
 
-  it('with a named version, resizes a whole pod only on a node that declares the feature', async () => {
+  it('from 1.36, resizes a whole pod only on a node that declares the feature', async () => {
     await createPod('resized', { nodeName: 'n1', resources: { requests: { cpu: '1' } } });
     const patch = { spec: { resources: { requests: { cpu: '2' } } } };
     const resize = () => cluster.raw.request('PATCH', `${inDefault}/pods/resized/resize`, patch, mergePatch);
-    expect((await resize()).status).toBe(isNew ? 403 : 200);
+    expect((await resize()).status).toBe(version === '1.33' ? 200 : 403);
     await at('/api/v1/nodes').patch('n1/status', {
       status: { declaredFeatures: ['InPlacePodLevelResourcesVerticalScaling'] },
     });

@@ -84,7 +84,7 @@ const offByDefault: ReadonlySet<string> = new Set([
 /** Plugins that can always be named, but run only with their features. */
 const features: Readonly<Record<string, readonly Feature[]>> = {
   MutatingAdmissionPolicy: ['MutatingAdmissionPolicy'],
-  NodeDeclaredFeatureValidator: ['NodeDeclaredFeatures', 'podUpdatesNeedDeclaredFeatures'],
+  NodeDeclaredFeatureValidator: ['NodeDeclaredFeatures'],
   PodResizeValidator: ['podResizesAreCheckedAgainstNodes'],
   PodTopologyLabels: ['PodTopologyLabelsAdmission'],
 };

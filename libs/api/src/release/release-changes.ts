@@ -45,7 +45,6 @@ export const releaseChanges = {
   podResizesAreCheckedAgainstNodes: { since: '1.36' },
   podResourcesAreForbiddenOnWindows: { since: '1.34' },
   podsSkipScopedNameservers: { since: '1.38' },
-  podUpdatesNeedDeclaredFeatures: { since: '1.35' },
   preemptionHonoursEmptyBudgetSelectors: { since: '1.38' },
   preferCloseIsDeprecated: { since: '1.35' },
   quotasWarnOfRequestsAboveLimits: { since: '1.35' },

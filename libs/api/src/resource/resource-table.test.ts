@@ -80,7 +80,9 @@ describe('the tables beside it', () => {
   });
 
   it('have defaults for kinds that there are', () => {
-    const kinds = rows.map(({ group, version, kind }) => `${group}/${version}/${kind}`);
+    const kinds = ResourceTable.ofAnyVersion()
+      .all()
+      .map(({ group, version, kind }) => `${group}/${version}/${kind}`);
     expect(kinds).toEqual(expect.arrayContaining(Object.keys(defaulters)));
   });
 

@@ -96,8 +96,8 @@ cases:
   - name: users of its own
     patch: { spec: { hostUsers: false, hostNetwork: true, hostIPC: true } }
     errors:
-      - 'spec.hostNetwork: Forbidden: when `pod.Spec.HostUsers` is false'
-      - 'spec.HostIPC: Forbidden: when `pod.Spec.HostUsers` is false'
+      - 'spec.hostNetwork: Forbidden: when `hostUsers` is false'
+      - 'spec.HostIPC: Forbidden: when `hostUsers` is false'
   - name: claims
     patch: { spec: { resourceClaims: [{ name: a }, { name: a, resourceClaimName: b }] } }
     errors:

@@ -10,7 +10,7 @@ cases:
   - name: it stays what it is
     patch: { provisioner: other.com, reclaimPolicy: Retain, parameters: { a: b }, volumeBindingMode: WaitForFirstConsumer }
     errors:
-      - 'parameters: Forbidden: updates to parameters are forbidden.'
-      - 'provisioner: Forbidden: updates to provisioner are forbidden.'
-      - 'reclaimPolicy: Forbidden: updates to reclaimPolicy are forbidden.'
+      - 'parameters: Invalid value: {"a":"b"}: field is immutable'
+      - 'provisioner: Invalid value: "other.com": field is immutable'
+      - 'reclaimPolicy: Invalid value: "Retain": field is immutable'
       - 'volumeBindingMode: Invalid value: "WaitForFirstConsumer": field is immutable'
