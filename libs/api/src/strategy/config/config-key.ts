@@ -7,7 +7,7 @@ const keyLengthMax = 253;
 /** The texts of what is wrong with a key of a ConfigMap or Secret, which becomes a file name. */
 export function configKeyErrors(key: string): string[] {
   const errors: string[] = [];
-  if (key.length > keyLengthMax) errors.push(lengthText(keyLengthMax));
+  if (key.length > keyLengthMax) errors.push(lengthText(keyLengthMax, 'characters'));
   if (!/^[-._a-zA-Z0-9]+$/.test(key)) errors.push(keyText);
   if (key === '.') errors.push("must not be '.'");
   else if (key === '..') errors.push("must not be '..'");

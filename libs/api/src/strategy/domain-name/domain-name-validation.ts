@@ -48,7 +48,7 @@ export function validateDomainPrefixedPath(value: string | undefined, field: str
 /** `*.example.com`: hosts of ingresses. */
 export function wildcardSubdomainErrors(value: string): string[] {
   const errors: string[] = [];
-  if (value.length > subdomainLengthMax) errors.push(`must be no more than ${subdomainLengthMax} bytes`);
+  if (value.length > subdomainLengthMax) errors.push(`must be no more than ${subdomainLengthMax} characters`);
   if (!new RegExp(`^${wildcardPattern}$`).test(value)) {
     errors.push(
       `a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character (e.g. '*.example.com', regex used for validation is '${wildcardPattern}')`,

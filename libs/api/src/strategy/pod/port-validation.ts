@@ -71,7 +71,7 @@ export function validateHostNetworkPorts(spec: PodSpec, isPod: boolean, path: st
 /** An IANA service name. */
 export function portNameErrors(name: string): string[] {
   const errors: string[] = [];
-  if (name.length > nameLengthMax) errors.push(lengthText(nameLengthMax));
+  if (name.length > nameLengthMax) errors.push(lengthText(nameLengthMax, 'characters'));
   if (!/^[-a-z0-9]+$/.test(name)) {
     errors.push('must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)');
   }

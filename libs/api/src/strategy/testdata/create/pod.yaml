@@ -40,7 +40,7 @@ cases:
     errors:
       - 'spec.containers[0].ports[0].containerPort: Invalid value: 70000: must be between 1 and 65535, inclusive'
       - 'spec.containers[0].ports[1].protocol: Unsupported value: "HTTP": supported values: "SCTP", "TCP", "UDP"'
-      - 'spec.containers[0].ports[2].name: Invalid value: "an-all-too-long-name": must be no more than 15 bytes'
+      - 'spec.containers[0].ports[2].name: Invalid value: "an-all-too-long-name": must be no more than 15 characters'
   - name: volumes and mounts
     patch:
       spec:
