@@ -1,0 +1,58 @@
+/** @needs linux */
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, expect, it } from '@jest/globals';
+import { User } from '../support/command-user.ts';
+import { repository } from '../support/orrery-command.ts';
+
+const user = new User();
+afterAll(() => user.leave());
+
+const check = (line: string) => user.start('sh', '-c', `"$ORRERY" check ${line}`).ended;
+const write = (name: string, object: object) => writeFileSync(join(user.home, name), JSON.stringify(object));
+
+it('prints the table that the guide shows, and exits with 1', async () => {
+  copyFileSync(join(repository, 'test/cli/testdata/version-dependent.yaml'), join(user.home, 'app.yaml'));
+  const guide = readFileSync(join(repository, 'docs/guides/versions.md'), 'utf8');
+  const [, shown = ''] = /^(OBJECT .*?)```/ms.exec(guide) ?? [];
+  const [head = '', tail = ''] = shown.split('…\n');
+  const { exitCode, stdout } = await check('app.yaml');
+  expect([exitCode, stdout.slice(0, head.length), stdout.slice(-tail.length)]).toEqual([1, head, tail]);
+});
+
+it('reads standard input, prints JSON, and fails only on the chosen verdicts', async () => {
+  write('old.json', { apiVersion: 'v1', kind: 'Endpoints', metadata: { name: 'old' } });
+  const { exitCode, stdout } = await check('- --kubernetes-version 1.35,1.37 --json < old.json');
+  const findings = [{ verdict: 'deprecated', versions: ['1.35', '1.37'] }];
+  expect([exitCode, JSON.parse(stdout)]).toMatchObject([0, { objects: [{ name: 'old', findings }] }]);
+  expect((await check('old.json --kubernetes-version 1.35 --fail-on deprecated')).exitCode).toBe(1);
+});
+
+it('applies --runtime-config to the versions that have the API', async () => {
+  const spec = { cidrs: ['10.200.0.0/24'] };
+  write('beta.json', {
+    apiVersion: 'networking.k8s.io/v1beta1',
+    kind: 'ServiceCIDR',
+    metadata: { name: 'more' },
+    spec,
+  });
+  const { stdout } = await check(
+    'beta.json --kubernetes-version 1.36,1.37 --runtime-config networking.k8s.io/v1beta1=true',
+  );
+  expect(stdout).toMatch(/deprecated +rejected\n.*is not served after 1.36; use networking.k8s.io\/v1 /s);
+});
+
+it('prints no control character of the input', async () => {
+  write('odd.json', { apiVersion: 'v1', kind: 'Pod\u001b[2J', metadata: { name: 'a\u001b[2J' } });
+  const { stdout } = await check('odd.json --kubernetes-version 1.35');
+  expect(stdout).toContain('1 rejected');
+  expect(stdout).not.toContain('\u001b');
+});
+
+it.each([
+  ['missing.yaml', 'missing.yaml: no such file'],
+  ['- < /dev/null', 'no objects to check'],
+  ['. --fail-on everything', '--fail-on must be rejected or'],
+])('exits with 2 for %s', async (line, message) => {
+  expect(await check(line)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(message) });
+});
