@@ -15,7 +15,7 @@ export const settingsPagePath = join(root, 'docs/reference/settings.md');
 /** docs/reference/settings.md: its written beginning, and a table of the fields of each service. */
 export function settingsPage(): string {
   const [beginning] = readFileSync(settingsPagePath, 'utf8').split(marker);
-  const shared = ['service', 'certificates'].map((name) => join(root, 'libs', name, 'src'));
+  const shared = ['service/src', 'certificates/src', 'api/src/release'].map((path) => join(root, 'libs', path));
   const tables = Object.keys(services).map((name) => {
     const types = new SettingsTypes(join(root, 'apps', name, 'src'), ...shared);
     return section(name, rowsOf(types, types.ofService, ['settings']));
