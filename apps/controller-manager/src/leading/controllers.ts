@@ -76,7 +76,7 @@ export const controllers: Readonly<Record<string, (from: ControllerDependencies)
   'replicationcontroller-controller': (from) =>
     new ReplicationControllerReconciler(from.informers, events(from, 'replication-controller'), from.host.clock),
   'statefulset-controller': (from) =>
-    new StatefulSetReconciler(from.informers, events(from, 'statefulset-controller'), from.host.clock),
+    new StatefulSetReconciler(from.informers, events(from, 'statefulset-controller'), from.host.clock, release(from)),
   'daemonset-controller': (from) =>
     new DaemonSetReconciler(from.informers, events(from, 'daemonset-controller'), from.host.clock),
   'job-controller': (from) =>

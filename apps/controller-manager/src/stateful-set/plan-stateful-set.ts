@@ -3,7 +3,7 @@ import { isPodAvailable, isPodTerminal } from '@orrery/controller';
 import type { Milliseconds } from '@orrery/runtime';
 import { scaled } from '../pod-control/scaled-amount.ts';
 import { templateOf } from '../revision-history/revision-history.ts';
-import { ordinalOf, revisionLabel, statefulPod } from './stateful-pod.ts';
+import { isOfRevision, ordinalOf, statefulPod } from './stateful-pod.ts';
 
 /** The revision that the set comes from, and the one that it goes to. The same while no update is on its way. */
 export interface SetRevisions {
@@ -30,6 +30,11 @@ export function planStatefulSet(
   now: Milliseconds,
   mayCreate: (ordinal: number) => boolean,
 ): StatefulSetPlan {
+  if (set.spec.updateStrategy?.type === 'Recreate') {
+    // Terminating pods count too: two revisions must never run at the same time.
+    const outdated = pods.filter((pod) => !isOfRevision(pod, revisions.update));
+    if (outdated.length > 0) return { create: [], delete: outdated.filter(isStaying) };
+  }
   const first = set.spec.ordinals?.start ?? 0;
   const count = set.spec.replicas ?? 1;
   const byOrdinal = new Map(pods.map((pod) => [ordinalOf(pod, set) ?? -1, pod]));
@@ -85,7 +90,7 @@ function nextOutdated(
   if (spec.updateStrategy?.type === 'OnDelete') return [];
   const { partition = 0, maxUnavailable = 1 } = spec.updateStrategy?.rollingUpdate ?? {};
   const fromHighest = replicas.slice(partition).reverse();
-  const isOutdated = (pod: Pod) => pod.metadata.labels?.[revisionLabel] !== update.metadata.name && isStaying(pod);
+  const isOutdated = (pod: Pod) => !isOfRevision(pod, update) && isStaying(pod);
   const downMax = scaled(maxUnavailable, replicas.length, Math.floor);
   if (downMax > 1) {
     const outdated = fromHighest.filter((pod) => pod !== undefined).filter(isOutdated);
@@ -105,7 +110,7 @@ function nextOutdated(
 function podOfOrdinal(set: StatefulSet, ordinal: number, { current, update }: SetRevisions): Draft<Pod> {
   const { type, rollingUpdate } = set.spec.updateStrategy ?? {};
   const kept = rollingUpdate ? (rollingUpdate.partition ?? 0) : (set.status.currentReplicas ?? 0);
-  const isKept = type !== 'OnDelete' && ordinal < (set.spec.ordinals?.start ?? 0) + kept;
+  const isKept = type !== 'OnDelete' && type !== 'Recreate' && ordinal < (set.spec.ordinals?.start ?? 0) + kept;
   const revision = isKept ? current : update;
   return statefulPod(set, ordinal, revision === update ? set.spec.template : templateOf(revision), revision);
 }

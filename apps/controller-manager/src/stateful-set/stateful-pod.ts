@@ -17,6 +17,10 @@ export function isSurplus({ spec }: StatefulSet, ordinal: number): boolean {
   return ordinal < first || ordinal >= first + (spec.replicas ?? 1);
 }
 
+export function isOfRevision(pod: Pod, revision: ControllerRevision): boolean {
+  return pod.metadata.labels?.[revisionLabel] === revision.metadata.name;
+}
+
 export function podNameOf(set: StatefulSet, ordinal: number): string {
   return `${set.metadata.name}-${ordinal}`;
 }

@@ -2,6 +2,7 @@ import type { Pod, StatefulSet, StatefulSetStatus } from '@orrery/api/objects';
 import { isPodReady } from '@orrery/controller';
 import type { Milliseconds } from '@orrery/runtime';
 import { isAvailable, type SetRevisions } from './plan-stateful-set.ts';
+import { recreateProgress } from './recreate-progress.ts';
 import { revisionLabel } from './stateful-pod.ts';
 
 export function statefulSetStatus(
@@ -17,7 +18,7 @@ export function statefulSetStatus(
   const updated = ofRevision(update);
   const replicas = set.spec.replicas ?? 1;
   const isUpdated =
-    set.spec.updateStrategy?.type === 'RollingUpdate' &&
+    ['RollingUpdate', 'Recreate'].includes(set.spec.updateStrategy?.type ?? '') &&
     [updated, running.length, pods.length].every((number) => number === replicas);
   return {
     ...set.status,
@@ -30,5 +31,6 @@ export function statefulSetStatus(
     currentRevision: (isUpdated ? update : current).metadata.name,
     updateRevision: update.metadata.name,
     collisionCount,
+    ...recreateProgress(set, pods, { current, update }, isUpdated, now),
   };
 }

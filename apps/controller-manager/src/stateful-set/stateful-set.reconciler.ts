@@ -2,6 +2,7 @@ import {
   type Draft,
   isAlreadyExists,
   isNamespaceTerminating,
+  type KubernetesRelease,
   keyOf,
   type ObjectKey,
   PersistentVolumeClaim,
@@ -48,6 +49,7 @@ export class StatefulSetReconciler {
     informers: Informers,
     private readonly events: EventRecorder,
     private readonly clock: Clock,
+    private readonly release: KubernetesRelease,
   ) {
     this.sets = informers.for(StatefulSet).lister;
     this.pods = new OwnedObjects(informers, Pod, StatefulSet);
@@ -74,13 +76,22 @@ export class StatefulSetReconciler {
     const { due, waits } = this.duePods(set, plan.delete);
     try {
       await this.keepPods(set, pods, context);
-      await this.applyPlan(set, { ...plan, delete: due }, context);
+      if (this.checkStrategy(set)) await this.applyPlan(set, { ...plan, delete: due }, context);
     } finally {
       const isChanged = !context.signal.aborted && !semanticEqual(status, set.status);
       if (isChanged) await context.api.updateStatus(StatefulSet, { ...set, status });
     }
     await this.truncateHistory(set, pods, known, revisions, context);
     return requeueAfterShortest([...waits, nextAvailabilityIn(set.spec.minReadySeconds, pods, now)]);
+  }
+
+  /** False, with an event, for a set that was stored before its strategy's gate was turned off. */
+  private checkStrategy(set: StatefulSet): boolean {
+    if (set.spec.updateStrategy?.type !== 'Recreate' || this.release.has('StatefulSetRecreateStrategy')) return true;
+    const { namespace, name } = set.metadata;
+    const message = `statefulset ${namespace}/${name} uses Recreate strategy but feature gate StatefulSetRecreateStrategy is disabled`;
+    this.events.event(set, 'Warning', 'UnknownStrategy', message);
+    return false;
   }
 
   /** Which of these pods may be deleted now, and the times until the others may: those that have failed and are to come back. */
