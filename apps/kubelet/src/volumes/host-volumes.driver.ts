@@ -70,10 +70,11 @@ export class HostVolumes implements VolumeDriver {
       await this.mountMemory(path, mode, memory.sizeBytes);
     // An empty folder may be from a kubelet that was killed here.
     if (!isNew && (options.mode === undefined || (await this.list(path)).length > 0)) return;
-    await chmod(path, mode);
+    // Without root, the kubelet could neither read nor remove a directory that excludes its owner.
+    await chmod(path, isRoot() ? mode : mode | 0o700);
     if (group !== undefined && isRoot()) {
       await chown(path, 0, group);
-      await chmod(path, mode | 0o2070);
+      await chmod(path, mode | 0o2770);
     }
   }
 

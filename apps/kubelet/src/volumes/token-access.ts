@@ -3,9 +3,10 @@ import type { PayloadFile } from './volume-driver.ts';
 
 /**
  * A token is for the pod's own user: where all containers run as the same one, it owns the file, and where that or the pod's group is known, nobody
- * else reads it.
+ * else reads it. An owner that the volume names takes precedence.
  */
-export function tokenAccess({ spec }: Pod, mode: number): Pick<PayloadFile, 'mode' | 'owner'> {
+export function tokenAccess({ spec }: Pod, mode: number, namedOwner?: number): Pick<PayloadFile, 'mode' | 'owner'> {
+  if (namedOwner !== undefined) return { mode: 0o600, owner: namedOwner };
   const users = [...(spec.initContainers ?? []), ...spec.containers].map(
     ({ securityContext }) => securityContext?.runAsUser ?? spec.securityContext?.runAsUser,
   );

@@ -9,6 +9,7 @@ export interface KeySelection {
   readonly items?: readonly KeyToPath[];
   readonly optional?: boolean;
   readonly mode?: number;
+  readonly owner?: number;
 }
 
 /** Files of a ConfigMap's keys; undefined stands for a ConfigMap that is missing. */
@@ -35,10 +36,12 @@ export function downwardApiFiles(
   context: FieldContext,
   items: readonly DownwardItem[],
   mode = defaultModeOfFiles,
+  owner?: number,
 ): PayloadFile[] {
   return items.map((item) => ({
     path: item.path,
     mode: item.mode ?? mode,
+    owner: item.user ?? owner,
     data: Buffer.from(downwardValue(context, item), 'utf8'),
   }));
 }
@@ -62,12 +65,12 @@ function selectKeys(
   selection: KeySelection,
   what: 'config' | 'secret',
 ): PayloadFile[] {
-  const mode = selection.mode ?? defaultModeOfFiles;
-  if (!selection.items?.length) return [...data].map(([path, bytes]) => ({ path, data: bytes, mode }));
+  const { mode = defaultModeOfFiles, owner } = selection;
+  if (!selection.items?.length) return [...data].map(([path, bytes]) => ({ path, data: bytes, mode, owner }));
   const files: PayloadFile[] = [];
   for (const item of selection.items) {
     const bytes = data.get(item.key);
-    if (bytes) files.push({ path: item.path, data: bytes, mode: item.mode ?? mode });
+    if (bytes) files.push({ path: item.path, data: bytes, mode: item.mode ?? mode, owner: item.user ?? owner });
     else if (!selection.optional)
       throw new VolumeError(`${what === 'config' ? 'configmap ' : ''}references non-existent ${what} key: ${item.key}`);
   }

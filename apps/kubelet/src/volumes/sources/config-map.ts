@@ -9,11 +9,12 @@ export function configMapPlugin(tools: VolumeTools): VolumePlugin {
     folder: 'configmap',
     inMemory: false,
     async files({ pod, volume }) {
-      const { name = '', defaultMode: mode, items, optional } = volume.configMap ?? {};
+      const { name = '', defaultMode: mode, defaultUser: owner, items, optional } = volume.configMap ?? {};
       return configMapFiles(name, await tools.objects.configMap(pod.metadata.namespace ?? '', name), {
         items,
         optional,
         mode,
+        owner,
       });
     },
   });

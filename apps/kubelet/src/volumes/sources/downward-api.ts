@@ -9,8 +9,8 @@ export function downwardApiPlugin(tools: VolumeTools): VolumePlugin {
     folder: 'downward-api',
     inMemory: false,
     async files(order) {
-      const { items = [], defaultMode } = order.volume.downwardAPI ?? {};
-      return downwardApiFiles(order, items, defaultMode);
+      const { items = [], defaultMode, defaultUser } = order.volume.downwardAPI ?? {};
+      return downwardApiFiles(order, items, defaultMode, defaultUser);
     },
   });
 }

@@ -17,7 +17,8 @@ export function emptyDirPlugin({ driver, folders }: VolumeTools): VolumePlugin {
         await driver.mounter?.mount({ source: 'nodev', target: path, type: 'hugetlbfs', options });
       } else if (medium !== '' && medium !== 'Memory') throw new VolumeError(`unknown storage medium "${medium}"`);
       const place = medium === 'Memory' ? { mode: 0o1777, memory: { sizeBytes: memoryBytes(order) } } : { mode: 0o777 };
-      await driver.makeFolder(path, { ...place, group: pod.spec.securityContext?.fsGroup });
+      const mode = volume.emptyDir?.mode ?? place.mode;
+      await driver.makeFolder(path, { ...place, mode, group: pod.spec.securityContext?.fsGroup });
       return { kind: 'folder', path, readOnly: false, isOfPod: true };
     },
     usage: ({ volume }, path) => driver.mounter?.usage(path, volume.emptyDir?.medium ? 'fileSystem' : 'folder'),

@@ -17,12 +17,13 @@ export function projectedPlugin(tools: VolumeTools): VolumePlugin {
     const { configMap, secret, downwardAPI, serviceAccountToken, clusterTrustBundle, podCertificate } = source;
     const namespace = pod.metadata.namespace ?? '';
     const mode = volume.projected?.defaultMode ?? 0o644;
+    const owner = (serviceAccountToken ?? clusterTrustBundle ?? podCertificate)?.user ?? volume.projected?.defaultUser;
     const name = (configMap ?? secret)?.name ?? '';
     const credential = (path: string | undefined, text = '') =>
-      path ? [{ path, data: Buffer.from(text), ...tokenAccess(pod, mode) }] : [];
-    if (configMap) return configMapFiles(name, await objects.configMap(namespace, name), { ...configMap, mode });
-    if (secret) return secretFiles(name, await objects.secret(namespace, name), { ...secret, mode });
-    if (downwardAPI) return downwardApiFiles(order, downwardAPI.items ?? [], mode);
+      path ? [{ path, data: Buffer.from(text), ...tokenAccess(pod, mode, owner) }] : [];
+    if (configMap) return configMapFiles(name, await objects.configMap(namespace, name), { ...configMap, mode, owner });
+    if (secret) return secretFiles(name, await objects.secret(namespace, name), { ...secret, mode, owner });
+    if (downwardAPI) return downwardApiFiles(order, downwardAPI.items ?? [], mode, owner);
     if (clusterTrustBundle) return credential(clusterTrustBundle.path, await trustAnchors(api, clusterTrustBundle));
     if (serviceAccountToken) {
       const { audience, expirationSeconds = 3600, path } = serviceAccountToken;

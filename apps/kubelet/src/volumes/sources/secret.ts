@@ -9,11 +9,12 @@ export function secretPlugin(tools: VolumeTools): VolumePlugin {
     folder: 'secret',
     inMemory: true,
     async files({ pod, volume }) {
-      const { secretName: name = '', defaultMode: mode, items, optional } = volume.secret ?? {};
+      const { secretName: name = '', defaultMode: mode, defaultUser: owner, items, optional } = volume.secret ?? {};
       return secretFiles(name, await tools.objects.secret(pod.metadata.namespace ?? '', name), {
         items,
         optional,
         mode,
+        owner,
       });
     },
   });
