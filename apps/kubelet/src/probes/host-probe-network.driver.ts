@@ -45,12 +45,18 @@ export class HostProbeNetwork implements ProbeNetwork {
     });
   }
 
-  async grpc({ host, port, service, timeoutMs }: GrpcProbe): Promise<void> {
-    const socket = await this.fromNode(host, port, timeoutMs);
+  async grpc({ host, port, service, timeoutMs, usesTls }: GrpcProbe): Promise<void> {
+    const plain = await this.fromNode(host, port, timeoutMs);
+    const socket = usesTls
+      ? connectTls({ host, port, socket: plain, ALPNProtocols: ['h2'], rejectUnauthorized: false })
+      : plain;
+    const origin = `${usesTls ? 'https' : 'http'}://${hostText(host)}:${port}`;
     return new Promise((resolve, reject) => {
-      const session = connectHttp2(`http://${hostText(host)}:${port}`, socket && { createConnection: () => socket });
+      const session = connectHttp2(origin, socket && { createConnection: () => socket });
       const fail = (message: string) => {
         session.destroy();
+        // The session would wait for a stalled TLS handshake.
+        socket?.destroy();
         reject(new Error(message));
       };
       const late = `timeout: failed to connect service "${host}:${port}" within ${timeoutMs / 1000}s: context deadline exceeded`;

@@ -29,6 +29,8 @@ export interface TcpProbe {
 
 export interface GrpcProbe extends TcpProbe {
   readonly service: string;
+  /** The certificate is not verified. Default: plaintext. */
+  readonly usesTls?: boolean;
 }
 
 /** How probes reach pods. Failures reject with an `Error` whose message is what the event shows. */

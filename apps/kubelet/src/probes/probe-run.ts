@@ -27,8 +27,8 @@ export async function runProbe(context: ProbeContext, probe: Probe, target: Requ
       const to = probe.tcpSocket.host || host;
       await context.probeNetwork.tcp({ target: probeTarget(target), host: to, port, timeoutMs });
     } else if (probe.grpc) {
-      const { port, service = '' } = probe.grpc;
-      const request = { target: probeTarget(target), host, port, service, timeoutMs };
+      const { port, service = '', mode } = probe.grpc;
+      const request = { target: probeTarget(target), host, port, service, timeoutMs, usesTls: mode === 'TLS' };
       await (context.probeNetwork.grpc?.(request) ?? context.probeNetwork.tcp(request));
     }
     return { kind: 'success', output: '' };
