@@ -38,8 +38,38 @@ const part = (name: string, size: string) =>
 const partitions = (...devices: Device[]) =>
   slice(devices, { sharedCounters: [{ name: 'a', counters: { memory: { value: '8Gi' } } }] });
 const three = [gpu('a1'), gpu('b1'), gpu('b2')];
+const withLinks = (...all: resourceV1.DeviceAttribute[]) => [
+  slice(all.map((links, i) => gpu(`d${i}`, { attributes: { links } }))),
+];
+const links = (test: string) =>
+  one({ selectors: [{ cel: { expression: `device.attributes["${driver}"].links.${test}` } }] });
 
 it.each([
+  {
+    name: 'those whose list or scalar includes a value',
+    slices: withLinks(
+      { ints: [1] },
+      { ints: [1, 2] },
+      { int: 2 },
+      { versions: ['1.0.0'] },
+      { strings: ['a'] },
+      { bools: [false] },
+    ),
+    claims: [claim(['false', '"a"', 'semver("1.0.0")', '2', '2'].map((value) => links(`includes(${value})`)))],
+    expected: ['d5', 'd4', 'd3', 'd1', 'd2'],
+  },
+  {
+    name: 'those whose lists all share one value',
+    slices: withLinks({ ints: [1, 2] }, { ints: [2, 3] }, { ints: [3, 1] }, { string: '2' }, { int: 2 }),
+    claims: [claim([one({ count: 3 })], { constraints: [{ matchAttribute: `${driver}/links` }] })],
+    expected: ['d0', 'd1', 'd4'],
+  },
+  {
+    name: 'those whose lists are disjoint',
+    slices: withLinks({ ints: [1, 2] }, { ints: [2, 3] }, { int: 1 }, { ints: [3, 4] }),
+    claims: [claim([one({ count: 2 })], { constraints: [{ distinctAttribute: `${driver}/links` }] })],
+    expected: ['d0', 'd3'],
+  },
   { name: 'the first device', claims: [claim([one()])], expected: ['a1'] },
   { name: 'one that the selector chooses', claims: [claim([one(model('b'))])], expected: ['b1'] },
   { name: 'several for one request', claims: [claim([one({ count: 2 })])], expected: ['a1', 'b1'] },

@@ -1,10 +1,4 @@
-import {
-  type DeviceAttribute,
-  type DeviceConstraint,
-  type DeviceTaint,
-  type DeviceToleration,
-  deepEqual,
-} from '@orrery/api/objects';
+import type { DeviceAttribute, DeviceConstraint, DeviceTaint, DeviceToleration } from '@orrery/api/objects';
 import type { PooledDevice } from './device-pools.ts';
 
 /** A device that a claim is going to have. */
@@ -21,10 +15,19 @@ export function isAllowed(constraint: DeviceConstraint, devices: readonly Chosen
     requests.length === 0 || requests.includes(request) || requests.includes(request.split('/')[0] ?? '');
   if (!isConcerned(next)) return true;
   const name = matchAttribute ?? distinctAttribute ?? '';
-  const value = attributeOf(next.chosen, name);
-  if (value === undefined) return false;
-  const others = devices.filter(isConcerned).map(({ chosen }) => attributeOf(chosen, name));
-  return others.every((other) => deepEqual(other, value) === (matchAttribute !== undefined));
+  const values = valuesOf(attributeOf(next.chosen, name));
+  if (values.length === 0) return false;
+  const others = devices.filter(isConcerned).map(({ chosen }) => valuesOf(attributeOf(chosen, name)));
+  return matchAttribute === undefined
+    ? !values.some((value) => others.some((other) => other.includes(value)))
+    : values.some((value) => others.every((other) => other.includes(value)));
+}
+
+/** A scalar counts as a list of one. Each value is prefixed with its type, since values of different types are never equal. */
+function valuesOf(attribute: DeviceAttribute = {}): string[] {
+  return (['string', 'int', 'bool', 'version'] as const).flatMap((type) =>
+    [attribute[type] ?? attribute[`${type}s`] ?? []].flat().map((value) => `${type}:${value}`),
+  );
 }
 
 /** Names without a domain are the driver's. */

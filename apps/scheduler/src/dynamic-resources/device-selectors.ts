@@ -8,6 +8,7 @@ import {
   CostBudget,
   deviceEnvironment,
   deviceTypeName,
+  ListValue,
   MapValue,
   ObjectValue,
   quantityValue,
@@ -64,7 +65,9 @@ function deviceValue(driver: string, { attributes = {}, capacity = {}, allowMult
   );
 }
 
-function attributeValue({ string, int, bool, version }: DeviceAttribute): CelValue {
+function attributeValue({ string, int, bool, version, strings, ints, bools, versions }: DeviceAttribute): CelValue {
+  const list = strings ?? bools ?? ints?.map((item) => BigInt(item)) ?? versions?.map((item) => semverValue(item));
+  if (list !== undefined) return ListValue.of(list);
   if (string !== undefined) return string;
   if (bool !== undefined) return bool;
   return version === undefined ? BigInt(int ?? 0) : semverValue(version);
