@@ -31,6 +31,7 @@ import { keepMetadata } from '../object-meta/status-metadata.ts';
 import { validateNodeSelector } from '../pod/node-selector-validation.ts';
 import { validateList, validateSet } from './bounded-list-validation.ts';
 import { validateAttributeName, validateDriverName, validatePoolName } from './device-format.ts';
+import { validateListAttributes } from './list-attribute-validation.ts';
 
 const deviceCountMax = 128;
 /** Of devices with taints or counters, which cost more. */
@@ -58,6 +59,7 @@ export const resourceSliceRules: KindRules<ResourceSlice> = {
     ...validatePool(spec.pool, 'spec.pool'),
     ...validatePlace(spec),
     ...validateDevices(spec, old?.spec),
+    ...validateListAttributes(spec, old?.spec, validateAttribute),
     ...validateSet(
       spec.sharedCounters ?? [],
       counterSetCountMax,

@@ -8,8 +8,9 @@ import {
 } from '../../errors/field-error.ts';
 import type { Container, HTTPGetAction, Lifecycle, LifecycleHandler, Probe } from '../../generated/kinds.ts';
 import { validateNonNegative } from '../object-meta/object-meta-validation.ts';
+import { validateGrpcProbe } from './grpc-probe-validation.ts';
 import type { PodContext } from './pod-context.ts';
-import { validatePortNumber, validatePortReference } from './port-validation.ts';
+import { validatePortReference } from './port-validation.ts';
 import { validateStopSignal } from './stop-signal-validation.ts';
 
 type Handler = LifecycleHandler & Pick<Probe, 'grpc'>;
@@ -88,7 +89,7 @@ function validateAction(handler: Handler, graceSeconds: number | undefined, path
   if (exec) return (exec.command?.length ?? 0) === 0 ? [required(`${path}.exec.command`)] : [];
   if (httpGet) return validateHttpGet(httpGet, `${path}.httpGet`);
   if (tcpSocket) return validatePortReference(tcpSocket.port, `${path}.tcpSocket.port`);
-  if (grpc) return validatePortNumber(grpc.port, `${path}.grpc.port`);
+  if (grpc) return validateGrpcProbe(grpc, `${path}.grpc`);
   if (!sleep || graceSeconds === undefined || (sleep.seconds >= 0 && sleep.seconds <= graceSeconds)) return [];
   const text = `must be non-negative and less than terminationGracePeriodSeconds (${graceSeconds})`;
   return [invalidValue(`${path}.sleep`, sleep.seconds, text)];

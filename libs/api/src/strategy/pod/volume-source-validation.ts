@@ -16,12 +16,14 @@ import {
   validateProjectedVolume,
   validateSecretOrConfigMap,
 } from './projected-volume-validation.ts';
+import { validateVolumePermissions } from './volume-permission-validation.ts';
 
 const pullPolicies = ['Always', 'IfNotPresent', 'Never'];
 
 /** What a volume of a pod is made of: exactly one source, in upstream's order of looking. */
 export function validateVolumeSource(volume: Volume, podName: string, path: string): FieldError[] {
   const findings = validateSources(volume, podVolumeSources, path);
+  findings.push(...validateVolumePermissions(volume, path));
   const { iscsi, ephemeral, image, name = '' } = volume;
   if (iscsi) findings.push(...validateTargetPortal(iscsi, name, `${path}.name`, name));
   if (ephemeral && podName !== '' && name !== '') {

@@ -1,0 +1,43 @@
+import { type FieldError, invalidValue } from '../../errors/field-error.ts';
+import type { KeyToPath, Volume, VolumeProjection } from '../../generated/kinds.ts';
+
+const userMax = 2 ** 31 - 1;
+const modeText = 'must be a number between 0 and 01777 (octal), both inclusive';
+const fileSources = ['secret', 'configMap', 'downwardAPI'] as const;
+const credentialSources = ['serviceAccountToken', 'clusterTrustBundle', 'podCertificate'] as const;
+
+/** The mode of an emptyDir, and the owners of the files that the kubelet writes. */
+export function validateVolumePermissions(volume: Volume, path: string): FieldError[] {
+  const mode = volume.emptyDir?.mode ?? 0;
+  return [
+    ...(mode < 0 || mode > 0o1777 ? [invalidValue(`${path}.emptyDir.mode`, mode, modeText)] : []),
+    ...[...fileSources, 'projected' as const].flatMap((kind) =>
+      validateUser(volume[kind]?.defaultUser, `${path}.${kind}.defaultUser`),
+    ),
+    ...validateItems(volume, path),
+    ...(volume.projected?.sources ?? []).flatMap((source, i) =>
+      validateProjection(source, `${path}.projected.sources[${i}]`),
+    ),
+  ];
+}
+
+function validateProjection(source: VolumeProjection, path: string): FieldError[] {
+  return [
+    ...validateItems(source, path),
+    ...credentialSources.flatMap((kind) => validateUser(source[kind]?.user, `${path}.${kind}.user`)),
+  ];
+}
+
+/** Upstream's paths leave out the index of a downward API item. */
+function validateItems(source: Volume | VolumeProjection, path: string): FieldError[] {
+  return fileSources.flatMap((kind) =>
+    (source[kind]?.items ?? []).flatMap(({ user }: Pick<KeyToPath, 'user'>, i) =>
+      validateUser(user, `${path}.${kind}${kind === 'downwardAPI' ? '' : `.items[${i}]`}.user`),
+    ),
+  );
+}
+
+function validateUser(user: number | undefined, field: string): FieldError[] {
+  if (user === undefined || (user >= 0 && user <= userMax)) return [];
+  return [invalidValue(field, user, `must be between 0 and ${userMax}, inclusive`)];
+}
