@@ -1,4 +1,4 @@
-import { type Cri, containerStates, isCriNotFound, sandboxStates } from '@orrery/cri';
+import { type Cri, containerStates, isCriNotFound, sandboxStates, signalName } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import { awaited, type Task, taskPromise } from '@orrery/runtime';
 import type { RuntimeContainer, RuntimePod, RuntimeSandbox } from '../pod-lifecycle/runtime-pod.ts';
@@ -131,6 +131,7 @@ function runtimeContainer(listed: cri.Container, status: cri.ContainerStatus): R
     fixedSize: status.annotations[fixedSizeAnnotation],
     round: Number(status.annotations[roundAnnotation] ?? 0),
     resources: status.resources?.linux,
+    stopSignal: signalName(status.stopSignal),
     user: user && {
       linux: { uid: Number(user.uid), gid: Number(user.gid), supplementalGroups: user.supplementalGroups.map(Number) },
     },

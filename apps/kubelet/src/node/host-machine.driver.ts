@@ -36,6 +36,7 @@ export class HostMachine implements Machine {
       operatingSystem: platform(),
       architecture: goArchitectures[arch()] ?? arch(),
       kernelVersion: release(),
+      isInUserNamespace: await isInUserNamespace(),
       osImage: /^PRETTY_NAME="?([^"\n]*)/m.exec(await textOf('/etc/os-release'))?.[1] ?? platform(),
       machineId,
       systemUuid: (await textOf('/sys/class/dmi/id/product_uuid')).trim() || machineId,
@@ -101,4 +102,10 @@ async function hugePages(): Promise<Record<string, string>> {
 async function resolvConfForPods(): Promise<string> {
   const own = await textOf('/etc/resolv.conf');
   return (/^nameserver\s+127\.0\.0\.53\b/m.test(own) && (await textOf('/run/systemd/resolve/resolv.conf'))) || own;
+}
+
+/** The initial namespace maps every UID to itself. A kernel without user namespaces has no map. */
+async function isInUserNamespace(): Promise<boolean> {
+  const map = (await textOf('/proc/self/uid_map')).trim();
+  return map !== '' && !/^0\s+0\s+4294967295$/.test(map);
 }

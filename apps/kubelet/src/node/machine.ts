@@ -53,6 +53,8 @@ export interface MachineFacts {
   readonly operatingSystem: string;
   readonly architecture: string;
   readonly kernelVersion: string;
+  /** The kubelet runs in a user namespace other than the initial one. */
+  readonly isInUserNamespace?: boolean;
   readonly osImage: string;
   readonly machineId: string;
   readonly systemUuid: string;

@@ -27,6 +27,7 @@ export interface ContainerStatusInput {
   readonly isResizing?: boolean;
   /** The runtime can make mounts read-only with all that is mounted below them. */
   readonly hasRecursiveReadOnly?: boolean;
+  readonly reportsStopSignal?: boolean;
   /** Nothing runs any more and nothing will be started: containers whose turn had come show as ended. */
   readonly ended: boolean;
 }
@@ -155,6 +156,7 @@ function createdStatus(
     ...mountStatuses(input, container),
     ...(devices.length > 0 && { allocatedResourcesStatus: devices }),
     ...(current.user && { user: current.user }),
+    ...(input.reportsStopSignal && current.stopSignal && { stopSignal: current.stopSignal }),
   };
 }
 

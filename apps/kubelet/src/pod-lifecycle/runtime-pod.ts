@@ -41,6 +41,7 @@ export interface RuntimeContainer {
   readonly round?: number;
   /** Where the runtime tells them. */
   readonly resources?: cri.LinuxContainerResources | undefined;
+  readonly stopSignal?: string | undefined;
   readonly user?: ContainerUser | undefined;
   readonly mark?: RunMark | undefined;
 }

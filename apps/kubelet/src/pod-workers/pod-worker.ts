@@ -512,6 +512,7 @@ export class PodWorker {
         ...this.context.claimedDevices.deviceHealth(this.pod, name),
       ],
       hasRecursiveReadOnly: state.hasRecursiveReadOnly,
+      reportsStopSignal: this.context.release.has('containersReportStopSignal'),
       resize: { pending: this.pendingResize, progress: this.resizer.progress },
       ended,
       failure: this.failure,
