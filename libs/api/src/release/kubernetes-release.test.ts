@@ -53,7 +53,7 @@ describe('feature gates', () => {
       ImageVolume: false,
       CgroupOptions: true,
       constructor: true,
-      EmptyDirVolumeMode: true,
+      H2CContainerProbe: true,
       EnvFiles: false,
     };
     const choice = { kubernetesVersion: '1.37', featureGates: gates };
@@ -61,11 +61,11 @@ describe('feature gates', () => {
       'feature gate ImageVolume=false is ignored: it is always on in Kubernetes 1.37',
       'feature gate CgroupOptions=true is ignored: Kubernetes 1.37 has no such gate',
       'feature gate constructor=true is ignored: Orrery has no such gate',
-      'feature gate EmptyDirVolumeMode=true: its fields are stored, but nothing acts on them',
+      'feature gate H2CContainerProbe=true: its fields are stored, but nothing acts on them',
     ]);
     const release = KubernetesRelease.of(choice);
-    const names = ['ImageVolume', 'CgroupOptions', 'EmptyDirVolumeMode', 'EnvFiles'] as const;
-    expect(names.filter((name) => release.has(name))).toEqual(['ImageVolume', 'EmptyDirVolumeMode']);
+    const names = ['ImageVolume', 'CgroupOptions', 'H2CContainerProbe', 'EnvFiles'] as const;
+    expect(names.filter((name) => release.has(name))).toEqual(['ImageVolume', 'H2CContainerProbe']);
   });
 
   it('that the facts name are all in the table', () => {
