@@ -142,6 +142,22 @@ describe('a cluster', () => {
     expect((await label(after)).spec.containers[0]?.lifecycle?.stopSignal).toBe('SIGUSR1');
   });
 
+  it('can update a StatefulSet whose strategy has been disabled', async () => {
+    const sets = '/apis/apps/v1/namespaces/default/statefulsets';
+    const template = { metadata: { labels: { app: 'db' } }, spec: podWith({}).spec };
+    const spec = { selector: { matchLabels: { app: 'db' } }, template, updateStrategy: { type: 'Recreate' } };
+    const before = await start({ version: '1.38' });
+    await before.raw.post(sets, { metadata: { name: 'db' }, spec });
+    const { raw } = await start({
+      from: await before.snapshot(),
+      featureGates: { StatefulSetRecreateStrategy: false },
+    });
+    expect(
+      (await raw.request('PUT', `${sets}/db`, { metadata: { name: 'db' }, spec: { ...spec, replicas: 2 } })).status,
+    ).toBe(200);
+    expect((await raw.post(sets, { metadata: { name: 'new' }, spec })).status).toBe(422);
+  });
+
   it('can update an object with a field that its version has removed', async () => {
     const before = await start({ version: '1.35', featureGates: { GenericWorkload: true } });
     const workloadRef = { name: 'training', podGroup: 'workers' };

@@ -14,11 +14,10 @@ import { validateImmutable } from '../object-meta/object-meta-validation.ts';
 import { repeatsIn } from '../repeats.ts';
 import { isDualStack, validateIp } from '../service/ip-validation.ts';
 import { isRestartable } from './container-validation.ts';
+import { validateId } from './id-validation.ts';
 import { validatePodAnnotations, validatePodAnnotationsUpdate } from './pod-annotations-validation.ts';
 
 const systemConditions: ReadonlySet<string> = new Set(['PodScheduled', 'Ready', 'Initialized']);
-const idRangeText = 'must be between 0 and 2147483647, inclusive';
-const idMax = 2 ** 31 - 1;
 const healthMessageBytesMax = 1024;
 const healths = ['Healthy', 'Unhealthy', 'Unknown'];
 
@@ -145,10 +144,6 @@ function validateUsers(statuses: readonly ContainerStatus[], spec: PodSpec, path
       ...supplementalGroups.flatMap((group, j) => validateId(group, `${field}.supplementalGroups[${j}]`)),
     ];
   });
-}
-
-function validateId(id: number, field: string): FieldError[] {
-  return id < 0 || id > idMax ? [invalidValue(field, id, idRangeText)] : [];
 }
 
 /** The health of the devices that a container was given. */

@@ -3,12 +3,11 @@ import type { PodSecurityContext, PodSpec, SecurityContext } from '../../generat
 import { isEnabled } from '../../release/current-release.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
 import { ratcheting } from '../ratcheting.ts';
+import { validateId } from './id-validation.ts';
 import { validateAppArmorProfile, validateSeccompProfile } from './security-profile-validation.ts';
 import { validateWindowsOptions } from './windows-options-validation.ts';
 
 const procMounts = ['Default', 'Unmasked'];
-const idRangeText = 'must be between 0 and 2147483647, inclusive';
-const idMax = 2 ** 31 - 1;
 const sysctlNameLengthMax = 253;
 const sysctlName = /^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$/;
 const sysctlText =
@@ -75,10 +74,6 @@ export function validatePodSecurityContext(spec: PodSpec, path: string): FieldEr
     ...validateGivenChoice(context.supplementalGroupsPolicy, ['Merge', 'Strict'], `${path}.supplementalGroupsPolicy`),
     ...ratcheting(validateGivenChoice(context.seLinuxChangePolicy, changePolicies, `${path}.seLinuxChangePolicy`)),
   ];
-}
-
-function validateId(id: number | undefined, field: string): FieldError[] {
-  return id !== undefined && (id < 0 || id > idMax) ? [invalidValue(field, id, idRangeText)] : [];
 }
 
 function validateSysctls(

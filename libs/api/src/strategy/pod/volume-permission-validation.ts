@@ -1,7 +1,7 @@
 import { type FieldError, invalidValue } from '../../errors/field-error.ts';
 import type { KeyToPath, Volume, VolumeProjection } from '../../generated/kinds.ts';
+import { validateId } from './id-validation.ts';
 
-const userMax = 2 ** 31 - 1;
 const modeText = 'must be a number between 0 and 01777 (octal), both inclusive';
 const fileSources = ['secret', 'configMap', 'downwardAPI'] as const;
 const credentialSources = ['serviceAccountToken', 'clusterTrustBundle', 'podCertificate'] as const;
@@ -12,7 +12,7 @@ export function validateVolumePermissions(volume: Volume, path: string): FieldEr
   return [
     ...(mode < 0 || mode > 0o1777 ? [invalidValue(`${path}.emptyDir.mode`, mode, modeText)] : []),
     ...[...fileSources, 'projected' as const].flatMap((kind) =>
-      validateUser(volume[kind]?.defaultUser, `${path}.${kind}.defaultUser`),
+      validateId(volume[kind]?.defaultUser, `${path}.${kind}.defaultUser`),
     ),
     ...validateItems(volume, path),
     ...(volume.projected?.sources ?? []).flatMap((source, i) =>
@@ -24,7 +24,7 @@ export function validateVolumePermissions(volume: Volume, path: string): FieldEr
 function validateProjection(source: VolumeProjection, path: string): FieldError[] {
   return [
     ...validateItems(source, path),
-    ...credentialSources.flatMap((kind) => validateUser(source[kind]?.user, `${path}.${kind}.user`)),
+    ...credentialSources.flatMap((kind) => validateId(source[kind]?.user, `${path}.${kind}.user`)),
   ];
 }
 
@@ -32,12 +32,7 @@ function validateProjection(source: VolumeProjection, path: string): FieldError[
 function validateItems(source: Volume | VolumeProjection, path: string): FieldError[] {
   return fileSources.flatMap((kind) =>
     (source[kind]?.items ?? []).flatMap(({ user }: Pick<KeyToPath, 'user'>, i) =>
-      validateUser(user, `${path}.${kind}${kind === 'downwardAPI' ? '' : `.items[${i}]`}.user`),
+      validateId(user, `${path}.${kind}${kind === 'downwardAPI' ? '' : `.items[${i}]`}.user`),
     ),
   );
-}
-
-function validateUser(user: number | undefined, field: string): FieldError[] {
-  if (user === undefined || (user >= 0 && user <= userMax)) return [];
-  return [invalidValue(field, user, `must be between 0 and ${userMax}, inclusive`)];
 }

@@ -14,6 +14,7 @@ import {
   validateRunningPodTemplate,
   validateTemplateMetadata,
 } from '../pod-template/pod-template-validation.ts';
+import { ratcheting } from '../ratcheting.ts';
 import { validateClaimSpec } from '../storage/claim-spec-validation.ts';
 import { magnitudeOf, validateAtMostWhole, validateIntOrPercent } from './int-or-percent.ts';
 import {
@@ -106,7 +107,8 @@ function validateUpdateStrategy(
       ];
     default: {
       const shown = { Type: type, RollingUpdate: rollingUpdate ?? null };
-      return [invalidValue(path, shown, "must be 'RollingUpdate' or 'OnDelete'")];
+      const others = isEnabled('StatefulSetRecreateStrategy') ? ", 'OnDelete', or 'Recreate'" : " or 'OnDelete'";
+      return ratcheting([invalidValue(path, shown, `must be 'RollingUpdate'${others}`)]);
     }
   }
 }
