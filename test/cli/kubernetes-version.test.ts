@@ -1,5 +1,5 @@
 /** @needs linux */
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { orreryScript, User } from '../support/command-user.ts';
@@ -78,9 +78,10 @@ describe('a data directory', () => {
     await orrery('down old');
   });
 
-  it('that names no version is 1.36', async () => {
-    await orrery('up plain --bus memory');
+  it('that names no version is 1.36, also without its keys', async () => {
+    const { data } = JSON.parse(await orrery('up plain --bus memory --json'));
     await orrery('down plain');
+    rmSync(join(data, 'certificates.json'));
     expect(await attempt('up plain --kubernetes-version 1.35')).toMatchObject(
       rejected('is Kubernetes 1.36 and cannot'),
     );

@@ -7,8 +7,9 @@ import { markedVersion } from './data-folder.ts';
 export async function storedRelease(disk: Disk): Promise<ReleaseChoice | undefined> {
   const kubernetesVersion = await markedVersion(disk);
   if (kubernetesVersion !== undefined) return { kubernetesVersion };
-  const hasData = (await disk.readFile('certificates.json')) !== undefined && (await disk.list('services')).length > 0;
-  return hasData ? {} : undefined;
+  // `orrery storage restore` writes neither file: its snapshot may be of any version.
+  const origin = (await disk.readFile('cluster.json')) ?? (await disk.readFile('certificates.json'));
+  return origin !== undefined && (await disk.list('services')).length > 0 ? {} : undefined;
 }
 
 /** The options with the version of the data directory. Only an upgrade may ask for another, and only for a later one. Throws `UsageError`. */
