@@ -44,7 +44,7 @@ export const optionalScenarios: Readonly<Record<string, ControllerScenario>> = {
         spec: { ...holder, signerName: 'example.com/pods', stubPKCS10Request },
       });
     },
-    lifetime: '8m',
+    lifetime: '16m',
     outcome: async (api) => [(await api.list(PodCertificateRequest)).items, []],
   },
   'podgroup-protection-controller': {
