@@ -57,6 +57,17 @@ it.each([crd({}, 'self.missing'), crd({ versions: 7 })])('rejects the objects of
   expect(await check(broken, disk('v2', {}))).toEqual([like(/^rejected: /), 'rejected: its CRD is not accepted']);
 });
 
+it.each([
+  [{ type: 'object', properties: { empty: null } }, /^rejected: .*items.properties\[empty\].type: Required value/],
+  [{ type: 'string', allOf: 7 }, /^rejected: .*cannot unmarshal number .*items.allOf/],
+  [{ type: 'string', colour: 'red' }, /^$/],
+])('decodes the items %j of a CRD as a schema', async (items, expected) => {
+  const schema = { openAPIV3Schema: { type: 'object', properties: { list: { type: 'array', items } } } };
+  expect(await check(crd({ versions: [{ name: 'v1', served: true, storage: true, schema }] }))).toEqual([
+    like(expected),
+  ]);
+});
+
 it('calls no webhook of the input', async () => {
   let connections = 0;
   const server = createServer((socket) => {

@@ -52,11 +52,16 @@ const goScalars: Record<ScalarType, string> = {
 
 const integerRanges = { int32: 2 ** 31, int64: 2 ** 63 } as const;
 
+const schemaType = 'apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps';
+const nestedSchemaTypes: ReadonlySet<string> = new Set([`${schemaType}OrArray`, `${schemaType}OrBool`]);
+
 class ShapeCheck {
   readonly unknownFields = new Findings();
-  readonly typeErrors = new Findings();
 
-  constructor(private readonly schemas: TypeSchemas) {}
+  constructor(
+    private readonly schemas: TypeSchemas,
+    readonly typeErrors = new Findings(),
+  ) {}
 
   value(type: FieldType, value: unknown, place: Place): unknown {
     switch (type.kind) {
@@ -75,7 +80,7 @@ class ShapeCheck {
       case 'time':
         return this.time(value, type.micro);
       case 'any':
-        return value;
+        return nestedSchemaTypes.has(type.typeName) ? this.nestedSchema(value, place) : value;
       default:
         return type satisfies never;
     }
@@ -96,6 +101,11 @@ class ShapeCheck {
     const pruned = isComplete ? held : withoutUndefined(held);
     for (const field of alwaysPresent) pruned[field.name] ??= absentValue(field, this.schemas);
     return pruned;
+  }
+
+  /** A CRD's `items` or `additionalProperties`. Upstream decodes them separately, and so drops their unknown fields without a warning. */
+  private nestedSchema(value: unknown, place: Place): unknown {
+    return isRecord(value) ? new ShapeCheck(this.schemas, this.typeErrors).object(schemaType, value, place) : value;
   }
 
   /** `undefined` where the object is to have no such field. */

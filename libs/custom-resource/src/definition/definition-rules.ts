@@ -4,11 +4,9 @@ import {
   invalidValue,
   type KindRules,
   type StrategyContext,
-  TypeSchemas,
   validateImmutable,
 } from '@orrery/api';
 import { CelEnvironment, expressionsIn } from '@orrery/cel';
-import { nodesOf } from '../schema/schema-node.ts';
 import { formatWarnings } from '../validation/known-formats.ts';
 import { validateApproval } from './api-approval.ts';
 import { conditionIsTrue, withCondition } from './definition-condition.ts';
@@ -23,8 +21,8 @@ export const definitionRules: KindRules<CustomResourceDefinition> = {
   countsGenerations: true,
   allowsUnconditionalUpdate: false,
   allowsBareFinalizers: true,
-  prepareForCreate: prepare,
-  prepareForUpdate: prepare,
+  prepareForCreate: addStoredVersion,
+  prepareForUpdate: addStoredVersion,
   prepareForDelete: beginCleanup,
   validate: (definition, old) => [
     ...validateName(definition),
@@ -35,19 +33,6 @@ export const definitionRules: KindRules<CustomResourceDefinition> = {
   validateUpdate: validateUnchanged,
   validateStatusUpdate: (definition) => validateNames(acceptedNames(definition), 'status.acceptedNames'),
 };
-
-function prepare(definition: CustomResourceDefinition): void {
-  addStoredVersion(definition);
-  dropUnknownKeywords(definition);
-}
-
-/** Decoding takes what is below `items` and `additionalProperties` as it is. Upstream drops unknown keywords there without a warning. */
-function dropUnknownKeywords({ spec: { versions = [] } }: CustomResourceDefinition): void {
-  const { fields } = TypeSchemas.builtIn().get('apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps');
-  for (const node of nodesOf(versions.map(({ schema }) => schema?.openAPIV3Schema))) {
-    for (const name of Object.keys(node)) if (!fields.has(name)) Reflect.deleteProperty(node, name);
-  }
-}
 
 /** The version in which objects are stored from now on. */
 function addStoredVersion(definition: CustomResourceDefinition): void {
