@@ -1,10 +1,10 @@
-import { releaseFlags, versionRange } from '../cluster-options/release-flags.ts';
+import { releaseFlags } from '../cluster-options/release-flags.ts';
 import { clusterFlags } from '../cluster-options/up-flags.ts';
 import type { Flags } from '../command-line/command.ts';
 
 export const checkFlags = {
   ...releaseFlags,
-  'kubernetes-version': { value: 'LIST', about: `versions and ranges: 1.33,1.36..1.38 (default: ${versionRange})` },
+  'kubernetes-version': { value: 'LIST', about: 'versions and ranges: 1.33,1.36..1.38 (default: all)' },
   'runtime-config': clusterFlags['runtime-config'],
   'fail-on': {
     value: 'LIST',
