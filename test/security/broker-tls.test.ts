@@ -9,6 +9,7 @@ import { type BrokerCertificates, NatsBus, NatsServer, type NatsTls } from '@orr
 import { CertificateAuthority } from '@orrery/certificates';
 import { FileDisk, MemoryLogger, systemHost, systemProcesses, VirtualTime } from '@orrery/runtime';
 import { greetedByBroker, securedWithBroker } from '../support/broker-handshake.ts';
+import { eventually } from '../support/eventually.ts';
 
 const year = 365 * 86_400_000;
 const names = ['127.0.0.1'];
@@ -54,8 +55,8 @@ async function started(name: string, certificates?: BrokerCertificates): Promise
   return server;
 }
 
-async function connected(server: string, tls?: NatsTls): Promise<NatsBus> {
-  const login = { servers: [server], user: 'tester', password: 'secret', connectTimeoutMs: 100 };
+async function connected(server: string, tls?: NatsTls, connectTimeoutMs?: number): Promise<NatsBus> {
+  const login = { servers: [server], user: 'tester', password: 'secret', connectTimeoutMs };
   const bus = await NatsBus.connect({ ...host, ...login, tls });
   buses.push(bus);
   return bus;
@@ -100,14 +101,15 @@ describe('a broker with certificates', () => {
     const foreign = pemFile('foreign.pem', await stranger.issue({ commonName: 'orrery' }));
     const refused = { name: 'BrokerTlsError', message: expect.stringContaining('it refuses this client') };
     const { caFile } = own;
+    // With TLS 1.3 a TCP reset can overtake the broker's alert; the client then learns the cause from a retry.
     await expect(connected(broker.address, { caFile })).rejects.toMatchObject(refused);
     for (const file of [expired, foreign]) {
       const tls = { caFile, certFile: file, keyFile: file };
       await expect(connected(broker.address, tls)).rejects.toMatchObject(refused);
     }
-    const reasons = logger.lines.map(({ fields }) => String(fields.line));
     for (const reason of ["didn't provide a certificate", 'has expired', 'unknown authority']) {
-      expect(reasons).toContainEqual(expect.stringContaining(reason));
+      const isLogged = async () => logger.lines.some(({ fields }) => String(fields.line).includes(reason));
+      await eventually(`the broker logs "${reason}"`, isLogged);
     }
   });
 
@@ -213,8 +215,8 @@ describe('a client of a broker', () => {
     await answers(await connected(plain.address));
     await answers(await connected(`nats://${plain.address}`));
     const message = expect.stringContaining("does not support 'tls'");
-    await expect(connected(`tls://${plain.address}`)).rejects.toMatchObject({ message });
-    await expect(connected(plain.address, own)).rejects.toMatchObject({ message });
+    await expect(connected(`tls://${plain.address}`, undefined, 0)).rejects.toMatchObject({ message });
+    await expect(connected(plain.address, own, 0)).rejects.toMatchObject({ message });
     await answers(await connected(`tls://${broker.address}`, own));
   });
 });
