@@ -58,6 +58,22 @@ export function useBrowser(): TestBrowser {
   };
 }
 
+/**
+ * Waits for a frame in which the function `condition` accepts the expression `value`; both are source text. A timeout reports the last value.
+ * Playwright's `waitForFunction` passes the page's CSP only if its first attempt succeeds: later ones need `eval`.
+ */
+export async function waitInPage(page: Page, value: string, condition = 'Boolean'): Promise<void> {
+  await page.evaluate(`(async () => {
+    const deadline = performance.now() + ${timeoutMs};
+    for (;;) {
+      const value = ${value};
+      if ((${condition})(value)) return;
+      if (performance.now() > deadline) throw new Error('timeout; the last value was ' + JSON.stringify(value));
+      await new Promise(requestAnimationFrame);
+    }
+  })()`);
+}
+
 /** Expects no axe violations in either theme. With `ORRERY_SCREENSHOTS=DIR` it saves `DIR/NAME-light.png` and `DIR/NAME-dark.png`. */
 export async function checkScreen(page: Page, name: string): Promise<void> {
   if (await page.evaluate('typeof axe === "undefined"'))

@@ -1,5 +1,6 @@
 import type { TestCluster } from '@orrery/testing';
 import type { Page } from 'playwright-core';
+import { waitInPage } from './browser.ts';
 
 export const hostile = '<img src=x onerror=alert(1)><script>alert(2)</script>';
 export const password = 'correct-horse-battery';
@@ -50,15 +51,6 @@ export async function lastRevision(cluster: TestCluster): Promise<number> {
 /** Waits until the list's rows begin with these texts, which are those of their cells with spaces between them. */
 export async function expectRows(page: Page, rows: readonly string[]): Promise<void> {
   const shown = `[...document.querySelectorAll('[role=rowgroup] [role=row]')].map((row) => [...row.children].map((cell) => cell.textContent).join(' '))`;
-  const matches = `((rows, shown) => rows.length === shown.length && rows.every((row, index) => shown[index].startsWith(row)))`;
-  // `waitForFunction` would need `eval`, which the page forbids.
-  await page.evaluate(`new Promise((resolve, reject) => {
-    const deadline = Date.now() + 15000;
-    const look = () => {
-      if (${matches}(${JSON.stringify(rows)}, ${shown})) resolve();
-      else if (Date.now() > deadline) reject(new Error('the rows are ' + JSON.stringify(${shown})));
-      else requestAnimationFrame(look);
-    };
-    look();
-  })`);
+  const matches = `(rows, shown) => rows.length === shown.length && rows.every((row, index) => shown[index].startsWith(row))`;
+  await waitInPage(page, shown, `(${matches}).bind(null, ${JSON.stringify(rows)})`);
 }

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Node, Pod } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import type { Page } from 'playwright-core';
-import { checkScreen, useBrowser } from './browser.ts';
+import { checkScreen, useBrowser, waitInPage } from './browser.ts';
 import { deployApp } from './workload.fixture.ts';
 
 const browser = useBrowser();
@@ -35,10 +35,11 @@ it('draws leaders, pods and measured traffic, and moves only if the user allows 
   expect(await page.locator('.orrery-sky canvas').count()).toBe(0);
 
   await page.emulateMedia({ reducedMotion: 'no-preference' });
-  await page.waitForFunction(`(() => {
+  const isPainted = `(() => {
     const canvas = document.querySelector('.orrery-sky canvas');
     return canvas?.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data.includes(255);
-  })()`);
+  })()`;
+  await waitInPage(page, isPainted);
   await checkScreen(page, 'orrery');
 }, 60_000);
 
