@@ -8,7 +8,6 @@ import {
   encodeObject,
   parseApiVersion,
   type ResourceInfo,
-  type ResourceLookup,
   spliceResourceVersion,
 } from '@orrery/api';
 import type { Eventually } from '@orrery/runtime';
@@ -17,15 +16,12 @@ import type { ConversionWebhook } from './conversion-webhook.ts';
 
 /**
  * Stored objects as a version of their resource serves them, and back. Built-in objects are stored as they are served. Custom resources are
- * converted, cut to today's schema and filled with its defaults; the results are kept as long as the stored object and the definition stay the same.
+ * defaulted in the version that they are stored in, converted, and pruned; the results are kept as long as the stored object and the CRD stay the same.
  */
 export class ObjectVersions {
   private readonly served = new WeakMap<ResourceInfo, WeakMap<object, unknown>>();
 
-  constructor(
-    private readonly resources: ResourceLookup,
-    private readonly webhook: ConversionWebhook,
-  ) {}
+  constructor(private readonly webhook: ConversionWebhook) {}
 
   serveOne(info: ResourceInfo, object: CachedObject): Eventually<CachedObject> {
     if (info.custom === undefined) return object;
@@ -43,10 +39,19 @@ export class ObjectVersions {
     return this.collect(info, objects);
   }
 
-  /** The object in the version that it is stored in. */
+  /** The object in the storage version, without the fields that this lacks. */
   toStorage(info: ResourceInfo, object: ApiObject): Eventually<ApiObject> {
-    if (info.custom === undefined) return object;
-    return this.convertCustom(info.custom, object, apiVersionOf(info.storage));
+    const { custom, storage } = info;
+    if (custom === undefined) return object;
+    const apiVersion = apiVersionOf(storage);
+    if (object.apiVersion === apiVersion) return object;
+    const pruned = (converted: ApiObject) => {
+      const copy = copyJson(converted);
+      custom.inVersion(storage.version)?.prune(copy);
+      return copy;
+    };
+    const converted = this.convertCustom(custom, object, apiVersion);
+    return converted instanceof Promise ? converted.then(pruned) : pruned(converted);
   }
 
   /** The object, which is in version `from`, in another version of its resource. Never changes its argument. */
@@ -68,32 +73,30 @@ export class ObjectVersions {
     const kept = this.keptFor(info);
     const missing = objects.filter((object) => !kept.has(object));
     const apiVersion = apiVersionOf(info);
-    if (custom.conversion.strategy === 'None') {
-      for (const cached of missing) this.keep(info, cached, { ...copyJson(cached.object), apiVersion });
-      return;
-    }
-    const foreign = missing.filter(({ object }) => object.apiVersion !== apiVersion);
+    const foreign: CachedObject[] = [];
     for (const cached of missing) {
-      if (cached.object.apiVersion === apiVersion) this.keep(info, cached, copyJson(cached.object));
+      if (cached.object.apiVersion !== apiVersion) foreign.push(cached);
+      else {
+        const object = copyJson(cached.object);
+        custom.coerce(object);
+        this.keep(info, cached, object);
+      }
     }
-    if (foreign.length === 0) return;
-    const sources = foreign.map(({ object }) => this.coercedByOwnVersion(info, object));
-    return this.webhook.convert(custom, sources, apiVersion).then((converted) => {
-      for (const [i, cached] of foreign.entries()) this.keep(info, cached, converted[i] ?? cached.object);
-    });
-  }
-
-  /** A webhook gets only what the schema of the stored version allows. */
-  private coercedByOwnVersion(info: ResourceInfo, object: ApiObject): ApiObject {
-    const { version = '' } = parseApiVersion(object.apiVersion) ?? {};
-    const own = this.resources.find(info.group, version, info.resource)?.custom;
-    const copy = copyJson(object);
-    own?.coerce(copy);
-    return copy;
+    const sources = foreign.map(({ object }) => decodedInOwnVersion(custom, object));
+    const keepAll = (converted: readonly ApiObject[]) => {
+      for (const [i, cached] of foreign.entries()) {
+        const object = converted[i] as ApiObject;
+        custom.prune(object);
+        this.keep(info, cached, object);
+      }
+    };
+    if (foreign.length === 0 || custom.conversion.strategy === 'None') {
+      return keepAll(sources.map((object) => ({ ...object, apiVersion })));
+    }
+    return this.webhook.convert(custom, sources, apiVersion).then(keepAll);
   }
 
   private keep(info: ResourceInfo, cached: CachedObject, object: ApiObject): void {
-    info.custom?.coerce(object);
     const kept = this.keptFor(info);
     const served = deepEqual(object, cached.object) ? cached : withObject(cached, object);
     kept.set(cached, served);
@@ -113,6 +116,18 @@ export class ObjectVersions {
     this.served.set(info, known);
     return known;
   }
+}
+
+/**
+ * A copy with the defaults of the version that the object is stored in. Without a webhook it is not pruned: earlier releases stored fields
+ * that only another version has, and that version still serves them.
+ */
+function decodedInOwnVersion(custom: CustomKind, object: ApiObject): ApiObject {
+  const own = custom.inVersion(parseApiVersion(object.apiVersion)?.version ?? '');
+  const copy = copyJson(object);
+  if (custom.conversion.strategy === 'Webhook') own?.prune(copy);
+  own?.defaultStored(copy);
+  return copy;
 }
 
 function withObject({ key, revision }: CachedObject, object: ApiObject): CachedObject {

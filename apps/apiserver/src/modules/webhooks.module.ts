@@ -3,7 +3,6 @@ import { ModuleRef } from '@nestjs/core';
 import { HOST, provide, provideClass, token } from '@orrery/service';
 import { ObjectCache } from '../cache/object-cache.ts';
 import { ConversionWebhook } from '../custom-resources/conversion-webhook.ts';
-import { DefinitionCatalog } from '../custom-resources/definition-catalog.ts';
 import { ObjectVersions } from '../custom-resources/object-versions.ts';
 import { SystemWriter } from '../registry/system-writer.ts';
 import { BackendWarnings } from '../simulated-backends/backend-warnings.ts';
@@ -48,8 +47,8 @@ export const WEBHOOKS = token<WebhookClient>('WEBHOOKS');
     ),
     provide(
       ObjectVersions,
-      [DefinitionCatalog, WEBHOOKS, HOST],
-      (catalog, webhooks, host) => new ObjectVersions(catalog, new ConversionWebhook(webhooks, host)),
+      [WEBHOOKS, HOST],
+      (webhooks, host) => new ObjectVersions(new ConversionWebhook(webhooks, host)),
     ),
   ],
   exports: [SimulatedAddresses, ServiceResolver, HttpsWebhookClient, SimulatedBackends, WEBHOOKS, ObjectVersions],

@@ -70,7 +70,7 @@ function routesOf(
   metrics: MetricsRegistry,
 ): RequestRoutes {
   const moment = `revision ${revision} (${formatTime(timeMs)})`;
-  const versions = new ObjectVersions(catalog, new ConversionWebhook(noWebhooks(moment), host));
+  const versions = new ObjectVersions(new ConversionWebhook(noWebhooks(moment), host));
   const reader = new ObjectReader(cache, store, versions);
   const resources = new ReadOnlyRoutes({
     moment,

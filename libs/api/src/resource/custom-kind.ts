@@ -59,8 +59,14 @@ export interface CustomKind {
   readonly terminating: boolean;
   /** Checks metadata and drops unknown fields. `value` may be changed. */
   decode(value: Record<string, unknown>): DecodedCustomResource;
-  /** Makes a stored object fit today's schema: drops what is unknown or malformed, fills in defaults. Changes `object`. */
+  /** Drops unknown fields and malformed metadata. Changes `object`. */
+  prune(object: ApiObject): void;
+  /** Like `applyDefaults`, but never fails: a stored object stays readable whatever defaults its CRD gets later. */
+  defaultStored(object: ApiObject): void;
+  /** `prune`, then `defaultStored`. */
   coerce(object: ApiObject): void;
+  /** Another version of the same CRD, served or not. */
+  inVersion(version: string): CustomKind | undefined;
   /** Fills in defaults. Changes `object`; idempotent. */
   applyDefaults(object: ApiObject): void;
   /** The schema as OpenAPI documents of a version publish it. `refPrefix` stands before the names of shared definitions. */

@@ -39,13 +39,14 @@ export class DefinedKind implements CustomKind {
   readonly schema: Schema;
   private readonly hasSchema: boolean;
   private compiledRules: { readonly rules: SchemaRules | undefined } | undefined;
+  private readonly otherVersions = new Map<string, DefinedKind>();
 
   constructor(
-    definition: CustomResourceDefinition,
+    private readonly source: CustomResourceDefinition,
     version: CustomResourceDefinitionVersion,
     private readonly release: KubernetesRelease,
   ) {
-    const { metadata, spec } = definition;
+    const { metadata, spec } = source;
     const schema = version.schema?.openAPIV3Schema;
     this.definition = metadata.name;
     this.hasSchema = schema !== undefined;
@@ -53,10 +54,10 @@ export class DefinedKind implements CustomKind {
     this.printer = customPrinter(version.additionalPrinterColumns);
     this.selectableFields = new Map((version.selectableFields ?? []).map(({ jsonPath }) => fieldReader(jsonPath)));
     this.scale = version.subresources?.scale;
-    this.conversion = conversionOf(definition);
+    this.conversion = conversionOf(source);
     this.mergeSchema = customMergeSchema(this.schema, true);
-    this.warnings = warningsOf(definition, version);
-    this.terminating = conditionIsTrue(definition, 'Terminating');
+    this.warnings = warningsOf(source, version);
+    this.terminating = conditionIsTrue(source, 'Terminating');
   }
 
   /** Compiled when they are first needed: there may be hundreds of definitions. */
@@ -71,13 +72,28 @@ export class DefinedKind implements CustomKind {
     return { value, unknownFields: [...unknownFields, ...dropped].sort(), typeErrors };
   }
 
-  coerce(object: ApiObject): void {
+  prune(object: ApiObject): void {
     const fields = object as unknown as JsonObject;
     coerceMetadata(fields, this.schema, true);
     prune(fields, this.schema, true);
-    // A stored object stays readable whatever defaults its CRD gets later.
+  }
+
+  defaultStored(object: ApiObject): void {
     applySchemaDefaults(object, this.schema);
     object.metadata.generation ||= 1;
+  }
+
+  coerce(object: ApiObject): void {
+    this.prune(object);
+    this.defaultStored(object);
+  }
+
+  inVersion(version: string): CustomKind | undefined {
+    const defined = this.source.spec.versions.find(({ name }) => name === version);
+    if (defined === undefined) return undefined;
+    const kind = this.otherVersions.get(version) ?? new DefinedKind(this.source, defined, this.release);
+    this.otherVersions.set(version, kind);
+    return kind;
   }
 
   applyDefaults(object: ApiObject): void {
