@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import { createGzip, gzipSync } from 'node:zlib';
+import { constants, crc32, createGzip, gzipSync } from 'node:zlib';
 import { type ApiResponse, bodyChunks, bodyLength } from './api-response.ts';
 
 /** Smaller answers are not worth it: upstream's threshold. */
@@ -37,5 +37,16 @@ async function* gzipped({ body }: ApiResponse): AsyncIterable<Uint8Array> {
 
 /** A whole gzip member for each chunk, as upstream: no event waits in a buffer, and an idle watch holds no compressor. */
 async function* gzipMembers({ body }: ApiResponse): AsyncIterable<Uint8Array> {
-  for await (const chunk of bodyChunks(body)) yield gzipSync(chunk, { level });
+  for await (const chunk of bodyChunks(body)) yield gzipMember(chunk);
+}
+
+/** An empty, final deflate block. */
+const finalBlock = Buffer.of(0x01, 0x00, 0x00, 0xff, 0xff);
+
+/** The data is flushed before the final block: Go's reader holds back that block's data until the next member begins. */
+function gzipMember(chunk: Uint8Array): Uint8Array {
+  const trailer = Buffer.alloc(8);
+  trailer.writeUInt32LE(crc32(chunk), 0);
+  trailer.writeUInt32LE(chunk.length, 4);
+  return Buffer.concat([gzipSync(chunk, { level, finishFlush: constants.Z_SYNC_FLUSH }), finalBlock, trailer]);
 }

@@ -53,6 +53,9 @@ func exercise(ctx context.Context, config rest.Config, r resource, sample runtim
 		if err := expectAdded(ctx, at(before.(metav1.ListInterface).GetResourceVersion()), created); err != nil {
 			return verbs, err
 		}
+		if err := expectStreamed(ctx, at("")); err != nil {
+			return verbs, err
+		}
 		verbs = append(verbs, "watch")
 	}
 	return verbs, nil
@@ -82,6 +85,22 @@ func expectAdded(ctx context.Context, request *rest.Request, created runtime.Obj
 	defer watcher.Stop()
 	if event := <-watcher.ResultChan(); event.Type != watch.Added || !isSame(event.Object, created) {
 		return fmt.Errorf("created %v, but watched %v", created, event)
+	}
+	return nil
+}
+
+// A streaming list, as informers begin with. It is compressed, and must arrive although nothing follows it.
+func expectStreamed(ctx context.Context, request *rest.Request) error {
+	request.Param("watch", "true").Param("allowWatchBookmarks", "true")
+	watcher, err := request.Param("sendInitialEvents", "true").Param("resourceVersionMatch", "NotOlderThan").Watch(ctx)
+	if err != nil {
+		return err
+	}
+	defer watcher.Stop()
+	for _, want := range []watch.EventType{watch.Added, watch.Bookmark} {
+		if event := <-watcher.ResultChan(); event.Type != want {
+			return fmt.Errorf("streaming list: expected %s, but watched %v", want, event)
+		}
 	}
 	return nil
 }
