@@ -82,6 +82,7 @@ export class ObjectVersions {
         this.keep(info, cached, object);
       }
     }
+    if (foreign.length === 0) return;
     const sources = foreign.map(({ object }) => decodedInOwnVersion(custom, object));
     const keepAll = (converted: readonly ApiObject[]) => {
       for (const [i, cached] of foreign.entries()) {
@@ -90,9 +91,7 @@ export class ObjectVersions {
         this.keep(info, cached, object);
       }
     };
-    if (foreign.length === 0 || custom.conversion.strategy === 'None') {
-      return keepAll(sources.map((object) => ({ ...object, apiVersion })));
-    }
+    if (custom.conversion.strategy === 'None') return keepAll(sources.map((object) => ({ ...object, apiVersion })));
     return this.webhook.convert(custom, sources, apiVersion).then(keepAll);
   }
 
