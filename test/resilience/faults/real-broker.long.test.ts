@@ -66,7 +66,13 @@ describe('clients that watch and write over HTTPS while NATS and services are ki
       await moreWritten(lives, 20);
       await lives.stop();
       const record = await registryRecord(cluster, { resource: 'configmaps', namespace: 'default' });
-      await eventually('every client has caught up', async () => areUpToDate(watching, record));
+      await eventually('every client has caught up', async () => {
+        if (areUpToDate(watching, record)) return true;
+        const reached = watching.map(({ following }) => following.reached);
+        throw new Error(
+          `the last change is ${record.at(-1)?.revision}; the clients have reached ${reached.join(', ')}`,
+        );
+      });
       expect(breaksOfAll(watching, record)).toEqual([]);
       expect(contradictionsOf(lives.lives, record)).toEqual([]);
       expect(lives.staleReads).toEqual([]);

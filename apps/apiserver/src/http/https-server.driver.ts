@@ -6,12 +6,12 @@ import {
   type Http2ServerResponse,
   type SecureServerOptions,
 } from 'node:http2';
-import type { AddressInfo, Socket } from 'node:net';
+import type { AddressInfo } from 'node:net';
 import type { Duplex, Writable } from 'node:stream';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { badRequest, tooLarge } from '@orrery/api';
 import type { Timers } from '@orrery/runtime';
-import { UpgradeAwareMessage } from '@orrery/runtime/http';
+import { serverCloser, UpgradeAwareMessage } from '@orrery/runtime/http';
 import { modernCiphers } from '@orrery/service';
 import { presentedCertificate } from '../authentication/certificates/presented-certificate.driver.ts';
 import type { HttpsConfig } from '../config/api-server-config.ts';
@@ -45,7 +45,7 @@ const nothing = new Uint8Array(0);
 /** The HTTPS face: HTTP/2 and HTTP/1.1 on one port, client certificates asked for but not demanded. */
 export class HttpsServer {
   private server: Http2SecureServer | undefined;
-  private readonly connections = new Set<Socket>();
+  private close: (() => Promise<void>) | undefined;
 
   constructor(
     private config: HttpsConfig,
@@ -73,11 +73,8 @@ export class HttpsServer {
     } as SecureServerOptions);
     // For HTTP/1.1, which exec uses. An HTTP/2 server ignores the option of this name.
     Object.assign(server, { maxHeaderSize: headerBytesMax });
-    server.on('secureConnection', (socket: TLSSocket) => {
-      this.connections.add(socket);
-      socket.setNoDelay(true);
-      socket.once('close', () => this.connections.delete(socket));
-    });
+    this.close = serverCloser(server);
+    server.on('secureConnection', (socket: TLSSocket) => socket.setNoDelay(true));
     server.on('request', (request, response) => void this.serve(request, response));
     server.on('clientError', (error: Error, socket: Duplex) =>
       refuseUnparsed(error, socket, headerBytesMax, this.timers),
@@ -96,12 +93,9 @@ export class HttpsServer {
   }
 
   async stop(): Promise<void> {
-    const { server } = this;
+    if (this.server === undefined) return;
     this.server = undefined;
-    if (server === undefined) return;
-    const closed = new Promise<void>((resolve) => server.close(() => resolve()));
-    for (const connection of this.connections) connection.destroy();
-    await closed;
+    await this.close?.();
   }
 
   /** For new connections. */

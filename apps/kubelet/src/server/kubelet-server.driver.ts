@@ -9,7 +9,7 @@ import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { certificateUser } from '@orrery/client';
 import { CriError } from '@orrery/cri';
 import { errorMessage, type Host, listenAt, type Milliseconds } from '@orrery/runtime';
-import { proxiedHeaderBytesMax, UpgradeAwareMessage } from '@orrery/runtime/http';
+import { proxiedHeaderBytesMax, serverCloser, UpgradeAwareMessage } from '@orrery/runtime/http';
 import { modernCiphers } from '@orrery/service';
 import type { KubeletHttpsConfig } from '../kubelet-config.ts';
 import type { NodeLogFolder } from '../volumes/node-log-folder.ts';
@@ -30,7 +30,7 @@ const unwatchedInterval: Milliseconds = 100;
 /** The kubelet's API over HTTPS, for clients whose certificate or token names a user that may use the node. Exec, attach and port-forward are passed on to the runtime byte by byte. */
 export class KubeletServer {
   private server: Server | undefined;
-  private readonly upgraded = new Set<Duplex>();
+  private close: (() => Promise<void>) | undefined;
 
   constructor(
     private config: KubeletHttpsConfig,
@@ -57,18 +57,16 @@ export class KubeletServer {
       (request: IncomingMessage, socket: Duplex, head: Buffer) => void this.upgrade(request, socket, head),
     );
     server.on('tlsClientError', (error) => this.host.logger.debug('kubelet client refused', { error }));
+    this.close = serverCloser(server);
     await listenAt(server, { bindAddress, port, networkNamespace: this.networkNamespace });
     this.server = server;
     this.host.death?.addEventListener('abort', () => void this.stop());
   }
 
   async stop(): Promise<void> {
-    const server = this.server;
+    if (this.server === undefined) return;
     this.server = undefined;
-    if (!server) return;
-    for (const socket of this.upgraded) socket.destroy();
-    server.closeAllConnections();
-    await new Promise<void>((resolve) => server.close(() => resolve()));
+    await this.close?.();
   }
 
   /** For new connections. */
@@ -159,8 +157,6 @@ export class KubeletServer {
   }
 
   private async upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
-    this.upgraded.add(socket);
-    socket.once('close', () => this.upgraded.delete(socket));
     socket.on('error', () => socket.destroy());
     try {
       await this.authorize(request);

@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { toApiError } from '@orrery/api/objects';
 import { listenAt } from '@orrery/runtime';
-import { proxiedHeaderBytesMax } from '@orrery/runtime/http';
+import { proxiedHeaderBytesMax, serverCloser } from '@orrery/runtime/http';
 import { modernCiphers } from '@orrery/service';
 import type { MetricsServerConfig } from '../metrics-server-config.ts';
 import type { MetricsApi } from './metrics-api.ts';
@@ -11,6 +11,7 @@ import type { MetricsApi } from './metrics-api.ts';
 /** HTTPS for the API server alone, which has checked its client's rights. */
 export class MetricsListener {
   private readonly server: Server;
+  readonly stop: () => Promise<void>;
 
   constructor(
     private readonly config: MetricsServerConfig,
@@ -21,6 +22,7 @@ export class MetricsListener {
       { ...tls, maxHeaderSize: proxiedHeaderBytesMax },
       (request, response) => void this.answer(request, response),
     );
+    this.stop = serverCloser(this.server);
   }
 
   get port(): number {
@@ -29,12 +31,6 @@ export class MetricsListener {
 
   start(): Promise<void> {
     return listenAt(this.server, { bindAddress: this.config.bindAddress ?? this.config.address, port: 0 });
-  }
-
-  async stop(): Promise<void> {
-    const closed = new Promise((resolve) => this.server.close(resolve));
-    this.server.closeAllConnections();
-    await closed;
   }
 
   renewCertificates(config: MetricsServerConfig): void {

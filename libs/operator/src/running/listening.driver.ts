@@ -1,10 +1,12 @@
 import { once } from 'node:events';
 import type { Server } from 'node:http';
+import { serverCloser } from '@orrery/runtime/http';
 import type { Part } from '@orrery/service';
 import { OperatorError } from './operator-error.ts';
 
 /** A server as a part of an operator; without `address` it listens on all. `option` is the one that chooses the port. */
 export function listening(server: Server, port: number, address: string | undefined, option: string): Part {
+  const close = serverCloser(server);
   let opened: Promise<unknown> | undefined;
   return {
     start: async () => {
@@ -15,9 +17,7 @@ export function listening(server: Server, port: number, address: string | undefi
     },
     stop: async () => {
       await Promise.allSettled([opened]);
-      const closed = new Promise((resolve) => server.close(resolve));
-      server.closeAllConnections();
-      await closed;
+      await close();
     },
   };
 }

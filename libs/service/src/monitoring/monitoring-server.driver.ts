@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { AccessReviews, type ClientUser, certificateUser } from '@orrery/client';
 import type { Host } from '@orrery/runtime';
+import { serverCloser } from '@orrery/runtime/http';
 import { HealthEndpoints } from '../health/health-endpoints.ts';
 import { healthMetrics } from '../health/health-metrics.ts';
 import { MetricsRegistry } from '../metrics/metrics-registry.ts';
@@ -19,6 +20,7 @@ const anonymous: ClientUser = { username: 'system:anonymous', groups: ['system:u
 /** `/metrics`, `/metrics/slis`, `/configz`, `/healthz`, `/livez` and `/readyz` over HTTPS. Clients need the right to `get` the path as a non-resource URL. */
 export class MonitoringServer {
   private server: Server | undefined;
+  private close: (() => Promise<void>) | undefined;
   private readonly healthCounts = new MetricsRegistry();
   private readonly health: HealthEndpoints;
   private readonly reviews: AccessReviews;
@@ -44,6 +46,7 @@ export class MonitoringServer {
     const { bindAddress, port } = this.config;
     const tls = { ...secureContext(this.config), requestCert: true, rejectUnauthorized: false };
     const server = createServer(tls, (request, response) => void this.answer(request, response));
+    this.close = serverCloser(server);
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject);
       server.listen(port, bindAddress, resolve);
@@ -53,11 +56,9 @@ export class MonitoringServer {
   }
 
   async stop(): Promise<void> {
-    const { server } = this;
+    if (this.server === undefined) return;
     this.server = undefined;
-    if (server === undefined) return;
-    server.closeAllConnections();
-    await new Promise<void>((resolve) => server.close(() => resolve()));
+    await this.close?.();
   }
 
   renewCertificates(config: MonitoringConfig): void {
