@@ -58,7 +58,13 @@ function checkTargets(root: string, changesHost: boolean): Targets {
       command: `node tools/nx/typecheck.ts ${root}`,
       cache: true,
       dependsOn: [onAssemblies('build')],
-      inputs: ['default', '^source', '{workspaceRoot}/tsconfig.test.json', '{workspaceRoot}/tools/nx/typecheck.ts'],
+      inputs: [
+        'default',
+        '^source',
+        'lintRules',
+        '{workspaceRoot}/tsconfig.test.json',
+        '{workspaceRoot}/tools/nx/typecheck.ts',
+      ],
     },
     test: {
       command: `node tools/test/main.ts --project ${root}`,

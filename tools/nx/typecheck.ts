@@ -1,5 +1,5 @@
 /**
- * Type-checks the tests of one project against the packages' declarations; its sources are checked by its build.
+ * Type-checks the tests of one project against the packages' declarations; its sources are checked by its build, and here for tasks that never run.
  *
  *   node tools/nx/typecheck.ts apps/dns
  */
@@ -25,3 +25,7 @@ const compiler = join(root, 'node_modules/typescript/bin/tsc');
 // A page has its own configuration, with the DOM.
 for (const checked of [folder, join(root, project, 'web')].filter((path) => existsSync(path)))
   process.exitCode ||= spawnSync(process.execPath, [compiler, '-p', checked], { stdio: 'inherit' }).status ?? 1;
+if (isPackage) {
+  const args = [join(root, 'tools/lint/unrun-tasks.ts'), join(root, project)];
+  process.exitCode ||= spawnSync(process.execPath, args, { stdio: 'inherit' }).status ?? 1;
+}

@@ -59,7 +59,7 @@ describe('a task', () => {
   });
 
   it('does not take JSON with fields named then or throw for work', () => {
-    const value = { ...JSON.parse('{"then":"x"}'), throw: 'y' };
+    const value: { throw: string } = { ...JSON.parse('{"then":"x"}'), throw: 'y' };
     expect(runTask(awaited(value))).toBe(value);
   });
 });
