@@ -1,10 +1,14 @@
 import { bundleProduct } from './tools/bundle/bundle-product.ts';
 import { productFolder } from './tools/bundle/product-folder.ts';
+import { provideSeed } from './tools/test/seed.ts';
 
 /** The tested package runs from its sources as they are; other packages come from one bundle, made anew for each run. */
 const common = {
   testEnvironment: '<rootDir>/tools/test/product-environment.mjs',
-  moduleNameMapper: { '^(@orrery/.+|@grpc/grpc-js|@nestjs/(common|core|microservices))$': `${productFolder}/$1.cjs` },
+  moduleNameMapper: {
+    '^(@orrery/.+|@grpc/grpc-js|@nestjs/(common|core|microservices))$': `${productFolder}/$1.cjs`,
+    '^fast-check$': '<rootDir>/tools/test/seeded-fast-check.ts',
+  },
   extensionsToTreatAsEsm: ['.ts'],
   transform: {
     '^.+\\.ts$': [
@@ -28,6 +32,7 @@ const machineTests = '\\.machine\\.test\\.ts$';
 const simulationTests = '\\.simulation\\.test\\.ts$';
 
 export default async () => {
+  provideSeed();
   // `npm test` runs Jest several times, and bundles once.
   if (process.env.ORRERY_TEST_BUNDLED === undefined) await bundleProduct();
   return {

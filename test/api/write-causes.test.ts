@@ -109,7 +109,7 @@ describe('the cause of a write', () => {
     expect(await causeOf('run-3')).toMatchObject({ controller: 'patient', delayedBy: 'retry', triggers });
   });
 
-  it('is declared or inferred over HTTPS, and never inferred for kubectl', async () => {
+  it('is declared or inferred over HTTPS, and never inferred for kubectl [needs kubectl]', async () => {
     const server = await HttpsCluster.start();
     cluster = server.cluster;
     const api = new HttpApiClient(readKubeconfig(server.kubeconfig), new SystemTimers());

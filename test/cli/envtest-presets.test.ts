@@ -1,3 +1,4 @@
+/** @needs kubectl */
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { orreryScript, User } from '../support/command-user.ts';
 import { EnvtestControlPlane } from './envtest-control-plane.ts';

@@ -13,7 +13,7 @@ spec:
   interval: 100ms
 `;
 
-describe('files as Windows PowerShell saves them', () => {
+describe('files as Windows PowerShell saves them [needs kubectl]', () => {
   const user = new User();
   const kubectl = (...args: string[]) => user.run('kubectl', '--kubeconfig=data/kubeconfig', ...args);
   const chaos = (...args: string[]) => user.start(orreryScript, 'chaos', 'run', ...args, '--data=data', '--json').ended;

@@ -1,4 +1,4 @@
-/** @needs linux */
+/** @needs linux, kubectl */
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';

@@ -23,7 +23,7 @@ const orrery = (...args: string[]) =>
   user.run('env', `EMULATED_PLATFORM=${platform}`, `NODE_OPTIONS=--import=${emulation}`, orreryScript, ...args);
 const kubectl = (...args: string[]) => user.run('kubectl', '--kubeconfig', '.orrery/kubeconfig', ...args);
 
-describe('on emulated macOS, without /proc [needs ps]', () => {
+describe('on emulated macOS, without /proc [needs ps, kubectl]', () => {
   beforeEach(() => {
     platform = 'darwin';
   });
@@ -44,7 +44,7 @@ describe('on emulated Windows', () => {
     platform = 'win32';
   });
 
-  it('up uses the in-memory bus, status answers, and the objects survive down and up', async () => {
+  it('up uses the in-memory bus, status answers, and the objects survive down and up [needs kubectl]', async () => {
     expect(await orrery('up', '--port=0')).toMatch(/^using the in-memory bus.*\$env:KUBECONFIG = '/s);
     expect(await orrery('status')).toMatch(/apiserver-1 .*running/);
     await kubectl('create', 'configmap', 'kept');

@@ -1,3 +1,4 @@
+/** @needs kubectl */
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { APIService, ConfigMap, Pod, Service } from '@orrery/api/objects';

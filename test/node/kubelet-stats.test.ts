@@ -147,7 +147,7 @@ describe('a node tells what its pods use', () => {
     expect(valueIn(after, 'kubelet_runtime_operations_errors_total{operation_type="start_container"}')).toBe(1);
   });
 
-  it('to kubectl top, by way of a server for the metrics API', async () => {
+  it('to kubectl top, by way of a server for the metrics API [needs kubectl]', async () => {
     const server = await MetricsServer.start(cluster.certificates.frontProxyAuthority.certificate);
     const folder = await mkdtemp(join(tmpdir(), 'orrery-top-'));
     try {

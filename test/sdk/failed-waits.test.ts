@@ -139,7 +139,7 @@ describe('a wait in real time', () => {
   });
 });
 
-describe('ORRERY_KEEP_CLUSTER', () => {
+describe('ORRERY_KEEP_CLUSTER [needs kubectl]', () => {
   const kubeconfigIn = (text: string) => /KUBECONFIG ?= ?'?([^'\n]+)/.exec(text)?.[1] ?? '';
   const kubectl = async (file: string, ...args: string[]) =>
     (await promisify(execFile)('kubectl', ['--kubeconfig', file, '--cache-dir', dirname(file), ...args])).stdout;

@@ -1,5 +1,6 @@
-import { accessSync, constants, existsSync, mkdirSync, readdirSync, realpathSync, symlinkSync } from 'node:fs';
-import { delimiter, dirname, join } from 'node:path';
+import { existsSync, mkdirSync, readdirSync, realpathSync, symlinkSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { onPath } from '../../tools/setup/on-path.mjs';
 import { repository } from './orrery-command.ts';
 
 const cache = join(repository, 'node_modules/.cache/orrery');
@@ -11,12 +12,12 @@ export interface Kubectl {
   readonly path: string;
 }
 
-/** Debian's kubectl, which `npm test` unpacks beside whatever the machine has, and all that the machine has, oldest first. */
+/** Debian's kubectl, which set-up unpacks beside whatever the machine has, and all that the machine has, oldest first. Never empty, so that tests can be listed as skipped. */
 export function kubectlVersions(): Kubectl[] {
   const debian = join(cache, 'kubernetes-client/usr/bin/kubectl');
   const found: Kubectl[] = existsSync(debian) ? [{ label: "Debian's kubectl", path: debian }] : [];
-  const typed = onPath();
-  if (typed === undefined) return found;
+  const typed = onPath('kubectl');
+  if (typed === undefined) return [{ label: 'kubectl', path: 'kubectl' }];
   const real = realpathSync(typed);
   const siblings = readdirSync(dirname(real))
     .filter((name) => /^kubectl\.\d/.test(name))
@@ -25,7 +26,7 @@ export function kubectlVersions(): Kubectl[] {
   return [...found, ...siblings.map((name) => ({ label: name, path: namedKubectl(join(dirname(real), name)) }))];
 }
 
-/** The newest kubectl, and in the long tests the oldest as well; none where there is none. */
+/** The newest kubectl, and in the long tests the oldest as well. */
 export function triedKubectls(): Kubectl[] {
   const all = kubectlVersions();
   const isLong = process.env.ORRERY_TEST_LONG !== undefined;
@@ -47,20 +48,4 @@ function namedKubectl(program: string): string {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
   }
   return link;
-}
-
-function onPath(): string | undefined {
-  return (process.env.PATH ?? '')
-    .split(delimiter)
-    .map((folder) => join(folder, 'kubectl'))
-    .find(isExecutable);
-}
-
-function isExecutable(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
 }

@@ -27,9 +27,14 @@ describe('installing Debian packages', () => {
   afterEach(() => rmSync(folder, { recursive: true }));
 
   it('continues after a failed update and an unknown package', () => {
-    command('apt-get', 'case "$*" in update*|*unknown) exit 100;; esac');
+    command('apt-get', 'case "$*" in update*|*unknown*) exit 100;; esac');
     const { status, stderr } = call('installDebianPackages', [{ name: 'unknown' }, { name: 'runc' }]);
-    expect(calls()).toEqual(['apt-get update -qq', 'apt-get install unknown', 'apt-get install runc']);
+    expect(calls()).toEqual([
+      'apt-get update -qq',
+      'apt-get install unknown runc',
+      'apt-get install unknown',
+      'apt-get install runc',
+    ]);
     expect(stderr).toContain('continuing without unknown');
     expect(status).toBe(0);
   });
@@ -38,11 +43,7 @@ describe('installing Debian packages', () => {
     command('apt-get');
     command('systemctl');
     call('installDebianPackages', [{ name: 'etcd-server', service: 'etcd' }, { name: 'runc' }]);
-    expect(calls().slice(1)).toEqual([
-      'offline apt-get install etcd-server',
-      'systemctl --quiet disable etcd',
-      'apt-get install runc',
-    ]);
+    expect(calls().slice(1)).toEqual(['offline apt-get install etcd-server runc', 'systemctl --quiet disable etcd']);
   });
 
   it('finds a package by its binary, by any of its paths, or in dpkg', () => {

@@ -2,11 +2,12 @@
  * Brings a fresh machine to where Orrery builds and runs: npm packages, and as root the Debian packages that are missing. Runs on the
  * machine's own Node (20 or later) and before anything is installed, so it is plain JavaScript without dependencies.
  *
- *   node tools/setup/main.mjs [--tests [--long]]
+ *   node tools/setup/main.mjs [--npm-only | --tests [--long]]
  */
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { installDebianPackages, missingPackages } from './apt.mjs';
+import { provideCondaPackages } from './conda-packages.mjs';
 import { debianPackages } from './debian-packages.mjs';
 import { installNpmPackages } from './npm-packages.mjs';
 import { onPath } from './on-path.mjs';
@@ -16,14 +17,18 @@ import { returningFilesToCaller } from './sudo-caller.mjs';
 import { unpackKernel, unpackOldKubectl } from './unpacked-packages.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
-const purposes = { run: true, test: process.argv.includes('--tests'), long: process.argv.includes('--long') };
+const purposes = {
+  run: !process.argv.includes('--npm-only'),
+  test: process.argv.includes('--tests'),
+  long: process.argv.includes('--long'),
+};
 
 const begin = performance.now();
 // Side by side: one waits for the network and the disk while the other computes.
 const outcomes = await returningFilesToCaller(root, () =>
   Promise.allSettled([
     installNpmPackages(root).then(() => requirePinnedNode(root)),
-    provideDebianPackages().then(() => purposes.test && provideForTests()),
+    purposes.test ? provideForTests() : provideDebianPackages(),
   ]),
 );
 const failures = outcomes.filter(({ status }) => status === 'rejected');
@@ -31,15 +36,17 @@ for (const { reason } of failures) say(reason.message);
 if (failures.length > 0) process.exitCode = 1;
 else say(`done in ${((performance.now() - begin) / 1000).toFixed(1)} s`);
 
-/** A cluster runs without any of them, and `orrery doctor` says what each would add: so there is no advice here. */
+/** A cluster runs without any of them, and `orrery doctor` says what each would add: so there is advice only for the tests. */
 async function provideDebianPackages() {
-  if (process.getuid?.() !== 0 || !onPath('apt-get')) return;
-  await installDebianPackages(missingPackages(debianPackages.filter((entry) => purposes[entry.for])));
+  const missing = () => missingPackages(debianPackages.filter((entry) => purposes[entry.for]));
+  if (process.getuid?.() === 0 && onPath('apt-get')) return installDebianPackages(missing());
+  const names = purposes.test ? missing().map(({ name }) => name) : [];
+  if (names.length > 0) say(`some tests will be skipped; as root on Debian, this would install ${names.join(', ')}`);
 }
 
 async function provideForTests() {
-  if (!onPath('kubectl'))
-    throw new Error('the tests need kubectl on PATH; see https://kubernetes.io/docs/tasks/tools/');
+  await provideCondaPackages(root);
+  await provideDebianPackages();
   await unpackOldKubectl(root);
   if (purposes.long) await unpackKernel(root);
 }

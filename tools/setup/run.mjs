@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 
-/** Runs a command with its output on stderr, and throws unless it succeeds. `env` is added to this process' environment. */
-export async function run(command, args, { cwd, env } = {}) {
-  const stdio = ['ignore', process.stderr, process.stderr];
+/** Runs a command with its output on stderr, and throws unless it succeeds. `env` is added to this process' environment. `isQuiet` shows only its errors. */
+export async function run(command, args, { cwd, env, isQuiet } = {}) {
+  const stdio = ['ignore', isQuiet ? 'ignore' : process.stderr, process.stderr];
   const [code] = await once(spawn(command, args, { cwd, env: { ...process.env, ...env }, stdio }), 'close');
   if (code !== 0) throw new Error(`${command} ${args.join(' ')} failed`);
 }

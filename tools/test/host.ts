@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
+import { totalmem } from 'node:os';
 import { onPath } from '../setup/on-path.mjs';
 
 const capabilityBits = { NET_ADMIN: 12n, SYS_ADMIN: 21n };
@@ -26,4 +27,17 @@ export function rootLack(user: number | undefined, processStatus: string): strin
   const effective = BigInt(`0x${/^CapEff:\s*([0-9a-f]+)$/m.exec(processStatus)?.[1] ?? '0'}`);
   const missing = Object.entries(capabilityBits).filter(([, bit]) => ((effective >> bit) & 1n) === 0n);
   return missing.length === 0 ? undefined : `root without ${missing.map(([name]) => `CAP_${name}`).join(' and ')}`;
+}
+
+/** For a worker with its clusters and child processes. As much again is left for the checks that run beside them. */
+const workerBytes = 2 * 1024 ** 3;
+
+/** One for each core, as memory allows. */
+export function workersFor(cores: number, bytes: number): number {
+  return Math.max(1, Math.min(cores, Math.floor(bytes / workerBytes) - 1));
+}
+
+/** Of the host, or the limit of the container. */
+export function memoryBytes(): number {
+  return Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
 }

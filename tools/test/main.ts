@@ -1,158 +1,87 @@
 /**
- * Runs all checks and tests, says how long each step took, and ends with one line, `N passed, N failed`. After the build two rows of steps run
- * side by side: tests that live on loopback; and the checks, then tests that change the machine (network namespaces, mounts, iptables), one at a time, then
- * the simulator, which says its seeds, then tests that need storage once more with a real etcd in its place.
+ * Builds, runs checks and tests, repeats the failures, and ends with one line, `N passed, N failed`.
  *
- *   node tools/test/main.ts                       everything that CI runs
- *   node tools/test/main.ts --long                what takes longer: files named `*.long.*`, every API test on etcd, storage's longer campaigns, more seeds and the oldest kubectl,
- *                                                 two hundred seeds of the simulator, its planted bugs
- *   node tools/test/main.ts --project DIRECTORY   what CI runs of that directory's tests, on the product as it is built: Nx's `test` target
- *   node tools/test/main.ts JEST-ARGUMENT …       the tests that they choose, without checks and etcd
+ *   node tools/test/main.ts --quick | --system | --long     a whole tier (`tiers.ts`)
+ *   node tools/test/main.ts [TIER] PATTERN … [JEST-OPTION …]   the files whose paths match, without checks
+ *   node tools/test/main.ts                                 the two tiers of CI
+ *   node tools/test/main.ts --project DIRECTORY             what CI runs of that directory's tests, on the product as it is built: Nx's `test` target
  *
  * Tests that need more than this host has are skipped (`needs.ts`); with `ORRERY_TEST_SKIPS=fail`, as in CI, they count as failed.
  */
-import { globSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, sep } from 'node:path';
+import { useCondaPackages } from '../setup/conda-packages.mjs';
 import { npmCommand } from '../setup/npm-command.mjs';
 import { returningFilesToCaller } from '../setup/sudo-caller.mjs';
-import { readJestReport } from './jest-report.ts';
-import { runStep, type StepOutcome } from './step.ts';
+import { jestNode, runJest, workers } from './jest-step.ts';
+import { type Plan, planOfFiles, planOfTier } from './plans.ts';
+import { provideSeed } from './seed.ts';
+import { runCheck, type StepOutcome } from './step.ts';
 import { summary, withSkipsAsFailures } from './summary.ts';
+import { testFiles, tiersOfFile } from './tiers.ts';
 
-/** The API tests that depend most on how objects are stored; the long run gives all of them to an etcd. */
-const storageTests = 'test/api/(lists|objects|watches)\\.test';
-
-const parallel = ['--selectProjects=parallel', '--maxWorkers=2'];
-const onMachine = '--selectProjects=machine';
-const machine = [onMachine, '--runInBand'];
-const simulation = ['--selectProjects=simulation', '--runInBand', '--verbose'];
-const plantedBugs = 'mutations.simulation';
-/** Storage among faults, each campaign with this many; for each run there is `killed-members` with fewer. */
-const campaigns = 'test/resilience/storage/(killed-members|mixed-faults|partitions)';
-const faultsOfCampaign = '20';
-const longCampaigns = 'test/resilience/storage/(mixed-faults|partitions)';
-const longTests = '\\.long\\.';
-/** Tests that do more where `ORRERY_TEST_LONG` is set. */
-const thorough = ['test/resilience/faults/', 'test/api/kubectl/', 'test/api/every-kind', 'libs/raft/src/raft.property'];
-const firstSession = 'test/cli/first-session';
-const overProtobuf = { ORRERY_TEST_OBJECTS: 'protobuf' };
-const etcd = { ORRERY_TEST_STORAGE: 'etcd' };
-
-/**
- * Node for Jest. Whole clusters live in its processes, and what a test file has loaded stays alive: by default a fifth of the time goes into
- * collections that find little. With this much room a worker is replaced before most of them, and helper threads would only wait for a core.
- */
-const node = [
-  process.execPath,
-  '--experimental-vm-modules',
-  '--disable-warning=ExperimentalWarning',
-  '--min-semi-space-size=64',
-  '--max-semi-space-size=64',
-  '--initial-old-space-size=1024',
-  '--external-memory-accounted-in-global-limit',
-  '--single-threaded-gc',
-  '--no-flush-bytecode',
-];
-// The same for the programs in Go that end soon: the compiler, esbuild, kubectl.
+// Fewer collections in the Go programs that end soon: the compiler, esbuild, kubectl.
 process.env.GOGC ??= '400';
 // Nx sets it, and tests compare what commands print.
 delete process.env.FORCE_COLOR;
-
-const folder = mkdtempSync(join(tmpdir(), 'orrery-test-'));
-process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+useCondaPackages(process.cwd());
 
 const words = process.argv.slice(2);
-const outcomes = await returningFilesToCaller(process.cwd(), () => {
-  if (words[0] === '--project') return runProject(words[1] ?? '');
-  return withProduct(words.length === 0 ? runEverything : words[0] === '--long' ? runLong : () => runChosen(words));
+const project = words[0] === '--project' ? words.splice(0, 2)[1] : undefined;
+const tier = (['quick', 'system', 'long'] as const).find((name) => words[0] === `--${name}`);
+if (tier !== undefined) words.shift();
+const firstOption = words.findIndex((word) => word.startsWith('-'));
+const jestOptions = firstOption < 0 ? [] : words.splice(firstOption);
+
+const plans = chosenPlans(words);
+process.stderr.write(`seed ${provideSeed()}, ${workers} workers\n`);
+const outcomes = await returningFilesToCaller(process.cwd(), async () => {
+  const done = project === undefined ? await build() : [];
+  // Without the product there is nothing to test, and one cause would be reported a thousand times.
+  if (done.some(({ failed }) => failed > 0)) return done;
+  for (const plan of plans) done.push(...(await Promise.all(plan.map(runRow))).flat());
+  return done;
 });
 const steps = process.env.ORRERY_TEST_SKIPS === 'fail' ? outcomes.map(withSkipsAsFailures) : outcomes;
-process.stdout.write(`${summary(steps)}\n`);
+if (tier === 'quick')
+  process.stdout.write('\nNot run: what needs root or other binaries, and the campaigns. Use npm run test:system.\n');
+process.stdout.write(`\n${summary(steps)}\n`);
 process.exitCode = steps.some(({ failed }) => failed > 0) ? 1 : 0;
 
-/** Without the product there is nothing to test, and one cause would be reported a thousand times. */
-async function withProduct(run: () => Promise<StepOutcome[]>): Promise<StepOutcome[]> {
-  const build = await runScript('build');
-  if (build.failed > 0) return [build];
-  const bundle = await runStep('bundle', [...node, 'tools/test/bundle.ts']);
-  return [build, bundle, ...(bundle.failed > 0 ? [] : await run())];
-}
-
-async function runEverything(): Promise<StepOutcome[]> {
-  const rows = await Promise.all([
-    inTurn(() => runJest('parallel', [...parallel, '--testPathIgnorePatterns=\\.(long|machine|simulation)\\.'])),
-    inTurn(
-      () => runScript('lint'),
-      () => runScript('typecheck'),
-      () => runJest('machine', [...machine, `--testPathIgnorePatterns=${longCampaigns}|${longTests}`]),
-      () => runJest('simulation', [...simulation, `--testPathIgnorePatterns=${plantedBugs}`]),
-      () => runJest('on etcd', [...parallel, storageTests], etcd),
-      () =>
-        runJest('over protobuf', [...parallel, storageTests, 'test/controllers/workloads/deployments'], overProtobuf),
-    ),
-  ]);
-  return rows.flat();
-}
-
-async function runLong(): Promise<StepOutcome[]> {
-  const rows = await Promise.all([
-    inTurn(
-      () => runJest('long', [...parallel, longTests, ...thorough], { ORRERY_TEST_LONG: '1' }),
-      () => runJest('on etcd', [...parallel, 'test/api/', 'test/security/access/'], etcd),
-      () => runJest('over protobuf', [...parallel, 'test/api/', 'test/controllers/'], overProtobuf),
-      () => runJest('planted bugs', [...simulation, plantedBugs]),
-      () => runJest('simulation', [...simulation, '(storage|cluster).simulation'], { SIM_SEEDS: '200' }),
-    ),
-    inTurn(
-      () => runJest('long on the machine', [...machine, longTests, firstSession], { ORRERY_TEST_LONG: '1' }),
-      () => runJest('campaigns', [...machine, campaigns], { ORRERY_RUNS: faultsOfCampaign }),
-    ),
-  ]);
-  return rows.flat();
-}
-
-function runChosen(jestArguments: readonly string[]): Promise<StepOutcome[]> {
-  return inTurn(
-    () => runJest('parallel', [...parallel, ...jestArguments]),
-    () => runJest('machine', [...machine, ...jestArguments]),
-    () => runJest('simulation', [...simulation, ...jestArguments]),
-  );
-}
-
-function runProject(directory: string): Promise<StepOutcome[]> {
-  const leftOut = new RegExp(`${longTests}|${longCampaigns}|${plantedBugs}`);
-  const files = globSync(`${directory}/**/*.test.ts`, { exclude: ['**/node_modules', '**/dist'] })
-    .map((path) => path.replaceAll(sep, '/'))
-    .filter((path) => !leftOut.test(path));
-  const kinds = Map.groupBy(files, (path) => /\.(machine|simulation)\.test\.ts$/.exec(path)?.[1]);
-  const steps = Object.entries({ parallel, machine, simulation }).flatMap(([name, args]) => {
-    const paths = kinds.get(name === 'parallel' ? undefined : name);
-    return paths === undefined ? [] : [() => runJest(name, [...args, '--runTestsByPath', ...paths])];
+function chosenPlans(patterns: readonly string[]): Plan[] {
+  const all = testFiles();
+  if (project !== undefined)
+    return [planOfFiles(all.filter((path) => path.startsWith(`${project}/`) && !tiersOfFile(path).includes('long')))];
+  if (patterns.length === 0) return (tier ? [tier] : (['quick', 'system'] as const)).map((one) => planOfTier(one, all));
+  const files = patterns.flatMap((pattern) => {
+    const expression = new RegExp(pattern.replace(/^\.\//, ''));
+    const found = all.filter((path) => expression.test(path));
+    if (found.length === 0) fail(`no test file matches ${pattern}`);
+    if (tier !== undefined && tier !== 'long' && !found.some((path) => tiersOfFile(path).includes(tier)))
+      fail(`${pattern} is in another tier; use npm run check -- ${pattern}`);
+    return found;
   });
-  return inTurn(...steps);
+  return [planOfFiles([...new Set(files)], tier)];
 }
 
-async function inTurn(...steps: readonly (() => Promise<StepOutcome>)[]): Promise<StepOutcome[]> {
-  const outcomes: StepOutcome[] = [];
-  for (const step of steps) outcomes.push(await step());
-  return outcomes;
+function fail(message: string): never {
+  process.stderr.write(`${message}\n`);
+  process.exit(2);
+}
+
+async function build(): Promise<StepOutcome[]> {
+  const built = await runScript('build');
+  if (built.failed > 0) return [built];
+  return [built, await runCheck('bundle', [...jestNode, 'tools/test/bundle.ts'], 'npx node tools/test/bundle.ts')];
+}
+
+async function runRow(row: Plan[number]): Promise<StepOutcome[]> {
+  const done: StepOutcome[] = [];
+  for (const step of row) {
+    if (typeof step === 'string') done.push(await runScript(step));
+    else if (step.files.length > 0) done.push(await runJest(step, jestOptions));
+  }
+  return done;
 }
 
 function runScript(name: string): Promise<StepOutcome> {
-  return runStep(name, npmCommand(['run', '--silent', name]).flat());
-}
-
-function runJest(name: string, args: readonly string[], environment: NodeJS.ProcessEnv = {}): Promise<StepOutcome> {
-  const report = join(folder, `${name}.json`);
-  const common = ['--passWithNoTests', '--json', `--outputFile=${report}`];
-  // These run nats-server for many minutes, whose heap would grow to five times what is live.
-  const goDefaults = args.includes(onMachine) && { GOGC: '100' };
-  const env = { ...process.env, ORRERY_TEST_BUNDLED: '1', ...goDefaults, ...environment };
-  return runStep(
-    name,
-    [...node, 'node_modules/jest/bin/jest.js', ...common, ...args],
-    { stdio: ['ignore', 'ignore', 'inherit'], env },
-    (isGood) => readJestReport(report, isGood),
-  );
+  return runCheck(name, npmCommand(['run', '--silent', name]).flat(), `npm run ${name}`);
 }

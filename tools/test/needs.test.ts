@@ -1,32 +1,11 @@
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { rootLack } from './host.ts';
-import { readJestReport } from './jest-report.ts';
+import { rootLack, workersFor } from './host.ts';
+import { runFixtures } from './jest.fixture.ts';
 import { needsOfFile } from './needs.ts';
 
 describe('what tests need of the host', () => {
   it('skips files, blocks and tests with their hooks, and reports each reason', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'orrery-needs-'));
-    const report = join(folder, 'report.json');
-    const config = {
-      roots: ['tools/test/testdata'],
-      testRegex: '\\.fixture\\.ts$',
-      testEnvironment: './tools/test/product-environment.mjs',
-      extensionsToTreatAsEsm: ['.ts'],
-      transform: { '\\.ts$': '@swc/jest' },
-    };
-    const jest = ['node_modules/jest/bin/jest.js', '--runInBand', '--json', `--outputFile=${report}`];
-    const { status } = spawnSync(process.execPath, [
-      '--experimental-vm-modules',
-      ...jest,
-      '--config',
-      JSON.stringify(config),
-    ]);
-    const { passed, failed, skipped } = readJestReport(report, status === 0);
-    rmSync(folder, { recursive: true });
+    const { passed, failed, skipped } = runFixtures('blocks|whole-file');
     expect({ passed, failed }).toEqual({ passed: 1, failed: 0 });
     expect(skipped.map(({ path, reason }) => `${path}: ${reason}`).sort()).toEqual([
       'tools/test/testdata/blocks.fixture.ts: no-such-client is not on PATH',
@@ -36,7 +15,7 @@ describe('what tests need of the host', () => {
   }, 120_000);
 
   it('requires root for machine tests, and etcd for runs on etcd', () => {
-    expect(needsOfFile('a.machine.test.ts', 'nft')).toEqual(expect.arrayContaining(['root', 'nft']));
+    expect(needsOfFile('a.machine.test.ts', '/** @needs nft */')).toEqual(expect.arrayContaining(['root', 'nft']));
     expect(needsOfFile('a.test.ts', undefined, 'etcd')).toEqual(['etcd', 'etcdctl']);
     expect(needsOfFile('state-machine.test.ts')).toEqual([]);
   });
@@ -49,4 +28,13 @@ describe('what tests need of the host', () => {
   ])('user %i with the capabilities %s lacks: %s', (user, capabilities, lack) => {
     expect(rootLack(user, `Name:\tnode\nCapEff:\t${capabilities}\nCapBnd:\t000001ffffffffff\n`)).toBe(lack);
   });
+});
+
+it.each([
+  [2, 24, 2],
+  [16, 64, 16],
+  [16, 8, 3],
+  [4, 2, 1],
+])('%i cores with %i GiB get %i workers', (cores, gibibytes, workers) => {
+  expect(workersFor(cores, gibibytes * 1024 ** 3)).toBe(workers);
 });

@@ -1,22 +1,27 @@
 /**
- * What a test needs of the host beyond Node and a POSIX shell. A need is `root`, `linux` or the name of a binary on `PATH`.
+ * What a test needs of the host beyond Node and `sh`. A need is `root`, `linux` or the name of a binary on `PATH`.
  *
  *   a whole file      `@needs etcd, etcdctl` in the comment at its very top
  *   a block, a test   `[needs nats-server]` in its title
  *
- * A test with an unmet need is skipped, and the summary of `npm test` says why.
+ * Any need but `linux` puts a test into the system tier. A test with an unmet need is skipped, and the summary says why.
  */
 
 /** What every `*.machine.test.ts` needs without saying so. */
 const machineNeeds = ['root', 'nats-server', 'runc', 'ip', 'iptables', 'busybox'];
 
-/** `pragma` is the text after `@needs`; `storage` is the value of `ORRERY_TEST_STORAGE`. */
-export function needsOfFile(path: string, pragma: string | readonly string[] = [], storage?: string): string[] {
+/** `storage` is the value of `ORRERY_TEST_STORAGE`. */
+export function needsOfFile(path: string, text = '', storage?: string): string[] {
   return [
     ...(path.endsWith('.machine.test.ts') ? machineNeeds : []),
     ...(storage === 'etcd' ? ['etcd', 'etcdctl'] : []),
-    ...[pragma].flat().flatMap(names),
+    ...pragmaNeeds(text),
   ];
+}
+
+export function pragmaNeeds(text: string): string[] {
+  const [comment = ''] = /^\/\*\*.*?\*\//s.exec(text) ?? [];
+  return [...comment.matchAll(/@needs ([^*\n]+)/g)].flatMap(([, list = '']) => names(list));
 }
 
 export function needsOfTitle(title: string): string[] {
@@ -31,7 +36,7 @@ function names(list: string): string[] {
 export interface TestNode {
   name: string;
   mode?: unknown;
-  readonly children?: readonly TestNode[];
+  children?: readonly TestNode[];
 }
 
 /** Skips each test below `node` with an unmet need. Jest reports no reason for a skip, so it goes into the title. */

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { enableCompileCache } from 'node:module';
 import { runInContext } from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
@@ -7,6 +8,7 @@ import { productBundle } from '../bundle/product-folder.ts';
 import { withSources } from '../bundle/product-sources.ts';
 import { hostLack } from './host.ts';
 import { needsOfFile, skipUnmet } from './needs.ts';
+import { keepTier, tiersOfFile } from './tiers.ts';
 
 const busyGlobals = `Array, ArrayBuffer, BigInt, Boolean, Buffer, DataView, Error, Float64Array, Int32Array, JSON, Map, Math, Number, Object,
   Promise, Reflect, RegExp, Set, String, Symbol, Uint8Array, Uint32Array, WeakMap, WeakSet`;
@@ -20,7 +22,9 @@ let isProcessPrepared = false;
 export default class ProductEnvironment extends TestEnvironment {
   constructor(config, context) {
     super(config, context);
-    this.needs = needsOfFile(context.testPath, context.docblockPragmas.needs, process.env.ORRERY_TEST_STORAGE);
+    const text = readFileSync(context.testPath, 'utf8');
+    this.tiers = tiersOfFile(context.testPath, text);
+    this.needs = needsOfFile(context.testPath, text, process.env.ORRERY_TEST_STORAGE);
   }
 
   async setup() {
@@ -36,7 +40,11 @@ export default class ProductEnvironment extends TestEnvironment {
   }
 
   handleTestEvent({ name, test }, state) {
-    if (name === 'run_start') skipUnmet(state.rootDescribeBlock, this.needs, hostLack);
+    if (name === 'run_start') {
+      const tier = process.env.ORRERY_TEST_TIER;
+      if (tier !== undefined) keepTier(state.rootDescribeBlock, tier, this.tiers);
+      skipUnmet(state.rootDescribeBlock, this.needs, hostLack);
+    }
     if (name !== 'test_done') return;
     for (const error of test.errors.flat())
       if (typeof error?.stack === 'string') error.stack = withSources(error.stack);

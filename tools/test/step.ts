@@ -1,27 +1,52 @@
-import { type SpawnOptions, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import type { TestReport } from './jest-report.ts';
 
-/** One part of `npm test`, as it went. */
+/** One part of a test run, as it went. */
 export interface StepOutcome extends TestReport {
   readonly name: string;
   readonly seconds: number;
 }
 
-/** Runs a program to its end, without standard input. A check has no tests to count: it counts when it fails. */
+export interface StepOptions {
+  readonly env?: NodeJS.ProcessEnv;
+  /** Its standard error is shown as it comes. Other output is only collected. */
+  readonly isLive?: boolean;
+  readonly report: (isGood: boolean, output: string) => TestReport;
+}
+
+/** Runs a command to its end, without standard input, and prints one line about it. */
 export async function runStep(
   name: string,
   [program = '', ...args]: readonly string[],
-  options: SpawnOptions = {},
-  report = (isGood: boolean): TestReport => ({ passed: 0, failed: isGood ? 0 : 1, skipped: [], files: [] }),
+  { env, isLive, report }: StepOptions,
 ): Promise<StepOutcome> {
   const begin = performance.now();
-  const child = spawn(program, args, { stdio: ['ignore', 'inherit', 'inherit'], ...options });
+  const child = spawn(program, args, {
+    stdio: isLive ? ['ignore', 'ignore', 'inherit'] : ['ignore', 'pipe', 'pipe'],
+    env,
+  });
+  const output: string[] = [];
+  for (const stream of [child.stdout, child.stderr])
+    stream?.setEncoding('utf8').on('data', (text) => output.push(text));
   const isGood = await new Promise<boolean>((resolve) => {
     child.once('error', (error) => {
-      process.stderr.write(`${name}: ${error.message}\n`);
+      output.push(error.message);
       resolve(false);
     });
     child.once('close', (code) => resolve(code === 0));
   });
-  return { name, seconds: (performance.now() - begin) / 1000, ...report(isGood) };
+  const outcome = { name, seconds: (performance.now() - begin) / 1000, ...report(isGood, output.join('')) };
+  const verdict = outcome.failed > 0 ? 'FAILED' : 'ok';
+  process.stderr.write(`${isGood ? '' : output.join('')}${name}: ${verdict} in ${outcome.seconds.toFixed(0)} s\n`);
+  return outcome;
+}
+
+/** A check has no tests to count: it counts when it fails. */
+export function runCheck(name: string, command: readonly string[], rerun: string): Promise<StepOutcome> {
+  return runStep(name, command, {
+    report: (isGood, output) => {
+      const failures = isGood ? [] : [{ subject: name, details: [output], rerun }];
+      return { passed: 0, failed: failures.length, failures, skipped: [], files: [] };
+    },
+  });
 }

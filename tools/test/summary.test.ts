@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { StepOutcome } from './step.ts';
 import { summary, withSkipsAsFailures } from './summary.ts';
 
-const nothing = { passed: 0, failed: 0, skipped: [], files: [] };
+const nothing = { passed: 0, failed: 0, failures: [], skipped: [], files: [] };
 
 describe('the summary of a test run', () => {
   it('ends with the count of all tests, and a failed check counts as one', () => {
@@ -12,6 +12,22 @@ describe('the summary of a test run', () => {
       { ...nothing, name: 'machine', seconds: 30, passed: 2 },
     ];
     expect(summary(steps).split('\n').at(-1)).toBe('42 passed, 3 failed');
+  });
+
+  it('repeats the beginning of each failure above the count, with its command', () => {
+    const details = [`  ● adds\n\n${'    at frame\n'.repeat(40)}`, '  ● divides'];
+    const failures = [{ subject: 'a.test.ts', details, rerun: 'npm test -- a.test.ts' }];
+    const text = summary([{ ...nothing, name: 'tests', seconds: 1, failed: 2, failures }]);
+    expect(text.slice(text.indexOf('Failures:')).split('\n')).toEqual([
+      'Failures:',
+      '  a.test.ts',
+      '    ● adds',
+      ...Array(11).fill('      at frame'),
+      '    ● divides',
+      '    rerun: npm test -- a.test.ts',
+      '',
+      '0 passed, 2 failed',
+    ]);
   });
 
   const skipped = [

@@ -1,9 +1,11 @@
-import type { SkippedTest } from './jest-report.ts';
+import type { Failure, SkippedTest } from './jest-report.ts';
 import type { StepOutcome } from './step.ts';
 
 const slowestMax = 10;
+/** Of each failed test or check. All of its lines were printed when it failed. */
+const detailLinesMax = 12;
 
-/** How long everything took, what was skipped, and last the line that counts: `N passed, N failed`. */
+/** How long everything took, what was skipped, what failed, and last the line that counts: `N passed, N failed`. */
 export function summary(steps: readonly StepOutcome[]): string {
   const slowest = steps
     .flatMap(({ files }) => files)
@@ -21,6 +23,7 @@ export function summary(steps: readonly StepOutcome[]): string {
       slowest.map(({ path, seconds }) => timed(seconds, path)),
     ),
     ...section(`Skipped (${skipped.length})`, byReason(skipped)),
+    ...section('Failures', steps.flatMap(({ failures }) => failures).flatMap(failureLines)),
     `${sum('passed')} passed, ${sum('failed')} failed`,
   ].join('\n');
 }
@@ -36,6 +39,11 @@ function byReason(skipped: readonly SkippedTest[]): string[] {
     `${reason}:`,
     ...[...Map.groupBy(tests, ({ path }) => path)].map(([path, { length }]) => `  ${path} (${length})`).sort(),
   ]);
+}
+
+function failureLines({ subject, details, rerun }: Failure): string[] {
+  const linesOf = (text: string) => text.split('\n').filter((line) => line.trim() !== '');
+  return [subject, ...details.flatMap((text) => linesOf(text).slice(0, detailLinesMax)), `  rerun: ${rerun}`];
 }
 
 function section(title: string, lines: readonly string[]): string[] {

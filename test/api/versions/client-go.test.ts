@@ -21,9 +21,7 @@ const samples = rows.flatMap(
 let directory: string;
 beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), 'orrery-client-go-'));
-  // Unoptimized: the program compiles for much longer than it runs.
-  const flags = ['-buildvcs=false', '-gcflags=all=-N -l', '-ldflags=-s -w'];
-  await run('go', ['-C', join(import.meta.dirname, 'client-go'), 'build', ...flags, '-o', directory]);
+  await run('go', ['-C', join(import.meta.dirname, 'client-go'), 'build', '-buildvcs=false', '-o', directory]);
 }, 600_000);
 afterAll(() => rmSync(directory, { recursive: true }));
 

@@ -22,7 +22,7 @@ afterEach(async () => {
   servers.close();
 });
 
-it("envtest's kube-apiserver reaches its etcd without the environment's proxy", async () => {
+it("envtest's kube-apiserver reaches its etcd without the environment's proxy [needs kubectl]", async () => {
   await user.orrery('envtest', '.');
   const start = (name: string, ...flags: string[]) => user.start('env', ...variables, join(user.home, name), ...flags);
   const [url, port] = [`http://127.0.0.1:${await freePort()}`, await freePort()];

@@ -40,7 +40,7 @@ describe('a client', () => {
     });
   });
 
-  it('is a new node with a bootstrap token that kubectl has made', async () => {
+  it('is a new node with a bootstrap token that kubectl has made [needs kubectl]', async () => {
     const data = { 'token-id': 'abcdef', 'token-secret': '0123456789abcdef', 'usage-bootstrap-authentication': 'true' };
     const literals = Object.entries(data).map(([key, value]) => `--from-literal=${key}=${value}`);
     const type = '--type=bootstrap.kubernetes.io/token';
@@ -53,7 +53,7 @@ describe('a client', () => {
     });
   });
 
-  it('is a service account with a token that kubectl has asked for', async () => {
+  it('is a service account with a token that kubectl has asked for [needs kubectl]', async () => {
     await cluster.kubectlOk('create serviceaccount builder');
     const token = (await cluster.kubectlOk('create token builder')).trim();
     expect(await userOf(token)).toMatchObject({ username: 'system:serviceaccount:default:builder' });

@@ -1,12 +1,11 @@
-import { randomInt } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
 import { SAFETY_MS } from '../storage/storage-scenario.ts';
 import type { SeedReport } from './seed-report.ts';
 import { runCampaign } from './seed-workers.driver.ts';
 import { simulateStorage } from './simulate-storage.ts';
 
-/** Each run takes other seeds, unless told which: `SIM_FROM=123 SIM_SEEDS=5`. */
-const from = Number(process.env.SIM_FROM ?? randomInt(1, 1_000_000_000));
+/** Each commit takes other seeds, unless told which: `SIM_FROM=123 SIM_SEEDS=5`. */
+const from = Number(process.env.SIM_FROM ?? process.env.ORRERY_TEST_SEED);
 const count = Number(process.env.SIM_SEEDS ?? 6);
 const JOBS = 2;
 const PATIENCE_MS = 15 * 60_000;

@@ -1,12 +1,11 @@
-import { randomInt } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
 import { clusterMutations } from '../mutations/cluster-mutations.ts';
 import type { ClusterCampaign } from './cluster-order.ts';
 import { findPlantedBugs } from './find-planted-bugs.ts';
 import { runClusterSeeds } from './run-cluster-seeds.ts';
 
-/** Each run takes other seeds, unless told which: `SIM_FROM=123 SIM_SEEDS=5`. */
-const from = Number(process.env.SIM_FROM ?? randomInt(1, 1_000_000_000));
+/** Each commit takes other seeds, unless told which: `SIM_FROM=123 SIM_SEEDS=5`. */
+const from = Number(process.env.SIM_FROM ?? process.env.ORRERY_TEST_SEED);
 const count = Number(process.env.SIM_SEEDS ?? 5);
 const timeoutMs = 30 * 60_000;
 

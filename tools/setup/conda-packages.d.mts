@@ -1,0 +1,1 @@
+export function useCondaPackages(root: string): void;

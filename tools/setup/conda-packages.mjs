@@ -1,0 +1,35 @@
+import { delimiter, join } from 'node:path';
+import { onPath } from './on-path.mjs';
+import { run, say } from './run.mjs';
+
+/** What the system tests need, and Debian 12 lacks or has in too old a version. */
+const condaPackages = [
+  { name: 'go-nocgo=1.26', program: 'go', why: 'the operators and clients in Go' },
+  { name: 'kubernetes-helm=4.2', program: 'helm', why: "renders Orrery's chart" },
+  { name: 'kubernetes-client=1.34', program: 'kubectl', why: 'the tests with real kubectl' },
+];
+
+const prefixOf = (root, { program }) => join(root, 'node_modules/.cache/orrery/conda', program);
+
+/** Appends them to this process's `PATH`. */
+export function useCondaPackages(root) {
+  const folders = condaPackages.map((entry) => join(prefixOf(root, entry), 'bin'));
+  process.env.PATH = [process.env.PATH, ...folders].join(delimiter);
+}
+
+/** Installs the missing ones into the checkout, from conda-forge. A failure is only reported. */
+export async function provideCondaPackages(root) {
+  useCondaPackages(root);
+  const missing = condaPackages.filter(({ program }) => !onPath(program));
+  if (missing.length === 0) return;
+  const list = missing.map(({ program, why }) => `\n  ${program}: ${why}`).join('');
+  const installer = ['micromamba', 'mamba', 'conda'].find((name) => onPath(name));
+  if (installer === undefined) return say(`put these on PATH, or micromamba to have them installed:${list}`);
+  say(`installing from conda-forge into node_modules/.cache:${list}`);
+  for (const entry of missing) {
+    const args = ['create', '-y', '-q', '-p', prefixOf(root, entry), '--override-channels', '-c', 'conda-forge'];
+    await run(installer, [...args, entry.name]).catch(({ message }) =>
+      say(`${message}; continuing without ${entry.program}`),
+    );
+  }
+}

@@ -1,0 +1,87 @@
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { memoryBytes, workersFor } from './host.ts';
+import { readJestReport } from './jest-report.ts';
+import { nodeOnlyEnvironment } from './node-only.ts';
+import { runStep, type StepOutcome } from './step.ts';
+
+/**
+ * Node for Jest. Whole clusters live in its processes, and what a test file has loaded stays alive: by default a fifth of the time goes into
+ * collections that find little. With this much room a worker is replaced before most of them, and helper threads would only wait for a core.
+ */
+export const jestNode = [
+  process.execPath,
+  '--experimental-vm-modules',
+  '--disable-warning=ExperimentalWarning',
+  '--min-semi-space-size=64',
+  '--max-semi-space-size=64',
+  '--initial-old-space-size=1024',
+  '--external-memory-accounted-in-global-limit',
+  '--single-threaded-gc',
+  '--no-flush-bytecode',
+];
+
+export const workers = workersFor(availableParallelism(), memoryBytes());
+
+/** Go's programs compile for much longer than they run, and share compiled packages only where their flags are the same. */
+const goFlags = "'-gcflags=all=-N -l -dwarf=false' '-ldflags=-s -w' -buildvcs=false";
+
+const commands = { quick: 'npm test', system: 'npm run test:system', any: 'npm run check' };
+
+/** One run of Jest. */
+export interface JestStep {
+  readonly name: string;
+  /** Of `jest.config.mjs`. Only `parallel` has several workers. */
+  readonly project: 'parallel' | 'machine' | 'simulation';
+  readonly files: readonly string[];
+  /** Only this tier's tests of those files; default all. */
+  readonly tier?: 'quick' | 'system';
+  /** Environment variables that change what the tests do. */
+  readonly variables?: Readonly<Record<string, string>>;
+}
+
+export async function runJest(step: JestStep, jestOptions: readonly string[]): Promise<StepOutcome> {
+  const { name, project, files, tier, variables } = step;
+  const directory = mkdtempSync(join(tmpdir(), 'orrery-test-'));
+  const reports = resolve(process.env.ORRERY_TEST_REPORTS ?? directory);
+  const report = join(reports, `${name}.json`);
+  mkdirSync(reports, { recursive: true });
+  rmSync(report, { force: true });
+  const hasWorkers = jestOptions.some((option) => /^(-i|-w|--runInBand|--maxWorkers)/.test(option));
+  const args = [
+    `--selectProjects=${project}`,
+    ...(hasWorkers && project === 'parallel'
+      ? []
+      : [project === 'parallel' ? `--maxWorkers=${workers}` : '--runInBand']),
+    ...(jestOptions.includes('--verbose') ? [] : ['--reporters=./tools/test/progress-reporter.ts']),
+    ...['--json', `--outputFile=${report}`, ...jestOptions, '--runTestsByPath', ...files],
+  ];
+  const env = {
+    ...process.env,
+    ORRERY_TEST_BUNDLED: '1',
+    ORRERY_TEST_STEP: name,
+    ORRERY_TEST_TIER: tier,
+    GOFLAGS: `${goFlags} ${process.env.GOFLAGS ?? ''}`,
+    // These run nats-server for many minutes, whose heap would grow to five times what is live.
+    ...(project === 'machine' && { GOGC: '100' }),
+    ...(tier === 'quick' && nodeOnlyEnvironment(directory)),
+    ...variables,
+  };
+  try {
+    return await runStep(name, [...jestNode, 'node_modules/jest/bin/jest.js', ...args], {
+      env,
+      isLive: true,
+      report: (isGood) => readJestReport(report, isGood, (path) => rerunCommand(step, path)),
+    });
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+}
+
+/** Of a whole file, because its tests may share a cluster and build on each other. */
+export function rerunCommand({ tier, variables }: Pick<JestStep, 'tier' | 'variables'>, path?: string): string {
+  const assignments = Object.entries({ ORRERY_TEST_SEED: process.env.ORRERY_TEST_SEED, ...variables });
+  const words = [...assignments.map((pair) => pair.join('=')), commands[tier ?? 'any']];
+  return [...words, ...(path === undefined ? [] : ['--', path])].join(' ');
+}

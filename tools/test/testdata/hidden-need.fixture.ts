@@ -1,0 +1,3 @@
+import { it } from '@jest/globals';
+
+it(['computed [needs', 'sh]'].join(' '), () => undefined);

@@ -1,0 +1,91 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { afterAll, describe, expect, it } from '@jest/globals';
+import fc from 'fast-check';
+import { runFixtures } from './jest.fixture.ts';
+import { nodeOnlyEnvironment } from './node-only.ts';
+import { planOfTier } from './plans.ts';
+import { seedOf } from './seed.ts';
+import { testFiles, tiersOfFile } from './tiers.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'orrery-tiers-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+describe('the tiers', () => {
+  it.each([
+    ['state-machine.test.ts', '', ['quick']],
+    ['a.test.ts', '/** @needs linux */', ['quick']],
+    ['a.test.ts', '/**\n * About.\n * @needs linux, go\n */', ['system']],
+    ['a.test.ts', "it('b [needs kubectl]')", ['quick', 'system']],
+    ['a.machine.test.ts', '', ['system']],
+    ['a.system.test.ts', '', ['system']],
+    ['a.long.machine.test.ts', '', ['long']],
+  ])('of %s, row %#, follow from its name and needs', (path, text, tiers) => {
+    expect(tiersOfFile(path, text)).toEqual(tiers);
+  });
+
+  it('of CI have every file but the long ones, and no step is empty', () => {
+    const all = testFiles();
+    const [quick = [], system = [], long = []] = (['quick', 'system', 'long'] as const).map((tier) =>
+      planOfTier(tier, all)
+        .flat()
+        .filter((step) => typeof step !== 'string'),
+    );
+    const inCi = new Set([...quick, ...system].flatMap(({ files }) => files));
+    expect([...inCi].sort()).toEqual(all.filter((path) => !path.includes('.long.')));
+    expect([...quick, ...system, ...long].filter(({ files }) => files.length === 0)).toEqual([]);
+  });
+
+  it.each([
+    ['quick', 'npm test', ['plain']],
+    ['system', 'npm run test:system', ['shell', 'inherited']],
+  ] as const)('divide a file: %s runs its own tests, and says how to rerun them', (tier, command, words) => {
+    const { failures, skipped, stderr } = runFixtures('two-tiers', tier);
+    const subject = 'tools/test/testdata/two-tiers.fixture.ts';
+    const rerun = `ORRERY_TEST_SEED=${process.env.ORRERY_TEST_SEED} ${command} -- ${subject}`;
+    expect(failures).toEqual([
+      { subject, rerun, details: words.map((word) => expect.stringContaining(`ran ${word}`)) },
+    ]);
+    expect(skipped).toEqual([]);
+    expect(stderr).toContain(`FAIL ${subject}`);
+  });
+
+  it('fail a test that neither would run', () => {
+    expect(runFixtures('hidden-need', 'quick').failures[0]?.details.join()).toContain('no tier would run "computed');
+  });
+
+  it.each([
+    ['no-such-file', 'no test file matches no-such-file'],
+    ['test/node/crun', 'test/node/crun is in another tier; use npm run check -- test/node/crun'],
+  ])('reject npm test -- %s instead of passing no test', (pattern, message) => {
+    const outcome = spawnSync(process.execPath, ['tools/test/main.ts', '--quick', pattern], { encoding: 'utf8' });
+    expect(outcome).toMatchObject({ status: 2, stderr: `${message}\n` });
+  });
+});
+
+it("the quick tier finds none of the host's binaries, and has an empty home", () => {
+  const env = nodeOnlyEnvironment(directory);
+  const finds = (name: string) => spawnSync('sh', ['-c', `command -v ${name}`], { env }).status === 0;
+  expect(['node', 'tsc', 'kubectl', 'git', 'ls'].filter(finds)).toEqual(['node', 'tsc']);
+  expect(readdirSync(env.HOME ?? '')).toEqual([]);
+});
+
+it("a property without a seed gets the run's, which differs between commits", () => {
+  expect(String(fc.check(fc.property(fc.nat(), () => true)).seed)).toBe(process.env.ORRERY_TEST_SEED);
+  expect(seedOf('abc')).toBe(1 + (0xba7816bf % 1_000_000));
+  expect(seedOf('abd')).not.toBe(seedOf('abc'));
+});
+
+it.each([
+  ['echo 5 passed, 0 failed', '12 passed, 0 failed', 0],
+  ['echo 5 passed, 2 failed; exit 1', '12 passed, 2 failed', 1],
+  ['echo 5 passed, 0 failed; exit 1', '12 passed, 1 failed', 1],
+  ['echo no count', '7 passed, 1 failed', 1],
+])('.ci/run adds a second tier to "%s" [needs bash]', (first, total, status) => {
+  const npm = `#!/bin/sh\nif [ "$2" = test ]; then ${first}; else echo 7 passed, 0 failed; fi`;
+  writeFileSync(join(directory, 'npm'), npm, { mode: 0o755 });
+  const outcome = spawnSync('.ci/run', { env: { PATH: directory + delimiter + process.env.PATH }, encoding: 'utf8' });
+  expect([outcome.stdout.trimEnd().split('\n').at(-1), outcome.status]).toEqual([total, status]);
+});
