@@ -10,14 +10,14 @@ import { asList, foreignObject, foreignWorkloads, type Json, nodeName } from '..
 
 jest.setTimeout(120_000);
 
-const fformer = mkdtempSync(join(tmpdir(), 'orrery-import-'));
+const directory = mkdtempSync(join(tmpdir(), 'orrery-import-'));
 let cluster: TestCluster;
 afterEach(() => cluster?.close());
-afterAll(() => rmSync(fformer, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 function imported(content: Json[] | string | Buffer, options?: ImportOptions) {
-  writeFileSync(join(fformer, 'dump'), Array.isArray(content) ? asList(content) : content);
-  return ClusterSnapshot.fromDump(join(fformer, 'dump'), options);
+  writeFileSync(join(directory, 'dump'), Array.isArray(content) ? asList(content) : content);
+  return ClusterSnapshot.fromDump(join(directory, 'dump'), options);
 }
 const textOf = (snapshot: ClusterSnapshot) => Buffer.from(snapshot.toBytes()).toString();
 const factsOf = (pods: Json[]) =>
@@ -126,10 +126,10 @@ describe('the input of an import', () => {
   });
 
   it('may be the directory of kubectl cluster-info dump', () => {
-    mkdirSync(join(fformer, 'directory/shop/pod'), { recursive: true });
-    for (const list of lists) writeFileSync(join(fformer, `directory/shop/${list.kind}.json`), JSON.stringify(list));
-    writeFileSync(join(fformer, 'directory/shop/pod/logs.txt'), logs);
-    expect(keyed(ClusterSnapshot.fromDump(join(fformer, 'directory')))).toEqual(keyed(imported(objects)));
+    mkdirSync(join(directory, 'directory/shop/pod'), { recursive: true });
+    for (const list of lists) writeFileSync(join(directory, `directory/shop/${list.kind}.json`), JSON.stringify(list));
+    writeFileSync(join(directory, 'directory/shop/pod/logs.txt'), logs);
+    expect(keyed(ClusterSnapshot.fromDump(join(directory, 'directory')))).toEqual(keyed(imported(objects)));
   });
 
   const without = (kind: string) => objects.filter((object) => object.kind !== kind);
