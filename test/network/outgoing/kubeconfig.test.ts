@@ -17,6 +17,7 @@ afterEach(() => servers.close());
 
 const trusting = { 'certificate-authority': 'ca.pem' };
 const nodePath = '/api/v1/nodes/n';
+const unauthorized = { name: 'ApiError', status: { code: 401 } };
 
 function clientOf(cluster: object, user: object, environment: NodeJS.ProcessEnv = {}): { get(): Promise<unknown> } {
   const access = readKubeconfigFile(servers.kubeconfig(cluster, user));
@@ -113,7 +114,7 @@ describe("a kubeconfig's user", () => {
     const { server, get, tokens } = await asUser({ tokenFile: 'token' });
     server.status = 401;
     for (const change of [() => servers.file('token', 'second'), () => rmSync(path), () => undefined]) {
-      await expect(get()).rejects.toThrow();
+      await expect(get()).rejects.toMatchObject(unauthorized);
       change();
     }
     expect(tokens()).toEqual(['Bearer first', 'Bearer second', 'Bearer second']);
@@ -136,7 +137,7 @@ printf '{"status": %s}' "$STATUS" | sed "s/#/$(wc -l < "$1" | tr -d ' ')/"`;
     const { server, get, tokens } = await asUser(plugin({ token: 'run-#' }));
     await Promise.all([get(), get()]);
     server.status = 401;
-    await expect(get()).rejects.toThrow();
+    await expect(get()).rejects.toMatchObject(unauthorized);
     server.status = 200;
     await get();
     expect(tokens()).toEqual(['Bearer run-1', 'Bearer run-1', 'Bearer run-1', 'Bearer run-2']);
