@@ -4,7 +4,8 @@ import { eventually } from './eventually.ts';
 import { ResourceRequests } from './resource-requests.ts';
 import { type ReadObject, TestNamespace } from './test-namespace.ts';
 
-export const workloadImage = 'registry.k8s.io/e2e-test-images/httpd:2.4.38-4';
+export const workloadImage = 'example.com/shop:1';
+export const otherImage = 'example.com/shop:2';
 
 /** Pods of one namespace, and all that makes them. */
 export class WorkloadRequests {
@@ -71,8 +72,8 @@ function isReady({ metadata, status }: Pod): boolean {
 }
 
 /**
- * Volume and mount that bring the files of `WorkloadRequests.mark` into a container. Upstream's containers write files to behave otherwise the next time;
- * simulated ones can only read.
+ * Volume and mount that bring the files of `WorkloadRequests.mark` into a container. Simulated containers cannot write files,
+ * so the test changes their behaviour from outside.
  */
 export const marks = {
   volumes: [{ name: 'marks', configMap: { name: 'marks', optional: true } }],

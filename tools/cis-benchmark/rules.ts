@@ -272,7 +272,7 @@ export const rules: readonly Rule[] = [
     how: 'Next to the token.',
     test: [
       'test/controllers/workloads/service-accounts.test.ts',
-      '[sig-auth] ServiceAccounts should mount an API token into pods',
+      'give a container its namespace, the cluster CA and a token with their user and groups',
     ],
   },
   {

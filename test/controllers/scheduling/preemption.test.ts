@@ -5,7 +5,7 @@ import { ResourceRequests } from '../../support/resource-requests.ts';
 import type { ReadObject } from '../../support/test-namespace.ts';
 import { podTemplate, WorkloadRequests } from '../../support/workload-requests.ts';
 
-const foo = 'example.com/foo';
+const licences = 'shop.example/licences';
 
 describe('preemption', () => {
   let cluster: TestCluster;
@@ -14,17 +14,17 @@ describe('preemption', () => {
     cluster = await startCluster({ nodes: 2 });
     nodes = new ResourceRequests(cluster, '/api/v1/nodes');
     const classes = new ResourceRequests(cluster, '/apis/scheduling.k8s.io/v1/priorityclasses');
-    for (const [name, value] of Object.entries({ low: 1, medium: 100, high: 1000 })) {
+    for (const [name, value] of Object.entries({ batch: 20, standard: 300, interactive: 7000 })) {
       await classes.create({ metadata: { name }, value });
     }
     for (const name of ['node-1', 'node-2']) {
-      const resources = { allocatable: { [foo]: '5' }, capacity: { [foo]: '5' } };
+      const resources = { allocatable: { [licences]: '8' }, capacity: { [licences]: '8' } };
       await nodes.strategicPatch(`${name}/status`, { status: resources });
     }
   });
   afterAll(() => cluster.close());
 
-  const asking = (count: string) => ({ requests: { [foo]: count }, limits: { [foo]: count } });
+  const asking = (count: string) => ({ requests: { [licences]: count }, limits: { [licences]: count } });
   const pod = (name: string, priorityClassName: string, count: string, spec: object = {}) => {
     const template = podTemplate(name, { name });
     const containers = template.spec.containers.map((container) => ({ ...container, resources: asking(count) }));
@@ -35,23 +35,23 @@ describe('preemption', () => {
 
   /** Two pods on each node that leave too little for a third; only `victim` is of low priority. */
   async function fill(work: WorkloadRequests): Promise<void> {
-    const fillers = { victim: 'node-1', 'medium-1': 'node-1', 'medium-2': 'node-2', 'medium-3': 'node-2' };
+    const fillers = { victim: 'node-1', 'standard-1': 'node-1', 'standard-2': 'node-2', 'standard-3': 'node-2' };
     for (const [name, node] of Object.entries(fillers)) {
-      await work.pods.create(pod(name, name === 'victim' ? 'low' : 'medium', '2', on(node)));
+      await work.pods.create(pod(name, name === 'victim' ? 'batch' : 'standard', '3', on(node)));
       await work.until(work.pods, name, isRunning);
     }
   }
 
   async function expectOnlyVictimGone(work: WorkloadRequests): Promise<void> {
     expect(await work.pods.isGone('victim')).toBe(true);
-    const { items } = await work.pods.list('labelSelector=name in (medium-1,medium-2,medium-3)');
+    const { items } = await work.pods.list('labelSelector=name in (standard-1,standard-2,standard-3)');
     expect(items.filter(({ metadata }: ReadObject) => metadata.deletionTimestamp === undefined)).toHaveLength(3);
   }
 
-  it('[sig-scheduling] SchedulerPreemption [Serial] validates basic preemption works', async () => {
-    const work = await WorkloadRequests.in(cluster, 'basic-preemption');
+  it('deletes only the pod of lowest priority, records an Event and clears the nomination', async () => {
+    const work = await WorkloadRequests.in(cluster, 'one-victim');
     await fill(work);
-    await work.pods.create(pod('urgent', 'high', '2'));
+    await work.pods.create(pod('urgent', 'interactive', '3'));
     await work.until(work.pods, 'urgent', isRunning);
     expect((await work.pods.get('urgent')).status.nominatedNodeName).toBeUndefined();
     await expectOnlyVictimGone(work);
@@ -63,23 +63,23 @@ describe('preemption', () => {
     await work.pods.deleteCollection('');
   });
 
-  it('[sig-scheduling] SchedulerPreemption [Serial] validates lower priority pod preemption by critical pod', async () => {
+  it('takes a victim from another namespace for a system-cluster-critical pod', async () => {
     const work = await WorkloadRequests.in(cluster, 'critical-preemption');
     await fill(work);
     const system = new ResourceRequests(cluster, '/api/v1/namespaces/kube-system/pods');
-    await system.create(pod('critical-pod', 'system-cluster-critical', '2'));
-    await work.until(system, 'critical-pod', isRunning);
+    await system.create(pod('resolver', 'system-cluster-critical', '3'));
+    await work.until(system, 'resolver', isRunning);
     await expectOnlyVictimGone(work);
-    await system.delete('critical-pod');
+    await system.delete('resolver');
     await work.pods.deleteCollection('');
   });
 
-  it('[sig-scheduling] SchedulerPreemption [Serial] validates pod disruption condition is added to the preempted pod', async () => {
+  it('marks its victim with PreemptionByScheduler, and runs the preemptor once the finalizer is removed', async () => {
     const work = await WorkloadRequests.in(cluster, 'disruption-condition');
-    const held = pod('held', 'low', '3', on('node-1'));
-    await work.pods.create({ ...held, metadata: { ...held.metadata, finalizers: ['example.com/test-finalizer'] } });
+    const held = pod('held', 'batch', '5', on('node-1'));
+    await work.pods.create({ ...held, metadata: { ...held.metadata, finalizers: ['shop.example/archive'] } });
     await work.until(work.pods, 'held', isRunning);
-    await work.pods.create(pod('urgent', 'high', '4', on('node-1')));
+    await work.pods.create(pod('urgent', 'interactive', '6', on('node-1')));
     await work.until(work.pods, 'held', ({ metadata }) => metadata.deletionTimestamp !== undefined);
     const { status } = await work.pods.get('held');
     expect(status.conditions).toContainEqual(
@@ -95,8 +95,8 @@ describe('preemption', () => {
     await work.pods.deleteCollection('');
   });
 
-  it('[sig-scheduling] SchedulerPreemption [Serial] PreemptionExecutionPath runs ReplicaSets to verify preemption running path', async () => {
-    const work = await WorkloadRequests.in(cluster, 'preemption-path');
+  it('takes two victims where one frees too little, and their ReplicaSets replace them', async () => {
+    const work = await WorkloadRequests.in(cluster, 'two-victims');
     const replicaSet = (name: string, priorityClassName: string, count: string) => {
       const { metadata, spec } = pod(name, priorityClassName, count, on('node-1'));
       const { labels } = metadata;
@@ -106,15 +106,15 @@ describe('preemption', () => {
       };
     };
     for (const [name, priority, count] of [
-      ['rs1', 'low', '1'],
-      ['rs2', 'low', '1'],
-      ['rs3', 'medium', '2'],
+      ['reports', 'batch', '2'],
+      ['thumbnails', 'batch', '2'],
+      ['search', 'standard', '3'],
     ] as const) {
       await work.replicaSets.create(replicaSet(name, priority, count));
       await work.readyPods({ name }, 1);
     }
     const { items: before } = await work.pods.list();
-    await work.pods.create(pod('urgent', 'high', '3', on('node-1')));
+    await work.pods.create(pod('urgent', 'interactive', '5', on('node-1')));
     await work.until(work.pods, 'urgent', isRunning);
     // Those of low priority had to go and come back to wait; the other one stays.
     await eventually(cluster, async () => (await work.pods.list()).items.length === 4);
@@ -122,7 +122,7 @@ describe('preemption', () => {
     const kept = before.filter((old: ReadObject) =>
       after.some(({ metadata }: ReadObject) => metadata.uid === old.metadata.uid),
     );
-    expect(kept.map(({ metadata }: ReadObject) => metadata.labels.name)).toEqual(['rs3']);
+    expect(kept.map(({ metadata }: ReadObject) => metadata.labels.name)).toEqual(['search']);
     await work.pods.deleteCollection('');
   });
 });

@@ -4,9 +4,7 @@ import { startCluster, type TestCluster } from '@orrery/testing';
 import { eventually } from '../../support/eventually.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
 import type { ReadObject } from '../../support/test-namespace.ts';
-import { WorkloadRequests } from '../../support/workload-requests.ts';
-
-const image = 'registry.k8s.io/pause:3.10';
+import { workloadImage as image, WorkloadRequests } from '../../support/workload-requests.ts';
 
 describe('the scheduler', () => {
   let cluster: TestCluster;
@@ -36,68 +34,67 @@ describe('the scheduler', () => {
     (status.conditions ?? []).some(({ reason }: ReadObject) => reason === 'Unschedulable');
   const withLabel = (node: string, label: string, test: () => Promise<void>) =>
     nodes
-      .strategicPatch(node, { metadata: { labels: { [label]: '42' } } })
+      .strategicPatch(node, { metadata: { labels: { [label]: 'installed' } } })
       .then(test)
       .finally(() => nodes.patch(node, { metadata: { labels: { [label]: null } } }));
 
-  it('[sig-architecture] Conformance Tests should have at least two untainted nodes', async () => {
+  it('finds no taint left on nodes that have become Ready', async () => {
     const { items } = await nodes.list();
     expect(items.filter(({ spec }: ReadObject) => (spec.taints ?? []).length === 0).length).toBeGreaterThan(1);
   });
 
-  it('[sig-scheduling] SchedulerPredicates [Serial] validates resource limits of pods that are allowed to run', async () => {
+  it('records FailedScheduling for a pod that requests more CPU than any node has left', async () => {
     const work = await WorkloadRequests.in(cluster, 'limits-of-nodes');
     const cpuOf = ({ status }: ReadObject) => Number.parseInt(status.allocatable.cpu, 10);
     for (const node of (await nodes.list()).items) {
       const { name } = node.metadata;
-      const filler = pod(
-        `filler-${name}`,
+      const encoder = pod(
+        `encoder-${name}`,
         { nodeSelector: { 'kubernetes.io/hostname': name } },
         amount('cpu', `${cpuOf(node) - 0.5}`),
       );
-      await work.pods.create(filler);
-      await work.until(work.pods, `filler-${name}`, isScheduled);
+      await work.pods.create(encoder);
+      await work.until(work.pods, `encoder-${name}`, isScheduled);
     }
-    await work.pods.create(pod('additional-pod', {}, amount('cpu', '1')));
-    await work.until(work.pods, 'additional-pod', isUnschedulable);
+    await work.pods.create(pod('latecomer', {}, amount('cpu', '1')));
+    await work.until(work.pods, 'latecomer', isUnschedulable);
     const failed = new ResourceRequests(cluster, work.namespace.path('events'));
     await eventually(
       cluster,
       async () =>
-        (await failed.list('fieldSelector=involvedObject.name=additional-pod,reason=FailedScheduling')).items.length >
-        0,
+        (await failed.list('fieldSelector=involvedObject.name=latecomer,reason=FailedScheduling')).items.length > 0,
     );
     await work.pods.deleteCollection('');
   });
 
-  it('[sig-scheduling] SchedulerPredicates [Serial] validates that NodeSelector is respected if not matching', async () => {
+  it('marks a pod Unschedulable when no node has the label that it selects', async () => {
     const work = await WorkloadRequests.in(cluster, 'no-such-node');
-    await work.pods.create(pod('restricted-pod', { nodeSelector: { label: 'nonempty' } }));
-    await work.until(work.pods, 'restricted-pod', isUnschedulable);
+    await work.pods.create(pod('archiver', { nodeSelector: { 'shop.example/tape': 'installed' } }));
+    await work.until(work.pods, 'archiver', isUnschedulable);
   });
 
-  it('[sig-scheduling] SchedulerPredicates [Serial] validates that NodeSelector is respected if matching', async () => {
+  it('binds a pod to the only node with the label that it selects', async () => {
     const work = await WorkloadRequests.in(cluster, 'such-a-node');
-    const label = 'kubernetes.io/e2e-matching';
+    const label = 'shop.example/ssd';
     await withLabel('node-2', label, async () => {
-      await work.pods.create(pod('with-labels', { nodeSelector: { [label]: '42' } }));
-      await work.until(work.pods, 'with-labels', isScheduled);
-      expect((await work.pods.get('with-labels')).spec.nodeName).toBe('node-2');
+      await work.pods.create(pod('database', { nodeSelector: { [label]: 'installed' } }));
+      await work.until(work.pods, 'database', isScheduled);
+      expect((await work.pods.get('database')).spec.nodeName).toBe('node-2');
     });
   });
 
-  it('[sig-scheduling] SchedulerPredicates [Serial] validates that there exists conflict between pods with same hostPort and protocol but one using 0.0.0.0 hostIP', async () => {
+  it('treats a host port on the wildcard address as taken on loopback too', async () => {
     const work = await WorkloadRequests.in(cluster, 'host-ports');
-    const label = 'kubernetes.io/e2e-host-port';
+    const label = 'shop.example/uplink';
     const onPort = (name: string, hostIP: string) => {
-      const ports = [{ hostPort: 54_322, containerPort: 8080, protocol: 'TCP', hostIP }];
-      return pod(name, { nodeSelector: { [label]: '42' }, containers: [{ name, image, ports }] });
+      const ports = [{ hostPort: 2525, containerPort: 25, protocol: 'TCP', hostIP }];
+      return pod(name, { nodeSelector: { [label]: 'installed' }, containers: [{ name, image, ports }] });
     };
     await withLabel('node-1', label, async () => {
-      await work.pods.create(onPort('pod4', '0.0.0.0'));
-      await work.until(work.pods, 'pod4', isScheduled);
-      await work.pods.create(onPort('pod5', '127.0.0.1'));
-      await work.until(work.pods, 'pod5', isUnschedulable);
+      await work.pods.create(onPort('public-relay', '0.0.0.0'));
+      await work.until(work.pods, 'public-relay', isScheduled);
+      await work.pods.create(onPort('local-relay', '127.0.0.1'));
+      await work.until(work.pods, 'local-relay', isUnschedulable);
     });
     await work.pods.deleteCollection('');
   });

@@ -5,13 +5,13 @@ import { eventually } from '../../support/eventually.ts';
 import type { ReadObject } from '../../support/test-namespace.ts';
 import { WorkloadRequests } from '../../support/workload-requests.ts';
 
-/** Each minute a job that takes five. */
+/** Each minute a job that takes fifteen. */
 function cronJob(concurrencyPolicy: string, spec: object = {}) {
-  const containers = [{ name: 'c', image: 'busybox', command: ['sleep', '300'] }];
+  const containers = [{ name: 'export', image: 'busybox', command: ['sleep', '900'] }];
   const template = { spec: { restartPolicy: 'OnFailure', terminationGracePeriodSeconds: 0, containers } };
   return {
-    metadata: { name: 'e2e' },
-    spec: { schedule: '*/1 * * * ?', concurrencyPolicy, jobTemplate: { spec: { template } }, ...spec },
+    metadata: { name: 'backup' },
+    spec: { schedule: '* * ? * *', concurrencyPolicy, jobTemplate: { spec: { template } }, ...spec },
   };
 }
 
@@ -28,39 +28,39 @@ describe('cron jobs', () => {
     return items.filter(isStaying).map(({ metadata }: ReadObject) => metadata.name);
   };
   const activeOf = async (work: WorkloadRequests): Promise<string[]> =>
-    ((await work.cronJobs.get('e2e')).status.active ?? []).map(({ name }: ReadObject) => name);
+    ((await work.cronJobs.get('backup')).status.active ?? []).map(({ name }: ReadObject) => name);
   const untilActive = (work: WorkloadRequests, count: number) =>
     eventually(cluster, async () => (await activeOf(work)).length === count);
 
-  it('[sig-apps] CronJob should schedule multiple jobs concurrently', async () => {
+  it('list overlapping Jobs in status.active under the policy Allow', async () => {
     const work = await WorkloadRequests.in(cluster, 'allow-concurrent');
     await work.cronJobs.create(cronJob('Allow'));
     await untilActive(work, 2);
     expect((await jobsOf(work)).sort()).toEqual((await activeOf(work)).sort());
-    await work.cronJobs.delete('e2e');
+    await work.cronJobs.delete('backup');
   });
 
-  it('[sig-apps] CronJob should not schedule jobs when suspended [Slow]', async () => {
+  it('let scheduled times pass while spec.suspend is set', async () => {
     const work = await WorkloadRequests.in(cluster, 'suspended');
     await work.cronJobs.create(cronJob('Allow', { suspend: true }));
-    await cluster.time.advance('5m');
+    await cluster.time.advance('130s');
     expect(await activeOf(work)).toEqual([]);
     expect(await jobsOf(work)).toEqual([]);
-    await work.cronJobs.delete('e2e');
+    await work.cronJobs.delete('backup');
   });
 
-  it('[sig-apps] CronJob should not schedule new jobs when ForbidConcurrent [Slow]', async () => {
+  it('keep the running Job as the only one under the policy Forbid', async () => {
     const work = await WorkloadRequests.in(cluster, 'forbid-concurrent');
     await work.cronJobs.create(cronJob('Forbid'));
     await untilActive(work, 1);
     const [first] = await activeOf(work);
-    await cluster.time.advance('4m');
+    await cluster.time.advance('130s');
     expect(await activeOf(work)).toEqual([first]);
     expect(await jobsOf(work)).toEqual([first]);
-    await work.cronJobs.delete('e2e');
+    await work.cronJobs.delete('backup');
   });
 
-  it('[sig-apps] CronJob should replace jobs when ReplaceConcurrent', async () => {
+  it('delete the running Job before the next appears under the policy Replace', async () => {
     const work = await WorkloadRequests.in(cluster, 'replace-concurrent');
     await work.cronJobs.create(cronJob('Replace'));
     await untilActive(work, 1);
@@ -70,10 +70,10 @@ describe('cron jobs', () => {
       expect(jobs.length).toBeLessThanOrEqual(1);
       return jobs.length === 1 && jobs[0] !== first;
     });
-    await work.cronJobs.delete('e2e');
+    await work.cronJobs.delete('backup');
   });
 
-  it('[sig-apps] CronJob should support CronJob API operations', async () => {
+  it('are discoverable, serve every verb, and store a lastScheduleTime written to /status', async () => {
     const { namespace } = await WorkloadRequests.in(cluster, 'cron-jobs');
     await exerciseApiOperations(cluster, {
       group: 'batch',

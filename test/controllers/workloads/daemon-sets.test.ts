@@ -4,10 +4,9 @@ import { exerciseStatusConditions } from '../../support/api-operations.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
 import type { ReadObject } from '../../support/test-namespace.ts';
-import { podTemplate, WorkloadRequests, workloadImage } from '../../support/workload-requests.ts';
+import { otherImage, podTemplate, WorkloadRequests, workloadImage } from '../../support/workload-requests.ts';
 
-const otherImage = 'registry.k8s.io/e2e-test-images/agnhost:2.53';
-const name = 'daemon-set';
+const name = 'log-shipper';
 
 describe('daemon sets', () => {
   let cluster: TestCluster;
@@ -20,8 +19,8 @@ describe('daemon sets', () => {
   /** In a namespace of the same name. */
   const createIn = async (namespace: string, pod: object = {}) => {
     const work = await WorkloadRequests.in(cluster, namespace);
-    const labels = { 'daemonset-name': namespace };
-    const template = podTemplate('app', labels);
+    const labels = { agent: namespace };
+    const template = podTemplate('shipper', labels);
     const spec = {
       selector: { matchLabels: labels },
       template: { ...template, spec: { ...template.spec, ...pod } },
@@ -38,11 +37,13 @@ describe('daemon sets', () => {
       const isSeen = observedGeneration === metadata.generation;
       return isSeen && [desiredNumberScheduled, numberAvailable, updatedNumberScheduled].every((one) => one === count);
     });
-    const pods = await work.readyPods({ 'daemonset-name': work.namespace.name }, count);
+    const pods = await work.readyPods({ agent: work.namespace.name }, count);
     expect(pods.map(({ spec }) => spec.nodeName).sort()).toEqual(nodes);
   };
   const setImage = (work: WorkloadRequests, image: string) =>
-    work.daemonSets.strategicPatch(name, { spec: { template: { spec: { containers: [{ name: 'app', image }] } } } });
+    work.daemonSets.strategicPatch(name, {
+      spec: { template: { spec: { containers: [{ name: 'shipper', image }] } } },
+    });
   const imagesOf = (pods: readonly ReadObject[]) => pods.map(({ spec }) => spec.containers[0].image);
   /** The newest revision; all pods are of it. */
   const currentRevision = async (work: WorkloadRequests): Promise<number> => {
@@ -53,8 +54,8 @@ describe('daemon sets', () => {
     return newest.revision;
   };
 
-  it('[sig-apps] Daemon set [Serial] should run and stop simple daemon', async () => {
-    const { work } = await createIn('simple-daemon');
+  it('keep one pod on each node, also after a pod is deleted', async () => {
+    const { work } = await createIn('every-node');
     await runsOn(work, allNodes);
     const [pod] = await podsOf(work);
     await work.pods.delete(pod?.metadata.name);
@@ -62,22 +63,22 @@ describe('daemon sets', () => {
     await runsOn(work, allNodes);
   });
 
-  it('[sig-apps] Daemon set [Serial] should run and stop complex daemon', async () => {
+  it('add and remove pods as node labels and their nodeSelector change', async () => {
     const nodes = new ResourceRequests(cluster, '/api/v1/nodes');
-    const paint = (color: string | null) => nodes.patch('node-1', { metadata: { labels: { color } } });
-    const { work } = await createIn('complex-daemon', { nodeSelector: { color: 'blue' } });
+    const moveTo = (pool: string | null) => nodes.patch('node-1', { metadata: { labels: { pool } } });
+    const { work } = await createIn('selected-nodes', { nodeSelector: { pool: 'edge' } });
     await runsOn(work, []);
-    await paint('blue');
+    await moveTo('edge');
     await runsOn(work, ['node-1']);
-    await paint('green');
+    await moveTo('core');
     await runsOn(work, []);
-    const template = { spec: { nodeSelector: { color: 'green' } } };
+    const template = { spec: { nodeSelector: { pool: 'core' } } };
     await work.daemonSets.strategicPatch(name, { spec: { template, updateStrategy: { type: 'RollingUpdate' } } });
     await runsOn(work, ['node-1']);
-    await paint(null);
+    await moveTo(null);
   });
 
-  it('[sig-apps] Daemon set [Serial] should retry creating failed daemon pods', async () => {
+  it('delete a pod in phase Failed and cover its node again', async () => {
     const { work } = await createIn('failed-daemon');
     await runsOn(work, allNodes);
     const [pod] = await podsOf(work);
@@ -86,7 +87,7 @@ describe('daemon sets', () => {
     await runsOn(work, allNodes);
   });
 
-  it('[sig-apps] Daemon set [Serial] should update pod when spec was updated and update strategy is RollingUpdate', async () => {
+  it('label all pods with the hash of revision 2 after an image change', async () => {
     const { work } = await createIn('updated-daemon');
     await runsOn(work, allNodes);
     expect(await currentRevision(work)).toBe(1);
@@ -96,13 +97,13 @@ describe('daemon sets', () => {
     expect(await currentRevision(work)).toBe(2);
   });
 
-  it('[sig-apps] Daemon set [Serial] should rollback without unnecessary restarts', async () => {
+  it('stall at one node on an unpullable image, and keep the other pod when it is reverted', async () => {
     const { work } = await createIn('daemon-rollback');
     await runsOn(work, allNodes);
     const before = await uidsOf(work);
     // An image that cannot be pulled keeps the rollout in its middle.
-    await setImage(work, 'does-not-exist/foo:1');
-    await eventually(cluster, async () => imagesOf(await podsOf(work)).includes('does-not-exist/foo:1'));
+    await setImage(work, 'does-not-exist/shop:3');
+    await eventually(cluster, async () => imagesOf(await podsOf(work)).includes('does-not-exist/shop:3'));
     const kept = (await uidsOf(work)).filter((uid) => before.includes(uid));
     expect(kept).toHaveLength(1);
     await setImage(work, workloadImage);
@@ -111,50 +112,49 @@ describe('daemon sets', () => {
     expect(await uidsOf(work)).toEqual(expect.arrayContaining(kept));
   });
 
-  it('[sig-apps] Daemon set [Serial] should list and delete a collection of DaemonSets', async () => {
+  it('leave the cluster-wide list when deleted by label', async () => {
     const { work } = await createIn('daemon-collection');
     const everywhere = new ResourceRequests(cluster, '/apis/apps/v1/daemonsets');
-    const label = 'labelSelector=daemonset-name=daemon-collection';
+    const label = 'labelSelector=agent=daemon-collection';
     await runsOn(work, allNodes);
     expect((await everywhere.list(label)).items).toHaveLength(1);
     await work.daemonSets.deleteCollection(label);
     expect((await everywhere.list(label)).items).toEqual([]);
   });
 
-  it('[sig-apps] Daemon set [Serial] should verify changes to a daemon set status', async () => {
+  it('show watchers the conditions that clients write to /status', async () => {
     const { work } = await createIn('daemon-status');
     await runsOn(work, allNodes);
-    await exerciseStatusConditions(work.daemonSets, name, 'labelSelector=daemonset-name=daemon-status');
+    await exerciseStatusConditions(work.daemonSets, name, 'labelSelector=agent=daemon-status');
   });
 
-  it('[sig-apps] ControllerRevision [Serial] should manage the lifecycle of a ControllerRevision', async () => {
+  it('own their revisions, and number the next one after a revision that a client added', async () => {
     const { work, labels, set } = await createIn('revisions');
     const everywhere = new ResourceRequests(cluster, '/apis/apps/v1/controllerrevisions');
-    const list = async (): Promise<ReadObject[]> =>
-      (await everywhere.list('labelSelector=daemonset-name=revisions')).items;
+    const list = async (): Promise<ReadObject[]> => (await everywhere.list('labelSelector=agent=revisions')).items;
     await runsOn(work, allNodes);
     const [initial] = await list();
     const { metadata, data } = initial;
     expect([metadata.ownerReferences[0].uid, initial.revision]).toEqual([set.metadata.uid, 1]);
-    const patched = await work.revisions.strategicPatch(metadata.name, { metadata: { labels: { e2e: 'patched' } } });
-    expect(patched.metadata.labels.e2e).toBe('patched');
+    const patched = await work.revisions.strategicPatch(metadata.name, { metadata: { labels: { review: 'pending' } } });
+    expect(patched.metadata.labels.review).toBe('pending');
 
     const { ownerReferences } = metadata;
-    await work.revisions.create({ metadata: { name: 'second', labels, ownerReferences }, data, revision: 2 });
+    await work.revisions.create({ metadata: { name: 'restored', labels, ownerReferences }, data, revision: 6 });
     expect(await list()).toHaveLength(2);
     await work.revisions.delete(metadata.name);
     await eventually(cluster, async () => (await list()).length === 1);
-    const updated = await work.revisions.update('second', (revision) => {
-      revision.metadata.labels.e2e = 'updated';
+    const updated = await work.revisions.update('restored', (revision) => {
+      revision.metadata.labels.review = 'rejected';
     });
-    expect(updated.metadata.labels.e2e).toBe('updated');
+    expect(updated.metadata.labels.review).toBe('rejected');
 
     await work.daemonSets.strategicPatch(name, {
-      spec: { template: { spec: { terminationGracePeriodSeconds: 1 } } },
+      spec: { template: { spec: { enableServiceLinks: false } } },
     });
     await eventually(cluster, async () => (await list()).length === 2);
-    await work.revisions.deleteCollection('labelSelector=e2e=updated');
+    await work.revisions.deleteCollection('labelSelector=review=rejected');
     await eventually(cluster, async () => (await list()).length === 1);
-    expect((await list())[0]?.revision).toBe(3);
+    expect((await list())[0]?.revision).toBe(7);
   });
 });

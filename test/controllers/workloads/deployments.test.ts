@@ -5,9 +5,7 @@ import { eventually } from '../../support/eventually.ts';
 import type { WatchEvent } from '../../support/https-exchange.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
 import type { ReadObject } from '../../support/test-namespace.ts';
-import { podTemplate, WorkloadRequests, workload, workloadImage } from '../../support/workload-requests.ts';
-
-const otherImage = 'registry.k8s.io/e2e-test-images/agnhost:2.53';
+import { otherImage, podTemplate, WorkloadRequests, workload, workloadImage } from '../../support/workload-requests.ts';
 
 describe('deployments', () => {
   let cluster: TestCluster;
@@ -16,7 +14,7 @@ describe('deployments', () => {
   });
   afterAll(() => cluster.close());
 
-  const labels = { name: 'sample-pod' };
+  const labels = { app: 'shop' };
   const isComplete = ({ metadata, spec, status }: ReadObject) =>
     status.observedGeneration >= metadata.generation &&
     status.updatedReplicas === spec.replicas &&
@@ -28,33 +26,33 @@ describe('deployments', () => {
   const replicaSetsOf = async (work: WorkloadRequests): Promise<ReadObject[]> => (await work.replicaSets.list()).items;
   const sizes = (sets: ReadObject[]) => sets.map(({ spec }) => spec.replicas).sort();
 
-  it('[sig-apps] Deployment RollingUpdateDeployment should delete old pods and create new ones', async () => {
+  it('adopt a ReplicaSet, scale it to zero and count on from its revision, even beyond 2^53', async () => {
     const work = await WorkloadRequests.in(cluster, 'rolling-update');
-    const annotations = { 'deployment.kubernetes.io/revision': '3546342826724305832' };
-    const old = workload('test-rolling-update-controller', 1, labels);
+    const annotations = { 'deployment.kubernetes.io/revision': '9007199254740992' };
+    const old = workload('legacy', 1, labels);
     await work.replicaSets.create({ ...old, metadata: { ...old.metadata, annotations } });
     await work.readyPods(labels, 1);
     await work.deployments.create({
-      ...workload('test-rolling-update-deployment', 1, labels),
-      spec: { replicas: 1, selector: { matchLabels: labels }, template: podTemplate('agnhost', labels, otherImage) },
+      ...workload('storefront', 1, labels),
+      spec: { replicas: 1, selector: { matchLabels: labels }, template: podTemplate('server', labels, otherImage) },
     });
-    await work.until(work.deployments, 'test-rolling-update-deployment', isComplete);
-    expect(revisionOf(await work.deployments.get('test-rolling-update-deployment'))).toBe('3546342826724305833');
-    const adopted = await work.replicaSets.get('test-rolling-update-controller');
+    await work.until(work.deployments, 'storefront', isComplete);
+    expect(revisionOf(await work.deployments.get('storefront'))).toBe('9007199254740993');
+    const adopted = await work.replicaSets.get('legacy');
     expect(adopted.spec.replicas).toBe(0);
     expect(adopted.metadata.ownerReferences).toMatchObject([{ kind: 'Deployment', controller: true }]);
     expect(await replicaSetsOf(work)).toHaveLength(2);
   });
 
-  it('[sig-apps] Deployment RecreateDeployment should delete old pods and create new ones', async () => {
+  it('stop the old pod before the new one is added under the strategy Recreate', async () => {
     const work = await WorkloadRequests.in(cluster, 'recreate');
-    const name = 'test-recreate-deployment';
+    const name = 'billing';
     await work.deployments.create(workload(name, 1, labels, { strategy: { type: 'Recreate' } }));
     await work.until(work.deployments, name, isComplete);
     const before = await work.deployments.get(name);
     const { metadata } = await work.pods.list();
     await work.deployments.update(name, ({ spec }) => {
-      spec.template.spec.containers[0] = { name: 'httpd', image: otherImage };
+      spec.template.spec.containers[0] = { name: 'server', image: otherImage };
     });
     await work.until(work.deployments, name, isComplete);
     expect(revisionOf(before)).toBe('1');
@@ -66,42 +64,42 @@ describe('deployments', () => {
     expect(events.slice(0, -1).some(isOver)).toBe(true);
   });
 
-  it('[sig-apps] Deployment deployment should delete old replica sets', async () => {
-    const work = await WorkloadRequests.in(cluster, 'cleanup');
-    await work.replicaSets.create(workload('test-cleanup-controller', 1, labels));
+  it('keep only the current ReplicaSet with a revisionHistoryLimit of 0', async () => {
+    const work = await WorkloadRequests.in(cluster, 'no-history');
+    await work.replicaSets.create(workload('legacy', 1, labels));
     await work.readyPods(labels, 1);
     await work.deployments.create({
-      metadata: { name: 'test-cleanup-deployment' },
+      metadata: { name: 'catalog' },
       spec: {
         revisionHistoryLimit: 0,
         selector: { matchLabels: labels },
-        template: podTemplate('agnhost', labels, otherImage),
+        template: podTemplate('server', labels, otherImage),
       },
     });
     await eventually(cluster, async () => {
       const sets = await replicaSetsOf(work);
-      return sets.length === 1 && sets[0].metadata.name.startsWith('test-cleanup-deployment');
+      return sets.length === 1 && sets[0].metadata.name.startsWith('catalog');
     });
   });
 
-  it('[sig-apps] Deployment deployment should support rollover', async () => {
-    const work = await WorkloadRequests.in(cluster, 'rollover');
-    const name = 'test-rollover-deployment';
-    await work.replicaSets.create(workload('test-rollover-controller', 1, labels));
+  it('abandon a stalled rollout for a newer template, and empty both older ReplicaSets', async () => {
+    const work = await WorkloadRequests.in(cluster, 'superseded');
+    const name = 'checkout';
+    await work.replicaSets.create(workload('legacy', 1, labels));
     await work.readyPods(labels, 1);
     await work.deployments.create({
       metadata: { name },
       spec: {
         replicas: 1,
-        minReadySeconds: 10,
+        minReadySeconds: 4,
         strategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } },
         selector: { matchLabels: labels },
-        template: podTemplate('redis-slave', labels, 'does-not-exist/redis-slave:1'),
+        template: podTemplate('draft', labels, 'does-not-exist/shop:3'),
       },
     });
     await eventually(cluster, async () => (await replicaSetsOf(work)).length === 2);
     await work.deployments.update(name, ({ spec }) => {
-      spec.template.spec.containers[0] = { name: 'agnhost', image: otherImage };
+      spec.template.spec.containers[0] = { name: 'server', image: otherImage };
     });
     await work.until(work.deployments, name, isComplete);
     const deployment = await work.deployments.get(name);
@@ -110,27 +108,28 @@ describe('deployments', () => {
     expect(sizes(await replicaSetsOf(work))).toEqual([0, 0, 1]);
   });
 
-  it('[sig-apps] Deployment deployment should support proportional scaling', async () => {
+  it('split replicas added during a stalled rollout by the sizes of their ReplicaSets', async () => {
     const work = await WorkloadRequests.in(cluster, 'proportional');
-    const name = 'webserver-deployment';
-    const strategy = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 3, maxUnavailable: 2 } };
-    await work.deployments.create(workload(name, 10, labels, { strategy }));
+    const name = 'search';
+    const strategy = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 2, maxUnavailable: 1 } };
+    await work.deployments.create(workload(name, 6, labels, { strategy }));
     await work.until(work.deployments, name, isComplete);
     // An image that cannot be pulled keeps the rollout in its middle.
     await work.deployments.update(name, ({ spec }) => {
-      spec.template.spec.containers[0].image = 'does-not-exist/webserver:404';
+      spec.template.spec.containers[0].image = 'does-not-exist/shop:3';
     });
-    await eventually(cluster, async () => String(sizes(await replicaSetsOf(work))) === String([5, 8]));
-    await work.until(work.deployments, name, ({ status }) => status.availableReplicas === 8);
+    await eventually(cluster, async () => String(sizes(await replicaSetsOf(work))) === String([3, 5]));
+    await work.until(work.deployments, name, ({ status }) => status.availableReplicas === 5);
     await work.deployments.update(name, ({ spec }) => {
-      spec.replicas = 30;
+      spec.replicas = 9;
     });
-    await eventually(cluster, async () => String(sizes(await replicaSetsOf(work))) === String([13, 20]));
+    // 11 pods with the surge, split 3 to 5.
+    await eventually(cluster, async () => String(sizes(await replicaSetsOf(work))) === String([4, 7]));
   });
 
-  it('[sig-apps] Deployment Deployment should have a working scale subresource', async () => {
+  it('take spec.replicas from an unconditional PUT or a PATCH of /scale', async () => {
     const work = await WorkloadRequests.in(cluster, 'deployment-scale');
-    const name = 'test-new-deployment';
+    const name = 'cart';
     await work.deployments.create(workload(name, 1, labels));
     await work.until(work.deployments, name, isComplete);
     const scale = await work.deployments.get(`${name}/scale`);
@@ -138,73 +137,73 @@ describe('deployments', () => {
     const updated = await work.deployments.replace(`${name}/scale`, {
       ...scale,
       metadata: { ...scale.metadata, resourceVersion: '' },
-      spec: { replicas: 2 },
+      spec: { replicas: 5 },
     });
-    expect(updated.spec.replicas).toBe(2);
-    expect((await work.deployments.get(name)).spec.replicas).toBe(2);
-    await work.deployments.strategicPatch(`${name}/scale`, { spec: { replicas: 4 } });
-    expect((await work.deployments.get(name)).spec.replicas).toBe(4);
+    expect(updated.spec.replicas).toBe(5);
+    expect((await work.deployments.get(name)).spec.replicas).toBe(5);
+    await work.deployments.strategicPatch(`${name}/scale`, { spec: { replicas: 3 } });
+    expect((await work.deployments.get(name)).spec.replicas).toBe(3);
   });
 
-  it('[sig-apps] Deployment should validate Deployment Status endpoints', async () => {
+  it('show watchers the conditions that clients write to /status', async () => {
     const work = await WorkloadRequests.in(cluster, 'deployment-status');
-    const name = 'test-deployment';
-    await work.deployments.create(workload(name, 1, { e2e: 'testing' }));
+    const name = 'reviews';
+    await work.deployments.create(workload(name, 1, { team: 'content' }));
     await work.until(work.deployments, name, isComplete);
-    const { metadata } = await work.deployments.list('labelSelector=e2e=testing');
+    const { metadata } = await work.deployments.list('labelSelector=team=content');
     const { status } = await work.deployments.get(`${name}/status`);
     expect(status.conditions.length).toBeGreaterThan(0);
     const updated = await work.deployments.update(`${name}/status`, (deployment) => {
       deployment.status.conditions.push({
-        type: 'StatusUpdate',
+        type: 'Scanned',
         status: 'True',
-        reason: 'E2E',
-        message: 'Set from e2e test',
+        reason: 'NoFindings',
+        message: '12 layers checked',
       });
     });
-    expect(updated.status.conditions).toContainEqual(expect.objectContaining({ type: 'StatusUpdate' }));
+    expect(updated.status.conditions).toContainEqual(expect.objectContaining({ type: 'Scanned' }));
     await work.deployments.strategicPatch(`${name}/status`, {
-      status: { conditions: [{ type: 'StatusPatched', status: 'True' }] },
+      status: { conditions: [{ type: 'Approved', status: 'True' }] },
     });
-    const events = await work.deployments.watchedSince(metadata.resourceVersion, 2, 'labelSelector=e2e=testing');
+    const events = await work.deployments.watchedSince(metadata.resourceVersion, 2, 'labelSelector=team=content');
     const typesOf = ({ object }: { object: ReadObject }) =>
       object.status.conditions.map(({ type }: ReadObject) => type);
-    expect(events[0] && typesOf(events[0])).toContain('StatusUpdate');
-    expect(events[1] && typesOf(events[1])).toContain('StatusPatched');
+    expect(events[0] && typesOf(events[0])).toContain('Scanned');
+    expect(events[1] && typesOf(events[1])).toContain('Approved');
   });
 
-  it('[sig-apps] Deployment should run the lifecycle of a Deployment', async () => {
+  it('converge after image and size change together, and take their pods along when deleted by label', async () => {
     const work = await WorkloadRequests.in(cluster, 'deployment-lifecycle');
     const everywhere = new ResourceRequests(cluster, '/apis/apps/v1/deployments');
-    const name = 'test-deployment';
-    const label = 'labelSelector=test-deployment-static=true';
+    const name = 'reviews';
+    const label = 'labelSelector=team=sales';
     const { metadata } = await work.deployments.list(label);
-    await work.deployments.create(workload(name, 2, { 'test-deployment-static': 'true' }));
+    await work.deployments.create(workload(name, 2, { team: 'sales' }));
     await work.until(work.deployments, name, isComplete);
 
     await work.deployments.strategicPatch(name, {
-      metadata: { labels: { 'test-deployment': 'patched' } },
+      metadata: { labels: { track: 'beta' } },
       spec: { replicas: 1, template: { spec: { containers: [{ name, image: otherImage }] } } },
     });
     await work.until(work.deployments, name, isComplete);
     const found = (await everywhere.list(label)).items;
-    expect(found).toMatchObject([{ metadata: { name, labels: { 'test-deployment': 'patched' } } }]);
+    expect(found).toMatchObject([{ metadata: { name, labels: { track: 'beta' } } }]);
     expect(hasImage(otherImage)(found[0])).toBe(true);
 
     await work.deployments.update(`${name}/status`, ({ status }) => {
-      status.conditions.push({ type: 'Updated', status: 'True', reason: 'E2E' });
+      status.conditions.push({ type: 'Scanned', status: 'True', reason: 'NoFindings' });
     });
     expect((await work.deployments.get(`${name}/status`)).status.conditions).toContainEqual(
-      expect.objectContaining({ type: 'Updated' }),
+      expect.objectContaining({ type: 'Scanned' }),
     );
     await work.deployments.update(name, ({ metadata: { labels: own }, spec }) => {
-      own['test-deployment'] = 'updated';
+      own.track = 'stable';
       spec.replicas = 2;
       spec.template.spec.containers[0].image = workloadImage;
     });
     await work.until(work.deployments, name, isComplete);
     await work.deployments.strategicPatch(`${name}/status`, {
-      metadata: { labels: { 'test-deployment': 'patched-status' } },
+      metadata: { labels: { track: 'retired' } },
     });
     await work.deployments.deleteCollection(label);
     await eventually(cluster, async () => (await work.deployments.list(label)).items.length === 0);

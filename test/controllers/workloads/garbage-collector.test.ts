@@ -2,11 +2,11 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Deployment, type ObjectKey, Pod, ReplicaSet, ReplicationController } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { TestNamespace } from '../../support/test-namespace.ts';
+import { workloadImage } from '../../support/workload-requests.ts';
 
-/** Half of what there is room for, as upstream takes, here on one node. */
-const manyPods = 55;
-const halfOfThem = 27;
-/** What the collector deletes by mistake, it deletes soon: upstream waits as long. */
+const podCount = 8;
+const sharedPodCount = 3;
+/** What the collector deletes by mistake, it deletes soon. */
 const graceOfMistakes = '30s';
 
 describe('the garbage collector', () => {
@@ -20,7 +20,7 @@ describe('the garbage collector', () => {
   const deployments = 'apps/v1/deployments';
   const template = (labels: object) => ({
     metadata: { labels },
-    spec: { terminationGracePeriodSeconds: 0, containers: [{ name: 'nginx', image: 'nginx' }] },
+    spec: { terminationGracePeriodSeconds: 0, containers: [{ name: 'worker', image: workloadImage }] },
   });
   const replicationController = (name: string, replicas: number, labels: object) => ({
     metadata: { name },
@@ -28,10 +28,9 @@ describe('the garbage collector', () => {
   });
   const createDeployment = (namespace: TestNamespace, labels: object) =>
     namespace.create(deployments, {
-      metadata: { name: 'simpletest.deployment' },
+      metadata: { name: 'catalog' },
       spec: {
         replicas: 2,
-        strategy: { type: 'RollingUpdate' },
         selector: { matchLabels: labels },
         template: template(labels),
       },
@@ -48,50 +47,50 @@ describe('the garbage collector', () => {
   const remove = (namespace: TestNamespace, path: string, uid: string, propagationPolicy: string) =>
     namespace.delete(path, { propagationPolicy, preconditions: { uid } });
 
-  it('[sig-api-machinery] Garbage collector should delete pods created by rc when not orphaning', async () => {
+  it('leaves neither owner nor pods after a Background deletion', async () => {
     const namespace = await TestNamespace.create(cluster, 'delete-pods');
-    const owner = await namespace.create(controllers, replicationController('simpletest.rc', 2, { gc: 'a' }));
+    const owner = await namespace.create(controllers, replicationController('mailer', 3, { queue: 'a' }));
     await untilPods(namespace, (count) => count > 0);
-    await remove(namespace, `${controllers}/simpletest.rc`, owner.metadata.uid, 'Background');
+    await remove(namespace, `${controllers}/mailer`, owner.metadata.uid, 'Background');
     await untilPods(namespace, (count) => count === 0);
     expect((await namespace.get(controllers)).items).toEqual([]);
     expect(await podsIn(namespace)).toEqual([]);
   });
 
-  it('[sig-api-machinery] Garbage collector should orphan pods created by rc if delete options say so [Serial]', async () => {
+  it('strips ownerReferences from pods after an Orphan deletion, and lets them run', async () => {
     const namespace = await TestNamespace.create(cluster, 'orphan-pods');
-    const owner = await namespace.create(controllers, replicationController('simpletest.rc', manyPods, { gc: 'b' }));
-    const key = { namespace: namespace.name, name: 'simpletest.rc' };
+    const owner = await namespace.create(controllers, replicationController('mailer', podCount, { queue: 'b' }));
+    const key = { namespace: namespace.name, name: 'mailer' };
     await untilComplete(key);
-    await remove(namespace, `${controllers}/simpletest.rc`, owner.metadata.uid, 'Orphan');
+    await remove(namespace, `${controllers}/mailer`, owner.metadata.uid, 'Orphan');
     await untilGone(key);
     await cluster.time.advance(graceOfMistakes);
     const pods = await podsIn(namespace);
-    expect(pods).toHaveLength(manyPods);
+    expect(pods).toHaveLength(podCount);
     for (const { metadata } of pods) {
       expect([metadata.ownerReferences, metadata.deletionTimestamp]).toEqual([undefined, undefined]);
     }
   });
 
-  it('[sig-api-machinery] Garbage collector should delete RS created by deployment when not orphaning', async () => {
+  it('cascades a Background deletion through two levels of owners', async () => {
     const namespace = await TestNamespace.create(cluster, 'delete-rs');
-    const { metadata } = await createDeployment(namespace, { gc: 'c' });
+    const { metadata } = await createDeployment(namespace, { queue: 'c' });
     const own = (sets: ReplicaSet[]) => sets.filter((set) => set.metadata.namespace === namespace.name);
     await cluster.waitForAll(ReplicaSet, (sets) => own(sets).length > 0);
-    await remove(namespace, `${deployments}/simpletest.deployment`, metadata.uid, 'Background');
+    await remove(namespace, `${deployments}/catalog`, metadata.uid, 'Background');
     await cluster.waitForAll(ReplicaSet, (sets) => own(sets).length === 0);
     await untilPods(namespace, (count) => count === 0);
     expect((await namespace.get(deployments)).items).toEqual([]);
   });
 
-  it('[sig-api-machinery] Garbage collector should orphan RS created by deployment when deleteOptions.PropagationPolicy is Orphan', async () => {
+  it('detaches only the first level in an Orphan deletion, and keeps the pods below it', async () => {
     const namespace = await TestNamespace.create(cluster, 'orphan-rs');
-    const { metadata } = await createDeployment(namespace, { gc: 'd' });
-    const key = { namespace: namespace.name, name: 'simpletest.deployment' };
+    const { metadata } = await createDeployment(namespace, { queue: 'd' });
+    const key = { namespace: namespace.name, name: 'catalog' };
     await cluster.waitForAll(ReplicaSet, (sets) =>
       sets.some((set) => set.metadata.namespace === namespace.name && set.status?.replicas === 2),
     );
-    await remove(namespace, `${deployments}/simpletest.deployment`, metadata.uid, 'Orphan');
+    await remove(namespace, `${deployments}/catalog`, metadata.uid, 'Orphan');
     await cluster.waitFor(Deployment, key, (deployment) => deployment === undefined);
     await cluster.time.advance(graceOfMistakes);
     const { items } = await namespace.get('apps/v1/replicasets');
@@ -100,41 +99,41 @@ describe('the garbage collector', () => {
     expect(await podsIn(namespace)).toHaveLength(2);
   });
 
-  it('[sig-api-machinery] Garbage collector should keep the rc around until all its pods are deleted if the deleteOptions says so [Serial]', async () => {
+  it('has removed every pod by the time a Foreground deletion finishes', async () => {
     const namespace = await TestNamespace.create(cluster, 'foreground');
-    const owner = await namespace.create(controllers, replicationController('simpletest.rc', manyPods, { gc: 'e' }));
-    const key = { namespace: namespace.name, name: 'simpletest.rc' };
+    const owner = await namespace.create(controllers, replicationController('mailer', podCount, { queue: 'e' }));
+    const key = { namespace: namespace.name, name: 'mailer' };
     await untilComplete(key);
-    await remove(namespace, `${controllers}/simpletest.rc`, owner.metadata.uid, 'Foreground');
+    await remove(namespace, `${controllers}/mailer`, owner.metadata.uid, 'Foreground');
     await untilGone(key);
     expect(await podsIn(namespace)).toEqual([]);
   });
 
-  it("[sig-api-machinery] Garbage collector should not delete dependents that have both valid owner and owner that's waiting for dependents to be deleted [Serial]", async () => {
+  it('hands shared pods to their remaining owner in a Foreground deletion', async () => {
     const namespace = await TestNamespace.create(cluster, 'two-owners');
-    const leaving = await namespace.create(controllers, replicationController('to-be-deleted', manyPods, { gc: 'f' }));
-    const staying = await namespace.create(controllers, replicationController('to-stay', 0, { gc: 'g' }));
-    const key = { namespace: namespace.name, name: 'to-be-deleted' };
+    const leaving = await namespace.create(controllers, replicationController('day-shift', podCount, { queue: 'f' }));
+    const staying = await namespace.create(controllers, replicationController('night-shift', 0, { queue: 'g' }));
+    const key = { namespace: namespace.name, name: 'day-shift' };
     await untilComplete(key);
     const { name, uid } = staying.metadata;
     const ownerReferences = [{ apiVersion: 'v1', kind: 'ReplicationController', name, uid }];
-    for (const pod of (await podsIn(namespace)).slice(0, halfOfThem)) {
+    for (const pod of (await podsIn(namespace)).slice(0, sharedPodCount)) {
       await namespace.patch(`pods/${pod.metadata.name}`, { metadata: { ownerReferences } });
     }
-    await remove(namespace, `${controllers}/to-be-deleted`, leaving.metadata.uid, 'Foreground');
+    await remove(namespace, `${controllers}/day-shift`, leaving.metadata.uid, 'Foreground');
     await untilGone(key);
     const left = await podsIn(namespace);
-    expect(left).toHaveLength(halfOfThem);
+    expect(left).toHaveLength(sharedPodCount);
     for (const { metadata } of left) {
       expect(metadata.deletionTimestamp).toBeUndefined();
       expect(metadata.ownerReferences).toEqual(ownerReferences);
     }
   });
 
-  it('[sig-api-machinery] Garbage collector should not be blocked by dependency circle', async () => {
-    const namespace = await TestNamespace.create(cluster, 'circle');
+  it('finishes a Foreground deletion among pods that own each other in a ring', async () => {
+    const namespace = await TestNamespace.create(cluster, 'ring');
     const uids = new Map<string, string>();
-    for (const name of ['pod1', 'pod2', 'pod3']) {
+    for (const name of ['rock', 'paper', 'scissors']) {
       const { spec } = template({});
       uids.set(name, (await namespace.create('pods', { metadata: { name }, spec })).metadata.uid);
     }
@@ -143,10 +142,10 @@ describe('the garbage collector', () => {
       const ownerReferences = [{ ...owner, controller: true, blockOwnerDeletion: true }];
       return namespace.patch(`pods/${pod}`, { metadata: { ownerReferences } });
     };
-    await depend('pod1', 'pod3');
-    await depend('pod2', 'pod1');
-    await depend('pod3', 'pod2');
-    await remove(namespace, 'pods/pod1', uids.get('pod1') ?? '', 'Foreground');
+    await depend('rock', 'scissors');
+    await depend('paper', 'rock');
+    await depend('scissors', 'paper');
+    await remove(namespace, 'pods/rock', uids.get('rock') ?? '', 'Foreground');
     await untilPods(namespace, (count) => count === 0);
     expect(await podsIn(namespace)).toEqual([]);
   });

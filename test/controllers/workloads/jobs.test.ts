@@ -7,15 +7,20 @@ import type { ReadObject } from '../../support/test-namespace.ts';
 import { marks, WorkloadRequests } from '../../support/workload-requests.ts';
 
 const succeed = 'exit 0';
-const fail = 'exit 1';
+const fail = 'exit 65';
 /** Goes on until it is stopped, and then counts as failed. */
-const notTerminate = 'sleep 1000000';
+const keepRunning = 'sleep 86400';
 /** Fails in the pods of marked indexes. */
-const failMarked = 'test -f /marks/$JOB_COMPLETION_INDEX && exit 1; exit 0';
+const failMarked = 'test -f /marks/$JOB_COMPLETION_INDEX && exit 65; exit 0';
 
-/** A job of four pods, two at once, whose only container runs `script` in a shell. */
+/** A job of five pods, three at once, whose only container runs `script` in a shell. */
 function job(script: string, spec: object = {}, pod: object = {}, annotations: object = {}) {
-  const container = { name: 'c', image: 'busybox', command: ['sh', '-c', script], volumeMounts: marks.volumeMounts };
+  const container = {
+    name: 'worker',
+    image: 'busybox',
+    command: ['sh', '-c', script],
+    volumeMounts: marks.volumeMounts,
+  };
   const template = {
     metadata: { annotations },
     spec: {
@@ -26,7 +31,7 @@ function job(script: string, spec: object = {}, pod: object = {}, annotations: o
       ...pod,
     },
   };
-  return { metadata: { name: 'e2e' }, spec: { parallelism: 2, completions: 4, ...spec, template } };
+  return { metadata: { name: 'render' }, spec: { parallelism: 3, completions: 5, ...spec, template } };
 }
 
 describe('jobs', () => {
@@ -38,29 +43,29 @@ describe('jobs', () => {
 
   const indexed = { completionMode: 'Indexed' };
   const podsOf = async (work: WorkloadRequests): Promise<ReadObject[]> =>
-    (await work.pods.list('labelSelector=batch.kubernetes.io/job-name=e2e')).items;
+    (await work.pods.list('labelSelector=batch.kubernetes.io/job-name=render')).items;
   const untilReady = (work: WorkloadRequests, count: number) =>
-    work.until(work.jobs, 'e2e', ({ status }) => status.ready === count);
+    work.until(work.jobs, 'render', ({ status }) => status.ready === count);
   /** Waits for the condition `type`; answers the status, and why it is so. */
   const ended = async (work: WorkloadRequests, type: 'Complete' | 'Failed') => {
     const conditionOf = ({ status }: ReadObject) => status.conditions?.find((one: ReadObject) => one.type === type);
-    await work.until(work.jobs, 'e2e', (one) => conditionOf(one)?.status === 'True');
-    const found = await work.jobs.get('e2e');
+    await work.until(work.jobs, 'render', (one) => conditionOf(one)?.status === 'True');
+    const found = await work.jobs.get('render');
     return { ...found.status, reason: conditionOf(found).reason };
   };
 
-  it('[sig-apps] Job should allow to use the pod failure policy on exit code to fail the job early', async () => {
+  it('fail with the reason PodFailurePolicy when a FailJob rule matches', async () => {
     const work = await WorkloadRequests.in(cluster, 'fail-job');
-    const rules = [{ action: 'FailJob', onExitCodes: { operator: 'In', values: [1] } }];
+    const rules = [{ action: 'FailJob', onExitCodes: { operator: 'In', values: [65] } }];
     await work.jobs.create(job(fail, { podFailurePolicy: { rules } }));
     expect((await ended(work, 'Failed')).reason).toBe('PodFailurePolicy');
   });
 
-  it('[sig-apps] Job should allow to use a pod failure policy to ignore failure matching on DisruptionTarget condition', async () => {
+  it('count no evicted pod as failed under an Ignore rule, even beyond backoffLimit', async () => {
     const work = await WorkloadRequests.in(cluster, 'ignore-disruption');
     const rules = [{ action: 'Ignore', onPodConditions: [{ type: 'DisruptionTarget', status: 'True' }] }];
-    const spec = { ...indexed, parallelism: 3, completions: 3, backoffLimit: 2, podFailurePolicy: { rules } };
-    await work.jobs.create(job(`test -f /marks/evicted && exit 0; ${notTerminate}`, spec));
+    const spec = { ...indexed, completions: 3, backoffLimit: 1, podFailurePolicy: { rules } };
+    await work.jobs.create(job(`test -f /marks/evicted && exit 0; ${keepRunning}`, spec));
     await untilReady(work, 3);
     const evicted = await podsOf(work);
     await work.mark('evicted');
@@ -74,15 +79,15 @@ describe('jobs', () => {
     expect({ reason, succeeded, failed }).toEqual({ reason: 'CompletionsReached', succeeded: 3 });
   });
 
-  it('[sig-apps] Job should create pods for an Indexed job with completion indexes and specified hostname', async () => {
+  it('give each index one pod, with the number in its annotation and hostname', async () => {
     const work = await WorkloadRequests.in(cluster, 'indexed');
     await work.jobs.create(job(succeed, indexed));
-    expect(await ended(work, 'Complete')).toMatchObject({ reason: 'CompletionsReached', succeeded: 4 });
+    expect(await ended(work, 'Complete')).toMatchObject({ reason: 'CompletionsReached', succeeded: 5 });
     const indexes = (await podsOf(work)).map(({ metadata, spec }) => [
       metadata.annotations['batch.kubernetes.io/job-completion-index'],
       spec.hostname,
     ]);
-    expect(indexes.sort()).toEqual(['0', '1', '2', '3'].map((index) => [index, `e2e-${index}`]));
+    expect(indexes.sort()).toEqual(['0', '1', '2', '3', '4'].map((index) => [index, `render-${index}`]));
   });
 
   const bySuccessPolicy = async (namespace: string, rule: object, spec: object, marked: readonly string[]) => {
@@ -98,78 +103,78 @@ describe('jobs', () => {
     return status;
   };
 
-  it('[sig-apps] Job with successPolicy should succeeded when all indexes succeeded', async () => {
-    const { succeeded, failed } = await bySuccessPolicy('all-succeeded', { succeededCount: 2 }, { completions: 2 }, []);
-    expect([succeeded, failed]).toEqual([2, undefined]);
+  it('complete with the reason SuccessPolicy when succeededCount equals completions', async () => {
+    const { succeeded, failed } = await bySuccessPolicy('all-succeeded', { succeededCount: 3 }, { completions: 3 }, []);
+    expect([succeeded, failed]).toEqual([3, undefined]);
   });
 
-  it('[sig-apps] Job with successPolicy succeededIndexes rule should succeeded even when some indexes remain pending', async () => {
-    const rule = { succeededIndexes: '0' };
-    const status = await bySuccessPolicy('succeeded-indexes', rule, { completions: 5 }, ['1', '3']);
-    expect(status).toMatchObject({ completedIndexes: '0', succeeded: 1 });
+  it('complete as soon as the one required index succeeds, and leave no pod active', async () => {
+    const rule = { succeededIndexes: '2' };
+    const status = await bySuccessPolicy('succeeded-indexes', rule, { completions: 7 }, ['0', '1']);
+    expect(status).toMatchObject({ completedIndexes: '2', succeeded: 1 });
   });
 
-  it('[sig-apps] Job with successPolicy succeededCount rule should succeeded even when some indexes remain pending', async () => {
-    const spec = { completions: 5, backoffLimit: 2 ** 31 - 1 };
-    const status = await bySuccessPolicy('succeeded-count', { succeededCount: 1 }, spec, ['1', '3']);
-    expect(status).toMatchObject({ completedIndexes: '0', succeeded: 1 });
+  it('complete as soon as enough indexes succeed, and leave no pod active', async () => {
+    const spec = { completions: 4, backoffLimit: 20 };
+    const status = await bySuccessPolicy('succeeded-count', { succeededCount: 2 }, spec, ['0', '3']);
+    expect(status).toMatchObject({ completedIndexes: '1,2', succeeded: 2 });
   });
 
-  it('[sig-apps] Job should execute all indexes despite some failing when using backoffLimitPerIndex', async () => {
+  it('retry each failing index up to its own limit, and list failed and completed indexes', async () => {
     const work = await WorkloadRequests.in(cluster, 'limit-per-index');
-    await work.mark('1', '3');
+    await work.mark('0', '4');
     await work.jobs.create(job(failMarked, { ...indexed, backoffLimitPerIndex: 1 }));
     expect(await ended(work, 'Failed')).toMatchObject({
-      failedIndexes: '1,3',
-      completedIndexes: '0,2',
+      failedIndexes: '0,4',
+      completedIndexes: '1-3',
       failed: 4,
-      succeeded: 2,
+      succeeded: 3,
     });
   });
 
-  it('[sig-apps] Job should terminate job execution when the number of failed indexes exceeds maxFailedIndexes', async () => {
+  it('start no further index after one failure more than maxFailedIndexes', async () => {
     const work = await WorkloadRequests.in(cluster, 'max-failed-indexes');
     const spec = { ...indexed, parallelism: 1, backoffLimitPerIndex: 0, maxFailedIndexes: 0 };
     await work.jobs.create(job(fail, spec));
     expect(await ended(work, 'Failed')).toMatchObject({ failedIndexes: '0', failed: 1 });
   });
 
-  it('[sig-apps] Job should mark indexes as failed when the FailIndex action is matched in podFailurePolicy', async () => {
+  it('do not retry an index whose exit code matches a FailIndex rule', async () => {
     const work = await WorkloadRequests.in(cluster, 'fail-index');
     await work.mark('1');
-    const rules = [{ action: 'FailIndex', onExitCodes: { operator: 'In', values: [1] } }];
-    const spec = { ...indexed, completions: 2, backoffLimitPerIndex: 1, podFailurePolicy: { rules } };
+    const rules = [{ action: 'FailIndex', onExitCodes: { operator: 'In', values: [65] } }];
+    const spec = { ...indexed, completions: 3, backoffLimitPerIndex: 4, podFailurePolicy: { rules } };
     await work.jobs.create(job(failMarked, spec));
     expect(await ended(work, 'Failed')).toMatchObject({
       failedIndexes: '1',
-      completedIndexes: '0',
+      completedIndexes: '0,2',
       failed: 1,
-      succeeded: 1,
+      succeeded: 2,
     });
   });
 
-  it('[sig-apps] Job should run a job to completion when tasks sometimes fail and are locally restarted', async () => {
+  it('restart a crashed container in the same pod under OnFailure', async () => {
     const work = await WorkloadRequests.in(cluster, 'local-restarts');
-    const failOnce = { 'simulation.orrery.dev/c.crashes': '1' };
-    await work.jobs.create(job(succeed, {}, { restartPolicy: 'OnFailure' }, failOnce));
-    expect(await ended(work, 'Complete')).toMatchObject({ reason: 'CompletionsReached', succeeded: 4 });
+    const oneCrash = { 'simulation.orrery.dev/worker.crashes': '1' };
+    await work.jobs.create(job(succeed, {}, { restartPolicy: 'OnFailure' }, oneCrash));
+    expect(await ended(work, 'Complete')).toMatchObject({ reason: 'CompletionsReached', succeeded: 5 });
     const restarts = (await podsOf(work)).map(({ status }) => status.containerStatuses[0].restartCount);
-    expect(restarts).toEqual([1, 1, 1, 1]);
+    expect(restarts).toEqual([1, 1, 1, 1, 1]);
   });
 
-  it('[sig-apps] Job should delete a job', async () => {
+  it('have no pods left after a Foreground deletion', async () => {
     const work = await WorkloadRequests.in(cluster, 'delete-job');
-    await work.jobs.create(job(notTerminate));
-    await untilReady(work, 2);
-    await work.jobs.delete('e2e', { propagationPolicy: 'Foreground' });
-    await eventually(cluster, () => work.jobs.isGone('e2e'));
+    await work.jobs.create(job(keepRunning));
+    await untilReady(work, 3);
+    await work.jobs.delete('render', { propagationPolicy: 'Foreground' });
+    await eventually(cluster, () => work.jobs.isGone('render'));
     expect(await podsOf(work)).toEqual([]);
   });
 
-  it('[sig-apps] Job should adopt matching orphans and release non-matching pods', async () => {
+  it('restore a removed ownerReference, and drop it from a pod without labels', async () => {
     const work = await WorkloadRequests.in(cluster, 'adopt-job-pods');
-    const { metadata: owner } = await work.jobs.create(job(notTerminate));
-    await untilReady(work, 2);
+    const { metadata: owner } = await work.jobs.create(job(keepRunning));
+    await untilReady(work, 3);
     const [pod] = await podsOf(work);
     const name = pod?.metadata.name;
     await work.pods.update(name, ({ metadata }) => {
@@ -182,47 +187,47 @@ describe('jobs', () => {
     await work.until(work.pods, name, ({ metadata }) => metadata.ownerReferences === undefined);
   });
 
-  it('[sig-apps] Job should apply changes to a job status', async () => {
+  it('store a custom condition and an annotation written to /status', async () => {
     const work = await WorkloadRequests.in(cluster, 'job-status');
-    await work.jobs.create(job(notTerminate));
-    await untilReady(work, 2);
-    const condition = { type: 'CustomConditionType', status: 'True', lastTransitionTime: '2026-01-01T00:00:00Z' };
-    const patched = await work.jobs.patch('e2e/status', {
-      metadata: { annotations: { patchedstatus: 'true' } },
+    await work.jobs.create(job(keepRunning));
+    await untilReady(work, 3);
+    const condition = { type: 'Billed', status: 'True', lastTransitionTime: '2026-01-01T00:00:00Z' };
+    const patched = await work.jobs.patch('render/status', {
+      metadata: { annotations: { invoice: 'A-17' } },
       status: { conditions: [condition] },
     });
     expect(patched.status.conditions).toMatchObject([condition]);
-    expect(patched.metadata.annotations.patchedstatus).toBe('true');
+    expect(patched.metadata.annotations.invoice).toBe('A-17');
     const lastTransitionTime = '2026-01-02T00:00:00Z';
-    const updated = await work.jobs.update('e2e/status', ({ status }) => {
+    const updated = await work.jobs.update('render/status', ({ status }) => {
       status.conditions[0].lastTransitionTime = lastTransitionTime;
     });
     expect(updated.status.conditions).toMatchObject([{ ...condition, lastTransitionTime }]);
-    expect((await work.jobs.get('e2e/status')).metadata.uid).toBe(patched.metadata.uid);
+    expect((await work.jobs.get('render/status')).metadata.uid).toBe(patched.metadata.uid);
   });
 
-  it('[sig-apps] Job should manage the lifecycle of a job', async () => {
+  it('complete once resumed, and show watchers each edit up to their deletion', async () => {
     const work = await WorkloadRequests.in(cluster, 'job-lifecycle');
     const everywhere = new ResourceRequests(cluster, '/apis/batch/v1/jobs');
-    const label = 'labelSelector=e2e-job-label=e2e';
+    const label = 'labelSelector=team=media';
     const { metadata } = await work.jobs.list(label);
     const suspended = job(succeed, { suspend: true });
-    await work.jobs.create({ ...suspended, metadata: { ...suspended.metadata, labels: { 'e2e-job-label': 'e2e' } } });
-    await work.jobs.strategicPatch('e2e', { metadata: { labels: { e2e: 'patched' } } });
-    await work.jobs.update('e2e', (one) => {
+    await work.jobs.create({ ...suspended, metadata: { ...suspended.metadata, labels: { team: 'media' } } });
+    await work.jobs.strategicPatch('render', { metadata: { labels: { queue: 'night' } } });
+    await work.jobs.update('render', (one) => {
       one.spec.suspend = false;
-      one.metadata.annotations = { ...one.metadata.annotations, updated: 'true' };
+      one.metadata.annotations = { ...one.metadata.annotations, approver: 'mina' };
     });
     expect((await everywhere.list(label)).items).toMatchObject([
-      { metadata: { labels: { e2e: 'patched' }, annotations: { updated: 'true' } } },
+      { metadata: { labels: { queue: 'night' }, annotations: { approver: 'mina' } } },
     ]);
-    expect(await ended(work, 'Complete')).toMatchObject({ reason: 'CompletionsReached', succeeded: 4 });
+    expect(await ended(work, 'Complete')).toMatchObject({ reason: 'CompletionsReached', succeeded: 5 });
     await work.jobs.deleteCollection(`propagationPolicy=Background&${label}`);
     await eventually(cluster, async () => (await everywhere.list(label)).items.length === 0);
     const isDeleted = ({ type }: WatchEvent) => type === 'DELETED';
     const events = await work.jobs.watchedUntil(metadata.resourceVersion, (all) => all.some(isDeleted), label);
     const modified = events.filter(({ type }) => type === 'MODIFIED').map(({ object }) => object.metadata);
-    expect(modified).toContainEqual(expect.objectContaining({ labels: { 'e2e-job-label': 'e2e', e2e: 'patched' } }));
-    expect(modified).toContainEqual(expect.objectContaining({ annotations: { updated: 'true' } }));
+    expect(modified).toContainEqual(expect.objectContaining({ labels: { team: 'media', queue: 'night' } }));
+    expect(modified).toContainEqual(expect.objectContaining({ annotations: { approver: 'mina' } }));
   });
 });

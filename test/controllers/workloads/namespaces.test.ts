@@ -19,88 +19,88 @@ describe('a namespace', () => {
   const untilRunning = (namespace: string, name: string) =>
     cluster.waitFor(Pod, { namespace, name }, (pod) => pod?.status?.phase === 'Running');
 
-  it('[sig-api-machinery] Namespaces [Serial] should ensure that all pods are removed when a namespace is deleted', async () => {
-    const namespace = await TestNamespace.create(cluster, 'nsdeletetest-pods');
-    await namespace.create('pods', podWith('test-pod'));
-    await untilRunning(namespace.name, 'test-pod');
+  it('inherits no pod from a deleted one of the same name', async () => {
+    const namespace = await TestNamespace.create(cluster, 'preview-1');
+    await namespace.create('pods', podWith('cart'));
+    await untilRunning(namespace.name, 'cart');
     await remove(namespace.name);
     await untilGone(namespace.name);
     await TestNamespace.create(cluster, namespace.name);
-    expect((await namespace.request('GET', 'pods/test-pod')).status).toBe(404);
+    expect((await namespace.request('GET', 'pods/cart')).status).toBe(404);
   });
 
-  it('[sig-api-machinery] Namespaces [Serial] should ensure that all services are removed when a namespace is deleted', async () => {
-    const namespace = await TestNamespace.create(cluster, 'nsdeletetest-services');
+  it('inherits no Service from a deleted one of the same name', async () => {
+    const namespace = await TestNamespace.create(cluster, 'preview-2');
     await namespace.create('services', {
-      metadata: { name: 'test-service' },
-      spec: { selector: { foo: 'bar', baz: 'blah' }, ports: [{ port: 80, targetPort: 80 }] },
+      metadata: { name: 'storefront' },
+      spec: { selector: { app: 'shop' }, ports: [{ port: 443, targetPort: 8443 }] },
     });
     await remove(namespace.name);
     await untilGone(namespace.name);
     await TestNamespace.create(cluster, namespace.name);
-    expect((await namespace.request('GET', 'services/test-service')).status).toBe(404);
+    expect((await namespace.request('GET', 'services/storefront')).status).toBe(404);
   });
 
-  it('[sig-api-machinery] Namespaces [Serial] should patch a Namespace', async () => {
-    const { name } = await TestNamespace.create(cluster, 'nspatchtest');
+  it('gets a label and a higher resourceVersion from a strategic merge patch', async () => {
+    const { name } = await TestNamespace.create(cluster, 'marketing');
     const before = await get(name);
-    const patch = { metadata: { labels: { testLabel: 'testValue' } } };
+    const patch = { metadata: { labels: { region: 'north' } } };
     const patched = await succeeded(cluster.raw.request('PATCH', pathOf(name), patch, strategicMergePatch));
     expect(Number(patched.metadata.resourceVersion)).toBeGreaterThan(Number(before.metadata.resourceVersion));
-    expect((await get(name)).metadata.labels).toMatchObject({ testLabel: 'testValue' });
+    expect((await get(name)).metadata.labels).toMatchObject({ region: 'north' });
   });
 
-  it('[sig-api-machinery] Namespaces [Serial] should apply changes to a namespace status', async () => {
+  it('starts Active, and stores conditions and annotations written to /status', async () => {
     const { name } = await TestNamespace.create(cluster, 'ns-status');
     const status = `${pathOf(name)}/status`;
     expect((await succeeded(cluster.raw.get(status))).status.phase).toBe('Active');
 
-    const condition = { type: 'StatusPatch', status: 'True', reason: 'E2E', message: 'Patched by an e2e test' };
+    const condition = { type: 'Audited', status: 'True', reason: 'NoFindings', message: '4 roles checked' };
     const patch = {
-      metadata: { annotations: { 'e2e-patched-ns-status': name } },
+      metadata: { annotations: { auditor: 'mina' } },
       status: { conditions: [condition] },
     };
     const patched = await succeeded(cluster.raw.request('PATCH', status, patch, mergePatch));
-    expect(patched.metadata.annotations).toEqual({ 'e2e-patched-ns-status': name });
-    expect(patched.status.conditions.at(-1)).toMatchObject({ reason: 'E2E', message: 'Patched by an e2e test' });
+    expect(patched.metadata.annotations).toEqual({ auditor: 'mina' });
+    expect(patched.status.conditions.at(-1)).toMatchObject({ reason: 'NoFindings', message: '4 roles checked' });
 
     const current = await succeeded(cluster.raw.get(status));
-    const added = { type: 'StatusUpdate', status: 'True', reason: 'E2E', message: 'Updated by an e2e test' };
+    const added = { type: 'BackedUp', status: 'True', reason: 'Nightly', message: '31 objects saved' };
     current.status.conditions.push(added);
     const updated = await succeeded(cluster.raw.request('PUT', status, current));
     expect(updated.status.conditions).toHaveLength(current.status.conditions.length);
     expect(updated.status.conditions.at(-1)).toMatchObject(added);
   });
 
-  it('[sig-api-machinery] Namespaces [Serial] should apply an update to a Namespace', async () => {
+  it('gets a label from a PUT', async () => {
     const { name } = await TestNamespace.create(cluster, 'ns-update');
     const current = await get(name);
-    current.metadata.labels[name] = 'updated';
+    current.metadata.labels.region = 'south';
     const updated = await succeeded(cluster.raw.request('PUT', pathOf(name), current));
-    expect(updated.metadata.labels).toMatchObject({ [name]: 'updated' });
+    expect(updated.metadata.labels).toMatchObject({ region: 'south' });
   });
 
-  it('[sig-api-machinery] Namespaces [Serial] should apply a finalizer to a Namespace', async () => {
-    const { name } = await TestNamespace.create(cluster, 'e2e-ns');
-    const fake = 'e2e.example.com/fakeFinalizer';
+  it('starts with the finalizer kubernetes, and gains and loses others through /finalize', async () => {
+    const { name } = await TestNamespace.create(cluster, 'accounting');
+    const billing = 'shop.example/billing';
     const finalize = async (finalizers: string[]) => {
       const current = await get(name);
       const body = { ...current, spec: { finalizers } };
       return (await succeeded(cluster.raw.request('PUT', `${pathOf(name)}/finalize`, body))).spec.finalizers;
     };
     expect((await get(name)).spec.finalizers).toEqual(['kubernetes']);
-    expect(await finalize(['kubernetes', fake])).toEqual(['kubernetes', fake]);
-    expect((await get(name)).spec.finalizers).toEqual(['kubernetes', fake]);
+    expect(await finalize(['kubernetes', billing])).toEqual(['kubernetes', billing]);
+    expect((await get(name)).spec.finalizers).toEqual(['kubernetes', billing]);
     expect(await finalize(['kubernetes'])).toEqual(['kubernetes']);
   });
 
-  it('[sig-api-machinery] OrderedNamespaceDeletion namespace deletion should delete pod first', async () => {
-    const namespace = await TestNamespace.create(cluster, 'nsdeletetest-ordered');
-    const pod = podWith('test-pod');
-    const finalizers = ['e2e.example.com/finalizer'];
+  it('stays Terminating and keeps its ConfigMaps while a finalizer holds a pod', async () => {
+    const namespace = await TestNamespace.create(cluster, 'preview-3');
+    const pod = podWith('cart');
+    const finalizers = ['shop.example/archive'];
     await namespace.create('pods', { ...pod, metadata: { ...pod.metadata, finalizers } });
-    await untilRunning(namespace.name, 'test-pod');
-    await namespace.create('configmaps', { metadata: { name: 'test-configmap' }, data: { key: 'value' } });
+    await untilRunning(namespace.name, 'cart');
+    await namespace.create('configmaps', { metadata: { name: 'prices' }, data: { currency: 'EUR' } });
     await remove(namespace.name);
 
     await cluster.waitFor(Namespace, { namespace: '', name: namespace.name }, (current) => {
@@ -111,12 +111,12 @@ describe('a namespace', () => {
     });
     await cluster.waitFor(
       Pod,
-      { namespace: namespace.name, name: 'test-pod' },
+      { namespace: namespace.name, name: 'cart' },
       (current) => current?.metadata.deletionTimestamp !== undefined,
     );
-    expect((await namespace.get('configmaps/test-configmap')).data).toEqual({ key: 'value' });
+    expect((await namespace.get('configmaps/prices')).data).toEqual({ currency: 'EUR' });
 
-    await namespace.patch('pods/test-pod', { metadata: { finalizers: [] } }, mergePatch);
+    await namespace.patch('pods/cart', { metadata: { finalizers: [] } }, mergePatch);
     await untilGone(namespace.name);
   });
 });

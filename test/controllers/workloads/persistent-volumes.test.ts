@@ -19,24 +19,24 @@ describe('persistent volumes and their claims', () => {
   const volume = (name: string, labels: object, storageClassName: string) => ({
     metadata: { name, labels },
     spec: {
-      capacity: { storage: '1Gi' },
+      capacity: { storage: '6Gi' },
       accessModes: ['ReadWriteOnce'],
       persistentVolumeReclaimPolicy: 'Retain',
       storageClassName,
-      csi: { driver: 'hostpath.csi.k8s.io', volumeHandle: `e2e-${name}` },
+      csi: { driver: 'disks.shop.example', volumeHandle: `disk-${name}` },
     },
   });
   const claim = (name: string, labels: object, storageClassName: string) => ({
     metadata: { name, labels },
-    spec: { accessModes: ['ReadWriteOnce'], storageClassName, resources: { requests: { storage: '1Gi' } } },
+    spec: { accessModes: ['ReadWriteOnce'], storageClassName, resources: { requests: { storage: '6Gi' } } },
   });
   const has = (labels: object) => expect.objectContaining(labels);
 
-  it('[sig-storage] PersistentVolumes CSI Conformance should run through the lifecycle of a PV and a PVC', async () => {
+  it('can be relabelled by PATCH and PUT, and deleted by name and by label', async () => {
     const claims = await claimsIn('pv-lifecycle');
     const everywhere = new ResourceRequests(cluster, '/api/v1/persistentvolumeclaims');
-    const own = { 'e2e-pv-pool': 'lifecycle' };
-    const label = 'labelSelector=e2e-pv-pool=lifecycle';
+    const own = { shelf: 'lifecycle' };
+    const label = 'labelSelector=shelf=lifecycle';
     const none = async (requests: ResourceRequests, selector = label) =>
       eventually(cluster, async () => (await requests.list(selector)).items.length === 0);
     expect((await volumes().list(label)).items).toEqual([]);
@@ -47,13 +47,13 @@ describe('persistent volumes and their claims', () => {
     expect((await volumes().list(label)).items).toHaveLength(1);
     expect((await claims.list(label)).items).toHaveLength(1);
     const patchedVolume = await volumes().strategicPatch('pv-first', {
-      metadata: { labels: { 'pv-first': 'patched' } },
+      metadata: { labels: { rack: 'r4' } },
     });
-    expect(patchedVolume.metadata.labels).toEqual(has({ 'pv-first': 'patched' }));
+    expect(patchedVolume.metadata.labels).toEqual(has({ rack: 'r4' }));
     const patchedClaim = await claims.strategicPatch('pvc-first', {
-      metadata: { labels: { 'pvc-first': 'patched' } },
+      metadata: { labels: { team: 'media' } },
     });
-    expect(patchedClaim.metadata.labels).toEqual(has({ 'pvc-first': 'patched' }));
+    expect(patchedClaim.metadata.labels).toEqual(has({ team: 'media' }));
     expect((await volumes().get('pv-first')).metadata.uid).toBe(patchedVolume.metadata.uid);
     expect((await claims.get('pvc-first')).metadata.uid).toBe(patchedClaim.metadata.uid);
     await claims.delete('pvc-first');
@@ -64,44 +64,44 @@ describe('persistent volumes and their claims', () => {
     await volumes().create(volume('pv-second', own, 'lifecycle'));
     await claims.create(claim('pvc-second', own, 'lifecycle'));
     const updatedVolume = await volumes().update('pv-second', ({ metadata }) => {
-      metadata.labels['pv-second'] = 'updated';
+      metadata.labels.rack = 'r9';
     });
-    expect(updatedVolume.metadata.labels).toEqual(has({ 'pv-second': 'updated' }));
+    expect(updatedVolume.metadata.labels).toEqual(has({ rack: 'r9' }));
     const updatedClaim = await claims.update('pvc-second', ({ metadata }) => {
-      metadata.labels['pvc-second'] = 'updated';
+      metadata.labels.team = 'billing';
     });
-    expect(updatedClaim.metadata.labels).toEqual(has({ 'pvc-second': 'updated' }));
-    expect((await everywhere.list('labelSelector=pvc-second=updated')).items).toHaveLength(1);
-    await claims.deleteCollection('labelSelector=pvc-second=updated');
+    expect(updatedClaim.metadata.labels).toEqual(has({ team: 'billing' }));
+    expect((await everywhere.list('labelSelector=team=billing')).items).toHaveLength(1);
+    await claims.deleteCollection('labelSelector=team=billing');
     await none(claims);
-    await volumes().deleteCollection('labelSelector=pv-second=updated');
+    await volumes().deleteCollection('labelSelector=rack=r9');
     await none(volumes());
   });
 
-  it('[sig-storage] PersistentVolumes CSI Conformance should apply changes to a pv/pvc status', async () => {
+  it('store the conditions, reason and message that clients write to /status', async () => {
     const claims = await claimsIn('pv-status');
-    const own = { 'e2e-pv-pool': 'status' };
+    const own = { shelf: 'status' };
     await volumes().create(volume('pv-status', own, 'status'));
     await claims.create(claim('pvc-status', own, 'status'));
-    const named = { message: 'StatusPatched', reason: 'E2E patchedStatus' };
-    const updated = { message: 'StatusUpdated', reason: 'E2E updateStatus' };
+    const named = { message: 'one mirror is offline', reason: 'Degraded' };
+    const updated = { message: 'both mirrors are in sync', reason: 'Repaired' };
 
     expect(['Pending', 'Bound']).toContain((await claims.get('pvc-status/status')).status.phase);
     expect((await volumes().get('pv-status/status')).metadata.name).toBe('pv-status');
     const condition = {
-      type: 'StatusPatched',
+      type: 'BackedUp',
       status: 'True',
-      reason: 'E2E patchedStatus',
-      message: 'Set by e2e test',
+      reason: 'Nightly',
+      message: '310 files saved',
     };
     const patchedClaim = await claims.patch('pvc-status/status', { status: { conditions: [condition] } });
     expect(patchedClaim.status.conditions).toMatchObject([condition]);
     expect((await volumes().patch('pv-status/status', { status: named })).status).toMatchObject(named);
 
     const updatedClaim = await claims.update('pvc-status/status', ({ status }) => {
-      status.conditions.push({ ...condition, type: 'StatusUpdate' });
+      status.conditions.push({ ...condition, type: 'Verified' });
     });
-    expect(updatedClaim.status.conditions).toContainEqual(expect.objectContaining({ type: 'StatusUpdate' }));
+    expect(updatedClaim.status.conditions).toContainEqual(expect.objectContaining({ type: 'Verified' }));
     const updatedVolume = await volumes().update('pv-status/status', ({ status }) => {
       Object.assign(status, updated);
     });

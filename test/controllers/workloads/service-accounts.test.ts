@@ -29,20 +29,20 @@ describe('service accounts', () => {
     const pods = requestsIn(namespace, 'pods');
     await pods.create({
       metadata: { name },
-      spec: { restartPolicy: 'Never', containers: [{ name: 'test', image: 'busybox', command, ...mounts }], ...spec },
+      spec: { restartPolicy: 'Never', containers: [{ name: 'reader', image: 'busybox', command, ...mounts }], ...spec },
     });
     await eventually(cluster, async () => (await pods.get(name)).status.phase === 'Succeeded');
     return (await https(namespace.path(`pods/${name}/log`))).text;
   };
 
-  it('[sig-auth] ServiceAccounts should run through the lifecycle of a ServiceAccount', async () => {
+  it('produce one watch event each for creation, patch and deletion', async () => {
     const namespace = await TestNamespace.create(cluster, 'account-lifecycle');
     const accounts = requestsIn(namespace, 'serviceaccounts');
     const everywhere = new ResourceRequests(cluster, '/api/v1/serviceaccounts');
-    const label = 'labelSelector=test-serviceaccount-static=true';
-    const name = 'testserviceaccount';
+    const label = 'labelSelector=team=release';
+    const name = 'deployer';
     const { metadata } = await accounts.list(label);
-    const created = await accounts.create({ metadata: { name, labels: { 'test-serviceaccount-static': 'true' } } });
+    const created = await accounts.create({ metadata: { name, labels: { team: 'release' } } });
     expect((await accounts.get(name)).metadata.uid).toBe(created.metadata.uid);
     await accounts.strategicPatch(name, { automountServiceAccountToken: false });
     expect((await everywhere.list(label)).items).toMatchObject([
@@ -53,17 +53,17 @@ describe('service accounts', () => {
     expect(events.map(({ type }) => type)).toEqual(['ADDED', 'MODIFIED', 'DELETED']);
   });
 
-  it('[sig-auth] ServiceAccounts should update a ServiceAccount', async () => {
+  it('let a PUT turn automountServiceAccountToken on', async () => {
     const accounts = requestsIn(await TestNamespace.create(cluster, 'account-update'), 'serviceaccounts');
-    const created = await accounts.create({ metadata: { name: 'e2e-sa' }, automountServiceAccountToken: false });
+    const created = await accounts.create({ metadata: { name: 'builder' }, automountServiceAccountToken: false });
     expect(created.automountServiceAccountToken).toBe(false);
-    const updated = await accounts.update('e2e-sa', (account) => {
+    const updated = await accounts.update('builder', (account) => {
       account.automountServiceAccountToken = true;
     });
     expect(updated.automountServiceAccountToken).toBe(true);
   });
 
-  it('[sig-auth] ServiceAccounts should guarantee kube-root-ca.crt exist in any namespace', async () => {
+  it('get the ConfigMap with the cluster CA back after it is deleted or emptied', async () => {
     const namespace = await TestNamespace.create(cluster, 'root-ca');
     const configMaps = requestsIn(namespace, 'configmaps');
     const key = { namespace: namespace.name, name: 'kube-root-ca.crt' };
@@ -76,50 +76,50 @@ describe('service accounts', () => {
     await cluster.waitFor(ConfigMap, key, (configMap) => configMap?.data?.['ca.crt'] === certificate);
   });
 
-  it('[sig-auth] ServiceAccounts should allow opting out of API token automount', async () => {
+  it('decide whether a token is mounted only where the pod does not say', async () => {
     const namespace = await TestNamespace.create(cluster, 'automount');
     const accounts = requestsIn(namespace, 'serviceaccounts');
-    await accounts.create({ metadata: { name: 'mount' }, automountServiceAccountToken: true });
-    await accounts.create({ metadata: { name: 'nomount' }, automountServiceAccountToken: false });
+    await accounts.create({ metadata: { name: 'operator' }, automountServiceAccountToken: true });
+    await accounts.create({ metadata: { name: 'sandbox' }, automountServiceAccountToken: false });
     const mounts = async (serviceAccountName: string, automountServiceAccountToken?: boolean) => {
       const spec = { serviceAccountName, automountServiceAccountToken, restartPolicy: 'Never' };
       const pod = await requestsIn(namespace, 'pods').create({
-        metadata: { generateName: 'pod-service-account-' },
-        spec: { ...spec, containers: [{ name: 'token-test', image: 'agnhost' }] },
+        metadata: { generateName: 'client-' },
+        spec: { ...spec, containers: [{ name: 'client', image: 'busybox' }] },
       });
       const [{ volumeMounts = [] }] = pod.spec.containers;
       return volumeMounts.some((mount: { mountPath: string }) => mount.mountPath === mountPath);
     };
-    expect([await mounts('default'), await mounts('mount'), await mounts('nomount')]).toEqual([true, true, false]);
-    for (const account of ['default', 'mount', 'nomount']) {
+    expect([await mounts('default'), await mounts('operator'), await mounts('sandbox')]).toEqual([true, true, false]);
+    for (const account of ['default', 'operator', 'sandbox']) {
       expect([await mounts(account, true), await mounts(account, false)]).toEqual([true, false]);
     }
   });
 
-  it('[sig-auth] ServiceAccounts should create a serviceAccountToken and ensure a successful TokenReview', async () => {
+  it('are the user that a token from their /token subresource authenticates as', async () => {
     const namespace = await TestNamespace.create(cluster, 'token-review');
     const accounts = requestsIn(namespace, 'serviceaccounts');
-    await accounts.create({ metadata: { name: 'e2e' }, automountServiceAccountToken: false });
-    const { status } = await requestsIn(namespace, 'serviceaccounts/e2e/token').create({
-      spec: { audiences: [], expirationSeconds: 3600 },
+    await accounts.create({ metadata: { name: 'auditor' }, automountServiceAccountToken: false });
+    const { status } = await requestsIn(namespace, 'serviceaccounts/auditor/token').create({
+      spec: { audiences: [], expirationSeconds: 5400 },
     });
     expect(await review(status.token)).toMatchObject({
       authenticated: true,
-      user: { username: `system:serviceaccount:${namespace.name}:e2e` },
+      user: { username: `system:serviceaccount:${namespace.name}:auditor` },
     });
   });
 
-  it('[sig-auth] ServiceAccounts should mount an API token into pods', async () => {
+  it('give a container its namespace, the cluster CA and a token with their user and groups', async () => {
     const namespace = await TestNamespace.create(cluster, 'mounted-token');
     const accounts = requestsIn(namespace, 'serviceaccounts');
-    await accounts.create({ metadata: { name: 'mount-test' } });
-    const spec = { serviceAccountName: 'mount-test' };
+    await accounts.create({ metadata: { name: 'reporter' } });
+    const spec = { serviceAccountName: 'reporter' };
     const read = (file: string) => outputOf(namespace, `reads-${file}`, spec, ['cat', `${mountPath}/${file}`]);
     expect(await read('namespace')).toBe(namespace.name);
     expect((await read('ca.crt')).trim()).toBe(cluster.certificates.authority.certificate.trim());
     const { authenticated, user, error } = await review(await read('token'));
     expect({ authenticated, error }).toEqual({ authenticated: true, error: undefined });
-    expect(user.username).toBe(`system:serviceaccount:${namespace.name}:mount-test`);
+    expect(user.username).toBe(`system:serviceaccount:${namespace.name}:reporter`);
     expect(user.groups).toEqual(
       expect.arrayContaining([
         'system:authenticated',
@@ -130,28 +130,28 @@ describe('service accounts', () => {
   });
 
   const projectedToken = (serviceAccountToken: object) => ({
-    volumes: [{ name: 'test-volume', projected: { sources: [{ serviceAccountToken }] } }],
+    volumes: [{ name: 'identity', projected: { sources: [{ serviceAccountToken }] } }],
   });
-  const tokenMount = { volumeMounts: [{ name: 'test-volume', mountPath: '/test-volume', readOnly: true }] };
+  const tokenMount = { volumeMounts: [{ name: 'identity', mountPath: '/identity', readOnly: true }] };
 
-  it('[sig-auth] ServiceAccounts should mount projected service account token', async () => {
+  it('appear as a JWT at the path that a projected volume names', async () => {
     const namespace = await TestNamespace.create(cluster, 'projected-token');
-    const spec = projectedToken({ path: 'token', expirationSeconds: 3600 });
-    const output = await outputOf(namespace, 'test-pod', spec, ['cat', '/test-volume/token'], tokenMount);
-    expect(output).toMatch(/^[\w\-=]+\.[\w\-=]+\.?[\w\-.+/=]*$/);
+    const spec = projectedToken({ path: 'jwt', expirationSeconds: 5400 });
+    const output = await outputOf(namespace, 'uploader', spec, ['cat', '/identity/jwt'], tokenMount);
+    expect(output).toMatch(/^eyJ[\w-]+(\.[\w-]+){2}$/);
   });
 
-  it('[sig-auth] ServiceAccounts ServiceAccountIssuerDiscovery should support OIDC discovery of service account issuer', async () => {
+  it('have tokens that verify against the published issuer, algorithm and key', async () => {
     const namespace = await TestNamespace.create(cluster, 'oidc');
-    const spec = projectedToken({ path: 'token', expirationSeconds: 600, audience: 'oidc-discovery-test' });
-    const token = await outputOf(namespace, 'validator', spec, ['cat', '/test-volume/token'], tokenMount);
+    const spec = projectedToken({ path: 'jwt', expirationSeconds: 900, audience: 'vault.shop.example' });
+    const token = await outputOf(namespace, 'vault-client', spec, ['cat', '/identity/jwt'], tokenMount);
     const { body: configuration } = await https('/.well-known/openid-configuration');
     const keys = await https(new URL(configuration.jwks_uri).pathname);
     expect(keys.headers['content-type']).toBe('application/jwk-set+json');
 
     const [head = '', body = '', signature = ''] = token.split('.');
     const [header, claims] = [head, body].map((part) => JSON.parse(Buffer.from(part, 'base64url').toString('utf8')));
-    expect(claims).toMatchObject({ iss: configuration.issuer, aud: ['oidc-discovery-test'] });
+    expect(claims).toMatchObject({ iss: configuration.issuer, aud: ['vault.shop.example'] });
     expect(configuration.id_token_signing_alg_values_supported).toContain(header.alg);
     const published = (JSON.parse(keys.text).keys as (JsonWebKey & { kid: string })[]).find(
       ({ kid }) => kid === header.kid,

@@ -5,19 +5,25 @@ import { eventually } from '../../support/eventually.ts';
 import type { WatchEvent } from '../../support/https-exchange.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
 import type { ReadObject } from '../../support/test-namespace.ts';
-import { marks, podTemplate, WorkloadRequests, workload, workloadImage } from '../../support/workload-requests.ts';
+import {
+  marks,
+  otherImage,
+  podTemplate,
+  WorkloadRequests,
+  workload,
+  workloadImage,
+} from '../../support/workload-requests.ts';
 
-const otherImage = 'registry.k8s.io/e2e-test-images/agnhost:2.53';
-const labels = { foo: 'bar', baz: 'blah' };
+const labels = { app: 'ledger', tier: 'storage' };
 
-/** A stateful set `ss` whose pods are ready as long as they find no mark of their name. */
+/** A stateful set `ledger` whose pods are ready as long as they find no mark of their name. */
 function statefulSet(replicas: number, spec: object = {}, own: object = labels) {
   const command = ['sh', '-c', 'test -f /marks/$HOSTNAME && exit 1; exit 0'];
   const readinessProbe = { exec: { command }, periodSeconds: 1, failureThreshold: 1 };
-  const container = { name: 'webserver', image: workloadImage, readinessProbe, volumeMounts: marks.volumeMounts };
-  const template = podTemplate('webserver', own);
-  return workload('ss', replicas, own, {
-    serviceName: 'test',
+  const container = { name: 'database', image: workloadImage, readinessProbe, volumeMounts: marks.volumeMounts };
+  const template = podTemplate('database', own);
+  return workload('ledger', replicas, own, {
+    serviceName: 'ledger-peers',
     template: { ...template, spec: { ...template.spec, containers: [container], volumes: marks.volumes } },
     ...spec,
   });
@@ -30,7 +36,7 @@ describe('stateful sets', () => {
   });
   afterAll(() => cluster.close());
 
-  const name = 'ss';
+  const name = 'ledger';
   const until = (work: WorkloadRequests, condition: (set: ReadObject) => boolean) =>
     work.until(work.statefulSets, name, condition);
   /** Waits until the controller has seen the newest spec; answers the status. */
@@ -73,7 +79,7 @@ describe('stateful sets', () => {
     return events.filter(isMeant).map(({ object }) => object.metadata.name);
   };
 
-  it('[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] should perform rolling updates and roll backs of template modifications', async () => {
+  it('advance currentRevision only after a rollout, and reuse the revision of a reverted template', async () => {
     const work = await WorkloadRequests.in(cluster, 'stateful-rollback');
     await work.statefulSets.create(statefulSet(3));
     await work.readyPods(labels, 3);
@@ -82,7 +88,7 @@ describe('stateful sets', () => {
     const before = Array(3).fill([workloadImage, first]);
     expect(await versions(work)).toEqual(before);
 
-    await breakPods(work, 'ss-1');
+    await breakPods(work, 'ledger-1');
     await setImage(work, otherImage);
     const { currentRevision, updateRevision: second } = await observed(work);
     expect(currentRevision).toBe(first);
@@ -92,7 +98,7 @@ describe('stateful sets', () => {
     await untilVersions(work, after);
     await until(work, ({ status }) => status.currentRevision === second);
 
-    await breakPods(work, 'ss-1');
+    await breakPods(work, 'ledger-1');
     await setImage(work, workloadImage);
     expect(await observed(work)).toMatchObject({ currentRevision: second, updateRevision: first });
     await breakPods(work);
@@ -100,7 +106,7 @@ describe('stateful sets', () => {
     await until(work, ({ status }) => status.currentRevision === first);
   });
 
-  it('[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] should perform canary updates and phased rolling updates of template modifications', async () => {
+  it('keep ordinals below the partition on the old revision, even when their pods are deleted', async () => {
     const work = await WorkloadRequests.in(cluster, 'stateful-canary');
     const partitioned = (partition: number) => ({
       updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition } },
@@ -119,7 +125,7 @@ describe('stateful sets', () => {
     await untilVersions(work, [old, old, updated]);
     await work.readyPods(labels, 3);
     // Pods come back as the partition has them.
-    for (const pod of ['ss-0', 'ss-2']) await work.pods.delete(pod);
+    for (const pod of ['ledger-0', 'ledger-2']) await work.pods.delete(pod);
     await work.readyPods(labels, 3);
     expect(await versions(work)).toEqual([old, old, updated]);
 
@@ -130,97 +136,97 @@ describe('stateful sets', () => {
     await until(work, ({ status }) => status.currentRevision === updateRevision);
   });
 
-  it('[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] Scaling should happen in predictable order and halt if any stateful pod is unhealthy [Slow]', async () => {
+  it('add pods from the lowest ordinal and remove them from the highest, waiting for readiness', async () => {
     const work = await WorkloadRequests.in(cluster, 'stateful-order');
     const { metadata: atFirst } = await work.pods.list();
     await work.statefulSets.create(statefulSet(1));
     await work.readyPods(labels, 1);
-    await breakPods(work, 'ss-0');
+    await breakPods(work, 'ledger-0');
     await scale(work, 3);
     await cluster.time.advance('10s');
-    expect(await podNames(work)).toEqual(['ss-0']);
+    expect(await podNames(work)).toEqual(['ledger-0']);
     await breakPods(work);
     await work.readyPods(labels, 3);
-    expect(await order(work, atFirst.resourceVersion, 'ADDED', 3)).toEqual(['ss-0', 'ss-1', 'ss-2']);
+    expect(await order(work, atFirst.resourceVersion, 'ADDED', 3)).toEqual(['ledger-0', 'ledger-1', 'ledger-2']);
 
     const { metadata: atLast } = await work.pods.list();
-    await breakPods(work, 'ss-0', 'ss-1', 'ss-2');
+    await breakPods(work, 'ledger-0', 'ledger-1', 'ledger-2');
     await scale(work, 0);
     await cluster.time.advance('10s');
-    expect(await podNames(work)).toEqual(['ss-0', 'ss-1', 'ss-2']);
+    expect(await podNames(work)).toEqual(['ledger-0', 'ledger-1', 'ledger-2']);
     await breakPods(work);
     await work.readyPods(labels, 0);
-    expect(await order(work, atLast.resourceVersion, 'DELETED', 3)).toEqual(['ss-2', 'ss-1', 'ss-0']);
+    expect(await order(work, atLast.resourceVersion, 'DELETED', 3)).toEqual(['ledger-2', 'ledger-1', 'ledger-0']);
   });
 
-  it('[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] Burst scaling should run to completion even with unhealthy pods [Slow]', async () => {
+  it('do not wait for readiness to grow or shrink under the policy Parallel', async () => {
     const work = await WorkloadRequests.in(cluster, 'stateful-burst');
     await work.statefulSets.create(statefulSet(1, { podManagementPolicy: 'Parallel' }));
     await work.readyPods(labels, 1);
-    await breakPods(work, 'ss-0');
+    await breakPods(work, 'ledger-0');
     await scale(work, 3);
     await eventually(cluster, async () => (await podNames(work)).length === 3);
     await breakPods(work);
     await work.readyPods(labels, 3);
-    await breakPods(work, 'ss-0', 'ss-1', 'ss-2');
+    await breakPods(work, 'ledger-0', 'ledger-1', 'ledger-2');
     await scale(work, 0);
     await eventually(cluster, async () => (await podNames(work)).length === 0);
     await until(work, ({ status }) => status.replicas === 0);
   });
 
-  it('[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] Should recreate evicted statefulset', async () => {
-    const work = await WorkloadRequests.in(cluster, 'stateful-evicted');
-    const ports = [{ name: 'conflict', hostPort: 21017, containerPort: 21017 }];
-    const spec = { nodeName: 'node-1', containers: [{ name: 'agnhost', image: otherImage, ports }] };
-    await work.pods.create({ metadata: { name: 'test-pod' }, spec });
-    await work.until(work.pods, 'test-pod', ({ status }) => status.phase === 'Running');
+  it('replace a pod that the kubelet rejects until its host port is free', async () => {
+    const work = await WorkloadRequests.in(cluster, 'stateful-rejected');
+    const ports = [{ name: 'sql', hostPort: 15432, containerPort: 5432 }];
+    const spec = { nodeName: 'node-1', containers: [{ name: 'database', image: otherImage, ports }] };
+    await work.pods.create({ metadata: { name: 'squatter' }, spec });
+    await work.until(work.pods, 'squatter', ({ status }) => status.phase === 'Running');
     // The node rejects a pod whose port is taken.
     await work.statefulSets.create(workload(name, 1, labels, { template: { metadata: { labels }, spec } }));
-    const uid = async () => (await podsOf(work)).find(({ metadata }) => metadata.name === 'ss-0')?.metadata.uid;
+    const uid = async () => (await podsOf(work)).find(({ metadata }) => metadata.name === 'ledger-0')?.metadata.uid;
     await eventually(cluster, async () => (await uid()) !== undefined);
     const rejected = await uid();
     await eventually(cluster, async () => ![undefined, rejected].includes(await uid()));
-    await work.pods.delete('test-pod', { gracePeriodSeconds: 0 });
+    await work.pods.delete('squatter', { gracePeriodSeconds: 0 });
     await work.readyPods(labels, 1);
   });
 
-  it('[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] should have a working scale subresource', async () => {
+  it('run as many pods as an unconditional PUT or a PATCH of /scale requests', async () => {
     const work = await WorkloadRequests.in(cluster, 'stateful-scale');
     await work.statefulSets.create(statefulSet(1));
     await work.readyPods(labels, 1);
     await until(work, ({ status }) => status.replicas === 1);
-    const found = await work.statefulSets.get('ss/scale');
+    const found = await work.statefulSets.get('ledger/scale');
     expect([found.spec.replicas, found.status.replicas]).toEqual([1, 1]);
-    const wanted = { ...found, metadata: { ...found.metadata, resourceVersion: '' }, spec: { replicas: 2 } };
-    expect((await work.statefulSets.replace('ss/scale', wanted)).spec.replicas).toBe(2);
-    expect((await work.statefulSets.get(name)).spec.replicas).toBe(2);
-    await work.statefulSets.strategicPatch('ss/scale', { spec: { replicas: 4 } });
-    expect((await work.statefulSets.get(name)).spec.replicas).toBe(4);
-    await work.readyPods(labels, 4);
+    const wanted = { ...found, metadata: { ...found.metadata, resourceVersion: '' }, spec: { replicas: 5 } };
+    expect((await work.statefulSets.replace('ledger/scale', wanted)).spec.replicas).toBe(5);
+    expect((await work.statefulSets.get(name)).spec.replicas).toBe(5);
+    await work.statefulSets.strategicPatch('ledger/scale', { spec: { replicas: 3 } });
+    expect((await work.statefulSets.get(name)).spec.replicas).toBe(3);
+    await work.readyPods(labels, 3);
   });
 
-  it('[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] should list, patch and delete a collection of StatefulSets', async () => {
+  it('roll out a container added by a patch, and leave the cluster-wide list when deleted by label', async () => {
     const work = await WorkloadRequests.in(cluster, 'stateful-collection');
     const everywhere = new ResourceRequests(cluster, '/apis/apps/v1/statefulsets');
     await work.statefulSets.create(statefulSet(1));
     await work.readyPods(labels, 1);
-    const image = 'registry.k8s.io/pause:3.10';
+    const image = 'example.com/exporter:1';
     await work.statefulSets.strategicPatch(name, {
-      metadata: { labels: { 'test-ss': 'patched' } },
-      spec: { replicas: 2, template: { spec: { containers: [{ name: 'test-ss', image }] } } },
+      metadata: { labels: { metrics: 'exported' } },
+      spec: { replicas: 2, template: { spec: { containers: [{ name: 'exporter', image }] } } },
     });
     await until(work, ({ status }) => status.updatedReplicas === 2 && status.readyReplicas === 2);
     expect((await podsOf(work)).map(({ spec }) => spec.containers[0].image)).toEqual([image, image]);
-    expect((await everywhere.list('labelSelector=test-ss=patched')).items).toHaveLength(1);
-    await work.statefulSets.deleteCollection('labelSelector=test-ss=patched');
-    expect((await everywhere.list('labelSelector=test-ss=patched')).items).toEqual([]);
+    expect((await everywhere.list('labelSelector=metrics=exported')).items).toHaveLength(1);
+    await work.statefulSets.deleteCollection('labelSelector=metrics=exported');
+    expect((await everywhere.list('labelSelector=metrics=exported')).items).toEqual([]);
   });
 
-  it('[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] should validate Statefulset Status endpoints', async () => {
+  it('show watchers the conditions that clients write to /status', async () => {
     const work = await WorkloadRequests.in(cluster, 'stateful-status');
-    await work.statefulSets.create(statefulSet(1, {}, { e2e: 'testing' }));
-    await work.readyPods({ e2e: 'testing' }, 1);
+    await work.statefulSets.create(statefulSet(1, {}, { team: 'billing' }));
+    await work.readyPods({ team: 'billing' }, 1);
     await until(work, ({ status }) => status.availableReplicas === 1);
-    await exerciseStatusConditions(work.statefulSets, name, 'labelSelector=e2e=testing');
+    await exerciseStatusConditions(work.statefulSets, name, 'labelSelector=team=billing');
   });
 });

@@ -2,9 +2,9 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Node, Pod } from '@orrery/api/objects';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { ResourceRequests } from '../../support/resource-requests.ts';
-import { WorkloadRequests } from '../../support/workload-requests.ts';
+import { WorkloadRequests, workloadImage } from '../../support/workload-requests.ts';
 
-const taint = { key: 'kubernetes.io/e2e-evict-taint-key', value: 'evictTaintVal', effect: 'NoExecute' };
+const taint = { key: 'shop.example/maintenance', value: 'firmware', effect: 'NoExecute' };
 
 describe('taints that evict', () => {
   let cluster: TestCluster;
@@ -23,37 +23,37 @@ describe('taints that evict', () => {
   const createPod = async (work: WorkloadRequests, name: string, tolerationSeconds: number) => {
     const { key, value, effect } = taint;
     await work.pods.create({
-      metadata: { name, labels: { group: 'taint-eviction' } },
+      metadata: { name },
       spec: {
         terminationGracePeriodSeconds: 0,
         tolerations: [{ key, value, effect, operator: 'Equal', tolerationSeconds }],
-        containers: [{ name: 'pause', image: 'registry.k8s.io/pause:3.10' }],
+        containers: [{ name, image: workloadImage }],
       },
     });
     await work.until(work.pods, name, ({ status }) => status.phase === 'Running');
   };
 
-  it('[sig-node] NoExecuteTaintManager Single Pod [Serial] removing taint cancels eviction [Disruptive]', async () => {
+  it('spare a pod if they are lifted before its toleration expires', async () => {
     const work = await WorkloadRequests.in(cluster, 'taint-removed');
-    await createPod(work, 'taint-eviction', 65);
+    await createPod(work, 'queue', 20);
     await taintNode(true);
-    await cluster.time.advance('60s');
-    expect((await work.pods.get('taint-eviction')).metadata.deletionTimestamp).toBeUndefined();
+    await cluster.time.advance('15s');
+    expect((await work.pods.get('queue')).metadata.deletionTimestamp).toBeUndefined();
     await taintNode(false);
-    await cluster.time.advance('65s');
-    expect((await work.pods.get('taint-eviction')).metadata.deletionTimestamp).toBeUndefined();
+    await cluster.time.advance('25s');
+    expect((await work.pods.get('queue')).metadata.deletionTimestamp).toBeUndefined();
   });
 
-  it('[sig-node] NoExecuteTaintManager Multiple Pods [Serial] evicts pods with minTolerationSeconds [Disruptive]', async () => {
+  it('delete each pod when its own toleration expires, the shorter first', async () => {
     const work = await WorkloadRequests.in(cluster, 'taint-evicts');
-    await createPod(work, 'taint-eviction-1', 5);
-    await createPod(work, 'taint-eviction-2', 30);
+    await createPod(work, 'cache', 3);
+    await createPod(work, 'database', 12);
     const untilEvicted = (name: string) =>
       cluster.waitFor(Pod, { namespace: work.namespace.name, name }, (pod) => pod === undefined);
     await taintNode(true);
-    await untilEvicted('taint-eviction-1');
-    expect((await work.pods.get('taint-eviction-2')).metadata.deletionTimestamp).toBeUndefined();
-    await untilEvicted('taint-eviction-2');
+    await untilEvicted('cache');
+    expect((await work.pods.get('database')).metadata.deletionTimestamp).toBeUndefined();
+    await untilEvicted('database');
     await taintNode(false);
   });
 });
