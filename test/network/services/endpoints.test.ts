@@ -3,7 +3,7 @@ import { startCluster, type TestCluster } from '@orrery/testing';
 import { eventually } from '../../support/eventually.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
 import type { ReadObject } from '../../support/test-namespace.ts';
-import { WorkloadRequests } from '../../support/workload-requests.ts';
+import { WorkloadRequests, workloadImage } from '../../support/workload-requests.ts';
 
 interface Backend {
   readonly name: string;
@@ -31,7 +31,7 @@ describe('endpoints of services', () => {
   const createPod = async (work: WorkloadRequests, { name, labels, ports }: Backend): Promise<ReadObject> => {
     await work.pods.create({
       metadata: { name, labels },
-      spec: { containers: [{ name: 'container1', image: 'agnhost:2.53', ports }] },
+      spec: { containers: [{ name: 'server', image: workloadImage, ports }] },
     });
     await work.until(work.pods, name, ({ status }) => (status.podIPs ?? []).length > 0);
     return work.pods.get(name);
@@ -42,7 +42,6 @@ describe('endpoints of services', () => {
     name: metadata.name,
     uid: metadata.uid,
   });
-  const on = (label: string) => ({ [label]: 'on' });
 
   /** `address:port` of each, with the pod that it points to checked. */
   const inEndpoints = async (
@@ -72,38 +71,38 @@ describe('endpoints of services', () => {
 
   const twoPods = async (namespace: string) => {
     const work = await WorkloadRequests.in(cluster, namespace);
-    const first = { name: 'example-name', containerPort: 3000 };
-    const second = { name: 'example-name', containerPort: 3001 };
+    const first = { name: 'api', containerPort: 7100 };
+    const second = { name: 'api', containerPort: 7200 };
     const pods = [
-      await createPod(work, { name: 'pod1', labels: { ...on('pod1'), ...on('shared12') }, ports: [first] }),
+      await createPod(work, { name: 'older', labels: { app: 'shop', track: 'stable' }, ports: [first] }),
       await createPod(work, {
-        name: 'pod2',
-        labels: { ...on('pod2'), ...on('shared12') },
-        ports: [second, { name: 'other-port', containerPort: 3002 }],
+        name: 'newer',
+        labels: { app: 'shop', track: 'canary' },
+        ports: [second, { name: 'metrics', containerPort: 9102 }],
       }),
     ];
-    const service = (name: string, label: string, portName: string, targetPort: number | string) =>
+    const service = (name: string, selector: object, targetPort: number | string) =>
       servicesOf(work).create({
         metadata: { name },
         spec: {
-          selector: on(label),
+          selector,
           publishNotReadyAddresses: true,
-          ports: [{ name: portName, port: 80, targetPort, protocol: 'TCP' }],
+          ports: [{ name: 'web', port: 443, targetPort, protocol: 'TCP' }],
         },
       });
-    await service('example-int-port', 'pod1', 'example', 3000);
-    await service('example-named-port', 'shared12', 'http', 'example-name');
-    await service('example-no-match', 'pod3', 'example-no-match', 8080);
+    await service('by-number', { track: 'stable' }, 7100);
+    await service('by-name', { app: 'shop' }, 'api');
+    await service('no-backends', { track: 'retired' }, 7400);
     const [one, two] = pods.map(({ status }) => status.podIP);
     const expected = {
-      'example-int-port': [`${one}:3000`],
-      'example-named-port': [`${one}:3000`, `${two}:3001`].sort(),
-      'example-no-match': [],
+      'by-number': [`${one}:7100`],
+      'by-name': [`${one}:7100`, `${two}:7200`].sort(),
+      'no-backends': [],
     };
     return { work, pods, expected };
   };
 
-  it('[sig-network] EndpointSlice should create Endpoints and EndpointSlices for Pods matching a Service', async () => {
+  it('resolve numeric and named target ports per pod in both kinds, and come back after slices are deleted', async () => {
     const { work, pods, expected } = await twoPods('slices-of-pods');
     for (const [service, addresses] of Object.entries(expected)) {
       const wanted = String(addresses);
@@ -112,24 +111,17 @@ describe('endpoints of services', () => {
       expect((await slicesOf(work, service)).length).toBeGreaterThan(0);
     }
     const slices = requestsOf(work, 'discovery.k8s.io/v1/endpointslices');
-    for (const { metadata } of await slicesOf(work, 'example-named-port')) await slices.delete(metadata.name);
-    const recreated = String(expected['example-named-port']);
-    await eventually(cluster, async () => String(await inSlices(work, 'example-named-port', pods)) === recreated);
-  });
-
-  it('[sig-network] EndpointsController should create Endpoints for Pods matching a Service', async () => {
-    const { work, pods, expected } = await twoPods('endpoints-of-pods');
-    for (const [service, addresses] of Object.entries(expected)) {
-      await eventually(cluster, async () => String(await inEndpoints(work, service, pods)) === String(addresses));
-    }
+    for (const { metadata } of await slicesOf(work, 'by-name')) await slices.delete(metadata.name);
+    const recreated = String(expected['by-name']);
+    await eventually(cluster, async () => String(await inSlices(work, 'by-name', pods)) === recreated);
   });
 
   const unmatched = {
-    metadata: { name: 'example-empty-selector' },
-    spec: { selector: { 'does-not-match-anything': 'yet' }, ports: [{ name: 'example', port: 80, protocol: 'TCP' }] },
+    metadata: { name: 'wishlist' },
+    spec: { selector: { app: 'wishlist' }, ports: [{ name: 'web', port: 443, protocol: 'TCP' }] },
   };
 
-  it('[sig-network] EndpointSlice should create and delete EndpointSlices for a Service with a selector that matches no pods', async () => {
+  it('are an empty managed EndpointSlice while no pod is selected, which goes with the Service', async () => {
     const work = await WorkloadRequests.in(cluster, 'no-pods-slices');
     const { name } = unmatched.metadata;
     await servicesOf(work).create(unmatched);
@@ -141,7 +133,7 @@ describe('endpoints of services', () => {
     await eventually(cluster, async () => (await slicesOf(work, name)).length === 0);
   });
 
-  it('[sig-network] EndpointsController should create and delete Endpoints for a Service with a selector that matches no pods', async () => {
+  it('are an Endpoints object even while no pod is selected, which goes with the Service', async () => {
     const work = await WorkloadRequests.in(cluster, 'no-pods-endpoints');
     const { name } = unmatched.metadata;
     await servicesOf(work).create(unmatched);
@@ -150,10 +142,10 @@ describe('endpoints of services', () => {
     await eventually(cluster, () => endpointsOf(work).isGone(name));
   });
 
-  it('[sig-network] EndpointSliceMirroring should mirror a custom Endpoints resource through create update and delete', async () => {
+  it('are copied from Endpoints into slices for as long as a client maintains them, without a selector', async () => {
     const work = await WorkloadRequests.in(cluster, 'mirrored');
-    const name = 'example-custom-endpoints';
-    const ports = [{ name: 'example', port: 80, protocol: 'TCP' }];
+    const name = 'mainframe';
+    const ports = [{ name: 'web', port: 443, protocol: 'TCP' }];
     await servicesOf(work).create({ metadata: { name }, spec: { ports } });
     const mirrors = (expected: string) => async () => {
       const slices = await slicesOf(work, name);
@@ -162,11 +154,11 @@ describe('endpoints of services', () => {
       );
       return String(addresses) === expected;
     };
-    const subset = (ip: string) => ({ ports: [{ port: 80 }], addresses: [{ ip }] });
-    await endpointsOf(work).create({ metadata: { name }, subsets: [subset('10.1.2.3')] });
-    await eventually(cluster, mirrors('10.1.2.3:80'));
-    await endpointsOf(work).patch(name, { subsets: [subset('10.2.3.4')] });
-    await eventually(cluster, mirrors('10.2.3.4:80'));
+    const subset = (ip: string) => ({ ports: [{ port: 443 }], addresses: [{ ip }] });
+    await endpointsOf(work).create({ metadata: { name }, subsets: [subset('192.0.2.17')] });
+    await eventually(cluster, mirrors('192.0.2.17:443'));
+    await endpointsOf(work).patch(name, { subsets: [subset('192.0.2.58')] });
+    await eventually(cluster, mirrors('192.0.2.58:443'));
     await endpointsOf(work).delete(name);
     await eventually(cluster, async () => (await slicesOf(work, name)).length === 0);
   });
@@ -179,61 +171,61 @@ describe('endpoints of services', () => {
     });
   };
 
-  it('[sig-network] Services should serve a basic endpoint from pods', async () => {
-    const work = await WorkloadRequests.in(cluster, 'basic-endpoint');
-    const name = 'endpoint-test2';
-    const labels = { 'endpoint-test': name };
+  it('gain and lose an address as each pod starts and is deleted', async () => {
+    const work = await WorkloadRequests.in(cluster, 'changing-pods');
+    const name = 'storefront';
+    const labels = { app: name };
     await servicesOf(work).create({
       metadata: { name },
-      spec: { selector: labels, ports: [{ port: 80, targetPort: 80 }] },
+      spec: { selector: labels, ports: [{ port: 443, targetPort: 443 }] },
     });
     await follow(work, name, () => []);
-    const ports = [{ containerPort: 80 }];
-    const first = await createPod(work, { name: 'pod1', labels, ports });
-    await follow(work, name, () => [`${first.status.podIP}:80`]);
-    const second = await createPod(work, { name: 'pod2', labels, ports });
-    await follow(work, name, () => [`${first.status.podIP}:80`, `${second.status.podIP}:80`]);
-    await work.pods.delete('pod1', { gracePeriodSeconds: 0 });
-    await follow(work, name, () => [`${second.status.podIP}:80`]);
-    await work.pods.delete('pod2', { gracePeriodSeconds: 0 });
+    const ports = [{ containerPort: 443 }];
+    const first = await createPod(work, { name: 'older', labels, ports });
+    await follow(work, name, () => [`${first.status.podIP}:443`]);
+    const second = await createPod(work, { name: 'newer', labels, ports });
+    await follow(work, name, () => [`${first.status.podIP}:443`, `${second.status.podIP}:443`]);
+    await work.pods.delete('older', { gracePeriodSeconds: 0 });
+    await follow(work, name, () => [`${second.status.podIP}:443`]);
+    await work.pods.delete('newer', { gracePeriodSeconds: 0 });
     await follow(work, name, () => []);
   });
 
-  it('[sig-network] Services should serve multiport endpoints from pods', async () => {
+  it('list each pod only under the named port that it declares', async () => {
     const work = await WorkloadRequests.in(cluster, 'multiport');
-    const name = 'multi-endpoint-test';
-    const labels = { 'multi-endpoint-test': name };
+    const name = 'mail';
+    const labels = { app: name };
     await servicesOf(work).create({
       metadata: { name },
       spec: {
         selector: labels,
         ports: [
-          { name: 'portname1', port: 80, targetPort: 'svc1' },
-          { name: 'portname2', port: 81, targetPort: 'svc2' },
+          { name: 'send', port: 25, targetPort: 'smtp' },
+          { name: 'fetch', port: 143, targetPort: 'imap' },
         ],
       },
     });
     await follow(work, name, () => []);
-    const first = await createPod(work, { name: 'pod1', labels, ports: [{ name: 'svc1', containerPort: 100 }] });
-    await follow(work, name, () => [`${first.status.podIP}:100`]);
-    const second = await createPod(work, { name: 'pod2', labels, ports: [{ name: 'svc2', containerPort: 101 }] });
-    await follow(work, name, () => [`${first.status.podIP}:100`, `${second.status.podIP}:101`]);
-    await work.pods.delete('pod1', { gracePeriodSeconds: 0 });
-    await follow(work, name, () => [`${second.status.podIP}:101`]);
+    const first = await createPod(work, { name: 'older', labels, ports: [{ name: 'smtp', containerPort: 2525 }] });
+    await follow(work, name, () => [`${first.status.podIP}:2525`]);
+    const second = await createPod(work, { name: 'newer', labels, ports: [{ name: 'imap', containerPort: 1143 }] });
+    await follow(work, name, () => [`${first.status.podIP}:2525`, `${second.status.podIP}:1143`]);
+    await work.pods.delete('older', { gracePeriodSeconds: 0 });
+    await follow(work, name, () => [`${second.status.podIP}:1143`]);
   });
 
-  it('[sig-network] Services should serve endpoints on same port and different protocols', async () => {
+  it('keep TCP and UDP of one port number apart as the Service drops either', async () => {
     const work = await WorkloadRequests.in(cluster, 'multiprotocol');
-    const name = 'multiprotocol-test';
+    const name = 'gateway';
     const labels = { app: name };
-    const tcp = { name: 'tcp', port: 80, protocol: 'TCP' };
-    const udp = { name: 'udp', port: 80, protocol: 'UDP' };
+    const tcp = { name: 'tcp', port: 443, protocol: 'TCP' };
+    const udp = { name: 'udp', port: 443, protocol: 'UDP' };
     await createPod(work, {
-      name: 'pod1',
+      name: 'older',
       labels,
       ports: [
-        { containerPort: 80, protocol: 'TCP' },
-        { containerPort: 80, protocol: 'UDP' },
+        { containerPort: 443, protocol: 'TCP' },
+        { containerPort: 443, protocol: 'UDP' },
       ],
     });
     await servicesOf(work).create({ metadata: { name }, spec: { selector: labels, ports: [tcp, udp] } });
@@ -241,15 +233,15 @@ describe('endpoints of services', () => {
       const [slice] = await slicesOf(work, name);
       return String((slice?.ports ?? []).map(({ port, protocol }: ReadObject) => `${port}/${protocol}`).sort());
     };
-    await eventually(cluster, async () => (await protocols()) === '80/TCP,80/UDP');
+    await eventually(cluster, async () => (await protocols()) === '443/TCP,443/UDP');
     await servicesOf(work).update(name, ({ spec }) => {
       spec.ports = [tcp];
     });
-    await eventually(cluster, async () => (await protocols()) === '80/TCP');
+    await eventually(cluster, async () => (await protocols()) === '443/TCP');
     await servicesOf(work).update(name, ({ spec }) => {
       spec.ports = [udp];
     });
-    await eventually(cluster, async () => (await protocols()) === '80/UDP');
+    await eventually(cluster, async () => (await protocols()) === '443/UDP');
   });
 });
 

@@ -14,58 +14,63 @@ describe('services', () => {
     const namespace = await TestNamespace.create(cluster, name);
     return new ResourceRequests(cluster, namespace.path('services'));
   };
-  const port = { name: 'http', port: 80, protocol: 'TCP', targetPort: 80 };
+  const port = { name: 'web', port: 443, protocol: 'TCP', targetPort: 8443 };
 
-  it('[sig-network] Services should find a service from listing all namespaces', async () => {
+  it('include default/kubernetes from the start', async () => {
     const { items } = await new ResourceRequests(cluster, '/api/v1/services').list();
     const found = items.map(({ metadata }: ReadObject) => `${metadata.namespace}/${metadata.name}`);
     expect(found).toContain('default/kubernetes');
   });
 
-  it('[sig-network] Services should delete a collection of services', async () => {
+  it('survive a deletion by two labels if they have only one of them', async () => {
     const services = await servicesIn('service-collection');
-    const labels = { 'e2e-test-svc': 'testing' };
+    const labels = { team: 'sales' };
     const list = async (selector: string) => (await services.list(`labelSelector=${selector}`)).items;
-    for (const [name, type] of [
-      ['e2e-svc-a', 'testing'],
-      ['e2e-svc-b', 'testing'],
-      ['e2e-svc-c', 'other'],
+    for (const [name, stage] of [
+      ['cart', 'preview'],
+      ['search', 'preview'],
+      ['checkout', 'live'],
     ] as const) {
       await services.create({
-        metadata: { name, labels: { ...labels, type } },
-        spec: { type: 'NodePort', ports: [port], selector: { app: 'nope' } },
+        metadata: { name, labels: { ...labels, stage } },
+        spec: { type: 'NodePort', ports: [port], selector: { app: name } },
       });
     }
-    expect(await list('e2e-test-svc=testing')).toHaveLength(3);
-    await services.deleteCollection('labelSelector=e2e-test-svc=testing,type=testing');
-    const left = await list('e2e-test-svc=testing');
-    expect(left).toMatchObject([{ metadata: { name: 'e2e-svc-c' } }]);
-    await services.delete('e2e-svc-c');
+    expect(await list('team=sales')).toHaveLength(3);
+    await services.deleteCollection('labelSelector=team=sales,stage=preview');
+    const left = await list('team=sales');
+    expect(left).toMatchObject([{ metadata: { name: 'checkout' } }]);
+    await services.delete('checkout');
   });
 
-  it('[sig-network] Services should complete a service status lifecycle', async () => {
+  it('default the ipMode of a load balancer address, and show watchers each write in order', async () => {
     const services = await servicesIn('service-status');
-    const name = 'test-service';
-    const label = 'labelSelector=test-service-static=true';
+    const name = 'storefront';
+    const label = 'labelSelector=team=edge';
     const { metadata } = await services.list(label);
     await services.create({
-      metadata: { name, labels: { 'test-service-static': 'true' } },
+      metadata: { name, labels: { team: 'edge' } },
       spec: { type: 'LoadBalancer', ports: [port] },
     });
     expect((await services.get(`${name}/status`)).metadata.name).toBe(name);
-    const loadBalancer = { ingress: [{ ip: '203.0.113.1', ipMode: 'VIP' }] };
+    const loadBalancer = { ingress: [{ ip: '198.51.100.40', ipMode: 'VIP' }] };
     const patched = await services.patch(`${name}/status`, {
-      metadata: { annotations: { patchedstatus: 'true' } },
-      status: { loadBalancer: { ingress: [{ ip: '203.0.113.1' }] } },
+      metadata: { annotations: { pool: 'public' } },
+      status: { loadBalancer: { ingress: [{ ip: '198.51.100.40' }] } },
     });
-    expect(patched.metadata.annotations).toEqual({ patchedstatus: 'true' });
+    expect(patched.metadata.annotations).toEqual({ pool: 'public' });
     expect(patched.status.loadBalancer).toEqual(loadBalancer);
-    const condition = { type: 'StatusUpdate', status: 'True', reason: 'E2E', message: 'Set from e2e test' };
+    const condition = {
+      type: 'Announced',
+      status: 'True',
+      reason: 'PeersReached',
+      message: '2 routers have the route',
+    };
     const updated = await services.update(`${name}/status`, ({ status }) => {
       status.conditions = [{ ...condition, lastTransitionTime: '2026-01-01T00:00:00Z' }];
     });
     expect(updated.status.conditions).toMatchObject([condition]);
-    await services.strategicPatch(name, { metadata: { labels: { 'test-service': 'patched' } } });
+    await services.strategicPatch(name, { metadata: { labels: { region: 'north' } } });
     await services.delete(name);
     expect((await services.list(label)).items).toEqual([]);
 
@@ -74,10 +79,10 @@ describe('services', () => {
     const [, first, second, third] = events.map(({ object }) => object);
     expect(first.status.loadBalancer).toEqual(loadBalancer);
     expect(second.status.conditions).toMatchObject([condition]);
-    expect(third.metadata.labels['test-service']).toBe('patched');
+    expect(third.metadata.labels.region).toBe('north');
   });
 
-  it('[sig-network] Services should be able to change the type from ExternalName to ClusterIP', async () => {
+  it('are allocated a cluster IP when they stop being a DNS alias', async () => {
     const services = await servicesIn('external-to-cluster');
     await services.create(externalName);
     const { spec } = await services.update('changing', (service) => {
@@ -87,7 +92,7 @@ describe('services', () => {
     expect(spec.externalName).toBeUndefined();
   });
 
-  it('[sig-network] Services should be able to change the type from ExternalName to NodePort', async () => {
+  it('are allocated both a cluster IP and a node port when a DNS alias is exposed on the nodes', async () => {
     const services = await servicesIn('external-to-node');
     await services.create(externalName);
     const { spec } = await services.update('changing', (service) => {
@@ -97,45 +102,45 @@ describe('services', () => {
     expect(spec.ports[0].nodePort).toBeGreaterThanOrEqual(30_000);
   });
 
-  it('[sig-network] Services should be able to change the type from ClusterIP to ExternalName', async () => {
+  it('have no cluster IP after they become a DNS alias', async () => {
     const services = await servicesIn('cluster-to-external');
     await services.create({ metadata: { name: 'changing' }, spec: { type: 'ClusterIP', ports: [port] } });
     expectExternal(await services.update('changing', becomeExternal));
   });
 
-  it('[sig-network] Services should be able to change the type from NodePort to ExternalName', async () => {
+  it('lose their node port when they become a DNS alias', async () => {
     const services = await servicesIn('node-to-external');
     await services.create({ metadata: { name: 'changing' }, spec: { type: 'NodePort', ports: [port] } });
     expectExternal(await services.update('changing', becomeExternal));
   });
 
-  it('[sig-network] Endpoints should test the lifecycle of an Endpoint', async () => {
+  it('need not exist for Endpoints to be written, listed, watched and deleted', async () => {
     const namespace = await TestNamespace.create(cluster, 'endpoint-lifecycle');
     const endpoints = new ResourceRequests(cluster, namespace.path('endpoints'));
     const everywhere = new ResourceRequests(cluster, '/api/v1/endpoints');
-    const name = 'testservice';
-    const label = 'labelSelector=test-endpoint-static=true';
+    const name = 'warehouse';
+    const label = 'labelSelector=team=logistics';
     const { metadata } = await endpoints.list(label);
     const subset = (ip: string, servicePort: number) => ({
       addresses: [{ ip }],
-      ports: [{ name: 'http', port: servicePort, protocol: 'TCP' }],
+      ports: [{ name: 'sql', port: servicePort, protocol: 'TCP' }],
     });
     await endpoints.create({
-      metadata: { name, labels: { 'test-endpoint-static': 'true' } },
-      subsets: [subset('10.0.0.24', 80)],
+      metadata: { name, labels: { team: 'logistics' } },
+      subsets: [subset('192.0.2.17', 5432)],
     });
     expect((await everywhere.list(label)).items).toHaveLength(1);
     await endpoints.update(name, (object) => {
-      object.metadata.labels['test-service'] = 'updated';
+      object.metadata.labels.region = 'south';
     });
-    expect((await endpoints.get(name)).metadata.labels['test-service']).toBe('updated');
+    expect((await endpoints.get(name)).metadata.labels.region).toBe('south');
     await endpoints.strategicPatch(name, {
-      metadata: { labels: { 'test-service': 'patched' } },
-      subsets: [subset('10.0.0.25', 8080)],
+      metadata: { labels: { region: 'north' } },
+      subsets: [subset('192.0.2.58', 6432)],
     });
     const patched = await endpoints.get(name);
-    expect(patched.metadata.labels['test-service']).toBe('patched');
-    expect(patched.subsets).toEqual([subset('10.0.0.25', 8080)]);
+    expect(patched.metadata.labels.region).toBe('north');
+    expect(patched.subsets).toEqual([subset('192.0.2.58', 6432)]);
     await endpoints.deleteCollection(label);
     expect(await endpoints.isGone(name)).toBe(true);
     const events = await endpoints.watchedSince(metadata.resourceVersion, 4, label);
@@ -145,7 +150,7 @@ describe('services', () => {
 
 const externalName = {
   metadata: { name: 'changing' },
-  spec: { type: 'ExternalName', externalName: 'foo.example.com' },
+  spec: { type: 'ExternalName', externalName: 'payments.shop.example' },
 };
 
 function becomeExternal(service: ReadObject): void {

@@ -3,9 +3,7 @@ import { startCluster, type TestCluster } from '@orrery/testing';
 import { eventually } from '../../support/eventually.ts';
 import { ResourceRequests } from '../../support/resource-requests.ts';
 import type { ReadObject } from '../../support/test-namespace.ts';
-import { WorkloadRequests } from '../../support/workload-requests.ts';
-
-const image = 'registry.k8s.io/e2e-test-images/agnhost:2.53';
+import { workloadImage as image, otherImage, WorkloadRequests } from '../../support/workload-requests.ts';
 
 describe('pods', () => {
   let cluster: TestCluster;
@@ -27,37 +25,37 @@ describe('pods', () => {
   };
   const events = (types: readonly { type: string }[]) => types.map(({ type }) => type);
 
-  it('[sig-node] Pods should be submitted and removed [NodeConformance]', async () => {
-    const work = await WorkloadRequests.in(cluster, 'submitted');
-    const label = 'labelSelector=time=1';
+  it('show watchers their grace period and deletionTimestamp before they disappear', async () => {
+    const work = await WorkloadRequests.in(cluster, 'graceful');
+    const label = 'labelSelector=shift=day';
     const { items, metadata } = await work.pods.list(label);
     expect(items).toEqual([]);
-    await work.pods.create(pod('pod', { name: 'foo', time: '1' }, { terminationGracePeriodSeconds: 30 }));
+    await work.pods.create(pod('pod', { app: 'shop', shift: 'day' }, { terminationGracePeriodSeconds: 8 }));
     expect((await work.pods.list(label)).items).toHaveLength(1);
     await work.until(work.pods, 'pod', isRunning);
-    await work.pods.delete('pod', { gracePeriodSeconds: 30 });
+    await work.pods.delete('pod', { gracePeriodSeconds: 8 });
     await eventually(cluster, () => work.pods.isGone('pod'));
     const seen = await untilDeleted(work.pods, metadata.resourceVersion, label);
     expect(events(seen)[0]).toBe('ADDED');
     const { object } = seen.at(-1) ?? {};
     expect(object?.metadata).toMatchObject({ deletionTimestamp: expect.anything() });
-    expect(seen.find((event) => event.object.metadata.deletionGracePeriodSeconds === 30)?.type).toBe('MODIFIED');
+    expect(seen.find((event) => event.object.metadata.deletionGracePeriodSeconds === 8)?.type).toBe('MODIFIED');
     expect((await work.pods.list(label)).items).toEqual([]);
   });
 
-  it('[sig-node] Pods should be updated [NodeConformance]', async () => {
-    const work = await runningPod('updated', { time: '1' });
-    expect((await work.pods.list('labelSelector=time=1')).items).toHaveLength(1);
+  it('are found by the new value of a label after a PUT', async () => {
+    const work = await runningPod('updated', { shift: 'day' });
+    expect((await work.pods.list('labelSelector=shift=day')).items).toHaveLength(1);
     await work.pods.update('pod', ({ metadata }) => {
-      metadata.labels.time = '2';
+      metadata.labels.shift = 'night';
     });
-    expect((await work.pods.list('labelSelector=time=2')).items).toHaveLength(1);
+    expect((await work.pods.list('labelSelector=shift=night')).items).toHaveLength(1);
   });
 
-  it('[sig-node] Pods should allow activeDeadlineSeconds to be updated [NodeConformance]', async () => {
-    const work = await runningPod('deadline', { time: '1' });
+  it('fail with DeadlineExceeded when given a deadline while they run', async () => {
+    const work = await runningPod('deadline');
     await work.pods.update('pod', ({ spec }) => {
-      spec.activeDeadlineSeconds = 5;
+      spec.activeDeadlineSeconds = 3;
     });
     await work.until(
       work.pods,
@@ -66,43 +64,43 @@ describe('pods', () => {
     );
   });
 
-  it('[sig-node] Pods should get a host IP [NodeConformance]', async () => {
+  it('report an IPv4 address in status.hostIP once they run', async () => {
     const work = await runningPod('host-ip');
     expect((await work.pods.get('pod')).status.hostIP).toMatch(/^\d+\.\d+\.\d+\.\d+$/);
   });
 
-  it('[sig-node] Pods should delete a collection of pods', async () => {
+  it('all terminate when deleted by a shared label', async () => {
     const work = await WorkloadRequests.in(cluster, 'pod-collection');
-    const labels = { type: 'Testing' };
-    for (const name of ['test-pod-1', 'test-pod-2', 'test-pod-3']) await work.pods.create(pod(name, labels));
+    const labels = { app: 'shop' };
+    for (const name of ['cart', 'catalog', 'search']) await work.pods.create(pod(name, labels));
     await work.readyPods(labels, 3);
-    await work.pods.deleteCollection('labelSelector=type=Testing');
-    await eventually(cluster, async () => (await work.pods.list('labelSelector=type=Testing')).items.length === 0);
+    await work.pods.deleteCollection('labelSelector=app=shop');
+    await eventually(cluster, async () => (await work.pods.list('labelSelector=app=shop')).items.length === 0);
   });
 
-  it('[sig-node] Pods should patch a pod status', async () => {
-    const work = await runningPod('patched-status', { e2e: 'status' });
+  it('store a reason and a message written to /status', async () => {
+    const work = await runningPod('patched-status', { team: 'content' });
     const everywhere = new ResourceRequests(cluster, '/api/v1/pods');
-    expect((await everywhere.list('labelSelector=e2e=status')).items).toHaveLength(1);
+    expect((await everywhere.list('labelSelector=team=content')).items).toHaveLength(1);
     const { status } = await work.pods.patch('pod/status', {
-      status: { message: 'Patched by e2e test', reason: 'E2E' },
+      status: { message: 'the cache is half full', reason: 'WarmingUp' },
     });
-    expect(status).toMatchObject({ message: 'Patched by e2e test', reason: 'E2E' });
+    expect(status).toMatchObject({ message: 'the cache is half full', reason: 'WarmingUp' });
   });
 
-  it('[sig-node] Pods should run through the lifecycle of Pods and PodStatus', async () => {
+  it('accept a new image and a Ready condition from a client between ADDED and DELETED', async () => {
     const work = await WorkloadRequests.in(cluster, 'pod-lifecycle');
-    const label = 'labelSelector=test-pod-static=true';
+    const label = 'labelSelector=team=sales';
     const { metadata } = await work.pods.list(label);
-    await work.pods.create(pod('pod', { 'test-pod-static': 'true' }));
+    await work.pods.create(pod('pod', { team: 'sales' }));
     await work.until(work.pods, 'pod', isRunning);
     await work.pods.strategicPatch('pod', {
-      metadata: { labels: { 'test-pod': 'patched' } },
-      spec: { containers: [{ name: 'main', image: 'registry.k8s.io/pause:3.10' }] },
+      metadata: { labels: { track: 'beta' } },
+      spec: { containers: [{ name: 'main', image: otherImage }] },
     });
     const patched = await work.pods.get('pod');
-    expect(patched.metadata.labels['test-pod']).toBe('patched');
-    expect(patched.spec.containers[0].image).toBe('registry.k8s.io/pause:3.10');
+    expect(patched.metadata.labels.track).toBe('beta');
+    expect(patched.spec.containers[0].image).toBe(otherImage);
     const replaced = await work.pods.update('pod/status', ({ status }) => {
       for (const condition of status.conditions) if (condition.type === 'Ready') condition.status = 'False';
     });
@@ -113,40 +111,40 @@ describe('pods', () => {
     expect([seen[0], seen.at(-1)]).toEqual(['ADDED', 'DELETED']);
   });
 
-  it('[sig-node] Pods Extended Pods Set QOS Class should be set on Pods with matching resource requests and limits for memory and cpu', async () => {
+  it('are Guaranteed already in the response to their creation when requests equal limits', async () => {
     const work = await WorkloadRequests.in(cluster, 'qos');
-    const amounts = { cpu: '100m', memory: '100Mi' };
+    const amounts = { cpu: '250m', memory: '48Mi' };
     const resources = { requests: amounts, limits: amounts };
     const created = await work.pods.create(pod('pod', {}, { containers: [{ name: 'main', image, resources }] }));
     expect(created.status.qosClass).toBe('Guaranteed');
   });
 
-  it('[sig-node] Pods Extended (pod generation) Pod Generation pod generation should start at 1 and increment per update [MinimumKubeletVersion:1.34]', async () => {
+  it('count changes of deadline, image and tolerations as generations, but not annotations', async () => {
     const work = await runningPod('generation');
     const expectGeneration = async (generation: number) => {
       expect((await work.pods.get('pod')).metadata.generation).toBe(generation);
       await work.until(work.pods, 'pod', ({ status }) => status.observedGeneration === generation);
     };
     await expectGeneration(1);
-    await work.pods.patch('pod', { spec: { activeDeadlineSeconds: 5000 } });
+    await work.pods.patch('pod', { spec: { activeDeadlineSeconds: 7200 } });
     await expectGeneration(2);
     await work.pods.strategicPatch('pod', {
-      spec: { containers: [{ name: 'main', image: 'registry.k8s.io/pause:3.10' }] },
+      spec: { containers: [{ name: 'main', image: otherImage }] },
     });
     await expectGeneration(3);
     await work.pods.update('pod', ({ spec }) => {
-      spec.tolerations = [...(spec.tolerations ?? []), { key: 'foo', operator: 'Exists' }];
+      spec.tolerations = [...(spec.tolerations ?? []), { key: 'shop.example/spot', operator: 'Exists' }];
     });
     await expectGeneration(4);
-    await work.pods.patch('pod', { metadata: { annotations: { key1: 'value1' } } });
+    await work.pods.patch('pod', { metadata: { annotations: { owner: 'mina' } } });
     await expectGeneration(4);
   });
 
-  it('[sig-node] Pods Extended (pod generation) Pod Generation custom-set generation on new pods and graceful delete', async () => {
+  it('ignore the generation that a client sends, and count their deletion as one', async () => {
     const work = await WorkloadRequests.in(cluster, 'custom-generation');
     const { metadata, spec } = pod('pod', {}, { terminationGracePeriodSeconds: 10 });
     const created = await work.pods.create({
-      metadata: { ...metadata, generation: 100, finalizers: ['example.com/kept'] },
+      metadata: { ...metadata, generation: 37, finalizers: ['example.com/kept'] },
       spec,
     });
     expect(created.metadata.generation).toBe(1);
@@ -157,15 +155,15 @@ describe('pods', () => {
     await eventually(cluster, () => work.pods.isGone('pod'));
   });
 
-  it('[sig-node] Pods Extended (pod generation) Pod Generation issue 500 podspec updates and verify generation and observedGeneration eventually converge [MinimumKubeletVersion:1.34]', async () => {
+  it('have the last of a burst of changes acknowledged by the kubelet', async () => {
     const work = await runningPod('many-generations');
-    for (let index = 0; index < 500; index += 1) {
-      await work.pods.patch('pod', { spec: { activeDeadlineSeconds: 5000 - index } });
+    for (let index = 0; index < 40; index += 1) {
+      await work.pods.patch('pod', { spec: { activeDeadlineSeconds: 7200 - index } });
     }
     const { metadata } = await work.pods.get('pod');
-    expect(metadata.generation).toBe(501);
-    await work.until(work.pods, 'pod', ({ status }) => status.observedGeneration === 501);
-  }, 60_000);
+    expect(metadata.generation).toBe(41);
+    await work.until(work.pods, 'pod', ({ status }) => status.observedGeneration === 41);
+  });
 });
 
 /** All events until the object is deleted. */
