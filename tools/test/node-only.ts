@@ -1,8 +1,9 @@
-import { mkdirSync, symlinkSync } from 'node:fs';
-import { delimiter, join, resolve } from 'node:path';
+import { existsSync, mkdirSync, symlinkSync } from 'node:fs';
+import { delimiter, dirname, join, resolve } from 'node:path';
+import { onPath } from '../setup/on-path.mjs';
 
 /**
- * The environment of the quick tier, in `directory`: an empty home, and on `PATH` only Node, `sh` and the checkout's packages. So it runs the same tests in the
+ * The environment of the quick tier, in `directory`: an empty home, and on `PATH` only Node with npm, `sh` and the checkout's packages. So it runs the same tests in the
  * same way on every host, and a test with an undeclared need fails for its author too.
  */
 export function nodeOnlyEnvironment(directory: string): NodeJS.ProcessEnv {
@@ -10,6 +11,12 @@ export function nodeOnlyEnvironment(directory: string): NodeJS.ProcessEnv {
   for (const path of [bin, home]) mkdirSync(path);
   symlinkSync(process.execPath, join(bin, 'node'));
   symlinkSync('/bin/sh', join(bin, 'sh'));
+  for (const name of ['npm', 'npx']) {
+    // The one on `PATH` may be the shim of a version manager, which needs the user's home.
+    const script = join(dirname(process.env.npm_execpath ?? ''), `${name}-cli.js`);
+    const path = existsSync(script) ? script : onPath(name);
+    if (path !== undefined) symlinkSync(path, join(bin, name));
+  }
   const intoHome = Object.keys(process.env).filter((name) => /^(XDG_|SUDO_|KUBECONFIG$)/.test(name));
   return {
     ...Object.fromEntries(intoHome.map((name) => [name, undefined])),

@@ -10,7 +10,7 @@ const campaigns = /test\/resilience\/storage\/(killed-members|mixed-faults|parti
 /** Tests that do more where `ORRERY_TEST_LONG` is set. */
 const thorough = [
   /test\/resilience\/faults\/[\w-]+\.test/,
-  /test\/api\/(kubectl\/|every-kind|contract\/kubectl)/,
+  /test\/api\/(kubectl\/|every-kind)/,
   /test\/history\/at-equals-served/,
   /test\/cli\/first-session/,
   /libs\/raft\/src\/raft\.property/,

@@ -1,3 +1,4 @@
+/** @needs kubectl */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type ApiObject, type ResourceInfo, ResourceTable } from '@orrery/api/objects';
 import { HttpsCluster } from '../../support/https-cluster.ts';
@@ -17,7 +18,6 @@ const groups = Array.from({ length: Math.ceil(stored.length / membersMax) }, (_,
 );
 
 const kubectls = triedKubectls();
-if (kubectls.length === 0) throw new Error('there is no kubectl on this machine; `npm test` unpacks one');
 
 let cluster: HttpsCluster;
 let raw: RawFace;

@@ -1,3 +1,4 @@
+/** @needs nats-server, kubectl */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ConfigMap, isAlreadyExists } from '@orrery/api/objects';
 import { SystemTimers } from '@orrery/runtime';

@@ -6,20 +6,23 @@ import { MUTATIONS } from './mutations.ts';
 const SAFETY_MS = 4 * 60_000;
 const SEEDS_MAX = 200;
 const PATIENCE_MS = 30 * 60_000;
+/** One each of elections, the WAL and watches; the long tests plant all. */
+const sample = ['vote-twice', 'write-without-fsync', 'watch-begins-late'];
+const planted = process.env.ORRERY_TEST_LONG === undefined ? sample : ['all'];
 
-it(
-  `each of ${MUTATIONS.length} bugs is found within ${SEEDS_MAX} seeds`,
-  async () => {
+it.each(planted)(
+  `of ${MUTATIONS.length} planted bugs, finds %s within ${SEEDS_MAX} seeds`,
+  async (name) => {
     const said: string[] = [];
     const isEachFound = await simulateStorage({
       from: 1,
       count: SEEDS_MAX,
       safetyMs: SAFETY_MS,
-      jobs: 2,
+      jobs: name === 'all' ? 2 : 1,
       linesMax: 0,
       tellStory: false,
-      mutation: undefined,
-      allMutations: true,
+      mutation: name === 'all' ? undefined : name,
+      allMutations: name === 'all',
       say: (line) => said.push(line),
     });
     expect(isEachFound ? '' : said.join('\n')).toBe('');

@@ -1,3 +1,4 @@
+/** @needs nats-server, kubectl, ps */
 import { existsSync } from 'node:fs';
 import { afterAll, expect, it } from '@jest/globals';
 import { orreryScript, User } from '../support/command-user.ts';

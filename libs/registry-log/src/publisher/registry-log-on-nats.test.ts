@@ -1,3 +1,4 @@
+/** @needs nats-server */
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { type Log, NatsBus, NatsServer, Subjects } from '@orrery/bus';
 import { type Host, MemoryLogger, systemHost, systemProcesses } from '@orrery/runtime';

@@ -1,3 +1,4 @@
+/** @needs kubectl */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -97,7 +98,7 @@ describe('what the OpenAPI documents say of every kind', () => {
 const versions = kubectlVersions();
 
 /** Debian's asks for version 2 in protobuf; from 1.27 on kubectl asks for version 3. */
-(versions.length > 0 ? describe : describe.skip)('kubectl explain', () => {
+describe('kubectl explain', () => {
   let cluster: HttpsCluster;
   beforeAll(async () => {
     cluster = await HttpsCluster.start({ settings: { apiserver: { runtimeConfig: ['api/all=true'] } } });

@@ -1,3 +1,4 @@
+/** @needs nats-server */
 import { expect, it } from '@jest/globals';
 import { Controller, Inject } from '@nestjs/common';
 import type { Bus } from '@orrery/bus';

@@ -1,3 +1,4 @@
+/** @needs kubectl */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { patchAnswer, WebhookServer } from '../../support/webhook-server.ts';

@@ -1,3 +1,4 @@
+/** @needs kubectl */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';

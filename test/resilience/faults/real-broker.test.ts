@@ -1,3 +1,4 @@
+/** @needs nats-server */
 import { describe, expect, it } from '@jest/globals';
 import { HttpApiClient, readKubeconfig } from '@orrery/client';
 import { SystemTimers, virtualHost } from '@orrery/runtime';

@@ -1,3 +1,4 @@
+/** @needs etcd, etcdctl, nats-server */
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { ConfigMap, Deployment, isAlreadyExists, isServiceUnavailable, isTimeout } from '@orrery/api/objects';
 import { ApiUnreachableError, createInformers } from '@orrery/client';

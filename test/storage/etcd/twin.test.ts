@@ -1,3 +1,4 @@
+/** @needs etcd, etcdctl */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { EtcdCluster } from '@orrery/testing';
 import { StorageServers } from './storage-servers.ts';
