@@ -95,7 +95,10 @@ describe('what the OpenAPI documents say of every kind', () => {
   });
 });
 
-const versions = kubectlVersions();
+/** The oldest and the newest, and in the long tests all. */
+const versions = kubectlVersions().filter(
+  (_, index, all) => process.env.ORRERY_TEST_LONG || index === 0 || index === all.length - 1,
+);
 
 /** Debian's asks for version 2 in protobuf; from 1.27 on kubectl asks for version 3. */
 describe('kubectl explain', () => {
