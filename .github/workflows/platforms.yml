@@ -20,7 +20,7 @@ defaults:
 
 jobs:
   test:
-    name: npm test as ${{ matrix.user }}
+    name: tests as ${{ matrix.user }}
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     strategy:
@@ -37,7 +37,7 @@ jobs:
       - if: matrix.user != 'root'
         run: npm test
       - if: matrix.user == 'root'
-        run: sudo env "PATH=$PATH" npm test
+        run: sudo env "PATH=$PATH" npm run test:system
 
   checkout:
     name: npm run up on ${{ matrix.os }}, Node ${{ matrix.node }}, npm ${{ matrix.npm }}
