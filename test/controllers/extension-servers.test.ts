@@ -3,7 +3,7 @@ import { APIService, type ApiObject, ConfigMap, Namespace, resourceType, Service
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { SampleApiServer } from '../support/sample-api-server.ts';
 
-const Flunder = resourceType<ApiObject>('wardle.example.com', 'v1alpha1', 'flunders');
+const Comet = resourceType<ApiObject>('sky.example.com', 'v1alpha1', 'comets');
 const manager = 'controller-manager-1';
 
 const apiService = (group: string, version: string, service: object, more: object = {}) => ({
@@ -26,8 +26,8 @@ describe('controllers and extension servers', () => {
     await cluster.api.create(Service, { metadata: place, spec: { type: 'ExternalName', externalName: 'localhost' } });
     const service = { ...place, port: sample.port };
     const { caBundle } = sample;
-    await cluster.api.create(APIService, apiService('wardle.example.com', 'v1alpha1', service, { caBundle }));
-    await available('v1alpha1.wardle.example.com', 'True');
+    await cluster.api.create(APIService, apiService('sky.example.com', 'v1alpha1', service, { caBundle }));
+    await available('v1alpha1.sky.example.com', 'True');
   });
   afterAll(async () => {
     await cluster.close();
@@ -38,16 +38,16 @@ describe('controllers and extension servers', () => {
     cluster.waitFor(APIService, { namespace: '', name }, (found) =>
       Boolean(found?.status?.conditions?.some(({ type, status }) => type === 'Available' && status === wanted)),
     );
-  const flunder = (namespace: string, name: string, more: object = {}) =>
-    cluster.api.create(Flunder, { kind: 'Flunder', metadata: { namespace, name, ...more } });
+  const comet = (namespace: string, name: string, more: object = {}) =>
+    cluster.api.create(Comet, { kind: 'Comet', metadata: { namespace, name, ...more } });
   const isThere = async (namespace: string, name: string) =>
-    (await cluster.api.get(Flunder, { namespace, name })) !== undefined;
+    (await cluster.api.get(Comet, { namespace, name })) !== undefined;
 
   it("delete an extension server's objects with their namespace", async () => {
     const key = { namespace: '', name: 'shop' };
     await cluster.api.create(Namespace, { metadata: { name: 'shop' }, spec: {} });
-    await flunder('shop', 'sold');
-    await flunder('default', 'kept');
+    await comet('shop', 'sold');
+    await comet('default', 'kept');
     await cluster.api.delete(Namespace, key);
     await cluster.waitFor(Namespace, key, (found) => found === undefined);
     expect([await isThere('shop', 'sold'), await isThere('default', 'kept')]).toEqual([false, true]);
@@ -57,10 +57,10 @@ describe('controllers and extension servers', () => {
     const namespace = 'default';
     const owner = await cluster.api.create(ConfigMap, { metadata: { namespace, name: 'owner' } });
     const { uid } = owner.metadata;
-    const parent = await flunder(namespace, 'owned', {
+    const parent = await comet(namespace, 'owned', {
       ownerReferences: [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'owner', uid }],
     });
-    const reference = { apiVersion: 'wardle.example.com/v1alpha1', kind: 'Flunder', name: 'owned' };
+    const reference = { apiVersion: 'sky.example.com/v1alpha1', kind: 'Comet', name: 'owned' };
     const ownerReferences = [{ ...reference, uid: parent.metadata.uid }];
     const child = { namespace, name: 'grandchild' };
     await cluster.api.create(ConfigMap, { metadata: { ...child, ownerReferences } });

@@ -72,13 +72,13 @@ describe('the address of a simulated pod', () => {
   });
 
   it('serves no API', async () => {
-    const name = 'v1.wardle.example.com';
+    const name = 'v1.sky.example.com';
     const service = { namespace, name: 'web', port: 443 };
-    const spec = { group: 'wardle.example.com', version: 'v1', service, insecureSkipTLSVerify: true };
+    const spec = { group: 'sky.example.com', version: 'v1', service, insecureSkipTLSVerify: true };
     const priorities = { groupPriorityMinimum: 100, versionPriority: 100 };
     await cluster.settle(cluster.api.create(APIService, { metadata: { name }, spec: { ...spec, ...priorities } }));
     const found = await cluster.waitFor(APIService, { namespace: '', name }, (one) => Boolean(one?.status?.conditions));
-    const url = `https://${podIp}:443/apis/wardle.example.com/v1`;
+    const url = `https://${podIp}:443/apis/sky.example.com/v1`;
     expect(found?.status?.conditions).toMatchObject([
       {
         type: 'Available',
@@ -87,7 +87,7 @@ describe('the address of a simulated pod', () => {
         message: `failing or missing response from ${url}: Get "${url}": ${noRoute(`${podIp}:443`)}`,
       },
     ]);
-    const answer = await cluster.raw.get('/apis/wardle.example.com/v1/flunders');
+    const answer = await cluster.raw.get('/apis/sky.example.com/v1/comets');
     expect([answer.status, answer.text]).toEqual([503, 'service unavailable\n']);
     await cluster.raw.request('DELETE', `/apis/apiregistration.k8s.io/v1/apiservices/${name}`);
   });

@@ -4,14 +4,14 @@ import type { TLSSocket } from 'node:tls';
 import { HttpsListener } from './https-listener.ts';
 import type { ReadObject } from './test-namespace.ts';
 
-const group = 'wardle.example.com';
+const group = 'sky.example.com';
 const groupVersion = `${group}/v1alpha1`;
 const version = { groupVersion, version: 'v1alpha1' };
 const resource = {
-  name: 'flunders',
-  singularName: 'flunder',
+  name: 'comets',
+  singularName: 'comet',
   namespaced: true,
-  kind: 'Flunder',
+  kind: 'Comet',
   verbs: ['create', 'delete', 'get', 'list'],
 };
 const apiGroup = { kind: 'APIGroup', apiVersion: 'v1', name: group, versions: [version], preferredVersion: version };
@@ -28,10 +28,10 @@ const documents: Readonly<Record<string, object>> = {
   [documentPath]: openApi,
 };
 
-/** The API server of upstream's sample: it keeps flunders, for whom the front proxy vouches. */
+/** An extension API server that stores comets, and accepts only users that the front proxy vouches for. */
 export class SampleApiServer extends HttpsListener {
   /** By `<namespace>/<name>`. */
-  private readonly flunders = new Map<string, ReadObject>();
+  private readonly comets = new Map<string, ReadObject>();
   private revision = 1;
 
   /** `frontProxyAuthority`: PEM of who signs the certificate of the API server that passes requests on. */
@@ -54,34 +54,34 @@ export class SampleApiServer extends HttpsListener {
     if (document !== undefined) return [200, document];
     if (!(socket as TLSSocket).authorized || headers['x-remote-user'] === undefined) return failure(401);
     const [, namespace, name] =
-      /^\/apis\/wardle\.example\.com\/v1alpha1\/namespaces\/([^/]+)\/flunders(?:\/(.+))?$/.exec(path) ?? [];
-    if (path === `/apis/${groupVersion}/flunders`) return this.list();
+      /^\/apis\/sky\.example\.com\/v1alpha1\/namespaces\/([^/]+)\/comets(?:\/(.+))?$/.exec(path) ?? [];
+    if (path === `/apis/${groupVersion}/comets`) return this.list();
     if (namespace === undefined) return failure(404);
     if (name !== undefined) return this.one(`${namespace}/${name}`, method);
     return method === 'POST' ? this.create(namespace, JSON.parse(body)) : this.list(namespace);
   }
 
-  private create(namespace: string, flunder: ReadObject): [number, object] {
+  private create(namespace: string, comet: ReadObject): [number, object] {
     this.revision += 1;
     const uid = randomUUID();
-    const metadata = { ...flunder.metadata, namespace, uid, resourceVersion: `${this.revision}` };
-    const created = { apiVersion: groupVersion, kind: 'Flunder', spec: flunder.spec ?? {}, metadata };
-    this.flunders.set(`${namespace}/${metadata.name}`, created);
+    const metadata = { ...comet.metadata, namespace, uid, resourceVersion: `${this.revision}` };
+    const created = { apiVersion: groupVersion, kind: 'Comet', spec: comet.spec ?? {}, metadata };
+    this.comets.set(`${namespace}/${metadata.name}`, created);
     return [201, created];
   }
 
   private list(namespace?: string): [number, object] {
-    const all = [...this.flunders.values()];
+    const all = [...this.comets.values()];
     const items = all.filter(({ metadata }) => namespace === undefined || metadata.namespace === namespace);
     const metadata = { resourceVersion: `${this.revision}` };
-    return [200, { apiVersion: groupVersion, kind: 'FlunderList', metadata, items }];
+    return [200, { apiVersion: groupVersion, kind: 'CometList', metadata, items }];
   }
 
   private one(key: string, method: string | undefined): [number, object] {
-    const flunder = this.flunders.get(key);
-    if (flunder === undefined) return failure(404);
-    if (method === 'DELETE') this.flunders.delete(key);
-    return [200, flunder];
+    const comet = this.comets.get(key);
+    if (comet === undefined) return failure(404);
+    if (method === 'DELETE') this.comets.delete(key);
+    return [200, comet];
   }
 }
 

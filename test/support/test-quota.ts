@@ -6,23 +6,23 @@ export type Amounts = Readonly<Record<string, string>>;
 
 /** What the quota of most tests allows. */
 export const usualLimits: Amounts = {
-  pods: '5',
-  services: '10',
+  pods: '8',
+  services: '6',
   'services.nodeports': '1',
   'services.loadbalancers': '1',
-  replicationcontrollers: '10',
+  replicationcontrollers: '6',
   resourcequotas: '1',
-  cpu: '1',
-  memory: '500Mi',
-  configmaps: '10',
-  secrets: '10',
-  persistentvolumeclaims: '10',
-  'requests.storage': '10Gi',
-  'ephemeral-storage': '50Gi',
-  'gold.storageclass.storage.k8s.io/persistentvolumeclaims': '10',
-  'gold.storageclass.storage.k8s.io/requests.storage': '10Gi',
-  'count/replicasets.apps': '5',
-  'requests.example.com/dongle': '3',
+  cpu: '3',
+  memory: '2Gi',
+  configmaps: '6',
+  secrets: '6',
+  persistentvolumeclaims: '6',
+  'requests.storage': '24Gi',
+  'ephemeral-storage': '8Gi',
+  'nvme.storageclass.storage.k8s.io/persistentvolumeclaims': '6',
+  'nvme.storageclass.storage.k8s.io/requests.storage': '24Gi',
+  'count/replicasets.apps': '8',
+  'requests.lab.test/fpga': '7',
 };
 
 /** A quota of a test's namespace. */
@@ -36,11 +36,7 @@ export class TestQuota {
   static async create(
     cluster: TestCluster,
     namespace: TestNamespace,
-    {
-      name = 'test-quota',
-      hard = usualLimits,
-      scopes,
-    }: { name?: string; hard?: Amounts; scopes?: readonly string[] } = {},
+    { name = 'budget', hard = usualLimits, scopes }: { name?: string; hard?: Amounts; scopes?: readonly string[] } = {},
   ): Promise<TestQuota> {
     await namespace.create('resourcequotas', { metadata: { name }, spec: { hard, scopes } });
     return new TestQuota(cluster, namespace, name);
@@ -65,7 +61,7 @@ export function podWith(name: string, requests: Amounts = {}, limits: Amounts = 
   return {
     metadata: { name },
     spec: {
-      containers: [{ name: 'pause', image: 'registry.k8s.io/pause:3.10', resources: { requests, limits } }],
+      containers: [{ name: 'app', image: 'registry.test/app:1', resources: { requests, limits } }],
       ...spec,
     },
   };

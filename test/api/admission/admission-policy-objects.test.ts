@@ -19,11 +19,11 @@ describe('admission policies', () => {
     const namespaceSelector = { matchLabels: labels };
     const rule = { apiGroups: ['apps'], apiVersions: ['v1'], operations: ['CREATE', 'UPDATE'] };
     const matchConstraints = { namespaceSelector, resourceRules: [{ ...rule, resources: ['deployments'] }] };
-    const policyName = `${name}.policy.example.com`;
+    const policyName = `${name}-rule`;
     const policy = { metadata: { name: policyName }, spec: { matchConstraints, ...spec } };
     await succeeded(cluster.raw.post(`${group}/${kind}admissionpolicies`, policy));
     const binding = {
-      metadata: { name: `${name}.binding.example.com` },
+      metadata: { name: `${name}-binding` },
       spec: {
         policyName,
         matchResources: { namespaceSelector },
@@ -38,51 +38,52 @@ describe('admission policies', () => {
     mutations: [{ patchType: 'ApplyConfiguration', applyConfiguration: { expression } }],
   });
   const replicated = (name: string, replicas: number) => {
-    const labels = { app: 'nginx' };
-    const template = { metadata: { labels }, spec: { containers: [{ name: 'nginx', image: 'nginx:latest' }] } };
+    const labels = { app: 'shop' };
+    const template = { metadata: { labels }, spec: { containers: [{ name: 'app', image: 'registry.test/shop:1' }] } };
     return { metadata: { name, labels }, spec: { replicas, selector: { matchLabels: labels }, template } };
   };
 
-  it('[sig-api-machinery] ValidatingAdmissionPolicy [Privileged:ClusterAdmin] should validate against a Deployment', async () => {
+  it('deny with 422 where an expression is false, and ignore resources that they do not match', async () => {
     const namespace = await policyFor('validate-deployment', 'validating', {
       validations: [
         {
-          expression: 'object.spec.replicas > 1',
-          messageExpression: "'wants replicas > 1, got ' + object.spec.replicas",
+          expression: 'object.spec.replicas <= 6',
+          // Fails at run time (string + int), which must not lift the denial.
+          messageExpression: "'too many pods: ' + object.spec.replicas",
         },
       ],
     });
-    const denied = await namespace.request('POST', deployments, replicated('marker-deployment', 1));
+    const denied = await namespace.request('POST', deployments, replicated('shop', 9));
     expect(denied).toMatchObject({ status: 422, body: { reason: 'Invalid' } });
-    await namespace.create(deployments, replicated('replicated', 2));
-    await namespace.create('apps/v1/replicasets', replicated('non-replicated', 1));
+    await namespace.create(deployments, replicated('small', 6));
+    await namespace.create('apps/v1/replicasets', replicated('unmatched', 9));
   });
 
-  it('[sig-api-machinery] ValidatingAdmissionPolicy [Privileged:ClusterAdmin] should allow expressions to refer variables.', async () => {
+  it('evaluate a variable that is built on another', async () => {
     const namespace = await policyFor('variables', 'validating', {
       variables: [
-        { name: 'replicas', expression: 'object.spec.replicas' },
-        { name: 'oddReplicas', expression: 'variables.replicas % 2 == 1' },
+        { name: 'cost', expression: 'object.spec.replicas * 20' },
+        { name: 'affordable', expression: 'variables.cost < 100' },
       ],
-      validations: [{ expression: 'variables.replicas > 1' }, { expression: 'variables.oddReplicas' }],
+      validations: [{ expression: 'variables.cost > 0' }, { expression: 'variables.affordable' }],
     });
-    const denied = await namespace.request('POST', deployments, replicated('marker-deployment', 1));
+    const denied = await namespace.request('POST', deployments, replicated('shop', 9));
     expect(denied).toMatchObject({ status: 422, body: { reason: 'Invalid' } });
-    await namespace.create(deployments, replicated('replicated', 3));
-    await namespace.create('apps/v1/replicasets', replicated('non-replicated', 1));
+    await namespace.create(deployments, replicated('small', 4));
+    await namespace.create('apps/v1/replicasets', replicated('unmatched', 9));
   });
 
-  it('[sig-api-machinery] MutatingAdmissionPolicy [Privileged:ClusterAdmin] should mutate a Deployment with annotations', async () => {
-    const expression = 'Object{metadata: Object.metadata{annotations: {"mutated-by": "admission-policy"}}}';
+  it('add a map that the object lacks with an ApplyConfiguration', async () => {
+    const expression = 'Object{metadata: Object.metadata{annotations: {"cost-center": "retail"}}}';
     const namespace = await policyFor('mutate-annotations', 'mutating', mutation(expression));
-    const { metadata } = await namespace.create(deployments, replicated('marker-deployment', 1));
-    expect(metadata.annotations).toEqual({ 'mutated-by': 'admission-policy' });
+    const { metadata } = await namespace.create(deployments, replicated('shop', 9));
+    expect(metadata.annotations).toEqual({ 'cost-center': 'retail' });
   });
 
-  it('[sig-api-machinery] MutatingAdmissionPolicy [Privileged:ClusterAdmin] should mutate a Deployment', async () => {
-    const expression = 'Object{spec: Object.spec{replicas: 1337}}';
+  it('overwrite a value that the client set with an ApplyConfiguration', async () => {
+    const expression = 'Object{spec: Object.spec{replicas: 5}}';
     const namespace = await policyFor('mutate-deployment', 'mutating', mutation(expression));
-    const { spec } = await namespace.create(deployments, replicated('marker-deployment', 1));
-    expect(spec.replicas).toBe(1337);
+    const { spec } = await namespace.create(deployments, replicated('shop', 9));
+    expect(spec.replicas).toBe(5);
   });
 });

@@ -31,194 +31,196 @@ describeWithKubectl('webhooks that deny', () => {
     TestNamespace.create(cluster, name, { serviceAccount: false, labels: { [name]: 'true' }, ...options });
   const pod = (name: string, container: string, labels: object = {}): ReadObject => ({
     metadata: { name, labels },
-    spec: { containers: [{ name: container, image: 'registry.k8s.io/pause:3.10' }] },
+    spec: { containers: [{ name: container, image: 'registry.test/app:1' }] },
   });
 
-  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should be able to deny pod and configmap creation', async () => {
-    const scope = 'deny-creation';
+  it('block POST, PUT and PATCH with their own message, unless the namespace is exempt or their failure is ignored', async () => {
+    const scope = 'guarded';
     const namespace = await scoped(scope, { serviceAccount: true });
     const denyPods = webhook(
       sample,
       {
-        name: 'deny-unwanted-pod-container-name-and-label.k8s.io',
+        name: 'pods.review.test',
         operations: ['CREATE'],
         resources: ['pods'],
-        path: '/pods',
+        path: '/review/pod',
         scope,
       },
-      // A second of hanging is as good as upstream's ten.
       { timeoutSeconds: 1 },
     );
     const failOpen = webhook(
       sample,
-      { name: 'fail-open.k8s.io', operations: ['CREATE'], resources: ['configmaps'], path: '/configmaps', scope },
-      { clientConfig: sample.failingClientConfig('/configmaps'), failurePolicy: 'Ignore' },
+      {
+        name: 'optional.review.test',
+        operations: ['CREATE'],
+        resources: ['configmaps'],
+        path: '/review/config',
+        scope,
+      },
+      { clientConfig: sample.failingClientConfig('/review/config'), failurePolicy: 'Ignore' },
     );
     await register(scope, denyPods, denyConfigMaps(sample, scope), failOpen);
 
-    const unwantedPod = pod('disallowed-pod', 'webhook-disallow', { 'webhook-e2e-test': 'webhook-disallow' });
+    const unwantedPod = pod('rig', 'miner', { review: 'failed' });
     const { message } = await refusal(namespace.request('POST', 'pods', unwantedPod));
-    expect(message).toContain('the pod contains unwanted container name');
-    expect(message).toContain('the pod contains unwanted label');
-    const hanging = pod('hanging-pod', 'wait-forever', { 'webhook-e2e-test': 'wait-forever' });
+    expect(message).toContain('mining is banned here');
+    expect(message).toContain('this pod failed its review');
+    const hanging = pod('undecided', 'app', { review: 'pending' });
     const timedOut = await refusal(namespace.request('POST', 'pods', hanging));
     expect(timedOut.message).toMatch(/webhook.*deadline/);
-    expect((await refusal(namespace.request('GET', 'pods/hanging-pod'))).reason).toBe('NotFound');
+    expect((await refusal(namespace.request('GET', 'pods/undecided'))).reason).toBe('NotFound');
 
-    const reason = 'the configmap contains unwanted key and value';
-    const unwanted = unwantedConfigMap('disallowed-configmap');
+    const reason = 'this ConfigMap failed its review';
+    const unwanted = unwantedConfigMap('draft');
     expect((await refusal(namespace.request('POST', 'configmaps', unwanted))).message).toContain(reason);
-    const admitted = { metadata: { name: 'allowed-configmap' }, data: { admit: 'this' } };
+    const admitted = { metadata: { name: 'prices' }, data: { currency: 'EUR' } };
     const created = await namespace.create('configmaps', admitted);
-    const data = { ...created.data, 'webhook-e2e-test': 'webhook-disallow' };
-    const path = 'configmaps/allowed-configmap';
+    const data = { ...created.data, review: 'failed' };
+    const path = 'configmaps/prices';
     expect((await refusal(namespace.request('PUT', path, { ...created, data }))).message).toContain(reason);
     const patched = namespace.request('PATCH', path, { data }, strategicMergePatch);
     expect((await refusal(patched)).message).toContain(reason);
 
-    const exempted = await scoped('exempted', { labels: { 'skip-webhook-admission': 'yes', [scope]: 'true' } });
+    const exempted = await scoped('sandbox', { labels: { unreviewed: 'yes', [scope]: 'true' } });
     await exempted.create('configmaps', unwanted);
   });
 
-  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should be able to deny attaching pod', async () => {
-    const scope = 'deny-attaching';
+  it('receive the options of a CONNECT, and kubectl attach prints their denial', async () => {
+    const scope = 'consoles';
     const namespace = await scoped(scope, { serviceAccount: true });
     await register(
       scope,
       webhook(sample, {
-        name: 'deny-attaching-pod.k8s.io',
+        name: 'consoles.review.test',
         operations: ['CONNECT'],
         resources: ['pods/attach'],
-        path: '/pods/attach',
+        path: '/review/console',
         scope,
       }),
     );
-    await namespace.create('pods', pod('to-be-attached-pod', 'container1'));
-    const key = { namespace: namespace.name, name: 'to-be-attached-pod' };
+    await namespace.create('pods', pod('vault', 'console'));
+    const key = { namespace: namespace.name, name: 'vault' };
     await cluster.waitFor(Pod, key, (one) => one?.status?.phase === 'Running');
-    const attach = ['attach', `--namespace=${namespace.name}`, 'to-be-attached-pod', '-i', '-c=container1'];
+    const attach = ['attach', `--namespace=${namespace.name}`, 'vault', '-i', '-c=console'];
     const { exitCode, stderr } = await https.kubectl(attach);
     expect(exitCode).not.toBe(0);
-    expect(stderr).toContain("attaching to pod 'to-be-attached-pod' is not allowed");
+    expect(stderr).toContain('the vault accepts no input');
   });
 
-  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should be able to deny custom resource creation, update and deletion', async () => {
-    const scope = 'deny-custom-resource';
+  it('judge a custom resource by the new object on writes, and by the old one on DELETE', async () => {
+    const scope = 'billing';
     await scoped(scope);
     const versions = [{ name: 'v1', served: true, storage: true, schema: allowAll }];
-    const name = 'e2e-test-webhook-deny-crd';
+    const name = 'invoice';
     const definition = await TestDefinition.create(cluster, {
       name,
-      group: 'webhook.example.com',
+      group: 'shop.test',
       scope: 'Namespaced',
       versions,
     });
     await register(
       scope,
       webhook(sample, {
-        name: 'deny-unwanted-custom-resource-data.k8s.io',
+        name: 'invoices.review.test',
         operations: ['CREATE', 'UPDATE', 'DELETE'],
-        group: 'webhook.example.com',
+        group: 'shop.test',
         resources: [`${name}s`],
-        path: '/custom-resource',
+        path: '/review/invoice',
         scope,
       }),
     );
     const requests = definition.requests('v1', scope);
-    const withData = (object: string, value: string) =>
-      definition.object(object, { data: { 'webhook-e2e-test': value } });
+    const withData = (object: string, value: string) => definition.object(object, { data: { review: value } });
 
-    const unwanted = withData('cr-instance-1', 'webhook-disallow');
-    const reason = 'the custom resource contains unwanted data';
+    const unwanted = withData('march', 'failed');
+    const reason = 'this invoice failed its review';
     expect((await refusal(requests.answer('POST', '', unwanted))).message).toContain(reason);
 
-    const created = await requests.create(withData('cr-instance-2', 'webhook-nondeletable'));
-    const updated = { ...created, data: { 'webhook-e2e-test': 'webhook-disallow' } };
-    expect((await refusal(requests.answer('PUT', 'cr-instance-2', updated))).message).toContain(reason);
-    expect((await refusal(requests.answer('DELETE', 'cr-instance-2'))).message).toContain(
-      'the custom resource cannot be deleted because it contains unwanted key and value',
-    );
-    await requests.update('cr-instance-2', (object) => {
-      object.data['webhook-e2e-test'] = 'webhook-allow';
+    const created = await requests.create(withData('april', 'hold'));
+    const updated = { ...created, data: { review: 'failed' } };
+    expect((await refusal(requests.answer('PUT', 'april', updated))).message).toContain(reason);
+    expect((await refusal(requests.answer('DELETE', 'april'))).message).toContain('this invoice is on legal hold');
+    await requests.update('april', (object) => {
+      object.data.review = 'passed';
     });
-    await requests.delete('cr-instance-2');
+    await requests.delete('april');
     await definition.delete();
   });
 
-  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should unconditionally reject operations on fail closed webhook', async () => {
-    const scope = 'fail-closed';
-    const wanted = { operations: ['CREATE'], resources: ['configmaps'], path: '/configmaps', scope };
-    const matchExpressions = [{ key: 'fail-closed-webhook', operator: 'In', values: ['yes'] }];
+  it('cause an InternalError when their certificate is untrusted and failurePolicy is Fail', async () => {
+    const scope = 'untrusted';
+    const wanted = { operations: ['CREATE'], resources: ['configmaps'], path: '/review/config', scope };
+    const matchExpressions = [{ key: 'audited', operator: 'In', values: ['yes'] }];
     const failClosed = webhook(
       sample,
-      { name: 'fail-closed.k8s.io', ...wanted },
+      { name: 'mandatory.review.test', ...wanted },
       {
-        clientConfig: sample.failingClientConfig('/configmaps'),
+        clientConfig: sample.failingClientConfig('/review/config'),
         failurePolicy: 'Fail',
         namespaceSelector: { matchLabels: { [scope]: 'true' }, matchExpressions },
       },
     );
     await register(scope, failClosed);
-    const namespace = await scoped(scope, { labels: { 'fail-closed-webhook': 'yes', [scope]: 'true' } });
-    const refused = await refusal(namespace.request('POST', 'configmaps', { metadata: { name: 'foo' } }));
+    const namespace = await scoped(scope, { labels: { audited: 'yes', [scope]: 'true' } });
+    const refused = await refusal(namespace.request('POST', 'configmaps', { metadata: { name: 'prices' } }));
     expect(refused.reason).toBe('InternalError');
   });
 
-  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should deny crd creation', async () => {
-    const scope = 'deny-crd';
+  it('apply to a CRD that their objectSelector matches', async () => {
+    const scope = 'schemas';
     await register(
       scope,
       webhook(
         sample,
         {
-          name: 'deny-crd-with-unwanted-label.k8s.io',
+          name: 'schemas.review.test',
           operations: ['CREATE'],
           group: 'apiextensions.k8s.io',
           versions: ['*'],
           resources: ['customresourcedefinitions'],
-          path: '/crd',
+          path: '/review/schema',
           scope,
         },
         { namespaceSelector: {}, objectSelector: { matchLabels: { [scope]: 'true' } } },
       ),
     );
     const definition = definitionOf({
-      name: 'e2e-test-webhook-deny-crd',
-      group: 'webhook.example.com',
+      name: 'invoice',
+      group: 'shop.test',
       scope: 'Namespaced',
-      labels: { [scope]: 'true', 'webhook-e2e-test': 'webhook-disallow' },
+      labels: { [scope]: 'true', review: 'failed' },
       versions: [{ name: 'v1', served: true, storage: true, schema: allowAll }],
     });
     const created = cluster.raw.post('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definition);
-    expect((await refusal(created)).message).toContain('the crd contains unwanted label');
+    expect((await refusal(created)).message).toContain('this CRD failed its review');
   });
 
-  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should honor timeout', async () => {
-    const scope = 'honor-timeout';
+  it('fail a request by being slow only beyond timeoutSeconds, and only with failurePolicy Fail', async () => {
+    const scope = 'sluggish';
     const namespace = await scoped(scope);
     const slow = (more: object) =>
       webhook(
         sample,
         {
-          name: 'allow-configmap-with-delay-webhook.k8s.io',
+          name: 'slow.review.test',
           operations: ['CREATE'],
           resources: ['configmaps'],
-          path: '/always-allow-delay-5s',
+          path: '/slow',
           scope,
         },
         more,
       );
-    const configMap = { metadata: { name: 'e2e-test-slow-webhook-configmap' } };
+    const configMap = { metadata: { name: 'prices' } };
     const succeedsWith = async (more: object) => {
       await register(scope, slow(more));
       await namespace.create('configmaps', configMap);
-      await namespace.delete('configmaps/e2e-test-slow-webhook-configmap');
+      await namespace.delete('configmaps/prices');
       await configurations(cluster, 'validating').delete(scope);
     };
 
     await register(scope, slow({ failurePolicy: 'Fail', timeoutSeconds: 1 }));
     const { message } = await refusal(namespace.request('POST', 'configmaps', configMap));
-    expect(message).toMatch(/\/always-allow-delay-5s\?timeout=1s.*(context deadline exceeded|timeout)/);
+    expect(message).toMatch(/\/slow\?timeout=1s.*(context deadline exceeded|timeout)/);
     await configurations(cluster, 'validating').delete(scope);
     await succeedsWith({ failurePolicy: 'Ignore', timeoutSeconds: 1 });
     await succeedsWith({ failurePolicy: 'Fail', timeoutSeconds: 10 });

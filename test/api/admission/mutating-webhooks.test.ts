@@ -22,37 +22,37 @@ describe('webhooks that mutate', () => {
   const scoped = (name: string, serviceAccount = false) =>
     TestNamespace.create(cluster, name, { serviceAccount, labels: { [name]: 'true' } });
 
-  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should mutate configmap', async () => {
-    const scope = 'mutate-configmap';
+  it('run in order, each on the output of the one before', async () => {
+    const scope = 'chained';
     const namespace = await scoped(scope);
     await register(scope, mutateConfigMaps(sample, scope, 1), mutateConfigMaps(sample, scope, 2));
-    const { data } = await namespace.create('configmaps', mutableConfigMap('to-be-mutated'));
-    expect(data).toEqual({ 'mutation-start': 'yes', 'mutation-stage-1': 'yes', 'mutation-stage-2': 'yes' });
+    const { data } = await namespace.create('configmaps', mutableConfigMap('order'));
+    expect(data).toEqual({ ordered: 'yes', packed: 'yes', shipped: 'yes' });
   });
 
-  it("[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should mutate everything except 'skip-me' configmaps", async () => {
-    const scope = 'mutate-except';
+  it('are not called for an object that fails a matchCondition', async () => {
+    const scope = 'conditional';
     const namespace = await scoped(scope);
-    const matchConditions = [{ name: 'skip-me', expression: "object.metadata.name != 'skip-me'" }];
+    const matchConditions = [{ name: 'needs-delivery', expression: "object.metadata.name != 'pickup'" }];
     await register(scope, mutateConfigMaps(sample, scope, 1, { matchConditions }));
     const mutated = await namespace.create('configmaps', mutableConfigMap('another'));
-    expect(mutated.data).toEqual({ 'mutation-start': 'yes', 'mutation-stage-1': 'yes' });
-    const skipped = await namespace.create('configmaps', mutableConfigMap('skip-me'));
-    expect(skipped.data).toEqual({ 'mutation-start': 'yes' });
+    expect(mutated.data).toEqual({ ordered: 'yes', packed: 'yes' });
+    const skipped = await namespace.create('configmaps', mutableConfigMap('pickup'));
+    expect(skipped.data).toEqual({ ordered: 'yes' });
   });
 
-  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should mutate pod and apply defaults after mutation', async () => {
-    const scope = 'mutate-pod';
+  it('can inject an init container, which gets its default terminationMessagePolicy', async () => {
+    const scope = 'injected';
     const namespace = await scoped(scope, true);
-    const wanted = { operations: ['CREATE'], resources: ['pods'], path: '/mutating-pods', scope };
-    await register(scope, webhook(sample, { name: 'adding-init-container.k8s.io', ...wanted }));
+    const wanted = { operations: ['CREATE'], resources: ['pods'], path: '/inject', scope };
+    await register(scope, webhook(sample, { name: 'inject.shop.test', ...wanted }));
     const { spec } = await namespace.create('pods', {
-      metadata: { name: 'webhook-to-be-mutated' },
-      spec: { containers: [{ name: 'example', image: 'registry.k8s.io/pause:3.10' }] },
+      metadata: { name: 'ledger' },
+      spec: { containers: [{ name: 'app', image: 'registry.test/app:1' }] },
     });
     expect(spec.initContainers).toHaveLength(1);
     expect(spec.initContainers[0]).toMatchObject({
-      name: 'webhook-added-init-container',
+      name: 'migrate',
       terminationMessagePolicy: 'File',
     });
   });
@@ -60,17 +60,17 @@ describe('webhooks that mutate', () => {
   /** A definition whose objects two webhooks change, one after the other. */
   async function mutatedDefinition(scope: string, versions: readonly object[]): Promise<TestDefinition> {
     await scoped(scope);
-    const name = `e2e-test-${scope}-crd`;
-    const group = 'webhook.example.com';
+    const name = scope;
+    const group = 'shop.test';
     const definition = await TestDefinition.create(cluster, { name, group, scope: 'Namespaced', versions });
     const stage = (number: number, operations: readonly string[]) =>
       webhook(sample, {
-        name: `mutate-custom-resource-data-stage-${number}.k8s.io`,
+        name: `step-${number}.shop.test`,
         operations,
         group,
         versions: versions.map((version) => (version as { name: string }).name),
         resources: [`${name}s`],
-        path: '/mutating-custom-resource',
+        path: '/advance-order',
         scope,
       });
     await register(scope, stage(1, ['CREATE', 'UPDATE']), stage(2, ['CREATE']));
@@ -78,49 +78,47 @@ describe('webhooks that mutate', () => {
   }
 
   const createMutable = (definition: TestDefinition, namespace: string) =>
-    definition
-      .requests('v1', namespace)
-      .create(definition.object('cr-instance-1', { data: { 'mutation-start': 'yes' } }));
+    definition.requests('v1', namespace).create(definition.object('march', { data: { ordered: 'yes' } }));
   const both = (schema: object) => [
     { name: 'v1', served: true, storage: true, schema },
     { name: 'v2', served: true, storage: false, schema },
   ];
 
-  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should mutate custom resource', async () => {
-    const scope = 'mutate-custom-resource';
+  it('chain their patches on a schemaless custom resource', async () => {
+    const scope = 'parcel';
     const versions = [{ name: 'v1', served: true, storage: true, schema: allowAll }];
     const definition = await mutatedDefinition(scope, versions);
     const { data } = await createMutable(definition, scope);
-    expect(data).toEqual({ 'mutation-start': 'yes', 'mutation-stage-1': 'yes', 'mutation-stage-2': 'yes' });
+    expect(data).toEqual({ ordered: 'yes', packed: 'yes', shipped: 'yes' });
   });
 
-  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should mutate custom resource with different stored version', async () => {
-    const scope = 'mutate-stored-version';
+  it('leave changes that survive a new storage version and a patch through it', async () => {
+    const scope = 'crate';
     const definition = await mutatedDefinition(scope, both(allowAll));
     await createMutable(definition, scope);
     const versions = both(allowAll).map((version) => ({ ...version, storage: version.name === 'v2' }));
     await definition.patch({ spec: { versions } }, strategicMergePatch.contentType);
     const patched = await cluster.raw.request(
       'PATCH',
-      `${definition.requests('v2', scope).path}/cr-instance-1`,
-      [{ op: 'add', path: '/dummy', value: 'test' }],
+      `${definition.requests('v2', scope).path}/march`,
+      [{ op: 'add', path: '/carrier', value: 'rail' }],
       { contentType: 'application/json-patch+json' },
     );
     expect(patched.status).toBe(200);
     expect(patched.body).toMatchObject({
-      apiVersion: 'webhook.example.com/v2',
-      dummy: 'test',
-      data: { 'mutation-start': 'yes', 'mutation-stage-1': 'yes', 'mutation-stage-2': 'yes' },
+      apiVersion: 'shop.test/v2',
+      carrier: 'rail',
+      data: { ordered: 'yes', packed: 'yes', shipped: 'yes' },
     });
   });
 
-  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should mutate custom resource with pruning', async () => {
-    const scope = 'mutate-with-pruning';
+  it('cannot add a field that the schema of a CRD lacks', async () => {
+    const scope = 'letter';
     const text = { type: 'string' };
     // What the second stage adds is not in the schema.
-    const properties = { data: { type: 'object', properties: { 'mutation-start': text, 'mutation-stage-1': text } } };
+    const properties = { data: { type: 'object', properties: { ordered: text, packed: text } } };
     const definition = await mutatedDefinition(scope, both({ openAPIV3Schema: { type: 'object', properties } }));
     const { data } = await createMutable(definition, scope);
-    expect(data).toEqual({ 'mutation-start': 'yes', 'mutation-stage-1': 'yes' });
+    expect(data).toEqual({ ordered: 'yes', packed: 'yes' });
   });
 });

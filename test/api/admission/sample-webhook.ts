@@ -4,38 +4,34 @@ import { succeeded } from '../../support/test-namespace.ts';
 import { patchAnswer, type ReceivedReview, type WebhookAnswer, WebhookServer } from '../../support/webhook-server.ts';
 import { convertHostPort } from '../extensions/host-port.ts';
 
-const namespace = 'sample-webhook';
-const service = 'e2e-test-webhook';
+const namespace = 'hooks';
+const service = 'reviewer';
 const allowed: WebhookAnswer = { allowed: true };
 const denied = (status: object): WebhookAnswer => ({ allowed: false, status });
 
-/** Longer than a timeout of one second, and much shorter than one of ten. Upstream's takes five. */
+/** Longer than a timeout of one second, and much shorter than one of ten. */
 const slowMs = 2_000;
 
 type Answering = (received: ReceivedReview) => WebhookAnswer | Promise<WebhookAnswer>;
 
 const answers: Readonly<Record<string, Answering>> = {
-  '/always-deny': () => ({ allowed: false }),
-  '/always-allow-delay-5s': () => delay(slowMs, allowed),
-  '/add-label': () => patchAnswer({ op: 'add', path: '/metadata/labels', value: { 'added-label': 'yes' } }),
-  '/pods': admitPod,
-  '/pods/attach': admitAttachment,
-  '/configmaps': (received) => admitData('configmap', received),
-  '/custom-resource': (received) => admitData('custom resource', received),
-  '/crd': ({ review: { request } }) =>
-    request.object.metadata.labels?.['webhook-e2e-test'] === 'webhook-disallow'
-      ? denied({ message: 'the crd contains unwanted label' })
-      : allowed,
-  '/mutating-configmaps': mutateData,
-  '/mutating-custom-resource': mutateData,
-  '/mutating-pods': mutatePod,
-  '/crdconvert': convertHostPort,
+  '/veto': () => ({ allowed: false }),
+  '/slow': () => delay(slowMs, allowed),
+  '/stamp': () => patchAnswer({ op: 'add', path: '/metadata/labels', value: { stamped: 'today' } }),
+  '/review/pod': admitPod,
+  '/review/console': admitAttachment,
+  '/review/config': (received) => admitData('ConfigMap', received),
+  '/review/invoice': (received) => admitData('invoice', received),
+  '/review/schema': ({ review: { request } }) =>
+    request.object.metadata.labels?.review === 'failed' ? denied({ message: 'this CRD failed its review' }) : allowed,
+  '/advance-order': advanceOrder,
+  '/inject': mutatePod,
+  '/addresses': convertHostPort,
 };
 
 /**
- * The webhooks of upstream's tests. There they run in a pod behind a Service. Here they are a real HTTPS server in the test's process that answers the same,
- * and that the API server reaches through a Service too: one of type ExternalName, because no endpoint may be on loopback. That is our equivalent. A
- * configuration counts as soon as the request that wrote it is answered, so nothing waits for it with marker requests as upstream's tests do.
+ * Admission and conversion webhooks on an HTTPS server in the test's process. The API server reaches it through an ExternalName Service,
+ * because endpoints cannot be on loopback.
  */
 export class SampleWebhook {
   private constructor(private readonly server: WebhookServer) {}
@@ -71,46 +67,45 @@ export class SampleWebhook {
 
 async function admitPod({ review: { request } }: ReceivedReview): Promise<WebhookAnswer> {
   const { metadata, spec } = request.object;
-  const label = metadata.labels?.['webhook-e2e-test'];
-  if (label === 'wait-forever') return new Promise(() => undefined);
+  const label = metadata.labels?.review;
+  if (label === 'pending') return new Promise(() => undefined);
   const reasons = [
-    ...(label === 'webhook-disallow' ? ['the pod contains unwanted label;'] : []),
+    ...(label === 'failed' ? ['this pod failed its review;'] : []),
     ...spec.containers
-      .filter(({ name }: { name: string }) => name.includes('webhook-disallow'))
-      .map(() => 'the pod contains unwanted container name;'),
+      .filter(({ name }: { name: string }) => name.includes('miner'))
+      .map(() => 'mining is banned here;'),
   ];
   return reasons.length === 0 ? allowed : denied({ message: reasons.join(' ') });
 }
 
 function admitAttachment({ review: { request } }: ReceivedReview): WebhookAnswer {
   const { name, resource, subResource, object } = request;
-  const isOurs = name === 'to-be-attached-pod' && object.stdin === true && object.container === 'container1';
+  const isOurs = name === 'vault' && object.stdin === true && object.container === 'console';
   if (!isOurs || resource.resource !== 'pods' || subResource !== 'attach') return allowed;
-  return denied({ message: "attaching to pod 'to-be-attached-pod' is not allowed" });
+  return denied({ message: 'the vault accepts no input' });
 }
 
-/** Gives a reason and no message, as upstream's does: clients have to see that too. */
+/** Gives a reason and no message: clients have to see that too. */
 function admitData(kind: string, { review: { request } }: ReceivedReview): WebhookAnswer {
   const deletes = request.operation === 'DELETE';
-  const value = (deletes ? request.oldObject : request.object).data?.['webhook-e2e-test'];
-  const content = kind === 'configmap' ? 'key and value' : 'data';
-  if (!deletes && value === 'webhook-disallow') return denied({ reason: `the ${kind} contains unwanted ${content}` });
-  if (deletes && value === 'webhook-nondeletable') {
-    return denied({ reason: `the ${kind} cannot be deleted because it contains unwanted key and value` });
+  const value = (deletes ? request.oldObject : request.object).data?.review;
+  if (!deletes && value === 'failed') return denied({ reason: `this ${kind} failed its review` });
+  if (deletes && value === 'hold') {
+    return denied({ reason: `this ${kind} is on legal hold` });
   }
   return allowed;
 }
 
-function mutateData({ review: { request } }: ReceivedReview): WebhookAnswer {
+function advanceOrder({ review: { request } }: ReceivedReview): WebhookAnswer {
   const { data = {} } = request.object;
   const add = (key: string): WebhookAnswer => patchAnswer({ op: 'add', path: `/data/${key}`, value: 'yes' });
-  if (data['mutation-stage-1'] === 'yes') return add('mutation-stage-2');
-  if (data['mutation-start'] === 'yes') return add('mutation-stage-1');
+  if (data.packed === 'yes') return add('shipped');
+  if (data.ordered === 'yes') return add('packed');
   return allowed;
 }
 
 function mutatePod({ review: { request } }: ReceivedReview): WebhookAnswer {
-  if (request.object.metadata.name !== 'webhook-to-be-mutated') return allowed;
-  const container = { image: 'webhook-added-image', name: 'webhook-added-init-container', resources: {} };
+  if (request.object.metadata.name !== 'ledger') return allowed;
+  const container = { image: 'registry.test/migrate:3', name: 'migrate', resources: {} };
   return patchAnswer({ op: 'add', path: '/spec/initContainers', value: [container] });
 }

@@ -37,24 +37,24 @@ export function webhook(sample: SampleWebhook, wanted: WantedWebhook, more: obje
 
 export function denyConfigMaps(sample: SampleWebhook, scope: string): object {
   const operations = ['CREATE', 'UPDATE', 'DELETE'];
-  const name = 'deny-unwanted-configmap-data.k8s.io';
-  const matchExpressions = [{ key: 'skip-webhook-admission', operator: 'NotIn', values: ['yes'] }];
+  const name = 'config.review.test';
+  const matchExpressions = [{ key: 'unreviewed', operator: 'NotIn', values: ['yes'] }];
   return webhook(
     sample,
-    { name, operations, resources: ['configmaps'], path: '/configmaps', scope },
+    { name, operations, resources: ['configmaps'], path: '/review/config', scope },
     { namespaceSelector: { matchLabels: { [scope]: 'true' }, matchExpressions } },
   );
 }
 
 export function mutateConfigMaps(sample: SampleWebhook, scope: string, stage: number, more: object = {}): object {
-  const name = `adding-configmap-data-stage-${stage}.k8s.io`;
-  const path = '/mutating-configmaps';
+  const name = `step-${stage}.shop.test`;
+  const path = '/advance-order';
   return webhook(sample, { name, operations: ['CREATE'], resources: ['configmaps'], path, scope }, more);
 }
 
 export const unwantedConfigMap = (name: string): object => ({
   metadata: { name },
-  data: { 'webhook-e2e-test': 'webhook-disallow' },
+  data: { review: 'failed' },
 });
 
-export const mutableConfigMap = (name: string): object => ({ metadata: { name }, data: { 'mutation-start': 'yes' } });
+export const mutableConfigMap = (name: string): object => ({ metadata: { name }, data: { ordered: 'yes' } });

@@ -39,13 +39,13 @@ describe('webhook configurations', () => {
     mutating: async (namespace) => {
       const { data } = await namespace.create('configmaps', mutableConfigMap('judged'));
       await namespace.delete('configmaps/judged');
-      return data['mutation-stage-1'] === 'yes';
+      return data.packed === 'yes';
     },
   };
   const judge = (sort: Sort, scope: string): object =>
     sort === 'validating' ? denyConfigMaps(sample, scope) : mutateConfigMaps(sample, scope, 1);
 
-  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should include webhook resources in discovery documents', async () => {
+  it('are discoverable at /apis, at their group and at its v1', async () => {
     const group = 'admissionregistration.k8s.io';
     const v1 = expect.objectContaining({ groupVersion: `${group}/v1`, version: 'v1' });
     const hasV1 = expect.objectContaining({ name: group, versions: expect.arrayContaining([v1]) });
@@ -74,37 +74,33 @@ describe('webhook configurations', () => {
     expect(await isJudged[sort](namespace)).toBe(true);
   }
 
-  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] patching/updating a validating webhook should work', () =>
-    exerciseChanges('validating'));
+  it('stop and resume denying as soon as the operations of a rule change', () => exerciseChanges('validating'));
 
-  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] patching/updating a mutating webhook should work', () =>
-    exerciseChanges('mutating'));
+  it('stop and resume mutating as soon as the operations of a rule change', () => exerciseChanges('mutating'));
 
   async function exerciseList(sort: Sort): Promise<void> {
     const scope = `listed-${sort}`;
     const namespace = await scoped(scope);
     const requests = configurations(cluster, sort);
-    const labels = { 'e2e-list-test-uuid': scope };
-    for (let number = 0; number < 10; number++) {
+    const labels = { bundle: scope };
+    for (let number = 0; number < 4; number++) {
       const metadata = { name: `${scope}-${number}`, labels };
       await requests.create({ metadata, webhooks: [judge(sort, scope)] });
     }
-    const selector = `labelSelector=e2e-list-test-uuid%3D${scope}`;
-    expect((await requests.list(selector)).items).toHaveLength(10);
+    const selector = `labelSelector=bundle%3D${scope}`;
+    expect((await requests.list(selector)).items).toHaveLength(4);
     expect(await isJudged[sort](namespace)).toBe(true);
     await requests.deleteCollection(selector);
     expect((await requests.list(selector)).items).toHaveLength(0);
     expect(await isJudged[sort](namespace)).toBe(false);
   }
 
-  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] listing validating webhooks should work', () =>
-    exerciseList('validating'));
+  it('deny nothing once they are deleted by label', () => exerciseList('validating'));
 
-  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] listing mutating webhooks should work', () =>
-    exerciseList('mutating'));
+  it('mutate nothing once they are deleted by label', () => exerciseList('mutating'));
 
   const condition = (number: number, namespace: string) => ({
-    name: `expression-${number}`,
+    name: `tenant-${number}`,
     expression: `object.metadata.namespace == '${namespace}'`,
   });
 
@@ -112,25 +108,23 @@ describe('webhook configurations', () => {
     const name = `conditional-${sort}`;
     const requests = configurations(cluster, sort);
     const conditionsOf = async () => (await requests.get(name)).webhooks[0].matchConditions;
-    const matchConditions = [condition(1, 'production')];
+    const matchConditions = [condition(1, 'north')];
     await requests.create({ metadata: { name }, webhooks: [{ ...judge(sort, name), matchConditions }] });
     expect(await conditionsOf()).toEqual(matchConditions);
-    const more = [...matchConditions, condition(2, 'staging')];
+    const more = [...matchConditions, condition(2, 'south')];
     await requests.update(name, ({ webhooks }) => {
       webhooks[0].matchConditions = more;
     });
     expect(await conditionsOf()).toEqual(more);
   }
 
-  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should be able to create and update validating webhook configurations with match conditions', () =>
-    exerciseConditions('validating'));
+  it('store an appended matchCondition of a validating webhook', () => exerciseConditions('validating'));
 
-  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should be able to create and update mutating webhook configurations with match conditions', () =>
-    exerciseConditions('mutating'));
+  it('store an appended matchCondition of a mutating webhook', () => exerciseConditions('mutating'));
 
   async function exerciseInvalidCondition(sort: Sort): Promise<void> {
     const name = `invalid-${sort}`;
-    const matchConditions = [{ name: 'invalid-expression-1', expression: '... [] bad expression' }];
+    const matchConditions = [{ name: 'unfinished', expression: 'object.metadata.name == (' }];
     const webhooks = [{ ...judge(sort, name), matchConditions }];
     const { message } = await refusal(
       configurations(cluster, sort).answer('POST', '', { metadata: { name }, webhooks }),
@@ -138,13 +132,11 @@ describe('webhook configurations', () => {
     expect(message).toContain('compilation failed');
   }
 
-  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should reject validating webhook configurations with invalid match conditions', () =>
-    exerciseInvalidCondition('validating'));
+  it('report the CEL compile error of a validating webhook', () => exerciseInvalidCondition('validating'));
 
-  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should reject mutating webhook configurations with invalid match conditions', () =>
-    exerciseInvalidCondition('mutating'));
+  it('report the CEL compile error of a mutating webhook', () => exerciseInvalidCondition('mutating'));
 
-  it('[sig-api-machinery] AdmissionWebhook [Privileged:ClusterAdmin] should not be able to mutate or prevent deletion of webhook configuration objects', async () => {
+  it('bypass webhooks, so that none can lock an administrator out', async () => {
     const scope = 'blocking';
     const aboutConfigurations = (name: string, path: string, operation: string) =>
       webhook(
@@ -160,21 +152,21 @@ describe('webhook configurations', () => {
         },
         { failurePolicy: 'Fail' },
       );
-    const deny = aboutConfigurations('deny-webhook-configuration-deletions.k8s.io', '/always-deny', 'DELETE');
-    const label = aboutConfigurations('add-label-to-webhook-configurations.k8s.io', '/add-label', 'CREATE');
+    const deny = aboutConfigurations('lock.review.test', '/veto', 'DELETE');
+    const label = aboutConfigurations('stamp.review.test', '/stamp', 'CREATE');
     await configurations(cluster, 'validating').create({ metadata: { name: scope }, webhooks: [deny] });
     await configurations(cluster, 'mutating').create({ metadata: { name: scope }, webhooks: [label] });
 
     for (const sort of ['validating', 'mutating'] as const) {
-      const dummy = webhook(
+      const idle = webhook(
         sample,
-        { name: `dummy-${sort}-webhook.k8s.io`, operations: ['CREATE'], resources: ['invalid'], path: '', scope },
+        { name: `${sort}.review.test`, operations: ['CREATE'], resources: ['unicorns'], path: '', scope },
         { clientConfig: sample.failingClientConfig(''), failurePolicy: 'Ignore' },
       );
       const requests = configurations(cluster, sort);
-      const created = await requests.create({ metadata: { name: 'dummy' }, webhooks: [dummy] });
+      const created = await requests.create({ metadata: { name: 'idle' }, webhooks: [idle] });
       expect(created.metadata.labels).toBeUndefined();
-      await requests.delete('dummy');
+      await requests.delete('idle');
     }
   });
 });

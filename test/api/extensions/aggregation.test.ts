@@ -5,7 +5,7 @@ import { startCluster, type TestCluster } from '@orrery/testing';
 import { ExtensionServer } from './extension-server.ts';
 
 const registration = '/apis/apiregistration.k8s.io/v1/apiservices';
-const flunders = '/apis/wardle.example.com/v1/namespaces/default/flunders';
+const comets = '/apis/sky.example.com/v1/namespaces/default/comets';
 /** Requests until something has to be seen that goes on in the background. */
 const attemptsMax = 2_000;
 const aggregated = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
@@ -63,13 +63,13 @@ describe('API aggregation', () => {
 
   const register = (more: object = {}) =>
     cluster.raw.post(registration, {
-      metadata: { name: 'v1.wardle.example.com' },
+      metadata: { name: 'v1.sky.example.com' },
       spec: {
-        group: 'wardle.example.com',
+        group: 'sky.example.com',
         version: 'v1',
         groupPriorityMinimum: 17_650,
         versionPriority: 15,
-        service: { namespace: 'default', name: 'wardle', port: extension.port },
+        service: { namespace: 'default', name: 'sky', port: extension.port },
         caBundle: extension.caBundle,
         ...more,
       },
@@ -144,49 +144,49 @@ describe('API aggregation', () => {
 
   it('answers for nobody while the service is not there', async () => {
     expect((await register()).status).toBe(201);
-    const found = await eventually(() => condition('v1.wardle.example.com'), Boolean);
+    const found = await eventually(() => condition('v1.sky.example.com'), Boolean);
     expect(found).toMatchObject({
       status: 'False',
       reason: 'ServiceNotFound',
-      message: 'service/wardle in "default" is not present',
+      message: 'service/sky in "default" is not present',
     });
-    const answer = await cluster.raw.get(flunders);
+    const answer = await cluster.raw.get(comets);
     expect([answer.status, answer.text]).toEqual([503, 'service unavailable\n']);
     const { body } = await cluster.raw.get('/apis', { accept: aggregated });
     const group = body.items.find(
-      ({ metadata }: { metadata: { name: string } }) => metadata.name === 'wardle.example.com',
+      ({ metadata }: { metadata: { name: string } }) => metadata.name === 'sky.example.com',
     );
     expect(group.versions).toEqual([{ version: 'v1', resources: [], freshness: 'Stale' }]);
   });
 
   it('passes requests on when it is', async () => {
     await cluster.raw.post('/api/v1/namespaces/default/services', {
-      metadata: { name: 'wardle' },
+      metadata: { name: 'sky' },
       spec: { type: 'ExternalName', externalName: 'localhost' },
     });
     const passed = await eventually(
-      () => condition('v1.wardle.example.com'),
+      () => condition('v1.sky.example.com'),
       ({ status }) => status === 'True',
     );
     expect(passed).toMatchObject({ reason: 'Passed', message: 'all checks passed' });
-    const { status, body } = await cluster.raw.get(`${flunders}?limit=5`);
-    expect([status, body]).toEqual([200, { kind: 'FlunderList', items: [] }]);
+    const { status, body } = await cluster.raw.get(`${comets}?limit=5`);
+    expect([status, body]).toEqual([200, { kind: 'CometList', items: [] }]);
     const { url, headers } = extension.seen[extension.seen.length - 1] ?? { url: '', headers: {} };
-    expect(url).toBe(`${flunders}?limit=5`);
+    expect(url).toBe(`${comets}?limit=5`);
     expect(headers).toMatchObject({
       'x-remote-user': 'system:admin',
       'x-remote-group': expect.stringContaining('system:masters'),
     });
-    expect((await cluster.raw.post(flunders, { kind: 'Flunder' })).status).toBe(201);
-    expect((await cluster.raw.get('/apis/wardle.example.com/v1/nothing')).status).toBe(404);
+    expect((await cluster.raw.post(comets, { kind: 'Comet' })).status).toBe(201);
+    expect((await cluster.raw.get('/apis/sky.example.com/v1/nothing')).status).toBe(404);
   });
 
   it('trusts a server by its own certificate, whoever has signed it', async () => {
-    const name = `${registration}/v1.wardle.example.com`;
+    const name = `${registration}/v1.sky.example.com`;
     const trust = (caBundle: string) =>
       cluster.raw.request('PATCH', name, { spec: { caBundle } }, { contentType: 'application/merge-patch+json' });
     await trust(extension.ownBundle);
-    expect((await cluster.raw.get(flunders)).status).toBe(200);
+    expect((await cluster.raw.get(comets)).status).toBe(200);
     await trust(extension.caBundle);
   });
 
@@ -194,25 +194,25 @@ describe('API aggregation', () => {
     const named = (groups: { name: string }[]) => groups.map(({ name }) => name);
     const { body } = await cluster.raw.get('/apis');
     const names = named(body.groups);
-    expect(names.indexOf('wardle.example.com')).toBe(names.indexOf('authentication.k8s.io') + 1);
-    expect((await cluster.raw.get('/apis/wardle.example.com')).body).toMatchObject({
+    expect(names.indexOf('sky.example.com')).toBe(names.indexOf('authentication.k8s.io') + 1);
+    expect((await cluster.raw.get('/apis/sky.example.com')).body).toMatchObject({
       kind: 'APIGroup',
-      preferredVersion: { groupVersion: 'wardle.example.com/v1', version: 'v1' },
+      preferredVersion: { groupVersion: 'sky.example.com/v1', version: 'v1' },
     });
     const fresh = await eventually(
       async () => {
         const all = await read('/apis', aggregated);
-        return all.items.find((item: { metadata: { name: string } }) => item.metadata.name === 'wardle.example.com')
+        return all.items.find((item: { metadata: { name: string } }) => item.metadata.name === 'sky.example.com')
           .versions[0];
       },
       ({ freshness }) => freshness === 'Current',
     );
     expect(fresh.resources).toEqual([
       {
-        resource: 'flunders',
-        responseKind: { group: 'wardle.example.com', version: 'v1', kind: 'Flunder' },
+        resource: 'comets',
+        responseKind: { group: 'sky.example.com', version: 'v1', kind: 'Comet' },
         scope: 'Namespaced',
-        singularResource: 'flunder',
+        singularResource: 'comet',
         verbs: ['create', 'get', 'list', 'watch'],
       },
     ]);
@@ -220,18 +220,18 @@ describe('API aggregation', () => {
 
   it('shows the documents of all servers as one', async () => {
     const index = await cluster.raw.get('/openapi/v3');
-    const { serverRelativeURL } = index.body.paths['apis/wardle.example.com/v1'];
-    expect((await cluster.raw.get(serverRelativeURL)).body.info.title).toBe('wardle');
+    const { serverRelativeURL } = index.body.paths['apis/sky.example.com/v1'];
+    expect((await cluster.raw.get(serverRelativeURL)).body.info.title).toBe('sky');
     const { paths, definitions } = (await cluster.raw.get('/openapi/v2')).body;
-    expect(paths['/apis/wardle.example.com/v1/flunders']).toBeDefined();
+    expect(paths['/apis/sky.example.com/v1/comets']).toBeDefined();
     expect(paths['/apis/other/v1/x']).toBeUndefined();
-    expect(definitions.Flunder).toEqual({ type: 'object' });
+    expect(definitions.Comet).toEqual({ type: 'object' });
     expect(definitions.Unused).toBeUndefined();
   });
 
   it('passes watches on as they come', async () => {
     const event = await new Promise<string>((resolve, reject) => {
-      const request = httpsRequest({ ...options(`${flunders}?watch=true`), headers: { 'x-remote-user': 'root' } });
+      const request = httpsRequest({ ...options(`${comets}?watch=true`), headers: { 'x-remote-user': 'root' } });
       request.on('error', reject);
       request.on('response', (response) => {
         response.once('data', (chunk) => {
@@ -241,14 +241,14 @@ describe('API aggregation', () => {
       });
       request.end();
     });
-    expect(JSON.parse(event)).toEqual({ type: 'ADDED', object: { kind: 'Flunder' } });
+    expect(JSON.parse(event)).toEqual({ type: 'ADDED', object: { kind: 'Comet' } });
     expect(extension.seen[extension.seen.length - 1]?.headers['x-remote-user']).toBe('kubernetes-admin');
   });
 
   it('passes upgraded connections through', async () => {
     const text = await new Promise<string>((resolve, reject) => {
       const request = httpsRequest({
-        ...options(`${flunders}/a/exec`),
+        ...options(`${comets}/a/exec`),
         headers: { connection: 'Upgrade', upgrade: 'echo' },
       });
       request.on('error', reject);
@@ -268,30 +268,30 @@ describe('API aggregation', () => {
     extension.broken = true;
     await cluster.raw.request(
       'PATCH',
-      `${registration}/v1.wardle.example.com`,
+      `${registration}/v1.sky.example.com`,
       { spec: { versionPriority: 14 } },
       {
         contentType: 'application/merge-patch+json',
       },
     );
     const failed = await eventually(
-      () => condition('v1.wardle.example.com'),
+      () => condition('v1.sky.example.com'),
       ({ status }) => status === 'False',
     );
-    const url = `https://localhost:${extension.port}/apis/wardle.example.com/v1`;
+    const url = `https://localhost:${extension.port}/apis/sky.example.com/v1`;
     expect(failed).toMatchObject({
       reason: 'FailedDiscoveryCheck',
       message: `failing or missing response from ${url}: bad status from ${url}: 500`,
     });
-    expect((await cluster.raw.get(flunders)).status).toBe(503);
+    expect((await cluster.raw.get(comets)).status).toBe(503);
     const metrics = await eventually(
       () => cluster.raw.get('/metrics'),
-      ({ text }) => text.includes('aggregator_unavailable_apiservice{name="v1.wardle.example.com"} 1'),
+      ({ text }) => text.includes('aggregator_unavailable_apiservice{name="v1.sky.example.com"} 1'),
     );
     expect(metrics.text).toContain(
-      'aggregator_unavailable_apiservice_total{name="v1.wardle.example.com",reason="FailedDiscoveryCheck"} 1',
+      'aggregator_unavailable_apiservice_total{name="v1.sky.example.com",reason="FailedDiscoveryCheck"} 1',
     );
-    await cluster.raw.request('DELETE', `${registration}/v1.wardle.example.com`);
-    expect((await cluster.raw.get(flunders)).status).toBe(404);
+    await cluster.raw.request('DELETE', `${registration}/v1.sky.example.com`);
+    expect((await cluster.raw.get(comets)).status).toBe(404);
   });
 });

@@ -5,9 +5,9 @@ import { type ReadObject, strategicMergePatch } from '../../support/test-namespa
 import { HttpsRequests } from '../https-requests.ts';
 
 const registrations = '/apis/apiregistration.k8s.io/v1/apiservices';
-const name = 'v1alpha1.wardle.example.com';
+const name = 'v1alpha1.sky.example.com';
 const registration = `${registrations}/${name}`;
-const group = '/apis/wardle.example.com/v1alpha1';
+const group = '/apis/sky.example.com/v1alpha1';
 /** Requests until the API server has looked at the sample. */
 const attemptsMax = 2_000;
 
@@ -19,33 +19,33 @@ describe('the aggregator', () => {
     cluster = await HttpsCluster.start();
     api = new HttpsRequests(cluster);
     const { certificate } = cluster.certificates.frontProxyAuthority;
-    sample = await SampleApiServer.start('sample-api.sample-system.svc', certificate);
+    sample = await SampleApiServer.start('catalog.observatory.svc', certificate);
   });
   afterAll(async () => {
     await cluster.stop();
     await sample.stop();
   });
 
-  const flunder = (called: string) => ({
-    apiVersion: 'wardle.example.com/v1alpha1',
-    kind: 'Flunder',
-    metadata: { name: called, labels: { 'sample-label': 'true' } },
+  const comet = (called: string) => ({
+    apiVersion: 'sky.example.com/v1alpha1',
+    kind: 'Comet',
+    metadata: { name: called, labels: { orbit: 'periodic' } },
   });
   const register = async () => {
-    await api.create('/api/v1/namespaces', { metadata: { name: 'sample-system' } });
-    await api.create('/api/v1/namespaces/sample-system/services', {
-      metadata: { name: 'sample-api', labels: { test: 'aggregator' } },
+    await api.create('/api/v1/namespaces', { metadata: { name: 'observatory' } });
+    await api.create('/api/v1/namespaces/observatory/services', {
+      metadata: { name: 'catalog' },
       spec: { type: 'ExternalName', externalName: 'localhost' },
     });
     await api.create(registrations, {
       metadata: { name },
       spec: {
-        service: { namespace: 'sample-system', name: 'sample-api', port: sample.port },
-        group: 'wardle.example.com',
+        service: { namespace: 'observatory', name: 'catalog', port: sample.port },
+        group: 'sky.example.com',
         version: 'v1alpha1',
         caBundle: sample.caBundle,
-        groupPriorityMinimum: 2_000,
-        versionPriority: 200,
+        groupPriorityMinimum: 1_500,
+        versionPriority: 15,
       },
     });
   };
@@ -54,55 +54,54 @@ describe('the aggregator', () => {
     throw new Error(`not so after ${attemptsMax} requests`);
   };
 
-  it('[sig-api-machinery] Aggregator Should be able to support the 1.17 Sample API Server using the current Aggregator [LinuxOnly]', async () => {
+  it('proxies reads and writes to an extension server while its APIService is edited', async () => {
     await register();
-    const inDefault = `${group}/namespaces/default/flunders`;
+    const inDefault = `${group}/namespaces/default/comets`;
     await eventually(async () => (await api.answer('GET', inDefault)).status === 200);
 
-    const created = await api.answer('POST', inDefault, flunder('rest-flunder'));
-    expect(created).toMatchObject({ status: 201, body: flunder('rest-flunder') });
+    const created = await api.answer('POST', inDefault, comet('halley'));
+    expect(created).toMatchObject({ status: 201, body: comet('halley') });
     expect((await api.get(inDefault)).items).toHaveLength(1);
-    await api.delete(`${inDefault}/rest-flunder`);
+    await api.delete(`${inDefault}/halley`);
     expect((await api.get(inDefault)).items).toEqual([]);
 
-    // A dynamic client finds the resource by discovery.
     const { groups } = await api.get('/apis');
-    expect(groups).toContainEqual(expect.objectContaining({ name: 'wardle.example.com' }));
-    expect((await api.get(group)).resources).toMatchObject([{ name: 'flunders', namespaced: true, kind: 'Flunder' }]);
-    const flunders = `${group}/namespaces/sample-system/flunders`;
-    await api.create(flunders, flunder('dynamic-flunder'));
-    expect((await api.get(flunders)).items).toHaveLength(1);
+    expect(groups).toContainEqual(expect.objectContaining({ name: 'sky.example.com' }));
+    expect((await api.get(group)).resources).toMatchObject([{ name: 'comets', namespaced: true, kind: 'Comet' }]);
+    const comets = `${group}/namespaces/observatory/comets`;
+    await api.create(comets, comet('encke'));
+    expect((await api.get(comets)).items).toHaveLength(1);
 
     expect((await api.get(`${registration}/status`)).status.conditions[0].message).toBe('all checks passed');
-    expect((await api.patch(registration, { spec: { versionPriority: 400 } })).spec.versionPriority).toBe(400);
+    expect((await api.patch(registration, { spec: { versionPriority: 35 } })).spec.versionPriority).toBe(35);
     const { items } = await api.get(registrations);
     expect(items.map(({ metadata }: ReadObject) => metadata.name)).toContain(name);
-    await api.patch(registration, { metadata: { labels: { 'e2e-apiservice': 'patched' } } }, strategicMergePatch);
-    expect((await api.get(registration)).metadata.labels).toEqual({ 'e2e-apiservice': 'patched' });
+    await api.patch(registration, { metadata: { labels: { team: 'optics' } } }, strategicMergePatch);
+    expect((await api.get(registration)).metadata.labels).toEqual({ team: 'optics' });
 
-    const updated = { type: 'StatusUpdated', status: 'True', reason: 'E2E', message: 'Set from e2e test' };
+    const updated = { type: 'Audited', status: 'True', reason: 'Scheduled', message: 'no findings' };
     await api.update(`${registration}/status`, ({ status }) => status.conditions.push(updated));
     expect((await api.get(`${registration}/status`)).status.conditions).toContainEqual(
       expect.objectContaining(updated),
     );
     const replaced = await api.update(registration, ({ metadata }) => {
-      metadata.labels = { [name]: 'updated' };
+      metadata.labels = { stage: 'retired' };
     });
-    expect(replaced.metadata.labels).toEqual({ [name]: 'updated' });
+    expect(replaced.metadata.labels).toEqual({ stage: 'retired' });
 
-    await api.delete(`${flunders}/dynamic-flunder`);
-    expect((await api.get(flunders)).items).toEqual([]);
-    await api.create(flunders, flunder('dynamic-flunder'));
-    expect((await api.get(flunders)).items).toHaveLength(1);
+    await api.delete(`${comets}/encke`);
+    expect((await api.get(comets)).items).toEqual([]);
+    await api.create(comets, comet('encke'));
+    expect((await api.get(comets)).items).toHaveLength(1);
 
     const { conditions } = (await api.get(`${registration}/status`)).status;
-    const patched = { type: 'StatusPatched', status: 'True', reason: 'E2E', message: 'Set by e2e test' };
+    const patched = { type: 'Billed', status: 'True', reason: 'Scheduled', message: 'invoice sent' };
     await api.patch(`${registration}/status`, { status: { conditions: [...conditions, patched] } });
     expect((await api.get(`${registration}/status`)).status.conditions).toContainEqual(
       expect.objectContaining(patched),
     );
 
-    const chosen = `${registrations}?labelSelector=${encodeURIComponent(`${name}=updated`)}`;
+    const chosen = `${registrations}?labelSelector=${encodeURIComponent('stage=retired')}`;
     await api.delete(chosen);
     await eventually(async () => (await api.get(chosen)).items.length === 0);
   });

@@ -8,7 +8,7 @@ import { SampleWebhook } from '../admission/sample-webhook.ts';
 import { hostPortVersions } from './host-port.ts';
 import { TestDefinition } from './test-definition.ts';
 
-const group = 'stable.example.com';
+const group = 'mirrors.test';
 
 describe('a conversion webhook', () => {
   let https: HttpsCluster;
@@ -27,44 +27,44 @@ describe('a conversion webhook', () => {
   async function define(name: string, versions: readonly object[]): Promise<TestDefinition> {
     await TestNamespace.create(cluster, name, { serviceAccount: false });
     const webhook = {
-      clientConfig: sample.clientConfig('/crdconvert'),
+      clientConfig: sample.clientConfig('/addresses'),
       conversionReviewVersions: ['v1', 'v1beta1'],
     };
     const conversion = { strategy: 'Webhook', webhook };
     return TestDefinition.create(cluster, { name, group, scope: 'Namespaced', versions, conversion });
   }
 
-  const asV1 = { apiVersion: `${group}/v1`, hostPort: 'localhost:8080' };
-  const asV2 = { apiVersion: `${group}/v2`, host: 'localhost', port: '8080' };
+  const asV1 = { apiVersion: `${group}/v1`, address: 'archive:873' };
+  const asV2 = { apiVersion: `${group}/v2`, server: 'archive', port: '873' };
   /** What of an object is in one version and not in the other. */
-  const fieldsOf = ({ apiVersion, hostPort, host, port }: ReadObject) =>
-    JSON.parse(JSON.stringify({ apiVersion, hostPort, host, port }));
+  const fieldsOf = ({ apiVersion, address, server, port }: ReadObject) =>
+    JSON.parse(JSON.stringify({ apiVersion, address, server, port }));
 
-  it('[sig-api-machinery] CustomResourceConversionWebhook [Privileged:ClusterAdmin] should be able to convert from CR v1 to CR v2', async () => {
+  it('reshapes an object that is read in another version than it is stored in', async () => {
     const scope = 'convert-object';
     const definition = await define(scope, hostPortVersions('v1'));
-    const object = definition.object('cr-instance-1', { hostPort: 'localhost:8080' }, 'v1');
+    const object = definition.object('debian', { address: 'archive:873' }, 'v1');
     await definition.requests('v1', scope).create(object);
-    expect(fieldsOf(await definition.requests('v2', scope).get('cr-instance-1'))).toEqual(asV2);
+    expect(fieldsOf(await definition.requests('v2', scope).get('debian'))).toEqual(asV2);
   });
 
-  it('[sig-api-machinery] CustomResourceConversionWebhook [Privileged:ClusterAdmin] should be able to convert a non homogeneous list of CRs', async () => {
+  it('gives a list one shape although its items are stored in two versions', async () => {
     const scope = 'convert-list';
     const definition = await define(scope, hostPortVersions('v1'));
     const [v1, v2] = [definition.requests('v1', scope), definition.requests('v2', scope)];
-    const object = (name: string) => definition.object(name, { hostPort: 'localhost:8080' }, 'v1');
-    await v1.create(object('cr-instance-1'));
+    const object = (name: string) => definition.object(name, { address: 'archive:873' }, 'v1');
+    await v1.create(object('debian'));
     await definition.update(({ spec }) => {
       spec.versions = hostPortVersions('v2');
     });
-    await v1.create(object('cr-instance-2'));
+    await v1.create(object('fedora'));
 
     for (const [requests, fields] of [
       [v1, asV1],
       [v2, asV2],
     ] as const) {
       const { items } = await requests.list();
-      expect(items.map(({ metadata }: ReadObject) => metadata.name)).toEqual(['cr-instance-1', 'cr-instance-2']);
+      expect(items.map(({ metadata }: ReadObject) => metadata.name)).toEqual(['debian', 'fedora']);
       expect(items.map(fieldsOf)).toEqual([fields, fields]);
     }
   });
@@ -103,27 +103,27 @@ describe('a conversion webhook', () => {
     }
   }
 
-  it('[sig-api-machinery] CustomResourceFieldSelectors [Privileged:ClusterAdmin] CustomResourceFieldSelectors MUST list and watch custom resources matching the field selector', async () => {
+  it('lets lists, watches and informers select by the fields of the version that they request', async () => {
     const scope = 'select-fields';
-    const v2Fields = [{ jsonPath: '.host' }, { jsonPath: '.port' }];
+    const v2Fields = [{ jsonPath: '.server' }, { jsonPath: '.port' }];
     const definition = await define(
       scope,
-      hostPortVersions('v1', { selectableFields: [{ jsonPath: '.hostPort' }] }, { selectableFields: v2Fields }),
+      hostPortVersions('v1', { selectableFields: [{ jsonPath: '.address' }] }, { selectableFields: v2Fields }),
     );
     const [v1, v2] = [definition.requests('v1', scope), definition.requests('v2', scope)];
-    const byHost = 'host=host1';
-    const byHostAndPort = 'host=host1,port=80';
+    const byServer = 'server=oslo';
+    const byServerAndPort = 'server=oslo,port=21';
     const query = (selector: string) => `fieldSelector=${encodeURIComponent(selector)}`;
     const watch = ({ path }: { path: string }, selector: string) =>
       OpenWatch.open(https, `${path}?watch=true&${query(selector)}`);
     const watches = {
-      host: await watch(v2, byHost),
-      hostAndPort: await watch(v2, byHostAndPort),
-      v1: await watch(v1, 'hostPort=host1:80'),
+      server: await watch(v2, byServer),
+      serverAndPort: await watch(v2, byServerAndPort),
+      v1: await watch(v1, 'address=oslo:21'),
     };
     const informers = {
-      host: new SeenChanges(v2.path, `${scope}s`, scope, byHost),
-      hostAndPort: new SeenChanges(v2.path, `${scope}s`, scope, byHostAndPort),
+      server: new SeenChanges(v2.path, `${scope}s`, scope, byServer),
+      serverAndPort: new SeenChanges(v2.path, `${scope}s`, scope, byServerAndPort),
     };
     for (const informer of Object.values(informers)) await informer.start();
     const eventsOf = async (open: OpenWatch, count: number) =>
@@ -131,32 +131,32 @@ describe('a conversion webhook', () => {
     const listed = async (requests: typeof v2, selector: string) =>
       (await requests.list(query(selector))).items.map(({ metadata }: ReadObject) => metadata.name);
 
-    await v2.create(definition.object('one', { host: 'host1', port: '80' }, 'v2'));
-    await v2.create(definition.object('two', { host: 'host1', port: '8080' }, 'v2'));
-    await v2.create(definition.object('three', { host: 'host2' }, 'v2'));
-    expect(await listed(v2, byHost)).toEqual(['one', 'two']);
-    expect(await listed(v2, byHostAndPort)).toEqual(['one']);
-    expect(await listed(v1, 'hostPort=host1:80')).toEqual(['one']);
-    expect(await listed(v1, 'hostPort=host1:8080')).toEqual(['two']);
+    await v2.create(definition.object('one', { server: 'oslo', port: '21' }, 'v2'));
+    await v2.create(definition.object('two', { server: 'oslo', port: '873' }, 'v2'));
+    await v2.create(definition.object('three', { server: 'lima' }, 'v2'));
+    expect(await listed(v2, byServer)).toEqual(['one', 'two']);
+    expect(await listed(v2, byServerAndPort)).toEqual(['one']);
+    expect(await listed(v1, 'address=oslo:21')).toEqual(['one']);
+    expect(await listed(v1, 'address=oslo:873')).toEqual(['two']);
 
-    await v2.deleteCollection(query(byHostAndPort));
+    await v2.deleteCollection(query(byServerAndPort));
     await v2.update('two', (object) => {
-      object.host = 'host2';
+      object.server = 'lima';
     });
-    expect(await listed(v2, byHost)).toEqual([]);
-    expect(await listed(v2, byHostAndPort)).toEqual([]);
+    expect(await listed(v2, byServer)).toEqual([]);
+    expect(await listed(v2, byServerAndPort)).toEqual([]);
     // The last of what each of them sees: nothing else came before.
-    await v2.create(definition.object('last', { host: 'host1', port: '80' }, 'v2'));
+    await v2.create(definition.object('last', { server: 'oslo', port: '21' }, 'v2'));
 
     const inV2 = `of ${group}/v2`;
-    expect(await eventsOf(watches.host, 5)).toEqual([
+    expect(await eventsOf(watches.server, 5)).toEqual([
       `ADDED one ${inV2}`,
       `ADDED two ${inV2}`,
       `DELETED one ${inV2}`,
       `DELETED two ${inV2}`,
       `ADDED last ${inV2}`,
     ]);
-    expect(await eventsOf(watches.hostAndPort, 3)).toEqual([
+    expect(await eventsOf(watches.serverAndPort, 3)).toEqual([
       `ADDED one ${inV2}`,
       `DELETED one ${inV2}`,
       `ADDED last ${inV2}`,
@@ -166,8 +166,8 @@ describe('a conversion webhook', () => {
       `DELETED one of ${group}/v1`,
       `ADDED last of ${group}/v1`,
     ]);
-    expect(await informers.host.next(5)).toEqual(['add one', 'add two', 'delete one', 'delete two', 'add last']);
-    expect(await informers.hostAndPort.next(3)).toEqual(['add one', 'delete one', 'add last']);
+    expect(await informers.server.next(5)).toEqual(['add one', 'add two', 'delete one', 'delete two', 'add last']);
+    expect(await informers.serverAndPort.next(3)).toEqual(['add one', 'delete one', 'add last']);
     for (const informer of Object.values(informers)) await informer.stop();
     for (const open of Object.values(watches)) open.close();
   });

@@ -11,16 +11,16 @@ describe('watches on custom resources', () => {
   });
   afterAll(() => https.stop());
 
-  it('[sig-api-machinery] CustomResourceDefinition Watch [Privileged:ClusterAdmin] CustomResourceDefinition Watch watch on custom resource definition objects', async () => {
-    const definition = await TestDefinition.create(https.cluster, { name: 'noxu' });
+  it('report every change of the object that metadata.name selects, and of no other', async () => {
+    const definition = await TestDefinition.create(https.cluster, { name: 'star' });
     const requests = definition.requests();
-    const names = ['name1', 'name2'];
+    const names = ['vega', 'rigel'];
     const watches = await Promise.all(
       names.map((name) =>
-        OpenWatch.open(https, `${requests.path}?watch=true&timeoutSeconds=600&fieldSelector=metadata.name%3D${name}`),
+        OpenWatch.open(https, `${requests.path}?watch=true&timeoutSeconds=240&fieldSelector=metadata.name%3D${name}`),
       ),
     );
-    const content = { content: { key: 'value' }, num: { num1: 9_223_372_036_854_775_807n, num2: 1_000_000 } };
+    const content = { light: { color: 'blue' }, size: { mass: 9_223_372_036_854_775_807n, radius: 1_640_000 } };
     const created = [];
     for (const name of names) created.push(await requests.create(definition.object(name, content)));
     expect(created[0]).toMatchObject({
@@ -28,7 +28,7 @@ describe('watches on custom resources', () => {
       kind: definition.kind,
       metadata: { uid: expect.any(String) },
     });
-    const patch = [{ op: 'add', path: '/dummy', value: 'test' }];
+    const patch = [{ op: 'add', path: '/seenFrom', value: 'Chile' }];
     const contentType = 'application/json-patch+json';
     for (const name of names) {
       await succeeded(https.cluster.raw.request('PATCH', `${requests.path}/${name}`, patch, { contentType }));

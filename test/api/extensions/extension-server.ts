@@ -2,16 +2,16 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { TLSSocket } from 'node:tls';
 import { HttpsListener } from '../../support/https-listener.ts';
 
-const group = 'wardle.example.com';
+const group = 'sky.example.com';
 const resource = {
-  name: 'flunders',
-  singularName: 'flunder',
+  name: 'comets',
+  singularName: 'comet',
   namespaced: true,
-  kind: 'Flunder',
+  kind: 'Comet',
   verbs: ['create', 'get', 'list', 'watch'],
 };
 
-const flunders = `/apis/${group}/v1/namespaces/default/flunders`;
+const comets = `/apis/${group}/v1/namespaces/default/comets`;
 
 const documents: Readonly<Record<string, object>> = {
   '/apis': { kind: 'APIGroupList', apiVersion: 'v1', groups: [] },
@@ -24,18 +24,18 @@ const documents: Readonly<Record<string, object>> = {
   '/openapi/v3': {
     paths: { [`apis/${group}/v1`]: { serverRelativeURL: `/openapi/v3/apis/${group}/v1?hash=A` } },
   },
-  [`/openapi/v3/apis/${group}/v1`]: { openapi: '3.0.0', info: { title: 'wardle', version: 'v1' }, paths: {} },
+  [`/openapi/v3/apis/${group}/v1`]: { openapi: '3.0.0', info: { title: 'sky', version: 'v1' }, paths: {} },
   '/openapi/v2': {
     swagger: '2.0',
     paths: {
-      [`/apis/${group}/v1/flunders`]: { get: { responses: { 200: { schema: { $ref: '#/definitions/Flunder' } } } } },
+      [`/apis/${group}/v1/comets`]: { get: { responses: { 200: { schema: { $ref: '#/definitions/Comet' } } } } },
       '/apis/other/v1/x': {},
     },
-    definitions: { Flunder: { type: 'object' }, Unused: {} },
+    definitions: { Comet: { type: 'object' }, Unused: {} },
   },
 };
 
-/** An API server of somebody else that serves flunders, and believes the front proxy alone. */
+/** An API server of somebody else that serves comets, and believes the front proxy alone. */
 export class ExtensionServer extends HttpsListener {
   readonly seen: { url: string; headers: IncomingMessage['headers'] }[] = [];
   /** Refuses everything while set. */
@@ -43,7 +43,7 @@ export class ExtensionServer extends HttpsListener {
 
   /** `frontProxyAuthority`: PEM of who signs the certificate of the API server that passes requests on. */
   static async start(frontProxyAuthority: string): Promise<ExtensionServer> {
-    const extension = new ExtensionServer(await HttpsListener.listen('wardle.default.svc', frontProxyAuthority));
+    const extension = new ExtensionServer(await HttpsListener.listen('sky.default.svc', frontProxyAuthority));
     extension.server.on('request', (request, response) => extension.answer(request, response));
     extension.server.on('upgrade', (request, socket) => {
       extension.seen.push({ url: request.url ?? '', headers: request.headers });
@@ -60,20 +60,20 @@ export class ExtensionServer extends HttpsListener {
     const document = documents[path];
     if (this.broken) send(response, 500, { kind: 'Status' });
     else if (document !== undefined) send(response, 200, document);
-    else if (path !== flunders) send(response, 404, { kind: 'Status', status: 'Failure', code: 404 });
+    else if (path !== comets) send(response, 404, { kind: 'Status', status: 'Failure', code: 404 });
     else if (!(request.socket as TLSSocket).authorized) send(response, 401, { kind: 'Status' });
     else if (query.includes('watch=true')) watch(response);
-    else send(response, request.method === 'POST' ? 201 : 200, { kind: 'FlunderList', items: [] });
+    else send(response, request.method === 'POST' ? 201 : 200, { kind: 'CometList', items: [] });
   }
 }
 
 function send(response: ServerResponse, status: number, body: object): void {
-  response.writeHead(status, { 'content-type': 'application/json', 'x-wardle': 'yes' });
+  response.writeHead(status, { 'content-type': 'application/json', 'x-sky': 'yes' });
   response.end(JSON.stringify(body));
 }
 
 /** One event, and then nothing for as long as the client stays. */
 function watch(response: ServerResponse): void {
   response.writeHead(200, { 'content-type': 'application/json' });
-  response.write(`${JSON.stringify({ type: 'ADDED', object: { kind: 'Flunder' } })}\n`);
+  response.write(`${JSON.stringify({ type: 'ADDED', object: { kind: 'Comet' } })}\n`);
 }

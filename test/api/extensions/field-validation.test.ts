@@ -5,18 +5,17 @@ import { refusal } from './refusal.ts';
 import { allowAll, TestDefinition } from './test-definition.ts';
 
 const text = { type: 'string' };
-const portNumber = { type: 'integer', format: 'int32' };
 const specProperties = {
-  foo: text,
-  cronSpec: { type: 'string', pattern: '^(\\d+|\\*)(/\\d+)?(\\s+(\\d+|\\*)(/\\d+)?){4}$' },
-  ports: {
+  driver: text,
+  departure: { type: 'string', pattern: '^[0-2][0-9]:[0-5][0-9]$' },
+  stops: {
     type: 'array',
-    'x-kubernetes-list-map-keys': ['containerPort', 'protocol'],
+    'x-kubernetes-list-map-keys': ['station', 'platform'],
     'x-kubernetes-list-type': 'map',
     items: {
       type: 'object',
-      required: ['containerPort', 'protocol'],
-      properties: { containerPort: portNumber, hostIP: text, hostPort: portNumber, name: text, protocol: text },
+      required: ['station', 'platform'],
+      properties: { station: text, platform: { type: 'integer', format: 'int32' }, note: text },
     },
   },
 };
@@ -24,27 +23,27 @@ const schemaOf = (spec: object) => ({ openAPIV3Schema: { type: 'object', propert
 const strictSchema = schemaOf({ type: 'object', properties: specProperties });
 
 const rest = `
-  cronSpec: "* * * * */5"
-  ports:
-  - name: x
-    containerPort: 80
-    protocol: TCP`;
+  departure: "07:45"
+  stops:
+  - station: Basel
+    platform: 4
+    note: on request`;
 
 const deployment = (metadata: string, spec: string) => `{
   "apiVersion": "apps/v1",
   "kind": "Deployment",
-  "metadata": {"name": "my-dep", ${metadata} "labels": {"app": "nginx"}},
+  "metadata": {"name": "shop", ${metadata} "labels": {"app": "shop"}},
   "spec": {
     ${spec}
-    "selector": {"matchLabels": {"app": "nginx"}},
+    "selector": {"matchLabels": {"app": "shop"}},
     "template": {
-      "metadata": {"labels": {"app": "nginx"}},
-      "spec": {"containers": [{"name": "nginx", "image": "nginx:latest"}]}
+      "metadata": {"labels": {"app": "shop"}},
+      "spec": {"containers": [{"name": "shop", "image": "registry.test/shop:1"}]}
     }
   }
 }`;
 
-const strict = 'fieldManager=field_validation_mgr&fieldValidation=Strict';
+const strict = 'fieldManager=planner&fieldValidation=Strict';
 
 describe('field validation', () => {
   let cluster: TestCluster;
@@ -58,17 +57,17 @@ describe('field validation', () => {
     return cluster.raw.post(`${tested.path('apps/v1/deployments')}?${strict}`, body);
   }
 
-  it('[sig-api-machinery] FieldValidation should detect unknown and duplicate fields of a typed object', async () => {
-    const body = deployment('', '"unknownField": "foo", "replicas": 2, "replicas": 3,');
+  it('names a misspelled and a repeated field of a Deployment in one error', async () => {
+    const body = deployment('', '"replikas": 4, "paused": true, "paused": false,');
     expect((await refusal(create('duplicate-fields', body))).message).toContain(
-      'strict decoding error: unknown field "spec.unknownField", duplicate field "spec.replicas"',
+      'strict decoding error: unknown field "spec.replikas", duplicate field "spec.paused"',
     );
   });
 
-  it('[sig-api-machinery] FieldValidation should detect unknown metadata fields of a typed object', async () => {
-    const body = deployment('"unknownMeta": "foo",', '');
+  it('names a misspelled field in the metadata of a Deployment', async () => {
+    const body = deployment('"lables": {},', '');
     expect((await refusal(create('unknown-metadata', body))).message).toContain(
-      'strict decoding error: unknown field "metadata.unknownMeta"',
+      'strict decoding error: unknown field "metadata.lables"',
     );
   });
 
@@ -82,29 +81,29 @@ describe('field validation', () => {
         { name: 'v1', served: true, storage: true, subresources, schema },
       ],
     });
-    const start = `\napiVersion: ${definition.apiVersion()}\nkind: ${definition.kind}\nmetadata:\n  name: mytest\n`;
-    const path = `${definition.requests().path}/mytest?${strict}`;
+    const start = `\napiVersion: ${definition.apiVersion()}\nkind: ${definition.kind}\nmetadata:\n  name: morning\n`;
+    const path = `${definition.requests().path}/morning?${strict}`;
     return cluster.raw.request('PATCH', path, `${start}${body}`, { contentType: 'application/apply-patch+yaml' });
   }
 
-  it('[sig-api-machinery] FieldValidation should create/apply a valid CR for CRD with validation schema', async () => {
-    const { status } = await apply('foovalida', strictSchema, `spec:\n  foo: foo1${rest}`);
+  it('lets a strict apply create a custom resource that fits its schema', async () => {
+    const { status } = await apply('train', strictSchema, `spec:\n  driver: Ada${rest}`);
     expect(status).toBe(201);
   });
 
-  it('[sig-api-machinery] FieldValidation should create/apply a CR with unknown fields for CRD with no validation schema', async () => {
-    const { status, body } = await apply('fooschemalessa', allowAll, `spec:\n  unknown: uk1${rest}`);
+  it('keeps any field of a schemaless custom resource', async () => {
+    const { status, body } = await apply('tram', allowAll, `spec:\n  livery: green${rest}`);
     expect(status).toBe(201);
-    expect(body.spec.unknown).toBe('uk1');
+    expect(body.spec.livery).toBe('green');
   });
 
-  it('[sig-api-machinery] FieldValidation should create/apply an invalid CR with extra properties for CRD with validation schema', async () => {
-    const body = `unknownField: unknown\nspec:\n  foo: foo1${rest}`;
-    const { message } = await refusal(apply('fooextraa', strictSchema, body));
-    expect(message).toContain('.unknownField: field not declared in schema');
+  it('rejects an apply with a top-level field that the schema lacks', async () => {
+    const body = `fare: free\nspec:\n  driver: Ada${rest}`;
+    const { message } = await refusal(apply('shuttle', strictSchema, body));
+    expect(message).toContain('.fare: field not declared in schema');
   });
 
-  it('[sig-api-machinery] FieldValidation should detect unknown metadata fields in both the root and embedded object of a CR', async () => {
+  it('checks metadata even where the spec preserves unknown fields', async () => {
     const template = {
       type: 'object',
       'x-kubernetes-embedded-resource': true,
@@ -115,31 +114,31 @@ describe('field validation', () => {
       'x-kubernetes-preserve-unknown-fields': true,
       properties: { template, ...specProperties },
     });
-    const body = `  unknownMeta: unknown
+    const body = `  lables: none
 spec:
   template:
-    apiversion: foo/v1
-    kind: Sub
+    apiVersion: rail.test/v1
+    kind: Coach
     metadata:
-        unknownSubMeta: unknown
-        name: subobject
+        nickname: diner
+        name: dining-car
         namespace: default
-  foo: foo1${rest}`;
-    const { message } = await refusal(apply('fooembeddeda', schema, body));
-    // Upstream's test is content with either.
+  driver: Ada${rest}`;
+    const { message } = await refusal(apply('sleeper', schema, body));
+    // The API does not define which of two undeclared fields is reported.
     expect(message).toMatch(
-      /\.spec\.template\.metadata\.unknownSubMeta: field not declared in schema|\.metadata\.unknownMeta: field not declared in schema/,
+      /\.spec\.template\.metadata\.nickname: field not declared in schema|\.metadata\.lables: field not declared in schema/,
     );
   });
 
-  it('[sig-api-machinery] FieldValidation should detect duplicates in a CR when preserving unknown fields', async () => {
+  it('reports the line of a repeated YAML key', async () => {
     const schema = schemaOf({
       type: 'object',
       'x-kubernetes-preserve-unknown-fields': true,
       properties: specProperties,
     });
-    const body = `spec:\n  unknown: uk1\n  foo: foo1\n  foo: foo2${rest}`;
-    const { message } = await refusal(apply('fooduplicatea', schema, body));
-    expect(message).toContain('line 9: key "foo" already set in map');
+    const body = `spec:\n  livery: green\n  driver: Ada\n  driver: Grace${rest}`;
+    const { message } = await refusal(apply('railcar', schema, body));
+    expect(message).toContain('line 9: key "driver" already set in map');
   });
 });

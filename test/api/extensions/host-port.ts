@@ -1,11 +1,11 @@
 import type { ReceivedReview, WebhookAnswer } from '../../support/webhook-server.ts';
 
-type Endpoint = Record<string, unknown> & { host?: string; port?: string; hostPort?: string };
+type Endpoint = Record<string, unknown> & { server?: string; port?: string; address?: string };
 
 const text = { type: 'string' };
 const schemas = {
-  v1: { openAPIV3Schema: { type: 'object', properties: { hostPort: text } } },
-  v2: { openAPIV3Schema: { type: 'object', properties: { host: text, port: text } } },
+  v1: { openAPIV3Schema: { type: 'object', properties: { address: text } } },
+  v2: { openAPIV3Schema: { type: 'object', properties: { server: text, port: text } } },
 };
 
 /** A host and a port: version v1 has them in one field, v2 in two. */
@@ -34,12 +34,12 @@ export function convertHostPort({ review: { request } }: ReceivedReview): Webhoo
   return { result: { status: 'Success' }, convertedObjects };
 }
 
-function converted({ host, port, hostPort, ...object }: Endpoint, apiVersion: string): object {
+function converted({ server, port, address, ...object }: Endpoint, apiVersion: string): object {
   if (apiVersion === object.apiVersion) throw new Error(`asked to convert ${apiVersion} to itself`);
   if (apiVersion.endsWith('/v1')) {
-    const known = host !== undefined || port !== undefined;
-    return { ...object, apiVersion, ...(known && { hostPort: `${host ?? ''}:${port ?? ''}` }) };
+    const known = server !== undefined || port !== undefined;
+    return { ...object, apiVersion, ...(known && { address: `${server ?? ''}:${port ?? ''}` }) };
   }
-  const [first, second] = hostPort?.split(':') ?? [];
-  return { ...object, apiVersion, ...(hostPort !== undefined && { host: first, port: second }) };
+  const [first, second] = address?.split(':') ?? [];
+  return { ...object, apiVersion, ...(address !== undefined && { server: first, port: second }) };
 }

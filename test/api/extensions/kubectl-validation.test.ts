@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { describeWithKubectl } from '../describe-with-kubectl.ts';
-import { fooSchema, preserveNestedSchema, preserveRootSchema, publishedSchema } from './published-schema.ts';
+import { albumSchema, preserveNestedSchema, preserveRootSchema, publishedSchema } from './published-schema.ts';
 import { allowAll, TestDefinition } from './test-definition.ts';
 
 /** What kubectl does with the schemas that the API server publishes. */
@@ -12,10 +12,10 @@ describeWithKubectl('kubectl and the schemas of custom resources', () => {
   });
   afterAll(() => https.stop());
 
-  const define = (suffix: string, openAPIV3Schema: object) =>
+  const define = (name: string, openAPIV3Schema: object) =>
     TestDefinition.create(https.cluster, {
-      name: `e2e-test-${suffix}-crd`,
-      group: `crd-publish-openapi-test-${suffix}.example.com`,
+      name: name,
+      group: `${name}.music.test`,
       scope: 'Namespaced',
       versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema } }],
     });
@@ -38,7 +38,7 @@ describeWithKubectl('kubectl and the schemas of custom resources', () => {
   }
 
   async function refuses(definition: TestDefinition, verb: 'create' | 'apply', spec: object, reason: RegExp) {
-    const { exitCode, stderr } = await sent(verb, definition.object('test-foo', { spec }));
+    const { exitCode, stderr } = await sent(verb, definition.object('debut', { spec }));
     expect(exitCode).not.toBe(0);
     expect(stderr).toMatch(reason);
   }
@@ -46,69 +46,66 @@ describeWithKubectl('kubectl and the schemas of custom resources', () => {
   const explains = async (field: string, pattern: RegExp): Promise<void> =>
     expect(await succeeds('explain', field)).toMatch(pattern);
 
-  it('[sig-api-machinery] CustomResourcePublishOpenAPI [Privileged:ClusterAdmin] works for CRD with validation schema', async () => {
-    const definition = await define('foo', fooSchema);
-    expect(await publishedSchema(https, definition, 'v1')).toEqual(fooSchema);
-    await accepts(definition, 'test-foo', { spec: { bars: [{ name: 'test-bar' }] } });
-    const badEnum = { bars: [{ name: 'test-bar', feeling: 'NonExistentValue' }] };
-    await refuses(definition, 'create', badEnum, /Unsupported value: "NonExistentValue"/);
+  it('enforces enums, required and unknown fields, and explains each level with its descriptions', async () => {
+    const definition = await define('album', albumSchema);
+    expect(await publishedSchema(https, definition, 'v1')).toEqual(albumSchema);
+    await accepts(definition, 'debut', { spec: { tracks: [{ name: 'overture' }] } });
+    const badEnum = { tracks: [{ name: 'overture', tempo: 'Frantic' }] };
+    await refuses(definition, 'create', badEnum, /Unsupported value: "Frantic"/);
     for (const verb of ['create', 'apply'] as const) {
       // kubectl of before 1.25 looks into the schema itself.
-      await refuses(definition, verb, { foo: true }, /unknown field "(spec\.)?foo"/);
-      const missing = /missing required field "name"|spec\.bars\[0\]\.name: Required value/;
-      await refuses(definition, verb, { bars: [{ age: '10' }] }, missing);
+      await refuses(definition, verb, { vinyl: true }, /unknown field "(spec\.)?vinyl"/);
+      const missing = /missing required field "name"|spec\.tracks\[0\]\.name: Required value/;
+      await refuses(definition, verb, { tracks: [{ key: 'D minor' }] }, missing);
     }
 
     const plural = pluralOf(definition);
     await explains(
       plural,
-      /DESCRIPTION:.*Foo CRD for Testing.*FIELDS:.*apiVersion.*<string>.*APIVersion defines.*spec.*<Object>.*Specification of Foo/s,
+      /DESCRIPTION:.*A recorded album.*FIELDS:.*apiVersion.*<string>.*APIVersion defines.*spec.*<Object>.*What to record/s,
     );
     await explains(
       `${plural}.metadata`,
       /DESCRIPTION:.*Standard object's metadata.*FIELDS:.*creationTimestamp.*<string>.*CreationTimestamp is a timestamp/s,
     );
+    await explains(`${plural}.spec`, /DESCRIPTION:.*What to record.*FIELDS:.*tracks.*<\[\]Object>.*The running order/s);
     await explains(
-      `${plural}.spec`,
-      /DESCRIPTION:.*Specification of Foo.*FIELDS:.*bars.*<\[\]Object>.*List of Bars and their specs/s,
+      `${plural}.spec.tracks`,
+      /(FIELD|RESOURCE):.*tracks.*<\[\]Object>.*DESCRIPTION:.*The running order.*FIELDS:.*guests.*<\[\]string>.*Visiting musicians.*name.*<string>.*As printed on the sleeve/s,
     );
-    await explains(
-      `${plural}.spec.bars`,
-      /(FIELD|RESOURCE):.*bars.*<\[\]Object>.*DESCRIPTION:.*List of Bars and their specs.*FIELDS:.*bazs.*<\[\]string>.*List of Bazs.*name.*<string>.*Name of Bar/s,
-    );
-    const unknown = await https.kubectl(['explain', `${plural}.spec.bars2`]);
+    const unknown = await https.kubectl(['explain', `${plural}.spec.lyrics`]);
     expect(unknown.exitCode).not.toBe(0);
-    expect(unknown.stderr).toContain('field "bars2" does not exist');
+    expect(unknown.stderr).toContain('field "lyrics" does not exist');
     await definition.delete();
     expect(await publishedSchema(https, definition, 'v1')).toBeUndefined();
   });
 
-  const random = { a: { b: [{ c: 'd' }] } };
+  const undeclared = { stage: { lights: [{ color: 'amber' }] } };
 
-  it('[sig-api-machinery] CustomResourcePublishOpenAPI [Privileged:ClusterAdmin] works for CRD without validation schema', async () => {
-    const definition = await define('empty', allowAll.openAPIV3Schema);
+  it('accepts any content for a schemaless kind, and explains it as empty', async () => {
+    const definition = await define('jam', allowAll.openAPIV3Schema);
     // All that is said of such a kind, so that old clients validate nothing.
     expect(await publishedSchema(https, definition, 'v1')).toEqual({ type: 'object' });
-    await accepts(definition, 'test-cr', random);
+    await accepts(definition, 'summer', undeclared);
     await explains(pluralOf(definition), /DESCRIPTION:.*<empty>/s);
     await definition.delete();
     expect(await publishedSchema(https, definition, 'v1')).toBeUndefined();
   });
 
-  it('[sig-api-machinery] CustomResourcePublishOpenAPI [Privileged:ClusterAdmin] works for CRD preserving unknown fields at the schema root', async () => {
-    const definition = await define('unknown-at-root', preserveRootSchema);
+  it('accepts undeclared top-level fields where the root preserves them', async () => {
+    const definition = await define('festival', preserveRootSchema);
     expect(await publishedSchema(https, definition, 'v1')).toBeDefined();
-    await accepts(definition, 'test-cr', random);
+    await accepts(definition, 'summer', undeclared);
     await explains(pluralOf(definition), new RegExp(`KIND:.*${definition.kind}`, 's'));
     await definition.delete();
     expect(await publishedSchema(https, definition, 'v1')).toBeUndefined();
   });
 
-  it('[sig-api-machinery] CustomResourcePublishOpenAPI [Privileged:ClusterAdmin] works for CRD preserving unknown fields in an embedded object', async () => {
-    const definition = await define('unknown-in-nested', preserveNestedSchema);
+  it('accepts undeclared fields and nulls in a spec that preserves them', async () => {
+    const definition = await define('tour', preserveNestedSchema);
     expect(await publishedSchema(https, definition, 'v1')).toBeDefined();
-    await accepts(definition, 'test-cr', { spec: { a: null, b: [{ c: 'd' }] } });
-    const description = /DESCRIPTION:.*preserve-unknown-properties in nested field for Testing/s;
+    await accepts(definition, 'summer', { spec: { sponsor: null, cities: [{ name: 'Graz' }] } });
+    const description = /DESCRIPTION:.*A tour, with a free-form spec/s;
     await explains(pluralOf(definition), description);
     await definition.delete();
     expect(await publishedSchema(https, definition, 'v1')).toBeUndefined();

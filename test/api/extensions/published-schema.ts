@@ -10,34 +10,34 @@ const listOf = (description: string, properties: object, more: object = {}) => (
   items: { type: 'object', properties, ...more },
 });
 
-export const fooSchema = {
-  description: 'Foo CRD for Testing',
+export const albumSchema = {
+  description: 'A recorded album',
   type: 'object',
   properties: {
     spec: {
       type: 'object',
-      description: 'Specification of Foo',
+      description: 'What to record',
       properties: {
-        bars: listOf(
-          'List of Bars and their specs.',
+        tracks: listOf(
+          'The running order.',
           {
-            name: text('Name of Bar.'),
-            age: text('Age of Bar.'),
-            feeling: { ...text('Whether Bar is feeling great.'), enum: ['Great', 'Down'] },
-            bazs: { description: 'List of Bazs.', items: { type: 'string' }, type: 'array' },
+            name: text('As printed on the sleeve.'),
+            key: text('Its musical key.'),
+            tempo: { ...text('How fast it is played.'), enum: ['Slow', 'Medium', 'Fast'] },
+            guests: { description: 'Visiting musicians.', items: { type: 'string' }, type: 'array' },
           },
           { required: ['name'] },
         ),
       },
     },
     status: {
-      description: 'Status of Foo',
+      description: 'Progress in the studio',
       type: 'object',
       properties: {
-        bars: listOf('List of Bars and their statuses.', {
-          name: text('Name of Bar.'),
-          available: { description: 'Whether the Bar is installed.', type: 'boolean' },
-          quxType: { ...text('Indicates to external qux type.'), pattern: 'in-tree|out-of-tree' },
+        tracks: listOf('What has been played.', {
+          name: text('As printed on the sleeve.'),
+          mixed: { description: 'True after the final mix.', type: 'boolean' },
+          channels: { ...text('The layout of the mix.'), pattern: 'mono|stereo' },
         }),
       },
     },
@@ -45,33 +45,33 @@ export const fooSchema = {
 };
 
 const status = {
-  description: 'Status of Waldo',
+  description: 'Progress on stage',
   type: 'object',
   properties: {
-    bars: { description: 'List of Bars and their statuses.', type: 'array', items: { type: 'object' } },
+    tracks: { description: 'What has been played.', type: 'array', items: { type: 'object' } },
   },
 };
 const spec = {
-  description: 'Specification of Waldo',
+  description: 'What is booked',
   type: 'object',
-  properties: { dummy: { description: 'Dummy property.', type: 'object' } },
+  properties: { venue: { description: 'Where it takes place.', type: 'object' } },
 };
 const unknownFields = { 'x-kubernetes-preserve-unknown-fields': true };
 
-export const waldoSchema = {
-  description: 'Waldo CRD for Testing',
+export const concertSchema = {
+  description: 'A live concert',
   type: 'object',
   properties: { spec, status },
 };
 
 export const preserveRootSchema = {
-  ...waldoSchema,
-  description: 'preserve-unknown-properties at root for Testing',
+  ...concertSchema,
+  description: 'A festival, with any other fields',
   ...unknownFields,
 };
 
 export const preserveNestedSchema = {
-  description: 'preserve-unknown-properties in nested field for Testing',
+  description: 'A tour, with a free-form spec',
   type: 'object',
   properties: { spec: { ...spec, ...unknownFields }, status },
 };

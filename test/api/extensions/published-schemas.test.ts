@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../../support/https-cluster.ts';
-import { fooSchema, publishedSchema, waldoSchema } from './published-schema.ts';
+import { albumSchema, concertSchema, publishedSchema } from './published-schema.ts';
 import { TestDefinition } from './test-definition.ts';
 
 describe('the published schemas', () => {
@@ -12,8 +12,8 @@ describe('the published schemas', () => {
 
   const define = (name: string, group: string, schema: object, ...versions: string[]) =>
     TestDefinition.create(https.cluster, {
-      name: `e2e-test-${name}-crd`,
-      group: `crd-publish-openapi-test-${group}.example.com`,
+      name,
+      group: `${group}.music.test`,
       scope: 'Namespaced',
       versions: versions.map((version, index) => ({
         name: version,
@@ -31,52 +31,51 @@ describe('the published schemas', () => {
   }
 
   /** Two definitions at once, each with a version of its own. */
-  async function exercisePair(foo: [group: string, version: string], waldo: [group: string, version: string]) {
-    const crdFoo = await define('foo', foo[0], fooSchema, foo[1]);
-    const crdWaldo = await define('waldo', waldo[0], waldoSchema, waldo[1]);
-    expect(await published(crdWaldo, waldo[1])).toEqual(waldoSchema);
-    expect(await published(crdFoo, foo[1])).toEqual(fooSchema);
-    await remove(crdFoo, foo[1]);
-    await remove(crdWaldo, waldo[1]);
+  async function exercisePair(album: [group: string, version: string], concert: [group: string, version: string]) {
+    const albums = await define('album', album[0], albumSchema, album[1]);
+    const concerts = await define('concert', concert[0], concertSchema, concert[1]);
+    expect(await published(concerts, concert[1])).toEqual(concertSchema);
+    expect(await published(albums, album[1])).toEqual(albumSchema);
+    await remove(albums, album[1]);
+    await remove(concerts, concert[1]);
   }
 
-  it('[sig-api-machinery] CustomResourcePublishOpenAPI [Privileged:ClusterAdmin] works for multiple CRDs of different groups', () =>
-    exercisePair(['foo', 'v1'], ['waldo', 'v1beta1']));
+  it('keep two groups apart, and go when their CRDs are deleted', () =>
+    exercisePair(['album', 'v1'], ['concert', 'v1beta1']));
 
-  it('[sig-api-machinery] CustomResourcePublishOpenAPI [Privileged:ClusterAdmin] works for multiple CRDs of same group but different versions', async () => {
-    const multiVersion = await define('multi', 'multi-ver', fooSchema, 'v2', 'v3');
-    expect(await published(multiVersion, 'v3')).toEqual(fooSchema);
-    expect(await published(multiVersion, 'v2')).toEqual(fooSchema);
+  it('cover each version of a group, whether one CRD defines them or two', async () => {
+    const multiVersion = await define('multi', 'studio', albumSchema, 'v2', 'v3');
+    expect(await published(multiVersion, 'v3')).toEqual(albumSchema);
+    expect(await published(multiVersion, 'v2')).toEqual(albumSchema);
     await remove(multiVersion, 'v2', 'v3');
-    await exercisePair(['common-group', 'v4'], ['common-group', 'v5']);
+    await exercisePair(['label', 'v4'], ['label', 'v1']);
   });
 
-  it('[sig-api-machinery] CustomResourcePublishOpenAPI [Privileged:ClusterAdmin] works for multiple CRDs of same group and version but different kinds', () =>
-    exercisePair(['common-group', 'v6'], ['common-group', 'v6']));
+  it('keep two kinds of one group version apart', () => exercisePair(['label', 'v2'], ['label', 'v2']));
 
-  it('[sig-api-machinery] CustomResourcePublishOpenAPI [Privileged:ClusterAdmin] updates the published spec when one version gets renamed', async () => {
-    const definition = await define('renamed', 'multi-ver', fooSchema, 'v2', 'v3');
-    expect(await published(definition, 'v3')).toEqual(fooSchema);
-    expect(await published(definition, 'v2')).toEqual(fooSchema);
+  it('move to the new name of a version, leaving the other version alone', async () => {
+    const definition = await define('renamed', 'studio', albumSchema, 'v2', 'v3');
+    expect(await published(definition, 'v3')).toEqual(albumSchema);
+    expect(await published(definition, 'v2')).toEqual(albumSchema);
     await definition.patch([
       { op: 'test', path: '/spec/versions/1/name', value: 'v3' },
       { op: 'replace', path: '/spec/versions/1/name', value: 'v4' },
     ]);
-    expect(await published(definition, 'v4')).toEqual(fooSchema);
+    expect(await published(definition, 'v4')).toEqual(albumSchema);
     expect(await published(definition, 'v3')).toBeUndefined();
-    expect(await published(definition, 'v2')).toEqual(fooSchema);
+    expect(await published(definition, 'v2')).toEqual(albumSchema);
     await remove(definition, 'v2', 'v4');
   });
 
-  it('[sig-api-machinery] CustomResourcePublishOpenAPI [Privileged:ClusterAdmin] removes definition from spec when one version gets changed to not be served', async () => {
-    const definition = await define('unserved', 'multi-to-single-ver', fooSchema, 'v5', 'v6alpha1');
-    expect(await published(definition, 'v6alpha1')).toEqual(fooSchema);
-    expect(await published(definition, 'v5')).toEqual(fooSchema);
+  it('omit a version with served: false', async () => {
+    const definition = await define('unserved', 'archive', albumSchema, 'v1', 'v2beta1');
+    expect(await published(definition, 'v2beta1')).toEqual(albumSchema);
+    expect(await published(definition, 'v1')).toEqual(albumSchema);
     await definition.update(({ spec }) => {
       spec.versions[1].served = false;
     });
-    expect(await published(definition, 'v6alpha1')).toBeUndefined();
-    expect(await published(definition, 'v5')).toEqual(fooSchema);
-    await remove(definition, 'v5');
+    expect(await published(definition, 'v2beta1')).toBeUndefined();
+    expect(await published(definition, 'v1')).toEqual(albumSchema);
+    await remove(definition, 'v1');
   });
 });

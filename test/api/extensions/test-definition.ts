@@ -11,7 +11,7 @@ export const allowAll = { openAPIV3Schema: { type: 'object', 'x-kubernetes-prese
 export interface WantedDefinition {
   /** Singular; the plural has one s more, and the kind is the same word. */
   readonly name: string;
-  /** Default `mygroup.example.com`. */
+  /** Default `sky.test`. */
   readonly group?: string;
   /** Default `Cluster`. */
   readonly scope?: 'Cluster' | 'Namespaced';
@@ -24,7 +24,7 @@ export interface WantedDefinition {
 const versionsDefault = [{ name: 'v1beta1', served: true, storage: true, schema: allowAll }];
 
 export function definitionOf(wanted: WantedDefinition): ReadObject {
-  const { name, group = 'mygroup.example.com', scope = 'Cluster', labels, versions = versionsDefault } = wanted;
+  const { name, group = 'sky.test', scope = 'Cluster', labels, versions = versionsDefault } = wanted;
   return {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',
