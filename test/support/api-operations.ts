@@ -19,10 +19,7 @@ export interface ApiOperations {
   readonly beforeDelete?: (requests: ResourceRequests, object: ReadObject) => Promise<void>;
 }
 
-/**
- * What most upstream tests called "should support … API operations" do: discovery of group, version and resource; then create, get, list (cluster-wide
- * too), watch, patch, update, delete, and deletion of the collection.
- */
+/** Checks discovery and every verb of a resource. Lists and watches also run across namespaces. */
 export async function exerciseApiOperations(cluster: TestCluster, operations: ApiOperations): Promise<void> {
   await expectDiscovered(cluster, operations);
   const { group, version, resource, namespace, template, fieldSelector } = operations;
@@ -31,12 +28,12 @@ export async function exerciseApiOperations(cluster: TestCluster, operations: Ap
   const requests = namespace
     ? new ResourceRequests(cluster, `${root}/namespaces/${namespace.name}/${resource}`)
     : everywhere;
-  const label = `special-label=${resource}-operations`;
+  const label = `batch=${resource}-operations`;
   const ours = fieldSelector === undefined ? `labelSelector=${label}` : `fieldSelector=${fieldSelector}`;
   const metadata = {
-    generateName: 'e2e-example-',
+    generateName: 'item-',
     ...template.metadata,
-    labels: { 'special-label': `${resource}-operations` },
+    labels: { batch: `${resource}-operations` },
   };
 
   await requests.create({ ...template, metadata });
@@ -48,17 +45,17 @@ export async function exerciseApiOperations(cluster: TestCluster, operations: Ap
   expect(list.items).toHaveLength(3);
   expect((await everywhere.list(ours)).items).toHaveLength(3);
 
-  const patched = await requests.patch(name, { metadata: { annotations: { patched: 'true' } } });
-  expect(patched.metadata.annotations.patched).toBe('true');
+  const patched = await requests.patch(name, { metadata: { annotations: { owner: 'ada' } } });
+  expect(patched.metadata.annotations.owner).toBe('ada');
   expect(BigInt(patched.metadata.resourceVersion)).toBeGreaterThan(BigInt(created.metadata.resourceVersion));
   const updated = await requests.update(name, (object) => {
-    object.metadata.annotations.updated = 'true';
+    object.metadata.annotations.ticket = '42';
   });
-  expect(updated.metadata.annotations).toMatchObject({ patched: 'true', updated: 'true' });
+  expect(updated.metadata.annotations).toMatchObject({ owner: 'ada', ticket: '42' });
   for (const watched of [requests, everywhere]) {
     const events = await watched.watchedSince(list.metadata.resourceVersion, 2, ours);
     expect(events.map(({ type }) => type)).toEqual(['MODIFIED', 'MODIFIED']);
-    expect(events[1]?.object.metadata.annotations).toMatchObject({ patched: 'true', updated: 'true' });
+    expect(events[1]?.object.metadata.annotations).toMatchObject({ owner: 'ada', ticket: '42' });
   }
 
   await operations.beforeDelete?.(requests, updated);
@@ -96,9 +93,9 @@ export async function exerciseStatus(
 ): Promise<void> {
   const { uid } = (await requests.get(name)).metadata;
   expect((await requests.get(`${name}/status`)).metadata.uid).toBe(uid);
-  const annotated = { metadata: { annotations: { patchedstatus: 'true' } }, status: patched };
+  const annotated = { metadata: { annotations: { observed: 'true' } }, status: patched };
   const afterPatch = await requests.patch(`${name}/status`, annotated);
-  expect(afterPatch.metadata.annotations.patchedstatus).toBe('true');
+  expect(afterPatch.metadata.annotations.observed).toBe('true');
   expect(afterPatch.status).toMatchObject(patched);
   const afterUpdate = await requests.update(`${name}/status`, (object) => {
     object.status = { ...object.status, ...updated };
@@ -114,16 +111,16 @@ export async function exerciseStatusConditions(requests: ResourceRequests, name:
   const updated = await requests.update(`${name}/status`, ({ status }) => {
     status.conditions = [
       ...(status.conditions ?? []),
-      { type: 'StatusUpdate', status: 'True', reason: 'E2E', message: 'Set from e2e test' },
+      { type: 'Audited', status: 'True', reason: 'Scheduled', message: 'no findings' },
     ];
   });
-  expect(typesOf(updated)).toContain('StatusUpdate');
+  expect(typesOf(updated)).toContain('Audited');
   const patched = await requests.strategicPatch(`${name}/status`, {
-    status: { conditions: [{ type: 'StatusPatched', status: 'True' }] },
+    status: { conditions: [{ type: 'Billed', status: 'True' }] },
   });
-  expect(typesOf(patched)).toContain('StatusPatched');
+  expect(typesOf(patched)).toContain('Billed');
   const events = await requests.watchedSince(metadata.resourceVersion, 2, query);
   const [first = [], second = []] = events.map(({ object }) => typesOf(object));
-  expect(first).toContain('StatusUpdate');
-  expect(second).toContain('StatusPatched');
+  expect(first).toContain('Audited');
+  expect(second).toContain('Billed');
 }

@@ -4,67 +4,67 @@ import { expectOperations } from './operated-resource.ts';
 
 const flowControl = { group: 'flowcontrol.apiserver.k8s.io', version: 'v1' };
 const admission = { group: 'admissionregistration.k8s.io', version: 'v1' };
-const condition = { status: 'False', reason: 'E2E', message: 'Set from an e2e test' };
+const condition = { status: 'False', reason: 'Overdue', message: 'waiting for the owner' };
 const lastTransitionTime = '2024-01-01T00:00:00Z';
 const matchConstraints = {
   resourceRules: [{ apiGroups: ['apps'], apiVersions: ['v1'], operations: ['CREATE'], resources: ['deployments'] }],
 };
 
-describe('all operations', () => {
+describe('between discovery, creation and deletion', () => {
   let cluster: TestCluster;
   beforeAll(async () => {
     cluster = await startCluster({ services: ['storage', 'apiserver'], https: true });
   });
   afterAll(() => cluster.close());
 
-  it('[sig-api-machinery] API priority and fairness should support FlowSchema API operations', () =>
+  it('a FlowSchema takes a new precedence and status conditions', () =>
     expectOperations(cluster, {
       ...flowControl,
       resource: 'flowschemas',
       kind: 'FlowSchema',
       spec: {
-        matchingPrecedence: 10_000,
+        matchingPrecedence: 7_300,
         priorityLevelConfiguration: { name: 'global-default' },
         distinguisherMethod: { type: 'ByUser' },
         rules: [
           {
-            subjects: [{ kind: 'User', user: { name: 'example-e2e-non-existent-user' } }],
+            subjects: [{ kind: 'User', user: { name: 'crawler' } }],
             nonResourceRules: [{ verbs: ['*'], nonResourceURLs: ['*'] }],
           },
         ],
       },
-      patch: { spec: { matchingPrecedence: 9_999 } },
+      patch: { spec: { matchingPrecedence: 7_200 } },
       update: {
         change: ({ spec }) => {
-          spec.matchingPrecedence = 9_000;
+          spec.matchingPrecedence = 7_400;
         },
-        spec: { matchingPrecedence: 9_000 },
+        spec: { matchingPrecedence: 7_400 },
       },
       condition,
     }));
 
-  it('[sig-api-machinery] API priority and fairness should support PriorityLevelConfiguration API operations', () =>
+  it('a PriorityLevelConfiguration takes new shares and status conditions', () =>
     expectOperations(cluster, {
       ...flowControl,
       resource: 'prioritylevelconfigurations',
       kind: 'PriorityLevelConfiguration',
-      spec: { type: 'Limited', limited: { nominalConcurrencyShares: 2, limitResponse: { type: 'Reject' } } },
-      patch: { spec: { limited: { nominalConcurrencyShares: 4 } } },
+      spec: { type: 'Limited', limited: { nominalConcurrencyShares: 15, limitResponse: { type: 'Reject' } } },
+      patch: { spec: { limited: { nominalConcurrencyShares: 25 } } },
       update: {
         change: ({ spec }) => {
-          spec.limited.nominalConcurrencyShares = 6;
+          spec.limited.nominalConcurrencyShares = 5;
         },
-        spec: { limited: { nominalConcurrencyShares: 6 } },
+        spec: { limited: { nominalConcurrencyShares: 5 } },
       },
       condition,
     }));
 
-  it('[sig-api-machinery] ValidatingAdmissionPolicy [Privileged:ClusterAdmin] should support ValidatingAdmissionPolicy API operations', () =>
+  it('a ValidatingAdmissionPolicy takes a new failurePolicy and status conditions', () =>
     expectOperations(cluster, {
       ...admission,
       resource: 'validatingadmissionpolicies',
       kind: 'ValidatingAdmissionPolicy',
-      spec: { matchConstraints, validations: [{ expression: 'object.spec.replicas <= 100' }] },
+      spec: { matchConstraints, validations: [{ expression: 'object.spec.revisionHistoryLimit < 8' }] },
       patch: { spec: { failurePolicy: 'Ignore' } },
       update: {
         change: ({ spec }) => {
@@ -75,12 +75,12 @@ describe('all operations', () => {
       condition: { ...condition, lastTransitionTime },
     }));
 
-  it('[sig-api-machinery] ValidatingAdmissionPolicy [Privileged:ClusterAdmin] should support ValidatingAdmissionPolicyBinding API operations', () =>
+  it('a ValidatingAdmissionPolicyBinding switches between Deny and Warn', () =>
     expectOperations(cluster, {
       ...admission,
       resource: 'validatingadmissionpolicybindings',
       kind: 'ValidatingAdmissionPolicyBinding',
-      spec: { policyName: 'replicalimit-policy.example.com', validationActions: ['Deny'] },
+      spec: { policyName: 'short-history', validationActions: ['Deny'] },
       patch: { spec: { validationActions: ['Warn'] } },
       update: {
         change: ({ spec }) => {
@@ -90,7 +90,7 @@ describe('all operations', () => {
       },
     }));
 
-  it('[sig-api-machinery] MutatingAdmissionPolicy [Privileged:ClusterAdmin] should support MutatingAdmissionPolicy API operations', () =>
+  it('a MutatingAdmissionPolicy takes a new reinvocationPolicy', () =>
     expectOperations(cluster, {
       ...admission,
       resource: 'mutatingadmissionpolicies',
@@ -101,7 +101,7 @@ describe('all operations', () => {
         mutations: [
           {
             patchType: 'ApplyConfiguration',
-            applyConfiguration: { expression: 'Object{spec: Object.spec{replicas: 100}}' },
+            applyConfiguration: { expression: 'Object{spec: Object.spec{revisionHistoryLimit: 3}}' },
           },
         ],
       },
@@ -114,18 +114,18 @@ describe('all operations', () => {
       },
     }));
 
-  it('[sig-api-machinery] MutatingAdmissionPolicy [Privileged:ClusterAdmin] should support MutatingAdmissionPolicyBinding API operations', () =>
+  it('a MutatingAdmissionPolicyBinding moves to another policy and back', () =>
     expectOperations(cluster, {
       ...admission,
       resource: 'mutatingadmissionpolicybindings',
       kind: 'MutatingAdmissionPolicyBinding',
-      spec: { policyName: 'replicalimit-policy.example.com' },
-      patch: { spec: { policyName: 'new-policy.example.com' } },
+      spec: { policyName: 'short-history' },
+      patch: { spec: { policyName: 'long-history' } },
       update: {
         change: ({ spec }) => {
-          spec.policyName = 'replicalimit-policy.example.com';
+          spec.policyName = 'short-history';
         },
-        spec: { policyName: 'replicalimit-policy.example.com' },
+        spec: { policyName: 'short-history' },
       },
     }));
 });

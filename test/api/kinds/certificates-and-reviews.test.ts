@@ -16,34 +16,34 @@ describe('certificates and reviews', () => {
   });
   afterAll(() => cluster.close());
 
-  it('[sig-auth] Certificates API [Privileged:ClusterAdmin] should support CSR API operations', async () => {
+  it('selects CSRs by signer, and takes conditions at /approval and the certificate at /status', async () => {
     const certificate = Buffer.from(cluster.certificates.admin.certificate).toString('base64');
     await exerciseApiOperations(cluster, {
       group: 'certificates.k8s.io',
       version: 'v1',
       resource: 'certificatesigningrequests',
       subresources: ['approval', 'status'],
-      fieldSelector: 'spec.signerName=example.com/e2e',
+      fieldSelector: 'spec.signerName=pki.test/intranet',
       template: {
         spec: {
           request: certificateRequest,
-          signerName: 'example.com/e2e',
-          expirationSeconds: 3600,
+          signerName: 'pki.test/intranet',
+          expirationSeconds: 5400,
           usages: ['digital signature', 'key encipherment', 'server auth'],
         },
       },
       beforeDelete: async (requests, { metadata: { name, uid }, spec }) => {
-        expect(spec.expirationSeconds).toBe(3600);
+        expect(spec.expirationSeconds).toBe(5400);
         await exerciseApproval(requests, name, uid);
         await exerciseCertificate(requests, name, uid, certificate);
       },
     });
   });
 
-  it('[sig-auth] SubjectReview should support SubjectReview API operations', async () => {
+  it('denies in access reviews what an impersonated service account is denied', async () => {
     const namespace = await TestNamespace.create(cluster, 'reviews', { serviceAccount: false });
-    const account = await namespace.create('serviceaccounts', { metadata: { name: 'e2e' } });
-    const user = `system:serviceaccount:${namespace.name}:e2e`;
+    const account = await namespace.create('serviceaccounts', { metadata: { name: 'reporter' } });
+    const user = `system:serviceaccount:${namespace.name}:reporter`;
     const { uid } = account.metadata;
     const groups = ['system:authenticated', 'system:serviceaccounts', `system:serviceaccounts:${namespace.name}`];
     const resourceAttributes = { verb: 'list', resource: 'configmaps', namespace: namespace.name, version: 'v1' };
@@ -60,11 +60,10 @@ describe('certificates and reviews', () => {
       namespace.path('configmaps'),
       { headers: { 'Impersonate-User': user, 'Impersonate-Uid': uid, 'Impersonate-Group': groups } },
     );
-    expect([200, 403]).toContain(impersonated.status);
-    const allowed = impersonated.status === 200;
-    expect((await reviews.create({ spec })).status.allowed).toBe(allowed);
-    const local = { metadata: { namespace: namespace.name }, spec: { ...spec, user: 'e2e' } };
-    expect((await localReviews.create(local)).status.allowed).toBe(allowed);
+    expect(impersonated.status).toBe(403);
+    expect((await reviews.create({ spec })).status.allowed).toBe(false);
+    const local = { metadata: { namespace: namespace.name }, spec };
+    expect((await localReviews.create(local)).status.allowed).toBe(false);
   });
 });
 
@@ -73,30 +72,35 @@ const kind = { apiVersion: 'certificates.k8s.io/v1', kind: 'CertificateSigningRe
 async function exerciseApproval(requests: ResourceRequests, name: string, uid: string): Promise<void> {
   expect(await requests.get(`${name}/approval`)).toMatchObject({ ...kind, metadata: { uid } });
   const patched = await requests.patch(`${name}/approval`, {
-    metadata: { annotations: { patchedapproval: 'true' } },
-    status: { conditions: [{ type: 'ApprovalPatch', status: 'True', reason: 'e2e' }] },
+    metadata: { annotations: { screened: 'true' } },
+    status: { conditions: [{ type: 'Screened', status: 'True', reason: 'KnownHost' }] },
   });
-  expect(typesOf(patched)).toEqual(['ApprovalPatch']);
-  expect(patched.metadata.annotations.patchedapproval).toBe('true');
-  const approved = { type: 'Approved', status: 'True', reason: 'E2E', message: 'Set from an e2e test' };
+  expect(typesOf(patched)).toEqual(['Screened']);
+  expect(patched.metadata.annotations.screened).toBe('true');
+  const approved = { type: 'Approved', status: 'True', reason: 'KnownHost', message: 'listed in the inventory' };
   const updated = await requests.update(`${name}/approval`, ({ status }) => {
     status.conditions.push(approved);
   });
-  expect(typesOf(updated)).toEqual(['ApprovalPatch', 'Approved']);
+  expect(typesOf(updated)).toEqual(['Screened', 'Approved']);
 }
 
 async function exerciseCertificate(requests: ResourceRequests, name: string, uid: string, certificate: string) {
   expect(await requests.get(`${name}/status`)).toMatchObject({ ...kind, metadata: { uid } });
   const patched = await requests.patch(`${name}/status`, {
-    metadata: { annotations: { patchedstatus: 'true' } },
+    metadata: { annotations: { signed: 'true' } },
     status: { certificate },
   });
   expect(patched.status.certificate).toBe(certificate);
-  expect(patched.metadata.annotations.patchedstatus).toBe('true');
+  expect(patched.metadata.annotations.signed).toBe('true');
   const updated = await requests.update(`${name}/status`, ({ status }) => {
-    status.conditions.push({ type: 'StatusUpdate', status: 'True', reason: 'E2E', message: 'Set from an e2e test' });
+    status.conditions.push({
+      type: 'Delivered',
+      status: 'True',
+      reason: 'KnownHost',
+      message: 'listed in the inventory',
+    });
   });
-  expect(typesOf(updated)).toEqual(['ApprovalPatch', 'Approved', 'StatusUpdate']);
+  expect(typesOf(updated)).toEqual(['Screened', 'Approved', 'Delivered']);
 }
 
 function typesOf({ status }: ReadObject): string[] {

@@ -15,22 +15,22 @@ describe('the APIs of config maps and secrets', () => {
     return new ResourceRequests(cluster, namespace.path(resource));
   };
   const everywhere = (resource: string) => new ResourceRequests(cluster, `/api/v1/${resource}`);
-  const value = Buffer.from('value').toString('base64');
+  const value = Buffer.from('sesame').toString('base64');
 
-  it('[sig-node] ConfigMap should run through a ConfigMap lifecycle', async () => {
+  it('merge a patch into a ConfigMap, and show a watcher one event for each write', async () => {
     const configMaps = await requestsIn('config-lifecycle', 'configmaps');
-    const label = 'labelSelector=test-configmap-static=true';
-    const name = 'test-configmap';
+    const label = 'labelSelector=app=shop';
+    const name = 'appearance';
     const { metadata } = await configMaps.list(label);
-    const labels = { 'test-configmap-static': 'true' };
-    await configMaps.create({ metadata: { name, labels }, data: { valueName: 'value' } });
+    const labels = { app: 'shop' };
+    await configMaps.create({ metadata: { name, labels }, data: { theme: 'light' } });
     await configMaps.strategicPatch(name, {
-      metadata: { labels: { 'test-configmap': 'patched' } },
-      data: { valueName: 'value1' },
+      metadata: { labels: { season: 'winter' } },
+      data: { theme: 'dark' },
     });
     const patched = await configMaps.get(name);
-    expect(patched.metadata.labels).toEqual({ ...labels, 'test-configmap': 'patched' });
-    expect(patched.data).toEqual({ valueName: 'value1' });
+    expect(patched.metadata.labels).toEqual({ ...labels, season: 'winter' });
+    expect(patched.data).toEqual({ theme: 'dark' });
     expect((await everywhere('configmaps').list(label)).items).toHaveLength(1);
     await configMaps.deleteCollection(label);
     expect((await configMaps.list(label)).items).toEqual([]);
@@ -38,61 +38,61 @@ describe('the APIs of config maps and secrets', () => {
     expect(events.map(({ type }) => type)).toEqual(['ADDED', 'MODIFIED', 'DELETED']);
   });
 
-  it('[sig-node] ConfigMap should fail to create ConfigMap with empty key', async () => {
+  it('respond 422 to a ConfigMap key of length zero', async () => {
     const configMaps = await requestsIn('config-key', 'configmaps');
-    const refused = await configMaps.answer('POST', '', { metadata: { name: 'empty' }, data: { '': 'value-1' } });
+    const refused = await configMaps.answer('POST', '', { metadata: { name: 'empty' }, data: { '': 'Oslo' } });
     expect([refused.status, refused.body.reason]).toEqual([422, 'Invalid']);
   });
 
-  it('[sig-node] ConfigMap should update ConfigMap successfully [NodeConformance]', async () => {
+  it('change one ConfigMap key and add another in a single PUT', async () => {
     const configMaps = await requestsIn('config-update', 'configmaps');
-    await configMaps.create({ metadata: { name: 'config' }, data: { 'data-1': 'value-1' } });
+    await configMaps.create({ metadata: { name: 'config' }, data: { city: 'Oslo' } });
     await configMaps.update('config', ({ data }) => {
-      data['data-1'] = 'value-2';
-      data['data-2'] = 'value-3';
+      data.city = 'Bergen';
+      data.country = 'Norway';
     });
-    expect((await configMaps.get('config')).data).toEqual({ 'data-1': 'value-2', 'data-2': 'value-3' });
+    expect((await configMaps.get('config')).data).toEqual({ city: 'Bergen', country: 'Norway' });
   });
 
-  it('[sig-node] Secrets should fail to create secret due to empty secret key', async () => {
+  it('respond 422 to a Secret key of length zero', async () => {
     const secrets = await requestsIn('secret-key', 'secrets');
     const refused = await secrets.answer('POST', '', { metadata: { name: 'empty' }, data: { '': value } });
     expect([refused.status, refused.body.reason]).toEqual([422, 'Invalid']);
   });
 
-  it('[sig-node] Secrets should patch a secret', async () => {
+  it('rotate a Secret by patch, and delete it by the label that the patch added', async () => {
     const secrets = await requestsIn('secret-patch', 'secrets');
-    const name = 'test-secret';
-    const label = 'labelSelector=testsecret-constant=true';
+    const name = 'login';
+    const label = 'labelSelector=app=shop';
     await secrets.create({
-      metadata: { name, labels: { 'testsecret-constant': 'true' } },
+      metadata: { name, labels: { app: 'shop' } },
       type: 'Opaque',
-      data: { key: value },
+      data: { password: value },
     });
     const found = (await everywhere('secrets').list(label)).items;
     expect(found.map(({ metadata }: { metadata: { name: string } }) => metadata.name)).toEqual([name]);
-    const other = Buffer.from('value1').toString('base64');
-    await secrets.strategicPatch(name, { metadata: { labels: { testsecret: 'true' } }, data: { key: other } });
+    const other = Buffer.from('swordfish').toString('base64');
+    await secrets.strategicPatch(name, { metadata: { labels: { rotated: 'true' } }, data: { password: other } });
     const patched = await secrets.get(name);
-    expect(patched.metadata.labels.testsecret).toBe('true');
-    expect(patched.data).toEqual({ key: other });
-    await secrets.deleteCollection('labelSelector=testsecret=true');
+    expect(patched.metadata.labels.rotated).toBe('true');
+    expect(patched.data).toEqual({ password: other });
+    await secrets.deleteCollection('labelSelector=rotated=true');
     expect((await everywhere('secrets').list(label)).items).toEqual([]);
   });
 
   const exerciseImmutability = async (resource: 'configmaps' | 'secrets', write: (text: string) => string) => {
     const requests = await requestsIn(`immutable-${resource}`, resource);
     const name = 'immutable';
-    await requests.create({ metadata: { name }, data: { 'data-1': write('value-1') } });
+    await requests.create({ metadata: { name }, data: { city: write('Oslo') } });
     await requests.update(name, ({ data }) => {
-      data['data-3'] = write('value-3');
+      data.country = write('Norway');
     });
     const immutable = await requests.update(name, (object) => {
       object.immutable = true;
     });
     const { immutable: _, ...unset } = immutable;
     const refusals = [
-      { ...immutable, data: { ...immutable.data, 'data-4': write('value-4') } },
+      { ...immutable, data: { ...immutable.data, currency: write('NOK') } },
       { ...immutable, immutable: false },
       unset,
     ];
@@ -101,16 +101,16 @@ describe('the APIs of config maps and secrets', () => {
       expect([status, body.reason]).toEqual([422, 'Invalid']);
     }
     const labelled = await requests.update(name, ({ metadata }) => {
-      metadata.labels = { label1: 'value1' };
+      metadata.labels = { team: 'retail' };
     });
-    expect(labelled.metadata.labels).toEqual({ label1: 'value1' });
+    expect(labelled.metadata.labels).toEqual({ team: 'retail' });
     await requests.delete(name);
     expect(await requests.isGone(name)).toBe(true);
   };
 
-  it('[sig-storage] ConfigMap should be immutable if `immutable` field is set', () =>
+  it('freeze the data and the flag of an immutable ConfigMap, but not its labels', () =>
     exerciseImmutability('configmaps', (text) => text));
 
-  it('[sig-storage] Secrets should be immutable if `immutable` field is set', () =>
+  it('freeze the data and the flag of an immutable Secret, but not its labels', () =>
     exerciseImmutability('secrets', (text) => Buffer.from(text).toString('base64')));
 });

@@ -14,10 +14,10 @@ async function applyAnnotation(requests: ResourceRequests, { kind, metadata: { n
     kind,
     metadata: { name, annotations: { applied: 'true' } },
   });
-  expect(applied.metadata.annotations).toMatchObject({ applied: 'true', updated: 'true' });
+  expect(applied.metadata.annotations).toMatchObject({ applied: 'true', ticket: '42' });
 }
 
-const devices = { requests: [{ name: 'req-0', exactly: { deviceClassName: 'example.com' } }] };
+const devices = { requests: [{ name: 'accelerator', exactly: { deviceClassName: 'fpga' } }] };
 
 describe('the API of devices', () => {
   let cluster: TestCluster;
@@ -28,30 +28,30 @@ describe('the API of devices', () => {
 
   const namespaceOf = (name: string) => TestNamespace.create(cluster, name, { serviceAccount: false });
 
-  it('[sig-node] [DRA] CRUD Tests resource.k8s.io/v1 DeviceClass', () =>
+  it('serves every verb, and apply, for a DeviceClass with a CEL selector', () =>
     exerciseApiOperations(cluster, {
       ...api,
       resource: 'deviceclasses',
-      template: { spec: { selectors: [{ cel: { expression: 'device.driver == "dra.example.com"' } }] } },
+      template: { spec: { selectors: [{ cel: { expression: 'device.driver == "fpga.lab.test"' } }] } },
       beforeDelete: applyAnnotation,
     }));
 
-  it('[sig-node] [DRA] CRUD Tests resource.k8s.io/v1 ResourceSlice', () =>
+  it('serves every verb, and apply, for a ResourceSlice of an unknown node', () =>
     exerciseApiOperations(cluster, {
       ...api,
       resource: 'resourceslices',
       template: {
         spec: {
-          driver: 'dra.example.com',
+          driver: 'fpga.lab.test',
           nodeName: 'no-such-node',
-          pool: { name: 'cluster', resourceSliceCount: 1 },
-          devices: [{ name: 'device-0' }],
+          pool: { name: 'rack-7', resourceSliceCount: 1 },
+          devices: [{ name: 'slot-3' }],
         },
       },
       beforeDelete: applyAnnotation,
     }));
 
-  it('[sig-node] [DRA] CRUD Tests resource.k8s.io/v1 ResourceClaim', async () => {
+  it('records an allocation and then a consumer in the status of a ResourceClaim', async () => {
     await exerciseApiOperations(cluster, {
       ...api,
       resource: 'resourceclaims',
@@ -60,7 +60,7 @@ describe('the API of devices', () => {
       template: { spec: { devices } },
       beforeDelete: async (claims, claim) => {
         await applyAnnotation(claims, claim);
-        const result = { request: 'req-0', driver: 'dra.example.com', pool: 'cluster', device: 'device-0' };
+        const result = { request: 'accelerator', driver: 'fpga.lab.test', pool: 'rack-7', device: 'slot-3' };
         const allocation = { devices: { results: [result] } };
         const consumer = { resource: 'pods', name: 'pod', uid: 'some-uid' };
         await exerciseStatus(claims, claim.metadata.name, {
@@ -71,7 +71,7 @@ describe('the API of devices', () => {
     });
   });
 
-  it('[sig-node] [DRA] CRUD Tests resource.k8s.io/v1 ResourceClaimTemplate', async () => {
+  it('serves every verb, and apply, for a template of claims', async () => {
     await exerciseApiOperations(cluster, {
       ...api,
       resource: 'resourceclaimtemplates',

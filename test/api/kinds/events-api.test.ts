@@ -15,74 +15,74 @@ describe('the APIs of events', () => {
   const namesIn = (list: ReadObject): string[] => list.items.map(({ metadata }: ReadObject) => metadata.name);
   const oldEvent = (namespace: string, name: string, labels: object) => ({
     metadata: { name, labels },
-    message: 'This is a test event',
-    reason: 'Test',
+    message: 'Copied 3 tables',
+    reason: 'BackedUp',
     type: 'Normal',
     count: 1,
     involvedObject: { namespace },
   });
   const newEvent = (namespace: string, name: string, labels: object = {}) => ({
     metadata: { name, labels },
-    eventTime: '2017-09-19T13:49:16.000000Z',
-    note: `This is ${name}`,
-    action: 'Do',
-    reason: 'Test',
+    eventTime: '2025-03-04T02:00:00.000000Z',
+    note: `Finished ${name}`,
+    action: 'Copy',
+    reason: 'BackedUp',
     type: 'Normal',
-    reportingController: 'test-controller',
-    reportingInstance: 'test-node',
+    reportingController: 'archiver',
+    reportingInstance: 'archiver-0',
     regarding: { namespace },
   });
 
-  it('[sig-instrumentation] Events should manage the lifecycle of an event', async () => {
+  it('let a core Event change its message and gain a series', async () => {
     const namespace = await namespaceOf('event-lifecycle');
     const events = requestsTo(namespace.path('events'));
     const everywhere = requestsTo('/api/v1/events');
-    const label = 'labelSelector=testevent-constant=true';
-    const name = 'event-test';
-    await events.create(oldEvent(namespace.name, name, { 'testevent-constant': 'true' }));
+    const label = 'labelSelector=nightly=true';
+    const name = 'backup';
+    await events.create(oldEvent(namespace.name, name, { nightly: 'true' }));
     expect(namesIn(await everywhere.list(label))).toEqual([name]);
 
-    await events.strategicPatch(name, { message: 'This is a test event - patched' });
+    await events.strategicPatch(name, { message: 'Copied 14 tables' });
     const patched = await events.get(name);
-    expect(patched.message).toBe('This is a test event - patched');
+    expect(patched.message).toBe('Copied 14 tables');
     const lastObservedTime = '2026-01-01T00:00:00.000000Z';
     const updated = await events.update(name, (event) => {
-      event.series = { count: 100, lastObservedTime };
+      event.series = { count: 17, lastObservedTime };
     });
-    expect(updated.series).toEqual({ count: 100, lastObservedTime });
+    expect(updated.series).toEqual({ count: 17, lastObservedTime });
     expect((await events.get(name)).series).toEqual(updated.series);
     await events.delete(name);
     expect(namesIn(await everywhere.list(label))).toEqual([]);
   });
 
-  it('[sig-instrumentation] Events should delete a collection of events', async () => {
+  it('remove the core Events that a label selects', async () => {
     const namespace = await namespaceOf('event-collection');
     const events = requestsTo(namespace.path('events'));
-    const label = 'labelSelector=testevent-set=true';
-    const names = ['test-event-1', 'test-event-2', 'test-event-3'];
-    for (const name of names) await events.create(oldEvent(namespace.name, name, { 'testevent-set': 'true' }));
+    const label = 'labelSelector=weekly=true';
+    const names = ['backup-1', 'backup-2', 'backup-3'];
+    for (const name of names) await events.create(oldEvent(namespace.name, name, { weekly: 'true' }));
     expect(namesIn(await events.list(label))).toEqual(names);
     await events.deleteCollection(label);
     expect(namesIn(await events.list(label))).toEqual([]);
   });
 
-  it('[sig-instrumentation] Events API should ensure that an event can be fetched, patched, deleted, and listed', async () => {
+  it('find an events.k8s.io Event by its reporter in both groups, and let its series grow', async () => {
     const namespace = await namespaceOf('new-event');
     const events = requestsTo(namespace.path('events.k8s.io/v1/events'));
     const coreEvents = requestsTo(namespace.path('events'));
     const everywhere = requestsTo('/apis/events.k8s.io/v1/events');
-    const name = 'event-test';
+    const name = 'backup';
     await events.create(newEvent(namespace.name, name));
     expect(namesIn(await everywhere.list())).toContain(name);
     expect(namesIn(await events.list())).toEqual([name]);
-    expect(namesIn(await coreEvents.list('fieldSelector=source=test-controller'))).toEqual([name]);
-    expect(namesIn(await events.list('fieldSelector=reportingController=test-controller'))).toEqual([name]);
-    expect((await events.get(name)).note).toBe('This is event-test');
+    expect(namesIn(await coreEvents.list('fieldSelector=source=archiver'))).toEqual([name]);
+    expect(namesIn(await events.list('fieldSelector=reportingController=archiver'))).toEqual([name]);
+    expect((await events.get(name)).note).toBe('Finished backup');
 
-    const first = { count: 2, lastObservedTime: '2014-09-19T13:49:16.000000Z' };
+    const first = { count: 2, lastObservedTime: '2025-03-04T02:30:00.000000Z' };
     await events.strategicPatch(name, { series: first });
     expect((await events.get(name)).series).toEqual(first);
-    const second = { count: 100, lastObservedTime: '2014-09-19T13:49:16.000000Z' };
+    const second = { count: 17, lastObservedTime: '2025-03-04T02:30:00.000000Z' };
     await events.update(name, (event) => {
       event.series = second;
     });
@@ -93,12 +93,12 @@ describe('the APIs of events', () => {
     expect(namesIn(await events.list())).toEqual([]);
   });
 
-  it('[sig-instrumentation] Events API should delete a collection of events', async () => {
+  it('remove the events.k8s.io Events that a label selects', async () => {
     const namespace = await namespaceOf('new-event-collection');
     const events = requestsTo(namespace.path('events.k8s.io/v1/events'));
-    const label = 'labelSelector=testevent-set=true';
-    const names = ['test-event-1', 'test-event-2', 'test-event-3'];
-    for (const name of names) await events.create(newEvent(namespace.name, name, { 'testevent-set': 'true' }));
+    const label = 'labelSelector=weekly=true';
+    const names = ['backup-1', 'backup-2', 'backup-3'];
+    for (const name of names) await events.create(newEvent(namespace.name, name, { weekly: 'true' }));
     expect(namesIn(await events.list(label))).toEqual(names);
     await events.deleteCollection(label);
     expect(namesIn(await events.list(label))).toEqual([]);

@@ -17,8 +17,8 @@ describe('the APIs of networking', () => {
   const namespaceOf = (name: string) => TestNamespace.create(cluster, name, { serviceAccount: false });
   const networking = (resource: string) => new ResourceRequests(cluster, `/apis/${group}/${version}/${resource}`);
 
-  it('[sig-network] Ingress API should support creating Ingress API operations', async () => {
-    const backend = { service: { name: 'default-backend', port: { number: 80 } } };
+  it('serve every verb for Ingresses, and store load balancer addresses in their status', async () => {
+    const backend = { service: { name: 'storefront', port: { number: 80 } } };
     await exerciseApiOperations(cluster, {
       group,
       version,
@@ -28,28 +28,26 @@ describe('the APIs of networking', () => {
       template: {
         spec: {
           defaultBackend: backend,
-          rules: [
-            { host: 'foo.bar.com', http: { paths: [{ path: '/', pathType: 'ImplementationSpecific', backend }] } },
-          ],
+          rules: [{ host: 'shop.test', http: { paths: [{ path: '/', pathType: 'ImplementationSpecific', backend }] } }],
         },
       },
       beforeDelete: (ingresses, { metadata }) =>
         exerciseStatus(ingresses, metadata.name, {
-          patched: { loadBalancer: { ingress: [{ ip: '169.1.1.1' }] } },
-          updated: { loadBalancer: { ingress: [{ ip: '169.1.1.2' }] } },
+          patched: { loadBalancer: { ingress: [{ ip: '203.0.113.10' }] } },
+          updated: { loadBalancer: { ingress: [{ ip: '203.0.113.20' }] } },
         }),
     });
   });
 
-  it('[sig-network] IngressClass API should support creating IngressClass API operations', () =>
+  it('serve every verb for the cluster-scoped IngressClasses', () =>
     exerciseApiOperations(cluster, {
       group,
       version,
       resource: 'ingressclasses',
-      template: { spec: { controller: 'example.com/controller' } },
+      template: { spec: { controller: 'shop.test/edge' } },
     }));
 
-  it('[sig-network] EndpointSlice should support creating EndpointSlice API operations', async () => {
+  it('serve every verb for EndpointSlices that belong to no Service', async () => {
     await exerciseApiOperations(cluster, {
       group: 'discovery.k8s.io',
       version: 'v1',
@@ -57,12 +55,12 @@ describe('the APIs of networking', () => {
       namespace: await namespaceOf('slices'),
       template: {
         addressType: 'IPv4',
-        endpoints: [{ addresses: ['1.2.3.4', '5.6.7.8'] }, { addresses: ['2.2.3.4', '6.6.7.8'] }],
+        endpoints: [{ addresses: ['192.0.2.11', '192.0.2.12'] }, { addresses: ['192.0.2.21', '192.0.2.22'] }],
       },
     });
   });
 
-  it('[sig-network] ServiceCIDR and IPAddress API should support ServiceCIDR API operations', async () => {
+  it('show the default ServiceCIDR in get, status, list and watch', async () => {
     const ranges = networking('servicecidrs');
     const range = await ranges.get('kubernetes');
     expect(await ranges.get('kubernetes/status')).toMatchObject({
@@ -74,40 +72,40 @@ describe('the APIs of networking', () => {
     expect(await ranges.watchedSince('0', 1)).toMatchObject([{ type: 'ADDED', object: { kind: 'ServiceCIDR' } }]);
   });
 
-  it('[sig-network] ServiceCIDR and IPAddress API should support IPAddress API operations', async () => {
+  it('store IPAddresses of both families, even unroutable ones, and select them by label', async () => {
     const addresses = networking('ipaddresses');
     const create = (name: string, type: string) =>
       addresses.create({
         metadata: { name, labels: { type } },
-        spec: { parentRef: { group: 'mygroup', resource: 'myresources', namespace: 'foo', name: 'bar' } },
+        spec: { parentRef: { group: 'lab.test', resource: 'routers', namespace: 'edge', name: 'uplink' } },
       });
-    const broadcast = '255.255.255.255';
-    const created = await create(broadcast, 'broadcast');
-    await create('fe80::42:1dff:fe84:f9e2', 'link-local');
+    const ipv4 = '255.255.255.255';
+    const created = await create(ipv4, 'ipv4');
+    await create('fe80::7', 'ipv6');
 
-    const patched = await addresses.patch(broadcast, { metadata: { annotations: { patched: 'true' } } });
-    expect(patched.metadata.annotations.patched).toBe('true');
+    const patched = await addresses.patch(ipv4, { metadata: { annotations: { owner: 'ada' } } });
+    expect(patched.metadata.annotations.owner).toBe('ada');
     expect(BigInt(patched.metadata.resourceVersion)).toBeGreaterThan(BigInt(created.metadata.resourceVersion));
-    const updated = await addresses.update(broadcast, ({ metadata }) => {
-      metadata.annotations.updated = 'true';
+    const updated = await addresses.update(ipv4, ({ metadata }) => {
+      metadata.annotations.ticket = '42';
     });
-    expect(updated.metadata.annotations.updated).toBe('true');
-    await addresses.get(broadcast);
-    expect((await addresses.list('labelSelector=type=broadcast')).items).toHaveLength(1);
-    expect(await addresses.watchedSince('0', 1, 'labelSelector=type=broadcast')).toHaveLength(1);
+    expect(updated.metadata.annotations.ticket).toBe('42');
+    await addresses.get(ipv4);
+    expect((await addresses.list('labelSelector=type=ipv4')).items).toHaveLength(1);
+    expect(await addresses.watchedSince('0', 1, 'labelSelector=type=ipv4')).toHaveLength(1);
 
-    await addresses.delete(broadcast);
-    await addresses.deleteCollection('labelSelector=type=link-local');
-    expect((await addresses.list('labelSelector=type=link-local')).items).toEqual([]);
+    await addresses.delete(ipv4);
+    await addresses.deleteCollection('labelSelector=type=ipv6');
+    expect((await addresses.list('labelSelector=type=ipv6')).items).toEqual([]);
   });
 
-  it('[sig-network] API Server should provide secure master service', async () => {
+  it('expose port 443 on the kubernetes Service', async () => {
     const services = new ResourceRequests(cluster, '/api/v1/namespaces/default/services');
     const { spec } = await services.get('kubernetes');
     expect(spec.ports).toMatchObject([{ port: 443 }]);
   });
 
-  it('[sig-network] API Server should have Endpoints and EndpointSlices pointing to API Server', async () => {
+  it('give the kubernetes Service the same addresses and ports in both endpoint APIs', async () => {
     const { subsets } = await new ResourceRequests(cluster, '/api/v1/namespaces/default/endpoints').get('kubernetes');
     expect(subsets.length).toBeGreaterThan(0);
     const slices = new ResourceRequests(cluster, '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices');

@@ -21,14 +21,14 @@ export interface OperatedResource {
   readonly condition?: Readonly<Record<string, string>>;
 }
 
-/** Discovery, and then every verb of a resource in upstream's order. */
+/** Discovery, and then every verb of a resource. */
 export async function expectOperations(cluster: TestCluster, operated: OperatedResource): Promise<void> {
   const { group, version, resource, spec, patch, update, condition } = operated;
   await expectDiscovered(cluster, { ...operated, subresources: condition === undefined ? [] : ['status'] });
   const requests = new ResourceRequests(cluster, `/apis/${group}/${version}/${resource}`);
-  const label = `example-e2e-${resource}`;
+  const label = `batch-of-${resource}`;
   const selector = `labelSelector=${label}%3Dyes`;
-  const template = { metadata: { generateName: `e2e-example-${resource}-`, labels: { [label]: 'yes' } }, spec };
+  const template = { metadata: { generateName: `item-${resource}-`, labels: { [label]: 'yes' } }, spec };
 
   await requests.create(template);
   await requests.create(template);
@@ -38,14 +38,14 @@ export async function expectOperations(cluster: TestCluster, operated: OperatedR
   const list = await requests.list(selector);
   expect(list.items).toHaveLength(3);
 
-  const patched = await requests.patch(name, { metadata: { annotations: { patched: 'true' } }, ...patch });
-  expect(patched).toMatchObject({ metadata: { annotations: { patched: 'true' } }, ...patch });
+  const patched = await requests.patch(name, { metadata: { annotations: { owner: 'ada' } }, ...patch });
+  expect(patched).toMatchObject({ metadata: { annotations: { owner: 'ada' } }, ...patch });
   expect(Number(patched.metadata.resourceVersion)).toBeGreaterThan(Number(read.metadata.resourceVersion));
   const updated = await requests.update(name, (object) => {
-    object.metadata.annotations.updated = 'true';
+    object.metadata.annotations.ticket = '42';
     update.change(object);
   });
-  expect(updated).toMatchObject({ metadata: { annotations: { updated: 'true' } }, spec: update.spec });
+  expect(updated).toMatchObject({ metadata: { annotations: { ticket: '42' } }, spec: update.spec });
   await untilPatchWatched(cluster, operated, `${selector}&resourceVersion=${list.metadata.resourceVersion}`);
 
   if (condition !== undefined) {
@@ -68,7 +68,7 @@ async function untilPatchWatched(cluster: TestCluster, operated: OperatedResourc
   const watch = await OpenWatch.open({ port, certificates }, path);
   for await (const { type, object } of watch.all()) {
     expect([type, object.kind]).toEqual(['MODIFIED', kind]);
-    if (object.metadata.annotations?.patched === 'true') break;
+    if (object.metadata.annotations?.owner === 'ada') break;
   }
   watch.close();
 }
@@ -78,10 +78,10 @@ async function expectConditions(
   name: string,
   condition: Readonly<Record<string, string>>,
 ): Promise<void> {
-  const ofPatch = { ...condition, type: 'PatchStatusFailed' };
+  const ofPatch = { ...condition, type: 'Billed' };
   const patched = await requests.patch(`${name}/status`, { status: { conditions: [ofPatch] } });
   expect(patched.status.conditions).toContainEqual(expect.objectContaining(ofPatch));
-  const ofUpdate = { ...condition, type: 'StatusUpdateFailed' };
+  const ofUpdate = { ...condition, type: 'Audited' };
   const updated = await requests.update(`${name}/status`, (object) => {
     object.status.conditions = [...(object.status.conditions ?? []), ofUpdate];
   });

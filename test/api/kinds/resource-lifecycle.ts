@@ -4,10 +4,7 @@ import { eventually } from '../../support/eventually.ts';
 import type { ResourceRequests } from '../../support/resource-requests.ts';
 import type { ReadObject } from '../../support/test-namespace.ts';
 
-/**
- * What most upstream tests called "should run through the lifecycle of a …" do: one object is created, read, patched, found by its new label and deleted; a
- * second one is updated and goes with its collection.
- */
+/** Checks that an object is stored as sent, that selectors see labels from a PATCH and a PUT, and that deletion works by name and by label. */
 export async function exerciseLifecycle(
   cluster: TestCluster,
   requests: ResourceRequests,
@@ -16,22 +13,22 @@ export async function exerciseLifecycle(
   const labelled = async (selector: string): Promise<ReadObject[]> =>
     (await requests.list(`labelSelector=${selector}`)).items;
 
-  await requests.create({ ...template, metadata: { name: 'e2e-initial' } });
-  const initial = await requests.get('e2e-initial');
-  expect(initial).toMatchObject({ ...template, metadata: { name: 'e2e-initial' } });
-  const patched = await requests.strategicPatch('e2e-initial', { metadata: { labels: { 'e2e-initial': 'patched' } } });
-  expect(patched.metadata.labels).toEqual({ 'e2e-initial': 'patched' });
+  await requests.create({ ...template, metadata: { name: 'flash' } });
+  const initial = await requests.get('flash');
+  expect(initial).toMatchObject({ ...template, metadata: { name: 'flash' } });
+  const patched = await requests.strategicPatch('flash', { metadata: { labels: { tier: 'hot' } } });
+  expect(patched.metadata.labels).toEqual({ tier: 'hot' });
   expect(BigInt(patched.metadata.resourceVersion)).toBeGreaterThan(BigInt(initial.metadata.resourceVersion));
-  expect(await labelled('e2e-initial=patched')).toHaveLength(1);
-  await requests.delete('e2e-initial');
-  await eventually(cluster, async () => (await labelled('e2e-initial=patched')).length === 0);
+  expect(await labelled('tier=hot')).toHaveLength(1);
+  await requests.delete('flash');
+  await eventually(cluster, async () => (await labelled('tier=hot')).length === 0);
 
-  await requests.create({ ...template, metadata: { name: 'e2e-replacement' } });
-  expect((await requests.get('e2e-replacement')).metadata.name).toBe('e2e-replacement');
-  const updated = await requests.update('e2e-replacement', ({ metadata }) => {
-    metadata.labels = { 'e2e-replacement': 'updated' };
+  await requests.create({ ...template, metadata: { name: 'tape' } });
+  expect((await requests.get('tape')).metadata.name).toBe('tape');
+  const updated = await requests.update('tape', ({ metadata }) => {
+    metadata.labels = { tier: 'cold' };
   });
-  expect(updated.metadata.labels).toEqual({ 'e2e-replacement': 'updated' });
-  await requests.deleteCollection('labelSelector=e2e-replacement=updated');
-  await eventually(cluster, async () => (await labelled('e2e-replacement=updated')).length === 0);
+  expect(updated.metadata.labels).toEqual({ tier: 'cold' });
+  await requests.deleteCollection('labelSelector=tier=cold');
+  await eventually(cluster, async () => (await labelled('tier=cold')).length === 0);
 }

@@ -17,65 +17,65 @@ describe('the APIs of storage', () => {
   const storage = (resource: string) => new ResourceRequests(cluster, `/apis/${group}/v1/${resource}`);
   const volumeAttachment = (name: string) => ({
     metadata: { name },
-    spec: { attacher: 'e2e-test.storage.k8s.io', nodeName: 'node-1', source: { persistentVolumeName: 'pv-1' } },
+    spec: { attacher: 'disks.lab.test', nodeName: 'node-1', source: { persistentVolumeName: 'pv-1' } },
     status: { attached: false },
   });
 
-  it('[sig-storage] CSIStorageCapacity should support CSIStorageCapacities API operations', async () => {
+  it('serve every verb for the capacity of a zone', async () => {
     await exerciseApiOperations(cluster, {
       group,
       version: 'v1',
       resource: 'csistoragecapacities',
       namespace: await TestNamespace.create(cluster, 'capacities', { serviceAccount: false }),
-      template: { storageClassName: 'my-sc', capacity: '1Gi', nodeTopology: { matchLabels: { zone: 'a' } } },
+      template: { storageClassName: 'nvme', capacity: '1Gi', nodeTopology: { matchLabels: { zone: 'a' } } },
     });
   });
 
-  it('[sig-storage] CSIInlineVolumes should run through the lifecycle of a CSIDriver', () =>
+  it('store, relabel and delete a CSIDriver for ephemeral volumes', () =>
     exerciseLifecycle(cluster, storage('csidrivers'), {
       spec: { podInfoOnMount: true, attachRequired: false, volumeLifecycleModes: ['Ephemeral'] },
     }));
 
-  it('[sig-storage] CSINodes CSI Conformance should run through the lifecycle of a csinode', () =>
+  it('store, relabel and delete a CSINode without drivers', () =>
     exerciseLifecycle(cluster, storage('csinodes'), { spec: { drivers: [] } }));
 
-  it('[sig-storage] StorageClasses CSI Conformance should run through the lifecycle of a StorageClass', () =>
+  it('store, relabel and delete a StorageClass with delayed binding', () =>
     exerciseLifecycle(cluster, storage('storageclasses'), {
-      provisioner: 'e2e-fake-provisioner',
+      provisioner: 'disks.lab.test',
       volumeBindingMode: 'WaitForFirstConsumer',
     }));
 
-  it('[sig-storage] VolumeAttributesClass [FeatureGate:VolumeAttributesClass] should run through the lifecycle of a VolumeAttributesClass', () =>
+  it('store, relabel and delete a VolumeAttributesClass with parameters', () =>
     exerciseLifecycle(cluster, storage('volumeattributesclasses'), {
-      driverName: 'e2e-fake-csi-driver',
-      parameters: { foo: 'bar' },
+      driverName: 'disks.lab.test',
+      parameters: { iops: '4000' },
     }));
 
-  it('[sig-storage] VolumeAttachment Conformance should run through the lifecycle of a VolumeAttachment', async () => {
+  it('delete VolumeAttachments by name, and by a label that they got later', async () => {
     const attachments = storage('volumeattachments');
-    await attachments.create(volumeAttachment('va-first'));
-    expect((await attachments.get('va-first')).metadata.name).toBe('va-first');
-    await attachments.patch('va-first', { metadata: { labels: { 'va-first': 'patched' } } });
-    expect((await attachments.list('labelSelector=va-first=patched')).items).toHaveLength(1);
-    await attachments.delete('va-first');
-    expect((await attachments.list('labelSelector=va-first=patched')).items).toEqual([]);
+    await attachments.create(volumeAttachment('journal'));
+    expect((await attachments.get('journal')).metadata.name).toBe('journal');
+    await attachments.patch('journal', { metadata: { labels: { tier: 'hot' } } });
+    expect((await attachments.list('labelSelector=tier=hot')).items).toHaveLength(1);
+    await attachments.delete('journal');
+    expect((await attachments.list('labelSelector=tier=hot')).items).toEqual([]);
 
-    for (const name of ['va-second', 'va-third']) {
+    for (const name of ['photos', 'videos']) {
       await attachments.create(volumeAttachment(name));
       const updated = await attachments.update(name, ({ metadata }) => {
-        metadata.labels = { 'va-e2e': 'updated' };
+        metadata.labels = { tier: 'cold' };
       });
-      expect(updated.metadata.labels).toEqual({ 'va-e2e': 'updated' });
+      expect(updated.metadata.labels).toEqual({ tier: 'cold' });
     }
-    await attachments.deleteCollection('labelSelector=va-e2e=updated');
-    expect((await attachments.list('labelSelector=va-e2e=updated')).items).toEqual([]);
+    await attachments.deleteCollection('labelSelector=tier=cold');
+    expect((await attachments.list('labelSelector=tier=cold')).items).toEqual([]);
   });
 
-  it('[sig-storage] VolumeAttachment Conformance should apply changes to a volumeattachment status', async () => {
+  it('toggle status.attached through the status subresource', async () => {
     const attachments = storage('volumeattachments');
-    const name = 'va-status';
+    const name = 'ledger';
     await attachments.create(volumeAttachment(name));
-    await attachments.patch(name, { metadata: { labels: { [name]: 'patched' } } });
+    await attachments.patch(name, { metadata: { labels: { tier: 'warm' } } });
     expect((await attachments.get(`${name}/status`)).status.attached).toBe(false);
     expect((await attachments.patch(`${name}/status`, { status: { attached: true } })).status.attached).toBe(true);
     const updated = await attachments.update(`${name}/status`, ({ status }) => {
@@ -83,33 +83,33 @@ describe('the APIs of storage', () => {
     });
     expect(updated.status.attached).toBe(false);
     await attachments.delete(name);
-    expect((await attachments.list(`labelSelector=${name}=patched`)).items).toEqual([]);
+    expect((await attachments.list('labelSelector=tier=warm')).items).toEqual([]);
   });
 
-  it('[sig-storage] CSIInlineVolumes should support CSIVolumeSource in Pod API', async () => {
+  it('keep the driver and attributes of an inline CSI volume', async () => {
     const namespace = await TestNamespace.create(cluster, 'inline');
     await storage('csidrivers').create({
-      metadata: { name: 'inline-driver-conformance' },
+      metadata: { name: 'scratch.lab.test' },
       spec: { podInfoOnMount: true, volumeLifecycleModes: ['Ephemeral'] },
     });
     const pods = new ResourceRequests(cluster, namespace.path('pods'));
     await pods.create({
-      metadata: { name: 'inline', labels: { 'e2e-test': 'inline' } },
+      metadata: { name: 'inline', labels: { disk: 'inline' } },
       spec: {
-        containers: [{ name: 'busybox', image: 'busybox', volumeMounts: [{ name: 'vol', mountPath: '/mnt' }] }],
-        volumes: [{ name: 'vol', csi: { driver: 'inline-driver-conformance', volumeAttributes: { a: 'b' } } }],
+        containers: [{ name: 'app', image: 'registry.test/app:1', volumeMounts: [{ name: 'vol', mountPath: '/mnt' }] }],
+        volumes: [{ name: 'vol', csi: { driver: 'scratch.lab.test', volumeAttributes: { size: 'small' } } }],
       },
     });
     expect((await pods.get('inline')).metadata.name).toBe('inline');
-    const { items } = await pods.list('labelSelector=e2e-test=inline');
+    const { items } = await pods.list('labelSelector=disk=inline');
     expect(items).toHaveLength(1);
     expect(items[0].spec.volumes[0].csi).toEqual({
-      driver: 'inline-driver-conformance',
-      volumeAttributes: { a: 'b' },
+      driver: 'scratch.lab.test',
+      volumeAttributes: { size: 'small' },
     });
-    const patched = await pods.strategicPatch('inline', { metadata: { labels: { 'e2e-test': 'patched' } } });
-    expect(patched.metadata.labels['e2e-test']).toBe('patched');
+    const patched = await pods.strategicPatch('inline', { metadata: { labels: { disk: 'scratch' } } });
+    expect(patched.metadata.labels.disk).toBe('scratch');
     await pods.delete('inline');
-    await storage('csidrivers').delete('inline-driver-conformance');
+    await storage('csidrivers').delete('scratch.lab.test');
   });
 });
