@@ -39,13 +39,13 @@ describe('aggregated discovery', () => {
       .some(({ resources }) => resources.some((shown: ReadObject) => shown.resource === resource));
   /** Defines custom resources in a group of their own. */
   const define = async (group: string): Promise<NamedResource> => {
-    const names = { plural: 'testcrds', singular: 'testcrd', kind: 'testcrd', listKind: 'testcrdList' };
+    const names = { plural: 'comets', singular: 'comet', kind: 'Comet', listKind: 'CometList' };
     const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
     await new HttpsRequests(cluster).create('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
-      metadata: { name: `testcrds.${group}` },
+      metadata: { name: `comets.${group}` },
       spec: { group, names, scope: 'Namespaced', versions: [{ name: 'v1', served: true, storage: true, schema }] },
     });
-    return { group, version: 'v1', resource: 'testcrds' };
+    return { group, version: 'v1', resource: 'comets' };
   };
   const eventuallyShown = async (read: () => Promise<ReadObject[]>, resource: NamedResource): Promise<boolean> => {
     for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
@@ -54,24 +54,24 @@ describe('aggregated discovery', () => {
     return false;
   };
 
-  it('[sig-api-machinery] AggregatedDiscovery should support raw aggregated discovery endpoint Accept headers', async () => {
+  it('lists the core group at /api and the other built-in groups at /apis', async () => {
     const groups = (await raw('/apis')).items;
     expect(namedResources.filter((resource) => !shows(groups, resource))).toEqual([]);
     expect(shows((await raw('/api')).items, coreResource)).toBe(true);
   });
 
-  it('[sig-api-machinery] AggregatedDiscovery should support raw aggregated discovery request for CRDs', async () => {
-    const resource = await define('group-raw.example.com');
+  it('gains the group of a new CRD', async () => {
+    const resource = await define('inner.sky.test');
     expect(await eventuallyShown(async () => (await raw('/apis')).items, resource)).toBe(true);
   });
 
-  it('[sig-api-machinery] AggregatedDiscovery should support aggregated discovery interface', async () => {
+  it('negotiates v2 with client-go, and lists the built-in resources', async () => {
     const groups = await groupsAndResources();
     expect([coreResource, ...namedResources].filter((resource) => !shows(groups, resource))).toEqual([]);
   });
 
-  it('[sig-api-machinery] AggregatedDiscovery should support aggregated discovery interface for CRDs', async () => {
-    const resource = await define('group-interface.example.com');
+  it('shows client-go the resource of a new CRD', async () => {
+    const resource = await define('outer.sky.test');
     expect(await eventuallyShown(groupsAndResources, resource)).toBe(true);
   });
 });

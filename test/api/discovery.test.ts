@@ -12,7 +12,7 @@ describe('discovery', () => {
 
   const get = (path: string): Promise<ReadObject> => succeeded(cluster.raw.get(path));
 
-  it('[sig-api-machinery] Discovery should validate PreferredVersion for each APIGroup', async () => {
+  it('prefers only versions that a group serves', async () => {
     const { groups } = await get('/apis/');
     expect(groups).not.toEqual([]);
     for (const { name } of groups) {
@@ -22,7 +22,7 @@ describe('discovery', () => {
     }
   });
 
-  it('[sig-api-machinery] Discovery should locate the groupVersion and a resource within each APIGroup', async () => {
+  it('has a resource list at the path of every stable group version', async () => {
     for (const { group, version, resource } of [coreResource, ...namedResources]) {
       const path = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
       const list = await get(path);
@@ -31,17 +31,17 @@ describe('discovery', () => {
     }
   });
 
-  it('[sig-api-machinery] server version should find the server version', async () => {
+  it('reports major and minor as plain digits at /version', async () => {
     const { major, minor } = await get('/version');
     expect(major).toMatch(/^[1-9]$/);
     expect(minor).toMatch(/^[0-9]+$/);
   });
 
-  it('[sig-api-machinery] Servers with support for Table transformation should return a 406 for a backend which does not implement metadata', async () => {
+  it('responds NotAcceptable to an access review that accepts only a Table', async () => {
     const review = {
       apiVersion: 'authorization.k8s.io/v1',
       kind: 'SelfSubjectAccessReview',
-      spec: { nonResourceAttributes: { path: '/', verb: 'get' } },
+      spec: { nonResourceAttributes: { path: '/readyz', verb: 'get' } },
     };
     const path = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
     const accept = 'application/json;as=Table;v=v1;g=meta.k8s.io';

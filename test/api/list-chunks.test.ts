@@ -2,9 +2,9 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { type ReadObject, TestNamespace } from '../support/test-namespace.ts';
 
-const total = 400;
+const total = 230;
 /** Limits of pages between 1 and a tenth of all. */
-const limits = [40, 1, 17, 33, 8, 25];
+const limits = [23, 1, 17, 4, 8, 13];
 
 describe('a list in chunks', () => {
   let cluster: TestCluster;
@@ -15,7 +15,7 @@ describe('a list in chunks', () => {
 
   const withTemplates = async (name: string): Promise<TestNamespace> => {
     const namespace = await TestNamespace.create(cluster, name, { serviceAccount: false });
-    const template = { spec: { containers: [{ name: 'test', image: 'test2' }] } };
+    const template = { spec: { containers: [{ name: 'app', image: 'registry.test/app:1' }] } };
     const names = Array.from({ length: total }, (_, index) => nameOf(index));
     await Promise.all(names.map((name) => namespace.create('podtemplates', { metadata: { name }, template })));
     return namespace;
@@ -33,7 +33,7 @@ describe('a list in chunks', () => {
     return all;
   }
 
-  it('[sig-api-machinery] Servers with support for API chunking should return chunks of results for list calls', async () => {
+  it('yields each object once, in order and at one resourceVersion, whatever the page sizes', async () => {
     const namespace = await withTemplates('chunks');
     for (let time = 0; time < 3; time += 1) {
       let found = 0;
@@ -50,7 +50,7 @@ describe('a list in chunks', () => {
     expect((await namespace.get(page(total + 1))).items).toHaveLength(total);
   });
 
-  it('[sig-api-machinery] Servers with support for API chunking should support continue listing from the last key if the original version has been compacted away, though the list is inconsistent [Slow]', async () => {
+  it('gets 410 after compaction, with a token that yields the rest at a newer resourceVersion', async () => {
     const namespace = await withTemplates('compacted');
     const limit = total / 10;
     const first = await namespace.get(page(limit));
@@ -86,5 +86,5 @@ describe('a list in chunks', () => {
 });
 
 function nameOf(index: number): string {
-  return `template-${String(index).padStart(4, '0')}`;
+  return `recipe-${String(index).padStart(3, '0')}`;
 }

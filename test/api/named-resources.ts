@@ -7,7 +7,7 @@ export interface NamedResource {
 /** What must be found in the core group. */
 export const coreResource: NamedResource = { group: '', version: 'v1', resource: 'namespaces' };
 
-/** What must be found in the other groups, by the conformance tests of discovery. */
+/** Resources that must be found in the other groups. */
 export const namedResources: readonly NamedResource[] = [
   'admissionregistration.k8s.io/v1/validatingwebhookconfigurations',
   'apiextensions.k8s.io/v1/customresourcedefinitions',
@@ -22,9 +22,12 @@ export const namedResources: readonly NamedResource[] = [
   'coordination.k8s.io/v1/leases',
   'discovery.k8s.io/v1/endpointslices',
   'events.k8s.io/v1/events',
+  'flowcontrol.apiserver.k8s.io/v1/flowschemas',
   'networking.k8s.io/v1/ingresses',
   'node.k8s.io/v1/runtimeclasses',
   'policy/v1/poddisruptionbudgets',
+  'rbac.authorization.k8s.io/v1/roles',
+  'resource.k8s.io/v1/deviceclasses',
   'scheduling.k8s.io/v1/priorityclasses',
   'storage.k8s.io/v1/csinodes',
 ].map((path) => {

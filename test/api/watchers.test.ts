@@ -4,7 +4,7 @@ import { OpenWatch, type WatchEvent } from '../support/https-exchange.ts';
 import type { ReadObject } from '../support/test-namespace.ts';
 import { HttpsRequests } from './https-requests.ts';
 
-const label = 'watch-this-configmap';
+const label = 'region';
 
 describe('a watch of config maps', () => {
   let cluster: HttpsCluster;
@@ -23,9 +23,9 @@ describe('a watch of config maps', () => {
   const create = (path: string, name: string, value: string) =>
     api.create(path, { metadata: { name, labels: { [label]: value } } });
   const remove = (path: string, name: string) => api.delete(`${path}/${name}`);
-  const mutate = (path: string, name: string, mutation: string) =>
+  const edit = (path: string, name: string, edition: string) =>
     api.update(`${path}/${name}`, (configMap) => {
-      configMap.data = { ...configMap.data, mutation };
+      configMap.data = { ...configMap.data, edition };
     });
   const relabel = (path: string, name: string, value: string) =>
     api.update(`${path}/${name}`, (configMap) => {
@@ -44,75 +44,79 @@ describe('a watch of config maps', () => {
     return event;
   };
 
-  it('[sig-api-machinery] Watchers should observe add, update, and delete watch notifications on configmaps', async () => {
+  it('gets only the events that its selector matches, while selectors overlap', async () => {
     const path = await configMapsOf('several-watchers');
-    const [a, b, both] = await Promise.all([watch(path, ['A']), watch(path, ['B']), watch(path, ['A', 'B'])]);
+    const [a, b, both] = await Promise.all([
+      watch(path, ['east']),
+      watch(path, ['west']),
+      watch(path, ['east', 'west']),
+    ]);
     const expectBoth = async (one: OpenWatch, type: string, object?: ReadObject) => {
       await expectNext(one, type, object);
       await expectNext(both, type, object);
     };
-    await expectBoth(a, 'ADDED', await create(path, 'configmap-a', 'A'));
-    await expectBoth(a, 'MODIFIED', await mutate(path, 'configmap-a', '1'));
-    await expectBoth(a, 'MODIFIED', await mutate(path, 'configmap-a', '2'));
-    await remove(path, 'configmap-a');
+    await expectBoth(a, 'ADDED', await create(path, 'tokyo', 'east'));
+    await expectBoth(a, 'MODIFIED', await edit(path, 'tokyo', 'spring'));
+    await expectBoth(a, 'MODIFIED', await edit(path, 'tokyo', 'summer'));
+    await remove(path, 'tokyo');
     await expectBoth(a, 'DELETED');
-    await expectBoth(b, 'ADDED', await create(path, 'configmap-b', 'B'));
-    await remove(path, 'configmap-b');
+    await expectBoth(b, 'ADDED', await create(path, 'lisbon', 'west'));
+    await remove(path, 'lisbon');
     await expectBoth(b, 'DELETED');
     // Had one of them been told of the other's config map, this would not be its next event.
-    await expectBoth(a, 'ADDED', await create(path, 'configmap-a', 'A'));
+    await expectBoth(a, 'ADDED', await create(path, 'tokyo', 'east'));
     for (const open of [a, b, both]) open.close();
   });
 
-  it('[sig-api-machinery] Watchers should be able to start watching from a specific resource version', async () => {
+  it('replays the changes after its resourceVersion, even of an object that is gone', async () => {
     const path = await configMapsOf('from-a-version');
-    await create(path, 'configmap', 'from-resource-version');
-    const first = await mutate(path, 'configmap', '1');
-    const second = await mutate(path, 'configmap', '2');
-    await remove(path, 'configmap');
-    const open = await watch(path, ['from-resource-version'], first.metadata.resourceVersion);
+    await create(path, 'prices', 'north');
+    const first = await edit(path, 'prices', 'spring');
+    const second = await edit(path, 'prices', 'summer');
+    await remove(path, 'prices');
+    const open = await watch(path, ['north'], first.metadata.resourceVersion);
     await expectNext(open, 'MODIFIED', second);
     await expectNext(open, 'DELETED');
     open.close();
   });
 
-  it('[sig-api-machinery] Watchers should be able to restart watching from the last resource version observed by the previous watch', async () => {
+  it('neither loses nor repeats an event across a reconnect', async () => {
     const path = await configMapsOf('restarted');
-    const values = ['watch-closed-and-restarted'];
+    const values = ['north'];
     const broken = await watch(path, values);
-    const created = await create(path, 'configmap', 'watch-closed-and-restarted');
-    await mutate(path, 'configmap', '1');
+    const created = await create(path, 'prices', 'north');
+    await edit(path, 'prices', 'spring');
     await expectNext(broken, 'ADDED', created);
     const last = await expectNext(broken, 'MODIFIED');
     broken.close();
-    const second = await mutate(path, 'configmap', '2');
+    const second = await edit(path, 'prices', 'summer');
     const restarted = await watch(path, values, last?.object.metadata.resourceVersion);
-    await remove(path, 'configmap');
+    await remove(path, 'prices');
     await expectNext(restarted, 'MODIFIED', second);
     await expectNext(restarted, 'DELETED');
     restarted.close();
   });
 
-  it('[sig-api-machinery] Watchers should observe an object deletion if it stops meeting the requirements of the selector', async () => {
-    const path = await configMapsOf('label-changed');
-    const open = await watch(path, ['label-changed-and-restored']);
-    const created = await create(path, 'configmap', 'label-changed-and-restored');
-    const first = await mutate(path, 'configmap', '1');
-    await relabel(path, 'configmap', 'wrong-value');
+  it('reports DELETED and ADDED as a label leaves and re-enters its selector, and nothing in between', async () => {
+    const path = await configMapsOf('moved');
+    const open = await watch(path, ['north']);
+    const created = await create(path, 'prices', 'north');
+    const first = await edit(path, 'prices', 'spring');
+    await relabel(path, 'prices', 'south');
     await expectNext(open, 'ADDED', created);
     await expectNext(open, 'MODIFIED', first);
     await expectNext(open, 'DELETED');
-    await mutate(path, 'configmap', '2');
-    const restored = await relabel(path, 'configmap', 'label-changed-and-restored');
-    const third = await mutate(path, 'configmap', '3');
-    await remove(path, 'configmap');
+    await edit(path, 'prices', 'summer');
+    const restored = await relabel(path, 'prices', 'north');
+    const third = await edit(path, 'prices', 'autumn');
+    await remove(path, 'prices');
     await expectNext(open, 'ADDED', restored);
     await expectNext(open, 'MODIFIED', third);
     await expectNext(open, 'DELETED');
     open.close();
   });
 
-  it('[sig-api-machinery] Watchers should receive events on concurrent watches in same order', async () => {
+  it('agrees on the next revision with every other watch, whenever it joins a stream of writes', async () => {
     const path = await configMapsOf('same-order');
     let resourceVersion: string = (await api.get(path)).metadata.resourceVersion;
     const producing = new AbortController();
@@ -135,9 +139,9 @@ describe('a watch of config maps', () => {
   /** Creates, updates and deletes config maps, one after the other. */
   async function produceChanges(path: string, signal: AbortSignal): Promise<void> {
     for (let index = 0; !signal.aborted; index += 1) {
-      await create(path, `cm-${index}`, 'order');
-      if (index % 2 === 0) await mutate(path, `cm-${index}`, '1');
-      if (index >= 5) await remove(path, `cm-${index - 5}`);
+      await create(path, `prices-${index}`, 'order');
+      if (index % 2 === 0) await edit(path, `prices-${index}`, 'spring');
+      if (index >= 5) await remove(path, `prices-${index - 5}`);
     }
   }
 });

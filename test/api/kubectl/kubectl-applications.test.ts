@@ -2,10 +2,10 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Pod } from '@orrery/api/objects';
 import type { HttpsCluster } from '../../support/https-cluster.ts';
 import { KubectlSession } from './kubectl-session.ts';
-import { guestbook, replicationController } from './manifests.ts';
+import { library, replicationController } from './manifests.ts';
 import { runningCluster, untilEndpoints } from './running-cluster.ts';
 
-const nautilus = replicationController('update-demo-nautilus', 'nautilus:1.7', { name: 'update-demo' }, 2);
+const mailer = replicationController('mailer', 'registry.test/mailer:4', { name: 'mail' }, 2);
 
 describe('applications under kubectl', () => {
   let cluster: HttpsCluster;
@@ -19,84 +19,79 @@ describe('applications under kubectl', () => {
   const untilNoPods = ({ namespace }: KubectlSession) =>
     cluster.cluster.waitForAll(Pod, (pods) => pods.every((pod) => pod.metadata.namespace !== namespace));
 
-  /** As upstream asks: by templates over what `get` answers. */
-  const validateDemo = async (kubectl: KubectlSession, replicas: number) => {
-    await kubectl.readyPods('name', 'update-demo', replicas);
+  /** Checks the number, state and image of the pods through Go templates. */
+  const expectMailers = async (kubectl: KubectlSession, replicas: number) => {
+    await kubectl.readyPods('name', 'mail', replicas);
     const template = (text: string, ...what: string[]) =>
       kubectl.ok(['get', ...what, '-o', 'template', `--template=${text}`]);
-    const names = (await template('{{range.items}}{{.metadata.name}} {{end}}', 'pods', '-l', 'name=update-demo')).split(
-      ' ',
-    );
+    const names = (await template('{{range.items}}{{.metadata.name}} {{end}}', 'pods', '-l', 'name=mail')).split(' ');
     expect(names.filter((name) => name !== '')).toHaveLength(replicas);
     for (const name of names.filter((one) => one !== '')) {
-      const running =
-        '{{range .status.containerStatuses}}{{if (and (eq .name "update-demo-nautilus") (exists . "state" "running"))}}true{{end}}{{end}}';
-      const image = '{{range .spec.containers}}{{if eq .name "update-demo-nautilus"}}{{.image}}{{end}}{{end}}';
-      expect(await template(running, 'pods', name)).toBe('true');
-      expect(await template(image, 'pods', name)).toBe('nautilus:1.7');
+      const running = '{{range .status.containerStatuses}}{{if .state.running}}{{.name}}{{end}}{{end}}';
+      const image = '{{(index .spec.containers 0).image}}';
+      expect(await template(running, 'pods', name)).toBe('mailer');
+      expect(await template(image, 'pods', name)).toBe('registry.test/mailer:4');
     }
   };
   const deleteAtOnce = (kubectl: KubectlSession, manifest: string) =>
     kubectl.ok(['delete', '--grace-period=0', '--force', '-f', '-'], manifest);
 
   it(
-    '[sig-cli] Kubectl client Update Demo should create and stop a replication controller',
-    withKubectl('demo', async (kubectl) => {
-      await kubectl.ok(['create', '-f', '-'], nautilus);
-      await validateDemo(kubectl, 2);
-      await deleteAtOnce(kubectl, nautilus);
+    'a forced delete of a ReplicationController leaves none of its running pods',
+    withKubectl('mail', async (kubectl) => {
+      await kubectl.ok(['create', '-f', '-'], mailer);
+      await expectMailers(kubectl, 2);
+      await deleteAtOnce(kubectl, mailer);
       await untilNoPods(kubectl);
-      expect(await kubectl.ok(['get', 'rc,svc', '-l', 'name=update-demo', '--no-headers'])).toBe('');
+      expect(await kubectl.ok(['get', 'rc,svc', '-l', 'name=mail', '--no-headers'])).toBe('');
     }),
   );
 
   it(
-    '[sig-cli] Kubectl client Update Demo should scale a replication controller',
-    withKubectl('demo-scale', async (kubectl) => {
-      await kubectl.ok(['create', '-f', '-'], nautilus);
-      await validateDemo(kubectl, 2);
+    'the running pods follow kubectl scale down and up',
+    withKubectl('mail-scale', async (kubectl) => {
+      await kubectl.ok(['create', '-f', '-'], mailer);
+      await expectMailers(kubectl, 2);
       for (const replicas of [1, 2]) {
-        await kubectl.ok(['scale', 'rc', 'update-demo-nautilus', `--replicas=${replicas}`, '--timeout=5m']);
-        await validateDemo(kubectl, replicas);
+        await kubectl.ok(['scale', 'rc', 'mailer', `--replicas=${replicas}`, '--timeout=5m']);
+        await expectMailers(kubectl, replicas);
       }
-      await deleteAtOnce(kubectl, nautilus);
+      await deleteAtOnce(kubectl, mailer);
     }),
   );
 
   it(
-    '[sig-cli] Kubectl client Guestbook application should create and stop a working application',
-    withKubectl('guestbook', async (kubectl) => {
-      for (const manifest of guestbook) await kubectl.ok(['create', '-f', '-'], manifest);
-      await kubectl.readyPods('of', 'frontend', 3);
-      await kubectl.readyPods('of', 'agnhost-primary', 1);
-      await kubectl.readyPods('of', 'agnhost-replica', 2);
-      for (const service of ['frontend', 'agnhost-primary', 'agnhost-replica']) {
+    'three Deployments get ready pods and endpoints, and go with their manifests',
+    withKubectl('library', async (kubectl) => {
+      for (const manifest of library) await kubectl.ok(['create', '-f', '-'], manifest);
+      await kubectl.readyPods('of', 'search', 3);
+      await kubectl.readyPods('of', 'loans', 1);
+      await kubectl.readyPods('of', 'covers', 2);
+      for (const service of ['search', 'loans', 'covers']) {
         await untilEndpoints(cluster.cluster, kubectl.namespace, service);
       }
-      for (const manifest of guestbook) await deleteAtOnce(kubectl, manifest);
+      for (const manifest of library) await deleteAtOnce(kubectl, manifest);
       await untilNoPods(kubectl);
       expect((await kubectl.json('deployments,services')).items).toEqual([]);
     }),
   );
 
   it(
-    '[sig-cli] Kubectl logs logs should be able to retrieve and filter logs',
+    'logs obeys --tail, --limit-bytes, --timestamps and --since',
     withKubectl('logs', async (kubectl) => {
-      const line = 'GET /api/v1/namespaces/default/pods/abc 200';
-      const script = ['log-every=100ms', `log=${line}`].map(
-        (setting) => `simulation.orrery.dev/logs-generator.${setting}`,
-      );
+      const line = 'delivered 1 message';
+      const script = ['log-every=100ms', `log=${line}`].map((setting) => `simulation.orrery.dev/courier.${setting}`);
       const annotations = script.flatMap((setting) => ['--annotations', setting]);
-      await kubectl.ok(['run', 'logs-generator', '--image=agnhost:2.53', '--restart=Never', ...annotations]);
+      await kubectl.ok(['run', 'courier', '--image=registry.test/courier:1', '--restart=Never', ...annotations]);
       await cluster.cluster.waitFor(
         Pod,
-        { namespace: kubectl.namespace, name: 'logs-generator' },
+        { namespace: kubectl.namespace, name: 'courier' },
         (pod) => pod?.status.phase === 'Running',
       );
-      const logs = (...options: string[]) => kubectl.ok(['logs', 'logs-generator', 'logs-generator', ...options]);
+      const logs = (...options: string[]) => kubectl.ok(['logs', 'courier', 'courier', ...options]);
       const linesOf = (text: string) => text.trimEnd().split('\n');
       // Follows the log until enough of it is older than what `--since` asks for below.
-      const following = kubectl.start(['logs', '-f', 'logs-generator']);
+      const following = kubectl.start(['logs', '-f', 'courier']);
       let seen = '';
       for await (const chunk of following.stdout ?? []) {
         seen += String(chunk);

@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { HttpsCluster } from '../../support/https-cluster.ts';
 import { KubectlSession } from './kubectl-session.ts';
-import { agnhostController, agnhostLabels, agnhostService, httpdDeployment, pausePod } from './manifests.ts';
+import { clockPod, queueController, queueLabels, queueService, wikiDeployment } from './manifests.ts';
 import { runningCluster, untilEndpoints } from './running-cluster.ts';
 
-const httpd = 'docker.io/library/httpd:2.4.38-alpine';
-const busybox = 'registry.k8s.io/e2e-test-images/busybox:1.36';
-const podName = 'e2e-test-httpd-pod';
+const oldImage = 'registry.test/wiki:1.0';
+const newImage = 'registry.test/wiki:2.0';
+const podName = 'wiki';
 
 describe('kubectl', () => {
   let cluster: HttpsCluster;
@@ -17,33 +17,33 @@ describe('kubectl', () => {
 
   const withKubectl = (name: string, test: (kubectl: KubectlSession) => Promise<void>) => () =>
     KubectlSession.forEach(cluster, name, test);
-  const createAgnhost = async (kubectl: KubectlSession): Promise<string> => {
-    await kubectl.ok(['create', '-f', '-'], agnhostController);
-    const [pod = ''] = await kubectl.readyPods('role', 'primary', 1);
+  const createQueue = async (kubectl: KubectlSession): Promise<string> => {
+    await kubectl.ok(['create', '-f', '-'], queueController);
+    const [pod = ''] = await kubectl.readyPods('part', 'broker', 1);
     return pod;
   };
-  const runHttpd = async (kubectl: KubectlSession, ...options: string[]): Promise<void> => {
-    await kubectl.ok(['run', podName, `--image=${httpd}`, ...options, `--labels=run=${podName}`]);
+  const runWiki = async (kubectl: KubectlSession, ...options: string[]): Promise<void> => {
+    await kubectl.ok(['run', podName, `--image=${oldImage}`, ...options, `--labels=run=${podName}`]);
   };
   const imageOf = async (kubectl: KubectlSession): Promise<string> =>
     (await kubectl.json('pod', podName)).spec.containers[0].image;
 
   it(
-    '[sig-cli] Kubectl client Kubectl api-versions should check if v1 is in available api versions',
+    'api-versions has a line for the core group',
     withKubectl('api-versions', async (kubectl) => {
       expect((await kubectl.ok(['api-versions'])).split('\n')).toContain('v1');
     }),
   );
 
   it(
-    '[sig-cli] Kubectl client Kubectl cluster-info should check if Kubernetes control plane services is included in cluster-info',
+    'cluster-info prints where the API server runs',
     withKubectl('cluster-info', async (kubectl) => {
       expect(await kubectl.ok(['cluster-info'])).toMatch(/Kubernetes control plane.*is running at/);
     }),
   );
 
   it(
-    '[sig-cli] Kubectl client Kubectl version should check is all data is printed',
+    'version reports the server as 1.36',
     withKubectl('version', async (kubectl) => {
       const output = await kubectl.ok(['version']);
       expect(output).toContain('Client Version: ');
@@ -52,10 +52,10 @@ describe('kubectl', () => {
   );
 
   it(
-    '[sig-cli] Kubectl client Kubectl describe should check if kubectl describe prints relevant information for rc and pods',
+    'describe shows the live state of a pod, its controller, Service, node and namespace',
     withKubectl('describe', async (kubectl) => {
-      await kubectl.ok(['create', '-f', '-'], agnhostService);
-      const pod = await createAgnhost(kubectl);
+      await kubectl.ok(['create', '-f', '-'], queueService);
+      const pod = await createQueue(kubectl);
       const describes = async (what: readonly string[], expected: readonly string[]) => {
         const output = (await kubectl.ok(['describe', ...what])).replace(/[ \t]+/g, ' ');
         for (const part of expected) expect(output).toContain(part);
@@ -67,39 +67,39 @@ describe('kubectl', () => {
           `Name: ${pod}`,
           `Namespace: ${namespace}`,
           'Node: ',
-          'Labels: app=agnhost\n role=primary',
+          'Labels: app=queue\n part=broker',
           'Annotations: ',
           'Status: Running',
           'IP: ',
-          'Controlled By: ReplicationController/agnhost-primary',
-          'Image: agnhost:2.53',
+          'Controlled By: ReplicationController/queue-broker',
+          'Image: registry.test/queue:3',
           'State: Running',
           'QoS Class: BestEffort',
         ],
       );
       await describes(
-        ['rc', 'agnhost-primary'],
+        ['rc', 'queue-broker'],
         [
-          'Name: agnhost-primary',
+          'Name: queue-broker',
           `Namespace: ${namespace}`,
-          'Selector: app=agnhost,role=primary',
-          'Labels: app=agnhost\n role=primary',
+          'Selector: app=queue,part=broker',
+          'Labels: app=queue\n part=broker',
           'Replicas: 1 current / 1 desired',
           'Pods Status: 1 Running / 0 Waiting / 0 Succeeded / 0 Failed',
           'Pod Template:',
-          'Image: agnhost:2.53',
+          'Image: registry.test/queue:3',
           'Events:',
         ],
       );
       await describes(
-        ['service', 'agnhost-primary'],
+        ['service', 'queue-broker'],
         [
-          'Name: agnhost-primary',
+          'Name: queue-broker',
           `Namespace: ${namespace}`,
-          'Selector: app=agnhost,role=primary',
+          'Selector: app=queue,part=broker',
           'Type: ClusterIP',
           'IP: ',
-          'Port: <unset> 6379/TCP',
+          'Port: <unset> 5672/TCP',
           'Endpoints: ',
           'Session Affinity: None',
         ],
@@ -127,85 +127,85 @@ describe('kubectl', () => {
   );
 
   it(
-    '[sig-cli] Kubectl client Kubectl diff should check if kubectl diff finds a difference for Deployments',
+    'diff exits with 1 and prints the old and the new image',
     withKubectl('diff', async (kubectl) => {
-      await kubectl.ok(['create', '-f', '-'], httpdDeployment(httpd));
-      const { exitCode, stdout } = await kubectl.run(['diff', '-f', '-'], httpdDeployment(busybox));
+      await kubectl.ok(['create', '-f', '-'], wikiDeployment(oldImage));
+      const { exitCode, stdout } = await kubectl.run(['diff', '-f', '-'], wikiDeployment(newImage));
       expect(exitCode).toBe(1);
-      expect(stdout).toMatch(new RegExp(`^-.*image: ${httpd}$`, 'm'));
-      expect(stdout).toMatch(new RegExp(`^\\+.*image: ${busybox}$`, 'm'));
+      expect(stdout).toMatch(new RegExp(`^-.*image: ${oldImage}$`, 'm'));
+      expect(stdout).toMatch(new RegExp(`^\\+.*image: ${newImage}$`, 'm'));
     }),
   );
 
   it(
-    '[sig-cli] Kubectl client Kubectl expose should create services for rc',
+    'expose copies the selector of a controller or Service, and the result gets endpoints',
     withKubectl('expose', async (kubectl) => {
-      await createAgnhost(kubectl);
+      await createQueue(kubectl);
       const { cluster: services } = cluster;
       const isServed = async (name: string, port: number) => {
         const { spec } = await kubectl.json('service', name);
-        expect(spec.ports).toMatchObject([{ port, targetPort: 6379 }]);
-        expect(spec.selector).toEqual(agnhostLabels);
+        expect(spec.ports).toMatchObject([{ port, targetPort: 5672 }]);
+        expect(spec.selector).toEqual(queueLabels);
         const path = `/api/v1/namespaces/${kubectl.namespace}/endpoints/${name}`;
         await untilEndpoints(services, kubectl.namespace, name);
-        expect((await services.raw.get(path)).body.subsets).toMatchObject([{ ports: [{ port: 6379 }] }]);
+        expect((await services.raw.get(path)).body.subsets).toMatchObject([{ ports: [{ port: 5672 }] }]);
       };
-      await kubectl.ok(['expose', 'rc', 'agnhost-primary', '--name=rm2', '--port=1234', '--target-port=6379']);
-      await isServed('rm2', 1234);
-      await kubectl.ok(['expose', 'service', 'rm2', '--name=rm3', '--port=2345', '--target-port=6379']);
-      await isServed('rm3', 2345);
+      await kubectl.ok(['expose', 'rc', 'queue-broker', '--name=orders', '--port=7100', '--target-port=5672']);
+      await isServed('orders', 7100);
+      await kubectl.ok(['expose', 'service', 'orders', '--name=refunds', '--port=7200', '--target-port=5672']);
+      await isServed('refunds', 7200);
     }),
   );
 
   it(
-    '[sig-cli] Kubectl client Kubectl label should update the label on a resource',
+    'get -L shows a label after it is set, and not after it is removed',
     withKubectl('label', async (kubectl) => {
-      await kubectl.ok(['create', '-f', '-'], pausePod);
-      await kubectl.readyPods('name', 'pause', 1);
-      await kubectl.ok(['label', 'pods', 'pause', 'testing-label=testing-label-value']);
-      const shown = () => kubectl.ok(['get', 'pod', 'pause', '-L', 'testing-label']);
-      expect(await shown()).toContain('testing-label-value');
-      await kubectl.ok(['label', 'pods', 'pause', 'testing-label-']);
-      expect(await shown()).not.toContain('testing-label-value');
+      await kubectl.ok(['create', '-f', '-'], clockPod);
+      await kubectl.readyPods('name', 'clock', 1);
+      await kubectl.ok(['label', 'pods', 'clock', 'crew=night-shift']);
+      const shown = () => kubectl.ok(['get', 'pod', 'clock', '-L', 'crew']);
+      expect(await shown()).toContain('night-shift');
+      await kubectl.ok(['label', 'pods', 'clock', 'crew-']);
+      expect(await shown()).not.toContain('night-shift');
     }),
   );
 
   it(
-    '[sig-cli] Kubectl client Kubectl patch should add annotations for pods in rc',
+    'patch annotates a running pod',
     withKubectl('patch', async (kubectl) => {
-      const pod = await createAgnhost(kubectl);
-      await kubectl.ok(['patch', 'pod', pod, '-p', '{"metadata":{"annotations":{"x":"y"}}}']);
-      expect((await kubectl.json('pod', pod)).metadata.annotations.x).toBe('y');
+      const pod = await createQueue(kubectl);
+      await kubectl.ok(['patch', 'pod', pod, '-p', '{"metadata":{"annotations":{"owner":"ada"}}}']);
+      expect((await kubectl.json('pod', pod)).metadata.annotations.owner).toBe('ada');
     }),
   );
 
   it(
-    "[sig-cli] Kubectl client Kubectl replace should update a single-container pod's image",
+    'replace accepts the edited output of get',
     withKubectl('replace', async (kubectl) => {
-      await runHttpd(kubectl);
+      await runWiki(kubectl);
       await kubectl.readyPods('run', podName, 1);
       const pod = await kubectl.ok(['get', 'pod', podName, '-o', 'json']);
-      await kubectl.ok(['replace', '-f', '-'], pod.replaceAll(httpd, busybox));
-      expect(await imageOf(kubectl)).toBe(busybox);
+      await kubectl.ok(['replace', '-f', '-'], pod.replaceAll(oldImage, newImage));
+      expect(await imageOf(kubectl)).toBe(newImage);
     }),
   );
 
   it(
-    '[sig-cli] Kubectl client Kubectl run pod should create a pod from an image when restart is Never',
+    'run stores its flags in the spec of the pod',
     withKubectl('run', async (kubectl) => {
-      await runHttpd(kubectl, '--restart=Never');
+      await runWiki(kubectl, '--restart=Never');
       const { spec } = await kubectl.json('pod', podName);
-      expect(spec).toMatchObject({ restartPolicy: 'Never', containers: [{ image: httpd }] });
+      expect(spec).toMatchObject({ restartPolicy: 'Never', containers: [{ image: oldImage }] });
     }),
   );
 
   it(
-    '[sig-cli] Kubectl client Kubectl server-side dry-run should check if kubectl can dry-run update Pods',
+    'patch --dry-run=server stores nothing',
     withKubectl('dry-run', async (kubectl) => {
-      await runHttpd(kubectl);
-      const change = JSON.stringify({ spec: { containers: [{ name: podName, image: busybox }] } });
+      await runWiki(kubectl);
+      const change = JSON.stringify({ spec: { containers: [{ name: podName, image: newImage }] } });
       await kubectl.ok(['patch', 'pod', podName, '-p', change, '--dry-run=server']);
-      expect(await imageOf(kubectl)).toBe(httpd);
+      expect(await imageOf(kubectl)).toBe(oldImage);
     }),
   );
 });

@@ -31,7 +31,7 @@ describe('kubectl proxy', () => {
   };
   const expected = { kind: 'APIVersions', versions: ['v1'] };
 
-  it('[sig-cli] Kubectl client Proxy server should support proxy with --port 0', () =>
+  it('forwards /api/ from the free port that it announces', () =>
     KubectlSession.forEach(cluster, 'proxy-port', async (kubectl) => {
       const versions = await versionsThrough(kubectl, ['--port=0', '--disable-filter'], (announced) => {
         const [, port = ''] = /Starting to serve on 127\.0\.0\.1:(\d+)/.exec(announced) ?? [];
@@ -40,7 +40,7 @@ describe('kubectl proxy', () => {
       expect(versions).toMatchObject(expected);
     }));
 
-  it('[sig-cli] Kubectl client Proxy server should support --unix-socket=/path', () =>
+  it('forwards /api/ from a socket file', () =>
     KubectlSession.forEach(cluster, 'proxy-socket', async (kubectl) => {
       const socketPath = join(cluster.folder, `${kubectl.namespace}.sock`);
       expect(await versionsThrough(kubectl, [`--unix-socket=${socketPath}`], () => ({ socketPath }))).toMatchObject(

@@ -1,4 +1,4 @@
-/** A replication controller of one container each, and what upstream's tests use it for. */
+/** A ReplicationController whose pods have one container. */
 export const replicationController = (name: string, image: string, labels: Record<string, string>, replicas = 1) =>
   JSON.stringify({
     apiVersion: 'v1',
@@ -9,34 +9,32 @@ export const replicationController = (name: string, image: string, labels: Recor
       selector: labels,
       template: {
         metadata: { labels },
-        spec: { containers: [{ name, image, ports: [{ name: 'server', containerPort: 6379 }] }] },
+        spec: { containers: [{ name, image, ports: [{ name: 'server', containerPort: 5672 }] }] },
       },
     },
   });
 
-export const agnhostLabels = { app: 'agnhost', role: 'primary' };
-export const agnhostController = replicationController('agnhost-primary', 'agnhost:2.53', agnhostLabels);
+export const queueLabels = { app: 'queue', part: 'broker' };
+export const queueController = replicationController('queue-broker', 'registry.test/queue:3', queueLabels);
 
-export const agnhostService = service('agnhost-primary', agnhostLabels, 6379, 'server');
+export const queueService = service('queue-broker', queueLabels, 5672, 'server');
 
-export const pausePod = JSON.stringify({
+export const clockPod = JSON.stringify({
   apiVersion: 'v1',
   kind: 'Pod',
-  metadata: { name: 'pause', labels: { name: 'pause' } },
-  spec: { containers: [{ name: 'pause', image: 'registry.k8s.io/pause:3.10' }] },
+  metadata: { name: 'clock', labels: { name: 'clock' } },
+  spec: { containers: [{ name: 'clock', image: 'registry.test/clock:1' }] },
 });
 
-export const httpdDeployment = (image: string) => deployment('httpd-deployment', image, { app: 'httpd' }, 3);
+export const wikiDeployment = (image: string) => deployment('wiki', image, { app: 'wiki' }, 3);
 
-/** A shop window: the guestbook's three deployments and their services. */
-export const guestbook: readonly string[] = [
-  service('agnhost-replica', { app: 'agnhost', role: 'replica', tier: 'backend' }, 6379, 6379),
-  service('agnhost-primary', { app: 'agnhost', role: 'primary', tier: 'backend' }, 6379, 6379),
-  service('frontend', { app: 'guestbook', tier: 'frontend' }, 80, 80),
-  deployment('frontend', 'agnhost:2.53', { app: 'guestbook', tier: 'frontend' }, 3),
-  deployment('agnhost-primary', 'agnhost:2.53', { app: 'agnhost', role: 'primary', tier: 'backend' }, 1),
-  deployment('agnhost-replica', 'agnhost:2.53', { app: 'agnhost', role: 'replica', tier: 'backend' }, 2),
-];
+/** An application of three Deployments, each behind a Service. */
+export const library: readonly string[] = Object.entries({ search: 3, loans: 1, covers: 2 }).flatMap(
+  ([part, replicas]) => {
+    const labels = { app: 'library', part };
+    return [service(part, labels, 8000, 80), deployment(part, `registry.test/${part}:1`, labels, replicas)];
+  },
+);
 
 function deployment(name: string, image: string, labels: Record<string, string>, replicas: number): string {
   return JSON.stringify({
