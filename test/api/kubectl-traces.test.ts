@@ -1,7 +1,7 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+/** @needs kubectl */
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../support/https-cluster.ts';
 import { OtlpReceiver } from '../support/otlp-receiver.ts';
-import { describeWithKubectl } from './describe-with-kubectl.ts';
 
 const manifests = `
 apiVersion: v1
@@ -18,7 +18,7 @@ spec:
     spec: {containers: [{name: web, image: "web:1"}]}
 `;
 
-describeWithKubectl('kubectl in a traced cluster', () => {
+describe('kubectl in a traced cluster', () => {
   let receiver: OtlpReceiver;
   let server: HttpsCluster;
   beforeAll(async () => {

@@ -1,15 +1,14 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Pod } from '@orrery/api/objects';
 import type { TestCluster } from '@orrery/testing';
 import { HttpsCluster } from '../../support/https-cluster.ts';
 import { type ReadObject, strategicMergePatch, TestNamespace } from '../../support/test-namespace.ts';
-import { describeWithKubectl } from '../describe-with-kubectl.ts';
 import { refusal } from '../extensions/refusal.ts';
 import { allowAll, definitionOf, TestDefinition } from '../extensions/test-definition.ts';
 import { SampleWebhook } from './sample-webhook.ts';
 import { configurations, denyConfigMaps, unwantedConfigMap, webhook } from './webhook-configuration.ts';
 
-describeWithKubectl('webhooks that deny', () => {
+describe('webhooks that deny', () => {
   let https: HttpsCluster;
   let cluster: TestCluster;
   let sample: SampleWebhook;
@@ -85,7 +84,7 @@ describeWithKubectl('webhooks that deny', () => {
     await exempted.create('configmaps', unwanted);
   });
 
-  it('receive the options of a CONNECT, and kubectl attach prints their denial', async () => {
+  it('receive the options of a CONNECT, and kubectl attach prints their denial [needs kubectl]', async () => {
     const scope = 'consoles';
     const namespace = await scoped(scope, { serviceAccount: true });
     await register(

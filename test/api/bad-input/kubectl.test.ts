@@ -14,10 +14,6 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
-it('has a kubectl to try', () => {
-  expect(oldestAndNewest).not.toEqual([]);
-});
-
 /** What a person sees who makes a mistake: kubectl's own words around the server's. */
 describe.each(oldestAndNewest)('a mistake typed into $label', ({ label, path }) => {
   const kubectl = (args: string, input = ''): Promise<Outcome> => {

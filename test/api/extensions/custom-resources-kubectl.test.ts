@@ -1,7 +1,7 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+/** @needs kubectl */
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { cronTabDefinition } from '../../support/cron-tab-definition.ts';
 import { HttpsCluster } from '../../support/https-cluster.ts';
-import { describeWithKubectl } from '../describe-with-kubectl.ts';
 
 const cronTab = (spec: string) => `
 apiVersion: stable.example.com/v1
@@ -10,7 +10,7 @@ metadata: {name: nightly}
 spec: {${spec}}
 `;
 
-describeWithKubectl('kubectl and custom resources', () => {
+describe('kubectl and custom resources', () => {
   let cluster: HttpsCluster;
   beforeAll(async () => {
     cluster = await HttpsCluster.start();

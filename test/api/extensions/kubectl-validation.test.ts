@@ -1,11 +1,11 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+/** @needs kubectl */
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../../support/https-cluster.ts';
-import { describeWithKubectl } from '../describe-with-kubectl.ts';
 import { albumSchema, preserveNestedSchema, preserveRootSchema, publishedSchema } from './published-schema.ts';
 import { allowAll, TestDefinition } from './test-definition.ts';
 
 /** What kubectl does with the schemas that the API server publishes. */
-describeWithKubectl('kubectl and the schemas of custom resources', () => {
+describe('kubectl and the schemas of custom resources', () => {
   let https: HttpsCluster;
   beforeAll(async () => {
     https = await HttpsCluster.start();

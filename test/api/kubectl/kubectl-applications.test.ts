@@ -1,3 +1,4 @@
+/** @needs kubectl */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Pod } from '@orrery/api/objects';
 import type { HttpsCluster } from '../../support/https-cluster.ts';

@@ -1,6 +1,6 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+/** @needs kubectl */
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../../support/https-cluster.ts';
-import { describeWithKubectl } from '../describe-with-kubectl.ts';
 
 const deployment = (replicas: number, image = 'hello:1') => `
 apiVersion: apps/v1
@@ -14,7 +14,7 @@ spec:
     spec: {containers: [{name: web, image: "${image}"}]}
 `;
 
-describeWithKubectl('kubectl apply', () => {
+describe('kubectl apply', () => {
   let cluster: HttpsCluster;
   beforeAll(async () => {
     cluster = await HttpsCluster.start();

@@ -1,3 +1,4 @@
+/** @needs kubectl */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { HttpsCluster } from '../../support/https-cluster.ts';
 import { KubectlSession } from './kubectl-session.ts';

@@ -1,3 +1,4 @@
+/** @needs kubectl */
 import { type RequestOptions, request } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';

@@ -1,6 +1,6 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+/** @needs kubectl */
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { HttpsCluster } from '../../support/https-cluster.ts';
-import { describeWithKubectl } from '../describe-with-kubectl.ts';
 
 const deployment = `
 apiVersion: apps/v1
@@ -19,7 +19,7 @@ metadata: {name: hello}
 spec: {selector: {app: hello}, ports: [{port: 80}]}
 `;
 
-describeWithKubectl('kubectl', () => {
+describe('kubectl', () => {
   let cluster: HttpsCluster;
   beforeAll(async () => {
     cluster = await HttpsCluster.start();
