@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
-import { dirname, sep } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join, sep } from 'node:path';
 import type { Plugin, ResolveResult } from 'esbuild';
 import { relativeSpecifier } from './relative-specifier.ts';
 
@@ -30,19 +30,25 @@ const resolved = Symbol('resolved');
 export const onlyWhatIsUsed: Plugin = {
   name: 'only what is used',
   setup: ({ onResolve, resolve }) => {
-    // Each question is a round trip to esbuild's process, and the files of a folder ask the same ones.
+    // Each question is a round trip to esbuild's process, which reads all directories on the way anew: so ask few, and each once.
     const answers = new Map<string, Promise<ResolveResult>>();
     onResolve({ filter: /^/ }, async ({ path, pluginData, ...importer }) => {
       if (importer.kind === 'entry-point' || pluginData === resolved) return undefined;
-      const question = [importer.resolveDir, importer.kind, path].join('\0');
+      const file = join(importer.resolveDir, path);
+      if (/^\..*\.[jt]s$/.test(path) && isOurs(file) && existsSync(file)) return { path: file, sideEffects: false };
+      const isSameEverywhere = /^(@orrery\/|node:)/.test(path) && importer.namespace === 'file';
+      const question = [isSameEverywhere ? '' : importer.resolveDir, importer.kind, path].join('\0');
       const answer = answers.get(question) ?? resolve(path, { ...importer, pluginData: resolved });
       answers.set(question, answer);
       const found = await answer;
       // Nest asks for packages that only some of its users have.
       if (found.errors.length > 0) return { external: true };
-      // To import one of our own modules does nothing by itself.
-      const isOurs = !found.path.includes(`${sep}node_modules${sep}`) && !found.external;
-      return isOurs ? { ...found, sideEffects: false } : found;
+      return isOurs(found.path) && !found.external ? { ...found, sideEffects: false } : found;
     });
   },
 };
+
+/** To import one of our own modules does nothing by itself. */
+function isOurs(path: string): boolean {
+  return !path.includes(`${sep}node_modules${sep}`);
+}
