@@ -38,6 +38,12 @@ export class DeployedCluster {
     return Object.keys(parse(readFileSync(join(this.folder, 'values.yaml'), 'utf8')).components);
   }
 
+  /** For a deployment on the machine's own cluster. */
+  async findApiIn(namespace: string): Promise<void> {
+    const service = [`--namespace=${namespace}`, 'service/apiserver'];
+    this.address = await this.machine.kubectl('get', ...service, '-o=jsonpath={.spec.clusterIP}');
+  }
+
   /** Repeats the command while it fails: nothing tells a client that services have come back. */
   async kubectl(...args: string[]): Promise<string> {
     const access = [

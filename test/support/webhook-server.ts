@@ -33,7 +33,8 @@ export class WebhookServer {
   static async start(names: readonly string[] = []): Promise<WebhookServer> {
     const authority = await CertificateAuthority.create('webhooks');
     const pair = await authority.issue({ commonName: 'webhook', names: ['127.0.0.1', ...names] });
-    const server = createServer({ cert: pair.certificate, key: pair.key });
+    // An idle connection that is closed while a slow host sends a review makes the API server send it again.
+    const server = createServer({ cert: pair.certificate, key: pair.key, keepAliveTimeout: 0 });
     const [caBundle, ownBundle] = [authority.keyPair, pair].map(({ certificate }) =>
       Buffer.from(certificate).toString('base64'),
     );

@@ -389,7 +389,7 @@ export const rules: readonly Rule[] = [
     name: 'metrics not open to others',
     holds: 'yes',
     how: 'Its metrics port listens on loopback only.',
-    test: ['test/network/proxy-modes.long.machine.test.ts', 'serves its metrics on loopback only'],
+    test: ['test/network/proxy-modes.machine.test.ts', 'serves its metrics on loopback only'],
   },
 ];
 

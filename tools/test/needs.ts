@@ -8,7 +8,7 @@
  */
 
 /** What every `*.machine.test.ts` needs without saying so. */
-const machineNeeds = ['root', 'nats-server', 'runc', 'ip', 'iptables', 'busybox'];
+const machineNeeds = ['root', 'nats-server', 'runc', 'ip', 'iptables', 'busybox', 'kubectl'];
 
 /** `storage` is the value of `ORRERY_TEST_STORAGE`. */
 export function needsOfFile(path: string, text = '', storage?: string): string[] {

@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,7 +11,6 @@ const folder = mkdtempSync(join(tmpdir(), 'orrery-languages-'));
 // HOME stays, for the caches of the package managers; Orrery writes only into the folder.
 const project = new UserProject(folder);
 project.env.TMPDIR = folder;
-const where = (program: string, ...args: string[]) => (spawnSync(program, args).status === 0 ? it : it.skip);
 
 beforeAll(async () => project.install(await project.pack()));
 afterEach(async () => {
@@ -21,7 +19,7 @@ afterEach(async () => {
 }, 60_000);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-where('go', 'version')('the envtest suite of examples/controller-runtime passes', async () => {
+it('the envtest suite of examples/controller-runtime passes [needs go]', async () => {
   // In the checkout, where Go's cache knows the packages from the last run.
   const script =
     'KUBEBUILDER_ASSETS=$(npx --no-install orrery envtest assets) go -C "$0" test -count=1 -vet=off -v ./internal/...';
@@ -30,7 +28,7 @@ where('go', 'version')('the envtest suite of examples/controller-runtime passes'
   );
 });
 
-where('mvn', '--version')('the test of examples/fabric8 passes', async () => {
+it('the test of examples/fabric8 passes [needs mvn]', async () => {
   project.copyExample('fabric8');
   expect(await project.run('mvn', ['--batch-mode', '--no-transfer-progress', 'test'], 'fabric8')).toContain(
     'Tests run: 1, Failures: 0',

@@ -1,3 +1,4 @@
+/** @needs etcd, etcdctl */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+/** @needs etcd, etcdctl */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { EtcdCluster, freePort } from '@orrery/testing';
 import { kubectlPath } from '../support/kubectl-versions.ts';

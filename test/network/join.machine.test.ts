@@ -1,4 +1,4 @@
-import { afterAll, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { succeeded } from '../support/orrery-command.ts';
 import { retried, TestMachine } from '../support/test-machine.ts';
 import { webPod } from '../support/web.fixture.ts';
@@ -15,7 +15,7 @@ const receiver = `require('http').createServer(async (request, response) => {
 
 afterAll(() => Promise.all([first.remove(), second.remove()]));
 
-it("ships the logs of a joined host's pods and services", async () => {
+beforeAll(async () => {
   await Promise.all([first.start(), second.start()]);
   await second.plugInto(first, 'eth0', 1500);
   for (const [at, machine] of [first, second].entries())
@@ -28,8 +28,10 @@ it("ships the logs of a joined host's pods and services", async () => {
     .split(' ')
     .slice(1);
   succeeded(await second.orrery(...invitation, '--node-name=second', '--log-loki=http://127.0.0.1:3100'));
-  await first.apply(webPod('web', 'second'));
+  await first.apply(webPod('web', 'second'), webPod('client', 'node-1'));
+});
 
+it("ships the logs of a joined host's pods and services", async () => {
   const bodies = succeeded(await second.run([process.execPath, '-e', receiver]))
     .trim()
     .split('\n');
@@ -39,4 +41,11 @@ it("ships the logs of a joined host's pods and services", async () => {
     values: [[expect.any(String), 'web', { label_app: 'web' }]],
   });
   expect(streams.map(({ stream }) => stream.orrery_service)).toContain('kubelet-second');
+});
+
+it("runs pods on a joined host, which the first host's pods and API server reach", async () => {
+  await first.kubectl('wait', '--for=condition=Ready', 'pods', '--all', '--timeout=110s');
+  const address = await first.kubectl('get', 'pod/web', '-o=jsonpath={.status.podIP}');
+  expect(await first.inPod('client', retried(`timeout 2 wget -qO- ${address}:8080`))).toBe('web');
+  expect(await first.kubectl('logs', 'web')).toBe('web');
 });

@@ -1,0 +1,50 @@
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { repository, succeeded } from '../support/orrery-command.ts';
+import { retried, TestMachine } from '../support/test-machine.ts';
+import { DeployedCluster } from './deployed-cluster.ts';
+
+jest.setTimeout(600_000);
+
+const machine = new TestMachine();
+const inner = new DeployedCluster(machine);
+
+beforeAll(async () => {
+  await machine.start();
+  await inner.buildImages();
+  await inner.prepare('--namespace=restricted');
+  await machine.up();
+  succeeded(await machine.orrery('image', 'load', inner.images));
+});
+afterAll(() => machine.remove());
+
+describe('in a namespace that allows only restricted pods', () => {
+  const outer = (...args: string[]) => machine.kubectl('--namespace=restricted', ...args);
+
+  beforeAll(async () => {
+    await outer('create', 'namespace', 'restricted');
+    await outer('label', 'namespace/restricted', 'pod-security.kubernetes.io/enforce=restricted');
+    await outer('apply', '-k', `${repository}/k8s-manifests/overlays/single`);
+  });
+
+  it('a cluster with simulated nodes runs the example', async () => {
+    await outer('apply', '-k', inner.folder);
+    await inner.findApiIn('restricted');
+    await inner.applyExample();
+    expect(await inner.scaleExample(3)).toBe(3);
+    expect(await inner.kubectl('exec', 'deployment/hello', '--', 'hostname')).toMatch(/^hello-/);
+
+    const nats = await outer('get', 'pods', '-l=app.kubernetes.io/name=nats', '-o=jsonpath={.items[0].status.podIP}');
+    const { strikes } = await inner.chaos(nats, 'inject', 'kill', 'instance=storage-1');
+    expect([strikes, await inner.scaleExample(4)]).toEqual([1, 4]);
+    expect(await outer('get', 'pod/storage-1', '-o=jsonpath={..lastState.terminated.exitCode}')).toBe('137');
+  });
+
+  it('the overlay single is a whole cluster', async () => {
+    await outer('rollout', 'status', 'statefulset/orrery');
+    const nodes = await machine.shell(`cd
+      kubectl -n restricted exec orrery-1 -- cat /var/lib/orrery/cluster/kubeconfig > single
+      kubectl -n restricted port-forward orrery-1 16443:6443 > /dev/null & trap 'kill $!' EXIT
+      ${retried('kubectl --kubeconfig single --server https://127.0.0.1:16443 wait --for condition=Ready node/node-1')}`);
+    expect(nodes).toBe('node/node-1 condition met');
+  });
+});
