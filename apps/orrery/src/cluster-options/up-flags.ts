@@ -39,7 +39,7 @@ export const clusterFlags = {
   'etcd-port': { value: 'N', about: 'serve the etcd API on 127.0.0.1:N; certificates are in the data directory' },
   'dashboard-port': {
     value: 'N',
-    about: "the dashboard's port (default 6480, or a free one); off: --without dashboard",
+    about: "the dashboard's port (default 6480; a free one if that is taken or --port is 0);\noff: --without dashboard",
   },
   'controller-manager-port': {
     value: 'N',

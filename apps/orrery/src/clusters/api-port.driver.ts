@@ -5,6 +5,9 @@ import { createServer } from 'node:net';
 const [portMin, portMax] = [11_000, 20_000];
 const triesMax = 100;
 
+/** The options of a cluster that runs beside others: the dashboard takes a free port, and metrics take none. */
+export const withoutFixedPorts = { controllerManagerPort: 0, schedulerPort: 0, dashboardPort: 0 } as const;
+
 /** A free port for the API: `former` where that is free, so that copies of the kubeconfig stay valid. */
 export async function freeApiPort(former: number | undefined): Promise<number> {
   let port = former || randomInt(portMin, portMax);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { UsageError } from '@orrery/cluster/basics';
 import { encodeSnapshot, type Snapshot } from '@orrery/control';
 import { FileDisk } from '@orrery/runtime';
-import { freeApiPort } from '../clusters/api-port.driver.ts';
+import { freeApiPort, withoutFixedPorts } from '../clusters/api-port.driver.ts';
 import { type Cluster, chosenCluster, entriesOf } from '../clusters/known-clusters.driver.ts';
 import type { UpOptions } from '../command-line/command-line.ts';
 import { makeDataFolder } from '../data-folder/folder-owner.driver.ts';
@@ -33,7 +33,7 @@ export async function startCopy(target: Cluster, snapshot: Snapshot, kept: Parti
     for (const folder of [target.logs, join(root, 'run')]) mkdirSync(folder, { recursive: true, mode: 0o700 });
     await disk.writeFile(initialSnapshotFile, encodeSnapshot(snapshot));
     if (kept.imported) await disk.writeFile(importedNodesFile, Buffer.from(`${snapshot.nodes.join('\n')}\n`));
-    const options = { nodes: snapshot.nodes.length, ...kept, ...mode, port };
+    const options = { nodes: snapshot.nodes.length, ...kept, ...mode, ...withoutFixedPorts, port };
     const pid = await launch(target, options, undefined, deadline, terminal);
     return {
       value: { name, server: `https://127.0.0.1:${port}`, port, kubeconfig, data: root, pid },

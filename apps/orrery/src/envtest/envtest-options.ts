@@ -1,5 +1,6 @@
 import { apiFileFlags } from '../cluster-options/api-files.ts';
 import { controlOptions } from '../cluster-options/control-options.ts';
+import { withoutFixedPorts } from '../clusters/api-port.driver.ts';
 import { oneOf, wholeNumber } from '../command-line/option-values.ts';
 import type { RunOptions } from '../run/run-command.driver.ts';
 import type { Components } from './presets.ts';
@@ -18,6 +19,7 @@ export function envtestOptions(flags: ApiServerFlags, { nodes, controllers, addO
     without: [...(nodes === 0 ? ['scheduler'] : []), ...(controllers.length === 0 ? ['controller-manager'] : [])],
     storageReplicas: 1,
     storage: storageUrl(flags),
+    ...withoutFixedPorts,
     port: wholeNumber('secure-port', flags.text('secure-port') ?? '6443', 1, 65_535),
     runtimeConfig: flags.list('runtime-config'),
     admission: { enable: flags.list('enable-admission-plugins'), disable: flags.list('disable-admission-plugins') },

@@ -2,7 +2,7 @@ import { processFacts, UsageError } from '@orrery/cluster/basics';
 import { optionThatNeedsNats } from '../cluster-options/mode-choice.ts';
 import type { upFlags } from '../cluster-options/up-flags.ts';
 import { type UpOptions, upOptions } from '../cluster-options/up-options.ts';
-import { freeApiPort } from '../clusters/api-port.driver.ts';
+import { freeApiPort, withoutFixedPorts } from '../clusters/api-port.driver.ts';
 import { type Cluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import type { Values } from '../command-line/command.ts';
 import { callerOf } from '../ephemeral/caller.ts';
@@ -17,15 +17,10 @@ export function optionsOf(values: UpValues, isNamed: boolean): UpOptions {
   return ephemeral && options.bus === 'auto' && !optionThatNeedsNats(options) ? { ...options, bus: 'memory' } : options;
 }
 
-/** Resolves `--port 0`, which also gives up the fixed ports for metrics. */
+/** Resolves `--port 0`, which also gives up the fixed ports of metrics and the dashboard. */
 export async function withPort(options: UpOptions, cluster: Cluster): Promise<UpOptions> {
   if (options.port !== 0) return options;
-  return {
-    controllerManagerPort: 0,
-    schedulerPort: 0,
-    ...options,
-    port: await freeApiPort(lastOptions(cluster)?.port),
-  };
+  return { ...withoutFixedPorts, ...options, port: await freeApiPort(lastOptions(cluster)?.port) };
 }
 
 /** The process with which the cluster ends, if any. Throws `UsageError`. */

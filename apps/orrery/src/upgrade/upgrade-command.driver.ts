@@ -4,6 +4,7 @@ import { FileDisk } from '@orrery/runtime';
 import { AdminError, askAdmin, isRunning } from '../admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
 import { logArguments } from '../cluster-options/log-options.ts';
+import { withoutFixedPorts } from '../clusters/api-port.driver.ts';
 import { type Cluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import { lastStart } from '../clusters/last-start.driver.ts';
 import { readStartNote } from '../clusters/start-note.driver.ts';
@@ -44,9 +45,11 @@ export async function relaunch(cluster: Cluster, changes: Partial<RunOptions>, t
   const isJoined = lastStart(root)?.joined !== undefined;
   // The services of a joined machine share one process.
   if (isJoined) await records.end('launcher', 'SIGTERM');
+  // The only trace of `--port 0` in options that were stored without a dashboard port.
+  const ports = options.controllerManagerPort === 0 && options.schedulerPort === 0 && withoutFixedPorts;
   const args = isJoined
     ? ['run-node', ...(options.nodeIps ? [`--node-ip=${options.nodeIps.join()}`] : []), ...logArguments(options.logs)]
-    : ['run', ...argumentsOf({ ...options, ...changes }), '--take-over'];
+    : ['run', ...argumentsOf({ ...ports, ...options, ...changes }), '--take-over'];
   const pid = await launchCommand(cluster, args, { timeoutMs, awaited: 'the upgrade, which goes on' }, terminal);
   const seconds = ((performance.now() - begun) / 1000).toFixed(1);
   return { data: root, pid, from, to: PROTOCOL_VERSION, seconds };
