@@ -2,7 +2,7 @@ import { claimClass, PersistentVolumeClaim, StorageClass } from '@orrery/api/obj
 import { CoalescedSync, withCause } from '@orrery/client';
 import { holdTime } from '@orrery/runtime';
 import { type Manager, whenRestored } from '@orrery/service';
-import { install, keepDefaultClass } from './classes/default-class.ts';
+import { install, keepClasslessPreference, keepDefaultClass } from './classes/default-class.ts';
 import { adoptVolumes } from './driver/adopt-volumes.ts';
 import { startWhen } from './start-when.ts';
 import { driverName, recordsFolder, type VolumeProvisionerConfig } from './volume-provisioner-config.ts';
@@ -30,7 +30,8 @@ export class VolumeProvisioner {
       const keeping = new CoalescedSync(
         async (triggers) => {
           const caused = withCause(api, { controller: 'volume-provisioner', triggers });
-          await install(caused, classes.lister.list());
+          await install(caused, classes.lister.list(), config.simulated);
+          await keepClasslessPreference(caused, classes.lister.list(), config.simulated);
           await keepDefaultClass(caused, classes.lister.list());
         },
         host.timers,

@@ -105,4 +105,10 @@ export { type Column, columnPrinter, definitionOf, nameColumn, type Printer } fr
 export * from './table/table.ts';
 export * from './table/table-document.ts';
 export * from './version/versioned-fact.ts';
+export {
+  classlessBindingWarning,
+  findClasslessVolume,
+  prefersClasslessVolumes,
+  withDefaultClass,
+} from './volumes/classless-volumes.ts';
 export { claimClass, defaultStorageClass } from './volumes/storage-class.ts';

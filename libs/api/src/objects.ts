@@ -59,6 +59,7 @@ export * from './strategy/pod/service-pod.ts';
 export { isExtendedResource } from './strategy/resource-amounts/resource-names.ts';
 export * from './version/versioned-fact.ts';
 export * from './volumes/claims-of-pod.ts';
+export * from './volumes/classless-volumes.ts';
 export * from './volumes/csi-successors.ts';
 export * from './volumes/matching-volume.ts';
 export * from './volumes/storage-class.ts';

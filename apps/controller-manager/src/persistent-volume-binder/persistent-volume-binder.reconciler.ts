@@ -3,6 +3,7 @@ import {
   claimClass,
   claimsOfPod,
   defaultStorageClass,
+  findClasslessVolume,
   findVolume,
   keyOf,
   keyText,
@@ -10,11 +11,13 @@ import {
   PersistentVolume,
   PersistentVolumeClaim,
   Pod,
+  prefersClasslessVolumes,
   StorageClass,
   semanticEqual,
   volumeClass,
   volumeOfClaim,
   waitsForConsumer,
+  withDefaultClass,
 } from '@orrery/api/objects';
 import type { EventRecorder, Informers, Lister } from '@orrery/client';
 import {
@@ -32,9 +35,11 @@ import { boundStatus, claimWithVolume, unboundStatus, volumeWithoutClaim } from 
 import { GivenAway } from './given-away.ts';
 import {
   type ClaimPlan,
+  type ClaimSurroundings,
   hasBeenBound,
   type Notice,
   planBoundClaim,
+  planClasslessClaim,
   planNamingClaim,
   planNewClaim,
 } from './plan-claim.ts';
@@ -104,16 +109,14 @@ export class PersistentVolumeBinderReconciler {
     const plan = this.planClaim(claim);
     switch (plan.step) {
       case 'bind':
-        return this.bind(claim, plan.volume, context);
+        return this.bind(claim, plan, context);
       case 'wait':
         if (plan.notice) this.tell(claim, plan.notice);
         await writeClaimStatus(claim, unboundStatus(claim, 'Pending'), context);
         return;
-      case 'assign-class': {
-        const { storageClassName } = plan;
-        await context.api.update(PersistentVolumeClaim, { ...claim, spec: { ...claim.spec, storageClassName } });
+      case 'assign-class':
+        await context.api.update(PersistentVolumeClaim, withDefaultClass(claim, plan.storageClass));
         return;
-      }
       case 'provision':
         return this.provisioning.provision(claim, this.classOf(claim), context);
       case 'lose':
@@ -138,16 +141,22 @@ export class PersistentVolumeBinderReconciler {
     const { volumeName } = claim.spec;
     const named = volumeName ? this.volumes.get({ namespace: '', name: volumeName }) : undefined;
     if (hasBeenBound(claim)) return planBoundClaim(claim, named);
-    if (volumeName) return planNamingClaim(claim, named);
+    const around = this.surroundingsOf(claim);
+    return (
+      planClasslessClaim(claim, around) ?? (volumeName ? planNamingClaim(claim, named) : planNewClaim(claim, around))
+    );
+  }
+
+  private surroundingsOf(claim: PersistentVolumeClaim): ClaimSurroundings {
     const reserved = this.volumes.byIndex(volumeIndex, claimValue(keyOf(claim)));
     const waitingPods = this.pods.of(keyOf(claim)).filter((pod) => !pod.spec.nodeName && !isPodTerminal(pod));
-    const ofClass = this.volumes.byIndex(volumeIndex, classValue(claimClass(claim)));
-    return planNewClaim(claim, {
+    const ofClass = classValuesOf(claim).flatMap((value) => this.volumes.byIndex(volumeIndex, value));
+    return {
       volumes: [...reserved, ...ofClass].filter((volume) => !this.givenVolumes.has(volume)),
       storageClass: this.classOf(claim),
       defaultClass: defaultStorageClass(this.classes.list()),
       waitingPods: waitingPods.map(({ metadata }) => metadata.name),
-    });
+    };
   }
 
   private classOf(claim: PersistentVolumeClaim): StorageClass | undefined {
@@ -183,18 +192,24 @@ export class PersistentVolumeBinderReconciler {
     if (volume.spec.claimRef || waitsForConsumer(this.classes.get({ namespace: '', name }))) return;
     const waiting = this.claims
       .byIndex(pendingIndex, classValue(name))
-      .filter((claim) => findVolume(claim, [volume]) !== undefined)
+      .filter((claim) => findVolume(claim, [volume]) ?? findClasslessVolume(claim, this.classOf(claim), [volume]))
       .sort((a, b) => (a.metadata.creationTimestamp < b.metadata.creationTimestamp ? -1 : 1));
     for (const claim of waiting) {
       if (this.givenVolumes.has(volume) || context.signal.aborted) return;
       if (this.servedClaims.has(claim)) continue;
       const plan = this.planClaim(claim);
-      if (plan.step === 'bind') await this.bind(claim, plan.volume, context);
+      if (plan.step === 'bind') await this.bind(claim, plan, context);
     }
   }
 
   /** Meanwhile no other run gives away the volume, or serves the claim. What was written holds from then on; the rest is free again. */
-  private async bind(claim: PersistentVolumeClaim, volume: PersistentVolume, context: ReconcileContext): Promise<void> {
+  private async bind(
+    claim: PersistentVolumeClaim,
+    { volume, notice }: Extract<ClaimPlan, { step: 'bind' }>,
+    context: ReconcileContext,
+  ): Promise<void> {
+    // First, because a binding that is interrupted resumes as an ordinary one.
+    if (notice) this.tell(claim, notice);
     this.givenVolumes.add(volume);
     this.servedClaims.add(claim);
     const bound = await bind(claim, volume, context).catch((error: unknown) => {
@@ -297,7 +312,12 @@ function valuesOfVolume(volume: PersistentVolume): string[] {
 function valuesOfPendingClaim(claim: PersistentVolumeClaim): string[] {
   if (hasBeenBound(claim)) return [];
   const { volumeName } = claim.spec;
-  return [volumeName ? volumeValue(volumeName) : classValue(claimClass(claim))];
+  return volumeName ? [volumeValue(volumeName)] : classValuesOf(claim);
+}
+
+/** The classes whose volumes the claim may get. */
+function classValuesOf(claim: PersistentVolumeClaim): string[] {
+  return [classValue(claimClass(claim)), ...(prefersClasslessVolumes(claim) ? [classValue()] : [])];
 }
 
 function classValue(name = ''): string {

@@ -41,7 +41,7 @@ describe('a new claim', () => {
     {
       name: 'without a class gets the default one where nothing fits',
       around: { defaultClass: storageClass('standard') },
-      expected: { step: 'assign-class', storageClassName: 'standard' },
+      expected: { step: 'assign-class', storageClass: storageClass('standard') },
     },
     {
       name: 'that wants no class is given none',

@@ -1,5 +1,7 @@
 import {
   claimClass,
+  classlessBindingWarning,
+  findClasslessVolume,
   findVolume,
   isReservedFor,
   type PersistentVolume,
@@ -20,10 +22,10 @@ export interface Notice {
 
 /** The next step for a claim. */
 export type ClaimPlan =
-  | { readonly step: 'bind'; readonly volume: PersistentVolume }
+  | { readonly step: 'bind'; readonly volume: PersistentVolume; readonly notice?: Notice }
   /** It stays pending until something changes. */
   | { readonly step: 'wait'; readonly notice?: Notice }
-  | { readonly step: 'assign-class'; readonly storageClassName: string }
+  | { readonly step: 'assign-class'; readonly storageClass: StorageClass }
   | { readonly step: 'provision' }
   /** The data is gone. */
   | { readonly step: 'lose'; readonly notice: Notice };
@@ -56,6 +58,15 @@ export function planBoundClaim(claim: PersistentVolumeClaim, volume: PersistentV
   return lose('ClaimMisbound', 'Two claims are bound to the same volume, this one is bound incorrectly');
 }
 
+/** For a new claim that gets a volume without a class in spite of Orrery's default class; `undefined` for all others. */
+export function planClasslessClaim(claim: PersistentVolumeClaim, around: ClaimSurroundings): ClaimPlan | undefined {
+  const storageClass = claimClass(claim) === undefined ? around.defaultClass : around.storageClass;
+  const volume = findClasslessVolume(claim, storageClass, around.volumes);
+  if (volume === undefined) return undefined;
+  const message = classlessBindingWarning(claim, volume);
+  return { step: 'bind', volume, notice: { type: 'Warning', reason: 'DefaultStorageClassIgnored', message } };
+}
+
 /** For a new claim that asks for one volume by its name. */
 export function planNamingClaim(claim: PersistentVolumeClaim, volume: PersistentVolume | undefined): ClaimPlan {
   if (volume === undefined) return { step: 'wait' };
@@ -80,7 +91,7 @@ export function planNewClaim(claim: PersistentVolumeClaim, around: ClaimSurround
 
   const className = claimClass(claim);
   if (className === undefined && defaultClass !== undefined) {
-    return { step: 'assign-class', storageClassName: defaultClass.metadata.name };
+    return { step: 'assign-class', storageClass: defaultClass };
   }
   const hasNode = claim.metadata.annotations?.[volumeAnnotations.selectedNode] !== undefined;
   if (isDelayed && !hasNode) return waitForPods(waitingPods);

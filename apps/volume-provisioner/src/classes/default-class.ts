@@ -1,4 +1,4 @@
-import { CSIDriver, defaultStorageClass, keyOf, StorageClass } from '@orrery/api/objects';
+import { CSIDriver, defaultStorageClass, keyOf, prefersClasslessAnnotation, StorageClass } from '@orrery/api/objects';
 import type { ApiClient } from '@orrery/client';
 import { driverName } from '../volume-provisioner-config.ts';
 
@@ -8,11 +8,15 @@ const isDefault = 'storageclass.kubernetes.io/is-default-class';
 const steppedAside = `${driverName}/stepped-aside`;
 
 /** Makes class and CSIDriver in a cluster that lacks the latter, so a class that a person has deleted stays away. */
-export async function install(api: ApiClient, classes: readonly StorageClass[]): Promise<void> {
+export async function install(api: ApiClient, classes: readonly StorageClass[], simulated: boolean): Promise<void> {
   if (await api.get(CSIDriver, { namespace: '', name: driverName })) return;
   if (!classes.some(({ metadata }) => metadata.name === className)) {
+    const annotations = {
+      [defaultStorageClass(classes) ? steppedAside : isDefault]: 'true',
+      ...(simulated && { [prefersClasslessAnnotation]: 'true' }),
+    };
     await api.create(StorageClass, {
-      metadata: { name: className, annotations: { [defaultStorageClass(classes) ? steppedAside : isDefault]: 'true' } },
+      metadata: { name: className, annotations },
       provisioner: driverName,
       volumeBindingMode: 'WaitForFirstConsumer',
       allowVolumeExpansion: true,
@@ -26,7 +30,7 @@ export async function install(api: ApiClient, classes: readonly StorageClass[]):
 
 /** Our class is the default only while no other is. */
 export async function keepDefaultClass(api: ApiClient, classes: readonly StorageClass[]): Promise<void> {
-  const own = classes.find(({ metadata, provisioner }) => metadata.name === className && provisioner === driverName);
+  const own = classes.find(isOwn);
   const hasRival = defaultStorageClass(classes.filter((other) => other !== own)) !== undefined;
   const [from, to] = hasRival ? [isDefault, steppedAside] : [steppedAside, isDefault];
   if (own?.metadata.annotations?.[from] !== 'true') return;
@@ -34,4 +38,23 @@ export async function keepDefaultClass(api: ApiClient, classes: readonly Storage
     type: 'merge',
     body: { metadata: { annotations: { [from]: null, [to]: 'true' } } },
   });
+}
+
+/** For a class that was stored without the annotation, or with another kind of containers. A user's `"false"` stays. */
+export async function keepClasslessPreference(
+  api: ApiClient,
+  classes: readonly StorageClass[],
+  simulated: boolean,
+): Promise<void> {
+  const own = classes.find(isOwn);
+  const [from, to] = simulated ? [undefined, 'true'] : ['true', null];
+  if (own === undefined || own.metadata.annotations?.[prefersClasslessAnnotation] !== from) return;
+  await api.patch(StorageClass, keyOf(own), {
+    type: 'merge',
+    body: { metadata: { annotations: { [prefersClasslessAnnotation]: to } } },
+  });
+}
+
+function isOwn({ metadata, provisioner }: StorageClass): boolean {
+  return metadata.name === className && provisioner === driverName;
 }

@@ -76,7 +76,7 @@ function hasAccessModes({ spec }: PersistentVolume, claim: PersistentVolumeClaim
   return (claim.spec.accessModes ?? []).every((mode) => spec.accessModes?.includes(mode));
 }
 
-function sizeOfVolume({ spec }: PersistentVolume): Quantity {
+export function sizeOfVolume({ spec }: PersistentVolume): Quantity {
   return Quantity.parse(spec.capacity?.storage ?? '0');
 }
 
