@@ -1,10 +1,13 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { ConfigMap, Deployment, Pod, Service } from '@orrery/api/objects';
+import { type ApiObject, ConfigMap, Deployment, Pod, type ResourceType, Service } from '@orrery/api/objects';
+import type { Informers } from '@orrery/client';
+import { Manager } from '@orrery/service';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { deployment } from '../support/deployment.fixture.ts';
 
 const key = { namespace: 'default', name: 'hello' };
 const running: TestCluster[] = [];
+const readers: Informers[] = [];
 
 async function clusterThatShares(sharesObjects: boolean): Promise<TestCluster> {
   await closeAll();
@@ -14,15 +17,28 @@ async function clusterThatShares(sharesObjects: boolean): Promise<TestCluster> {
 }
 
 async function closeAll(): Promise<void> {
+  for (const informers of readers.splice(0)) await informers.stop();
   for (const cluster of running.splice(0)) await cluster.close();
 }
 
 afterEach(closeAll);
 
+/** An informer as built-in services have it. */
+async function sharingInformer<T extends ApiObject>(cluster: TestCluster, type: ResourceType<T>) {
+  const { informers } = new Manager(
+    { ...(await cluster.connect('reader')), instance: 'reader' },
+    { user: 'system:admin' },
+  );
+  const informer = informers.for(type);
+  readers.push(informers);
+  await cluster.settle(informers.start());
+  return informer;
+}
+
 /** A rollout, a lost node and a deletion. */
 async function live(sharesObjects: boolean) {
   const cluster = await clusterThatShares(sharesObjects);
-  const { lister } = await cluster.informer(Pod);
+  const { lister } = await sharingInformer(cluster, Pod);
   await cluster.api.create(Service, { metadata: key, spec: { selector: { app: 'hello' }, ports: [{ port: 80 }] } });
   await cluster.api.create(Deployment, deployment('hello', 7));
   await cluster.waitFor(Deployment, key, (object) => object?.status.readyReplicas === 7);
@@ -51,7 +67,7 @@ describe('objects that are passed by reference', () => {
     await cluster.waitFor(Deployment, key, (object) => object?.status.readyReplicas === 100);
     running.push(await cluster.fork());
     for (const one of running) {
-      const pods = (await one.informer(Pod)).lister.list();
+      const pods = (await sharingInformer(one, Pod)).lister.list();
       expect(new Set(pods.map(({ metadata }) => metadata.labels)).size).toBe(1);
       const { items } = await one.api.list(Pod);
       expect(pods).toEqual(items);
@@ -62,9 +78,9 @@ describe('objects that are passed by reference', () => {
   it.each([
     ['a small one', 'one'],
     ['one that is too large to share', 'x'.repeat(100_000)],
-  ])('throw when a reader of an informer changes %s', async (_, value) => {
+  ])('throw when a built-in service changes %s', async (_, value) => {
     const cluster = await clusterThatShares(true);
-    const informer = await cluster.informer(ConfigMap);
+    const informer = await sharingInformer(cluster, ConfigMap);
     const created = await cluster.api.create(ConfigMap, { metadata: key, data: { value } });
     await cluster.settle(informer.caughtUp(created.metadata.resourceVersion));
     const { data = {}, metadata } = informer.lister.get(key) as ConfigMap;

@@ -42,7 +42,7 @@ export async function prepared(name: string) {
     const life = new FaultyProcess(await cluster.connect('tested'), { strikes });
     const from = { host: life.host, bus: life.bus, subjects: life.subjects, api: life.api };
     const death = new Promise((resolve) => life.host.death?.addEventListener('abort', resolve));
-    const runtime = new ControllerRuntime(from);
+    const runtime = new ControllerRuntime({ ...from, sharesObjects: true });
     const graph = new ObjectGraph(from);
     runtime.register((informers) => {
       const made = controllers[name]?.({ ...from, config, informers, graph, signingAuthority });

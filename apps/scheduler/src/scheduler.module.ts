@@ -26,8 +26,16 @@ const PROFILES = token<Profile[]>('PROFILES');
   providers: [
     provide(CONFIGURATION, [SCHEDULER_CONFIG], configurationOf),
     provide(Manager, [CONTEXT, SCHEDULER_CONFIG, CONFIGURATION], (context, config, { clientConnection }) => {
-      const { kubeconfig = clientConnection.kubeconfig, monitoring } = config;
-      return new Manager(context, { user: 'system:kube-scheduler', kubeconfig, monitoring, skipsUnserved: true });
+      const { kubeconfig = clientConnection.kubeconfig, monitoring, plugins = {} } = config;
+      // A user's plugin may change the pods and nodes that it gets.
+      const sharesObjects = Object.keys(plugins).length === 0;
+      return new Manager(context, {
+        user: 'system:kube-scheduler',
+        kubeconfig,
+        monitoring,
+        skipsUnserved: true,
+        sharesObjects,
+      });
     }),
     provide(Leadership, [SCHEDULER_CONFIG, CONFIGURATION, Manager], (config, { leaderElection }, manager) => {
       const {

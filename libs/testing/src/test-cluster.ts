@@ -46,6 +46,7 @@ import type { EtcdCluster } from './etcd-cluster.driver.ts';
 import { etcdUnit, keepEtcdData } from './etcd-disk.ts';
 import { attachRecording } from './failure-recordings.driver.ts';
 import { mortalBus } from './mortal-bus.ts';
+import { ObjectCopies } from './object-copies.ts';
 import { type ClusterFetch, clusterFetch } from './other-clients/cluster-fetch.ts';
 import { RawApi } from './raw-api.ts';
 import { RegistryHistory } from './registry-history.ts';
@@ -132,6 +133,7 @@ export class TestCluster {
   private readonly running = new Map<string, Running>();
   private readonly connections: Bus[] = [];
   private readonly informers: Informers;
+  private readonly copies = new ObjectCopies();
   private readonly controllers: TestedControllers = new TestedControllers(this);
   private readonly simulation = new Simulation(this);
   /** Grows by the services that start on first use. */
@@ -151,7 +153,13 @@ export class TestCluster {
     this.api = this.admin;
     this.raw = new RawApi(this.bus, this.subjects, (work) => this.settle(work));
     this.fetch = clusterFetch(this.bus, this.subjects, this.host.timers);
-    this.informers = createInformers({ api: this.api, bus: this.bus, subjects: this.subjects, host: this.host });
+    this.informers = createInformers({
+      api: this.api,
+      bus: this.bus,
+      subjects: this.subjects,
+      host: this.host,
+      sharesObjects: true,
+    });
     this.past = new RegistryHistory(this.bus, this.subjects);
     this.recorded = new TestPast({
       recording: () => this.recording(),
@@ -498,7 +506,7 @@ export class TestCluster {
   async informer<T extends ApiObject>(type: ResourceType<T>): Promise<Informer<T>> {
     const informer = this.informers.for(type);
     await this.settle(this.informers.start());
-    return informer;
+    return this.copies.viewOf(informer);
   }
 
   /** Waits until no controller has work left. With `work`: moves virtual time until that is done. */

@@ -1,6 +1,7 @@
 /** Rolls out pods in a test cluster, lets time pass, and prints what that took. Arguments: nodes, pods, duration. Needs `--expose-gc`. */
 import { setImmediate } from 'node:timers/promises';
 import { Deployment, Node, Pod } from '@orrery/api/objects';
+import { createInformers } from '@orrery/client';
 import { startCluster } from '@orrery/testing';
 import { exampleDeployment } from '../cluster/example-objects.ts';
 
@@ -38,7 +39,10 @@ const secondsSince = (start: number): number => (performance.now() - start) / 10
 const begun = performance.now();
 const cluster = await startCluster({ nodes });
 const startSeconds = secondsSince(begun);
-const [nodeCache, podCache] = [await cluster.informer(Node), await cluster.informer(Pod)];
+// The copies of `cluster.informer` would count as the cluster's memory.
+const informers = createInformers({ ...(await cluster.connect('bench')), sharesObjects: true });
+const [nodeCache, podCache] = [informers.for(Node), informers.for(Pod)];
+await cluster.settle(informers.start());
 const before = await retainedBytes();
 
 const rolloutBegun = performance.now();

@@ -22,7 +22,7 @@ export async function admitMachines(
     };
     await source.api.patch(type, key, { type: 'apply', body, force: true }, { fieldManager: 'orrery' });
   }
-  const informers = createInformers(source);
+  const informers = createInformers({ ...source, sharesObjects: true });
   const requests = informers.for(CertificateSigningRequest);
   const decideAll = async (): Promise<void> => {
     for (const request of requests.lister.list().filter(isOpen)) await decide(source.api, request, cluster);

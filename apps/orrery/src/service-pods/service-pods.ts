@@ -57,7 +57,7 @@ export class ServicePods {
     const { bus, subjects } = launcher;
     const shown = shownServices(launcher.allUnits, this.planned);
     const source = clusterSource({ bus, subjects, host, fieldManager: 'orrery' }, 'system:admin');
-    const informers = createInformers(source);
+    const informers = createInformers({ ...source, sharesObjects: true });
     const { lister } = informers.for(Pod, { namespace: servicePodNamespace });
     signal.addEventListener('abort', () => void informers.stop(), { once: true });
     await informers.start();

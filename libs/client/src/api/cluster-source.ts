@@ -8,7 +8,12 @@ import { readKubeconfigFile } from './kubeconfig-file.driver.ts';
 import type { ApiObserver } from './observed-transport.ts';
 
 /** A cluster as components see it: its API, and how they learn of changes. Informers, controllers and the object graph are made from it. */
-export type ClusterSource = { readonly host: Host; close(): void } & (
+export type ClusterSource = {
+  readonly host: Host;
+  /** See `InformerContext`. */
+  readonly sharesObjects?: boolean;
+  close(): void;
+} & (
   | { readonly api: DynamicClient & ApiWatcher; readonly bus: Bus; readonly subjects: Subjects }
   | { readonly api: DynamicClient & ApiWatcher }
 );

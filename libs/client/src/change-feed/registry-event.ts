@@ -9,11 +9,14 @@ import {
 import { registryv1 } from '@orrery/proto';
 import { BoundedMap } from '@orrery/runtime';
 
-/** An event of the registry log and the object that it carries. Whoever follows the log in this process shares both: never change them. */
+/** An event of the registry log and the object that it carries. With `isShared`, all consumers in this process have the same two: never change them. */
 export class RegistryEvent {
   private parsed: ApiObject | undefined;
 
-  constructor(readonly event: registryv1.Event) {}
+  constructor(
+    readonly event: registryv1.Event,
+    private readonly isShared = false,
+  ) {}
 
   /** Only an API server can read the object, because it is stored encrypted: watch it there. */
   get isEncrypted(): boolean {
@@ -23,15 +26,20 @@ export class RegistryEvent {
   /** After the change; for a deletion the last state. Only where the event has one, in plain text. */
   get object(): ApiObject {
     const { object, revision } = this.event;
-    this.parsed ??= writtenObject(storageKeyOf(this.event), object, revision) ?? parse(object);
+    this.parsed ??= this.isShared
+      ? (writtenObject(storageKeyOf(this.event), object, revision) ?? parseShared(object))
+      : parse(object);
     return this.parsed;
   }
 }
 
 /** Beside shared objects it is frozen too, so that a change always throws, not only sometimes. */
+function parseShared(bytes: Uint8Array): ApiObject {
+  return areWritesShared() ? freezeJson(parse(bytes)) : parse(bytes);
+}
+
 function parse(bytes: Uint8Array): ApiObject {
-  const object = JSON.parse(decoder.decode(bytes)) as ApiObject;
-  return areWritesShared() ? freezeJson(object) : object;
+  return JSON.parse(decoder.decode(bytes)) as ApiObject;
 }
 
 /** Events that are kept until all followers have had them: they read them within a few turns of each other. */
@@ -52,7 +60,7 @@ export function readRegistryEvent(data: Uint8Array, position?: number): Registry
   if (position === undefined) return new RegistryEvent(registryv1.Event.decode(data));
   const known = recent.get(position);
   if (known !== undefined && (known.data === data || Buffer.compare(known.data, data) === 0)) return known.event;
-  const event = new RegistryEvent(registryv1.Event.decode(data));
+  const event = new RegistryEvent(registryv1.Event.decode(data), true);
   recent.set(position, { data, event });
   return event;
 }

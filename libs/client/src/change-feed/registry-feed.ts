@@ -1,5 +1,6 @@
 import {
   type ApiObject,
+  copyJson,
   fieldsOf,
   keyOf,
   type ObjectList,
@@ -22,6 +23,8 @@ export interface RegistryFeedContext {
   readonly bus: Bus;
   readonly subjects: Subjects;
   readonly host: Host;
+  /** For readers that never change an object: they get the frozen ones that the whole process shares. Default: each informer has its own copies. */
+  readonly sharesObjects?: boolean | undefined;
 }
 
 /**
@@ -43,7 +46,8 @@ export class RegistryFeed<T extends ApiObject> implements ChangeFeed<T> {
 
   list(): Promise<ObjectList<T>> {
     const { namespace, fieldSelector } = this.selection;
-    return withSharedResults(this.context.api).list(this.type, { namespace, fieldSelector });
+    const { api, sharesObjects } = this.context;
+    return (sharesObjects ? withSharedResults(api) : api).list(this.type, { namespace, fieldSelector });
   }
 
   follow(resourceVersion: string, signal: AbortSignal): AsyncIterable<ObjectChange<T>> {
@@ -93,8 +97,8 @@ export class RegistryFeed<T extends ApiObject> implements ChangeFeed<T> {
     if (object.length === 0) return { kind: 'bookmark', resourceVersion };
     // The log has the storage version.
     const current = this.type.group === '' ? (read.object as T) : inVersionOf(this.type, read.object as T);
-    if (this.selects(current)) return { kind: 'present', object: current, resourceVersion };
-    return { kind: 'gone', key: keyOf(current), resourceVersion };
+    if (!this.selects(current)) return { kind: 'gone', key: keyOf(current), resourceVersion };
+    return { kind: 'present', object: this.context.sharesObjects ? current : copyJson(current), resourceVersion };
   }
 }
 

@@ -3,7 +3,7 @@ import type { Subscription } from '@orrery/bus';
 import type { LogFields } from '@orrery/runtime';
 import type { ChangeSelection } from '../change-feed/change-feed.ts';
 
-/** Reads from an informer's cache. Objects are shared: never change one, copy it first. */
+/** Reads from an informer's cache. All its readers get the same objects, and see a change to one until its next version arrives. */
 export interface Lister<T extends ApiObject> {
   get(key: LookupKey): T | undefined;
   /** In no particular order. */

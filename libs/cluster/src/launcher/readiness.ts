@@ -48,7 +48,7 @@ export class Readiness {
     const { bus, subjects } = this.launcher;
     const { host, awaited } = this;
     const source = clusterSource({ bus, subjects, host }, 'system:admin', awaited.kubeconfig);
-    const informers = createInformers(source);
+    const informers = createInformers({ ...source, sharesObjects: true });
     const informer = informers.for(Node);
     const allReady = new Promise<void>((resolve) => {
       informer.onChange(({ current }) => {

@@ -22,6 +22,8 @@ export interface ManagerOptions {
   readonly fieldManager?: string;
   /** See `WatchInformerContext`. */
   readonly skipsUnserved?: boolean;
+  /** See `InformerContext`. Default: yes; turn it off where users' code reads the informers. */
+  readonly sharesObjects?: boolean;
   /** Where `serveMonitoring` listens. */
   readonly monitoring?: MonitoringConfig | undefined;
 }
@@ -44,15 +46,16 @@ export class Manager implements Measured, CertificateHolder<Pick<ManagerOptions,
     private readonly context: ServiceContext,
     private readonly options: ManagerOptions,
   ) {
-    const { user, kubeconfig, fieldManager, monitoring } = options;
+    const { user, kubeconfig, fieldManager, monitoring, sharesObjects = true } = options;
     this.metrics = context.metrics ?? new MetricsRegistry();
     this.observer = clientMetrics(this.metrics, context.host.clock);
-    this.cluster = clusterSource(
+    const source = clusterSource(
       { ...context, ...(fieldManager && { fieldManager }) },
       user,
       kubeconfig,
       this.observer,
     );
+    this.cluster = { ...source, sharesObjects };
     this.informers = createInformers({ ...this.cluster, skipsUnserved: options.skipsUnserved });
     this.monitoringConfig = monitoring;
   }

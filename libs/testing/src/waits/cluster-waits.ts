@@ -1,6 +1,7 @@
-import { type ApiObject, copyJson, keyText, type ObjectKey, type ResourceType } from '@orrery/api/objects';
+import { type ApiObject, keyText, type ObjectKey, type ResourceType } from '@orrery/api/objects';
 import { type Informer, type Informers, kindFactsOf, type RegistryEvent, resourceName } from '@orrery/client';
 import { ConditionNotMetError, type Milliseconds, type VirtualTime } from '@orrery/runtime';
+import { ObjectCopies } from '../object-copies.ts';
 import { RealWaits, type Trigger } from './real-waits.ts';
 import { VirtualWaits } from './virtual-waits.ts';
 import { section, waitReport } from './wait-report.ts';
@@ -64,13 +65,14 @@ export class ClusterWaits {
       const subscription = informer.onChange(check);
       signal.addEventListener('abort', () => void subscription.stop());
     };
+    const copies = new ObjectCopies();
+    const objects = () => copies.ofAll(objectsOf(wait, informer));
     this.pending.add(explain);
     try {
       // `start` alone would also wait for the informer of an earlier wait, whose kind may not exist.
       await this.within(Promise.race([informers.start(), informer.synced()]), wait.timeout);
-      await this.until(() => wait.holds(objectsOf(wait, informer)), wait.timeout, onChange);
-      // The test may change them.
-      return copyJson(objectsOf(wait, informer));
+      await this.until(() => wait.holds(objects()), wait.timeout, onChange);
+      return objects();
     } catch (error) {
       throw error instanceof ConditionNotMetError ? await explain(error.message) : error;
     } finally {
