@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { ConfigMap, Secret } from '@orrery/api';
 import { may, Reconciler, requeueAfter, type SyncContext } from '@orrery/controller';
 import { type ReconcilerTest, type Step, testReconciler } from '@orrery/testing';
-import { knownBugs, Note } from './known-bugs.ts';
+import { failOn, knownBugs, Note } from './known-bugs.ts';
 import { Shop, shopOperator } from './shop.fixture.ts';
 
 const { reconciler, test } = knownBugs['takes the first of two objects as a sign of both'];
@@ -42,6 +42,7 @@ it('passes an operator with webhooks, pruning and a finalizer in a whole cluster
     };
   const { faults } = await testReconciler(shopOperator, {
     cluster: { nodes: 0 },
+    failOn,
     mixes: 20,
     steps: [
       { name: 'create', act: (api) => Shop.client(api).create('s', { shelves: ['a', 'b'] }), check: has('a', 'b') },

@@ -13,6 +13,9 @@ export const Note = defineKind({
 });
 export type Note = ObjectOf<typeof Note>;
 
+/** The faults that would otherwise only warn. */
+export const failOn: readonly Fault[] = ['drift', 'recreate', 'lost-pod', 'lost-node', 'round-trip'];
+
 /** A small operator with a bug that calm weather hides, and its twin without. */
 export interface KnownBug {
   /** The fault that brings it out. */
@@ -22,7 +25,7 @@ export interface KnownBug {
 }
 
 /** `make` is called for each life, so what it keeps is lost with the process. */
-function reconcilerOf(make: () => SyncingReconciler<Note>): ReconcilerSource {
+export function reconcilerOf(make: () => SyncingReconciler<Note>): ReconcilerSource {
   @Reconciler({
     for: Note,
     owns: [ConfigMap, Secret],

@@ -1,5 +1,7 @@
-import { expect, it } from '@jest/globals';
-import { Conversion, defineOperator, type ObjectOf } from '@orrery/operator';
+import { runInThisContext } from 'node:vm';
+import { expect, it, jest } from '@jest/globals';
+import { ConfigMap } from '@orrery/api';
+import { type AdmissionRequest, Conversion, defineOperator, type ObjectOf, Webhook } from '@orrery/operator';
 import { type ReconcilerTest, testReconciler } from '@orrery/testing';
 import { OldShop, Shop, ShopReconciler, shopOperator } from './shop.fixture.ts';
 
@@ -35,6 +37,29 @@ it('finds a conversion that loses fields', async () => {
   await expect(testReconciler(lossy, test)).rejects.toThrow(
     /an update through v1alpha1 loses data, after round-trip[\s\S]*Shop default\/books now has spec.size = 3, spec.sign removed/,
   );
+});
+
+it('only warns of that loss and of a drift that is denied, where the test names neither', async () => {
+  @Webhook({ for: ConfigMap })
+  class ShelfWebhook {
+    validate({ data }: ConfigMap, { old }: AdmissionRequest<ConfigMap>) {
+      if (old && old.data?.shelf !== data?.shelf) throw new Error('a shelf keeps its name');
+    }
+  }
+  const guarded = defineOperator({
+    name: 'shops',
+    reconcilers: [ShopReconciler],
+    webhooks: [LossyConversion, ShelfWebhook],
+  });
+  const silenced = jest
+    .spyOn(runInThisContext('process') as NodeJS.Process, 'emitWarning')
+    .mockImplementation(() => undefined);
+  const { replay: _, ...unnamed } = test;
+  const { warnings } = await testReconciler(guarded, { ...unnamed, mixes: 0 }).finally(() => silenced.mockRestore());
+  expect(warnings).toEqual([
+    expect.stringMatching(/loses data[\s\S]*failOn: \['round-trip'\]/),
+    expect.stringMatching(/"drift" did not finish.*a shelf keeps its name/),
+  ]);
 });
 
 it('accepts that loss where the test leaves round trips out', async () => {

@@ -31,6 +31,8 @@ it.each([
   [{ steps: [] }, 'needs steps'],
   [{ steps: [{ name: 'a', act() {}, chek() {} }] }, 'has no option "chek"'],
   [{ without: ['fire'] }, 'there is no fault "fire"'],
+  [{ failOn: ['flood'] }, 'there is no fault "flood"'],
+  [{ failOn: true }, 'failOn is a list of faults'],
   [{ replay: 'mix 9' }, 'there is no trial "mix 9"'],
 ])('refuses %j', async (wrong: object, message) => {
   await expect(testReconciler(reconciler(false), { ...test, ...wrong })).rejects.toThrow(message);

@@ -7,6 +7,7 @@ const timeout = process.env.ORRERY_KEEP_CLUSTER ? 0 : 120_000;
 
 test('the pods follow the spec, whatever goes wrong', { timeout }, async () => {
   await testReconciler(WebsiteReconciler, {
+    failOn: ['drift', 'recreate', 'lost-pod', 'lost-node', 'round-trip'],
     steps: [
       {
         name: 'create',

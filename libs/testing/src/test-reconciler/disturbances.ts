@@ -1,4 +1,12 @@
-import { type ApiObject, keyOf, keyText, Pod, type ResourceType } from '@orrery/api/objects';
+import {
+  type ApiObject,
+  type ConfigMap,
+  isNotFound,
+  keyOf,
+  keyText,
+  Pod,
+  type ResourceType,
+} from '@orrery/api/objects';
 import type { TestCluster } from '../test-cluster.ts';
 import { driftPatch, isKeptByOwner } from '../trials/drift.ts';
 import type { Fault, ReconcilerTest } from './reconciler-test.ts';
@@ -10,6 +18,12 @@ interface Disturbance {
   readonly fault: Fault;
   readonly target: string;
   strike(): Promise<unknown>;
+  /** Of an edit. No controller can repair a generated value, and only a deletion shows whether it is one. */
+  readonly edit?: {
+    deleteInstead(): Promise<unknown>;
+    /** Whether the object that replaces the deleted one has a new value in the edited field. */
+    isGeneratedIn(replacement: ApiObject): boolean;
+  };
 }
 
 interface DisturbedTrial {
@@ -41,6 +55,14 @@ export class Disturbances {
     }
   }
 
+  /** What the controller has created and should repair. */
+  async children(): Promise<ApiObject[]> {
+    const { record, created } = this.trial;
+    const objects: ApiObject[] = [];
+    for (const type of new Map(record.resources).set('pods', Pod).values()) objects.push(...(await this.list(type)));
+    return objects.filter((object) => created.has(object.metadata.uid) && isKeptByOwner(object));
+  }
+
   private async *drift(): AsyncIterable<Disturbance> {
     const { cluster, record, created } = this.trial;
     for (const type of [...record.resources.values()]) {
@@ -50,17 +72,15 @@ export class Disturbances {
         // An earlier repair may have replaced it.
         const change = (work: () => Promise<unknown>) => () =>
           cluster.settle(cluster.api.get(type, key).then((found) => found && work()));
+        const remove = change(() => cluster.api.delete(type, key));
         if (body)
           yield {
             fault: 'drift',
             target: `edits ${textOf(object)}`,
             strike: change(() => cluster.api.patch(type, key, { type: 'strategic', body })),
+            edit: { deleteInstead: remove, isGeneratedIn: (replacement) => hasNewValue(object, replacement, body) },
           };
-        yield {
-          fault: 'drift',
-          target: `deletes ${textOf(object)}`,
-          strike: change(() => cluster.api.delete(type, key)),
-        };
+        yield { fault: 'drift', target: `deletes ${textOf(object)}`, strike: remove };
       }
     }
   }
@@ -113,8 +133,20 @@ export class Disturbances {
 
   private async list<T extends ApiObject>(type: ResourceType<T>): Promise<T[]> {
     const { cluster, record } = this.trial;
-    return record.finding ? [] : (await cluster.settle(cluster.api.list(type))).items;
+    try {
+      return record.finding ? [] : (await cluster.settle(cluster.api.list(type))).items;
+    } catch (error) {
+      // A step may have deleted the CRD.
+      if (isNotFound(error)) return [];
+      throw error;
+    }
   }
+}
+
+/** Of the fields that `driftPatch` edits, only a ConfigMap's data can be the one copy of a generated value. */
+function hasNewValue(old: ApiObject, replacement: ApiObject, patch: object): boolean {
+  const dataOf = (object: object) => (object as ConfigMap).data ?? {};
+  return Object.keys(dataOf(patch)).some((key) => ![undefined, dataOf(old)[key]].includes(dataOf(replacement)[key]));
 }
 
 function textOf(object: ApiObject): string {

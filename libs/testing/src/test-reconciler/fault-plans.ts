@@ -24,6 +24,12 @@ export const mixRates: Readonly<Record<Fault, number>> = {
   'lost-node': 0,
 };
 
+/** What others do to the objects of a controller at rest. */
+export const faultsAtRest: readonly Fault[] = ['drift', 'recreate', 'lost-pod', 'lost-node'];
+
+/** They only warn unless a test opts in. Each strikes in one trial, which has its name. A new fault belongs here, so that tests keep passing. */
+export const optInFaults: readonly Fault[] = [...faultsAtRest, 'round-trip'];
+
 export const roundTrips: FaultPlan = { name: 'round-trip', strikes: ({ fault }) => fault === 'round-trip' };
 
 /** The trials after the calm one: each kind of fault by itself, then the mixes. `resources` are those that the controller watches, and `offered` the faults that had a chance in the calm trial. */
@@ -48,9 +54,7 @@ export function faultPlans(
     only('repeated-events'),
     only('downtime'),
     { name: 'slow', strikes: ({ fault }) => fault === 'slow' || fault === 'haste' },
-    ...(['drift', 'recreate', 'lost-pod', 'lost-node'] as const)
-      .filter((fault) => offered.has(fault))
-      .map((fault) => only(fault)),
+    ...faultsAtRest.filter((fault) => offered.has(fault)).map((fault) => only(fault)),
     ...Array.from({ length: mixes }, (_, index) => mix(seed, `mix ${index + 1}`, mixRates)),
   ];
 }

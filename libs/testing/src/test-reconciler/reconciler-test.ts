@@ -39,6 +39,8 @@ export interface ReconcilerTest {
   readonly mixes?: number;
   /** Runs only the trial of this name, as a finding tells it. */
   readonly replay?: string;
+  /** What `drift`, `recreate`, `lost-pod`, `lost-node` and `round-trip` find is only a warning, unless they are named here or in `replay`. */
+  readonly failOn?: readonly Fault[];
   /** Faults that are left out. */
   readonly without?: readonly Fault[];
   /** Virtual time that a `check` may take to hold. Default `1m`. */
@@ -64,6 +66,8 @@ export interface ReconcilerReport {
   readonly trials: readonly string[];
   /** How often each fault has struck. */
   readonly faults: Readonly<Partial<Record<Fault, number>>>;
+  /** The printed findings of the faults that are not in `failOn`. */
+  readonly warnings: readonly string[];
 }
 
 /** `testReconciler` has found a bug; the message is its story. */

@@ -1,22 +1,17 @@
 import { checkOptionNames, DeclarationError } from '@orrery/controller';
 import { defineOperator, type Operator, type ReconcilerSource } from '@orrery/operator';
-import { parseDuration } from '@orrery/runtime';
+import { errorMessage, parseDuration } from '@orrery/runtime';
 import { keepMode, keepOpen } from '../cluster-keeper.driver.ts';
 import { attachRecording, recordingDirectory } from '../failure-recordings.driver.ts';
 import type { TestCluster } from '../test-cluster.ts';
 import { calm, exactly, type FaultPlan } from '../trials/fault-plan.ts';
-import { shrink } from '../trials/shrink.ts';
 import { storyText } from '../trials/story.ts';
-import { faultPlans, mixRates, roundTrips } from './fault-plans.ts';
+import { faultPlans, mixRates, optInFaults, roundTrips } from './fault-plans.ts';
+import { judgePlan, type Run } from './judge-plan.ts';
 import { type Fault, ReconcilerBugError, type ReconcilerReport, type ReconcilerTest } from './reconciler-test.ts';
 import { otherVersions } from './round-trip.ts';
 import { runTrial } from './trial.ts';
 import type { TrialRecord } from './trial-record.ts';
-
-/** Trials that are spent on making a story shorter. */
-const shrinkTrialsMax = 30;
-
-type Run = (plan: FaultPlan) => Promise<TrialRecord>;
 
 /** The work of `testReconciler`. */
 export async function searchBugs(
@@ -26,54 +21,78 @@ export async function searchBugs(
   checkTest(test);
   const isOperator = typeof subject === 'object' && 'reconcilers' in subject;
   const operator = isOperator ? subject : defineOperator({ name: 'tested-operator', reconcilers: [subject] });
-  const { seed = 1, mixes = 3, replay } = test;
-  const run: Run = (plan) => runTrial(operator, test, plan);
-  const keep = keepMode();
-  const directory = recordingDirectory(test.recordingDirectory);
-  const trials: string[] = [];
-  const faults: Partial<Record<Fault, number>> = {};
-  const pass: Run = async (plan) => {
-    const record = await run(plan);
-    if (record.finding !== undefined) {
-      const shortest = await shrunk(record, run);
-      const bug = bugOf(operator, shortest, seed, plan.name);
-      const inspect = async (cluster: TestCluster): Promise<void> => {
-        if (directory) await attachRecording(bug, directory, (file) => cluster.saveRecording(file));
-        if (keep) await keepOpen(cluster.kubeconfig ?? '', bug.message);
-      };
-      // Only now is it known which trial is worth a look: it runs once more.
-      if (keep || directory)
-        await runTrial(operator, test, exactly('kept', shortest.struck), { https: keep !== undefined, inspect });
-      throw bug;
-    }
-    trials.push(plan.name);
-    for (const { fault } of record.struck) faults[fault] = (faults[fault] ?? 0) + 1;
-    return record;
-  };
-
-  const { resources, offered } = await pass(calm);
-  const hasVersions = otherVersions(operator).length > 0;
-  const plans = [
-    ...(hasVersions ? [roundTrips] : []),
-    ...faultPlans([...resources.keys()].sort(), offered, seed, mixes),
-  ];
-  const names = [calm, ...plans].map(({ name }) => name);
-  if (replay !== undefined && !names.includes(replay)) {
-    throw new DeclarationError(`there is no trial "${replay}" to replay; there are ${names.join(', ')}`);
-  }
-  for (const plan of plans) if (replay === undefined || replay === plan.name) await pass(plan);
-  return { trials, faults };
+  return new BugSearch(operator, test).search();
 }
 
-function shrunk(first: TrialRecord, run: Run): Promise<TrialRecord> {
-  return shrink(first, {
-    trialsMax: shrinkTrialsMax,
-    partsOf: ({ struck }) => struck,
-    async retry(chances) {
-      const record = await run(exactly('shrinking', chances));
-      return record.finding?.headline === first.finding?.headline ? record : undefined;
-    },
-  });
+class BugSearch {
+  private readonly faults: Partial<Record<Fault, number>> = {};
+  private readonly warnings: string[] = [];
+  private readonly keep = keepMode();
+  private readonly seed: number;
+  private readonly run: Run = (plan, options) => runTrial(this.operator, this.test, plan, options);
+
+  constructor(
+    private readonly operator: Operator,
+    private readonly test: ReconcilerTest,
+  ) {
+    this.seed = test.seed ?? 1;
+  }
+
+  async search(): Promise<ReconcilerReport> {
+    const { failOn = [], replay } = this.test;
+    const plans = this.plansAfter(await this.mustPass(calm));
+    const onlyWarns = ({ name }: FaultPlan) =>
+      name !== replay && optInFaults.some((fault) => fault === name && !failOn.includes(fault));
+    for (const plan of plans) if (!onlyWarns(plan)) await this.mustPass(plan);
+    // Last, so that neither their time nor what they leave outside of the cluster affects a trial that can fail the test.
+    for (const plan of plans) if (onlyWarns(plan)) await this.shouldPass(plan);
+    return { trials: [calm, ...plans].map(({ name }) => name), faults: this.faults, warnings: this.warnings };
+  }
+
+  private plansAfter({ resources, offered }: TrialRecord): FaultPlan[] {
+    const { mixes = 3, replay } = this.test;
+    const plans = [
+      ...(otherVersions(this.operator).length > 0 ? [roundTrips] : []),
+      ...faultPlans([...resources.keys()].sort(), offered, this.seed, mixes),
+    ];
+    if (replay === undefined) return plans;
+    const names = [calm, ...plans].map(({ name }) => name);
+    if (names.includes(replay)) return plans.filter(({ name }) => name === replay);
+    throw new DeclarationError(`there is no trial "${replay}" to replay; there are ${names.join(', ')}`);
+  }
+
+  private async mustPass(plan: FaultPlan): Promise<TrialRecord> {
+    const record = await this.judge(plan);
+    if (record.finding === undefined) return record;
+    const { keep } = this;
+    const bug = bugOf(this.operator, record, this.seed, plan.name);
+    const directory = recordingDirectory(this.test.recordingDirectory);
+    const inspect = async (cluster: TestCluster): Promise<void> => {
+      if (directory) await attachRecording(bug, directory, (file) => cluster.saveRecording(file));
+      if (keep) await keepOpen(cluster.kubeconfig ?? '', bug.message);
+    };
+    // Only now is it known which trial is worth a look: it runs once more.
+    if (keep || directory) await this.run(exactly('kept', record.struck), { https: keep !== undefined, inspect });
+    throw bug;
+  }
+
+  private async shouldPass(plan: FaultPlan): Promise<void> {
+    const { name } = plan;
+    const story = await this.judge(plan).then(
+      (record) => record.finding && bugOf(this.operator, record, this.seed, name).message,
+      (error: unknown) => `the trial "${name}" did not finish: ${errorMessage(error)}`,
+    );
+    if (story === undefined) return;
+    const warning = `${story}\n\nThis is only a warning. To fail the test, add failOn: ['${name}']; to skip the trial, without: ['${name}']`;
+    this.warnings.push(warning);
+    process.emitWarning(warning, 'ReconcilerBugWarning');
+  }
+
+  private async judge(plan: FaultPlan): Promise<TrialRecord> {
+    const record = await judgePlan(plan, this.run);
+    for (const { fault } of record.struck) this.faults[fault] = (this.faults[fault] ?? 0) + 1;
+    return record;
+  }
 }
 
 function bugOf(
@@ -105,6 +124,7 @@ function checkTest(test: ReconcilerTest): void {
     'seed',
     'mixes',
     'replay',
+    'failOn',
     'without',
     'patience',
     'recordingDirectory',
@@ -116,7 +136,10 @@ function checkTest(test: ReconcilerTest): void {
     throw new DeclarationError('testReconciler needs steps: [{ name, act: (api) => …, check: (api) => … }]');
   }
   for (const step of test.steps) checkOptionNames(`the step "${step.name}"`, step, ['name', 'act', 'check']);
-  const unknown = test.without?.find((fault) => !Object.hasOwn(mixRates, fault));
+  if (!Array.isArray(test.failOn ?? [])) {
+    throw new DeclarationError(`failOn is a list of faults: ['${optInFaults.join("', '")}']`);
+  }
+  const unknown = [...(test.failOn ?? []), ...(test.without ?? [])].find((fault) => !Object.hasOwn(mixRates, fault));
   if (unknown !== undefined)
     throw new DeclarationError(`there is no fault "${unknown}"; there are ${Object.keys(mixRates).join(', ')}`);
   if (test.patience !== undefined && parseDuration(String(test.patience)) === undefined) {

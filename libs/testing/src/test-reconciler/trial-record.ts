@@ -19,6 +19,8 @@ export class TrialRecord {
   readonly resources = new Map<string, ResourceType<ApiObject>>();
   /** The faults that have had a chance. */
   readonly offered = new Set<Fault>();
+  /** By step: how long its check took to hold for the first time. */
+  readonly checkTimes = new Map<number, Milliseconds>();
   finding: Finding | undefined;
   /** When the last line was noted. */
   lastAt: Milliseconds;

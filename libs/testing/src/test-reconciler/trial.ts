@@ -1,3 +1,4 @@
+import type { ApiObject } from '@orrery/api/objects';
 import { type ApiClient, resourceName } from '@orrery/client';
 import type { Operator } from '@orrery/operator';
 import { type Milliseconds, parseDuration, SystemTimers } from '@orrery/runtime';
@@ -6,6 +7,7 @@ import type { TestCluster } from '../test-cluster.ts';
 import type { FaultPlan } from '../trials/fault-plan.ts';
 import { Disturbances } from './disturbances.ts';
 import type { ReconcilerTest, Step } from './reconciler-test.ts';
+import { areRegenerated, hasConstantChange } from './regeneration.ts';
 import { lossInRoundTrip, type OtherVersion, otherVersions } from './round-trip.ts';
 import { TrialRecord } from './trial-record.ts';
 import { TriedOperator } from './tried-operator.ts';
@@ -21,21 +23,29 @@ const hastyPause: Milliseconds = 1;
 const restTimeout: Milliseconds = 300_000;
 const changesMax = 1000;
 
-/** Lives through the test's steps once, in a cluster of its own, with the faults of `plan`. `inspection` gets the cluster before it closes. */
+export interface TrialOptions {
+  readonly https?: boolean;
+  /** Gets the cluster before it closes. */
+  inspect?(cluster: TestCluster): Promise<void>;
+  /** In these steps the faults at rest strike before `check` and `always` have seen anything, this long after `act`. */
+  readonly unobserved?: ReadonlyMap<number, Milliseconds>;
+}
+
+/** Lives through the test's steps once, in a cluster of its own, with the faults of `plan`. */
 export async function runTrial(
   operator: Operator,
   test: ReconcilerTest,
   plan: FaultPlan,
-  inspection?: { readonly https: boolean; inspect(cluster: TestCluster): Promise<void> },
+  { https = false, inspect, unobserved }: TrialOptions = {},
 ): Promise<TrialRecord> {
-  const options = { ...test.cluster, seed: test.seed, https: inspection?.https ?? false };
+  const options = { ...test.cluster, seed: test.seed, https };
   const cluster = await assembleCluster({ ...options, time: 'virtual', storage: 'orrery' }, undefined);
   try {
     await cluster.install(operator);
     await test.setUp?.(cluster);
     const record = new TrialRecord(plan, test.without ?? [], cluster.time);
-    await new Trial(operator, test, cluster, record).run();
-    await inspection?.inspect(cluster);
+    await new Trial(operator, test, cluster, record, unobserved).run();
+    await inspect?.(cluster);
     return record;
   } finally {
     await cluster.close();
@@ -56,6 +66,7 @@ class Trial {
     private readonly test: ReconcilerTest,
     private readonly cluster: TestCluster,
     private readonly record: TrialRecord,
+    private readonly unobserved: TrialOptions['unobserved'],
   ) {
     this.operator = new TriedOperator(operator, cluster, record, () => this.afterChange());
     const kinds = operator.reconcilers.flatMap(({ settings }) => settings.for ?? []);
@@ -75,7 +86,7 @@ class Trial {
     try {
       await this.rest(0);
       for (const [index, step] of steps.entries()) {
-        if (this.goesOn) await this.take(step, index === steps.length - 1);
+        if (this.goesOn) await this.take(step, index);
       }
     } finally {
       this.operator.kill();
@@ -86,8 +97,10 @@ class Trial {
     return this.record.finding === undefined;
   }
 
-  private async take(step: Step, isLast: boolean): Promise<void> {
+  private async take(step: Step, index: number): Promise<void> {
     const { record, operator } = this;
+    const isLast = index === this.test.steps.length - 1;
+    this.isDisturbed = this.unobserved?.has(index) ?? false;
     record.beginStep();
     operator.beginStep();
     if (record.strikes('downtime')) operator.kill();
@@ -98,7 +111,7 @@ class Trial {
     if (isMissed) return this.cluster.time.advance(tick);
     operator.endBlindness();
     if (!isLast && record.strikes('haste')) return this.cluster.time.advance(hastyPause);
-    await this.check(step);
+    await this.firstCheck(step, index);
     if (record.strikes('repeated-events')) {
       operator.repeatEvents();
       await this.check(step);
@@ -106,6 +119,44 @@ class Trial {
     await this.roundTrips();
     await this.restart(step);
     await this.disturb(step);
+  }
+
+  private async firstCheck(step: Step, index: number): Promise<void> {
+    const { time } = this.cluster;
+    const begunAt = time.monotonic();
+    const delay = this.unobserved?.get(index);
+    if (delay !== undefined) {
+      await this.rest();
+      await time.advance(Math.max(0, begunAt + delay - time.monotonic()));
+      await this.disturbUnobserved();
+    }
+    await this.check(step);
+    this.isDisturbed = false;
+    this.record.checkTimes.set(index, time.monotonic() - begunAt);
+  }
+
+  /** A check that only compares with what it saw first would accept any damage, so the objects are compared here. */
+  private async disturbUnobserved(): Promise<void> {
+    const { disturbances, record } = this;
+    for await (const { fault, target, strike, edit } of disturbances.offers()) {
+      if (!record.strikes(fault, target)) continue;
+      const destroy = edit?.deleteInstead ?? strike;
+      const first = await disturbances.children();
+      const second = await this.regenerate(first, destroy);
+      const added = second.filter(({ metadata }) => !first.some((old) => old.metadata.uid === metadata.uid));
+      if (edit && !added.some(edit.isGeneratedIn)) return record.find('the edited value is not generated', target);
+      if (!this.goesOn || fault === 'lost-pod' || fault === 'lost-node') continue;
+      const third = await this.regenerate(second, destroy);
+      if (hasConstantChange(first, second, third)) record.find('the new value is not generated', target);
+    }
+  }
+
+  /** Returns the controller's objects once they are all back. */
+  private async regenerate(before: readonly ApiObject[], destroy: () => Promise<unknown>): Promise<ApiObject[]> {
+    const { disturbances } = this;
+    await destroy();
+    await this.check({ name: 'regenerate', check: async () => areRegenerated(before, await disturbances.children()) });
+    return disturbances.children();
   }
 
   private async disturb(step: Step): Promise<void> {
@@ -140,7 +191,7 @@ class Trial {
     if (failure !== undefined) this.record.find(`the step "${step.name}" fails`, failure.message, failure);
   }
 
-  private async check(step: Step): Promise<void> {
+  private async check(step: Omit<Step, 'act'>): Promise<void> {
     const { time } = this.cluster;
     let left = parseDuration(this.test.patience ?? '1m') ?? 0;
     for (let pause = quietTime; this.goesOn; pause *= 2) {
