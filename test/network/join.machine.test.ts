@@ -5,7 +5,8 @@ import { webPod } from '../support/web.fixture.ts';
 
 jest.setTimeout(180_000);
 
-const [first, second] = [new TestMachine(), new TestMachine()];
+/** The router between the two hosts knows no pods. */
+const [router, first, second] = [new TestMachine(), new TestMachine(), new TestMachine()];
 /** Prints the bodies of requests, and exits after a pod's line. */
 const receiver = `require('http').createServer(async (request, response) => {
   const body = await require('stream/consumers').text(request);
@@ -13,15 +14,18 @@ const receiver = `require('http').createServer(async (request, response) => {
   response.writeHead(204).end(() => body.includes('"pod":"web"') && process.exit());
 }).listen(3100, '127.0.0.1')`;
 
-afterAll(() => Promise.all([first.remove(), second.remove()]));
+afterAll(() => Promise.all([router.remove(), first.remove(), second.remove()]));
 
 beforeAll(async () => {
-  await Promise.all([first.start(), second.start()]);
-  await second.plugInto(first, 'eth0', 1500);
-  for (const [at, machine] of [first, second].entries())
-    await machine.shell(
-      `ip address add 198.18.1.${at + 1}/24 dev eth0; ${retried('ip -brief address show eth0 | grep UP')}`,
-    );
+  await Promise.all([router.start(), first.start(), second.start()]);
+  await router.shell('echo 1 > /proc/sys/net/ipv4/ip_forward; iptables -P FORWARD ACCEPT');
+  for (const [at, machine] of [first, second].entries()) {
+    const network = `198.18.${at + 1}`;
+    await machine.plugInto(router, `port${at}`, 1500);
+    await router.shell(`ip address add ${network}.254/24 dev port${at}`);
+    await machine.shell(`ip address add ${network}.1/24 dev eth0; ip route add default via ${network}.254
+      ${retried('ip -brief address show eth0 | grep UP')}`);
+  }
   await first.up('--node-ip', '198.18.1.1');
   const invitation = succeeded(await first.orrery('token', 'create'))
     .trim()
@@ -47,5 +51,6 @@ it("runs pods on a joined host, which the first host's pods and API server reach
   await first.kubectl('wait', '--for=condition=Ready', 'pods', '--all', '--timeout=110s');
   const address = await first.kubectl('get', 'pod/web', '-o=jsonpath={.status.podIP}');
   expect(await first.inPod('client', retried(`timeout 2 wget -qO- ${address}:8080`))).toBe('web');
+  expect(await first.shell(`ip route get ${address}`)).toContain('dev orrery-vxlan');
   expect(await first.kubectl('logs', 'web')).toBe('web');
 });
