@@ -49,12 +49,13 @@ export async function runJest(step: JestStep, jestOptions: readonly string[]): P
   mkdirSync(reports, { recursive: true });
   rmSync(report, { force: true });
   const hasWorkers = jestOptions.some((option) => /^(-i|-w|--runInBand|--maxWorkers)/.test(option));
+  const isVerbose = jestOptions.includes('--verbose');
   const args = [
     `--selectProjects=${project}`,
     ...(hasWorkers && project === 'parallel'
       ? []
       : [project === 'parallel' ? `--maxWorkers=${workers}` : '--runInBand']),
-    ...(jestOptions.includes('--verbose') ? [] : ['--reporters=./tools/test/progress-reporter.ts']),
+    ...(isVerbose ? [] : ['--reporters=./tools/test/progress-reporter.ts']),
     ...['--json', `--outputFile=${report}`, ...jestOptions, '--runTestsByPath', ...files],
   ];
   const env = {
@@ -71,7 +72,7 @@ export async function runJest(step: JestStep, jestOptions: readonly string[]): P
   try {
     return await runStep(name, [...jestNode, 'node_modules/jest/bin/jest.js', ...args], {
       env,
-      isLive: true,
+      live: isVerbose ? 'stderr' : 'stdout',
       report: (isGood) => readJestReport(report, isGood, (path) => rerunCommand(step, path)),
     });
   } finally {

@@ -18,12 +18,12 @@ export function runFixtures(names: string, tier?: 'quick' | 'system') {
     transform: { '\\.ts$': '@swc/jest' },
   };
   const jest = ['node_modules/jest/bin/jest.js', '--runInBand', '--json', `--outputFile=${report}`];
-  const { status, stderr } = spawnSync(
+  const { status, stdout } = spawnSync(
     process.execPath,
     ['--experimental-vm-modules', ...jest, '--config', JSON.stringify(config)],
     { env: { ...process.env, ORRERY_TEST_TIER: tier }, encoding: 'utf8' },
   );
   const read = readJestReport(report, status === 0, (path) => rerunCommand({ tier }, path));
   rmSync(folder, { recursive: true });
-  return { ...read, stderr };
+  return { ...read, stdout };
 }

@@ -1,5 +1,5 @@
 /**
- * What a test needs of the host beyond Node and `sh`. A need is `root`, `linux` or the name of a binary on `PATH`.
+ * What a test needs of the host beyond Node and a POSIX shell. A need is `root`, `linux` or the name of a binary on `PATH`.
  *
  *   a whole file      `@needs etcd, etcdctl` in the comment at its very top
  *   a block, a test   `[needs nats-server]` in its title

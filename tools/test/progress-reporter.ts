@@ -46,5 +46,5 @@ export default class ProgressReporter {
 }
 
 function print(text: string): void {
-  process.stderr.write(`${text}\n`);
+  process.stdout.write(`${text}\n`);
 }

@@ -1,6 +1,8 @@
 import { spawn } from 'node:child_process';
 import type { TestReport } from './jest-report.ts';
 
+const drainMs = 5_000;
+
 /** One part of a test run, as it went. */
 export interface StepOutcome extends TestReport {
   readonly name: string;
@@ -9,8 +11,8 @@ export interface StepOutcome extends TestReport {
 
 export interface StepOptions {
   readonly env?: NodeJS.ProcessEnv;
-  /** Its standard error is shown as it comes. Other output is only collected. */
-  readonly isLive?: boolean;
+  /** The stream that is shown as it comes. Other output is shown after a failure. */
+  readonly live?: 'stdout' | 'stderr';
   readonly report: (isGood: boolean, output: string) => TestReport;
 }
 
@@ -18,22 +20,26 @@ export interface StepOptions {
 export async function runStep(
   name: string,
   [program = '', ...args]: readonly string[],
-  { env, isLive, report }: StepOptions,
+  { env, live, report }: StepOptions,
 ): Promise<StepOutcome> {
   const begin = performance.now();
   const child = spawn(program, args, {
-    stdio: isLive ? ['ignore', 'ignore', 'inherit'] : ['ignore', 'pipe', 'pipe'],
+    stdio: ['ignore', 'pipe', 'pipe'],
     env,
   });
   const output: string[] = [];
-  for (const stream of [child.stdout, child.stderr])
-    stream?.setEncoding('utf8').on('data', (text) => output.push(text));
+  for (const stream of ['stdout', 'stderr'] as const)
+    child[stream]
+      .setEncoding('utf8')
+      .on('data', (text) => (stream === live ? process.stderr.write(text) : output.push(text)));
   const isGood = await new Promise<boolean>((resolve) => {
     child.once('error', (error) => {
       output.push(error.message);
       resolve(false);
     });
     child.once('close', (code) => resolve(code === 0));
+    // A process that a test has left behind would hold the pipes open.
+    child.once('exit', () => setTimeout(() => child.stdio.map((stream) => stream?.destroy()), drainMs).unref());
   });
   const outcome = { name, seconds: (performance.now() - begin) / 1000, ...report(isGood, output.join('')) };
   const verdict = outcome.failed > 0 ? 'FAILED' : 'ok';

@@ -42,14 +42,14 @@ describe('the tiers', () => {
     ['quick', 'npm test', ['plain']],
     ['system', 'npm run test:system', ['shell', 'inherited']],
   ] as const)('divide a file: %s runs its own tests, and says how to rerun them', (tier, command, words) => {
-    const { failures, skipped, stderr } = runFixtures('two-tiers', tier);
+    const { failures, skipped, stdout } = runFixtures('two-tiers', tier);
     const subject = 'tools/test/testdata/two-tiers.fixture.ts';
     const rerun = `ORRERY_TEST_SEED=${process.env.ORRERY_TEST_SEED} ${command} -- ${subject}`;
     expect(failures).toEqual([
       { subject, rerun, details: words.map((word) => expect.stringContaining(`ran ${word}`)) },
     ]);
     expect(skipped).toEqual([]);
-    expect(stderr).toContain(`FAIL ${subject}`);
+    expect(stdout).toContain(`FAIL ${subject}`);
   });
 
   it('fail a test that neither would run', () => {
@@ -65,10 +65,10 @@ describe('the tiers', () => {
   });
 });
 
-it("the quick tier finds none of the host's binaries, and has an empty home", () => {
+it('the quick tier finds no other binary of the host, and has an empty home', () => {
   const env = nodeOnlyEnvironment(directory);
   const finds = (name: string) => spawnSync('sh', ['-c', `command -v ${name}`], { env }).status === 0;
-  expect(['node', 'tsc', 'kubectl', 'git', 'ls'].filter(finds)).toEqual(['node', 'tsc']);
+  expect(['node', 'tsc', 'kubectl', 'git', 'bash'].filter(finds)).toEqual(['node', 'tsc']);
   expect(readdirSync(env.HOME ?? '')).toEqual([]);
 });
 

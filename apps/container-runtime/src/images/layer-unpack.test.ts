@@ -96,7 +96,7 @@ describe('unpacking a layer', () => {
     expect(await readdir(join(folder, 'outside'))).toEqual([]);
   });
 
-  describe('that GNU tar has written [needs linux]', () => {
+  describe('that GNU tar has written [needs linux, tar]', () => {
     const source = () => join(folder, 'source');
     const tar = (...args: string[]) => execFileSync('tar', ['-C', source(), '-cf', '-', ...args, '.']);
     beforeEach(() => mkdir(source()));
