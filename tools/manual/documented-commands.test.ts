@@ -64,6 +64,6 @@ describe('the checks', () => {
     ['npx -y orrery@latest up', true],
     ['npm install --save-dev orrery', true],
     ['npx --no-install orrery up', false],
-    ['npm install --save-dev orrery-0.1.0.tgz', false],
+    ['npm install --save-dev orrery-0.2.0.tgz', false],
   ])('know whether %s may fetch: %s', (line, fetches) => expect(fetchesFromRegistry(line)).toBe(fetches));
 });

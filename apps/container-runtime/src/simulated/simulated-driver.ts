@@ -10,6 +10,7 @@ import type { Fault } from '@orrery/proto/chaos';
 import type * as cri from '@orrery/proto/cri';
 import { type Host, type InterfaceCounters, interned } from '@orrery/runtime';
 import type { Revert } from '@orrery/service';
+import { ORRERY_VERSION } from '@orrery/service';
 import type { ContainerExit, ContainerRecord, CreatedContainer, SandboxRecord } from '../cri-service/records.ts';
 import type {
   ContainerPlan,
@@ -53,7 +54,7 @@ const handlers = [...defaultHandlers, ...wellKnownRuntimes, 'gvisor', 'kata', 'n
 /** Pods with scripted behaviour: no root, no images, no resource of the operating system. Nothing survives its process. */
 export class SimulatedDriver implements RuntimeDriver {
   readonly runtimeName = simulatedRuntimeName;
-  readonly runtimeVersion = '0.1.0';
+  readonly runtimeVersion = ORRERY_VERSION;
   readonly durable = false;
   readonly handlers = handlers;
   readonly images: SimulatedImages;
