@@ -15,6 +15,7 @@ import { checkout, type Destination, programsFolder } from './destination.ts';
 import { builtInsPreamble, completedNodeModules } from './node-20/older-node.ts';
 import { onlyWhatIsUsed, placesOfModules } from './program-plugins.ts';
 import { quickLoading } from './quick-loading.ts';
+import { sourceCommit } from './source-commit.ts';
 
 const root = checkout.folder;
 const plugins = [completedNodeModules, quickLoading, onlyWhatIsUsed];
@@ -36,6 +37,7 @@ export async function bundlePrograms(destination: Destination): Promise<void> {
     outdir,
     chunkNames: 'part-[hash]',
     splitting: true,
+    define: { ORRERY_COMMIT: JSON.stringify(sourceCommit(root)) },
     plugins: [...plugins, placesOfModules(join(root, programsFolder)), asciiScripts],
   });
   await bundlePage(destination);

@@ -100,6 +100,7 @@ const bundle: TargetConfiguration = {
     { input: 'source', projects: ['@orrery/*'] },
     '{workspaceRoot}/tools/bundle/**',
     '{workspaceRoot}/package-lock.json',
+    { runtime: 'node tools/bundle/source-commit.ts' },
   ],
   outputs: [
     '{projectRoot}/dist/programs/*.{js,map}',

@@ -248,11 +248,11 @@ export const commands: readonly Command[] = [
   }),
   command({
     name: 'version',
-    summary: 'print the version',
+    summary: 'print the version and the commit',
     flags: { version: { about: 'works without the command: orrery --version' } },
     run: async ({ terminal }) => {
-      const { ORRERY_VERSION: version } = await import('@orrery/service');
-      terminal.result({ version }, `orrery ${version}`);
+      const { buildText, ownBuild } = await import('./version/own-build.ts');
+      terminal.result(ownBuild, `orrery ${buildText(ownBuild)}`);
     },
   }),
   command({

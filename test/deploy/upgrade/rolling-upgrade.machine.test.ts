@@ -25,8 +25,13 @@ async function processIds(): Promise<Map<string, number>> {
 it('replaces the process of every service under load, and loses no write and no container', async () => {
   const url = await exampleCluster(machine, join(repository, 'apps/orrery/bin/orrery.js'), '--processes');
   const [containersBefore, idsBefore] = [await containers(machine), await processIds()];
+  const build = succeeded(await machine.orrery('version'))
+    .replace('orrery', '')
+    .trim();
 
-  const report = await underLoad(machine, url, async () => void succeeded(await machine.orrery('upgrade')));
+  const report = await underLoad(machine, url, async () => {
+    expect(succeeded(await machine.orrery('upgrade'))).toContain(`upgraded from ${build} to ${build} in `);
+  });
 
   expect(report).toMatchObject({ losses: noLosses, pages: { failed: 0 } });
   expect(Math.min(report.acknowledged, report.pages.fetched)).toBeGreaterThan(0);

@@ -54,6 +54,7 @@ import { ScrapeEndpoint } from '../monitoring/scrape-endpoint.driver.ts';
 import { checkNodeAddresses } from '../node-bootstrap/node-addresses.driver.ts';
 import { ServicePods } from '../service-pods/service-pods.ts';
 import { writeNewFile } from '../storage/backup-file.driver.ts';
+import { ownBuild } from '../version/own-build.ts';
 import { apiChoices } from './api-choices.driver.ts';
 import { etcdChoice } from './etcd-choice.driver.ts';
 import { withNodes } from './imported-cluster.ts';
@@ -330,7 +331,7 @@ function tellParent(message: LauncherMessage): void {
   if (process.connected) process.send?.(message);
 }
 
-/** `/status`, `/obstacles`, `/protocol-version`, `/ready`, `/shutdown`, `/events/QUERY`, `/backup/FILE`, `/stop/UNIT`, `/start/UNIT`, `/kill/UNIT`, `/step-down/UNIT`, `/log-level/UNIT/LEVEL`, `/dashboard/USER`, `/monitoring/CHOICES`, `/chaos/SUBJECT/BASE64`, `/history/BASE64`, `/logs/SEARCH`. */
+/** `/status`, `/obstacles`, `/protocol-version`, `/build`, `/ready`, `/shutdown`, `/events/QUERY`, `/backup/FILE`, `/stop/UNIT`, `/start/UNIT`, `/kill/UNIT`, `/step-down/UNIT`, `/log-level/UNIT/LEVEL`, `/dashboard/USER`, `/monitoring/CHOICES`, `/chaos/SUBJECT/BASE64`, `/history/BASE64`, `/logs/SEARCH`. */
 async function answer(
   path: string,
   launcher: ClusterLauncher,
@@ -349,6 +350,8 @@ async function answer(
       return readiness.obstacles();
     case 'protocol-version':
       return PROTOCOL_VERSION;
+    case 'build':
+      return ownBuild;
     case 'ready':
       return ready;
     case 'shutdown':

@@ -15,11 +15,13 @@ import { argumentsOf, launchCommand } from '../run/launch.driver.ts';
 import type { RunOptions } from '../run/run-command.driver.ts';
 import { UpgradeError } from '../take-over/take-over.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { type Build, buildText, ownBuild } from '../version/own-build.ts';
 
 /** Has this version run the cluster that another one runs, with the same options. Containers run on. Throws `UpgradeError` and `VersionSkewError`. */
 export async function upgrade(cluster: Cluster, timeoutMs: number, terminal: Terminal): Promise<void> {
   const { seconds, ...result } = await relaunch(cluster, {}, timeoutMs, terminal);
-  terminal.result(result, `upgraded from protocol version ${result.from} to ${result.to} in ${seconds} s`);
+  const { from, to } = result.builds;
+  terminal.result(result, `upgraded from ${buildText(from)} to ${buildText(to)} in ${seconds} s`);
 }
 
 /** Replaces the launcher of a running cluster, and then its services. */
@@ -35,6 +37,7 @@ export async function relaunch(cluster: Cluster, changes: Partial<RunOptions>, t
   if (from > PROTOCOL_VERSION) {
     throw new UpgradeError(`the cluster in ${root} runs a later release than this one; there is no downgrade`);
   }
+  const builds = { from: await buildOf(cluster, Math.min(responseTimeoutMs, timeoutMs)), to: ownBuild };
   const disk = new FileDisk(root);
   await claimDataFolder(disk, root);
   const records = new ProcessRecords(disk);
@@ -52,7 +55,7 @@ export async function relaunch(cluster: Cluster, changes: Partial<RunOptions>, t
     : ['run', ...argumentsOf({ ...ports, ...options, ...changes }), '--take-over'];
   const pid = await launchCommand(cluster, args, { timeoutMs, awaited: 'the upgrade, which goes on' }, terminal);
   const seconds = ((performance.now() - begun) / 1000).toFixed(1);
-  return { data: root, pid, from, to: PROTOCOL_VERSION, seconds };
+  return { data: root, pid, from, to: PROTOCOL_VERSION, builds, seconds };
 }
 
 async function versionOf({ adminSocket }: Cluster, timeoutMs: number): Promise<number> {
@@ -61,6 +64,16 @@ async function versionOf({ adminSocket }: Cluster, timeoutMs: number): Promise<n
   } catch (error) {
     // Release 1 does not know the question.
     if (error instanceof AdminError) return 1;
+    throw error;
+  }
+}
+
+async function buildOf({ adminSocket }: Cluster, timeoutMs: number): Promise<Build> {
+  try {
+    return await askAdmin<Build>(adminSocket, '/build', timeoutMs);
+  } catch (error) {
+    // All releases without this route have the same version.
+    if (error instanceof AdminError) return { version: '0.1.0', commit: 'unknown' };
     throw error;
   }
 }
