@@ -8,6 +8,7 @@ import { ORRERY_VERSION } from '@orrery/service';
 import { helloImages } from '../../apps/orrery/src/example-images/hello-images.ts';
 import { bundlePrograms } from '../bundle/bundle-programs.ts';
 import { releaseIn } from '../bundle/destination.ts';
+import { licenseFiles } from '../pack/package-manual.ts';
 import { components, dataFolder, imageOf, nodeHost, programFileOf, userId } from './components.ts';
 
 type Files = ImageRecipe['files'];
@@ -41,24 +42,25 @@ const networkPlugins = ['bridge', 'host-local', 'loopback', 'portmap', 'bandwidt
 export async function imageRecipes(only?: string): Promise<ImageRecipe[]> {
   const all = [...new Set([...components.flatMap(({ programs }) => programs), 'orrery'])];
   if (only !== undefined && !all.includes(only)) throw new Error(`--service takes ${all.join(', ')}, not "${only}"`);
-  const user: Files = {
+  const base: Files = {
+    ...Object.fromEntries(licenseFiles.map((name) => [`${home}/${name}`, { content: readFileSync(join(root, name)) }])),
     '/etc/passwd': { content: `orrery:x:${userId}:${userId}::${dataFolder}:/bin/false\n` },
     // Docker gives a new volume the mode of this folder.
     [dataFolder]: { folderMode: 0o1777 },
   };
   const busybox = await busyboxFiles(find('busybox'));
   // busybox' own shell would prefer its applets to the programs on the path.
-  const shell = { ...busybox, ...(await toolFiles(['sh', 'nsenter', 'stat'])), ...user, ...script('on-node') };
-  const service = [user, await machineProgramFiles(process.execPath), await bundleFiles()];
+  const shell = { ...busybox, ...(await toolFiles(['sh', 'nsenter', 'stat'])), ...base, ...script('on-node') };
+  const service = [base, await machineProgramFiles(process.execPath), await bundleFiles()];
   const layersOf = async (program: string): Promise<Files[]> => {
-    if (program === 'nats') return [user, await toolFiles(['nats-server'])];
+    if (program === 'nats') return [base, await toolFiles(['nats-server'])];
     if (program === 'orrery') return [...service, shell];
     const tools = await toolFiles(toolsByProgram[program] ?? []);
     if (program === nodeHost) {
       const examples = {
         [`${home}/examples.tar`]: { content: buildImages(helloImages({ ...busybox, ...(await toolFiles(['curl'])) })) },
       };
-      return [user, shell, { ...tools, ...script(nodeHost), ...examples }];
+      return [base, shell, { ...tools, ...script(nodeHost), ...examples }];
     }
     if (!components.some(({ name, onNode }) => name === program && onNode)) return service;
     return [...service, shell, { ...tools, ...(program === 'container-runtime' && pluginFiles()) }];

@@ -7,7 +7,7 @@ import { programsFolder, releaseIn } from '../bundle/destination.ts';
 import { loadEntry } from '../bundle/load-product.cjs';
 import { builtInsImport, bundleBuiltIns } from '../bundle/node-20/older-node.ts';
 import { writeDeclarations } from './declarations.ts';
-import { manualFolder, writeManual } from './package-manual.ts';
+import { licenseFiles, manualFolder, writeManual } from './package-manual.ts';
 
 const root = join(import.meta.dirname, '../..');
 /** The oldest versions of Node that `require` ES modules. */
@@ -81,7 +81,7 @@ function installable(
     engines: { node: oldestNode },
     bin: { orrery: command, 'orrery-cli': command },
     exports: { ...Object.fromEntries(exported), './package.json': './package.json' },
-    files: ['bin', 'dist', manualFolder, ...doors.flatMap((door) => [`${door}.js`, `${door}.d.ts`])],
+    files: ['bin', 'dist', manualFolder, ...licenseFiles, ...doors.flatMap((door) => [`${door}.js`, `${door}.d.ts`])],
   };
 }
 

@@ -5,15 +5,18 @@ const root = join(import.meta.dirname, '../..');
 /** `[text](target)`, where the target is a file: not a URL, and not only an anchor. */
 const fileLink = /\[([^\]]*)\]\((?![a-z]+:|#)([^)#\s]+)[^)]*\)/g;
 
-/** What the package holds to be read. npm always adds `README.md` and `LICENSE`. */
+/** What the package holds to be read. npm always adds `README.md`. */
 export const manualFolder = 'docs';
+/** Every distribution carries them: the package and each image. */
+export const licenseFiles = ['LICENSE', 'NOTICE'];
 
 /** Writes the package's README, licence and manual into `folder`, which may be the checkout itself. A link to a source file becomes plain text. */
 export function writeManual(folder: string): void {
   const readme = readFileSync(join(import.meta.dirname, 'README.md'), 'utf8');
   writeFileSync(join(folder, 'README.md'), readme.replaceAll('](../../', ']('));
   if (relative(root, folder) !== '')
-    for (const path of ['LICENSE', manualFolder]) cpSync(join(root, path), join(folder, path), { recursive: true });
+    for (const path of [...licenseFiles, manualFolder])
+      cpSync(join(root, path), join(folder, path), { recursive: true });
   for (const page of globSync(`${manualFolder}/**/*.md`, { cwd: folder })) {
     const text = readFileSync(join(folder, page), 'utf8').replace(fileLink, (link, label: string, target: string) =>
       isPacked(join(dirname(page), target)) ? link : label,
