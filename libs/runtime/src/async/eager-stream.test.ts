@@ -23,6 +23,16 @@ describe('a stream of a producer', () => {
     expect(pull(stream)).toEqual({ value: 3 });
   });
 
+  it.each<[string, (stream: AsyncGenerator<number>) => PromiseLike<unknown>]>([
+    ['throw', (stream) => expect(stream.throw(new Error('enough'))).rejects.toThrow('enough')],
+    ['disposal', (stream) => stream[Symbol.asyncDispose]()],
+  ])('is closed by %s, as an async generator is', async (_, close) => {
+    const { stream, log } = streamWith([1, 2]);
+    await stream.next();
+    await close(stream);
+    expect([log, (await stream.next()).done]).toEqual([['closed'], true]);
+  });
+
   it('is an async iterable, and finishes its cleanup when the reader leaves', async () => {
     const { stream, log } = streamWith([1, Promise.resolve(2), 3]);
     const seen: number[] = [];

@@ -1,8 +1,9 @@
 import { awaited, type Eventually, isPending, type Resumable, resume, type Work } from './task.ts';
 
 /** An async iterator that hands out items that have already arrived without a promise, to readers that use `pull`. */
-export interface EagerIterator<T> extends AsyncIterableIterator<T> {
+export interface EagerIterator<T> extends AsyncGenerator<T> {
   pull(): Eventually<IteratorResult<T>>;
+  return(value?: unknown): Promise<IteratorResult<T>>;
 }
 
 /** A `Task` that also yields items, as `{ value }`: the counterpart of an async generator. */
@@ -33,6 +34,15 @@ class Eager<T> implements EagerIterator<T> {
   async return(): Promise<IteratorResult<T>> {
     await this.close();
     return ended;
+  }
+
+  async throw(error: unknown): Promise<never> {
+    await this.close();
+    throw error;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close();
   }
 
   [Symbol.asyncIterator](): this {
