@@ -1,19 +1,37 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { UserProject } from './user-project.ts';
+import { ORRERY_VERSION } from '@orrery/service';
+import { buildText } from '../../apps/orrery/src/version/own-build.ts';
+import { sourceCommit } from '../bundle/source-commit.ts';
+import { checkout, UserProject } from './user-project.ts';
 
 jest.setTimeout(400_000);
 
-/** Needs no registry: the package has no dependencies. Other test runners are in the long test beside this one. */
+/** Needs no registry: the package has no dependencies. Other test runners are in the system test beside this one. */
 describe('the installed package', () => {
   const folder = mkdtempSync(join(tmpdir(), 'orrery-test-package-'));
   const project = new UserProject(folder);
   const orrery = (...args: string[]) => project.run(join(folder, 'node_modules/.bin/orrery'), args);
 
-  beforeAll(async () => project.install('--offline', await project.pack()));
+  beforeAll(() => project.installOrrery());
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+  it('brings no other package along, and no install script', () => {
+    const { packages } = JSON.parse(readFileSync(join(folder, 'package-lock.json'), 'utf8'));
+    expect(Object.keys(packages['node_modules/orrery']).join()).not.toMatch(/dependencies|script/i);
+  });
+
+  it.each(['LICENSE', 'NOTICE'])('carries %s', (file) => {
+    expect(readFileSync(join(folder, 'node_modules/orrery', file))).toEqual(readFileSync(join(checkout, file)));
+  });
+
+  it('prints its version and commit', async () => {
+    const build = { version: ORRERY_VERSION, commit: sourceCommit(checkout) };
+    expect(JSON.parse(await orrery('version', '--json'))).toEqual(build);
+    expect(await orrery('version')).toBe(`orrery ${buildText(build)}\n`);
+  });
 
   it('passes the tests of examples/node-test', async () => {
     expect(await project.testExample('node-test')).toMatch(/ pass [1-9]\d*\n. fail 0\n/);

@@ -2,8 +2,11 @@ import { execFile } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { npmCommand } from '../setup/npm-command.mjs';
+import { packedOnce } from './packed-once.ts';
 
 export const checkout = join(import.meta.dirname, '../..');
+const quietly = ['--no-audit', '--no-fund', '--no-update-notifier', '--loglevel=error'];
 
 interface Manifest {
   readonly scripts: Readonly<Record<string, string>>;
@@ -56,14 +59,19 @@ export class UserProject {
     return stdout + stderr;
   }
 
-  /** Packs the checkout's build, and answers the path of the file. */
-  async pack(): Promise<string> {
-    await this.run(process.execPath, [join(checkout, 'tools/pack/main.ts')]);
-    return join(this.folder, readdirSync(this.folder).find((file) => file.endsWith('.tgz')) ?? '');
+  /** The path of the checkout's tarball, which all projects share. */
+  pack(): Promise<string> {
+    return packedOnce();
+  }
+
+  /** Installs the checkout's package, without a registry and without the user's npm cache. */
+  async installOrrery(): Promise<void> {
+    const cache = `--cache=${join(this.folder, '.npm')}`;
+    await this.run(...npmCommand(['install', '--offline', cache, ...quietly, await this.pack()]));
   }
 
   async install(...args: string[]): Promise<void> {
-    await this.run('npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error', ...args]);
+    await this.run('npm', ['install', '--prefer-offline', ...quietly, ...args]);
   }
 
   /** Copies an example into a subfolder of its name. */

@@ -1,3 +1,4 @@
+/** @needs kubectl */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -6,7 +7,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { startCluster } from '@orrery/testing';
-import { newController } from './new-controller.driver.ts';
+import { installNodes } from '../../../../tools/pack/other-nodes.ts';
+import { UserProject } from '../../../../tools/pack/user-project.ts';
 
 jest.setTimeout(300_000);
 
@@ -15,6 +17,7 @@ const project = join(folder, "it's mine");
 const env = {
   ...process.env,
   NODE_OPTIONS: '',
+  npm_config_audit: 'false',
   KUBECONFIG: join(folder, 'kubeconfig'),
   KUBECACHEDIR: join(folder, 'cache'),
 };
@@ -28,7 +31,9 @@ async function run(program: string, ...args: string[]): Promise<string> {
 }
 
 beforeAll(async () => {
-  await newController('backup-plan', project, () => {});
+  const user = new UserProject(join(folder, 'user'));
+  await user.installOrrery();
+  await user.run(join(user.folder, 'node_modules/.bin/orrery'), ['new', 'controller', 'backup-plan', project]);
   await run('npm', 'install', '--prefer-offline');
   await run('npm', 'run', 'build');
 });
@@ -39,17 +44,7 @@ it('passes its test', async () => {
 });
 
 it('shows why its test fails, on the oldest Node that it supports', async () => {
-  const binaries = `node-${process.platform}-${process.arch}`.replace('darwin-arm64', 'bin-darwin-arm64');
-  await run(
-    'npm',
-    'install',
-    '--prefer-offline',
-    '--no-bin-links',
-    '--prefix',
-    join(folder, 'node'),
-    `${binaries}@20.19.0`,
-  );
-  const oldest = join(folder, 'node/node_modules', binaries, 'bin/node');
+  const oldest = (await installNodes(join(folder, 'nodes'), [20]))(20);
   const test = readFileSync(join(project, 'src/reconciler.test.ts'), 'utf8');
   mkdirSync(join(project, 'src/failing'));
   writeFileSync(
