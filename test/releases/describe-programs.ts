@@ -1,0 +1,35 @@
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { passedTests } from '../../tools/pack/example-results.ts';
+import { checkout, UserProject } from '../../tools/pack/user-project.ts';
+import { programsOf, runProgram } from './released-programs.ts';
+import { releases } from './releases.ts';
+
+const timeoutMs = 400_000;
+
+/** Declares a test for each chosen program of each release, against today's package. */
+export function describePrograms(isChosen: (program: string) => boolean): void {
+  let project: UserProject;
+  beforeAll(async () => {
+    project = new UserProject(mkdtempSync(join(tmpdir(), 'orrery-test-releases-')));
+    await project.installOrrery();
+    // The first release had no package: its programs import a checkout's workspaces.
+    symlinkSync(join(checkout, 'node_modules/@orrery'), join(project.folder, 'node_modules/@orrery'), 'junction');
+  }, timeoutMs);
+  afterAll(() => rmSync(project.folder, { recursive: true, force: true }));
+
+  const chosen = releases.flatMap((release) =>
+    programsOf(release)
+      .filter(isChosen)
+      .map((program) => ({ release, program })),
+  );
+  it.each(chosen)(
+    '$program of release $release passes',
+    async ({ release, program }) => {
+      expect(passedTests(await runProgram(project, release, program))).toBeGreaterThan(0);
+    },
+    timeoutMs,
+  );
+}

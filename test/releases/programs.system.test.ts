@@ -1,0 +1,3 @@
+import { describePrograms } from './describe-programs.ts';
+
+describePrograms((program) => !program.startsWith('library.'));

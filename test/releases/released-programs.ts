@@ -1,0 +1,21 @@
+import { cpSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { UserProject } from '../../tools/pack/user-project.ts';
+import { keptOf } from './releases.ts';
+
+export function programsOf(release: string): string[] {
+  return readdirSync(keptOf(release, 'programs')).filter((name) => /\.(mjs|cjs|mts\.txt)$/.test(name));
+}
+
+/** Runs a program with the Orrery that `project` has installed. Throws with its output if it fails. */
+export async function runProgram(project: UserProject, release: string, program: string): Promise<string> {
+  const file = program.replace(/\.txt$/, '');
+  cpSync(keptOf(release, 'programs', program), join(project.folder, release, file));
+  cpSync(join(import.meta.dirname, 'session.ts'), join(project.folder, release, 'session.mts'));
+  if (file.endsWith('.mts')) {
+    const types = ['--types', 'node', '--typeRoots', join(import.meta.dirname, '../../node_modules/@types')];
+    const options = '--strict --experimentalDecorators --skipLibCheck --module nodenext --target es2023'.split(' ');
+    await project.run('tsc', [...options, ...types, file], release);
+  }
+  return project.run(process.execPath, ['--test-reporter=tap', join(release, file.replace(/\.mts$/, '.mjs'))]);
+}

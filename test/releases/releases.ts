@@ -1,0 +1,13 @@
+import { join } from 'node:path';
+
+/** The only release with protocol version 1. */
+export const firstRelease = '3923541';
+/** The baseline of `buf breaking`, the upgrade test and the exported names. */
+export const lastRelease = 'fef783f5';
+/** Their commits, oldest first. */
+export const releases = [firstRelease, '602328a0', lastRelease];
+
+/** The path of something that is kept of a release. */
+export function keptOf(release: string, ...path: string[]): string {
+  return join(import.meta.dirname, 'testdata', release, ...path);
+}
