@@ -3,34 +3,56 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, expect, it } from '@jest/globals';
+import { lastRelease } from '../../../test/releases/releases.ts';
 import { packageApiPage, pageFile } from './package-api-page.ts';
-import { exportsReport, type PackageExport, reportFile } from './package-exports.ts';
+import {
+  type Declaration,
+  exportsReport,
+  type PackageExport,
+  reportFile,
+  signaturesFile,
+  signaturesReport,
+} from './package-exports.ts';
 
 const read = (path: string) => readFileSync(join(import.meta.dirname, '../../..', path), 'utf8');
 let exported: PackageExport[];
+let declarations: Declaration[];
 
 beforeAll(async () => {
-  const { stdout } = await promisify(execFile)(process.execPath, [join(import.meta.dirname, 'main.ts'), '--json']);
-  exported = JSON.parse(stdout);
+  const args = [join(import.meta.dirname, 'main.ts'), '--json'];
+  const { stdout } = await promisify(execFile)(process.execPath, args, { maxBuffer: 64 << 20 });
+  ({ exported, declarations } = JSON.parse(stdout));
 }, 60_000);
 
 it('exports what the report lists (update it with `node tools/pack/surface/main.ts`)', () => {
   expect(exportsReport(exported)).toBe(read(reportFile));
 });
 
+it('has the signatures of the report (build, and update it with `node tools/pack/surface/main.ts`)', () => {
+  expect(signaturesReport(declarations)).toBe(read(signaturesFile));
+});
+
+it('reports public members with their parameters, also of types that are not exported', () => {
+  const textOf = (name: string) => declarations.find((one) => one.name === name)?.text;
+  expect(textOf('TestCluster')).toContain('crash(unit: string)');
+  expect(textOf('TestCluster')).not.toMatch(/private (?!constructor)|\/\*/);
+  expect(exported.map(({ name }) => name)).not.toContain('VirtualTime');
+  expect(textOf('VirtualTime')).toContain('advance(');
+});
+
 it('has a current reference page (update it with `node tools/pack/surface/main.ts`)', () => {
   expect(packageApiPage(exported)).toBe(read(pageFile));
 });
 
-it('exports every name of release 602328a0, and its values as values', () => {
-  const released = read('tools/pack/surface/testdata/released-602328a0.txt').trimEnd().split('\n');
+it('exports every name of the last release, and its values as values', () => {
+  const released = read(`test/releases/testdata/${lastRelease}/exports.txt`).trimEnd().split('\n');
   const present = new Set(
     exported.flatMap(({ entry, name, isValue }) => [
       `${entry} ${name} type`,
       ...(isValue ? [`${entry} ${name} value`] : []),
     ]),
   );
-  expect(released).toHaveLength(1001);
+  expect(released).toContain('orrery/testing startCluster value');
   expect(released.filter((line) => !present.has(line))).toEqual([]);
 });
 

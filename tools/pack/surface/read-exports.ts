@@ -1,7 +1,8 @@
 import { basename, join } from 'node:path';
 import { isExportDeclaration, isNamedExports } from 'typescript/unstable/ast/is';
 import { API, type Project, SymbolFlags } from 'typescript/unstable/sync';
-import type { PackageExport } from './package-exports.ts';
+import type { PackageExport, PackageSurface } from './package-exports.ts';
+import { reachableDeclarations } from './reachable-declarations.ts';
 
 const kindNames = [
   [SymbolFlags.Class, 'class'],
@@ -13,14 +14,15 @@ const kindNames = [
   [SymbolFlags.Module, 'namespace'],
 ] as const;
 
-/** What the files of `tools/pack/entries` export, as the compiler resolves it, by entry point and name. */
-export function readExports(): PackageExport[] {
+/** What the files of `tools/pack/entries` export, as the compiler resolves it in the built declarations, by entry point and name. */
+export function readExports(): PackageSurface {
   const configFile = join(import.meta.dirname, 'tsconfig.json');
   const compiler = new API({ cwd: import.meta.dirname });
   try {
     const project = compiler.updateSnapshot({ openProjects: [configFile] }).getProject(configFile);
     if (project === undefined) throw new Error(`${configFile} cannot be read`);
-    return project.rootFiles.toSorted().flatMap((file) => exportsOf(project, file));
+    const exported = project.rootFiles.toSorted().flatMap((file) => exportsOf(project, file));
+    return { exported, declarations: reachableDeclarations(project) };
   } finally {
     compiler.close();
   }
@@ -43,7 +45,7 @@ function exportsOf({ program, checker }: Project, file: string): PackageExport[]
         kinds: kindNames.filter(([flag]) => symbol.flags & flag).map(([, kind]) => kind),
         isValue: !statement.isTypeOnly && !specifier.isTypeOnly && (symbol.flags & SymbolFlags.Value) !== 0,
         isDeprecated: source.text.slice(specifier.pos, specifier.end).includes('@deprecated'),
-        isGenerated: symbol.declarations.some(({ path }) => path.includes('/src/generated/')),
+        isGenerated: symbol.declarations.some(({ path }) => path.includes('/dist/generated/')),
         comment: symbol.getDocumentationComment(checker),
       };
     });
