@@ -2,10 +2,11 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
+import { keptOf, lastRelease } from '../../releases/releases.ts';
 import { repository, run } from '../../support/orrery-command.ts';
 
-/** The messages of the last release, as docs/guides/upgrade.md says to make them. A file, so that a clone without history has them too. */
-const released = join(repository, 'test/deploy/upgrade/released-messages.binpb');
+/** A file, so that a clone without history has the released messages too. */
+const released = keptOf(lastRelease, 'messages.binpb');
 
 function breaking(folder: string) {
   return run(join(repository, 'node_modules/.bin/buf'), ['breaking', folder, '--against', released]);

@@ -1,33 +1,34 @@
-import { mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { firstRelease } from '../../releases/releases.ts';
 import { repository, run, succeeded } from '../../support/orrery-command.ts';
 
-/** The last release: clusters that it runs must be upgradable, and its messages readable. */
-export const releasedCommit = '3923541';
-
 /**
- * Builds the last release from the repository's history in an empty folder, with today's npm packages, and answers the path of its `orrery` command.
- * `ORRERY_RELEASED` names a folder in which that has been done before.
+ * Builds a release from the repository's history below `parent`, with today's npm packages, and returns the directory of that build.
+ * `ORRERY_RELEASED` names a directory that has such builds already, each named after its commit.
  */
-export async function buildReleasedVersion(folder: string): Promise<string> {
+export async function buildRelease(commit: string, parent: string): Promise<string> {
   const built = process.env.ORRERY_RELEASED;
-  if (built) return join(built, 'apps/orrery/bin/orrery.js');
-  if ((await run('git', ['cat-file', '-e', `${releasedCommit}^{commit}`])).exitCode !== 0) {
+  if (built) return realpathSync(join(built, commit));
+  if ((await run('git', ['cat-file', '-e', `${commit}^{commit}`])).exitCode !== 0) {
     throw new Error(
-      `the last release, commit ${releasedCommit}, is not in this copy's history: run git fetch --unshallow in a clone, ` +
-        'or set ORRERY_RELEASED to a folder in which that commit is built',
+      `release ${commit} is not in this copy's history: run git fetch --unshallow in a clone, ` +
+        `or build it in DIR/${commit} and set ORRERY_RELEASED=DIR`,
     );
   }
-  await shell(`git archive ${releasedCommit} | tar -x -C "$1"`, folder);
+  const folder = join(parent, commit);
+  await shell(`mkdir "$1"; git archive ${commit} | tar -x -C "$1"`, folder);
   linkPackages(folder);
   await shell('cd "$1"; node tools/generate/messages.ts; node tools/generate/api.ts; tsc -b apps/orrery', folder);
-  return join(folder, 'apps/orrery/bin/orrery.js');
+  if (commit !== firstRelease) await shell('cd "$1"; node tools/bundle/bundle-programs.ts', folder);
+  return realpathSync(folder);
 }
 
 function linkPackages(folder: string): void {
   const [ours, theirs] = [join(repository, 'node_modules'), join(folder, 'node_modules')];
   mkdirSync(join(theirs, '@orrery'), { recursive: true });
-  for (const name of readdirSync(ours)) if (name !== '@orrery') symlinkSync(join(ours, name), join(theirs, name));
+  for (const name of readdirSync(ours))
+    if (name !== '@orrery' && name !== '.cache') symlinkSync(join(ours, name), join(theirs, name));
   for (const group of ['apps', 'libs']) {
     for (const place of readdirSync(join(folder, group)).map((name) => join(folder, group, name))) {
       symlinkSync(place, join(theirs, JSON.parse(readFileSync(join(place, 'package.json'), 'utf8')).name));

@@ -2,22 +2,21 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { firstRelease, lastRelease } from '../../releases/releases.ts';
 import { succeeded } from '../../support/orrery-command.ts';
 import { retried, TestMachine } from '../../support/test-machine.ts';
 import { noLosses } from '../../support/writers.ts';
 import { containers, exampleCluster, underLoad } from './example-under-load.ts';
 import type { LoadReport } from './load.fixture.ts';
-import { buildReleasedVersion } from './released-version.ts';
+import { buildRelease } from './released-version.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'orrery-released-'));
+/** The directory of the release's build. */
 let released: string;
 let machine: TestMachine;
 let untouched: string;
 let stopFile: string;
 
-beforeAll(async () => {
-  released = await buildReleasedVersion(folder);
-}, 420_000);
 afterAll(() => rmSync(folder, { recursive: true }));
 
 beforeEach(async () => {
@@ -31,12 +30,13 @@ afterEach(async () => {
   await machine.remove();
 }, 60_000);
 
-/** The services that run programs of the last release. */
+/** The services that run programs of the release. */
 async function releasedInstances(): Promise<string[]> {
   const units: { instance: string; processId: number }[] = JSON.parse(
     succeeded(await machine.orrery('status', '--json')),
   );
-  const isReleased = (id: number) => id > 0 && readFileSync(`/proc/${id}/cmdline`, 'utf8').includes('/dist/main.js');
+  const isReleased = (id: number) =>
+    id > 0 && readFileSync(`/proc/${id}/cmdline`, 'utf8').includes(`${released}/apps/`);
   return units.filter(({ processId }) => isReleased(processId)).map(({ instance }) => instance);
 }
 
@@ -53,25 +53,40 @@ async function expectNothingLost(report: LoadReport, before: readonly string[]):
   expect(await machine.state()).toBe(untouched);
 }
 
-describe('orrery upgrade, from the last release', () => {
+const nodeServices = ['container-runtime', 'pod-network', 'kubelet', 'kube-proxy'].map(
+  (service) => `${service}-node-1`,
+);
+
+describe.each([lastRelease, firstRelease])('orrery upgrade, from release %s', (commit) => {
+  const command = () => join(released, 'apps/orrery/bin/orrery.js');
+  beforeAll(async () => {
+    released = await buildRelease(commit, folder);
+  }, 600_000);
+
   it('replaces service by service, waits at one that does not start, and loses no write and no container', async () => {
-    const url = await exampleCluster(machine, released, '--processes', '--storage-replicas=3');
+    const url = await exampleCluster(machine, command(), '--processes', '--storage-replicas=3');
     const before = await containers(machine);
-    // The name server, which is new, cannot open its log. Meanwhile the old node works for the new control plane.
+    // The new cluster DNS cannot open its log. Meanwhile the old node works for the new control plane.
     const obstacle = join(machine.data, 'logs/dns-1.log');
+    rmSync(obstacle, { force: true });
     mkdirSync(obstacle);
 
     const report = await underLoad(machine, url, async () => {
       const upgrading = machine.orrery('upgrade');
       await machine.shell(retried('"$@" status --json | grep -q "logs/dns-1.log"'), ...machine.orreryCommand);
-      expect(await releasedInstances()).toEqual(
-        ['container-runtime', 'pod-network', 'kubelet', 'kube-proxy'].map((service) => `${service}-node-1`),
-      );
+      const waiting = await releasedInstances();
+      expect(waiting).toEqual(expect.arrayContaining(nodeServices));
+      expect(waiting.join()).not.toMatch(/storage|apiserver|scheduler/);
       await machine.kubectl('run', 'between', '--image=orrery.local/hello:1');
       await machine.kubectl('wait', '--for=condition=Ready', 'pod/between');
       rmSync(obstacle, { recursive: true });
       const printed = succeeded(await upgrading);
-      expect(printed).toMatch(/storage-1 .*storage-3 .*apiserver-1 .*scheduler-1 .*kubelet-node-1 .*version 1 to 2/s);
+      expect(printed).toMatch(/storage-1 .*storage-3 .*apiserver-1 .*scheduler-1 .*kubelet-node-1 .*upgraded from \d/s);
+      expect(printed).toContain(
+        ` to ${succeeded(await machine.orrery('version'))
+          .replace('orrery', '')
+          .trim()} in `,
+      );
     });
 
     const { bus } = JSON.parse(readFileSync(join(machine.data, 'run/kubelet-node-1.json'), 'utf8'));
@@ -80,7 +95,7 @@ describe('orrery upgrade, from the last release', () => {
   }, 240_000);
 
   it('replaces the one process of a default cluster, and loses no write and no container', async () => {
-    const url = await exampleCluster(machine, released);
+    const url = await exampleCluster(machine, command());
     const before = await containers(machine);
     const report = await underLoad(machine, url, async () => void succeeded(await machine.orrery('upgrade')));
     await expectNothingLost(report, before);
