@@ -29,8 +29,6 @@ jobs:
         user: [an unprivileged user, root]
     steps:
       - uses: actions/checkout@v4
-        with:
-          fetch-depth: 0 # A test compares the messages with those of the last release.
       - uses: actions/setup-node@v4
         with:
           node-version: 20
