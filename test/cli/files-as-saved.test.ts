@@ -1,3 +1,4 @@
+/** @needs kubectl */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -13,7 +14,7 @@ spec:
   interval: 100ms
 `;
 
-describe('files as Windows PowerShell saves them [needs kubectl]', () => {
+describe('files as Windows PowerShell saves them', () => {
   const user = new User();
   const kubectl = (...args: string[]) => user.run('kubectl', '--kubeconfig=data/kubeconfig', ...args);
   const chaos = (...args: string[]) => user.start(orreryScript, 'chaos', 'run', ...args, '--data=data', '--json').ended;

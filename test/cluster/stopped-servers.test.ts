@@ -29,7 +29,7 @@ async function acceptedConnection(port: number): Promise<Socket> {
 
 describe('a client that has connected, but not finished its TLS handshake', () => {
   it('is disconnected by the crash of a kubelet', async () => {
-    const node = await cluster.waitFor(Node, { name: 'node-1' }, (found) => found !== undefined);
+    const node = await cluster.waitFor(Node, { namespace: '', name: 'node-1' }, (found) => found !== undefined);
     const socket = await acceptedConnection(node?.status.daemonEndpoints?.kubeletEndpoint?.Port ?? 0);
     await cluster.crash('kubelet-node-1');
     expect(await handshake(socket)).toBe('disconnected');

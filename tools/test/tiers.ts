@@ -36,5 +36,6 @@ export function keepTier(root: TestNode, tier: Tier, fileTiers: readonly Tier[])
     node.children = node.children.filter(stays);
     return node.children.length > 0;
   };
-  stays(root);
+  if (!stays(root) && tier === 'quick')
+    throw new Error('every test here needs more than Node: put @needs at the top of the file');
 }
