@@ -48,7 +48,7 @@ function checkIds(): void {
 /** The name has to stand between quotes. */
 function checkTest(repository: string, [file, name]: TestReference): void {
   const path = join(repository, file);
-  const source = existsSync(path) ? readFileSync(path, 'utf8') : '';
+  const source = existsSync(path) ? readFileSync(path, 'utf8').replaceAll(/ \[needs [^\]]+\]/g, '') : '';
   if (["'", '"', '`'].some((quote) => source.includes(quote + name + quote))) return;
   throw new Error(`there is no test "${name}" in ${file}`);
 }

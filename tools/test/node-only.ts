@@ -4,7 +4,7 @@ import { onPath } from '../setup/on-path.mjs';
 
 /** What scripts in tests may use. Linux and macOS always have them. */
 const utilities =
-  'sh cat cp dirname echo env false grep head id kill ln ls mkdir mkfifo mv printenv printf rm sed sleep tail touch tr true uname wc'.split(
+  'sh cat cp dirname echo env false grep head id kill ln ls mkdir mkfifo mv printenv printf rm sed sleep tail touch tr true uname wc yes'.split(
     ' ',
   );
 

@@ -84,7 +84,7 @@ describe('HostVolumes', () => {
     expect(await volumes.kindOf('/dev/null')).toBe('characterDevice');
   });
 
-  it('makes folders and removes them with all below, mounts included', async () => {
+  it('makes folders and removes them with all below, mounts included [needs root, mount]', async () => {
     const path = join(folder, 'pods/u1/volumes/cache');
     await volumes.makeFolder(path, { mode: 0o777, memory: { sizeBytes: 4096 } });
     await volumes.makeFolder(path, { mode: 0o777, memory: { sizeBytes: 4096 } });
@@ -95,7 +95,7 @@ describe('HostVolumes', () => {
     expect(await readFile('/proc/self/mountinfo', 'utf8').catch(() => '')).not.toContain(folder);
   });
 
-  it('keeps what only the node writes in one file system in memory', async () => {
+  it('keeps what only the node writes in one file system in memory [needs root, mount]', async () => {
     const own = new HostVolumes({ folder });
     const memory = { sizeBytes: 0, shared: true };
     const [one, two] = [join(folder, 'pods/u1/secret'), join(folder, 'pods/u2/secret')];
@@ -104,7 +104,7 @@ describe('HostVolumes', () => {
     expect(await text('pods/u1/secret/token')).toBe('x');
     expect((await stat(one)).dev).toBe((await stat(two)).dev);
     const mounts = (await readFile('/proc/self/mountinfo', 'utf8').catch(() => '')).split('\n');
-    expect(mounts.filter((line) => line.includes(folder)).length).toBe(process.getuid?.() === 0 ? 1 : 0);
+    expect(mounts.filter((line) => line.includes(folder)).length).toBe(1);
 
     await own.remove(join(folder, 'pods/u1'));
     expect(await own.kindOf(one)).toBe('missing');
