@@ -1,3 +1,28 @@
-import { describePrograms } from './describe-programs.ts';
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { passedTests } from '../../tools/pack/example-results.ts';
+import { checkout, UserProject } from '../../tools/pack/user-project.ts';
+import { programsOf, runProgram } from './released-programs.ts';
+import { releases } from './releases.ts';
 
-describePrograms((program) => !program.startsWith('library.'));
+const timeoutMs = 400_000;
+
+let project: UserProject;
+beforeAll(async () => {
+  project = new UserProject(mkdtempSync(join(tmpdir(), 'orrery-test-releases-')));
+  await project.installOrrery();
+  // The first release had no package: its programs import a checkout's workspaces.
+  symlinkSync(join(checkout, 'node_modules/@orrery'), join(project.folder, 'node_modules/@orrery'), 'junction');
+}, timeoutMs);
+afterAll(() => rmSync(project.folder, { recursive: true, force: true }));
+
+const programs = releases.flatMap((release) => programsOf(release).map((program) => ({ release, program })));
+it.each(programs)(
+  '$program of release $release passes',
+  async ({ release, program }) => {
+    expect(passedTests(await runProgram(project, release, program))).toBeGreaterThan(0);
+  },
+  timeoutMs,
+);

@@ -1,3 +1,0 @@
-import { describePrograms } from './describe-programs.ts';
-
-describePrograms((program) => program.startsWith('library.'));
