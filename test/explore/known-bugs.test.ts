@@ -17,7 +17,17 @@ const byOtherFaults: typeof knownBugs = [
 ];
 
 it.each([...knownBugs, ...byOtherFaults])('finds the bug of %s: %s, by %s', async (name, headline, kind, file) => {
-  const { findings, exitCode } = await user.report(file, '--only', kind, '--fail-fast', '--', './notes', '-bug', name);
+  const { findings, trials, exitCode } = await user.report(
+    file,
+    '--only',
+    kind,
+    '--fail-fast',
+    '--',
+    './notes',
+    '-bug',
+    name,
+  );
+  expect(trials).toContainEqual(expect.objectContaining({ status: 'failed' }));
   expect(findings.map((one) => one.headline)).toEqual([expect.stringContaining(headline)]);
   expect(exitCode).toBe(1);
 });

@@ -45,6 +45,7 @@ export class ExploredOperator {
       record,
       timers,
       () => this.inFlight > this.heldBack || !!this.process?.isComputing,
+      () => this.requestCount,
     );
     this.writes = new OperatorWrites(record, objects, api, () => void this.process?.kill());
   }

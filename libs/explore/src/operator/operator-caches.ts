@@ -11,6 +11,8 @@ const pollInterval: Milliseconds = 10;
 const deliveryPollsMax = 15;
 /** By which a lag grows on a slow host. */
 const lagPollsMax = 100;
+/** One is not enough: an operator also sleeps while its request waits in a socket that this process has yet to read. */
+const idlePollsMin = 3;
 
 /** The lists and watches that fill the operator's caches, and their faults. */
 export class OperatorCaches {
@@ -33,6 +35,7 @@ export class OperatorCaches {
     private readonly record: TrialRecord,
     private readonly timers: Timers,
     private readonly isWorking: () => boolean,
+    private readonly requestCount: () => number,
   ) {}
 
   get isBehind(): boolean {
@@ -66,8 +69,7 @@ export class OperatorCaches {
   async untilCurrent(resource: string, sentCount: number): Promise<void> {
     if (!this.lastSent.has(resource)) return;
     await this.pollWhile(() => (this.lastSent.get(resource) ?? 0) <= sentCount, deliveryPollsMax);
-    await this.timers.sleep(pollInterval);
-    await this.pollWhile(this.isWorking, deliveryPollsMax);
+    await this.untilIdle(deliveryPollsMax);
   }
 
   list(intercepted: InterceptedRequest): Promise<ApiResponse> {
@@ -91,6 +93,14 @@ export class OperatorCaches {
     return Symbol.asyncIterator in response.body
       ? { ...response, body: this.events(response.body, intercepted) }
       : response;
+  }
+
+  private async untilIdle(pollsMax: number): Promise<void> {
+    for (let polls = 0, idlePolls = 0; polls < pollsMax && idlePolls < idlePollsMin; polls++) {
+      const before = this.requestCount();
+      await this.timers.sleep(pollInterval);
+      idlePolls = this.isWorking() || this.requestCount() !== before ? 0 : idlePolls + 1;
+    }
   }
 
   private async pollWhile(condition: () => boolean, pollsMax: number): Promise<void> {
@@ -118,7 +128,7 @@ export class OperatorCaches {
       if (this.lagging.has(resource)) {
         this.delayedCount += 1;
         await this.timers.sleep(lag);
-        await this.pollWhile(this.isWorking, lagPollsMax);
+        await this.untilIdle(lagPollsMax);
         this.delayedCount -= 1;
       }
       this.sentCount += 1;
