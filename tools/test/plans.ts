@@ -34,13 +34,13 @@ export function planOfTier(tier: Tier, files: readonly string[]): Plan {
       const { parallel, machine, simulation } = stepsOf(own, { tier });
       const deployments = /test\/controllers\/workloads\/deployments/;
       return [
+        [parallel],
         [
-          parallel,
+          machine,
           again('on etcd', onEtcd, storageTests),
           again('over protobuf', overProtobuf, storageTests, deployments),
           simulation,
         ],
-        [machine],
       ];
     }
     case 'long': {
