@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { npmCommand } from './npm-command.mjs';
 import { run, say } from './run.mjs';
@@ -45,8 +46,15 @@ async function installFromTarballs(root, lockfile) {
   }
 }
 
-function npmInstall(root) {
-  return run(...npmCommand(['install', '--no-save', '--no-audit', '--no-fund', '--loglevel=error']), { cwd: root });
+async function npmInstall(root) {
+  // SWC's install script would unpack its binary into the home directory.
+  const cache = mkdtempSync(join(tmpdir(), 'orrery-setup-'));
+  const options = { cwd: root, env: { SWC_NATIVE_BINDING_CACHE: cache } };
+  try {
+    await run(...npmCommand(['install', '--no-save', '--no-audit', '--no-fund', '--loglevel=error']), options);
+  } finally {
+    rmSync(cache, { recursive: true, force: true });
+  }
 }
 
 function npmOutput(root, ...args) {
