@@ -3,7 +3,8 @@ import { Event } from '@orrery/api/objects';
 import { startCluster } from '@orrery/testing';
 
 it('applies a patch of an Event whose creation still waits for its lease, as client-go sends it for a series', async () => {
-  const cluster = await startCluster({ nodes: 0, services: ['storage', 'apiserver'] });
+  // The delay is on the bus, which etcd does not use.
+  const cluster = await startCluster({ nodes: 0, storage: 'orrery', services: ['storage', 'apiserver'] });
   await cluster.chaos.inject({
     kind: 'delay',
     service: 'apiserver',
