@@ -1,4 +1,5 @@
 import { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { expect, it } from '@jest/globals';
 import { VirtualTime } from '@orrery/runtime';
 import { TrialRecord } from '../plans/trial-record.ts';
@@ -21,9 +22,9 @@ async function sentAt(isWorking: (at: number) => boolean, requestCount: (at: num
     target: { resource: 'configmaps' },
     proceed: async () => ({ body: Readable.from([Buffer.from('event')]) }),
   } as never);
-  const sent = Array.fromAsync(body as AsyncIterable<Uint8Array>, () => time.monotonic());
+  const sent = text(body as AsyncIterable<Uint8Array>).then(() => time.monotonic());
   await time.advance('5s');
-  return (await sent)[0] ?? Number.NaN;
+  return sent;
 }
 
 it.each<[string, number, (at: number) => boolean, (at: number) => number]>([
