@@ -1,4 +1,7 @@
 import { spawn } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import type { TestReport } from './jest-report.ts';
 
 const drainMs = 5_000;
@@ -49,10 +52,13 @@ export async function runStep(
 
 /** A check has no tests to count: it counts when it fails. */
 export function runCheck(name: string, command: readonly string[], rerun: string): Promise<StepOutcome> {
+  // Biome and SWC would write to the home directory.
+  const cache = mkdtempSync(join(tmpdir(), 'orrery-check-'));
   return runStep(name, command, {
+    env: { ...process.env, XDG_CACHE_HOME: cache, SWC_NATIVE_BINDING_CACHE: cache },
     report: (isGood, output) => {
       const failures = isGood ? [] : [{ subject: name, details: [output], rerun }];
       return { passed: 0, failed: failures.length, failures, skipped: [], files: [] };
     },
-  });
+  }).finally(() => rmSync(cache, { recursive: true, force: true }));
 }
