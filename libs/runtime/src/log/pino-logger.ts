@@ -1,4 +1,5 @@
-import { type DestinationStream, destination, type Logger as Pino, pino, stdSerializers, stdTimeFunctions } from 'pino';
+import { type Logger as Pino, pino, stdSerializers, stdTimeFunctions } from 'pino';
+import { LogDestination } from './log-destination.ts';
 import { LogThreshold } from './log-threshold.ts';
 import type { LogFields, Logger, LogLevel } from './logger.ts';
 import { prettyLine } from './pretty-line.ts';
@@ -11,10 +12,9 @@ export interface LoggerOptions {
   readonly file?: string;
 }
 
-/** A logger that writes each line at once, so that a crash loses none. */
+/** A logger that writes each line at once, so that a crash loses none. It never throws, even on a full disk. */
 export function createLogger(options: LoggerOptions): Logger {
-  const out = destination({ dest: options.file ?? 2, sync: true, mkdir: true, append: true });
-  const target: DestinationStream = options.pretty ? { write: (line) => void out.write(prettyLine(line)) } : out;
+  const target = new LogDestination(options.file, options.pretty ? prettyLine : (json) => json);
   const threshold = new LogThreshold();
   threshold.set(options.level);
   return new PinoLogger(
@@ -37,40 +37,49 @@ export function createLogger(options: LoggerOptions): Logger {
 class PinoLogger implements Logger {
   private made: Pino | undefined;
 
-  /** With `fields`, `parent` gives each line these, too. */
+  /** Each line also gets `fields`. */
   constructor(
-    private readonly parent: Pino,
+    private readonly root: Pino,
     private readonly threshold: LogThreshold,
     private readonly fields?: LogFields,
   ) {}
 
   /** Made for the first line: each reconcile has a logger of its own, and most write nothing. */
   private get pino(): Pino {
-    this.made ??= this.fields === undefined ? this.parent : this.parent.child(this.fields);
+    this.made ??= this.fields === undefined ? this.root : this.root.child(this.fields);
     return this.made;
   }
 
   debug(message: string, fields: LogFields = {}): void {
-    if (this.threshold.lets('debug')) this.pino.debug(fields, message);
+    this.write('debug', message, fields);
   }
 
   info(message: string, fields: LogFields = {}): void {
-    if (this.threshold.lets('info')) this.pino.info(fields, message);
+    this.write('info', message, fields);
   }
 
   warn(message: string, fields: LogFields = {}): void {
-    if (this.threshold.lets('warn')) this.pino.warn(fields, message);
+    this.write('warn', message, fields);
   }
 
   error(message: string, fields: LogFields = {}): void {
-    if (this.threshold.lets('error')) this.pino.error(fields, message);
+    this.write('error', message, fields);
   }
 
   child(fields: LogFields): Logger {
-    return new PinoLogger(this.pino, new LogThreshold(this.threshold), fields);
+    return new PinoLogger(this.root, new LogThreshold(this.threshold), { ...this.fields, ...fields });
   }
 
   setLevel(level: LogLevel): void {
     this.threshold.set(level);
+  }
+
+  private write(level: Exclude<LogLevel, 'silent'>, message: string, fields: LogFields): void {
+    if (!this.threshold.lets(level)) return;
+    try {
+      this.pino[level](fields, message);
+    } catch {
+      this.root[level]({ fields: 'cannot be serialized' }, message);
+    }
   }
 }
