@@ -48,6 +48,7 @@ export * from './random/system-ids.ts';
 export * from './random/system-random.ts';
 export * from './system-host.ts';
 export * from './text/decode-text.ts';
+export * from './text/did-you-mean.ts';
 export * from './text/error-message.ts';
 export * from './text/interned.ts';
 export { plain, plainFields, plainLines } from './text/plain.ts';

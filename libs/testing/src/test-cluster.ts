@@ -7,16 +7,9 @@ import {
   type ResourceType,
   type SimulatedPodRuleSpec,
 } from '@orrery/api/objects';
-import { type Bus, busUserName, Subjects } from '@orrery/bus';
+import { type Bus, Subjects } from '@orrery/bus';
 import { type ApiWatcher, BusApiClient, createInformers, type Informer, type Informers } from '@orrery/client';
-import {
-  type ClusterCertificates,
-  hostInTime,
-  InProcessLinks,
-  launchInProcess,
-  type ServicePlan,
-  services,
-} from '@orrery/cluster';
+import { type ClusterCertificates, type ServicePlan, services } from '@orrery/cluster';
 import { type ClusterControl, serveControl } from '@orrery/control';
 import type { PluginSockets } from '@orrery/grpc/plugins';
 import { type Diff, type History, saveRecording, type When, type Why } from '@orrery/history';
@@ -24,19 +17,13 @@ import type { LogLine, LogPage, LogQuery } from '@orrery/log-search';
 import type { Kind, Operator, RunningOperator } from '@orrery/operator';
 import {
   AdjustableTime,
-  adjustableHost,
   type Disk,
   type Host,
   invariant,
-  Life,
-  MemoryDisk,
+  type MemoryDisk,
   MemoryLogger,
-  mortalHost,
-  realTimerHost,
   type VirtualTime,
-  virtualHost,
 } from '@orrery/runtime';
-import type { RunningService } from '@orrery/service';
 import { type ApplyOptions, applyManifests, type Manifests } from './apply-manifests.ts';
 import { checkedKey, checkSnapshot, checkWait, durationOf } from './check-options.ts';
 import { ClusterKeeper } from './cluster-keeper.driver.ts';
@@ -45,19 +32,18 @@ import { containerLogs, type LogsOptions } from './container-logs.ts';
 import type { EtcdCluster } from './etcd-cluster.driver.ts';
 import { etcdUnit, keepEtcdData } from './etcd-disk.ts';
 import { attachRecording } from './failure-recordings.driver.ts';
-import { mortalBus } from './mortal-bus.ts';
 import { ObjectCopies } from './object-copies.ts';
 import { type ClusterFetch, clusterFetch } from './other-clients/cluster-fetch.ts';
 import { RawApi } from './raw-api.ts';
 import { RegistryHistory } from './registry-history.ts';
 import { Simulation, type SimulationRule } from './simulate.ts';
-import { Supervisor } from './supervisor.ts';
 import { TestChaos } from './test-chaos.ts';
 import { TestClock } from './test-clock.ts';
 import type { TestClusterOptions } from './test-cluster-options.ts';
 import type { TestClusterParts } from './test-cluster-parts.ts';
 import { testControl } from './test-control.ts';
 import { type Dashboard, type DashboardOptions, TestDashboard } from './test-dashboard.ts';
+import { TestLauncher } from './test-launcher.ts';
 import { TestLogSearch } from './test-log-search.ts';
 import {
   type ClusterDiffOptions,
@@ -80,13 +66,6 @@ export interface TestConnection {
   readonly subjects: Subjects;
   /** The API with all rights. */
   readonly api: ApiWatcher;
-}
-
-const earlyStages: Readonly<Record<string, number>> = { storage: 0, apiserver: 1, 'container-runtime': 1 };
-
-interface Running {
-  readonly service: RunningService;
-  readonly bus: Bus;
 }
 
 /** A whole cluster inside a test. Services can be stopped, crashed and started again one by one. */
@@ -113,9 +92,7 @@ export class TestCluster {
   readonly clock: TestClock;
   private readonly control: ClusterControl;
   private readonly ownTime: VirtualTime | AdjustableTime;
-  /** With the snapshot that it began from, whose uids the same seed would produce again. */
-  private readonly seed: string;
-  private readonly supervisor: Supervisor;
+  private readonly launcher: TestLauncher;
   private readonly subjects = new Subjects(testClusterName);
   private readonly admin: BusApiClient;
   private readonly waits: ClusterWaits;
@@ -125,29 +102,28 @@ export class TestCluster {
   private readonly keeper: ClusterKeeper;
   private readonly bus: Bus;
   private readonly host: Host;
-  private readonly links = new InProcessLinks();
-  private readonly diskOf: Map<string, MemoryDisk>;
-  private readonly starts = new Map<string, number>();
-  /** Of each service that runs or starts. */
-  private readonly lives = new Map<string, Life>();
-  private readonly running = new Map<string, Running>();
   private readonly connections: Bus[] = [];
   private readonly informers: Informers;
   private readonly copies = new ObjectCopies();
   private readonly controllers: TestedControllers = new TestedControllers(this);
   private readonly simulation = new Simulation(this);
-  /** Grows by the services that start on first use. */
-  private readonly plans: ServicePlan[];
   private recorderStart: Promise<void> | undefined;
-  private readonly dashboards = new TestDashboard(this, () => this.plans);
+  private readonly dashboards = new TestDashboard(this, () => this.launcher.plans);
   private etcdClosed: Promise<void> | undefined;
 
   constructor(private readonly parts: TestClusterParts) {
-    this.plans = [...parts.plans];
-    this.diskOf = new Map(parts.disks);
     this.ownTime = parts.time ?? parts.realTime ?? new AdjustableTime();
-    this.seed = [parts.seed, ...(parts.options?.from ? [digestOf(parts.options.from)] : [])].join('@');
-    this.host = this.hostOf('test');
+    this.launcher = new TestLauncher({
+      ...parts,
+      subjects: this.subjects,
+      time: this.ownTime,
+      // With the snapshot that it began from, whose uids the same seed would produce again.
+      seed: [parts.seed, ...(parts.options?.from ? [digestOf(parts.options.from)] : [])].join('@'),
+      log: this.log,
+      settle: (work) => this.settle(work),
+      complete: (plan) => this.withWebhooks(plan),
+    });
+    this.host = this.launcher.host;
     this.bus = parts.bus;
     this.admin = this.adminOn(this.bus, this.host);
     this.api = this.admin;
@@ -185,21 +161,19 @@ export class TestCluster {
     this.apiPorts = parts.apiPorts;
     this.apiPort = parts.apiPorts[0];
     this.certificates = parts.certificates;
-    const supervised = { crash: (unit: string) => this.crash(unit), launch: (unit: string) => this.launch(unit) };
-    this.supervisor = new Supervisor(supervised, this.host.timers, this.log);
     const planned = () =>
-      this.plans.map((plan) => ({ unit: plan.unit, service: plan.definition ?? services[plan.service] }));
+      this.launcher.plans.map((plan) => ({ unit: plan.unit, service: plan.definition ?? services[plan.service] }));
     this.chaos = new TestChaos(this, planned, parts.seed, parts.recordingDirectory);
     const controlled = {
       kubernetesVersion: parts.options?.version,
       host: { ...this.host, ...this.host.real },
       bus: this.bus,
       subjects: this.subjects,
-      units: () => this.plans,
-      isRunning: (unit: string) => this.running.has(unit),
+      units: () => this.launcher.plans,
+      isRunning: (unit: string) => this.launcher.service(unit) !== undefined,
       stop: (unit: string) => this.stop(unit),
       start: (unit: string) => this.start(unit),
-      diskOf: (unit: string) => this.diskFor(unit),
+      diskOf: (unit: string) => this.launcher.diskFor(unit),
       chaos: () => this.chaos.connection(),
     };
     this.control = testControl(controlled, this.ownTime, this.waits);
@@ -221,74 +195,35 @@ export class TestCluster {
 
   /** Names of all services, as `stop` and `start` take them: `storage-1`, `kubelet-node-1`. */
   get units(): string[] {
-    return this.plans.map(({ unit }) => unit);
+    return this.launcher.units;
   }
 
   /** Starts a service, or does nothing where it runs. Resolves too when it crashes meanwhile. */
   start(unit: string): Promise<void> {
-    this.supervisor.release(unit);
-    return this.launch(unit, (work) => this.settle(work));
+    return this.launcher.start(unit);
   }
 
-  /** `wait` may move time for the start. */
-  private async launch(unit: string, wait = <R>(work: Promise<R>) => work): Promise<void> {
-    const plan = this.plan(unit);
-    if (this.running.has(unit)) return;
-    const machine = this.hostOf(unit, plan);
-    const life = new Life(machine.timers);
-    this.lives.set(unit, life);
-    const connection = await this.parts.broker.connect(busUserName(plan.role));
-    if (life.isOver) return connection.close();
-    const host = mortalHost(machine, life);
-    const bus = mortalBus(connection, life);
-    const process = this.supervisor.controlOf(unit, life);
-    const context = { host, bus, subjects: this.subjects, instance: plan.instance, process };
-    const stuck = new AbortController();
-    try {
-      const facts = { processId: 0, version: 'test' };
-      const launch = launchInProcess(this.withWebhooks(plan), context, this.links, facts, stuck.signal);
-      const service = await wait(Promise.race([launch, endOf(life)]));
-      if (service && !life.isOver) this.running.set(unit, { service, bus });
-    } catch (error) {
-      this.lives.delete(unit);
-      stuck.abort();
-      await bus.close();
-      throw error;
-    }
-  }
-
-  /** Starts everything, stage by stage. A kubelet that started before its runtime would have to retry, and virtual time would pass. */
+  /** Starts all services; `startCluster` calls it. */
   async startAll(): Promise<void> {
-    const stageOf = ({ service }: ServicePlan): number => earlyStages[service] ?? 2;
     const snapshot = this.parts.options?.from?.content;
     await serveControl(this.control);
-    for (const stage of [0, 1, 2]) {
-      if (stage === 2 && snapshot) await this.settle(this.control.load(snapshot));
-      await this.startSideBySide(this.plans.filter((plan) => stageOf(plan) === stage).map(({ unit }) => unit));
-    }
+    await this.launcher.startAll(async () => {
+      if (snapshot) await this.settle(this.control.load(snapshot));
+    });
     await this.settle(this.informers.start());
   }
 
-  /** Stops a service in good order; its disk stays. */
-  async stop(unit: string): Promise<void> {
-    this.supervisor.release(unit);
-    const running = this.running.get(unit);
-    this.running.delete(unit);
-    if (!running) return;
-    this.lives.delete(unit);
-    await this.settle(running.service.stop());
-    await running.bus.close();
+  /** Stops a service in good order; its disk stays. Rejects for a name that is not among `units`, as `start` and `crash` do. */
+  stop(unit: string): Promise<void> {
+    return this.launcher.stop(unit);
   }
 
   /**
    * Ends a service as `kill -9` and a power cut do, between two steps of its work: its connections break, no timer of it fires, it keeps its leases, and
    * what it had not synced to disk is gone. One that still starts ends in the same way.
    */
-  async crash(unit: string): Promise<void> {
-    this.supervisor.release(unit);
-    this.lives.get(unit)?.end();
-    this.running.delete(unit);
-    if (this.lives.delete(unit)) this.diskOf.get(unit)?.crash();
+  crash(unit: string): Promise<void> {
+    return this.launcher.crash(unit);
   }
 
   /**
@@ -305,37 +240,38 @@ export class TestCluster {
 
   /** What a running scheduler or controller manager has counted, in the Prometheus text format. For an API server ask `raw.get('/metrics')`. */
   metrics(unit: string): string {
-    const running = this.running.get(unit);
+    this.launcher.plan(unit);
+    const running = this.launcher.service(unit);
     if (!running) throw new Error(`"${unit}" does not run`);
-    return running.service.metrics();
+    return running.metrics();
   }
 
   /** The disk of a service, which outlives it: fill it up, or look at what is left on it. */
   disk(unit: string): MemoryDisk {
-    this.plan(unit);
-    const disk = this.diskOf.get(unit);
+    this.launcher.plan(unit);
+    const disk = this.launcher.disks.get(unit);
     if (!disk) throw new Error(`"${unit}" has never been started`);
     return disk;
   }
 
   /** The disks of all services, by unit, for a cluster that goes on where this one ends. */
   get disks(): ReadonlyMap<string, MemoryDisk> {
-    return this.diskOf;
+    return this.launcher.disks;
   }
 
   /** Where a simulated node has its containers' logs, or its pods' volumes. */
   nodeDisk(node: string, folder: 'logs' | 'volumes'): Disk {
-    return this.links.nodeDisk(node, folder);
+    return this.launcher.links.nodeDisk(node, folder);
   }
 
   /** The sockets of a node, where a plugin that the test plays meets the kubelet. */
   pluginSockets(node: string): PluginSockets {
-    return this.links.pluginSockets(node);
+    return this.launcher.links.pluginSockets(node);
   }
 
   /** A host and a connection beside those of the services, until the cluster is closed. Each name has ids of its own. */
   async connect(name: string): Promise<TestConnection> {
-    const host = this.hostOf(`test/${name}`);
+    const host = this.launcher.hostOf(`test/${name}`);
     const bus = await this.parts.broker.connect('orrery');
     this.connections.push(bus);
     return { host, bus, subjects: this.subjects, api: this.adminOn(bus, host) };
@@ -393,9 +329,7 @@ export class TestCluster {
     await this.settle(this.controllers.stop());
     await this.settle(this.informers.stop());
     for (const connection of this.connections.splice(0)) await connection.close();
-    for (const { unit } of [...this.plans].reverse()) await this.stop(unit);
-    // Killed by a fault, and still starting.
-    for (const life of this.lives.values()) life.end();
+    await this.launcher.stopAll();
     await this.bus.close();
     await this.parts.broker.stop();
     this.etcdClosed ??= this.closeEtcd();
@@ -405,7 +339,7 @@ export class TestCluster {
   private async closeEtcd(): Promise<void> {
     const { etcd } = this.parts;
     if (etcd === undefined) return;
-    this.diskOf.set(etcdUnit, await keepEtcdData(etcd));
+    this.launcher.disks.set(etcdUnit, await keepEtcdData(etcd));
     await etcd.close();
   }
 
@@ -463,9 +397,9 @@ export class TestCluster {
 
   /** The cluster's past, up to date at each query. Starts the recorder on first use, which then reads the log from its beginning. */
   async recording(): Promise<History> {
-    if (!this.plans.some(({ service }) => service === 'recorder')) {
+    if (!this.launcher.plans.some(({ service }) => service === 'recorder')) {
       const plan = recorderPlan(this.parts.recorder ?? {});
-      this.plans.push(plan);
+      this.launcher.plans.push(plan);
       this.recorderStart = this.start(plan.unit);
     }
     await this.recorderStart;
@@ -536,12 +470,6 @@ export class TestCluster {
     return this.parts.startAnother({ ...options, from: await this.snapshot() });
   }
 
-  /** Waits for all even where one fails, so that each can be stopped. */
-  private async startSideBySide(units: readonly string[]): Promise<void> {
-    const starts = await Promise.allSettled(units.map((unit) => this.start(unit)));
-    for (const start of starts) if (start.status === 'rejected') throw start.reason;
-  }
-
   private async wait<T extends ApiObject>(wait: Omit<ObjectWait<T>, 'timeout'>, options: WaitOptions): Promise<T[]> {
     const timeout = this.timeoutOf(options);
     try {
@@ -569,37 +497,7 @@ export class TestCluster {
     return { ...plan, settings: { ...plan.settings, localWebhooks: this.controllers.webhooks } };
   }
 
-  private plan(unit: string): ServicePlan {
-    const plan = this.plans.find((candidate) => candidate.unit === unit);
-    if (!plan) throw new Error(`there is no "${unit}" in this cluster; there are ${this.units.join(', ')}`);
-    return plan;
-  }
-
   private adminOn(bus: Bus, { timers }: Host): BusApiClient {
     return new BusApiClient(bus, this.subjects, 'system:admin', { timers });
   }
-
-  private diskFor(unit: string): MemoryDisk {
-    const disk = this.diskOf.get(unit) ?? new MemoryDisk();
-    this.diskOf.set(unit, disk);
-    return disk;
-  }
-
-  private hostOf(unit: string, plan?: ServicePlan): Host {
-    const disk = this.diskFor(unit);
-    const { seed, ownTime } = this;
-    const { time } = this.parts;
-    const start = (this.starts.get(unit) ?? 0) + 1;
-    this.starts.set(unit, start);
-    // Another start, other ids: with those of its earlier life a service would be taken for that one.
-    const logger = this.log.child({ unit });
-    const host = { ...virtualHost({ seed: `${seed}/${unit}/${start}`, disk, ...(time && { time }) }), logger };
-    if (!(ownTime instanceof AdjustableTime)) return host;
-    if (plan) return hostInTime(plan, host, ownTime);
-    return unit === 'test' || unit === 'test/chaos' ? realTimerHost(host, ownTime) : adjustableHost(host, ownTime);
-  }
-}
-
-function endOf(life: Life): Promise<undefined> {
-  return new Promise((resolve) => life.onEnd(() => resolve(undefined)));
 }

@@ -1,0 +1,167 @@
+import { type Bus, busUserName, type Subjects } from '@orrery/bus';
+import { hostInTime, InProcessLinks, launchInProcess, type ServicePlan } from '@orrery/cluster';
+import {
+  AdjustableTime,
+  adjustableHost,
+  didYouMean,
+  type Host,
+  Life,
+  type Logger,
+  MemoryDisk,
+  mortalHost,
+  realTimerHost,
+  type VirtualTime,
+  virtualHost,
+} from '@orrery/runtime';
+import type { RunningService } from '@orrery/service';
+import { mortalBus } from './mortal-bus.ts';
+import { Supervisor } from './supervisor.ts';
+import type { TestClusterParts } from './test-cluster-parts.ts';
+
+interface TestLauncherParts extends Pick<TestClusterParts, 'plans' | 'disks' | 'broker'> {
+  readonly subjects: Subjects;
+  readonly time: VirtualTime | AdjustableTime;
+  /** All ids and random numbers follow from it. */
+  readonly seed: string;
+  readonly log: Logger;
+  /** Moves virtual time until `work` is done. */
+  settle<R>(work: Promise<R>): Promise<R>;
+  /** Adds live objects to a plan's settings, at each start. */
+  complete(plan: ServicePlan): ServicePlan;
+}
+
+const earlyStages: Readonly<Record<string, number>> = { storage: 0, apiserver: 1, 'container-runtime': 1 };
+
+/** Starts, stops and crashes the services of a test cluster, and owns their hosts and disks. An unknown instance is an error that lists the known ones. */
+export class TestLauncher {
+  /** Grows by the services that start on first use. */
+  readonly plans: ServicePlan[];
+  readonly disks: Map<string, MemoryDisk>;
+  readonly links = new InProcessLinks();
+  /** The host of the test itself. */
+  readonly host: Host;
+  private readonly supervisor: Supervisor;
+  private readonly starts = new Map<string, number>();
+  /** Of each service that runs or starts. */
+  private readonly lives = new Map<string, Life>();
+  private readonly running = new Map<string, { readonly service: RunningService; readonly bus: Bus }>();
+
+  constructor(private readonly parts: TestLauncherParts) {
+    this.plans = [...parts.plans];
+    this.disks = new Map(parts.disks);
+    this.host = this.hostOf('test');
+    const supervised = { crash: (unit: string) => this.crash(unit), launch: (unit: string) => this.launch(unit) };
+    this.supervisor = new Supervisor(supervised, this.host.timers, parts.log);
+  }
+
+  get units(): string[] {
+    return this.plans.map(({ unit }) => unit);
+  }
+
+  /** Starts stage by stage: a kubelet that started before its runtime would have to retry, and virtual time would pass. */
+  async startAll(afterApiServers: () => Promise<void>): Promise<void> {
+    await this.startStage(0);
+    await this.startStage(1);
+    await afterApiServers();
+    await this.startStage(2);
+  }
+
+  async stopAll(): Promise<void> {
+    for (const unit of this.units.reverse()) await this.stop(unit);
+    // Killed by a fault, and still starting.
+    for (const life of this.lives.values()) life.end();
+  }
+
+  start(unit: string): Promise<void> {
+    this.supervisor.release(unit);
+    return this.launch(unit, this.parts.settle);
+  }
+
+  async stop(unit: string): Promise<void> {
+    this.plan(unit);
+    this.supervisor.release(unit);
+    const running = this.running.get(unit);
+    this.running.delete(unit);
+    if (!running) return;
+    this.lives.delete(unit);
+    await this.parts.settle(running.service.stop());
+    await running.bus.close();
+  }
+
+  async crash(unit: string): Promise<void> {
+    this.plan(unit);
+    this.supervisor.release(unit);
+    this.lives.get(unit)?.end();
+    this.running.delete(unit);
+    if (this.lives.delete(unit)) this.disks.get(unit)?.crash();
+  }
+
+  /** `undefined` unless the instance is running. */
+  service(unit: string): RunningService | undefined {
+    return this.running.get(unit)?.service;
+  }
+
+  plan(unit: string): ServicePlan {
+    const plan = this.plans.find((candidate) => candidate.unit === unit);
+    if (plan) return plan;
+    const { units } = this;
+    throw new Error(`there is no "${unit}" in this cluster; there are ${units.join(', ')}${didYouMean(unit, units)}`);
+  }
+
+  diskFor(unit: string): MemoryDisk {
+    const disk = this.disks.get(unit) ?? new MemoryDisk();
+    this.disks.set(unit, disk);
+    return disk;
+  }
+
+  hostOf(unit: string, plan?: ServicePlan): Host {
+    const { seed, time, log } = this.parts;
+    const start = (this.starts.get(unit) ?? 0) + 1;
+    this.starts.set(unit, start);
+    // Each start has new ids: with those of its earlier life, a service would be taken for that one.
+    const own = { seed: `${seed}/${unit}/${start}`, disk: this.diskFor(unit) };
+    const logger = log.child({ unit });
+    if (!(time instanceof AdjustableTime)) return { ...virtualHost({ ...own, time }), logger };
+    const host = { ...virtualHost(own), logger };
+    if (plan) return hostInTime(plan, host, time);
+    return unit === 'test' || unit === 'test/chaos' ? realTimerHost(host, time) : adjustableHost(host, time);
+  }
+
+  /** Waits for all even where one fails, so that each can be stopped. */
+  private async startStage(stage: number): Promise<void> {
+    const plans = this.plans.filter(({ service }) => (earlyStages[service] ?? 2) === stage);
+    const starts = await Promise.allSettled(plans.map(({ unit }) => this.start(unit)));
+    for (const start of starts) if (start.status === 'rejected') throw start.reason;
+  }
+
+  /** `wait` may move time for the start. */
+  private async launch(unit: string, wait = <R>(work: Promise<R>) => work): Promise<void> {
+    const plan = this.plan(unit);
+    if (this.running.has(unit)) return;
+    const machine = this.hostOf(unit, plan);
+    const life = new Life(machine.timers);
+    this.lives.set(unit, life);
+    const connection = await this.parts.broker.connect(busUserName(plan.role));
+    if (life.isOver) return connection.close();
+    const host = mortalHost(machine, life);
+    const bus = mortalBus(connection, life);
+    const process = this.supervisor.controlOf(unit, life);
+    const context = { host, bus, subjects: this.parts.subjects, instance: plan.instance, process };
+    const stuck = new AbortController();
+    try {
+      const facts = { processId: 0, version: 'test' };
+      const launch = launchInProcess(this.parts.complete(plan), context, this.links, facts, stuck.signal);
+      const service = await wait(Promise.race([launch, endOf(life)]));
+      if (service && !life.isOver) this.running.set(unit, { service, bus });
+    } catch (error) {
+      this.lives.delete(unit);
+      stuck.abort();
+      await bus.close();
+      throw error;
+    }
+  }
+}
+
+function endOf(life: Life): Promise<undefined> {
+  return new Promise((resolve) => life.onEnd(() => resolve(undefined)));
+}
