@@ -42,7 +42,7 @@ it('the built-in network carries IPv6 to services and host ports, and limits ban
   expect(await machine.inPod('slow', 'wget -qO- [fd00:10:243::2]:9090/cgi-bin/client')).toBe('[fd00:10:243::1]');
   expect(await onNode('node-1', 'tc qdisc | grep -o "rate [^ ]*"')).toBe('rate 3Mbit\nrate 5Mbit');
   await expectNothingLeft();
-  await expect(machine.up('--nodes', '2')).rejects.toThrow('was made with --dual-stack');
+  await expect(machine.up('--reset', 'dual-stack')).rejects.toThrow('was made with --dual-stack');
 });
 
 it('with --cni none a node waits for a plugin, which then connects its pods', async () => {

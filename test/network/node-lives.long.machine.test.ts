@@ -80,7 +80,7 @@ describe('a cluster of real nodes, through its life', () => {
 
   it('goes on with one node after a kill, and leaves nothing of either form', async () => {
     killLauncher();
-    await machine.up();
+    await machine.up('--reset', 'all');
     await expectTraffic('one');
     succeeded(await machine.orrery('down'));
     expect(await machine.state()).toBe(untouched);

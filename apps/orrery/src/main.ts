@@ -13,10 +13,10 @@ function explain(error: unknown): string {
 
 addSystemFoldersToPath();
 try {
-  const { command, values, operands, ignored } = parseCommandLine(process.argv.slice(2), commands);
+  const { command, values, given, operands, ignored } = parseCommandLine(process.argv.slice(2), commands);
   const terminal = systemTerminal(values.json);
   for (const flag of ignored) terminal.warn(`--${flag} means nothing to orrery ${command.name}`);
-  await command.run({ values, operands, terminal });
+  await command.run({ values, given, operands, terminal });
 } catch (error) {
   process.stderr.write(`orrery: ${plainLines(explain(error))}\n`);
   process.exit(error instanceof UsageError ? 2 : 1);

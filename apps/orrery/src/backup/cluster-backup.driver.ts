@@ -9,6 +9,8 @@ import { type Cluster, entriesOf, lastOptions } from '../clusters/known-clusters
 import { oneOf } from '../command-line/option-values.ts';
 import { markVersion } from '../data-folder/data-folder.ts';
 import { launcherFolder } from '../data-folder/launcher-folder.driver.ts';
+import { rememberFlags } from '../remembered-flags/flags-file.driver.ts';
+import { flagsIn } from '../remembered-flags/remembered-flags.ts';
 import { FolderNotEmptyError, restoreMembers, statusOf } from '../storage/storage-command.driver.ts';
 import { quoted } from '../terminal/quoted.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -98,6 +100,7 @@ export async function restore(
       ...(options.dualStack ? ['--dual-stack'] : []),
       ...(files.encryption in checksums ? ['--encryption-provider-config', join(root, files.encryption)] : []),
     ];
+    await rememberFlags(root, flagsIn(start));
     terminal.result(
       { data: root, revision, start },
       `restored into ${root}; start it with`,

@@ -34,12 +34,16 @@ export const clusterFlags = {
     about: 'store objects in etcd:\netcd://HOST:PORT[,HOST:PORT…][/PREFIX][?ca=FILE&cert=FILE&key=FILE]',
   },
   'history-size': { value: 'SIZE', about: 'disk space for recorded history (default 256Mi)' },
-  'history-age': { value: 'DURATION', about: 'how long history is kept (default 24h); off: --without recorder' },
+  'history-age': {
+    value: 'DURATION',
+    about: 'how long history is kept (default 24h);\n--without recorder turns history off',
+  },
   ...logFlags,
   'etcd-port': { value: 'N', about: 'serve the etcd API on 127.0.0.1:N; certificates are in the data directory' },
   'dashboard-port': {
     value: 'N',
-    about: "the dashboard's port (default 6480; a free one if that is taken or --port is 0);\noff: --without dashboard",
+    about:
+      "the dashboard's port (default 6480; a free one if that is taken or --port is 0);\n--without dashboard turns the dashboard off",
   },
   'controller-manager-port': {
     value: 'N',
@@ -86,6 +90,7 @@ const ownedFlags = {
 
 export const runFlags = {
   ...ownedFlags,
+  remember: { value: 'JSON', about: 'the flags from which the next orrery up starts' },
   'take-over': { about: 'in the place of the launcher that runs' },
 } satisfies Flags;
 
@@ -93,6 +98,11 @@ export const upFlags = {
   'kubeconfig-merge': { about: 'make it the current context of ~/.kube/config, until orrery down' },
   ephemeral: { about: 'a throwaway cluster, by default with --bus memory; runs until Ctrl-C' },
   detach: { short: 'd', about: 'with --ephemeral: return when it is ready; it stops when the caller exits' },
+  reset: {
+    value: 'LIST',
+    multiple: true,
+    about: 'remembered options to return to their defaults: processes,without; or all',
+  },
   ...timeoutFlag('5m'),
   ...ownedFlags,
 } satisfies Flags;

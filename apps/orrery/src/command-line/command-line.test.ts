@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
+import { argumentsOf } from '../cluster-options/run-arguments.ts';
 import { upOptions } from '../cluster-options/up-options.ts';
 import { commands } from '../command-table.ts';
-import { argumentsOf } from '../run/launch.driver.ts';
 import type { RunOptions } from '../run/run-command.driver.ts';
 import { restoreChoices } from '../storage/storage-flags.ts';
 import { parseCommandLine, UsageError } from './command-line.ts';
@@ -148,6 +148,7 @@ describe('the command line', () => {
     [['storage', 'restore', 'f', '--members', 'a,a'], '--members must be different names, not "a,a"'],
     [['storage', 'restore', 'f', '--member', 'b'], '--member must be one of --members storage-1, not "b"'],
     [['storage', 'restore', 'f', '--bump-revision', '-1'], "'--bump-revision'"],
+    [['up', '--node', '3'], 'orrery up has no --node; did you mean --nodes?'],
     [['up', '--fast'], "Unknown option '--fast'"],
   ])('refuses %j with a reason', (args, message) => {
     expect(() => understood(args)).toThrow(UsageError);

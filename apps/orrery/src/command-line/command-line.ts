@@ -23,7 +23,9 @@ export function parseCommandLine(args: readonly string[], commands: readonly Com
   checkOperands(command, operands);
   const defaults = Object.entries(own).map(([name, flag]) => [name, flag.value === undefined ? false : flag.default]);
   const ignored = command.name === 'help' ? [] : Object.keys(typed).filter((name) => !(name in own));
-  return { command, operands, values: { ...Object.fromEntries(defaults), ...typed }, ignored };
+  const mistyped = ignored.find((name) => `${name}s` in own && !(`${name}s` in typed));
+  if (mistyped) throw new UsageError(`orrery ${command.name} has no --${mistyped}; did you mean --${mistyped}s?`);
+  return { command, operands, values: { ...Object.fromEntries(defaults), ...typed }, given: typed, ignored };
 }
 
 /** The command with whose name the words begin. */

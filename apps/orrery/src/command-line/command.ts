@@ -37,6 +37,8 @@ export const commonFlags = {
 /** One use of a command. */
 export interface Call<F extends Flags = Record<never, Flag>> {
   readonly values: Values<F> & Values<typeof commonFlags>;
+  /** Only the flags on the command line, without defaults. */
+  readonly given?: Partial<Values<F>>;
   /** As many as the command's `operands` allow. */
   readonly operands: readonly string[];
   readonly terminal: Terminal;

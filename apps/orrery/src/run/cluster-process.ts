@@ -23,7 +23,8 @@ export async function run({ values }: Call<typeof runFlags>): Promise<void> {
   const helper = containers === 'runc' && !options.processes ? new HelperProcesses() : undefined;
   const { runCluster } = await import('./run-command.driver.ts');
   const bus = options.bus === 'memory' ? 'memory' : 'nats';
-  await runCluster(root, { ...options, bus, containers, takesOver: values['take-over'] }, helper);
+  const flags = values.remember && JSON.parse(values.remember);
+  await runCluster(root, { ...options, bus, containers, flags, takesOver: values['take-over'] }, helper);
 }
 
 /** Makes this process that of a joined machine. */

@@ -3,10 +3,7 @@ import { openSync, readFileSync } from 'node:fs';
 import type { ClusterLayout, UnitStatus } from '@orrery/cluster/basics';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { timedOut } from '../admin/wait-timeout.ts';
-import { controlArguments } from '../cluster-options/control-options.ts';
-import { recorderArguments } from '../cluster-options/history-options.ts';
-import { logArguments } from '../cluster-options/log-options.ts';
-import { releaseArguments } from '../cluster-options/release-options.ts';
+import { argumentsOf } from '../cluster-options/run-arguments.ts';
 import { ownProgram } from '../clusters/own-program.ts';
 import { handOver } from '../data-folder/folder-owner.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -33,7 +30,8 @@ export function launch(
   deadline: Deadline,
   terminal: Terminal,
 ): Promise<number | undefined> {
-  const args = ['run', ...argumentsOf(options), ...(owner ? [`--owner=${owner}`] : [])];
+  const remember = options.flags ? [`--remember=${JSON.stringify(options.flags)}`] : [];
+  const args = ['run', ...argumentsOf(options), ...remember, ...(owner ? [`--owner=${owner}`] : [])];
   return launchCommand(layout, args, deadline, terminal);
 }
 
@@ -90,53 +88,6 @@ function showProgress({ adminSocket }: ClusterLayout, terminal: Terminal): () =>
     clearInterval(timer);
     terminal.progress('');
   };
-}
-
-/** The flags with which `orrery run` has these options. */
-export function argumentsOf(options: RunOptions): string[] {
-  return [
-    ...['--bus', options.bus],
-    ...['--containers', options.containers],
-    ...(options.simulatedBackends === undefined ? [] : ['--simulated-backends', options.simulatedBackends]),
-    ...['--nodes', String(options.nodes)],
-    ...(options.storage === undefined
-      ? ['--storage-replicas', String(options.storageReplicas)]
-      : ['--storage', options.storage]),
-    ...(options.etcdPort === undefined ? [] : ['--etcd-port', String(options.etcdPort)]),
-    ...releaseArguments(options),
-    ...controlArguments(options),
-    ...recorderArguments(options.recorder),
-    ...logArguments(options.logs),
-    ...['--port', String(options.port)],
-    ...(options.controllerManagerPort === undefined
-      ? []
-      : ['--controller-manager-port', String(options.controllerManagerPort)]),
-    ...(options.dashboardPort === undefined ? [] : ['--dashboard-port', String(options.dashboardPort)]),
-    ...(options.schedulerPort === undefined ? [] : ['--scheduler-port', String(options.schedulerPort)]),
-    ...(options.controllers === undefined ? [] : [`--controllers=${options.controllers.join()}`]),
-    ...(options.terminatedPodGcThreshold === undefined
-      ? []
-      : [`--terminated-pod-gc-threshold=${options.terminatedPodGcThreshold}`]),
-    ...(options.topology === undefined ? [] : ['--topology', options.topology]),
-    ...(options.processes ? ['--processes'] : []),
-    ...(options.nodeIps === undefined ? [] : [`--node-ip=${options.nodeIps.join()}`]),
-    ...(options.cni === undefined ? [] : ['--cni', options.cni]),
-    ...(options.dualStack ? ['--dual-stack'] : []),
-    ...(options.proxyMode === undefined ? [] : ['--proxy-mode', options.proxyMode]),
-    ...(options.runtimeSocket === undefined ? [] : [`--container-runtime-endpoint=${options.runtimeSocket}`]),
-    ...(options.kubeletConfig === undefined ? [] : [`--kubelet-config=${options.kubeletConfig}`]),
-    ...(options.without === undefined ? [] : [`--without=${options.without.join()}`]),
-    ...(options.cloudProvider === undefined ? [] : ['--cloud-provider', options.cloudProvider]),
-    ...['--cluster-dns', (options.clusterDns ?? []).join()],
-    ...['--runtime-config', (options.runtimeConfig ?? []).join()],
-    ...['--enable-admission-plugins', (options.admission?.enable ?? []).join()],
-    ...['--disable-admission-plugins', (options.admission?.disable ?? []).join()],
-    ...Object.entries(options.apiFiles ?? {}).flatMap(([flag, file]) => [`--${flag}`, file]),
-    ...(options.auditPolicy === undefined ? [] : ['--audit-policy', options.auditPolicy]),
-    ...(options.otlpEndpoint === undefined ? [] : [`--otlp-endpoint=${options.otlpEndpoint}`]),
-    ...(options.schedulerConfig === undefined ? [] : ['--scheduler-config', options.schedulerConfig]),
-    ...(options.schedulerPlugins ?? []).flatMap((plugin) => ['--scheduler-plugin', plugin]),
-  ];
 }
 
 function reasonFrom(output: string): string {

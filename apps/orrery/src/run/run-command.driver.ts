@@ -52,6 +52,8 @@ import { checkExternalRuntime } from '../external-runtime/external-runtime.drive
 import { prepareMachineNetwork } from '../machine-network/machine-network.driver.ts';
 import { ScrapeEndpoint } from '../monitoring/scrape-endpoint.driver.ts';
 import { checkNodeAddresses } from '../node-bootstrap/node-addresses.driver.ts';
+import { rememberedFlags, rememberFlags } from '../remembered-flags/flags-file.driver.ts';
+import type { GivenFlags } from '../remembered-flags/remembered-flags.ts';
 import { ServicePods } from '../service-pods/service-pods.ts';
 import { writeNewFile } from '../storage/backup-file.driver.ts';
 import { ownBuild } from '../version/own-build.ts';
@@ -66,7 +68,11 @@ import { schedulerChoices } from './scheduler-choices.driver.ts';
 import { tracingChoice } from './tracing-choice.ts';
 
 /** How a cluster runs, after `auto` has been resolved. */
-export type RunOptions = UpOptions & Pick<Mode, 'bus' | 'containers'>;
+export type RunOptions = UpOptions &
+  Pick<Mode, 'bus' | 'containers'> & {
+    /** What the next `orrery up` starts from, once the services have started. Default: unchanged. */
+    readonly flags?: GivenFlags | undefined;
+  };
 
 /** What the process of a cluster tells the one that has started it. */
 export type LauncherMessage = 'ready' | { readonly obstacles: readonly string[] } | { readonly upgraded: string };
@@ -84,7 +90,7 @@ const bufferPoolBytes = 64 * 1024;
  */
 export async function runCluster(
   root: string,
-  { takesOver = false, ...asked }: RunOptions & { readonly takesOver?: boolean },
+  { takesOver = false, flags, ...asked }: RunOptions & { readonly takesOver?: boolean },
   helper?: HelperProcesses,
   adapt = (plans: ServicePlan[]) => plans,
 ): Promise<void> {
@@ -106,6 +112,9 @@ export async function runCluster(
   const plans = adapt(planWith(made));
   if (wasLeft) await removeOtherNodes(layout, options, host.logger);
   await markVersion(disk, options.kubernetesVersion);
+  // Flags with which a service does not start must not replace those that worked.
+  const provenFlags = (await rememberedFlags(root)) ?? flags;
+  if (provenFlags) await rememberFlags(root, provenFlags);
   await disk.writeFile('cluster.json', Buffer.from(`${JSON.stringify(options)}\n`));
   if (options.containers === 'runc') await prepareMachineNetwork(processes, root, network);
   const ha =
@@ -136,6 +145,7 @@ export async function runCluster(
       ? undefined
       : new ServicePods(launcher, host, { plans, processes: options.processes });
   const afterStart = async (): Promise<void> => {
+    if (flags) await rememberFlags(root, flags);
     if (!network.spansMachines) return;
     const { admitMachines } = await import('../node-bootstrap/admit-machines.ts');
     const facts = {

@@ -15,15 +15,20 @@ import { ownCommand } from '../clusters/own-program.ts';
 import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import { type UpOptions, UsageError } from '../command-line/command-line.ts';
+import { listed } from '../command-line/option-values.ts';
 import { timeoutOf } from '../command-line/timeout-flag.ts';
 import { explainingDenial, handOver, makeDataFolder } from '../data-folder/folder-owner.driver.ts';
 import { withStoredRelease } from '../data-folder/stored-release.ts';
 import { hostChecks } from '../host/host-checks.ts';
 import { hostFacts } from '../host/host-facts.driver.ts';
 import { sudoCaller } from '../host/sudo.driver.ts';
+import { rememberedFlags } from '../remembered-flags/flags-file.driver.ts';
+import { flagsToRemember, flagWords, type GivenFlags, inheritedFlags } from '../remembered-flags/remembered-flags.ts';
 import { launch, StartError } from '../run/launch.driver.ts';
 import type { RunOptions } from '../run/run-command.driver.ts';
+import { quoted } from '../terminal/quoted.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { checkFixedOptions, nodeCountWarning } from './fixed-options.ts';
 import { commandOn, type GreetingFacts, greeting, installedPrograms } from './greeting.ts';
 import { optionsOf, ownerOf, withPort } from './up-choices.ts';
 
@@ -34,14 +39,14 @@ const stopping = () => import('../down/down-command.driver.ts');
 const dashboardTimeoutMs = 3000;
 
 /** Starts a cluster in the background, waits until its nodes are ready, and says what to try. */
-export async function up({ values, operands, terminal }: Call<typeof upFlags>): Promise<void> {
+export async function up(call: Call<typeof upFlags>): Promise<void> {
+  const { values, operands, terminal } = call;
   const { ephemeral, 'kubeconfig-merge': merges } = values;
   const chosen = chosenCluster(values, operands[0]);
-  const typed = optionsOf(values, chosen.name !== undefined);
   const owner = ownerOf(values);
   const timeoutMs = timeoutOf(values);
   const isTemporary = ephemeral && chosen.name === undefined && values.data === undefined;
-  const asked = isTemporary ? typed : await fittedTo(chosen, typed, ephemeral);
+  const asked = isTemporary ? optionsOf(values, false) : await fittedTo(chosen, call);
   for (const warning of featureGateWarnings(asked)) terminal.warn(warning);
   // What is wrong with these is better said before anything starts.
   if (asked.storage !== undefined) (await import('../run/etcd-choice.driver.ts')).etcdChoice(asked);
@@ -87,11 +92,30 @@ function dashboardAddress({ adminSocket }: Cluster): Promise<string | undefined>
 }
 
 /** The options with what the data directory has decided. Throws where they contradict it. */
-async function fittedTo(cluster: Cluster, options: UpOptions, ephemeral: boolean): Promise<UpOptions> {
-  const { root } = cluster;
-  await checkVacant(cluster, ephemeral);
-  checkAgainstLastStart(root, options);
-  return withStoredRelease(options, { disk: new FileDisk(root), root }).catch(explainingDenial(root));
+async function fittedTo(
+  cluster: Cluster,
+  { values, given = {}, terminal }: Call<typeof upFlags>,
+): Promise<UpOptions & Pick<RunOptions, 'flags'>> {
+  const { root, name } = cluster;
+  const optionsWith = (flags: GivenFlags) => optionsOf({ ...values, ...flags }, name !== undefined);
+  // A mistake in the command line is reported first, whatever the directory contains.
+  optionsWith({});
+  await checkVacant(cluster, values.ephemeral);
+  const remembered = await rememberedFlags(root).catch(explainingDenial(root));
+  const inherited = inheritedFlags(remembered ?? {}, given, values.reset?.flatMap(listed) ?? []);
+  const words = flagWords(inherited).map(quoted).join(' ');
+  if (words) terminal.note(`using the cluster's options ${words}; --reset NAME drops one`);
+  const merged = optionsWith(inherited);
+  checkFixedOptions(root, merged);
+  const warning = nodeCountWarning(root, merged.nodes);
+  if (warning) terminal.warn(warning);
+  const options = {
+    ...(await withStoredRelease(merged, { disk: new FileDisk(root), root }).catch(explainingDenial(root))),
+    flags: flagsToRemember({ ...inherited, ...given }, process.cwd()),
+  };
+  if (!inherited['runtime-config']) return options;
+  // The cluster may have been upgraded since the flag was given.
+  return (await import('../cluster-options/runtime-config.ts')).withoutAbsentApis(options);
 }
 
 export async function checkVacant(cluster: Cluster, ephemeral: boolean): Promise<void> {
@@ -103,31 +127,6 @@ export async function checkVacant(cluster: Cluster, ephemeral: boolean): Promise
   if (ephemeral && entriesOf(root).length > 0) {
     throw new UsageError(
       `--ephemeral would delete ${root}, which is not empty; choose another name or directory, or none`,
-    );
-  }
-}
-
-function checkAgainstLastStart(root: string, { dualStack, topology, storageReplicas }: UpOptions): void {
-  const last = lastStart(root);
-  if (last?.joined)
-    throw new UsageError(
-      `${root} contains a node of ${last.joined.server}: start it with orrery join, or choose another directory`,
-    );
-  // Members that are not the ones on disk would wait for each other for ever.
-  if (
-    last &&
-    last.topology !== topology &&
-    last.storageReplicas !== storageReplicas &&
-    existsSync(join(root, 'services'))
-  ) {
-    throw new UsageError(
-      `the cluster in ${root} was made ${topology ? 'without' : 'with'} --topology ha: start it so, or move it with orrery backup and orrery restore`,
-    );
-  }
-  // The pod ranges of a Node cannot be changed. A start that failed before its services has made no Node.
-  if (last && last.dualStack !== dualStack && existsSync(join(root, 'services'))) {
-    throw new UsageError(
-      `the cluster in ${root} was made ${dualStack ? 'without' : 'with'} --dual-stack: start it so, or choose another directory`,
     );
   }
 }

@@ -1,0 +1,31 @@
+import { join } from 'node:path';
+import { clusterLayout, UsageError } from '@orrery/cluster/basics';
+import { FileDisk } from '@orrery/runtime';
+import { lastOptions } from '../clusters/known-clusters.driver.ts';
+import { flagsIn, flagsOf, flagsToRemember, flagWords, type GivenFlags } from './remembered-flags.ts';
+
+/** A JSON array of arguments of `orrery up`. */
+const file = 'up-flags.json';
+
+/** `undefined` where the data directory has no cluster yet. Throws `UsageError`. */
+export async function rememberedFlags(root: string): Promise<GivenFlags | undefined> {
+  const content = await new FileDisk(root).readFile(file);
+  if (content === undefined) {
+    // Earlier releases stored only the resolved options. Those of a joined node have no bus.
+    const options = lastOptions(clusterLayout(root));
+    return options?.bus && flagsToRemember(flagsOf(options), process.cwd());
+  }
+  try {
+    return flagsIn(JSON.parse(new TextDecoder().decode(content)));
+  } catch (cause) {
+    throw new UsageError(`${join(root, file)} is damaged; delete it to use the options of the last start`, { cause });
+  }
+}
+
+/** Stores the flags from which the next `orrery up` starts. */
+export async function rememberFlags(root: string, flags: GivenFlags): Promise<void> {
+  const disk = new FileDisk(root);
+  const content = Buffer.from(`${JSON.stringify(flagWords(flagsToRemember(flags, process.cwd())))}\n`);
+  const stored = await disk.readFile(file);
+  if (!stored || !content.equals(stored)) await disk.writeFile(file, content);
+}
