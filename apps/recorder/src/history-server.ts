@@ -1,4 +1,11 @@
-import { type History, HistoryError, type Recording, respondToQuery } from '@orrery/history';
+import {
+  type History,
+  HistoryError,
+  OperationJournal,
+  type Recording,
+  respondToQuery,
+  respondToReport,
+} from '@orrery/history';
 import { type ServiceContext, Startup } from '@orrery/service';
 import type { LogRecorder } from './log-recorder.ts';
 import type { RecorderMetrics } from './recorder-metrics.ts';
@@ -6,16 +13,20 @@ import type { RecorderMetrics } from './recorder-metrics.ts';
 /** Bounds the memory of responses; further queries wait. */
 const concurrencyMax = 32;
 
-/** Serves the recording to `RemoteHistory` clients. */
+/** Serves the recording to `RemoteHistory` clients, and records the operations that they report. */
 export class HistoryServer {
   private readonly startup = new Startup();
+  private readonly journal: OperationJournal;
 
   constructor(
     private readonly recording: Recording,
     private readonly recorder: LogRecorder,
     private readonly context: ServiceContext,
     private readonly metrics: RecorderMetrics,
-  ) {}
+  ) {
+    const { host, bus, subjects } = context;
+    this.journal = new OperationJournal({ writer: 'recorder', host, subjects, bus: () => bus, disk: () => host.disk });
+  }
 
   async onApplicationBootstrap(): Promise<void> {
     const { bus, subjects } = this.context;
@@ -27,9 +38,12 @@ export class HistoryServer {
 
   async beforeApplicationShutdown(): Promise<void> {
     await this.startup.stop();
+    await this.journal.close();
   }
 
-  private respond(query: Uint8Array): Promise<Uint8Array> {
+  private async respond(query: Uint8Array): Promise<Uint8Array> {
+    const recorded = await respondToReport(query, this.journal);
+    if (recorded) return recorded;
     return this.metrics.queries.timeResult(() => respondToQuery(query, (revision) => this.historyWith(revision)));
   }
 

@@ -195,6 +195,7 @@ export class LogRecorder implements HealthCheck {
     const { last } = this.recording;
     this.context.host.logger.warn('the store has another past than the recording, which starts afresh', { ...last });
     this.isVerified = false;
+    await this.recording.clearOperations();
     await this.recording.clear();
   }
 

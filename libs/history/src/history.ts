@@ -1,5 +1,6 @@
 import type { registryv1 } from '@orrery/proto';
 import type { Milliseconds } from '@orrery/runtime';
+import type { Operation } from './operation.ts';
 
 /** An object by its storage resource. `group` is empty for the core group, `namespace` for cluster-scoped objects. */
 export interface ObjectRef {
@@ -56,13 +57,17 @@ export interface ChangeQuery extends Selection {
 /** The recorded past of a cluster. It may grow at its end and shrink at its beginning between two calls. Throws `HistoryError`. */
 export interface History {
   span(): Promise<Span>;
-  /** The newest revision that was committed at or before that time. */
-  revisionAt(timeMs: Milliseconds): Promise<number>;
+  /** The newest revision that was committed at or before that time, among those up to `upTo`. */
+  revisionAt(timeMs: Milliseconds, upTo?: number): Promise<number>;
   /** The objects that existed after that revision, in the order of their storage keys. */
   objectsAt(revision: number, selection?: Selection): Promise<ObjectVersion[]>;
   /** `undefined` where that revision changed no object or is not recorded. */
   changeAt(revision: number): Promise<Change | undefined>;
   changes(query: ChangeQuery): Promise<Change[]>;
+  /** Advances, pauses, restores, faults and the like, in the order in which they began. They may be older than the span. */
+  operations(): Promise<Operation[]>;
+  /** The `details` that were reported for the operation with this id. */
+  detailsOf(id: string): Promise<unknown>;
 }
 
 /** The message is for users, and names the cause. */

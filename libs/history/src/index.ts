@@ -4,9 +4,18 @@ export * from './history.ts';
 export * from './kinds.ts';
 export * from './mask-secrets.ts';
 export * from './moment.ts';
+export {
+  type AmendOperation,
+  type Operation,
+  type OperationDescription,
+  type OperationLog,
+  recordOperation,
+} from './operation.ts';
+export { OperationJournal } from './operations/operation-journal.ts';
 export { Recording, type Retention } from './recording/recording.ts';
 export { openRecording, saveRecording } from './recording/recording-paths.driver.ts';
 export { queriesHistory, RemoteHistory } from './remote/remote-history.ts';
+export { RemoteOperationLog, respondToReport } from './remote/remote-operation-log.ts';
 export { respondToQuery } from './remote/respond-to-query.ts';
 export { diffText } from './text/diff-text.ts';
 export { fieldText, unpainted } from './text/field-text.ts';

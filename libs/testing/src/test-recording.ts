@@ -1,6 +1,7 @@
 import type { Bus, Subjects } from '@orrery/bus';
 import type { ServicePlan } from '@orrery/cluster';
-import { type History, RemoteHistory, type Retention } from '@orrery/history';
+import { type History, OperationJournal, RemoteHistory, type Retention } from '@orrery/history';
+import type { Disk, Host } from '@orrery/runtime';
 
 /** For a cluster that was planned without it. */
 export function recorderPlan(settings: Partial<Retention>): ServicePlan {
@@ -10,4 +11,14 @@ export function recorderPlan(settings: Partial<Retention>): ServicePlan {
 /** The recorder's `History`, for a cluster in which a request may need virtual time to pass. */
 export function settledHistory(bus: Bus, subjects: Subjects, settle: <R>(work: Promise<R>) => Promise<R>): History {
   return new RemoteHistory({ request: (...request) => settle(bus.request(...request)) }, subjects);
+}
+
+/** Records a test cluster's operations, also before its recorder starts. */
+export function testJournal(
+  host: Host,
+  bus: Bus,
+  subjects: Subjects,
+  diskOf: (unit: string) => Disk,
+): OperationJournal {
+  return new OperationJournal({ writer: 'launcher', host, subjects, bus: () => bus, disk: () => diskOf('recorder-1') });
 }

@@ -1,5 +1,5 @@
 import { isEncrypted, spliceResourceVersion } from '@orrery/api';
-import type { Change, ChangeQuery, History, ObjectVersion, Selection, Span } from '@orrery/history';
+import type { Change, ChangeQuery, History, ObjectVersion, Operation, Selection, Span } from '@orrery/history';
 import type { Host, Milliseconds } from '@orrery/runtime';
 import { MetricsRegistry } from '@orrery/service';
 import { Encryption } from '../encryption/encryption.ts';
@@ -23,8 +23,16 @@ export class DecryptedHistory implements History {
     return this.history.span();
   }
 
-  revisionAt(timeMs: Milliseconds): Promise<number> {
-    return this.history.revisionAt(timeMs);
+  revisionAt(timeMs: Milliseconds, upTo?: number): Promise<number> {
+    return this.history.revisionAt(timeMs, upTo);
+  }
+
+  operations(): Promise<Operation[]> {
+    return this.history.operations();
+  }
+
+  detailsOf(id: string): Promise<unknown> {
+    return this.history.detailsOf(id);
   }
 
   async objectsAt(revision: number, selection?: Selection): Promise<ObjectVersion[]> {

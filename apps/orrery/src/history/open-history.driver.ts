@@ -2,7 +2,15 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Subjects } from '@orrery/bus';
 import { clusterName, type UnitStatus, UsageError } from '@orrery/cluster/basics';
-import { type History, HistoryError, openRecording, RemoteHistory } from '@orrery/history';
+import {
+  type History,
+  HistoryError,
+  type OperationLog,
+  openRecording,
+  RemoteHistory,
+  RemoteOperationLog,
+} from '@orrery/history';
+import type { Logger } from '@orrery/runtime';
 import { askAdmin, isRunning, SocketPathError } from '../admin/admin-socket.driver.ts';
 import type { ApiOptions } from '../cluster-options/runtime-config.ts';
 import { type Cluster, chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
@@ -57,13 +65,22 @@ function ofStopped(cluster: Cluster): Promise<History> {
 
 /** Of a running cluster. */
 export function historyThroughLauncher(cluster: Cluster): History {
+  return new RemoteHistory(launcherRelay(cluster), new Subjects(clusterName));
+}
+
+/** The launcher records them itself, so the recorder and NATS may be down. */
+export function operationsThroughLauncher(cluster: Cluster, logger: Logger): OperationLog {
+  return new RemoteOperationLog(launcherRelay(cluster), new Subjects(clusterName), logger);
+}
+
+function launcherRelay(cluster: Cluster) {
   const request = async (_subject: string, query: Uint8Array): Promise<Uint8Array> => {
     const path = `/history/${Buffer.from(query).toString('base64url')}`;
     const response = await askAdmin<RelayedResponse>(cluster.adminSocket, path, launcherTimeoutMs);
     if ('base64' in response) return Buffer.from(response.base64, 'base64url');
     throw new HistoryError('unavailable', await explanation(cluster, response.problem));
   };
-  return new RemoteHistory({ request }, new Subjects(clusterName));
+  return { request };
 }
 
 /** What is on disk is not read unasked: its end would pass for the present. */

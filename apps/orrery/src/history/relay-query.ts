@@ -1,4 +1,5 @@
 import { type Bus, isUnanswered, NoResponderError, type Subjects } from '@orrery/bus';
+import { type OperationJournal, respondToReport } from '@orrery/history';
 import { errorMessage, type Milliseconds } from '@orrery/runtime';
 
 /** The recorder's response, or why there is none. */
@@ -9,11 +10,19 @@ export const queryTimeoutMs: Milliseconds = 15_000;
 
 /** The launcher's response to `/history/BASE64`: it sends the query on its bus, which may be inside its process. */
 export async function relayQuery(
-  { bus, subjects }: { readonly bus: Bus; readonly subjects: Subjects },
+  {
+    bus,
+    subjects,
+    operations,
+  }: { readonly bus: Bus; readonly subjects: Subjects; readonly operations?: OperationJournal },
   base64: string,
 ): Promise<RelayedResponse> {
   try {
-    const data = await bus.request(subjects.history(), Buffer.from(base64, 'base64url'), { timeoutMs: queryTimeoutMs });
+    const query = Buffer.from(base64, 'base64url');
+    await operations?.flush();
+    const data =
+      (operations && (await respondToReport(query, operations))) ??
+      (await bus.request(subjects.history(), query, { timeoutMs: queryTimeoutMs }));
     return { base64: Buffer.from(data.buffer, data.byteOffset, data.length).toString('base64url') };
   } catch (error) {
     if (!isUnanswered(error)) throw error;

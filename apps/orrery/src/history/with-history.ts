@@ -51,7 +51,8 @@ async function decrypt({ values, terminal }: Call<typeof readFlags>, source: His
   });
 }
 
-async function clusterNow({ adminSocket }: Cluster, host: Host): Promise<number> {
+/** The time of a running cluster. */
+export async function clusterNow({ adminSocket }: Cluster, host: Host): Promise<number> {
   try {
     return await askAdmin<number>(adminSocket, '/now');
   } catch (error) {

@@ -2,7 +2,7 @@ import { crc32 } from 'node:zlib';
 import { HistoryError } from '../history.ts';
 
 /** Recordings consist of frames: the payload's length, a CRC-32 of kind and payload, the kind, the payload. Numbers are little-endian. */
-export const FrameKind = { block: 1, checkpoint: 2, index: 3, summary: 4, end: 5 } as const;
+export const FrameKind = { block: 1, checkpoint: 2, index: 3, summary: 4, end: 5, operations: 6 } as const;
 export type FrameKind = (typeof FrameKind)[keyof typeof FrameKind];
 
 export const frameHeaderBytes = 9;

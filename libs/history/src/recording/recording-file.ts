@@ -4,13 +4,16 @@ import { type Change, type History, HistoryError, type Moment, type ObjectVersio
 import { isSecret, maskSecrets, objectOf } from '../mask-secrets.ts';
 import { type Range, rangesOf, spanOf } from '../spans.ts';
 import { type ByteSource, damaged, encodeFrame, FrameKind, frameHeaderBytes, readPayload } from './frames.ts';
+import { encodeOperations, noOperations, readOperations } from './operations-frame.ts';
 import { readSummary, type Segment, sealedBytes } from './segment.ts';
 import { SegmentHistory } from './segment-history.ts';
 import { type SegmentFile, SegmentWriter, type State } from './segment-writer.ts';
 
-/** An exported recording is this line, sealed segments, and an `end` frame. */
+/** An exported recording is this line, an `operations` frame if there are any, sealed segments, and an `end` frame. */
 const format = 'orrery recording ';
 const signature = Buffer.from(`${format}v1\n`);
+/** Of a file with operations, which a release that knows only v1 would take for damaged. */
+const operationsSignature = Buffer.from(`${format}v2\n`);
 const pageSize = 2_000;
 /** In place of a Secret that cannot be parsed. To readers it is encrypted. */
 const maskedCiphertext = Buffer.from('k8s:enc:masked');
@@ -18,7 +21,8 @@ const maskedCiphertext = Buffer.from('k8s:enc:masked');
 /** Reads the segments' summaries only. Throws `HistoryError` for a truncated or foreign file. */
 export async function readRecordingFile(name: string, file: ByteSource & { readonly size: number }): Promise<History> {
   const head = Buffer.from(await file.read(0, signature.length));
-  if (!head.equals(signature)) {
+  const hasOperations = head.equals(operationsSignature);
+  if (!hasOperations && !head.equals(signature)) {
     const isNewer = head.length === signature.length && head.toString('latin1').startsWith(format);
     throw new HistoryError(
       'damaged',
@@ -27,6 +31,7 @@ export async function readRecordingFile(name: string, file: ByteSource & { reado
   }
   let end = file.size - frameHeaderBytes;
   if (!(await readPayload(file, FrameKind.end, end, frameHeaderBytes))) throw damaged(name, 'it is truncated');
+  const { source, bytes } = hasOperations ? await readOperations(name, file, signature.length) : noOperations;
   const segments: Segment[] = [];
   do {
     const summary = await readSummary(file, end);
@@ -37,14 +42,15 @@ export async function readRecordingFile(name: string, file: ByteSource & { reado
     const read = (offset: number, length: number) => file.read(start + offset, length);
     segments.push({ ...summary, name, open: async () => ({ read, close: async () => undefined }) });
     end = start;
-  } while (end > signature.length);
-  return new SegmentHistory(segments.reverse());
+  } while (end > signature.length + bytes);
+  return new SegmentHistory(segments.reverse(), source);
 }
 
 /** Writes all of `history` to an empty file, with Secret values masked, and returns what the file covers. */
 export async function writeRecordingFile(history: History, file: SegmentFile): Promise<Span> {
+  const operations = await encodeOperations(history);
   const span = await history.span();
-  await file.append(signature);
+  await file.append(operations ? Buffer.concat([operationsSignature, operations]) : signature);
   const output = new Export(history, file);
   for (const range of rangesOf(span)) await output.copy(range);
   return output.finish();

@@ -2,6 +2,7 @@ import { open, readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { DiskFullError, errorMessage, FileDisk } from '@orrery/runtime';
 import { type History, HistoryError, type Span } from '../history.ts';
+import { OperationFiles } from '../operations/operation-files.ts';
 import { damaged } from './frames.ts';
 import { isSegmentFile, segmentDirectory } from './recording.ts';
 import { readRecordingFile, writeRecordingFile } from './recording-file.ts';
@@ -50,7 +51,7 @@ async function openDirectory(path: string): Promise<History> {
     else if (name !== names.at(-1)) throw damaged(path, `${name} is truncated`);
   }
   if (segments.length === 0) throw new HistoryError('damaged', `the directory ${path} contains no Orrery recording`);
-  return new SegmentHistory(segments);
+  return new SegmentHistory(segments, new OperationFiles(new FileDisk(join(directory, '..'))));
 }
 
 async function openSegment(path: string): Promise<Segment | undefined> {

@@ -1,6 +1,7 @@
 import { type Disk, type DiskFile, type Host, invariant, type Milliseconds } from '@orrery/runtime';
 import type { Event } from '../events.ts';
 import type { Moment } from '../history.ts';
+import { OperationFiles } from '../operations/operation-files.ts';
 import { readSummary, type Segment, type SegmentSummary, sealedBytes } from './segment.ts';
 import { SegmentHistory } from './segment-history.ts';
 import { SegmentWriter, type State } from './segment-writer.ts';
@@ -32,8 +33,9 @@ export class Recording extends SegmentHistory {
   constructor(
     private readonly host: Pick<Host, 'disk' | 'clock' | 'logger'>,
     private readonly retention: Retention,
+    private readonly operationFiles = new OperationFiles(host.disk),
   ) {
-    super([]);
+    super([], operationFiles);
     this.disk = host.disk;
   }
 
@@ -104,6 +106,11 @@ export class Recording extends SegmentHistory {
       await this.release();
       if (path !== undefined) await this.disk.remove(path);
     });
+  }
+
+  /** For a store with another past, in which their revisions mean something else. */
+  async clearOperations(): Promise<void> {
+    for (const id of await this.operationFiles.ids()) await this.operationFiles.remove(id);
   }
 
   /** Does not flush. */

@@ -10,6 +10,8 @@ import {
   type Span,
 } from '../history.ts';
 import { checkedRevision } from '../moment.ts';
+import type { Operation } from '../operation.ts';
+import type { OperationSource } from '../operations/operation-files.ts';
 import { spanOf } from '../spans.ts';
 import { IndexCache } from './index-cache.ts';
 import { isCount, type Segment } from './segment.ts';
@@ -21,17 +23,31 @@ export class SegmentHistory implements History {
   private readonly indexCache = new IndexCache();
 
   /** Oldest first. They change only inside `exclusively`, except that the last one may gain pending records. */
-  constructor(protected readonly segments: Segment[]) {}
+  constructor(
+    protected readonly segments: Segment[],
+    private readonly operationSource: OperationSource,
+  ) {}
 
   async span(): Promise<Span> {
     return spanOf(this.segments);
   }
 
-  revisionAt(timeMs: Milliseconds): Promise<number> {
+  operations(): Promise<Operation[]> {
+    return this.operationSource.list();
+  }
+
+  detailsOf(id: string): Promise<unknown> {
+    return this.operationSource.detailsOf(id);
+  }
+
+  revisionAt(timeMs: Milliseconds, upTo = Number.POSITIVE_INFINITY): Promise<number> {
     return this.exclusively(async () => {
       const { first } = spanOf(this.segments);
-      const segment = this.segments.findLast((candidate) => candidate.first.timeMs <= timeMs);
-      if (segment) return this.read(segment, (reader) => reader.revisionAt(timeMs));
+      // A restore sets the clock back, so a segment can have changes that are older than its checkpoint.
+      for (const segment of this.segments.filter((one) => one.first.revision <= upTo).reverse()) {
+        const revision = await this.read(segment, (reader) => reader.revisionAt(timeMs, upTo));
+        if (revision !== undefined) return revision;
+      }
       throw new HistoryError(
         'not-recorded',
         `that time is before the recording, which begins at revision ${first.revision}`,

@@ -52,14 +52,22 @@ export class SegmentReader {
     return undefined;
   }
 
-  /** The checkpoint's revision where no change is that old. */
-  async revisionAt(timeMs: Milliseconds): Promise<number> {
+  /** `undefined` where neither a change up to that revision nor the checkpoint is that old. */
+  async revisionAt(timeMs: Milliseconds, upTo: number): Promise<number | undefined> {
     const { objectCount, first, unsealed } = this.segment;
-    const index = await this.index();
-    const block = index.blocks.findLast((entry) => entry.firstRecord >= objectCount && entry.timeMs <= timeMs);
-    const isOldEnough = (record: Uint8Array) => this.decode(record).commitTimeMs <= timeMs;
-    const found = unsealed?.pending.findLast(isOldEnough) ?? (block && (await this.block(block)).findLast(isOldEnough));
-    return found ? this.decode(found).revision : first.revision;
+    const end = this.recordAfter(upTo);
+    const blocks = (await this.index()).blocks.filter(
+      (entry) => entry.firstRecord >= objectCount && entry.firstRecord < end && entry.timeMs <= timeMs,
+    );
+    const isOldEnough = (record: Uint8Array): boolean => {
+      const { revision, commitTimeMs } = this.decode(record);
+      return revision <= upTo && commitTimeMs <= timeMs;
+    };
+    let found = unsealed?.pending.findLast(isOldEnough);
+    for (let block = blocks.pop(); block && !found; block = blocks.pop())
+      found = (await this.block(block)).findLast(isOldEnough);
+    if (found) return this.decode(found).revision;
+    return first.timeMs <= timeMs ? first.revision : undefined;
   }
 
   async index(): Promise<SegmentIndex> {

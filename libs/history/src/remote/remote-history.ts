@@ -12,6 +12,8 @@ import {
   type Selection,
   type Span,
 } from '../history.ts';
+import type { Operation } from '../operation.ts';
+import { isOperation, jsonOf } from '../operations/operation-files.ts';
 import { spanOf } from '../spans.ts';
 
 const Method = historyv1.Query_Method;
@@ -38,8 +40,8 @@ export class RemoteHistory implements History {
     return spanOf(bounds.flatMap((first, at) => (at % 2 === 0 ? [{ first, last: bounds[at + 1] as Moment }] : [])));
   }
 
-  async revisionAt(timeMs: Milliseconds): Promise<number> {
-    return (await this.query({ method: Method.METHOD_REVISION_AT, timeMs })).revision;
+  async revisionAt(timeMs: Milliseconds, upTo?: number): Promise<number> {
+    return (await this.query({ method: Method.METHOD_REVISION_AT, timeMs, revision: upTo })).revision;
   }
 
   async objectsAt(revision: number, selection: Selection = {}): Promise<ObjectVersion[]> {
@@ -60,6 +62,21 @@ export class RemoteHistory implements History {
       const bound = query.newestFirst ? { upTo: last - 1 } : { after: last };
       rest = { ...rest, ...bound, limit: query.limit - found.length };
     }
+  }
+
+  async operations(): Promise<Operation[]> {
+    try {
+      const { json } = await this.query({ method: Method.METHOD_OPERATIONS, revision: 0 });
+      return [jsonOf(json)].flat().filter(isOperation);
+    } catch (error) {
+      // A recorder of an older release has none.
+      if (error instanceof HistoryError && error.reason === 'invalid') return [];
+      throw error;
+    }
+  }
+
+  async detailsOf(id: string): Promise<unknown> {
+    return jsonOf((await this.query({ method: Method.METHOD_OPERATION_DETAILS, name: id, revision: 0 })).json);
   }
 
   private async query(query: Partial<historyv1.Query>): Promise<historyv1.QueryResponse> {

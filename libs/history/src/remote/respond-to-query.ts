@@ -28,7 +28,7 @@ async function resultOf(query: historyv1.Query, history: History): Promise<Parti
     case Method.METHOD_SPAN:
       return { bounds: rangesOf(await history.span()).flatMap(({ first, last }) => [first, last]) };
     case Method.METHOD_REVISION_AT:
-      return { revision: await history.revisionAt(query.timeMs) };
+      return { revision: await history.revisionAt(query.timeMs, revision) };
     case Method.METHOD_OBJECTS_AT:
       return { events: (await history.objectsAt(revision, selectionOf(query))).map(eventOf) };
     case Method.METHOD_CHANGE_AT: {
@@ -40,6 +40,10 @@ async function resultOf(query: historyv1.Query, history: History): Promise<Parti
       const changes = await history.changes({ ...selectionOf(query), after, upTo: revision, limit, newestFirst });
       return { events: changes.map(eventOf) };
     }
+    case Method.METHOD_OPERATIONS:
+      return { json: JSON.stringify(await history.operations()) };
+    case Method.METHOD_OPERATION_DETAILS:
+      return { json: JSON.stringify(await history.detailsOf(query.name ?? '')) ?? '' };
     default:
       throw new HistoryError('invalid', 'the recorder does not support this query: it is of an older release');
   }

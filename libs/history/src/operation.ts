@@ -1,0 +1,91 @@
+import { errorMessage, type Milliseconds } from '@orrery/runtime';
+import type { Moment } from './history.ts';
+
+export const operationKinds = [
+  'advance',
+  'pause',
+  'resume',
+  'restore',
+  'fork',
+  'import',
+  'fault',
+  'experiment',
+  'upgrade',
+] as const;
+
+/** What a user did to the cluster as a whole. */
+export interface OperationDescription {
+  readonly kind: (typeof operationKinds)[number];
+  readonly user: string;
+  /** The duration of an advance, the snapshot of a restore, the origin of a fork or import, a fault as the command line has it, or an experiment's name. */
+  readonly subject?: string | undefined;
+  /** Of a fault: instances, or pods as `namespace/name`. Of an experiment: its namespace. */
+  readonly targets?: readonly string[] | undefined;
+  /** How long a fault lasts unless it is ended early. */
+  readonly durationMs?: Milliseconds | undefined;
+  /** Of a fault that is over. */
+  readonly strikes?: number | undefined;
+  /** The Kubernetes versions of an upgrade. */
+  readonly versions?: { readonly from: string; readonly to: string } | undefined;
+  /** Of an experiment. */
+  readonly question?: string | undefined;
+  readonly verdict?: string | undefined;
+}
+
+/** An entry of the history that is no write. Its own writes have revisions above that of `start`, up to that of `end`. Times are the cluster's. */
+export interface Operation extends OperationDescription {
+  /** Operations sort by it in the order in which they began. */
+  readonly id: string;
+  readonly start: Moment;
+  /** Absent while it runs, and for good if its process was killed. */
+  readonly end?: Moment | undefined;
+  /** Why it failed. */
+  readonly error?: string | undefined;
+}
+
+/** The whole state of an operation. The log adds `id` and `start` where they are absent, and `end` once it is over. */
+export interface OperationReport extends OperationDescription, Partial<Pick<Operation, 'id' | 'start' | 'error'>> {
+  readonly isOver: boolean;
+  /** JSON that is too large for lists; see `History.detailsOf`. Of an experiment: `{ faults, probes, result }`. */
+  readonly details?: unknown;
+}
+
+/** Where operations are recorded. */
+export interface OperationLog {
+  /** Never rejects, and waits for seconds at most. `undefined`: it was not recorded. */
+  report(report: OperationReport): Promise<Operation | undefined>;
+}
+
+/** Adds what was not known at the start. It need not be awaited. */
+export type AmendOperation = (facts: Partial<OperationDescription> & { readonly details?: unknown }) => void;
+
+/** Does `work` as an entry of the history, which is written before it begins and again when it has ended. Without a log it only does the work. */
+export function recordOperation<T>(
+  log: OperationLog | undefined,
+  description: OperationDescription & { readonly details?: unknown },
+  work: (amend: AmendOperation) => Promise<T>,
+): Promise<T> {
+  return log ? recorded(log, { ...description, isOver: false }, work) : work(() => undefined);
+}
+
+async function recorded<T>(log: OperationLog, first: OperationReport, work: (amend: AmendOperation) => Promise<T>) {
+  let state = first;
+  let reported = Promise.resolve();
+  const report = (facts: Partial<OperationReport>): Promise<void> => {
+    reported = reported.then(async () => {
+      state = { ...state, ...facts };
+      const written = await log.report(state);
+      if (written) state = { ...state, id: written.id, start: written.start, details: undefined };
+    });
+    return reported;
+  };
+  await report({});
+  try {
+    const result = await work((facts) => void report(facts));
+    await report({ isOver: true });
+    return result;
+  } catch (error) {
+    await report({ isOver: true, error: errorMessage(error) });
+    throw error;
+  }
+}

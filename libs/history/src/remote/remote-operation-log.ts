@@ -1,0 +1,38 @@
+import type { Bus, Subjects } from '@orrery/bus';
+import { encodeMessage, historyv1 } from '@orrery/proto';
+import type { Logger, Milliseconds } from '@orrery/runtime';
+import type { Operation, OperationLog, OperationReport } from '../operation.ts';
+import { isOperation, jsonOf } from '../operations/operation-files.ts';
+
+const timeoutMs: Milliseconds = 3_000;
+
+/** For a process without the recorder's disk. It needs the permissions of `queriesHistory`. */
+export class RemoteOperationLog implements OperationLog {
+  constructor(
+    private readonly bus: Pick<Bus, 'request'>,
+    private readonly subjects: Subjects,
+    private readonly logger: Logger,
+  ) {}
+
+  async report(report: OperationReport): Promise<Operation | undefined> {
+    const query = { method: historyv1.Query_Method.METHOD_REPORT_OPERATION, json: JSON.stringify(report) };
+    try {
+      const request = encodeMessage(historyv1.Query, historyv1.Query.fromPartial(query));
+      const response = await this.bus.request(this.subjects.history(), request, { timeoutMs });
+      const operation = jsonOf(historyv1.QueryResponse.decode(response).json);
+      return isOperation(operation) ? operation : undefined;
+    } catch (error) {
+      this.logger.info('an operation was not recorded', { kind: report.kind, error });
+      return undefined;
+    }
+  }
+}
+
+/** The serving side. `undefined` where the request is another query. */
+export async function respondToReport(request: Uint8Array, log: OperationLog): Promise<Uint8Array | undefined> {
+  const { method, json } = historyv1.Query.decode(request);
+  if (method !== historyv1.Query_Method.METHOD_REPORT_OPERATION) return undefined;
+  const operation = await log.report({ ...(jsonOf(json) as OperationReport) });
+  const response = historyv1.QueryResponse.fromPartial({ json: JSON.stringify(operation) });
+  return encodeMessage(historyv1.QueryResponse, response);
+}
