@@ -1,4 +1,5 @@
 import { type CustomResourceDefinition, ResourceTable } from '@orrery/api/objects';
+import { isNear } from '@orrery/runtime';
 import { type History, HistoryError, type ObjectRef, refText } from './history.ts';
 import { objectOf } from './mask-secrets.ts';
 
@@ -106,14 +107,4 @@ async function nearObjects(history: History, wanted: ObjectRef, kind: string, at
 function hint(suggestions: readonly string[]): string {
   const shown = [...new Set(suggestions)].slice(0, suggestionsMax);
   return shown.length === 0 ? '' : `; did you mean ${shown.join(' or ')}?`;
-}
-
-/** `typed` is the beginning of `name`, or differs from it by a typo: one short stretch between a common beginning and end. */
-function isNear(typed: string, name: string): boolean {
-  if (typed.length > 1 && name.startsWith(typed)) return true;
-  const [shorter, longer] = [Math.min(typed.length, name.length), Math.max(typed.length, name.length)];
-  let [head, tail] = [0, 0];
-  while (head < shorter && typed[head] === name[head]) head += 1;
-  while (head + tail < shorter && typed.at(-1 - tail) === name.at(-1 - tail)) tail += 1;
-  return longer - head - tail <= Math.min(2, longer / 2 + 0.5) && longer > 2;
 }

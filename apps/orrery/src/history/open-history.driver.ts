@@ -35,7 +35,7 @@ const recorder = 'recorder-1';
 const launcherTimeoutMs = queryTimeoutMs + 5_000;
 
 /** The history that a command line means: a file, a running cluster's recorder, or a stopped one's directory. Throws `UsageError` and `HistoryError`. */
-export async function openHistory({ values }: Call<typeof sourceFlags>): Promise<HistorySource> {
+export async function openHistory({ values, terminal }: Call<typeof sourceFlags>): Promise<HistorySource> {
   if (values.file !== undefined) {
     if (values.name !== undefined || values.data !== undefined) {
       throw new UsageError('choose either a recording with --file, or a cluster with --name or --data');
@@ -49,6 +49,7 @@ export async function openHistory({ values }: Call<typeof sourceFlags>): Promise
     throw error;
   });
   const history = isLive ? historyThroughLauncher(cluster) : await ofStopped(cluster);
+  if (!isLive) terminal.warn(`reading the history of the stopped cluster in ${cluster.root}`);
   const { runtimeConfig, kubernetesVersion, featureGates, apiFiles } = lastOptions(cluster) ?? {};
   const typedPath = apiFiles?.['encryption-provider-config'];
   const encryptionPath = typedPath && isLive ? resolve(await launcherFolder(cluster.root), typedPath) : typedPath;
