@@ -19,6 +19,8 @@ export interface ControlKind {
 
 const text = (description: string) => ({ type: 'string', description }) as const;
 
+const timeout = text('Fail after so much real time without progress. Default 2m.');
+
 /** By resource. None can be watched, which also keeps the garbage collector away. */
 export const controlKinds = {
   clocks: {
@@ -32,7 +34,7 @@ export const controlKinds = {
     kind: 'Advance',
     verbs: ['create'],
     description: 'Advances the clock. Responds when all timers up to the new time have fired.',
-    spec: { duration: text('Such as 90s or 24h.') },
+    spec: { duration: text('Such as 90s or 24h.'), timeout },
     required: ['duration'],
   },
   settles: {
@@ -48,14 +50,14 @@ export const controlKinds = {
     kind: 'Snapshot',
     verbs: ['create', 'delete', 'get', 'list'],
     description: 'All objects and the time of the cluster, saved when this is created.',
-    spec: {},
+    spec: { replace: { type: 'boolean', description: 'Replace a snapshot of that name atomically.' }, timeout },
     columns: { Time: '.status.time', Objects: '.status.objects' },
   },
   restores: {
     kind: 'Restore',
     verbs: ['create'],
     description: 'Resets all objects and the clock to a Snapshot.',
-    spec: { snapshot: text('Its name.') },
+    spec: { snapshot: text('Its name.'), timeout },
     required: ['snapshot'],
   },
   faults: {
