@@ -1,5 +1,6 @@
 import { type Bus, type BusService, isUnanswered, RemoteError, Subjects } from '@orrery/bus';
 import { type ApiWatcher, BusApiClient, type DynamicClient } from '@orrery/client';
+import type { OperationLog } from '@orrery/history';
 import type { Host, Milliseconds } from '@orrery/runtime';
 
 /** One instance of a service. */
@@ -24,6 +25,12 @@ export interface ChaosCluster {
   readonly instances: readonly ServiceInstance[];
   /** The path that command probes get as `KUBECONFIG`. */
   readonly kubeconfig?: string;
+  /** Gets an entry for each experiment and each round of a fault. */
+  readonly operations?: OperationLog | undefined;
+  /** The user of those entries. Default `system:admin`. */
+  readonly user?: string | undefined;
+  /** The cluster's time, where `host.clock` is not its clock. */
+  clusterNow?(): Promise<Milliseconds>;
   ask(topic: 'chaos' | 'status', instance: ServiceInstance, data: Uint8Array): Promise<Reply>;
 }
 
