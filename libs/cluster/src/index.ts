@@ -34,5 +34,6 @@ export { CrashScope } from './launcher/crash-scope.ts';
 export type { Predecessor } from './launcher/predecessor.ts';
 export { Readiness } from './launcher/readiness.ts';
 export { hostInTime, InProcessLinks, launchInProcess } from './launcher/service-catalog.ts';
+export { askStatus } from './launcher/service-status.ts';
 export * from './manifests.ts';
 export { services } from './services.ts';

@@ -1,108 +1,165 @@
 import { badRequest, chosenVersion, isBefore, timeout as timedOut } from '@orrery/api/objects';
-import { formatDuration, type Milliseconds, parseDuration, Turns } from '@orrery/runtime';
+import { recordOperation } from '@orrery/history';
+import { formatDuration, type Milliseconds } from '@orrery/runtime';
+import { advanceClock } from './cluster/advance-clock.ts';
+import { checkedDuration, type Duration, hour } from './cluster/checked-duration.ts';
 import type { ClusterClock } from './cluster/cluster-clock.ts';
 import { ClusterState } from './cluster/cluster-state.ts';
 import type { ControlledCluster } from './cluster/controlled-cluster.ts';
+import { type OperationOptions, OperationQueue } from './cluster/operation-queue.ts';
+import type { RunningOperation } from './cluster/running-operation.ts';
 import { FaultTable } from './faults/fault-table.ts';
-import { Restoration } from './snapshot/restoration.ts';
+import { interruptedRestore } from './snapshot/restore-intent.ts';
+import { Restorer } from './snapshot/restorer.ts';
 import type { Snapshot } from './snapshot/snapshot-file.ts';
 import { SnapshotStore } from './snapshot/snapshot-store.ts';
 
 export interface SettleOptions {
   /** The real time for which no client must have sent a request. */
-  readonly quietPeriod?: string | undefined;
-  readonly timeout?: string | undefined;
+  readonly quietPeriod?: Duration | undefined;
+  readonly timeout?: Duration | undefined;
 }
 
-const hour: Milliseconds = 3_600_000;
 /** A leap year. */
 const advanceMax: Milliseconds = 8784 * hour;
 /** Of the cluster's time: longer than the controllers' batching and first retries. */
 const settleWindow: Milliseconds = 2_000;
+const testUser = 'system:admin';
 
 /** The operations of the control API. Those that change time or objects run one at a time. Throws `ApiError` and `SnapshotError`. */
 export class ClusterControl {
   readonly faults: FaultTable;
   readonly snapshots: SnapshotStore;
   private readonly state: ClusterState;
-  private readonly turns = new Turns();
+  private readonly queue: OperationQueue;
+  private readonly restorer: Restorer;
 
   constructor(readonly cluster: ControlledCluster) {
     this.faults = new FaultTable(cluster);
     this.snapshots = new SnapshotStore(cluster.disk);
     this.state = new ClusterState(cluster);
+    this.queue = new OperationQueue(cluster);
+    this.restorer = new Restorer(cluster, this.state, this.queue);
   }
 
   get now(): Milliseconds {
-    const { clock, host } = this.cluster;
-    return (typeof clock === 'string' ? host.clock : clock).now();
+    return (this.clock ?? this.cluster.host.clock).now();
   }
 
   get isPaused(): boolean {
-    const { clock } = this.cluster;
-    return typeof clock !== 'string' && clock.isPaused;
+    return this.clock?.isPaused ?? false;
   }
 
-  async advance(duration: string, signal: AbortSignal): Promise<void> {
-    const by = durationOf('duration', duration, advanceMax);
-    await this.adjust((clock) => clock.advance(by, signal));
+  /** What the operation that is under way waits for. */
+  get progress(): string | undefined {
+    return this.queue.progress ?? this.restorer.problem;
   }
 
-  setPaused(isPaused: boolean): Promise<void> {
-    return this.adjust(async (clock) => clock.setPaused(isPaused));
+  async advance(duration: Duration, signal: AbortSignal, options: OperationOptions = {}): Promise<void> {
+    const [by, clock] = [checkedDuration('duration', duration, advanceMax), this.adjustableClock()];
+    const entry = { kind: 'advance', user: options.user ?? testUser, subject: textOf(duration) } as const;
+    // A deadline in virtual time would be one of the timers that the advance fires.
+    const timeout = clock.isVirtual ? null : options.timeout;
+    await this.operate('the advance', { signal, timeout }, (operation) =>
+      recordOperation(this.cluster.operations, entry, () => advanceClock(this.cluster, clock, by, operation)),
+    );
+  }
+
+  async setPaused(isPaused: boolean, options: OperationOptions = {}): Promise<void> {
+    const clock = this.adjustableClock();
+    await this.operate('the pause', options, async () => {
+      if (clock.isPaused === isPaused || clock.isVirtual) return clock.setPaused(isPaused);
+      const entry = { kind: isPaused ? 'pause' : 'resume', user: options.user ?? testUser } as const;
+      await recordOperation(this.cluster.operations, entry, async () => clock.setPaused(isPaused));
+      await this.cluster.clockChanged?.();
+    });
   }
 
   /** Resolves after a quiet period and a window of the cluster's time in which no API server had a request that is a sign of work. */
   async settle({ quietPeriod = '500ms', timeout = '1m' }: SettleOptions, signal: AbortSignal): Promise<void> {
     const { host } = this.cluster;
-    const [quiet, limit] = [durationOf('quietPeriod', quietPeriod, hour), durationOf('timeout', timeout, hour)];
+    const [quiet, limit] = [
+      checkedDuration('quietPeriod', quietPeriod, hour),
+      checkedDuration('timeout', timeout, hour),
+    ];
     const deadline = host.clock.monotonic() + limit;
+    if (this.restorer.isUnfinished) await this.operate('the settle', { signal }, async () => undefined);
     for (let before = await this.state.activity(); !signal.aborted; ) {
       if (quiet > 0) await this.cluster.wait(quiet, signal);
-      await this.letWindowPass(signal);
+      await this.letWindowPass(signal, Math.max(limit, 5 * settleWindow));
       const after = await this.state.activity();
       const busy = after.find(({ count, inFlight }, at) => inFlight > 0 || count !== before[at]?.count);
       if (busy === undefined) return;
       if (host.clock.monotonic() >= deadline)
-        throw timedOut(`the cluster has not settled within ${timeout}; the last request was ${busy.last}`);
+        throw timedOut(`the cluster has not settled within ${textOf(timeout)}; the last request was ${busy.last}`);
       before = after;
     }
   }
 
   /** Without a name; see `save`. */
   snapshot(): Promise<Snapshot> {
-    return this.inTurn(() => this.take());
+    return this.operate('the save', {}, (operation) => this.take(operation));
   }
 
-  save(name: string): Promise<Snapshot> {
-    return this.inTurn(() => this.snapshots.create(name, () => this.take()));
+  save(name: string, options: OperationOptions & { readonly replace?: boolean | undefined } = {}): Promise<Snapshot> {
+    return this.operate('the save', options, (operation) =>
+      this.snapshots.create(name, () => this.take(operation), options.replace),
+    );
   }
 
-  /** Also ends the faults of the control API. */
-  restore(snapshot: Snapshot): Promise<void> {
-    const { cluster } = this;
-    const restore = async (): Promise<void> => {
-      this.checkVersion(snapshot);
-      await this.faults.deleteAll();
-      await new Restoration(cluster, this.state, snapshot).restore();
-    };
-    if (typeof cluster.clock === 'string') return this.inTurn(restore);
-    return this.adjust(async (clock) => {
-      await clock.during(restore);
-      if (clock.isPaused) clock.setNow(snapshot.timeMs);
+  /** Also ends the faults of the control API, and returns their warnings. `name` is for the history. */
+  async restore(snapshot: Snapshot, options: OperationOptions = {}, name = ''): Promise<string[]> {
+    this.checkVersion(snapshot);
+    const origin = { kind: 'restore', user: options.user ?? testUser, subject: name };
+    const endFaults = () =>
+      this.queue.run('the restore', options, (operation) =>
+        operation.wait('the faults to end', this.faults.deleteAll()),
+      );
+    return this.queue.inTurn(async () => {
+      const warnings = await (this.clock?.during(endFaults) ?? endFaults());
+      await this.restorer.restore({ ...this.withClock(snapshot), origin }, options);
+      return warnings ?? [];
     });
   }
 
   /** Fills a new cluster, of which only storage and the API servers run yet. */
   load(snapshot: Snapshot): Promise<void> {
     this.checkVersion(snapshot);
-    return new Restoration(this.cluster, this.state, snapshot).load();
+    return this.restorer.load(this.withClock(snapshot), true);
   }
 
-  private async take(): Promise<Snapshot> {
+  /** Completes a restore that a crash has interrupted. Only storage and the API servers run yet. */
+  async recover(): Promise<void> {
+    await this.snapshots.removeLeftovers();
+    const snapshot = await interruptedRestore(this.cluster.disk);
+    if (snapshot) await this.restorer.load(snapshot, false);
+  }
+
+  /** An unfinished restore is left to the next start. */
+  stop(): void {
+    this.restorer.stop();
+  }
+
+  private get clock(): ClusterClock | undefined {
+    return typeof this.cluster.clock === 'string' ? undefined : this.cluster.clock;
+  }
+
+  private adjustableClock(): ClusterClock {
+    if (this.clock) return this.clock;
+    throw badRequest(`the clock of this cluster cannot be changed: ${this.cluster.clock}`);
+  }
+
+  private async take(operation: RunningOperation): Promise<Snapshot> {
+    const { kubernetesVersion } = this.cluster;
     const nodes = this.cluster.units().flatMap(({ service, instance }) => (service === 'kubelet' ? instance : []));
-    const objects = await this.state.read();
-    return { timeMs: this.now, nodes, objects, kubernetesVersion: this.cluster.kubernetesVersion };
+    const objects = await this.state.read(operation);
+    return {
+      timeMs: this.now,
+      nodes,
+      objects,
+      kubernetesVersion,
+      followsRealTime: this.clock?.followsRealTime ?? true,
+    };
   }
 
   private checkVersion(snapshot: Snapshot): void {
@@ -110,30 +167,37 @@ export class ClusterControl {
     if (isBefore(own, saved)) throw badRequest(`a snapshot of Kubernetes ${saved} cannot be downgraded to ${own}`);
   }
 
-  private letWindowPass(signal: AbortSignal): Promise<void> {
-    const { cluster } = this;
-    if (cluster.letTimePass) return cluster.letTimePass(settleWindow);
-    if (typeof cluster.clock === 'string') return cluster.wait(settleWindow, signal);
-    return this.adjust((clock) => clock.advance(clock.isPaused ? 0 : settleWindow, signal));
+  /** Decides whether the cluster goes to the real time or to the snapshot's. One that does not say leaves a cluster on real time, unless it is ahead. */
+  private withClock(snapshot: Snapshot): Snapshot {
+    const isReal = snapshot.followsRealTime ?? (this.clock?.followsRealTime === true && snapshot.timeMs <= this.now);
+    return { ...snapshot, followsRealTime: isReal && !this.isPaused };
   }
 
-  private async adjust(change: (clock: ClusterClock) => Promise<void>): Promise<void> {
-    const { clock } = this.cluster;
-    if (typeof clock === 'string') throw badRequest(`the clock of this cluster cannot be changed: ${clock}`);
-    await this.inTurn(async () => {
-      await change(clock);
-      await this.cluster.clockChanged?.();
+  private letWindowPass(signal: AbortSignal, timeout: Milliseconds): Promise<void> {
+    const { cluster, clock } = this;
+    if (clock === undefined) return cluster.wait(settleWindow, signal);
+    if (clock.isVirtual) return clock.runTimers(settleWindow, signal);
+    return this.operate('the settle', { signal, timeout }, async (operation) => {
+      operation.describe('the requests in flight');
+      await clock.runTimers(clock.isPaused ? 0 : settleWindow, operation.signal);
+      if (!clock.followsRealTime) await cluster.clockChanged?.();
+      operation.signal.throwIfAborted();
     });
   }
 
-  private inTurn<T>(work: () => Promise<T>): Promise<T> {
-    return this.turns.take('', work);
+  /** No operation works on half of a restore. */
+  private operate<T>(
+    name: string,
+    options: OperationOptions,
+    work: (operation: RunningOperation) => Promise<T>,
+  ): Promise<T> {
+    return this.queue.inTurn(async () => {
+      if (this.restorer.isUnfinished) await this.restorer.finish({ timeout: options.timeout ?? undefined });
+      return this.queue.run(name, options, work);
+    });
   }
 }
 
-function durationOf(name: string, text: string, max: Milliseconds): Milliseconds {
-  const duration = text.length <= 64 ? parseDuration(text) : undefined;
-  if (duration !== undefined && duration >= 0 && duration <= max) return duration;
-  const range = `from 0s to ${formatDuration(max).replace('0m0s', '')}`;
-  throw badRequest(`${name} must be ${range}, such as 90s or 1h30m, not ${JSON.stringify(text.slice(0, 64))}`);
+function textOf(duration: Duration): string {
+  return typeof duration === 'string' ? duration : formatDuration(duration);
 }

@@ -9,6 +9,7 @@ import {
 import type { Subscription } from '@orrery/bus';
 import { apiv1, encodeMessage } from '@orrery/proto';
 import { formatTime } from '@orrery/runtime';
+import type { OperationOptions } from './cluster/operation-queue.ts';
 import type { ClusterControl, SettleOptions } from './cluster-control.ts';
 import { type Snapshot, SnapshotError } from './snapshot/snapshot-file.ts';
 
@@ -18,9 +19,15 @@ interface ControlRequest {
   /** From the path, else from the body. */
   readonly name: string;
   /** Has the fields and types of the kind. */
-  readonly spec: { readonly duration: string; readonly snapshot: string; readonly paused?: boolean } & SettleOptions;
+  readonly spec: {
+    readonly duration: string;
+    readonly snapshot: string;
+    readonly paused?: boolean;
+    readonly replace?: boolean;
+  } & SettleOptions;
   /** Aborts when the client is gone. */
   readonly signal: AbortSignal;
+  readonly options: OperationOptions;
 }
 
 interface Result {
@@ -34,27 +41,28 @@ type Handler = (control: ClusterControl, request: ControlRequest) => Promise<Res
 const clockName = 'cluster';
 
 const handlers: Record<ControlResource, Handler> = {
-  async clocks(control, { verb, name, spec }) {
+  async clocks(control, { verb, name, spec, options }) {
     if (verb !== 'list' && name !== clockName) throw notFound({ group: controlGroup, resource: 'clocks' }, name);
-    if (verb === 'update') await control.setPaused(spec.paused === true);
-    const clock = { name: clockName, spec: { paused: control.isPaused }, status: timeOf(control) };
+    if (verb === 'update') await control.setPaused(spec.paused === true, options);
+    const status = { ...timeOf(control), operation: control.progress };
+    const clock = { name: clockName, spec: { paused: control.isPaused }, status };
     return verb === 'list' ? [clock] : clock;
   },
-  async advances(control, { name, spec, signal }) {
-    await control.advance(spec.duration, signal);
+  async advances(control, { name, spec, signal, options }) {
+    await control.advance(spec.duration, signal, options);
     return { name, spec, status: timeOf(control) };
   },
   async settles(control, { name, spec, signal }) {
     await control.settle(spec, signal);
-    return { name, spec, status: timeOf(control) };
+    return { name, spec, status: { ...timeOf(control), ...(control.isPaused && { paused: true }) } };
   },
-  async restores(control, { name, spec }) {
-    await control.restore(await control.snapshots.get(spec.snapshot));
-    return { name, spec, status: timeOf(control) };
+  async restores(control, { name, spec, options }) {
+    const warnings = await control.restore(await control.snapshots.get(spec.snapshot), options, spec.snapshot);
+    return { name, spec, status: { ...timeOf(control), ...(warnings.length > 0 && { warnings }) } };
   },
-  async snapshots(control, { verb, name }) {
+  async snapshots(control, { verb, name, spec, options }) {
     const { snapshots } = control;
-    if (verb === 'create') return described(name, await control.save(name));
+    if (verb === 'create') return described(name, await control.save(name, { ...options, replace: spec.replace }));
     if (verb === 'get') return describeSaved(control, name);
     if (verb === 'delete') return snapshots.delete(name).then(() => ({ name }));
     const all: Result[] = [];
@@ -69,7 +77,7 @@ const handlers: Record<ControlResource, Handler> = {
   },
 };
 
-/** Responds to API servers: the method of an `orrery.api.v1.Request` is the verb, and its path `RESOURCE/NAME`. */
+/** Responds to API servers: the method of an `orrery.api.v1.Request` is the verb, its path `RESOURCE/NAME`, and its body the object with `requestedBy`. */
 export function serveControl(control: ClusterControl): Promise<Subscription> {
   const { bus, subjects, host } = control.cluster;
   return bus.serveMany(subjects.controlApi(), async function* ({ data }, signal) {
@@ -90,12 +98,13 @@ export function serveControl(control: ClusterControl): Promise<Subscription> {
 async function respond(control: ClusterControl, request: apiv1.Request, signal: AbortSignal): Promise<object> {
   const [resource, ...inPath] = request.path.split('/') as [ControlResource, ...string[]];
   const facts: ControlKind = controlKinds[resource];
-  const { kind = facts.kind, metadata, spec } = JSON.parse(Buffer.from(request.body).toString());
+  const { kind = facts.kind, metadata, spec, requestedBy } = JSON.parse(Buffer.from(request.body).toString());
   if (kind !== facts.kind) throw badRequest(`the kind of ${resource} is ${facts.kind}`);
   const generated = metadata?.generateName ? `${metadata.generateName}${control.cluster.host.ids.suffix(5)}` : '';
   const name = inPath.join('/') || String(metadata?.name || generated);
   if (request.method === 'create' || request.method === 'update') checkSpec(facts, spec ?? {});
-  const result = await handlers[resource](control, { verb: request.method, name, spec: spec ?? {}, signal });
+  const options = { user: requestedBy, signal, timeout: spec?.timeout };
+  const result = await handlers[resource](control, { verb: request.method, name, spec: spec ?? {}, signal, options });
   const objectOf = ({ name, spec, status }: Result) => ({
     apiVersion: `${controlGroup}/${controlVersion}`,
     kind,

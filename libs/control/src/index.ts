@@ -2,5 +2,6 @@ export { adjustableClock, type ClusterClock } from './cluster/cluster-clock.ts';
 export type { ControlledCluster } from './cluster/controlled-cluster.ts';
 export { ClusterControl, type SettleOptions } from './cluster-control.ts';
 export { serveControl } from './control-server.ts';
+export { interruptedRestore, restoreIntentFile } from './snapshot/restore-intent.ts';
 export { decodeSnapshot, encodeSnapshot, type Snapshot, SnapshotError } from './snapshot/snapshot-file.ts';
-export { SnapshotStore } from './snapshot/snapshot-store.ts';
+export { SnapshotStore, temporarySnapshotSuffix } from './snapshot/snapshot-store.ts';

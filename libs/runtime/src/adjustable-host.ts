@@ -11,7 +11,13 @@ export function adjustableHost(host: Host, time: AdjustableTime): Host {
 
 /** The host of a service that reads the wall clock of `time`, but whose timers stay real, because it deals with clients or devices outside of it. */
 export function realTimerHost(host: Host, time: AdjustableTime): Host {
-  const clock = { now: () => time.now(), monotonic: () => time.real.clock.monotonic() };
+  const clock = {
+    now: () => time.now(),
+    monotonic: () => time.real.clock.monotonic(),
+    get isPaused() {
+      return time.isPaused;
+    },
+  };
   const timers = Object.assign(new SystemTimers(), { hold: (work: Promise<unknown>) => time.hold(work) });
   return { ...host, clock, timers, real: time.real };
 }

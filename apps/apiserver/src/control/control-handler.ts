@@ -36,6 +36,8 @@ export class ControlHandler {
       target.verb === 'patch' ? 'update' : target.verb,
       await this.objectOf(context),
     );
+    for (const { status } of [result].flat() as { status?: { warnings?: string[] } }[])
+      for (const warning of status?.warnings ?? []) context.notes.warn(warning);
     if (!Array.isArray(result)) return representation.object(served(result), target.verb === 'create' ? 201 : 200);
     return representation.list(result.map(served), { resourceVersion: '' });
   }
@@ -53,7 +55,7 @@ export class ControlHandler {
   }
 
   private async send(
-    { request, target }: ResourceContext,
+    { request, target, user }: ResourceContext,
     verb: string,
     object: unknown,
   ): Promise<ApiObject | ApiObject[]> {
@@ -62,7 +64,7 @@ export class ControlHandler {
     const message = {
       method: verb,
       path: `${target.resource}/${target.name}`,
-      body: Buffer.from(JSON.stringify(object)),
+      body: Buffer.from(JSON.stringify({ ...object, requestedBy: user.name })),
     };
     const data = encodeMessage(apiv1.Request, apiv1.Request.fromPartial(message));
     const options = { timeoutMs: silenceMaxMs, signal: request.signal };

@@ -6,6 +6,9 @@ import type { ApiResponse } from '../http/api-response.ts';
 import type { ResourceContext } from '../registry/resource-context.ts';
 import { isLongRunning } from '../request-info/long-running.ts';
 
+const pausedWarning =
+  "the cluster's clock is paused, so nothing that takes time will finish: use orrery time resume or orrery time advance";
+
 /** The pipeline's step for the control API: it counts requests for Settle, keeps an Advance from skipping past them, and blocks writes during a Restore. */
 export class RequestActivity {
   private count = 0;
@@ -37,6 +40,7 @@ export class RequestActivity {
 
   *pass(context: ResourceContext, work: () => Work<ApiResponse>): Task<ApiResponse> {
     const { target, request } = context;
+    if (this.host.clock.isPaused && mayWait(context)) context.notes.warn(pausedWarning);
     if (isLongRunning(target)) return yield* awaited(work());
     const isOnBus = request.credentials.busUser !== undefined;
     const isRead = target.verb === 'get' || target.verb === 'list';
@@ -68,4 +72,10 @@ export class RequestActivity {
     this.drained?.resolve();
     this.drained = undefined;
   }
+}
+
+/** Any client's watch, and the writes of the tools that then poll. An operator would log a warning with each of its writes. */
+function mayWait({ target, request }: ResourceContext): boolean {
+  if (request.credentials.busUser !== undefined || target.verb === 'get' || target.verb === 'list') return false;
+  return target.verb === 'watch' || /^(kubectl|helm)\b/i.test(request.header('user-agent') ?? '');
 }

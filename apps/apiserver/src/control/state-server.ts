@@ -3,6 +3,7 @@ import { encodeMessage, statev1 } from '@orrery/proto';
 import { REGISTRY_PREFIX } from '@orrery/registry-log';
 import { forEachBounded } from '@orrery/runtime';
 import { type ServiceContext, Startup } from '@orrery/service';
+import type { PolicyKeeper } from '../authorization/rbac/policy-keeper.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import { eventTtlSeconds } from '../registry/resource-context.ts';
 import type { AddressRepair } from '../service-addresses/address-repair.ts';
@@ -24,6 +25,7 @@ export class StateServer {
     private readonly cache: ObjectCache,
     private readonly requests: RequestActivity,
     private readonly addresses: AddressRepair,
+    private readonly roles: PolicyKeeper,
     private readonly context: ServiceContext,
     private readonly sharesObjects = false,
   ) {
@@ -46,6 +48,7 @@ export class StateServer {
     if (operation?.$case === 'read') return yield* this.pages();
     if (operation?.$case === 'blockWrites') await this.requests.blockWrites(operation.value.durationMs);
     if (operation?.$case === 'repairAddresses') await this.addresses.run(0);
+    if (operation?.$case === 'reconcileRbac') await this.roles.start();
     const conflicts = operation?.$case === 'write' ? await this.writeAll(operation.value.objects) : 0;
     yield encodeMessage(statev1.Response, { objects: [], conflicts, activity: this.requests.activity });
   }

@@ -1,12 +1,15 @@
 import { Module } from '@nestjs/common';
+import { ResourceTable } from '@orrery/api';
 import { controlGroup } from '@orrery/api/simulation';
 import { CONTEXT, provide, token } from '@orrery/service';
+import { PolicyKeeper } from '../authorization/rbac/policy-keeper.ts';
 import { ObjectCache } from '../cache/object-cache.ts';
 import { ClientFaults } from '../client-faults/client-faults.ts';
 import { ControlHandler } from '../control/control-handler.ts';
 import { RequestActivity } from '../control/request-activity.ts';
 import { StateServer } from '../control/state-server.ts';
 import type { RequestRoutes } from '../pipeline/request-pipeline.ts';
+import { SystemWriter } from '../registry/system-writer.ts';
 import { AddressRepair } from '../service-addresses/address-repair.ts';
 import { ResourceRoutes } from '../subresources/resource-routes.ts';
 import { RegistryModule } from './registry.module.ts';
@@ -29,9 +32,20 @@ export const RESOURCE_ROUTE = token<RequestRoutes['resource']>('RESOURCE_ROUTE')
     ),
     provide(
       STATE_SERVER,
-      [ACTIVITY, STORE, ObjectCache, AddressRepair, CONTEXT, SERVER_CONFIG],
-      (activity, store, cache, addresses, context, { sharesObjects }) =>
-        activity && new StateServer(store, cache, activity, addresses, context, sharesObjects),
+      {
+        activity: ACTIVITY,
+        store: STORE,
+        cache: ObjectCache,
+        addresses: AddressRepair,
+        table: ResourceTable,
+        writer: SystemWriter,
+        context: CONTEXT,
+        config: SERVER_CONFIG,
+      },
+      ({ activity, store, cache, addresses, table, writer, context, config }) => {
+        const roles = new PolicyKeeper(table, cache, writer, context.host.timers);
+        return activity && new StateServer(store, cache, activity, addresses, roles, context, config.sharesObjects);
+      },
     ),
     provide(
       RESOURCE_ROUTE,

@@ -3,17 +3,27 @@ import { type ControlResource, controlGroup, controlKinds, controlVersion } from
 import { HttpsTransport, readKubeconfigFile, wholeAnswer } from '@orrery/client';
 import { UsageError } from '@orrery/cluster/basics';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
+import { responseTimeoutMs } from '../admin/wait-timeout.ts';
 import type { Cluster } from '../clusters/known-clusters.driver.ts';
+import type { Terminal } from '../terminal/terminal.ts';
+import { withProgress } from './with-progress.ts';
 
 export interface ControlObject {
   readonly metadata: { readonly name: string };
   readonly spec?: { readonly paused?: boolean };
-  readonly status?: Readonly<Record<string, string | number>>;
+  readonly status?: Readonly<Record<string, string | number | boolean | string[]>>;
   readonly items?: readonly ControlObject[];
 }
 
 /** An advance sends nothing until it is done; Ctrl-C ends it. */
 const silenceMaxMs = 24 * 3_600_000;
+
+/** As `sendControl`, for a request that may take long, or wait for one that does. */
+export function runControl(terminal: Terminal, ...request: Parameters<typeof sendControl>): Promise<ControlObject> {
+  const describe = async () =>
+    (await sendControl(request[0], 'GET', 'clocks', { name: 'cluster' })).status?.operation?.toString();
+  return withProgress(terminal, describe, sendControl(...request));
+}
 
 /** One request to a running cluster's control API, as its admin. Throws `ApiError`, `UsageError` and `NotRunningError`. */
 export async function sendControl(
@@ -22,7 +32,7 @@ export async function sendControl(
   resource: ControlResource,
   { name = '', spec }: { readonly name?: string; readonly spec?: object } = {},
 ): Promise<ControlObject> {
-  await askAdmin(cluster.adminSocket, '/protocol-version');
+  await askAdmin(cluster.adminSocket, '/protocol-version', responseTimeoutMs);
   const apiVersion = `${controlGroup}/${controlVersion}`;
   const path = `/apis/${apiVersion}/${resource}${method === 'POST' || name === '' ? '' : `/${encodeURIComponent(name)}`}`;
   const object = { apiVersion, kind: controlKinds[resource].kind, metadata: { name }, spec };

@@ -1,5 +1,5 @@
 import { type Command, command } from '../command-line/command.ts';
-import { forkFlags, importFlags, saveFlags, settleFlags } from './control-flags.ts';
+import { forkFlags, importFlags, operationFlags, saveFlags, settleFlags } from './control-flags.ts';
 
 const requests = () => import('./control-requests.ts');
 
@@ -10,6 +10,7 @@ export const controlCommands: readonly Command[] = [
     operands: ['DURATION'],
     summary: "advance the cluster's clock; timers fire in order",
     examples: ['orrery time advance 6h'],
+    flags: operationFlags,
     run: async (call) => (await requests()).advance(call),
   }),
   command({
@@ -39,6 +40,7 @@ export const controlCommands: readonly Command[] = [
     name: 'snapshot restore',
     operands: ['NAME'],
     summary: 'reset a running cluster to a snapshot',
+    flags: operationFlags,
     run: async (call) => (await requests()).restore(call),
   }),
   command({

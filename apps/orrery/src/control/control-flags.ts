@@ -1,16 +1,22 @@
 import { releaseFlags } from '../cluster-options/release-flags.ts';
 import type { Flags } from '../command-line/command.ts';
+import { timeoutFlag } from '../command-line/timeout-flag.ts';
 
 export const settleFlags = {
   'quiet-period': { value: 'DURATION', about: 'for how long no client must have sent a request (default 500ms)' },
   timeout: { value: 'DURATION', about: 'fail after this time (default 1m)' },
 } satisfies Flags;
 
-export const saveFlags = { force: { about: 'replace a snapshot of that name' } } satisfies Flags;
+export const operationFlags = {
+  timeout: { value: 'DURATION', about: 'fail after this time without progress (default 2m)' },
+} satisfies Flags;
+
+export const saveFlags = { force: { about: 'replace a snapshot of that name' }, ...operationFlags } satisfies Flags;
 
 export const forkFlags = {
   at: { value: 'WHEN', about: 'copy a past state: a revision, a duration ago or a time (default: now)' },
   snapshot: { value: 'NAME', about: 'copy a saved snapshot' },
+  ...timeoutFlag('15m'),
 } satisfies Flags;
 
 export const importFlags = {
@@ -20,4 +26,5 @@ export const importFlags = {
   'keep-secrets': { about: 'import the values of Secrets' },
   'keep-webhooks': { about: 'import webhooks and APIServices; those with a URL are called' },
   ...releaseFlags,
+  ...timeoutFlag('15m'),
 } satisfies Flags;

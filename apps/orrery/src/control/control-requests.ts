@@ -1,9 +1,9 @@
-import { isNotFound } from '@orrery/api/objects';
+import { codeOf, isAlreadyExists } from '@orrery/api/objects';
 import { chosenCluster } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import { table } from '../terminal/table.ts';
-import { type ControlObject, sendControl } from './control-client.ts';
-import type { saveFlags, settleFlags } from './control-flags.ts';
+import { type ControlObject, runControl, sendControl } from './control-client.ts';
+import type { operationFlags, saveFlags, settleFlags } from './control-flags.ts';
 
 const clock = { name: 'cluster' };
 
@@ -12,31 +12,49 @@ export async function now(call: Call): Promise<void> {
 }
 
 export async function setPaused(call: Call, paused: boolean): Promise<void> {
-  printClock(call, await sendControl(chosenCluster(call.values), 'PUT', 'clocks', { ...clock, spec: { paused } }));
+  printClock(
+    call,
+    await runControl(call.terminal, chosenCluster(call.values), 'PUT', 'clocks', { ...clock, spec: { paused } }),
+  );
 }
 
-export async function advance(call: Call): Promise<void> {
-  await sendControl(chosenCluster(call.values), 'POST', 'advances', { spec: { duration: call.operands[0] } });
-  await now(call);
+export async function advance(call: Call<typeof operationFlags>): Promise<void> {
+  const cluster = chosenCluster(call.values);
+  const spec = { duration: call.operands[0], timeout: call.values.timeout };
+  await runControl(call.terminal, cluster, 'POST', 'advances', { spec });
+  printClock(call, await sendControl(cluster, 'GET', 'clocks', clock));
 }
 
 export async function settle({ values, terminal }: Call<typeof settleFlags>): Promise<void> {
   const spec = { quietPeriod: values['quiet-period'], timeout: values.timeout };
-  terminal.result((await sendControl(chosenCluster(values), 'POST', 'settles', { spec })).status, 'settled');
+  const { status } = await runControl(terminal, chosenCluster(values), 'POST', 'settles', { spec });
+  if (status?.paused)
+    terminal.warn(
+      'the clock is paused, so work that waits for a timer has not run: use orrery time resume or orrery time advance',
+    );
+  terminal.result(status, 'settled');
 }
 
 export async function save({ values, operands: [name], terminal }: Call<typeof saveFlags>): Promise<void> {
   const cluster = chosenCluster(values);
-  if (values.force)
-    await sendControl(cluster, 'DELETE', 'snapshots', { name }).catch(
-      (error: unknown) => isNotFound(error) || Promise.reject(error),
-    );
-  const { status } = await sendControl(cluster, 'POST', 'snapshots', { name, spec: {} });
+  const create = (replace?: true) =>
+    runControl(terminal, cluster, 'POST', 'snapshots', { name, spec: { replace, timeout: values.timeout } });
+  const { status } = await create(values.force || undefined).catch(async (error: unknown) => {
+    if (!values.force || codeOf(error) !== 400) throw error;
+    // A launcher of an earlier release rejects `replace`. Any other bad request fails again here.
+    return create().catch(async (second: unknown) => {
+      if (!isAlreadyExists(second)) throw second;
+      await sendControl(cluster, 'DELETE', 'snapshots', { name });
+      return create();
+    });
+  });
   terminal.result({ name, ...status }, `saved ${name}: ${status?.objects} objects at ${status?.time}`);
 }
 
-export async function restore({ values, operands: [snapshot], terminal }: Call): Promise<void> {
-  const { status } = await sendControl(chosenCluster(values), 'POST', 'restores', { spec: { snapshot } });
+export async function restore({ values, operands: [snapshot], terminal }: Call<typeof operationFlags>): Promise<void> {
+  const spec = { snapshot, timeout: values.timeout };
+  const { status } = await runControl(terminal, chosenCluster(values), 'POST', 'restores', { spec });
+  for (const warning of [status?.warnings ?? []].flat()) terminal.warn(String(warning));
   terminal.result({ name: snapshot, ...status }, `restored ${snapshot}; the cluster's time is ${status?.now}`);
 }
 
@@ -61,5 +79,6 @@ export async function remove({ values, operands: [name], terminal }: Call): Prom
 }
 
 function printClock({ terminal }: Call, { spec, status }: ControlObject): void {
+  if (status?.operation) terminal.warn(String(status.operation));
   terminal.result({ ...status, ...spec }, `${status?.now}${spec?.paused ? ' (paused)' : ''}`);
 }

@@ -1,14 +1,15 @@
 import { encodeObject, storageKeyOf } from '@orrery/api/objects';
 import { UsageError } from '@orrery/cluster/basics';
-import { type Snapshot, SnapshotStore } from '@orrery/control';
+import { type Snapshot, SnapshotStore, temporarySnapshotSuffix } from '@orrery/control';
 import { objectOf, refText } from '@orrery/history';
-import { FileDisk, systemIds } from '@orrery/runtime';
+import { FileDisk, formatTime, systemIds } from '@orrery/runtime';
 import { type Cluster, chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import type { UpOptions } from '../command-line/command-line.ts';
+import { timeoutOf } from '../command-line/timeout-flag.ts';
 import { withHistory } from '../history/with-history.ts';
 import { withNodes } from '../run/imported-cluster.ts';
-import { sendControl } from './control-client.ts';
+import { runControl } from './control-client.ts';
 import type { forkFlags } from './control-flags.ts';
 import { newNamedCluster, startCopy } from './start-copy.driver.ts';
 
@@ -20,9 +21,16 @@ export async function fork(call: Call<typeof forkFlags>): Promise<void> {
   if (values.at !== undefined && values.snapshot !== undefined)
     throw new UsageError('choose either --at or --snapshot');
   if (!sourceOptions) throw new UsageError(`there is no cluster in ${source.root}; orrery list shows the clusters`);
+  const timeoutMs = timeoutOf(values);
   const target = newNamedCluster(operands[0]);
-  const snapshot = await snapshotOf(call, source, sourceOptions);
-  const { value, lines } = await startCopy(target, snapshot, forkOptions(sourceOptions), terminal);
+  const cluster = source.name === undefined ? `the cluster in ${source.root}` : `cluster ${source.name}`;
+  const taken = await snapshotOf(call, source, sourceOptions);
+  const subject =
+    values.snapshot === undefined
+      ? `${cluster} at ${formatTime(taken.timeMs)}`
+      : `snapshot ${values.snapshot} of ${cluster}`;
+  const snapshot = { ...taken, origin: { kind: 'fork', user: 'kubernetes-admin', subject } };
+  const { value, lines } = await startCopy(target, snapshot, forkOptions(sourceOptions), timeoutMs, terminal);
   terminal.result(value, ...lines);
 }
 
@@ -54,8 +62,8 @@ async function snapshotOf(call: Call<typeof forkFlags>, source: Cluster, options
   }
   const store = new SnapshotStore(disk);
   if (saved !== undefined) return store.get(saved);
-  const name = `fork-${systemIds.suffix(8)}`;
-  await sendControl(source, 'POST', 'snapshots', { name, spec: {} });
+  const name = systemIds.suffix(8) + temporarySnapshotSuffix;
+  await runControl(call.terminal, source, 'POST', 'snapshots', { name, spec: {} });
   return store.get(name).finally(() => store.delete(name));
 }
 

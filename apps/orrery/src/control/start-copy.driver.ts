@@ -1,19 +1,21 @@
-import { mkdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, renameSync, rmdirSync, rmSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { UsageError } from '@orrery/cluster/basics';
 import { encodeSnapshot, type Snapshot } from '@orrery/control';
 import { FileDisk } from '@orrery/runtime';
 import { freeApiPort, withoutFixedPorts } from '../clusters/api-port.driver.ts';
 import { type Cluster, chosenCluster, entriesOf } from '../clusters/known-clusters.driver.ts';
 import type { UpOptions } from '../command-line/command-line.ts';
+import { markVersion } from '../data-folder/data-folder.ts';
 import { makeDataFolder } from '../data-folder/folder-owner.driver.ts';
 import { stopCluster } from '../down/down-command.driver.ts';
 import { importedNodesFile, initialSnapshotFile } from '../run/initial-snapshot.ts';
-import { launch } from '../run/launch.driver.ts';
+import { launch, StartError } from '../run/launch.driver.ts';
+import type { RunOptions } from '../run/run-command.driver.ts';
 import { quoted } from '../terminal/quoted.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
-const deadline = { timeoutMs: 15 * 60_000, awaited: 'the copy to be ready' };
+const signals = ['SIGINT', 'SIGTERM'] as const;
 
 /** Throws `UsageError` where a cluster has that name. */
 export function newNamedCluster(name: string | undefined): Cluster {
@@ -22,18 +24,27 @@ export function newNamedCluster(name: string | undefined): Cluster {
   throw new UsageError(`a cluster named ${name} exists; orrery down ${name} --remove deletes it`);
 }
 
-/** Starts a simulated cluster in one process from a snapshot, and returns its result for the terminal. Nothing of it is left if that fails. */
-export async function startCopy(target: Cluster, snapshot: Snapshot, kept: Partial<UpOptions>, terminal: Terminal) {
+/**
+ * Starts a simulated cluster in one process from a snapshot, and returns its result for the terminal. Nothing of it is left if that fails or is
+ * interrupted; after a crash, `orrery up` completes it.
+ */
+export async function startCopy(
+  target: Cluster,
+  snapshot: Snapshot,
+  kept: Partial<UpOptions>,
+  timeoutMs: number,
+  terminal: Terminal,
+) {
   const { name, root, kubeconfig } = target;
   const port = await freeApiPort(undefined);
   const mode = { bus: 'memory', containers: 'simulated', processes: false, storageReplicas: 1 } as const;
-  const disk = new FileDisk(root);
-  makeDataFolder(root);
+  const options = { nodes: snapshot.nodes.length, ...kept, ...mode, ...withoutFixedPorts, port };
+  await createDirectory(root, snapshot, options);
+  const interrupted = new AbortController();
+  const interrupt = () => interrupted.abort(new StartError(`interrupted; ${name} was not created`));
+  for (const signal of signals) process.once(signal, interrupt);
   try {
-    for (const folder of [target.logs, join(root, 'run')]) mkdirSync(folder, { recursive: true, mode: 0o700 });
-    await disk.writeFile(initialSnapshotFile, encodeSnapshot(snapshot));
-    if (kept.imported) await disk.writeFile(importedNodesFile, Buffer.from(`${snapshot.nodes.join('\n')}\n`));
-    const options = { nodes: snapshot.nodes.length, ...kept, ...mode, ...withoutFixedPorts, port };
+    const deadline = { timeoutMs, awaited: 'the copy to be ready', signal: interrupted.signal };
     const pid = await launch(target, options, undefined, deadline, terminal);
     return {
       value: { name, server: `https://127.0.0.1:${port}`, port, kubeconfig, data: root, pid },
@@ -46,5 +57,29 @@ export async function startCopy(target: Cluster, snapshot: Snapshot, kept: Parti
     await stopCluster(root, terminal);
     rmSync(root, { recursive: true, force: true });
     throw error;
+  } finally {
+    for (const signal of signals) process.off(signal, interrupt);
+  }
+}
+
+/** The data directory appears with all that its first start needs, or not at all. */
+async function createDirectory(root: string, snapshot: Snapshot, options: RunOptions): Promise<void> {
+  const [parent, prefix] = [dirname(root), `.${basename(root)}.new-`];
+  const remove = (entry: string) => rmSync(join(parent, entry), { recursive: true, force: true });
+  for (const entry of entriesOf(parent)) if (entry.startsWith(prefix)) remove(entry);
+  const draft = join(parent, `${prefix}${process.pid}`);
+  const disk = new FileDisk(draft);
+  try {
+    makeDataFolder(draft);
+    for (const folder of ['logs', 'run']) mkdirSync(join(draft, folder), { mode: 0o700 });
+    await markVersion(disk, options.kubernetesVersion);
+    await disk.writeFile('cluster.json', Buffer.from(`${JSON.stringify(options)}\n`));
+    await disk.writeFile(initialSnapshotFile, encodeSnapshot(snapshot));
+    if (options.imported) await disk.writeFile(importedNodesFile, Buffer.from(`${snapshot.nodes.join('\n')}\n`));
+    // Windows does not rename over an empty directory.
+    if (existsSync(root)) rmdirSync(root);
+    renameSync(draft, root);
+  } finally {
+    remove(basename(draft));
   }
 }

@@ -1,20 +1,26 @@
 import type { ReleaseChoice } from '@orrery/api/basics';
 import { type ClusterLauncher, type ClusterLayout, services, UsageError } from '@orrery/cluster';
-import { adjustableClock, ClusterControl, decodeSnapshot, serveControl } from '@orrery/control';
+import {
+  adjustableClock,
+  ClusterControl,
+  decodeSnapshot,
+  interruptedRestore,
+  restoreIntentFile,
+  serveControl,
+} from '@orrery/control';
 import {
   AdjustableTime,
   type Disk,
   FileDisk,
+  formatTime,
   type Host,
-  type Milliseconds,
+  type Logger,
   parseStartTime,
   sleepOrStop,
 } from '@orrery/runtime';
 import { type ControlOptions, fixedClockReason } from '../cluster-options/control-options.ts';
 import { initialSnapshotFile } from './initial-snapshot.ts';
-
-/** The cluster's clock less the real one, so that a restart does not set it back. */
-const clockFile = 'clock.json';
+import { readClock, writeClock } from './stored-clock.ts';
 
 type Options = ControlOptions & ReleaseChoice & { readonly containers: string; readonly processes: boolean };
 
@@ -26,6 +32,9 @@ export class LauncherControl {
     /** `undefined` where the services use the host's clock. */
     readonly time: AdjustableTime | undefined,
     private readonly initial: ReturnType<typeof decodeSnapshot> | undefined,
+    private readonly logger: Logger,
+    /** What this start completes of an operation that was interrupted. */
+    readonly notices: readonly string[],
   ) {}
 
   /** `disk` is the data directory. Throws `UsageError` and `SnapshotError`. */
@@ -34,14 +43,24 @@ export class LauncherControl {
     const initial = bytes && decodeSnapshot(bytes, initialSnapshotFile);
     const reason = fixedClockReason(options);
     if (reason && options.startTime) throw new UsageError(`--start-time cannot set this cluster's clock: ${reason}`);
-    const offset = await savedOffset(disk);
-    const start = offset === undefined ? parseStartTime(options.startTime ?? '') : host.clock.now() + offset;
-    return new LauncherControl(
-      options,
-      disk,
-      reason ? undefined : new AdjustableTime(initial?.timeMs ?? start),
-      initial,
-    );
+    const [stored, restoring] = [await readClock(disk), await interruptedRestore(disk)];
+    const start = stored ? host.clock.now() + stored.offsetMs : parseStartTime(options.startTime ?? '');
+    const snapshot = initial ?? restoring;
+    const time = reason
+      ? undefined
+      : new AdjustableTime(snapshot?.followsRealTime ? undefined : (snapshot?.timeMs ?? start));
+    const notices = restoring ? ['a restore was interrupted; this start completes it'] : [];
+    if (time && stored?.isAdvancing && !restoring)
+      notices.push(
+        `an advance was interrupted; the clock is set to its end, ${formatTime(time.now())}, as if the cluster had been down until then`,
+      );
+    const control = new LauncherControl(options, disk, time, initial, host.logger, notices);
+    if (restoring && !control.isOn)
+      throw new UsageError(
+        `an interrupted restore needs --control-api on; or delete ${restoreIntentFile} in the data directory to keep the partly restored objects`,
+      );
+    for (const notice of notices) host.logger.warn('interrupted operation', { notice });
+    return control;
   }
 
   get isOn(): boolean {
@@ -60,6 +79,11 @@ export class LauncherControl {
       kubernetesVersion: this.options.kubernetesVersion,
       disk: this.disk,
       clock: this.time ? adjustableClock(this.time) : (fixedClockReason(this.options) ?? ''),
+      saveClock: (ahead) => writeClock(this.disk, this.time, ahead),
+      problems: async () =>
+        (await launcher.status())
+          .filter(({ healthy }) => !healthy)
+          .map(({ instance, state, message }) => `${instance}: ${message || state}`),
       clockChanged: () => this.saveClock(),
       wait: (duration, signal) => sleepOrStop(host.timers, duration, signal),
       units: () => launcher.allPlans,
@@ -82,25 +106,15 @@ export class LauncherControl {
         });
       },
     });
-    await serveControl(control);
+    await control.recover();
     if (this.initial) await control.load(this.initial);
     await this.saveClock();
     if (this.initial) await this.disk.remove(initialSnapshotFile);
+    await serveControl(control);
   }
 
+  /** Does not throw: what was stored before is not behind the clock. */
   async saveClock(): Promise<void> {
-    if (this.time === undefined) return;
-    const offsetMs = this.time.now() - this.time.real.clock.now();
-    // Less is the time between the two readings.
-    if (Math.abs(offsetMs) < 100) await this.disk.remove(clockFile);
-    else await this.disk.writeFile(clockFile, Buffer.from(`${JSON.stringify({ offsetMs })}\n`));
+    await writeClock(this.disk, this.time).catch((error: unknown) => this.logger.warn('clock not saved', { error }));
   }
-}
-
-async function savedOffset(disk: Disk): Promise<Milliseconds | undefined> {
-  const bytes = await disk.readFile(clockFile);
-  const [, offset] = /"offsetMs":\s*(-?\d{1,15})\b/.exec(Buffer.from(bytes ?? []).toString()) ?? [];
-  if (bytes && offset === undefined)
-    throw new UsageError(`${clockFile} in the data directory is damaged; delete it to use the real time`);
-  return offset === undefined ? undefined : Number(offset);
 }

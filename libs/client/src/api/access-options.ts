@@ -1,3 +1,4 @@
+import { unlessAborted } from '@orrery/runtime';
 import { type OutgoingOptions, parseProxy } from '@orrery/runtime/http';
 import type { ClusterAccess, Impersonation } from './cluster-access.ts';
 
@@ -13,6 +14,7 @@ export async function accessOptions(
 ): Promise<OutgoingOptions> {
   const { certificateAuthority, tlsServerName, proxyUrl, impersonate, currentToken, credentialSource } = access;
   const fixed = currentToken ? { ...access, bearerToken: await currentToken() } : access;
+  // A slow plugin must not hold a request beyond its deadline. It runs on for the next one.
   const credentials = credentialSource ? await unlessAborted(credentialSource.current(fixed), signal) : fixed;
   const { bearerToken, username, password = '', clientCertificate, clientKey } = credentials;
   return {
@@ -31,16 +33,6 @@ export async function accessOptions(
       ...(impersonate && impersonationHeaders(impersonate)),
     },
   };
-}
-
-/** A slow plugin must not hold a request beyond its deadline. It runs on for the next one. */
-function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = () => reject(signal?.reason);
-    if (signal?.aborted) abort();
-    signal?.addEventListener('abort', abort);
-    work.then(resolve, reject).finally(() => signal?.removeEventListener('abort', abort));
-  });
 }
 
 function impersonationHeaders({ user, uid, groups = [], extra = {} }: Impersonation): Record<string, string[]> {

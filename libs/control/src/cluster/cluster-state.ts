@@ -1,10 +1,11 @@
 import { serviceUnavailable } from '@orrery/api/objects';
-import { isUnanswered } from '@orrery/bus';
+import { isUnanswered, RemoteError } from '@orrery/bus';
 import { encodeMessage, statev1 } from '@orrery/proto';
 import type { Milliseconds } from '@orrery/runtime';
 import type { ControlledCluster } from './controlled-cluster.ts';
+import type { RunningOperation } from './running-operation.ts';
 
-type Operation = NonNullable<statev1.Request['operation']>;
+type StateRequest = NonNullable<statev1.Request['operation']>;
 
 /** With one more object of the largest size it stays below the payload limit. */
 const batchBytesMax = 4 * 1024 * 1024;
@@ -15,18 +16,20 @@ export class ClusterState {
   constructor(private readonly cluster: Pick<ControlledCluster, 'bus' | 'subjects' | 'units'>) {}
 
   /** All objects at one revision. */
-  async read(): Promise<statev1.StoredObject[]> {
-    return (await this.toAny({ $case: 'read', value: {} })).flatMap(({ objects }) => objects);
+  async read(operation: RunningOperation): Promise<statev1.StoredObject[]> {
+    const pages = await operation.wait('storage to read the objects', this.toAny({ $case: 'read', value: {} }));
+    return pages.flatMap(({ objects }) => objects);
   }
 
-  /** Returns the number of conflicts. */
-  async write(objects: readonly statev1.StoredObject[]): Promise<number> {
-    let conflicts = 0;
-    for (const batch of batchesOf(objects)) {
-      const [response] = await this.toAny({ $case: 'write', value: { objects: batch } });
-      conflicts += response?.conflicts ?? 0;
-    }
-    return conflicts;
+  /** Writes one of `batchesOf`, and returns the number of conflicts. */
+  async write(objects: statev1.StoredObject[]): Promise<number> {
+    const [response] = await this.toAny({ $case: 'write', value: { objects } });
+    return response?.conflicts ?? 0;
+  }
+
+  /** The services of this Kubernetes version may need permissions that an older snapshot lacks. */
+  async reconcileRbac(): Promise<void> {
+    await this.toAny({ $case: 'reconcileRbac', value: {} });
   }
 
   /** The claims of node ports are not objects, so no snapshot has them. */
@@ -48,7 +51,7 @@ export class ClusterState {
     return this.cluster.units().flatMap(({ service, instance }) => (service === 'apiserver' ? instance : []));
   }
 
-  private async toAny(operation: Operation): Promise<statev1.Response[]> {
+  private async toAny(operation: StateRequest): Promise<statev1.Response[]> {
     for (const server of this.servers) {
       const responses = await this.send(server, operation);
       if (responses) return responses;
@@ -56,13 +59,13 @@ export class ClusterState {
     throw serviceUnavailable('no API server responds');
   }
 
-  private async toAll(operation: Operation): Promise<statev1.Response[]> {
+  private async toAll(operation: StateRequest): Promise<statev1.Response[]> {
     const responses = await Promise.all(this.servers.map((server) => this.send(server, operation)));
     if (responses.every((one) => one === undefined)) throw serviceUnavailable('no API server responds');
     return responses.flatMap((one) => one ?? []);
   }
 
-  private async send(server: string, operation: Operation): Promise<statev1.Response[] | undefined> {
+  private async send(server: string, operation: StateRequest): Promise<statev1.Response[] | undefined> {
     const { bus, subjects } = this.cluster;
     const request = encodeMessage(statev1.Request, { operation });
     const responses: statev1.Response[] = [];
@@ -73,12 +76,12 @@ export class ClusterState {
       return responses;
     } catch (error) {
       if (isUnanswered(error)) return undefined;
-      throw error;
+      throw error instanceof RemoteError ? serviceUnavailable(`${server}: ${error.remoteMessage}`) : error;
     }
   }
 }
 
-function* batchesOf(objects: readonly statev1.StoredObject[]): Iterable<statev1.StoredObject[]> {
+export function* batchesOf(objects: readonly statev1.StoredObject[]): Iterable<statev1.StoredObject[]> {
   let batch: statev1.StoredObject[] = [];
   let bytes = 0;
   for (const object of objects) {

@@ -1,5 +1,6 @@
 import type { Bus, Subjects } from '@orrery/bus';
 import type { Chaos } from '@orrery/chaos';
+import type { OperationLog } from '@orrery/history';
 import type { Disk, Host, Milliseconds } from '@orrery/runtime';
 import type { ClusterClock } from './cluster-clock.ts';
 
@@ -22,16 +23,20 @@ export interface ControlledCluster {
   readonly clock: ClusterClock | string;
   /** Absent where the cluster names none. */
   readonly kubernetesVersion?: string | undefined;
-  /** Holds the saved snapshots. */
+  /** Absent where nothing records the history. */
+  readonly operations?: OperationLog | undefined;
+  /** Holds the saved snapshots, and the one that is being restored. */
   readonly disk: Disk;
-  /** Called after each change of the clock. */
+  /** Stores the clock for the next start, as it will be after an advance by `ahead`. Throws `DiskFullError`. */
+  saveClock?(ahead?: Milliseconds): Promise<void>;
+  /** Stores the clock if it can. Called after changes that leave it no further ahead than it was stored, or barely. */
   clockChanged?(): Promise<void>;
   /** Waits for so much real time. */
   wait(duration: Milliseconds, signal: AbortSignal): Promise<void>;
-  /** Lets so much of the cluster's time pass, unless its clock is paused. Default: by the clock, or else by `wait`. */
-  letTimePass?(duration: Milliseconds): Promise<void>;
   units(): readonly ControlledUnit[];
   isRunning(unit: string): boolean | Promise<boolean>;
+  /** One line for each service that is unhealthy, with its reason. */
+  problems(): Promise<string[]>;
   stop(unit: string): Promise<void>;
   start(unit: string): Promise<void>;
   diskOf(unit: string): Disk;

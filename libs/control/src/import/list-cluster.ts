@@ -16,7 +16,10 @@ const pageSize = 500;
  * Reads a running cluster with discovery and list requests only. `skipped` has the resources that the user may not list, and those of aggregated
  * APIs.
  */
-export async function listCluster(api: DynamicClient): Promise<{ sources: SourceObject[]; skipped: string[] }> {
+export async function listCluster(
+  api: DynamicClient,
+  onList?: (resource: string) => void,
+): Promise<{ sources: SourceObject[]; skipped: string[] }> {
   const { resources } = await api.discover();
   const wanted = resources.filter(({ group, kind, verbs }) => verbs.includes('list') && !isKindLeftOut(group, kind));
   const isBuiltIn = ({ group, version, resource }: ServedResource) =>
@@ -28,6 +31,7 @@ export async function listCluster(api: DynamicClient): Promise<{ sources: Source
   const rank = (one: ServedResource) => (one.resource === 'pods' ? 0 : isBuiltIn(one) ? 1 : 2);
   for (const served of wanted.toSorted((one, other) => rank(one) - rank(other))) {
     const origin = qualifiedResource(served);
+    onList?.(origin);
     const objects = isBuiltIn(served) || definitions.has(origin) ? await listAll(api, served) : undefined;
     if (objects === undefined) skipped.push(origin);
     if (served.resource === 'customresourcedefinitions')

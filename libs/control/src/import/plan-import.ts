@@ -75,7 +75,13 @@ class ImportPlan {
     const count = (resource: string) => objectsOf(objects, resource).length;
     const sizes = { objects: objects.size, nodes: count('core/nodes'), pods: count('core/pods') };
     return {
-      snapshot: { timeMs, nodes, objects: stored, kubernetesVersion: options.kubernetesVersion },
+      snapshot: {
+        timeMs,
+        nodes,
+        objects: stored,
+        kubernetesVersion: options.kubernetesVersion,
+        origin: { kind: 'import', user: '', subject: 'a dump' },
+      },
       report: { ...sizes, changes: Object.fromEntries(notes.counts) },
     };
   }

@@ -10,6 +10,7 @@ export interface RestorePlan {
   /** Whose Node or pods change. */
   readonly nodes: ReadonlySet<string>;
   readonly changesVolumes: boolean;
+  readonly changesRbac: boolean;
 }
 
 /** API servers derive these from their own port and certificates. */
@@ -47,6 +48,7 @@ export function planRestore(current: readonly Stored[], saved: readonly Stored[]
     steps: [...deletions, ...ranked(written).reverse()].filter((step) => step.length > 0),
     nodes: new Set(changed.map(nodeOf).filter((node) => node !== '')),
     changesVolumes: changed.some(({ key }) => key.startsWith('/registry/core/persistentvolumes/')),
+    changesRbac: changed.some(({ key }) => key.startsWith('/registry/rbac.authorization.k8s.io/')),
   };
 }
 

@@ -1,9 +1,11 @@
 import { serviceUnavailable } from '@orrery/api/objects';
 import type { Milliseconds } from '@orrery/runtime';
 import { markRestored } from '@orrery/service';
-import type { ClusterState } from '../cluster/cluster-state.ts';
+import { batchesOf, type ClusterState } from '../cluster/cluster-state.ts';
 import type { ControlledCluster, ControlledUnit } from '../cluster/controlled-cluster.ts';
+import type { RunningOperation } from '../cluster/running-operation.ts';
 import { planRestore, type RestorePlan } from './plan-restore.ts';
+import { beginRestore, endRestore } from './restore-intent.ts';
 import type { Snapshot } from './snapshot-file.ts';
 
 /** They remember what they have done, such as expected pods and deleted owners, so they start afresh. */
@@ -12,64 +14,136 @@ const controllers = ['controller-manager', 'scheduler', 'cloud-controller-manage
 const blockMax: Milliseconds = 5 * 60_000;
 /** API servers create and delete objects of their own, such as APIServices, in response to the first pass. */
 const passesMax = 10;
+const namesMax = 5;
 
-/** One restore: stops the services that it concerns, replaces the objects, and starts them again. */
+/**
+ * Restores snapshots: stops the services concerned, replaces the objects, and starts the services again. A restore that fails before it is committed
+ * has changed no object. One that fails later leaves the services stopped and writes blocked, until a restore succeeds.
+ */
 export class Restoration {
-  private readonly stopped: ControlledUnit[] = [];
+  /** The snapshot of a restore that is committed and not complete. */
+  unfinished: Snapshot | undefined;
+  private readonly stopped = new Set<string>();
   private readonly marked = new Set<string>();
+  private hasChangedRbac = false;
 
   constructor(
     private readonly cluster: ControlledCluster,
     private readonly state: ClusterState,
-    private readonly snapshot: Snapshot,
   ) {}
 
   /** Into a running cluster. */
-  async restore(): Promise<void> {
-    const { cluster, state, snapshot } = this;
+  async restore(snapshot: Snapshot, operation: RunningOperation): Promise<void> {
+    const { cluster, state } = this;
     try {
-      await this.stop(cluster.units().filter(({ service }) => controllers.includes(service)));
-      await state.blockWrites(blockMax);
-      await this.replaceObjects(false);
-      // A CronJob would otherwise catch up on the time that has passed since.
-      if (typeof cluster.clock !== 'string') cluster.clock.setNow(snapshot.timeMs);
-    } finally {
-      await state.blockWrites(0).finally(() => this.startAgain());
+      const units = cluster.units().filter(({ service }) => controllers.includes(service));
+      await this.stop(units, operation);
+      await operation.wait('the writes in flight', state.blockWrites(blockMax));
+      await this.replaceObjects(snapshot, operation, false, async (concerned) => {
+        await this.stop(concerned, operation);
+        if (this.unfinished === snapshot) return;
+        operation.commit();
+        await beginRestore(cluster.disk, snapshot);
+        this.unfinished = snapshot;
+      });
+      await endRestore(cluster.disk);
+      this.unfinished = undefined;
+    } catch (error) {
+      // Not awaited: what made the restore fail may also keep the services from starting.
+      if (this.unfinished === undefined) await this.release(() => undefined);
+      throw error;
     }
+    await this.release((starts) => this.waitForEach(starts, 'start', operation));
   }
 
-  /** Into a new cluster, of which only storage and the API servers run yet. */
-  load(): Promise<void> {
-    return this.replaceObjects(true);
+  /** Into a cluster of which only storage and the API servers run yet. `overlay`: it is new, and keeps its bootstrap objects. */
+  async load(snapshot: Snapshot, operation: RunningOperation, overlay: boolean): Promise<void> {
+    if (!overlay) await operation.wait('the writes in flight', this.state.blockWrites(blockMax));
+    await this.replaceObjects(snapshot, operation, overlay, async () => undefined);
+    if (overlay) return;
+    await endRestore(this.cluster.disk);
+    await this.state.blockWrites(0);
   }
 
-  private async replaceObjects(overlay: boolean): Promise<void> {
+  /** `prepare` runs before each pass of writes, with the node services that it concerns. */
+  private async replaceObjects(
+    snapshot: Snapshot,
+    operation: RunningOperation,
+    overlay: boolean,
+    prepare: (concerned: readonly ControlledUnit[]) => Promise<void>,
+  ): Promise<void> {
+    const { cluster, state } = this;
     for (let pass = 0; pass < passesMax; pass++) {
-      const plan = planRestore(await this.state.read(), this.snapshot.objects, overlay);
-      const concerned = this.cluster.units().filter((one) => concerns(plan, one) && !this.marked.has(one.unit));
-      await this.stop(concerned);
+      const plan = planRestore(await state.read(operation), snapshot.objects, overlay);
+      const concerned = cluster.units().filter((one) => concerns(plan, one) && !this.marked.has(one.unit));
+      await prepare(concerned);
+      await Promise.all(concerned.map(({ unit }) => markRestored(cluster.diskOf(unit))));
       for (const { unit } of concerned) this.marked.add(unit);
-      await Promise.all(concerned.map(({ unit }) => markRestored(this.cluster.diskOf(unit))));
-      let conflicts = 0;
-      for (const step of plan.steps) conflicts += await this.state.write(step);
-      if (conflicts === 0) return this.state.repairAddresses();
+      this.hasChangedRbac ||= plan.changesRbac;
+      if ((await this.write(plan, operation)) === 0) return this.complete(snapshot, operation);
     }
-    throw serviceUnavailable('objects kept changing during the restore, which is incomplete; try again');
+    throw serviceUnavailable('objects kept changing during the restore');
   }
 
-  private async stop(units: readonly ControlledUnit[]): Promise<void> {
-    await Promise.all(
-      units.map(async (one) => {
-        if (!(await this.cluster.isRunning(one.unit))) return;
-        this.stopped.push(one);
-        await this.cluster.stop(one.unit);
-      }),
-    );
+  /** Returns the number of conflicts. */
+  private async write({ steps }: RestorePlan, operation: RunningOperation): Promise<number> {
+    const total = steps.reduce((sum, step) => sum + step.length, 0);
+    let [written, conflicts] = [0, 0];
+    for (const batch of steps.flatMap((step) => [...batchesOf(step)])) {
+      const awaited = `storage to write the objects (${written} of ${total} done)`;
+      conflicts += await operation.wait(awaited, this.state.write(batch));
+      written += batch.length;
+    }
+    return conflicts;
   }
 
-  private async startAgain(): Promise<void> {
-    const starts = await Promise.allSettled(this.stopped.map(({ unit }) => this.cluster.start(unit)));
-    for (const start of starts) if (start.status === 'rejected') throw start.reason;
+  private async complete({ followsRealTime, timeMs }: Snapshot, operation: RunningOperation): Promise<void> {
+    const { cluster, state } = this;
+    // A CronJob would otherwise catch up on the time that was skipped since.
+    if (typeof cluster.clock !== 'string') cluster.clock.setNow(followsRealTime ? undefined : timeMs);
+    await cluster.saveClock?.();
+    await operation.wait('the cluster IPs and node ports to be repaired', state.repairAddresses());
+    if (this.hasChangedRbac) await operation.wait('the default RBAC roles', state.reconcileRbac());
+    this.hasChangedRbac = false;
+    this.marked.clear();
+  }
+
+  private async stop(units: readonly ControlledUnit[], operation: RunningOperation): Promise<void> {
+    const stop = async (unit: string): Promise<void> => {
+      if (!(await this.cluster.isRunning(unit)) || operation.signal.aborted) return;
+      this.stopped.add(unit);
+      await this.cluster.stop(unit);
+    };
+    await this.waitForEach(new Map(units.map(({ unit }) => [unit, stop(unit)])), 'stop', operation);
+  }
+
+  /** Allows writes again, and starts the services that were stopped. */
+  private async release(wait: (starts: Map<string, Promise<void>>) => Promise<void> | undefined): Promise<void> {
+    const { logger } = this.cluster.host;
+    // An API server that does not run has forgotten the block.
+    await this.state.blockWrites(0).catch((error: unknown) => logger.warn('writes not unblocked', { error }));
+    const starts = new Map([...this.stopped].map((unit) => [unit, this.cluster.start(unit)]));
+    this.stopped.clear();
+    for (const [unit, start] of starts)
+      start.catch((error: unknown) => logger.warn('service not started after a restore', { service: unit, error }));
+    await wait(starts);
+  }
+
+  private async waitForEach(
+    byUnit: Map<string, Promise<void>>,
+    verb: string,
+    operation: RunningOperation,
+  ): Promise<void> {
+    const pending = new Set(byUnit.keys());
+    const all = [...byUnit].map(async ([unit, work]) => {
+      await work.catch((error: Error) =>
+        Promise.reject(serviceUnavailable(`${unit} did not ${verb}: ${error.message}`)),
+      );
+      pending.delete(unit);
+      operation.progressed();
+    });
+    const more = () => (pending.size > namesMax ? ` and ${pending.size - namesMax} more` : '');
+    await operation.wait(() => `${[...pending].slice(0, namesMax).join(', ')}${more()} to ${verb}`, Promise.all(all));
   }
 }
 

@@ -14,9 +14,9 @@ const header = /^orrery-snapshot (\d{1,9}) (.*)\n/;
 const headerBytesMax = 256;
 
 /** A line with the format and the SHA-256 of the rest, then an `orrery.state.v1.Snapshot`. */
-export function encodeSnapshot({ timeMs, nodes, objects, kubernetesVersion }: Snapshot): Uint8Array {
+export function encodeSnapshot({ objects, ...rest }: Snapshot): Uint8Array {
   const saved = objects.map(({ key, value }) => ({ key, value, modRevision: 0 }));
-  const content = statev1.Snapshot.encode({ timeMs, nodes, objects: saved, kubernetesVersion }).finish();
+  const content = statev1.Snapshot.encode({ ...rest, objects: saved }).finish();
   return Buffer.concat([Buffer.from(`orrery-snapshot ${format} ${digestOf(content)}\n`), content]);
 }
 

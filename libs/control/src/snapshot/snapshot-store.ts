@@ -9,11 +9,25 @@ const resource = { group: controlGroup, resource: 'snapshots' };
 const validName = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/;
 const snapshotsMax = 100;
 
+/** Ends the name of a snapshot that `orrery fork` saves and deletes. It is not listed, and removed at the next start. */
+export const temporarySnapshotSuffix = '.orrery-fork';
+
 /** The named snapshots of a cluster, one file each. Throws `ApiError`, and `SnapshotError` for a file that it cannot read. */
 export class SnapshotStore {
   constructor(private readonly disk: Disk) {}
 
   async names(): Promise<string[]> {
+    return (await this.allNames()).filter((name) => !name.endsWith(temporarySnapshotSuffix));
+  }
+
+  /** What killed saves and forks have left. Not during a save. */
+  async removeLeftovers(): Promise<void> {
+    await this.disk.removeUnfinished?.(folder);
+    for (const name of await this.allNames())
+      if (name.endsWith(temporarySnapshotSuffix)) await this.disk.remove(pathOf(name));
+  }
+
+  private async allNames(): Promise<string[]> {
     const files = (await this.disk.list(folder)).filter((file) => file.endsWith(suffix));
     return files.map((file) => file.slice(0, -suffix.length)).filter((name) => validName.test(name));
   }
@@ -24,18 +38,20 @@ export class SnapshotStore {
     return decodeSnapshot(bytes, `the snapshot "${name}"`);
   }
 
-  /** `take` is called only if the name is free. */
-  async create(name: string, take: () => Promise<Snapshot>): Promise<Snapshot> {
-    const [path, names] = [pathOf(name), await this.names()];
-    if (names.includes(name)) throw alreadyExists(resource, name);
-    if (names.length >= snapshotsMax) throw badRequest(`a cluster keeps at most ${snapshotsMax} snapshots: delete one`);
+  /** `take` is called only if the name is free, or with `replace`. After a failure the old snapshot is still there. */
+  async create(name: string, take: () => Promise<Snapshot>, replace = false): Promise<Snapshot> {
+    const [path, names] = [pathOf(name), await this.allNames()];
+    const exists = names.includes(name);
+    if (exists && !replace) throw alreadyExists(resource, name);
+    if (!exists && names.length >= snapshotsMax)
+      throw badRequest(`a cluster keeps at most ${snapshotsMax} snapshots: delete one`);
     const snapshot = await take();
     await this.disk.writeFile(path, encodeSnapshot(snapshot));
     return snapshot;
   }
 
   async delete(name: string): Promise<void> {
-    if (!(await this.names()).includes(name)) throw notFound(resource, name);
+    if (!(await this.allNames()).includes(name)) throw notFound(resource, name);
     await this.disk.remove(pathOf(name));
   }
 }

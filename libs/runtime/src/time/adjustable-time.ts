@@ -30,6 +30,9 @@ export class AdjustableTime implements Clock, Timers {
   /** The one real timer, for the earliest entry. */
   private alarm: { readonly at: Milliseconds; readonly timer: Timer } | undefined;
   private isAdvancing = false;
+  private isMoved = false;
+  /** Ends an advance's wait for held work. */
+  private wake: (() => void) | undefined;
 
   /** Default: the real time. */
   constructor(start?: Milliseconds) {
@@ -40,7 +43,13 @@ export class AdjustableTime implements Clock, Timers {
     return this.stop !== undefined;
   }
 
+  /** Nobody has set, paused or advanced the wall clock. */
+  get followsRealTime(): boolean {
+    return !this.isMoved;
+  }
+
   now(): Milliseconds {
+    if (!this.isMoved) return this.real.clock.now();
     if (this.stop && this.monotonic() === this.stop.monotonic) return this.stop.now;
     return Math.floor(this.real.clock.now() + this.skipped + this.wallOffset);
   }
@@ -88,13 +97,17 @@ export class AdjustableTime implements Clock, Timers {
 
   /** An advance skips no time until `work` has ended. */
   hold(work: Promise<unknown>): void {
-    const release = (): void => void this.held.delete(ended);
+    const release = (): void => {
+      this.held.delete(ended);
+      this.wake?.();
+    };
     const ended = work.then(release, release);
     this.held.add(ended);
   }
 
   /** Timers that are due still fire, such as those without a delay. */
   pause(): void {
+    this.leaveRealTime();
     this.stop ??= { monotonic: this.monotonic(), now: this.now() };
   }
 
@@ -109,30 +122,52 @@ export class AdjustableTime implements Clock, Timers {
 
   /** Sets the wall clock, also back. No timer is affected. */
   setNow(now: Milliseconds): void {
+    this.isMoved = true;
     this.wallOffset = now - this.real.clock.now() - this.skipped;
     this.stop &&= { ...this.stop, now };
   }
 
+  /** Sets the wall clock to the real time, and ends a pause. No timer is affected. */
+  followRealTime(): void {
+    this.resume();
+    this.isMoved = false;
+  }
+
   /** Lets `by` pass, with timers firing in order. A paused clock is paused again exactly that much later. `signal` ends it early. One at a time. */
-  async advance(by: Milliseconds, signal?: AbortSignal): Promise<void> {
+  advance(by: Milliseconds, signal?: AbortSignal, onStep?: () => void): Promise<void> {
+    if (by > 0) this.leaveRealTime();
+    return this.runTimers(by, signal, onStep);
+  }
+
+  /** As `advance`, but a wall clock that follows the real time stays on it. */
+  async runTimers(by: Milliseconds, signal?: AbortSignal, onStep?: () => void): Promise<void> {
     invariant(!this.isAdvancing, 'the clock is advancing already');
     const { isPaused } = this;
     const end = { monotonic: this.monotonic() + by, now: this.now() + by };
     this.resume();
     if (isPaused) this.stop = end;
     this.isAdvancing = true;
+    const wake = () => this.wake?.();
+    signal?.addEventListener('abort', wake);
     try {
       while (await this.isQuiet(signal)) {
         const next = this.pending.peek()?.at ?? Number.POSITIVE_INFINITY;
         this.skipTo(Math.min(next, end.monotonic));
         if (next > end.monotonic) return;
         this.fireDue();
+        onStep?.();
       }
     } finally {
+      signal?.removeEventListener('abort', wake);
       this.isAdvancing = false;
       if (isPaused) this.stop = { monotonic: this.monotonic(), now: this.now() };
       this.arm();
     }
+  }
+
+  private leaveRealTime(): void {
+    if (!this.isMoved) this.wallOffset = -this.skipped;
+    this.isMoved = true;
   }
 
   /** Resolves when all that the last timers have caused is done; with false if `signal` has aborted. */
@@ -141,7 +176,10 @@ export class AdjustableTime implements Clock, Timers {
     for (let quietTurns = 0; quietTurns < 2 && !signal?.aborted; ) {
       await new Promise((resolve) => setImmediate(resolve));
       quietTurns = this.held.size === 0 ? quietTurns + 1 : 0;
-      if (quietTurns === 0) await Promise.race(this.held);
+      if (quietTurns > 0 || signal?.aborted) continue;
+      await new Promise<void>((resolve) => {
+        this.wake = resolve;
+      });
     }
     return !signal?.aborted;
   }

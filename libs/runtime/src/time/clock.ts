@@ -7,4 +7,6 @@ export interface Clock {
   now(): Milliseconds;
   /** Milliseconds since an arbitrary origin, with a fraction; only differences have a meaning. */
   monotonic(): Milliseconds;
+  /** Somebody has stopped a wall clock that otherwise runs by itself. */
+  readonly isPaused?: boolean;
 }

@@ -27,3 +27,13 @@ export async function withDeadline<T>(
     timer.cancel();
   }
 }
+
+/** Rejects with the reason of `signal` when that aborts first. `work` runs on. */
+export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = () => reject(signal?.reason);
+    if (signal?.aborted) abort();
+    signal?.addEventListener('abort', abort);
+    work.then(resolve, reject).finally(() => signal?.removeEventListener('abort', abort));
+  });
+}

@@ -1,0 +1,31 @@
+import { formatDuration, type Milliseconds } from '@orrery/runtime';
+import type { ClusterClock } from './cluster-clock.ts';
+import type { ControlledCluster } from './controlled-cluster.ts';
+import type { RunningOperation } from './running-operation.ts';
+
+/** Saves where the advance will end before it begins, so that after a crash the clock is behind no stored object. */
+export async function advanceClock(
+  cluster: ControlledCluster,
+  clock: ClusterClock,
+  by: Milliseconds,
+  operation: RunningOperation,
+): Promise<void> {
+  if (cluster.saveClock) await cluster.saveClock(by);
+  const real = cluster.host.clock;
+  const [from, startedAt] = [clock.now(), real.monotonic()];
+  operation.describe(() => {
+    const passed = Math.min(by, clock.now() - from);
+    const left = ((real.monotonic() - startedAt) * (by - passed)) / Math.max(1, passed);
+    return `the controllers and nodes (${rounded(passed)} of ${rounded(by)} done, about ${rounded(left)} of real time left)`;
+  });
+  try {
+    await clock.advance(by, operation.signal, () => operation.progressed());
+  } finally {
+    await cluster.clockChanged?.();
+  }
+  operation.signal.throwIfAborted();
+}
+
+function rounded(duration: Milliseconds): string {
+  return formatDuration(Math.round(duration / 1000) * 1000);
+}

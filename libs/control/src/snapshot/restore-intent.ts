@@ -1,0 +1,19 @@
+import type { Disk } from '@orrery/runtime';
+import { decodeSnapshot, encodeSnapshot, type Snapshot } from './snapshot-file.ts';
+
+/** Exists from a restore's first write to its last. It is a copy, because the named snapshot may be replaced meanwhile. */
+export const restoreIntentFile = 'restoring.snapshot';
+
+export function beginRestore(disk: Disk, snapshot: Snapshot): Promise<void> {
+  return disk.writeFile(restoreIntentFile, encodeSnapshot(snapshot));
+}
+
+export function endRestore(disk: Disk): Promise<void> {
+  return disk.remove(restoreIntentFile);
+}
+
+/** The snapshot of a restore that a crash has interrupted. Throws `SnapshotError`. */
+export async function interruptedRestore(disk: Disk): Promise<Snapshot | undefined> {
+  const bytes = await disk.readFile(restoreIntentFile);
+  return bytes && decodeSnapshot(bytes, `${restoreIntentFile} in the data directory`);
+}
