@@ -1,6 +1,14 @@
 import type { ConnectionOptions, NatsConnection } from '@nats-io/nats-core';
 import { connect } from '@nats-io/transport-node';
-import { Backoff, type Clock, type Milliseconds, type Random, type Timers } from '@orrery/runtime';
+import {
+  Backoff,
+  type Clock,
+  errorMessage,
+  type Logger,
+  type Milliseconds,
+  type Random,
+  type Timers,
+} from '@orrery/runtime';
 import { BrokerTlsError, BrokerUnreachableError } from '../bus-errors.ts';
 import { type NatsTls, natsTlsOptions } from './nats-tls.driver.ts';
 
@@ -21,6 +29,7 @@ export interface DialOptions {
   readonly timers: Timers;
   readonly clock: Clock;
   readonly random: Random;
+  readonly logger: Logger;
   readonly connectTimeoutMs?: number;
 }
 
@@ -33,7 +42,14 @@ export async function dial(options: DialOptions): Promise<NatsConnection> {
   const waitMax = options.connectTimeoutMs ?? CONNECT_TIMEOUT_MS;
   const start = clock.monotonic();
   const backoff = new Backoff(BACKOFF, random);
+  let isReported = false;
+  const report = (reason: string): void => {
+    if (!isReported) options.logger.warn('broker unreachable, retrying', { servers, reason, timeoutMs: waitMax });
+    isReported = true;
+  };
   for (;;) {
+    // Where packets are dropped or the server is frozen, an attempt fails only after 20 seconds.
+    const silence = timers.after(RECONNECT_TIMEOUT_MS, () => report('no response'));
     try {
       const connection = await connect({
         servers: [...servers],
@@ -56,6 +72,7 @@ export async function dial(options: DialOptions): Promise<NatsConnection> {
         inForce.timeout = RECONNECT_TIMEOUT_MS;
         putCurrentServerLast(connection);
       }
+      if (isReported) options.logger.info('broker found', { server: connection.getServer() });
       return connection;
     } catch (error) {
       if (isRefusal(error)) throw error;
@@ -63,6 +80,9 @@ export async function dial(options: DialOptions): Promise<NatsConnection> {
       if (problem !== undefined) throw new BrokerTlsError(servers, problem, { cause: error });
       const waited = clock.monotonic() - start;
       if (waited >= waitMax) throw new BrokerUnreachableError(servers, Math.round(waited), { cause: error });
+      report(errorMessage(error));
+    } finally {
+      silence.cancel();
     }
     await timers.sleep(backoff.next());
   }
