@@ -12,6 +12,7 @@ import {
   Subjects,
   serviceUsers,
 } from '@orrery/bus';
+import { OperationJournal } from '@orrery/history';
 import { controlv1 } from '@orrery/proto';
 import { type AdjustableTime, FileDisk, type Host, type Logger, type Processes, systemHost } from '@orrery/runtime';
 import { ORRERY_VERSION, type ServiceFile, Startup } from '@orrery/service';
@@ -68,6 +69,8 @@ export interface LauncherParts {
 export class ClusterLauncher {
   readonly subjects = new Subjects(clusterName);
   readonly tap: BusTap;
+  /** Adds advances, restores, faults and upgrades to the history. */
+  readonly operations: OperationJournal;
   private readonly startup = new Startup();
   private readonly units: Unit[] = [];
   private readonly revisions: RevisionHistory;
@@ -83,6 +86,15 @@ export class ClusterLauncher {
 
   constructor(private readonly parts: LauncherParts) {
     this.logger = parts.host.logger;
+    const recorder = parts.plans.find(({ service }) => service === 'recorder');
+    const recorderDisk = recorder && new FileDisk(parts.layout.service(recorder.unit));
+    this.operations = new OperationJournal({
+      writer: 'launcher',
+      host: { ...parts.host, clock: parts.time ?? parts.host.clock },
+      subjects: this.subjects,
+      bus: () => this.bus,
+      disk: () => recorderDisk,
+    });
     this.revisions = new RevisionHistory(parts.host.clock);
     this.tap = new BusTap(this.subjects, parts.processes ? () => this.connect(busObserver.name) : undefined);
     this.plans = new Map(parts.plans.map((plan) => [plan.unit, plan]));
@@ -131,6 +143,7 @@ export class ClusterLauncher {
   async stop(): Promise<void> {
     await this.broker?.endFaults();
     await this.startup.stop();
+    await this.operations.close();
     this.ownBus = undefined;
   }
 
