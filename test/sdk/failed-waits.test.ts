@@ -107,7 +107,7 @@ describe('a wait that fails in virtual time', () => {
   it.each([
     [['web', never], 'takes a key'],
     [[keyNamed('web')], 'must be a function'],
-    [[keyNamed('web'), never, { timeout: 'soon' }], 'timeout is a duration'],
+    [[keyNamed('web'), never, { timeout: 'soon' }], 'timeout must be a duration'],
     [[keyNamed('web'), never, { timeoutMs: 1 }], 'has no option "timeoutMs"'],
   ])('is refused at once with the arguments %j', async (given: unknown[], message) => {
     await expect(Reflect.apply(cluster.waitFor, cluster, [Pod, ...given])).rejects.toThrow(message);

@@ -16,9 +16,7 @@ function probe(need: string): string | undefined {
   if (need === 'linux') return existsSync('/proc/self/status') ? undefined : 'not Linux with /proc';
   if (need === 'root')
     return hostLack('linux') ?? rootLack(process.getuid?.(), readFileSync('/proc/self/status', 'utf8'));
-  if (!onPath(need)) return `${need} is not on PATH`;
-  // `EtcdCluster` starts etcd through setpriv, so that it terminates with the test.
-  return need === 'etcd' ? hostLack('setpriv') : undefined;
+  return onPath(need) ? undefined : `${need} is not on PATH`;
 }
 
 /** Root in an ordinary container has user 0, but may neither mount nor change the network. */

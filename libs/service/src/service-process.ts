@@ -1,6 +1,6 @@
 import { flushCompileCache } from 'node:module';
 import { MemoryBroker, NatsBus, Subjects } from '@orrery/bus';
-import { createLogger, type Host, releaseMemoryWhenIdle, systemHost } from '@orrery/runtime';
+import { createLogger, type Host, Reaper, releaseMemoryWhenIdle, systemHost, systemProcesses } from '@orrery/runtime';
 import { type RunningService, startService } from './running-service.ts';
 import type { Service, Startable } from './service.ts';
 import { serviceFileOfProcess } from './service-file.driver.ts';
@@ -29,7 +29,7 @@ export async function runService<Settings, Config>(
 ): Promise<void> {
   const file = serviceFileOfProcess(given);
   const logger = createLogger({ level: file.logLevel ?? 'info' });
-  const host = systemHost({ dataFolder: file.folder, logger });
+  const host = systemHost({ dataFolder: file.folder, logger, processes: new Reaper().watching(systemProcesses) });
   onUncaughtError(logger, (error) => {
     logger.error('service crashed', { error });
     process.exit(1);

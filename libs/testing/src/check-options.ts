@@ -2,72 +2,101 @@ import { featureGateWarnings } from '@orrery/api/basics';
 import type { GroupVersionResource, ObjectKey } from '@orrery/api/objects';
 import { kindFactsOf } from '@orrery/client';
 import { checkOptionNames, checkResourceType } from '@orrery/controller';
-import { type Milliseconds, parseDuration, parseStartTime } from '@orrery/runtime';
+import {
+  checkOptions,
+  inMilliseconds,
+  type Milliseconds,
+  type OptionRule,
+  type OptionRules,
+  parseStartTime,
+  reportProblems,
+  rule,
+  warnOfOptions,
+} from '@orrery/runtime';
 import { tracingTo } from '@orrery/service';
 import { ClusterSnapshot } from './cluster-snapshot.ts';
+import { settingNames } from './setting-names.ts';
 import type { TestClusterOptions } from './test-cluster-options.ts';
 
-const known = Object.keys({
-  seed: true,
-  time: true,
-  bus: true,
-  nodes: true,
-  storageReplicas: true,
-  storage: true,
-  apiServers: true,
-  services: true,
-  moreServices: true,
-  addOns: true,
-  volumeProvisioner: true,
-  simulatedBackends: true,
-  recorder: true,
-  logCollector: true,
-  recordingDirectory: true,
-  otlpEndpoint: true,
-  controllers: true,
-  patience: true,
-  settings: true,
-  https: true,
-  disks: true,
-  from: true,
-  startTime: true,
-  version: true,
-  featureGates: true,
-} satisfies Record<keyof TestClusterOptions, true>);
+const { warn } = rule;
 
-/** The compiler sees a misspelt option; plain JavaScript would get another cluster than it asked for. */
-export function checkOptions(options: TestClusterOptions): void {
-  const unknown = Object.keys(options).find((name) => !known.includes(name));
-  if (unknown !== undefined) throw new TypeError(`startCluster has no option "${unknown}"; it has ${known.join(', ')}`);
-  if (options.patience !== undefined) durationOf('patience', options.patience);
-  if (typeof (options.recordingDirectory ?? '') !== 'string') throw new TypeError('recordingDirectory must be a path');
+/** Throws `TypeError`, or warns where a release has accepted the value. */
+export function checkClusterOptions(options: TestClusterOptions): void {
+  checkOptions('startCluster', options, clusterRules(options));
   if (options.otlpEndpoint !== undefined) tracingTo(options.otlpEndpoint);
-  if (options.startTime !== undefined && parseStartTime(options.startTime) === undefined)
-    throw new TypeError(`startTime is a time such as "2030-01-01T00:00:00Z", not ${JSON.stringify(options.startTime)}`);
-  const [beside] = (['nodes', 'disks', 'startTime'] as const).filter((name) => options[name] !== undefined);
-  if (options.from !== undefined) checkSnapshot('from', options.from);
-  if (options.from && beside) throw new TypeError(`a cluster from a snapshot takes no ${beside}: the snapshot decides`);
-  checkRelease(options);
-  const { nodes = 1, simulatedBackends = 'healthy' } = options;
-  if (simulatedBackends !== 'healthy' && simulatedBackends !== 'unreachable')
-    throw new TypeError(`simulatedBackends is "healthy" or "unreachable", not ${JSON.stringify(simulatedBackends)}`);
-  if (!Number.isInteger(nodes) || nodes < 0)
-    throw new TypeError(`nodes is how many simulated nodes there are, 0 or more, not ${JSON.stringify(nodes)}`);
-}
-
-function checkRelease({ from, version = from?.options.version, featureGates = {} }: TestClusterOptions): void {
-  if (typeof (version ?? '') !== 'string') throw new TypeError(`version is a string such as "1.35", not ${version}`);
-  if (Object(featureGates) !== featureGates || Object.values(featureGates).some((isOn) => typeof isOn !== 'boolean'))
-    throw new TypeError(`featureGates is like { ImageVolume: true }, not ${JSON.stringify(featureGates)}`);
+  const { from, version = from?.options.version, featureGates = {} } = options;
+  const beside = (['nodes', 'disks', 'startTime'] as const).find((name) => options[name] !== undefined);
+  if (from && beside) throw new TypeError(`a cluster from a snapshot takes no ${beside}: the snapshot decides`);
   for (const warning of featureGateWarnings({ kubernetesVersion: version, featureGates }))
     process.emitWarning(warning, 'FeatureGateWarning');
 }
 
+function clusterRules({
+  from,
+  moreServices = from?.options?.moreServices,
+}: TestClusterOptions): OptionRules<TestClusterOptions> {
+  const own = Array.from(moreServices ?? [], (service) => service?.name);
+  const settings = Object.entries(settingNames).map(([service, names]) => [
+    service,
+    rule.object(anyValues(names), { noun: 'setting' }),
+  ]);
+  const port = rule.object({ apiPort: rule.integer(0, 65_535) }, { required: ['apiPort'] });
+  return {
+    seed: warn(rule.that('a number', Number.isFinite)),
+    time: warn(rule.oneOf(['virtual', 'real'])),
+    bus: warn(rule.oneOf(['memory', 'nats'])),
+    nodes: rule.that('an integer, 0 or more', (nodes) => Number.isInteger(nodes) && Number(nodes) >= 0),
+    storageReplicas: warn(rule.oneOf([1, 3, 5])),
+    storage: warn(rule.oneOf(['orrery', 'etcd'])),
+    apiServers: warn(rule.integer(1)),
+    services: warn(rule.array(rule.oneOf([...Object.keys(settingNames), ...own]))),
+    moreServices: warn(rule.array(rule.any)),
+    addOns: warn(rule.boolean),
+    volumeProvisioner: warn(rule.boolean),
+    simulatedBackends: rule.oneOf(['healthy', 'unreachable']),
+    recorder: warn(rule.boolean),
+    logCollector: warn(rule.boolean),
+    recordingDirectory: stringOrNull('a path'),
+    otlpEndpoint: rule.any,
+    controllers: warn(rule.array(rule.string)),
+    patience: rule.duration(),
+    settings: warn(rule.object({ ...Object.fromEntries(settings), ...anyValues(own) }, { noun: 'service' })),
+    https: warn((value, path) => (typeof value === 'object' ? port : rule.boolean)(value, path)),
+    disks: rule.any,
+    from: aSnapshot,
+    startTime: rule.that(
+      'a time such as "2030-01-01T00:00:00Z"',
+      (time) => parseStartTime(time as string) !== undefined,
+    ),
+    version: stringOrNull('a string such as "1.35"'),
+    featureGates: rule.record('like { ImageVolume: true }', rule.boolean),
+  };
+}
+
+const aSnapshot = rule.that('the result of cluster.snapshot()', (value) => value instanceof ClusterSnapshot);
+
+function stringOrNull(expected: string): OptionRule {
+  return rule.that(expected, (value) => typeof (value ?? '') === 'string');
+}
+
+function anyValues(names: readonly string[]): OptionRules {
+  return Object.fromEntries(names.map((name) => [name, rule.any]));
+}
+
+/** Warns of settings for a service that the cluster does not run. The recorder starts on first use. */
+export function warnOfUnusedSettings({ settings }: TestClusterOptions, planned: readonly string[]): void {
+  const isUnused = (name: string) =>
+    Object.hasOwn(settingNames, name) && name !== 'recorder' && !planned.includes(name);
+  const message = (name: string) =>
+    `startCluster: settings.${name} has no effect, because this cluster runs no ${name}`;
+  const unused = Object.keys(settings ?? {}).filter(isUnused);
+  reportProblems(unused.map((name) => ({ message: message(name), isWarning: true })));
+}
+
 /** The value of an option that is a duration such as `30s`, or milliseconds. */
 export function durationOf(option: string, value: string | Milliseconds): Milliseconds {
-  const duration = typeof value === 'string' ? parseDuration(value) : value;
-  if (typeof duration === 'number' && duration >= 0) return duration;
-  throw new TypeError(`${option} is a duration such as "30s", not ${JSON.stringify(value)}`);
+  reportProblems(rule.duration()(value, option));
+  return inMilliseconds(value);
 }
 
 /** In plain JavaScript a wrong argument would otherwise look like a wait that times out. */
@@ -75,6 +104,8 @@ export function checkWait(method: string, type: unknown, condition: unknown, opt
   checkResourceType(`cluster.${method}`, type);
   if (typeof condition !== 'function') throw new TypeError(`the condition of cluster.${method} must be a function`);
   checkOptionNames(`cluster.${method}`, Object(options), ['timeout']);
+  // Such as a bare number in the place of `{ timeout }`.
+  warnOfOptions(`cluster.${method}`, options, { timeout: rule.any });
 }
 
 /** Plain JavaScript may leave out the namespace: that is `default`, as for kubectl, unless the kind is known to have none. */
@@ -85,5 +116,5 @@ export function checkedKey(method: string, key: Partial<ObjectKey>, type: GroupV
 }
 
 export function checkSnapshot(what: string, snapshot: unknown): void {
-  if (!(snapshot instanceof ClusterSnapshot)) throw new TypeError(`${what} takes the result of cluster.snapshot()`);
+  reportProblems(aSnapshot(snapshot, `${what}: the argument`));
 }

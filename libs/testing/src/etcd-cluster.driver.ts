@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { type ChildProcess, systemProcesses } from '@orrery/runtime';
+import { type ChildProcess, Reaper, systemProcesses } from '@orrery/runtime';
 import { freePort } from './free-port.driver.ts';
 
 export interface EtcdClusterOptions {
@@ -37,6 +37,7 @@ const logLinesMax = 50;
 /** A cluster of real etcd on loopback, as child processes that end with this one; its data go when it is closed. */
 export class EtcdCluster {
   private readonly folder = mkdtempSync(join(tmpdir(), 'orrery-test-etcd-'));
+  private readonly reaper = new Reaper(this.folder);
 
   private constructor(
     private readonly members: readonly Member[],
@@ -90,9 +91,7 @@ export class EtcdCluster {
       if (log.length > logLinesMax) log.shift();
       if (readyLine.test(line)) ready();
     };
-    // Ends with this process, however that ends.
-    const command = ['--pdeathsig', 'KILL', 'etcd', ...this.argumentsOf(member)];
-    const child = await systemProcesses.spawn('setpriv', command, { stderr });
+    const child = await this.reaper.watching(systemProcesses).spawn('etcd', this.argumentsOf(member), { stderr });
     member.process = child;
     const ended = child.exited.then((exit) => {
       if (member.process === child) member.process = undefined;
@@ -127,6 +126,7 @@ export class EtcdCluster {
   async close(): Promise<void> {
     for (const { name } of this.members) await this.stopMember(name, 'SIGKILL');
     rmSync(this.folder, { recursive: true, force: true });
+    await this.reaper.stop();
   }
 
   /** Runs `etcdctl` against all members and answers what it prints. */

@@ -7,6 +7,7 @@ export {
   type FieldChange,
   HistoryError,
   type ObjectDiff,
+  type Operation,
   type When,
   type Why,
   type WhyStep,

@@ -17,12 +17,13 @@ import {
   VirtualTime,
   virtualHost,
 } from '@orrery/runtime';
-import { checkOptions } from './check-options.ts';
+import { checkClusterOptions, warnOfUnusedSettings } from './check-options.ts';
 import { type KeepMode, keepMode } from './cluster-keeper.driver.ts';
 import { EtcdCluster } from './etcd-cluster.driver.ts';
 import { etcdDataOn } from './etcd-disk.ts';
 import { recordingDirectory } from './failure-recordings.driver.ts';
 import { freePort } from './free-port.driver.ts';
+import { checkRealTimers } from './other-clients/fake-timers.driver.ts';
 import { planTestCluster } from './plan-test-cluster.ts';
 import { silentClusterCertificates } from './silent-cluster-certificates.ts';
 import { memoryBroker, natsBroker } from './test-broker.driver.ts';
@@ -51,7 +52,8 @@ export async function startCluster(options: TestClusterOptions = {}): Promise<Te
 
 /** A cluster that may be kept open listens from its start: its certificates cannot be replaced later. */
 export async function assembleCluster(given: TestClusterOptions, keep: KeepMode | undefined): Promise<TestCluster> {
-  checkOptions(given);
+  checkClusterOptions(given);
+  checkRealTimers();
   const options = { ...given.from?.options, ...given };
   const snapshot = options.from?.content;
   const start = snapshot?.timeMs ?? parseStartTime(options.startTime ?? '');
@@ -74,6 +76,10 @@ export async function assembleCluster(given: TestClusterOptions, keep: KeepMode 
     apiPorts,
     ...(etcd && { etcd: { endpoints: etcd.endpoints, prefix: '' } }),
   });
+  warnOfUnusedSettings(
+    given,
+    plans.map(({ service }) => service),
+  );
   const broker =
     bus === 'memory'
       ? memoryBroker(timers)

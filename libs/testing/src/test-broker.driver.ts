@@ -10,7 +10,7 @@ import {
   NatsServer,
   serviceUsers,
 } from '@orrery/bus';
-import { createLogger, FileDisk, type Host, type Logger, systemProcesses, type Timers } from '@orrery/runtime';
+import { createLogger, FileDisk, type Host, type Logger, Reaper, systemProcesses, type Timers } from '@orrery/runtime';
 
 /** Where the services of a test cluster meet. */
 export interface TestBroker {
@@ -47,6 +47,7 @@ export async function natsBroker(
   certificates?: BrokerCertificates,
 ): Promise<TestBroker> {
   const folder = mkdtempSync(join(tmpdir(), 'orrery-test-nats-'));
+  const reaper = new Reaper(folder);
   const { timers, clock, ids, random } = host;
   const logger = createLogger({ level: 'silent' });
   const streams = join(folder, 'jetstream');
@@ -58,11 +59,19 @@ export async function natsBroker(
     port: 0,
     users,
     certificates,
-    processes: systemProcesses,
+    processes: reaper.watching(systemProcesses),
     timers,
     logger,
   });
-  await server.start();
+  const stop = async (): Promise<void> => {
+    await server.stop();
+    rmSync(folder, { recursive: true, force: true });
+    await reaper.stop();
+  };
+  await server.start().catch(async (error: unknown) => {
+    await stop();
+    throw error;
+  });
   return {
     connect: (user) => {
       const login = { user, password: `password-of-${user}`, tls: server.clientTls };
@@ -76,10 +85,7 @@ export async function natsBroker(
       replaceFolder(streamsAtStart, streams);
       return server.start();
     },
-    stop: async () => {
-      await server.stop();
-      rmSync(folder, { recursive: true, force: true });
-    },
+    stop,
   };
 }
 

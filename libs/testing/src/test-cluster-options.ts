@@ -1,5 +1,5 @@
 import type { AnyService, ServicePlan } from '@orrery/cluster';
-import type { MemoryDisk } from '@orrery/runtime';
+import type { MemoryDisk, Milliseconds } from '@orrery/runtime';
 import type { SimulatedBackendMode } from '@orrery/service';
 import type { ClusterSnapshot } from './cluster-snapshot.ts';
 
@@ -67,7 +67,7 @@ export interface TestClusterOptions {
   /** Names of the controllers that run: `*` for all, `-name` for all but one, as upstream's `--controllers`. Default `['*']`. */
   readonly controllers?: readonly string[];
   /** In virtual time, the timeout of a start and of `settle`, and the default of `waitFor` and `waitForAll`. Default `5m`. */
-  readonly patience?: string;
+  readonly patience?: string | Milliseconds;
   /** Settings that shall differ from the cluster's own, for all instances of a service. */
   readonly settings?: TestSettings;
   /**

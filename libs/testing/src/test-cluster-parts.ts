@@ -1,7 +1,7 @@
 import type { Bus } from '@orrery/bus';
 import type { ClusterCertificates, ServicePlan } from '@orrery/cluster';
 import type { Retention } from '@orrery/history';
-import type { AdjustableTime, MemoryDisk, VirtualTime } from '@orrery/runtime';
+import type { AdjustableTime, MemoryDisk, Milliseconds, VirtualTime } from '@orrery/runtime';
 import type { KeepMode } from './cluster-keeper.driver.ts';
 import type { EtcdCluster } from './etcd-cluster.driver.ts';
 import type { TestBroker } from './test-broker.driver.ts';
@@ -25,7 +25,7 @@ export interface TestClusterParts {
   readonly options?: TestClusterOptions;
   readonly startAnother?: (options: TestClusterOptions) => Promise<TestCluster>;
   /** The default timeout of waits; in virtual time also that of a start. */
-  readonly patience: string;
+  readonly patience: string | Milliseconds;
   /** When the cluster stays open for kubectl. Default: never. */
   readonly keep?: KeepMode;
   /** YAML, where the API has an HTTPS port. */

@@ -12,7 +12,7 @@ import { type ApiWatcher, BusApiClient, createInformers, type Informer, type Inf
 import { type ClusterCertificates, type ServicePlan, services } from '@orrery/cluster';
 import { type ClusterControl, serveControl } from '@orrery/control';
 import type { PluginSockets } from '@orrery/grpc/plugins';
-import { type Diff, type History, saveRecording, type When, type Why } from '@orrery/history';
+import { type Diff, type History, type OperationJournal, saveRecording, type When, type Why } from '@orrery/history';
 import type { LogLine, LogPage, LogQuery } from '@orrery/log-search';
 import type { Kind, Operator, RunningOperator } from '@orrery/operator';
 import {
@@ -22,7 +22,9 @@ import {
   invariant,
   type MemoryDisk,
   MemoryLogger,
+  rule,
   type VirtualTime,
+  warnOfOptions,
 } from '@orrery/runtime';
 import { type ApplyOptions, applyManifests, type Manifests } from './apply-manifests.ts';
 import { checkedKey, checkSnapshot, checkWait, durationOf } from './check-options.ts';
@@ -52,7 +54,7 @@ import {
   type Printable,
   TestPast,
 } from './test-past.ts';
-import { recorderPlan, settledHistory } from './test-recording.ts';
+import { recorderPlan, settledHistory, testJournal } from './test-recording.ts';
 import { isServed, type ReconcilerFactory, TestedControllers } from './tested-controllers.ts';
 import { ClusterWaits, callerOf, type ObjectWait, type WaitOptions } from './waits/cluster-waits.ts';
 
@@ -98,6 +100,7 @@ export class TestCluster {
   private readonly waits: ClusterWaits;
   private readonly past: RegistryHistory;
   private readonly recorded: TestPast;
+  private readonly operations: OperationJournal;
   private readonly logSearch: TestLogSearch;
   private readonly keeper: ClusterKeeper;
   private readonly bus: Bus;
@@ -137,6 +140,7 @@ export class TestCluster {
       sharesObjects: true,
     });
     this.past = new RegistryHistory(this.bus, this.subjects);
+    this.operations = testJournal(this.host, this.bus, this.subjects, (unit) => this.launcher.diskFor(unit));
     this.recorded = new TestPast({
       recording: () => this.recording(),
       apiServer: parts.plans.find((plan) => plan.service === 'apiserver')?.settings,
@@ -146,6 +150,7 @@ export class TestCluster {
     this.waits = new ClusterWaits({
       time: parts.time,
       patience: durationOf('patience', parts.patience),
+      isPaused: () => this.ownTime instanceof AdjustableTime && this.ownTime.isPaused,
       informers: this.informers,
       changes: () => this.past.lastChanges(),
       problems: () => this.controllers.problems,
@@ -165,6 +170,7 @@ export class TestCluster {
       this.launcher.plans.map((plan) => ({ unit: plan.unit, service: plan.definition ?? services[plan.service] }));
     this.chaos = new TestChaos(this, planned, parts.seed, parts.recordingDirectory);
     const controlled = {
+      operations: this.operations,
       kubernetesVersion: parts.options?.version,
       host: { ...this.host, ...this.host.real },
       bus: this.bus,
@@ -230,8 +236,9 @@ export class TestCluster {
    * Cuts everybody off from the broker, as its crash does, until `startBroker`. Of the registry log up to `lostEntriesMax` of the last entries are
    * gone, as with a broker that had not synced them; of a NATS server's log all that came since its last start.
    */
-  crashBroker({ lostEntriesMax = 0 }: { readonly lostEntriesMax?: number } = {}): Promise<void> {
-    return this.parts.broker.crash(lostEntriesMax);
+  crashBroker(options: { readonly lostEntriesMax?: number } = {}): Promise<void> {
+    warnOfOptions('cluster.crashBroker', options, { lostEntriesMax: rule.integer(0) });
+    return this.parts.broker.crash(options.lostEntriesMax ?? 0);
   }
 
   startBroker(): Promise<void> {
@@ -321,11 +328,17 @@ export class TestCluster {
     await this.keeper.close(abandoned, () => this.stopAll());
   }
 
+  /** Closes the cluster at the end of the block of `await using cluster = await startCluster()`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   private async stopAll(): Promise<void> {
     await this.dashboards.close();
     await this.recorded.close();
     await this.settle(this.control.faults.deleteAll());
     await this.chaos.close();
+    await this.operations.close();
     await this.settle(this.controllers.stop());
     await this.settle(this.informers.stop());
     for (const connection of this.connections.splice(0)) await connection.close();
@@ -382,6 +395,7 @@ export class TestCluster {
 
   /** Waits until a stored line matches, moving virtual time as needed, and returns the newest. Needs `logCollector`. Rejects with `ConditionNotMetError`. */
   async waitForLog(query: LogQuery, options: WaitOptions = {}): Promise<LogLine> {
+    warnOfOptions('cluster.waitForLog', options, { timeout: rule.any });
     return this.logSearch.waitFor(query, this.timeoutOf(options));
   }
 
@@ -403,6 +417,7 @@ export class TestCluster {
       this.recorderStart = this.start(plan.unit);
     }
     await this.recorderStart;
+    await this.operations.flush();
     return settledHistory(this.bus, this.subjects, (work) => this.settle(work));
   }
 
@@ -413,6 +428,7 @@ export class TestCluster {
 
   /** The objects and fields that changed between two moments, with Secret values masked. Rejects with `HistoryError`. */
   diff(from: When, to: When = 'now', options: ClusterDiffOptions = {}): Promise<Printable<Diff>> {
+    warnOfOptions('cluster.diff', options, { type: rule.any, namespace: rule.string, all: rule.boolean });
     return this.recorded.diff(from, to, options);
   }
 
@@ -423,6 +439,7 @@ export class TestCluster {
     field?: string,
     options: ClusterWhyOptions = {},
   ): Promise<Printable<Why>> {
+    warnOfOptions('cluster.why', options, { at: rule.any });
     return this.recorded.why(type, key, field, options);
   }
 
@@ -433,6 +450,7 @@ export class TestCluster {
 
   /** Serves the dashboard on a free loopback port until the cluster is closed. Each call returns a new one-time address. */
   dashboard(options: DashboardOptions = {}): Promise<Dashboard> {
+    warnOfOptions('cluster.dashboard', options, { user: rule.string, path: rule.any });
     return this.dashboards.open(options);
   }
 

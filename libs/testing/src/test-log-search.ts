@@ -43,7 +43,9 @@ export class TestLogSearch {
       return await this.waits.within(found, timeout);
     } catch (error) {
       if (!(error instanceof ConditionNotMetError)) throw error;
-      throw new ConditionNotMetError([`${error.message}: waitForLog ${JSON.stringify(query)}`, ...problems].join('\n'));
+      throw new ConditionNotMetError(
+        [`${error.message}: waitForLog ${JSON.stringify(query)}`, ...this.waits.pauseNote(), ...problems].join('\n'),
+      );
     } finally {
       done.abort();
     }

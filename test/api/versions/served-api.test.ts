@@ -175,8 +175,8 @@ describe('a cluster', () => {
 
   it.each([
     [{ version: '1.29' }, 'the known ones are 1.33'],
-    [{ version: 1.35 }, 'version is a string such as "1.35"'],
-    [{ featureGates: 'ImageVolume=true' }, 'featureGates is like { ImageVolume: true }'],
-    [{ featureGates: { ImageVolume: 'false' } }, 'featureGates is like { ImageVolume: true }'],
+    [{ version: 1.35 }, 'version must be a string such as "1.35"'],
+    [{ featureGates: 'ImageVolume=true' }, 'featureGates must be like { ImageVolume: true }'],
+    [{ featureGates: { ImageVolume: 'false' } }, 'featureGates.ImageVolume must be true or false'],
   ])('rejects %j', (options, message) => expect(start(options as object)).rejects.toThrow(message));
 });

@@ -4,6 +4,6 @@ import type { TestCluster } from '@orrery/testing';
 export async function restartWith(cluster: TestCluster, unit: string, settings: object): Promise<void> {
   await cluster.stop(unit);
   // biome-ignore lint/complexity/useLiteralKeys: the plans are private
-  Object.assign(cluster['plan'](unit).settings as object, settings);
+  Object.assign(cluster['launcher'].plan(unit).settings as object, settings);
   await cluster.start(unit);
 }

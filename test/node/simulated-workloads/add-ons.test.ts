@@ -64,7 +64,7 @@ describe('the options of a test cluster', () => {
   it('reject an unknown mode of simulatedBackends', async () => {
     const options = { simulatedBackends: 'strict' } as unknown as TestClusterOptions;
     await expect(startCluster(options)).rejects.toThrow(
-      'simulatedBackends is "healthy" or "unreachable", not "strict"',
+      'simulatedBackends must be one of healthy, unreachable, not "strict"',
     );
   });
 });

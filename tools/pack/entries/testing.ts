@@ -38,6 +38,7 @@ export {
   ManifestError,
   type Manifests,
   type ObjectDiff,
+  type Operation,
   type PastCluster,
   type Printable,
   type Probe,

@@ -14,6 +14,7 @@ import {
   TransferringError,
 } from '@orrery/raft';
 import type { Logger, Milliseconds, Random, Timer, Timers } from '@orrery/runtime';
+import { eventLoop } from '@orrery/runtime';
 import {
   kvErrorResult,
   type StorageResult,
@@ -264,7 +265,7 @@ export class RaftNode {
     if (this.#pumpIsDue) return;
     this.#pumpIsDue = true;
     if (this.#proposals.size > SERVED_AT_ONCE_MAX) this.parts.timers.soon(() => this.#pump());
-    else queueMicrotask(() => this.#pump());
+    else eventLoop.queueMicrotask(() => this.#pump());
   }
 
   #pump(): void {

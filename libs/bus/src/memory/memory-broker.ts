@@ -1,4 +1,4 @@
-import { type Logger, MemoryLogger, type Timers } from '@orrery/runtime';
+import { eventLoop, type Logger, MemoryLogger, type Timers } from '@orrery/runtime';
 import type { LogOptions } from '../bus.ts';
 import { RequestTimeoutError } from '../bus-errors.ts';
 import { SubjectTree } from '../matching/subject-tree.ts';
@@ -195,7 +195,7 @@ export class MemoryBroker {
     this.deliveries.push([receiver, message]);
     if (this.isDelivering) return;
     this.isDelivering = true;
-    if (this.deliveriesOfTurn < deliveriesOfTurnMax) queueMicrotask(() => this.deliver());
+    if (this.deliveriesOfTurn < deliveriesOfTurnMax) eventLoop.queueMicrotask(() => this.deliver());
     else this.options.timers.soon(() => this.deliver());
   }
 

@@ -1,4 +1,4 @@
-import { awaited, driveTask, type Work } from '@orrery/runtime';
+import { awaited, driveTask, eventLoop, type Work } from '@orrery/runtime';
 import { Fifo } from './fifo.ts';
 
 /** More work waited than the gate keeps. The work was not begun. */
@@ -41,7 +41,7 @@ export class ConcurrencyGate {
     const next = this.waiting.shift();
     // Not at once: a long queue of work that never waits would overflow the stack. The place stays taken meanwhile.
     if (next) {
-      queueMicrotask(() => {
+      eventLoop.queueMicrotask(() => {
         this.runningCount -= 1;
         next();
       });

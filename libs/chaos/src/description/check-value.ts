@@ -1,5 +1,12 @@
 import { type Field, field } from '@orrery/operator';
-import { formatDuration, type Milliseconds, parseDuration } from '@orrery/runtime';
+import {
+  formatDuration,
+  type Milliseconds,
+  type OptionRule,
+  parseDuration,
+  reportProblems,
+  rule,
+} from '@orrery/runtime';
 import { faultLimits } from '@orrery/service';
 import { ChaosError } from './chaos-error.ts';
 
@@ -43,52 +50,44 @@ export function checkDurations(durations: Readonly<Record<string, string | undef
 
 /** Holds a value to the schema that the API server has for it, where no API server has seen it. Throws `ChaosError`. */
 export function checkValue({ schema }: Pick<Field, 'schema'>, value: unknown, path: string): void {
-  const { properties, required = [], items } = schema as Schema;
-  const problem = problemOf(schema, value);
-  if (problem !== undefined) throw new ChaosError(`${path} must be ${problem}, not ${shown(value)}`);
-  if (items && Array.isArray(value)) {
-    for (const [index, item] of value.entries()) checkValue({ schema: { ...items } }, item, `${path}[${index}]`);
-  }
-  if (properties === undefined) return;
-  const given = new Map(Object.entries(value as object).filter(([, one]) => one !== undefined));
-  for (const [name, one] of given) {
-    if (Object.hasOwn(properties, name)) checkValue({ schema: { ...properties[name] } }, one, `${path}.${name}`);
-    else throw new ChaosError(`${path} has no field ${shown(name)}; there are ${Object.keys(properties).join(', ')}`);
-  }
-  const missing = required.find((name) => !given.has(name));
-  if (missing !== undefined) throw new ChaosError(`${path} needs ${missing}`);
+  reportProblems(ruleOf(schema)(value, path), ChaosError);
 }
 
-/** What the value would have to be; `undefined` where it is. */
-function problemOf(schema: Schema, value: unknown): string | undefined {
-  const { type, minimum = -Infinity, maximum = Infinity, maxLength = Infinity, maxItems = Infinity } = schema;
-  const unless = (holds: boolean, problem: string) => (holds ? undefined : problem);
-  if (schema.enum) return unless(schema.enum.includes(value as string), `one of ${schema.enum.join(', ')}`);
+function ruleOf(schema: Schema): OptionRule {
+  const { type, items, properties, required, maxItems = Infinity } = schema;
+  if (schema.enum) return rule.oneOf(schema.enum);
   switch (type) {
     case 'string':
-      if (schema.pattern === durationPattern) {
-        const isDuration =
-          typeof value === 'string' && value.length <= maxLength && new RegExp(durationPattern).test(value);
-        return unless(isDuration, 'a duration such as 30s');
-      }
-      return unless(typeof value === 'string' && value.length <= maxLength, `a text of up to ${maxLength} characters`);
+      return stringRule(schema);
     case 'integer':
-    case 'number': {
-      const isNumber = typeof value === 'number' && (type === 'number' || Number.isInteger(value));
-      const name = type === 'number' ? 'a number' : 'a whole number';
-      return unless(isNumber && value >= minimum && value <= maximum, `${name} from ${minimum} to ${maximum}`);
-    }
+    case 'number':
+      return numberRule(schema);
     case 'boolean':
-      return unless(typeof value === 'boolean', 'true or false');
+      return rule.boolean;
     case 'array':
-      return unless(Array.isArray(value) && value.length <= maxItems, `a list of up to ${maxItems} items`);
-    default:
-      return unless(typeof value === 'object' && value !== null && !Array.isArray(value), 'an object');
+      return rule.inTurn(
+        rule.that(`a list of up to ${maxItems} items`, (value) => Array.isArray(value) && value.length <= maxItems),
+        rule.array(items ? ruleOf(items) : rule.any),
+      );
+    default: {
+      if (properties === undefined) return rule.record('an object', rule.any);
+      const rules = Object.fromEntries(Object.entries(properties).map(([name, one]) => [name, ruleOf(one)]));
+      return rule.object(rules, { noun: 'field', required });
+    }
   }
 }
 
-/** A value for a message, cut where it is long. */
-export function shown(value: unknown): string {
-  const text = JSON.stringify(value) ?? 'nothing';
-  return text.length > 60 ? `${text.slice(0, 60)}…` : text;
+function stringRule({ pattern, maxLength = Infinity }: Schema): OptionRule {
+  const fits = (value: unknown): value is string => typeof value === 'string' && value.length <= maxLength;
+  if (pattern !== durationPattern) return rule.that(`a text of up to ${maxLength} characters`, fits);
+  return rule.that('a duration such as 30s', (value) => fits(value) && new RegExp(pattern).test(value));
 }
+
+function numberRule({ type, minimum = -Infinity, maximum = Infinity }: Schema): OptionRule {
+  const isNumber = (value: unknown): value is number =>
+    type === 'number' ? typeof value === 'number' : Number.isInteger(value);
+  const expected = `${type === 'number' ? 'a number' : 'a whole number'} from ${minimum} to ${maximum}`;
+  return rule.that(expected, (value) => isNumber(value) && value >= minimum && value <= maximum);
+}
+
+export { shownValue as shown } from '@orrery/runtime';

@@ -1,3 +1,5 @@
+import { reportProblems, unknownNames } from '@orrery/runtime';
+
 /** A kind, reconciler, webhook or operator is declared in a way that cannot work. The message tells what to change. */
 export class DeclarationError extends Error {
   override readonly name = 'DeclarationError';
@@ -5,9 +7,7 @@ export class DeclarationError extends Error {
 
 /** Refuses a misspelt option, which plain JavaScript would pass over in silence. */
 export function checkOptionNames(subject: string, options: object, known: readonly string[]): void {
-  const unknown = Object.keys(options).find((name) => !known.includes(name));
-  if (unknown === undefined) return;
-  throw new DeclarationError(`${subject} has no option "${unknown}"; it has ${known.join(', ')}`);
+  reportProblems(unknownNames(subject, Object.keys(options), known), DeclarationError);
 }
 
 /** Refuses a name or a missing import in the place of a resource type. */

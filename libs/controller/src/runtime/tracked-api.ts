@@ -8,7 +8,7 @@ import type {
   PatchOptions,
   WriteOptions,
 } from '@orrery/client';
-import { AbortedError } from '@orrery/runtime';
+import { AbortedError, eventLoop } from '@orrery/runtime';
 import type { Change } from '../problems/write-circles.ts';
 
 /** Finds the informer that caches a resource, if one does. */
@@ -142,7 +142,7 @@ function deletionSeen(informer: Informer<ApiObject>, key: ObjectKey, uid: string
       resolve();
     };
     const subscription = informer.onChange(({ current }) => {
-      if (current === undefined || current.metadata.uid === uid) if (isSeen()) queueMicrotask(end);
+      if (current === undefined || current.metadata.uid === uid) if (isSeen()) eventLoop.queueMicrotask(end);
     });
     signal.addEventListener('abort', end);
   });

@@ -9,6 +9,7 @@ import {
 import {
   awaited,
   Backoff,
+  eventLoop,
   type Logger,
   type Milliseconds,
   type Random,
@@ -108,7 +109,7 @@ export class RegistryLogPublisher {
     if (this.#isUpToDate()) return;
     this.#running = true;
     // In a microtask, so that the revisions of one commit go out as one batch.
-    queueMicrotask(() => void runTask(this.#run()));
+    eventLoop.queueMicrotask(() => void runTask(this.#run()));
   }
 
   /** The broker was away, or something else happened to it: where the log ends has to be read again. */

@@ -1,3 +1,4 @@
+import { invariant } from '../invariant.ts';
 import type { Milliseconds } from './clock.ts';
 
 const nanosPer: Readonly<Record<string, bigint>> = {
@@ -18,6 +19,13 @@ const term = /(\d*)(?:\.(\d*))?(ns|us|µs|μs|ms|s|m|h)/g;
 export function parseDuration(text: string): Milliseconds | undefined {
   const nanos = parseDurationNanos(text);
   return nanos === undefined ? undefined : Number(nanos) / 1e6;
+}
+
+/** A duration as the test API takes it: milliseconds, or a string such as `1h30m`. */
+export function inMilliseconds(duration: Milliseconds | string): Milliseconds {
+  const parsed = typeof duration === 'string' ? parseDuration(duration) : duration;
+  invariant(typeof parsed === 'number' && !Number.isNaN(parsed), `"${duration}" is not a duration such as 1h30m`);
+  return parsed;
 }
 
 /** Go's `time.ParseDuration`, exactly: `undefined` also for a duration that overflows 64 bits. */

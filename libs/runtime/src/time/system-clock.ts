@@ -1,12 +1,13 @@
 import type { Clock, Milliseconds } from './clock.ts';
+import { eventLoop } from './event-loop.ts';
 
 /** The machine's own time. */
 export class SystemClock implements Clock {
   now(): Milliseconds {
-    return Date.now();
+    return eventLoop.Date.now();
   }
 
   monotonic(): Milliseconds {
-    return performance.now();
+    return eventLoop.performance.now();
   }
 }

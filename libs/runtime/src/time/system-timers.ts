@@ -1,4 +1,5 @@
 import type { Milliseconds } from './clock.ts';
+import { eventLoop } from './event-loop.ts';
 import { sleepUsing } from './sleep.ts';
 import type { Timer, Timers } from './timers.ts';
 
@@ -10,20 +11,20 @@ export class SystemTimers implements Timers {
   after(delay: Milliseconds, callback: () => void): Timer {
     let handle: NodeJS.Timeout;
     const arm = (remaining: Milliseconds): void => {
-      if (remaining <= DELAY_MAX) handle = setTimeout(callback, remaining);
-      else handle = setTimeout(() => arm(remaining - DELAY_MAX), DELAY_MAX);
+      if (remaining <= DELAY_MAX) handle = eventLoop.setTimeout(callback, remaining);
+      else handle = eventLoop.setTimeout(() => arm(remaining - DELAY_MAX), DELAY_MAX);
     };
     arm(delay);
-    return { cancel: () => clearTimeout(handle) };
+    return { cancel: () => eventLoop.clearTimeout(handle) };
   }
 
   soon(callback: () => void): void {
-    setImmediate(callback);
+    eventLoop.setImmediate(callback);
   }
 
   every(interval: Milliseconds, callback: () => void): Timer {
-    const handle = setInterval(callback, Math.min(interval, DELAY_MAX));
-    return { cancel: () => clearInterval(handle) };
+    const handle = eventLoop.setInterval(callback, Math.min(interval, DELAY_MAX));
+    return { cancel: () => eventLoop.clearInterval(handle) };
   }
 
   sleep(delay: Milliseconds, signal?: AbortSignal): Promise<void> {

@@ -1,6 +1,7 @@
 import { invariant } from '../invariant.ts';
 import type { Clock, Milliseconds } from './clock.ts';
-import { parseDuration } from './duration.ts';
+import { inMilliseconds } from './duration.ts';
+import { eventLoop } from './event-loop.ts';
 import { sleepUsing } from './sleep.ts';
 import { type HeapEntry, TimerHeap } from './timer-heap.ts';
 import type { Timer, Timers } from './timers.ts';
@@ -56,7 +57,7 @@ export class VirtualTime implements Clock, Timers {
 
   /** Nothing arrives from outside: with the promise work at hand. */
   soon(callback: () => void): void {
-    queueMicrotask(callback);
+    eventLoop.queueMicrotask(callback);
   }
 
   every(interval: Milliseconds, callback: () => void): Timer {
@@ -153,17 +154,10 @@ export class VirtualTime implements Clock, Timers {
 
 /** The microtask queue is empty when an immediate runs. */
 function emptyQueue(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
+  return new Promise((resolve) => eventLoop.setImmediate(resolve));
 }
 
 function nothing(): void {}
-
-function inMilliseconds(duration: Milliseconds | string): Milliseconds {
-  if (typeof duration === 'number') return duration;
-  const parsed = parseDuration(duration);
-  invariant(parsed !== undefined, `"${duration}" is not a duration such as 1h30m`);
-  return parsed;
-}
 
 /** Answers `work`; virtual time waits for it, real time does not. */
 export function holdTime<T>(timers: Timers, work: Promise<T>): Promise<T> {

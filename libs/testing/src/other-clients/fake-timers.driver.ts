@@ -1,4 +1,4 @@
-import type { Milliseconds, VirtualTime } from '@orrery/runtime';
+import { eventLoop, type Milliseconds, type VirtualTime } from '@orrery/runtime';
 
 /** Jest's `jest` or Vitest's `vi`. */
 interface RunnerTimers {
@@ -21,8 +21,14 @@ export type FakeTimers = RunnerTimers | NodeTimers;
 /** The fake clock is moved in such steps: no runner tells when its next timer is due. */
 const step: Milliseconds = 50;
 const faked = ['setTimeout', 'setInterval', 'Date'];
-/** The cluster needs these to be real. */
+/** Clients need these to be real. */
 const spared = ['setImmediate', 'clearImmediate', 'nextTick', 'queueMicrotask', 'performance', 'hrtime'];
+
+/** The fakes of `node:test` hide the originals from a package that loads after them, and the cluster would never start. They are bound private methods. */
+export function checkRealTimers(): void {
+  if (eventLoop.setImmediate.name.startsWith('bound #'))
+    throw new Error('orrery was loaded while setImmediate was mocked; import it before calling mock.timers.enable()');
+}
 
 /** Turns a runner's fake timers on, and moves them with `time`. Returns the function that turns them off. */
 export function driveFakeTimers(time: VirtualTime, given: FakeTimers): () => void {
@@ -43,7 +49,11 @@ function adapterOf(timers: FakeTimers): Omit<NodeTimers, 'enable'> & { enable(no
   if ('tick' in Object(timers)) {
     const node = timers as NodeTimers;
     return {
-      enable: (now) => node.enable({ apis: faked, now } as never),
+      enable: (now) => {
+        // It refuses to be enabled twice.
+        node.reset();
+        node.enable({ apis: faked, now } as never);
+      },
       tick: (ms) => node.tick(ms),
       setTime: (now) => node.setTime(now),
       reset: () => node.reset(),

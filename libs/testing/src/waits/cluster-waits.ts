@@ -15,6 +15,8 @@ export interface ClusterWaitsParts {
   /** `undefined`: real time. */
   readonly time: VirtualTime | undefined;
   readonly patience: Milliseconds;
+  /** Whether a clock that runs in real time is paused. */
+  isPaused(): boolean;
   readonly informers: Informers;
   /** The last change of every object. */
   changes(): Promise<RegistryEvent[]>;
@@ -103,6 +105,12 @@ export class ClusterWaits {
     return work;
   }
 
+  /** A line for the error of a failed wait, if the clock is paused. */
+  pauseNote(): string[] {
+    const note = 'the cluster is paused, so no timer fires: call cluster.clock.resume() or cluster.clock.advance()';
+    return this.parts.isPaused() ? [note] : [];
+  }
+
   private until(condition: () => boolean, timeout: Milliseconds, trigger: Trigger): Promise<void> {
     return this.virtual ? this.virtual.until(condition, timeout) : this.real.until(condition, timeout, trigger);
   }
@@ -125,6 +133,7 @@ export class ClusterWaits {
       [
         `${headline}: ${key ? `waitFor ${kind} ${keyText(key)}` : `waitForAll ${kind}`}`,
         ...callSite(frames),
+        ...this.pauseNote(),
         ...unreadable,
         ...waitReport({ type, key, objects, changes }),
         ...this.problems(),
