@@ -16,8 +16,8 @@ export class TestClock {
     return this.control.now;
   }
 
-  /** Lets a duration such as `6h` pass, with timers firing in order. */
-  advance(duration: string): Promise<void> {
+  /** Lets a duration such as `6h`, or milliseconds, pass, with timers firing in order. */
+  advance(duration: string | Milliseconds): Promise<void> {
     return this.control.advance(duration, new AbortController().signal);
   }
 

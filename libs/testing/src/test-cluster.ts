@@ -214,6 +214,7 @@ export class TestCluster {
     const snapshot = this.parts.options?.from?.content;
     await serveControl(this.control);
     await this.launcher.startAll(async () => {
+      if (this.parts.disks.size > 0) await this.settle(this.control.recover());
       if (snapshot) await this.settle(this.control.load(snapshot));
     });
     await this.settle(this.informers.start());
@@ -334,6 +335,7 @@ export class TestCluster {
   }
 
   private async stopAll(): Promise<void> {
+    this.control.stop();
     await this.dashboards.close();
     await this.recorded.close();
     await this.settle(this.control.faults.deleteAll());
