@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
+import { MetricsApi, metricsVersions } from '@orrery/api/metrics';
 import { startCluster } from '@orrery/testing';
-import { MetricsApi, servedVersions } from '../../apps/metrics-server/src/metrics-api/metrics-api.ts';
 import { NodeUsages } from '../../apps/metrics-server/src/usage/node-usages.ts';
 
 it('serves metrics.k8s.io/v1 from 1.37, beside v1beta1', async () => {
@@ -9,7 +9,7 @@ it('serves metrics.k8s.io/v1 from 1.37, beside v1beta1', async () => {
   const usages = new NodeUsages(() => Promise.reject(new Error('there are no nodes')), host);
   const get = (kubernetesVersion: string, path: string) =>
     cluster.settle(
-      new MetricsApi(api, usages, servedVersions({ kubernetesVersion })).answer(
+      new MetricsApi(api, usages, metricsVersions({ kubernetesVersion })).answer(
         'GET',
         new URL(`https://localhost/apis/${path}`),
       ),

@@ -134,7 +134,7 @@ function brokerFile(choices: Choices, secrets: Secrets): string {
     cluster,
     nodes,
     password: (user) => passwordOf(user, secrets),
-    services: busServices([]),
+    services: busServices(plansOf(choices, secrets)),
   });
   const routes = brokerHostsOf(choices).map((host) => `${host}:${ports.busRoutes}`);
   const member = { name: '$HOSTNAME', routePort: ports.busRoutes, routes, password: passwordOf('routes', secrets) };

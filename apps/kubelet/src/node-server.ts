@@ -1,3 +1,4 @@
+import { usagePagePath } from '@orrery/api/metrics';
 import { timeLeft } from '@orrery/certificates';
 import type { Host } from '@orrery/runtime';
 import type { CertificateHolder, MetricsPages } from '@orrery/service';
@@ -13,6 +14,7 @@ import type { KubeletServer } from './server/kubelet-server.driver.ts';
 import { ServicePodLogs } from './server/service-pod-logs.ts';
 import { registerNodeGauges } from './stats/kubelet-metrics.ts';
 import { NodeStats } from './stats/node-stats.ts';
+import { usagePage } from './stats/usage-page.ts';
 import { UsageReader } from './stats/usage-reader.ts';
 import { NodeLogFolder } from './volumes/node-log-folder.ts';
 
@@ -46,6 +48,8 @@ export class NodeServer implements CertificateHolder<Pick<KubeletConfig, 'https'
         return this.api?.stats.resources();
       case '/metrics/probes':
         return this.api?.stats.probes();
+      case usagePagePath:
+        return this.api?.stats.usage().then(usagePage);
       default:
         return undefined;
     }

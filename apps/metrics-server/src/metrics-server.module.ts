@@ -1,4 +1,5 @@
 import { Module } from '@nestjs/common';
+import { MetricsApi, metricsVersions } from '@orrery/api/metrics';
 import {
   CONFIG,
   HOST,
@@ -9,7 +10,6 @@ import {
   provideManager,
   type Token,
 } from '@orrery/service';
-import { MetricsApi, servedVersions } from './metrics-api/metrics-api.ts';
 import { MetricsListener } from './metrics-api/metrics-listener.driver.ts';
 import { MetricsServer } from './metrics-server.ts';
 import type { MetricsServerConfig } from './metrics-server-config.ts';
@@ -36,7 +36,7 @@ const SERVER_CONFIG: Token<MetricsServerConfig> = CONFIG;
     provide(
       MetricsApi,
       [Manager, NodeUsages, SERVER_CONFIG],
-      ({ cluster }, usages, config) => new MetricsApi(cluster.api, usages, servedVersions(config)),
+      ({ cluster }, usages, config) => new MetricsApi(cluster.api, usages, metricsVersions(config)),
     ),
     provideClass(MetricsListener, [SERVER_CONFIG, MetricsApi]),
     provideClass(MetricsServer, [SERVER_CONFIG, Manager, MetricsListener]),

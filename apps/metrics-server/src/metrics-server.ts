@@ -1,7 +1,7 @@
+import { metricsVersions } from '@orrery/api/metrics';
 import { APIService } from '@orrery/api/objects';
 import { CoalescedSync, withCause } from '@orrery/client';
 import type { HealthCheck, Manager } from '@orrery/service';
-import { servedVersions } from './metrics-api/metrics-api.ts';
 import type { MetricsListener } from './metrics-api/metrics-listener.driver.ts';
 import { apiServiceKey, register, unregister } from './metrics-api/registration.ts';
 import type { MetricsServerConfig } from './metrics-server-config.ts';
@@ -21,7 +21,7 @@ export class MetricsServer implements HealthCheck {
     const { cluster, informers, startup } = this.manager;
     const { api } = cluster;
     const { timers, logger } = cluster.host;
-    const registrations = servedVersions(this.config).map((version) => {
+    const registrations = metricsVersions(this.config).map((version) => {
       const key = apiServiceKey(version);
       const informer = informers.for(APIService, { fieldSelector: `metadata.name=${key.name}` });
       return { version, informer, current: () => informer.lister.get(key) };

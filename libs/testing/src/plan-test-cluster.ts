@@ -23,8 +23,9 @@ export function planTestCluster(
   const choices = { controllers: [...controllers], addOns, volumeProvisioner, simulatedBackends, recorder: {} };
   const tracing = options.otlpEndpoint === undefined ? undefined : tracingTo(options.otlpEndpoint);
   const logCollector = options.logCollector || options.services?.includes('log-collector') ? {} : undefined;
+  const without = isWanted('kubelet', options) ? [] : ['metrics-server'];
   return planCluster(
-    { ...shape, ...choices, logCollector, tracing, kubernetesVersion, featureGates, controlApi: true },
+    { ...shape, ...choices, without, logCollector, tracing, kubernetesVersion, featureGates, controlApi: true },
     clusterLayout('/orrery'),
     certificates,
     options.moreServices,

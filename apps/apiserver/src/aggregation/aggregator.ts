@@ -21,7 +21,9 @@ export class Aggregator {
   /** Who serves the path; `undefined`: this server. */
   remoteOf(path: string): RemoteApiService | undefined {
     const groupVersion = groupVersionOf(path);
-    return groupVersion && this.services.remote(groupVersion);
+    const service = groupVersion && this.services.remote(groupVersion);
+    if (service === undefined || !this.simulatedBackends.hasMetricsFor(service)) return service;
+    return this.simulatedBackends.isHealthy(service, service.spec.service) ? undefined : service;
   }
 
   /** The remote server's answer, as it comes. Failures are plain text, as upstream's are. */

@@ -109,7 +109,8 @@ export class AvailabilityController {
   private async remote(service: RemoteApiService): Promise<Availability> {
     const { resolver, simulatedBackends } = this.parts;
     if (simulatedBackends.isHealthy(service, service.spec.service)) {
-      simulatedBackends.report(service, service.spec.service, 'the API is available and has no resources');
+      const content = simulatedBackends.hasMetricsFor(service) ? 'reports simulated usage' : 'has no resources';
+      simulatedBackends.report(service, service.spec.service, `the API is available and ${content}`);
       return simulated;
     }
     const { name, namespace } = service.spec.service;

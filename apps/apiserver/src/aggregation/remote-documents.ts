@@ -1,5 +1,6 @@
 import type { ApiGroupDiscovery, ApiResourceDiscovery } from '@orrery/api';
 import { isRecord } from '@orrery/api';
+import { metricsResources } from '@orrery/api/metrics';
 import { type Host, type Milliseconds, WorkLoop } from '@orrery/runtime';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { SimulatedBackends } from '../simulated-backends/simulated-backends.ts';
@@ -72,7 +73,7 @@ export class RemoteDocuments {
   }
 
   private async fetched(service: RemoteApiService): Promise<RemoteDocument> {
-    if (this.simulatedBackends.isHealthy(service, service.spec.service)) return { ...nothing, current: true };
+    if (this.simulatedBackends.isHealthy(service, service.spec.service)) return this.ofStub(service);
     const known = this.of(service);
     if (!isAvailable(service)) return { ...known, current: false };
     try {
@@ -85,6 +86,12 @@ export class RemoteDocuments {
     } catch {
       return { ...known, current: false };
     }
+  }
+
+  private ofStub(service: RemoteApiService): RemoteDocument {
+    const { group = '', version = '' } = service.spec;
+    const resources = this.simulatedBackends.hasMetricsFor(service) ? metricsResources : [];
+    return { ...nothing, resources: discoveredResources({ resources }, { group, version }), current: true };
   }
 
   /** From the aggregated document, or where the server has none, from the group version's own list. */

@@ -23,6 +23,8 @@ export interface ApiServerConfig extends ReleaseChoice {
   readonly simulatedPodCidr?: string;
   /** How webhooks and APIServices behave whose pods are simulated. Default `unreachable`. */
   readonly simulatedBackends?: SimulatedBackendMode;
+  /** Serves `metrics.k8s.io` from the simulated kubelets on the bus, unless an APIService or a CRD replaces it. Default false. */
+  readonly simulatedMetrics?: boolean;
   /** With simulated pods: creates the CRD of SimulatedPodRules. Default: rules apply once somebody else has. */
   readonly installsPodRules?: boolean;
   /** Serves `control.orrery.dev`, to which the cluster's launcher responds. Default false. */

@@ -44,8 +44,11 @@ export class DefinitionCatalog implements ResourceCatalog {
     private readonly cache: ObjectCache,
     /** Served like custom resources, but without a CRD. */
     private readonly fixed: readonly ResourceInfo[] = [],
+    /** The same, until a CRD has their group. */
+    readonly replaceable: readonly ResourceInfo[] = [],
   ) {
-    this.current = fixed.length > 0 ? builtIn.with(fixed) : builtIn;
+    const own = [...fixed, ...replaceable];
+    this.current = own.length > 0 ? builtIn.with(own) : builtIn;
     this.definitions = builtIn.find(definitionGroup, 'v1', 'customresourcedefinitions');
     this.prefix = this.definitions === undefined ? '' : storagePrefix(this.definitions);
   }
@@ -95,7 +98,8 @@ export class DefinitionCatalog implements ResourceCatalog {
     this.seen = definitions;
     this.rows = rows;
     const defined = [...rows.values()].flat().filter((row) => !this.isBuiltIn(row));
-    this.current = this.builtIn.with(byGroup([...this.fixed, ...defined]));
+    const kept = this.replaceable.filter(({ group }) => !defined.some((row) => row.group === group));
+    this.current = this.builtIn.with(byGroup([...this.fixed, ...kept, ...defined]));
   }
 
   /** A definition cannot replace a resource of Kubernetes. */

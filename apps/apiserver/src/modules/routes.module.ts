@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common';
 import { ModuleRef } from '@nestjs/core';
 import { ResourceTable } from '@orrery/api';
-import { HOST, MetricsRegistry, provide, token } from '@orrery/service';
+import { CONTEXT, HOST, MetricsRegistry, provide, token } from '@orrery/service';
 import { AdmissionChain } from '../admission/admission.ts';
 import { ApiAggregation } from '../aggregation/api-aggregation.ts';
 import { ServiceAccountTokens } from '../authentication/service-account-tokens.driver.ts';
@@ -26,6 +26,8 @@ import { PathRoutes } from '../server-info/path-routes.ts';
 import { type CheckedParts, serverChecks } from '../server-info/server-checks.ts';
 import { SERVER_PARTS } from '../server-parts.ts';
 import { SimulatedBackends } from '../simulated-backends/simulated-backends.ts';
+import { KubeletUsages } from '../simulated-metrics/kubelet-usages.ts';
+import { MetricsHandler } from '../simulated-metrics/metrics-handler.ts';
 import { builtInRoutes } from '../subresources/built-in-routes.ts';
 import { ResourceRoutes } from '../subresources/resource-routes.ts';
 import { ServiceResolver } from '../webhooks/service-resolver.ts';
@@ -47,6 +49,11 @@ export const KUBELETS = token<NodeConnection | undefined>('KUBELETS');
   providers: [
     provide(KUBELETS, [SERVER_CONFIG], ({ kubelet }) => kubelet && new NodeConnection(kubelet)),
     provide(
+      MetricsHandler,
+      [DefinitionCatalog, ObjectReader, CONTEXT],
+      (catalog, reader, service) => new MetricsHandler(catalog, reader, new KubeletUsages(service)),
+    ),
+    provide(
       ResourceRoutes,
       {
         table: ResourceTable,
@@ -67,6 +74,7 @@ export const KUBELETS = token<NodeConnection | undefined>('KUBELETS');
         services: ServiceResolver,
         simulatedAddresses: SimulatedAddresses,
         kubelets: KUBELETS,
+        simulatedMetrics: MetricsHandler,
         host: HOST,
       },
       builtInRoutes,

@@ -15,6 +15,7 @@ import { controlResources } from '../control/control-resources.ts';
 import { DefinitionCatalog, withDefinitionRules } from '../custom-resources/definition-catalog.ts';
 import { Encryption } from '../encryption/encryption.ts';
 import { StorageMetrics } from '../metrics/storage-metrics.ts';
+import { metricsRows } from '../simulated-metrics/metrics-rows.ts';
 import { BusKeyValueStore } from '../storage/bus-key-value-store.ts';
 import { EtcdCompaction } from '../storage/etcd/etcd-compaction.ts';
 import { EtcdRegistryFeed } from '../storage/etcd/etcd-registry-feed.ts';
@@ -80,7 +81,8 @@ export const STORE = token<KeyValueStore>('STORE');
     provide(
       DefinitionCatalog,
       [ResourceTable, ObjectCache, SERVER_CONFIG],
-      (table, cache, { controlApi }) => new DefinitionCatalog(table, cache, controlApi ? controlResources() : []),
+      (table, cache, config) =>
+        new DefinitionCatalog(table, cache, config.controlApi ? controlResources() : [], metricsRows(config)),
     ),
   ],
   exports: [MetricsRegistry, ETCD, ENCRYPTION, RAW_STORE, STORE, ObjectCache, ResourceTable, DefinitionCatalog],

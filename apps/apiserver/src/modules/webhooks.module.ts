@@ -8,6 +8,7 @@ import { SystemWriter } from '../registry/system-writer.ts';
 import { BackendWarnings } from '../simulated-backends/backend-warnings.ts';
 import { SimulatedBackends } from '../simulated-backends/simulated-backends.ts';
 import { withSimulatedWebhooks } from '../simulated-backends/simulated-webhooks.ts';
+import { simulatedMetricsVersions } from '../simulated-metrics/metrics-rows.ts';
 import { HttpsWebhookClient } from '../webhooks/https-webhook-client.driver.ts';
 import { withLocalWebhooks } from '../webhooks/local-webhooks.ts';
 import { ServiceResolver } from '../webhooks/service-resolver.ts';
@@ -37,7 +38,7 @@ export const WEBHOOKS = token<WebhookClient>('WEBHOOKS');
     provide(SimulatedBackends, [SERVER_CONFIG, ServiceResolver, ModuleRef, HOST], (config, services, modules, host) => {
       // Looked up at its first use: the writer depends on admission, and so on this module.
       const warnings = new BackendWarnings(() => modules.get(SystemWriter, { strict: false }), host);
-      return new SimulatedBackends(services, warnings, config.simulatedBackends);
+      return new SimulatedBackends(services, warnings, config.simulatedBackends, simulatedMetricsVersions(config));
     }),
     provide(
       WEBHOOKS,

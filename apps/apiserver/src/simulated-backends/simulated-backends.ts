@@ -1,4 +1,5 @@
-import type { ApiObject } from '@orrery/api';
+import type { APIService, ApiObject } from '@orrery/api';
+import { metricsGroup } from '@orrery/api/metrics';
 import type { SimulatedBackendMode } from '@orrery/service';
 import type { ServiceResolver } from '../webhooks/service-resolver.ts';
 import type { BackendWarnings } from './backend-warnings.ts';
@@ -20,7 +21,13 @@ export class SimulatedBackends {
     private readonly services: Pick<ServiceResolver, 'isSimulated'>,
     private readonly warnings: BackendWarnings,
     private readonly mode: SimulatedBackendMode = 'unreachable',
+    private readonly metricsVersions: readonly string[] = [],
   ) {}
+
+  /** Whether the stub of this APIService is the server's own metrics API, instead of one without resources. */
+  hasMetricsFor({ spec: { group, version = '' } }: APIService): boolean {
+    return group === metricsGroup && this.metricsVersions.includes(version);
+  }
 
   /** `owner` is the object that registers the backend. False: call the Service, which fails where its pods are simulated. */
   isHealthy(owner: ApiObject, { namespace, name, port = 443 }: BackendService): boolean {

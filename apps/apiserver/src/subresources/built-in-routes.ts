@@ -18,13 +18,14 @@ import type { ObjectStore } from '../registry/object-store.ts';
 import type { ObjectUpdater } from '../registry/object-updater.ts';
 import type { ResourceHandler } from '../registry/resource-handler.ts';
 import type { SystemWriter } from '../registry/system-writer.ts';
+import type { MetricsHandler } from '../simulated-metrics/metrics-handler.ts';
 import type { ServiceResolver } from '../webhooks/service-resolver.ts';
 import type { SimulatedAddresses } from '../webhooks/simulated-addresses.ts';
 import { AdmittedCreation } from './admitted-creation.ts';
 import { BindingHandler } from './binding-handler.ts';
 import { ComponentStatusHandler } from './component-status-handler.ts';
 import { EvictionHandler } from './eviction-handler.ts';
-import { ResourceRoutes } from './resource-routes.ts';
+import { ResourceRoutes, type SpecialHandler } from './resource-routes.ts';
 import { ReviewHandler } from './review-handler.ts';
 import { ScaleHandler } from './scale-handler.ts';
 import { SettledWrites } from './settled-writes.ts';
@@ -49,6 +50,7 @@ export interface RouteInputs {
   readonly services: ServiceResolver;
   readonly simulatedAddresses: SimulatedAddresses;
   readonly kubelets: NodeConnection | undefined;
+  readonly simulatedMetrics: MetricsHandler;
   readonly host: Host;
 }
 
@@ -67,6 +69,9 @@ export function builtInRoutes(inputs: RouteInputs): ResourceRoutes {
   const findLease = (name: string) =>
     lookup.cached(table.mustFind(Lease), 'kube-system', name)?.object as Lease | undefined;
   const settled = new SettledWrites(generic, cache);
+  const metrics: SpecialHandler = {
+    handle: (context) => (inputs.simulatedMetrics.serves(context) ? inputs.simulatedMetrics : generic).handle(context),
+  };
   return new ResourceRoutes(generic, {
     'admissionregistration.k8s.io/mutatingadmissionpolicies': settled,
     'admissionregistration.k8s.io/mutatingadmissionpolicybindings': settled,
@@ -86,6 +91,8 @@ export function builtInRoutes(inputs: RouteInputs): ResourceRoutes {
     'authorization.k8s.io/selfsubjectaccessreviews': review,
     'authorization.k8s.io/selfsubjectrulesreviews': review,
     'authorization.k8s.io/subjectaccessreviews': review,
+    'metrics.k8s.io/nodes': metrics,
+    'metrics.k8s.io/pods': metrics,
     '/pods/proxy': proxy,
     '/services/proxy': proxy,
     '/nodes/proxy': connect,

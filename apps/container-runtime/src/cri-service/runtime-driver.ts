@@ -119,6 +119,8 @@ export interface PortIo {
 /** What a container uses now; 0 where it does not run. */
 export interface ContainerUsage {
   readonly cpuNanoseconds: bigint;
+  /** The present rate in billionths of a core, where it is known without measuring. */
+  readonly cpuNanoCores?: bigint;
   readonly memoryWorkingSetBytes: bigint;
   readonly memoryUsageBytes: bigint;
   readonly memoryRssBytes: bigint;

@@ -110,7 +110,7 @@ export function toContainerStats(
     cpu: {
       timestamp,
       usageCoreNanoSeconds: { value: usage.cpuNanoseconds },
-      usageNanoCores: undefined,
+      usageNanoCores: usage.cpuNanoCores === undefined ? undefined : { value: usage.cpuNanoCores },
       psi: undefined,
     },
     memory: {

@@ -103,7 +103,12 @@ export class SimulatedContainer {
 
   get cpuNanoseconds(): number {
     const { nanoseconds, at, milliCores } = this.cpu;
-    return Math.floor(nanoseconds + (Math.floor(this.host.clock.now()) - at) * milliCores * 1000);
+    // A restore may have set the clock back.
+    return Math.floor(nanoseconds + Math.max(0, Math.floor(this.host.clock.now()) - at) * milliCores * 1000);
+  }
+
+  get cpuNanoCores(): number {
+    return Math.round(this.cpu.milliCores * 1e6);
   }
 
   /** From now on the CPU limit throttles it, and the memory limit kills it. */

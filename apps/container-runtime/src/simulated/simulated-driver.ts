@@ -213,6 +213,7 @@ export class SimulatedDriver implements RuntimeDriver {
     const memory = simulated.running ? BigInt(memoryBytes) : 0n;
     return {
       cpuNanoseconds: simulated.running ? BigInt(simulated.cpuNanoseconds) : 0n,
+      cpuNanoCores: simulated.running ? BigInt(simulated.cpuNanoCores) : 0n,
       memoryWorkingSetBytes: memory,
       memoryUsageBytes: memory,
       memoryRssBytes: memory,

@@ -147,7 +147,11 @@ export class UsageReader {
     const at = clock.now();
     const used = sumOf(pods, at);
     if (machine === undefined) {
-      return pretendedUsage(used, { podNanoseconds: this.rates.total, upFor: at - this.startedAt, memoryCapacity });
+      return pretendedUsage(used, {
+        podNanoseconds: this.rates.total,
+        upFor: Math.max(0, at - this.startedAt),
+        memoryCapacity,
+      });
     }
     const { interfaces: _, upFor, ...counters } = machine;
     return { ...counters, at, cpuNanoCores: this.nodeRate.observe(nodeName, machine.cpuNanoseconds, at, at - upFor) };

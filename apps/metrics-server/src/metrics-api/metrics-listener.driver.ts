@@ -1,12 +1,12 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
+import type { MetricsApi } from '@orrery/api/metrics';
 import { toApiError } from '@orrery/api/objects';
 import { listenAt } from '@orrery/runtime';
 import { proxiedHeaderBytesMax, serverCloser } from '@orrery/runtime/http';
 import { modernCiphers } from '@orrery/service';
 import type { MetricsServerConfig } from '../metrics-server-config.ts';
-import type { MetricsApi } from './metrics-api.ts';
 
 /** HTTPS for the API server alone, which has checked its client's rights. */
 export class MetricsListener {

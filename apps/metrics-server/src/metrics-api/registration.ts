@@ -1,6 +1,6 @@
+import { metricsGroup as group } from '@orrery/api/metrics';
 import { APIService, EndpointSlice, isAlreadyExists, keyOf, Service } from '@orrery/api/objects';
 import type { ApiClient } from '@orrery/client';
-import { group } from './metrics-api.ts';
 
 export const apiServiceKey = (version: string) => ({ namespace: '', name: `${version}.${group}` });
 const serviceKey = { namespace: 'kube-system', name: 'orrery-metrics' };

@@ -1,6 +1,7 @@
+import type { Usage } from '@orrery/api/metrics';
 import type { Node } from '@orrery/api/objects';
 import { forEachBounded, type Host, type Milliseconds } from '@orrery/runtime';
-import { parseSamples, type Sample, type Usage, usagesBetween } from './samples.ts';
+import { parseSamples, type Sample, usagesBetween } from './samples.ts';
 
 /** A kubelet is not asked again within this time. */
 const freshFor: Milliseconds = 10_000;

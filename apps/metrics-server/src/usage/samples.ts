@@ -1,3 +1,4 @@
+import { containerKey, nodeKey, type Usage } from '@orrery/api/metrics';
 import type { Milliseconds } from '@orrery/runtime';
 
 /** The counters of a node or container at one look. */
@@ -6,20 +7,6 @@ export interface Sample {
   cpuSeconds?: number;
   memoryBytes?: number;
   startedAt?: Milliseconds;
-}
-
-/** What a node or container has used in the `window` before `at`. */
-export interface Usage {
-  readonly at: Milliseconds;
-  readonly window: Milliseconds;
-  readonly nanoCores: number;
-  readonly memoryBytes: number;
-}
-
-export const nodeKey = '';
-
-export function containerKey(namespace = '', pod = '', container = ''): string {
-  return `${namespace}/${pod}/${container}`;
 }
 
 const series = /^(node|container)_(\w+)(?:\{([^}\n]*)\})? (\S+)(?: (\d{1,15}))?$/gm;

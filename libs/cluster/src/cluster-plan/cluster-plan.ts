@@ -270,7 +270,14 @@ function choicesFor(service: string, shape: ClusterShape): object {
       ...(terminatedPodGcThreshold !== undefined && { terminatedPodGcThreshold }),
     };
   if (service === 'scheduler') return { ...scheduler };
-  return service === 'apiserver' ? { ...api, ...(etcd && { etcd }) } : {};
+  if (service !== 'apiserver') return {};
+  return { ...api, ...(etcd && { etcd }), ...(hasSimulatedMetrics(shape) && { simulatedMetrics: true }) };
+}
+
+/** With simulated pods, the API server does the work of metrics-server. */
+function hasSimulatedMetrics({ containers, nodes, without = [] }: ClusterShape): boolean {
+  const isLeftOut = without.includes('metrics-server') || without.includes('kubelet');
+  return containers === 'simulated' && nodes.length > 0 && !isLeftOut;
 }
 
 /** With `addOns` and simulated pods, `*` includes the controller of placeholder Secrets. */

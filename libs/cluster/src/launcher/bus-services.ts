@@ -1,5 +1,6 @@
 import { type BusService, endsStreamsOf, repliesTo } from '@orrery/bus';
 import type { ServicePlan } from '../cluster-plan/service-plan.ts';
+import { withSimulatedMetricsRights } from '../cluster-plan/simulated-metrics-rights.ts';
 import { services } from '../services.ts';
 
 /** The launcher itself, on the bus: it may ask every service, and the API as administrator. */
@@ -23,5 +24,6 @@ const launcher: BusService = {
 /** All who use the bus of a cluster: Orrery's services, those that the plans bring along, and the launcher. */
 export function busServices(plans: readonly ServicePlan[]): BusService[] {
   const brought = new Set(plans.flatMap(({ definition }) => definition ?? []));
-  return [...Object.values(services), ...brought, launcher];
+  const own = Object.values(services).map((service) => withSimulatedMetricsRights(service, plans));
+  return [...own, ...brought, launcher];
 }

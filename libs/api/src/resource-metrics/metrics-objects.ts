@@ -1,6 +1,6 @@
-import type { ApiObject, Node, Pod } from '@orrery/api/objects';
 import { formatTime } from '@orrery/runtime';
-import { containerKey, nodeKey, type Usage } from '../usage/samples.ts';
+import type { ApiObject, Node, Pod } from '../objects.ts';
+import { containerKey, nodeKey, type Usage } from './usage.ts';
 
 /** A NodeMetrics or PodMetrics without its kind, and its row in a table. */
 export interface Measured {
