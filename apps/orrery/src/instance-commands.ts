@@ -1,4 +1,5 @@
 import { AdminTimeoutError, askAdmin } from './admin/admin-socket.driver.ts';
+import { isClockPaused, pausedClockNotice } from './admin/paused-clock.ts';
 import { timedOut } from './admin/wait-timeout.ts';
 import { chaosCommands } from './chaos/chaos-commands.ts';
 import { chosenCluster } from './clusters/known-clusters.driver.ts';
@@ -25,6 +26,7 @@ function order(name: string, summary: string, ...more: string[]): Command {
     run: async ({ values, operands, terminal }) => {
       const { adminSocket } = chosenCluster(values);
       const timeoutMs = timeoutOf(values);
+      if (await isClockPaused(adminSocket)) terminal.warn(pausedClockNotice);
       try {
         await askAdmin(adminSocket, `/${[name, ...operands].map(encodeURIComponent).join('/')}`, timeoutMs);
       } catch (error) {

@@ -1,6 +1,7 @@
 import { plainLines } from '@orrery/runtime';
 import { parseCommandLine, UsageError } from './command-line/command-line.ts';
 import { commands } from './command-table.ts';
+import { currentCluster } from './current-cluster/current-cluster.ts';
 import { addSystemFoldersToPath } from './host/host-facts.driver.ts';
 import { systemTerminal } from './terminal/system-terminal.driver.ts';
 
@@ -13,11 +14,17 @@ function explain(error: unknown): string {
 
 addSystemFoldersToPath();
 try {
-  const { command, values, given, operands, ignored } = parseCommandLine(process.argv.slice(2), commands);
+  const line = parseCommandLine(process.argv.slice(2), commands);
+  const { command, values, given, operands, ignored } = line;
   const terminal = systemTerminal(values.json);
   for (const flag of ignored) terminal.warn(`--${flag} means nothing to orrery ${command.name}`);
-  await command.run({ values, given, operands, terminal });
+  const cluster = await currentCluster(line, process.env.KUBECONFIG, terminal);
+  await command.run({ values: { ...values, ...cluster }, given, operands, terminal });
 } catch (error) {
-  process.stderr.write(`orrery: ${plainLines(explain(error))}\n`);
-  process.exit(error instanceof UsageError ? 2 : 1);
+  try {
+    process.stderr.write(`orrery: ${plainLines(explain(error))}\n`);
+  } finally {
+    // A launcher's standard error is a file, and its disk may be full.
+    process.exit(error instanceof UsageError ? 2 : 1);
+  }
 }

@@ -6,6 +6,7 @@ export { UsageError } from './cluster-plan/usage-error.ts';
 export { beginsWith, topicOf, topics } from './events/topics.ts';
 export { kubeconfig } from './kubeconfig/kubeconfig.ts';
 export { CannotKillError, type Unit, type UnitStatus } from './launcher/unit.ts';
+export { directoryIdentity } from './process-records/directory-identity.driver.ts';
 export {
   endWithParent,
   onProcessEnd,

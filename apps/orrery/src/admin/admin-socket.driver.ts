@@ -4,6 +4,9 @@ import { json } from 'node:stream/consumers';
 import { errorMessage } from '@orrery/runtime';
 import { AdminStream } from './admin-stream.driver.ts';
 
+/** A request's arguments are in its path, such as the result of an experiment. */
+const requestBytesMax = 4 * 2 ** 20;
+
 /** What the launcher answers on its unix socket. Bodies are JSON, or the lines of an `AdminStream`. */
 export type AdminHandler = (path: string) => Promise<unknown>;
 
@@ -35,7 +38,7 @@ export class AdminAccessError extends Error {
 
 /** Listens for the `orrery` command; only this machine's owner of the data folder can connect. */
 export async function serveAdmin(socketPath: string, handler: AdminHandler): Promise<{ stop(): Promise<void> }> {
-  const server = createServer((incoming, outgoing) => {
+  const server = createServer({ maxHeaderSize: requestBytesMax }, (incoming, outgoing) => {
     handler(incoming.url ?? '/').then(
       (answer) =>
         answer instanceof AdminStream

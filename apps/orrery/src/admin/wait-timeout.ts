@@ -1,5 +1,6 @@
 import type { Timers } from '@orrery/runtime';
 import { askAdmin } from './admin-socket.driver.ts';
+import { isClockPaused, pausedClockNotice } from './paused-clock.ts';
 
 /** For requests that a launcher responds to at once, unless it is frozen. */
 export const responseTimeoutMs = 15_000;
@@ -18,10 +19,11 @@ export class WaitTimeoutError extends Error {
 
 /** The error for a wait that has reached its deadline, with what the launcher says is not ready. */
 export async function timedOut(awaited: string, timeoutMs: number, adminSocket: string): Promise<WaitTimeoutError> {
+  const isPaused = isClockPaused(adminSocket);
   const obstacles = await askAdmin<string[]>(adminSocket, '/obstacles', responseTimeoutMs).catch((error: Error) => [
     `the launcher: ${error.message}`,
   ]);
-  return new WaitTimeoutError(awaited, timeoutMs, obstacles);
+  return new WaitTimeoutError(awaited, timeoutMs, (await isPaused) ? [...obstacles, pausedClockNotice] : obstacles);
 }
 
 /** Rejects with a `WaitTimeoutError` at the deadline. `work` is not cancelled: the command exits with that error. */

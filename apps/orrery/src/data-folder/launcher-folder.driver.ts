@@ -1,10 +1,9 @@
 import { readlinkSync } from 'node:fs';
 import { ProcessRecords } from '@orrery/cluster/basics';
-import { FileDisk } from '@orrery/runtime';
 
 /** The folder in which a running cluster was started, from which its options name files. This process's own where that is gone, or there is no /proc. */
 export async function launcherFolder(root: string): Promise<string> {
-  const records = new ProcessRecords(new FileDisk(root));
+  const records = ProcessRecords.of(root);
   await records.earlierUnits();
   try {
     const folder = readlinkSync(`/proc/${records.processOf('launcher')}/cwd`);

@@ -27,8 +27,10 @@ const nodesAtOnceMax = 4;
 /** A plugin from elsewhere may need the API server, which has stopped, to release a pod's address. */
 const foreignPluginTimeoutMs = 10_000;
 
-/** Containers, mounts and namespaces; then service rules and the network, unless they are another cluster's. The result says what may be left. */
+/** Containers, mounts and namespaces; then service rules and the network. The result says what may be left. */
 export async function cleanMachine(layout: ClusterLayout): Promise<string | undefined> {
+  // Only the cluster with the bridge has containers. The runtime's state in a copy of its directory names those same containers.
+  if (await isClaimedByOther(systemProcesses, layout.root)) return undefined;
   const { runtimeSocket } = lastStart(layout.root) ?? {};
   const leftovers = runtimeSocket && (await removeExternalPods(runtimeSocket, layout));
   await cleanNodes(layout);

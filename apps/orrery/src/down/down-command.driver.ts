@@ -2,11 +2,11 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ClusterLayout, clusterLayout, ProcessRecords } from '@orrery/cluster/basics';
 import { HostVolumes } from '@orrery/kubelet';
-import { FileDisk } from '@orrery/runtime';
 import { AdminTimeoutError, askAdmin, NotRunningError } from '../admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
 import { type LastStart, lastStart, nodesOf } from '../clusters/last-start.driver.ts';
 import { readStartNote, writeStartNote } from '../clusters/start-note.driver.ts';
+import { otherLaunchers } from '../data-folder/folder-lock.driver.ts';
 import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.ts';
 import { hostChecks } from '../host/host-checks.ts';
 import { hostFacts } from '../host/host-facts.driver.ts';
@@ -29,7 +29,8 @@ export async function down(
   if (leftovers) terminal.warn(leftovers);
   if (merged) {
     await (await import('../kubeconfig/user-kubeconfig.driver.ts')).unmerge(merged);
-    writeStartNote(root, { ephemeral });
+    // The note of an ephemeral cluster goes with its directory, and rewriting it would need disk space.
+    if (!ephemeral || leftovers) writeStartNote(root, { ephemeral });
   }
   // Removing a folder with mounts in it would empty what is mounted there.
   const removed = (ephemeral || remove) && !leftovers && existsSync(root);
@@ -47,7 +48,7 @@ export async function stopCluster(
 ): Promise<{ stopped: boolean; leftovers?: string }> {
   const layout = clusterLayout(root);
   const options = lastStart(root);
-  const records = new ProcessRecords(new FileDisk(root));
+  const records = ProcessRecords.of(root);
   // A joined machine's launcher notes its start only once it has reached the cluster.
   if (!options && !(await records.earlierUnits()).includes('launcher')) return { stopped: false };
   await records.checkPermission();
@@ -56,7 +57,8 @@ export async function stopCluster(
     terminal.warn(`${timeout}; killing the cluster's processes`);
     await records.end('launcher', 'SIGKILL');
   }
-  await records.endLeftovers();
+  // The launcher of an upgrade is recorded only once it has replaced the old one.
+  await records.endLeftovers(otherLaunchers(root));
   const leftovers = options && (await removeNodes(layout, options));
   if (!leftovers) rmSync(join(root, 'run'), { recursive: true, force: true });
   return { stopped: true, leftovers };

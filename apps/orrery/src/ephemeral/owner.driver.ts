@@ -3,6 +3,7 @@ import { rmSync } from 'node:fs';
 import { onProcessEnd, terminateSelf } from '@orrery/cluster/basics';
 import { ownProgram } from '../clusters/own-program.ts';
 import { wholeNumber } from '../command-line/option-values.ts';
+import { otherLaunchers } from '../data-folder/folder-lock.driver.ts';
 
 /** The process id in `--owner`. Throws `UsageError`. */
 export function ownerId(typed: string): number {
@@ -11,7 +12,10 @@ export function ownerId(typed: string): number {
 
 /** Stops the cluster of this process when `owner` ends. `orrery down` then clears away what a cluster cannot while it runs; also after a signal. */
 export function endWithOwner(owner: number, root: string): void {
-  const down = (): void => startDown(root);
+  const down = (): void => {
+    // After an upgrade, the directory is the new launcher's.
+    if (otherLaunchers(root).length === 0) startDown(root);
+  };
   for (const signal of ['SIGTERM', 'SIGINT']) {
     process.once(signal, () => {
       process.off('exit', down).once('exit', down);

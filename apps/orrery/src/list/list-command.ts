@@ -1,4 +1,5 @@
 import { isRunning } from '../admin/admin-socket.driver.ts';
+import { isClockPaused } from '../admin/paused-clock.ts';
 import {
   type Cluster,
   chosenCluster,
@@ -14,7 +15,13 @@ export async function list({ values, terminal }: Call): Promise<void> {
   const all = [chosenCluster(values), ...namedClusters(), ...temporaryClusters()];
   const distinct = new Map(all.map((cluster) => [cluster.root, cluster]));
   const found = (await Promise.all([...distinct.values()].map(describe))).filter((one) => one !== undefined);
-  const rows = found.map(({ name = '-', state, nodes, server, data }) => [name, state, String(nodes), server, data]);
+  const rows = found.map(({ name = '-', state, paused, nodes, server, data }) => [
+    name,
+    paused ? `${state}, clock paused` : state,
+    String(nodes),
+    server,
+    data,
+  ]);
   const text = table(['NAME', 'STATE', 'NODES', 'SERVER', 'DATA'], rows, terminal.paint, (row) =>
     found[row]?.state === 'running' ? undefined : 'dim',
   );
@@ -27,5 +34,6 @@ async function describe(cluster: Cluster) {
   const { name, root: data, kubeconfig, adminSocket } = cluster;
   const state = (await isRunning(adminSocket)) ? 'running' : 'stopped';
   const server = lastStart(data)?.joined?.server ?? `https://127.0.0.1:${options.port}`;
-  return { name, state, nodes: options.nodes, server, kubeconfig, data };
+  const paused = state === 'running' && (await isClockPaused(adminSocket));
+  return { name, state, ...(paused && { paused }), nodes: options.nodes, server, kubeconfig, data };
 }

@@ -1,13 +1,15 @@
 import { spawn } from 'node:child_process';
-import { openSync, readFileSync } from 'node:fs';
+import { existsSync, openSync, readFileSync } from 'node:fs';
 import type { ClusterLayout, UnitStatus } from '@orrery/cluster/basics';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
-import { timedOut } from '../admin/wait-timeout.ts';
+import { timedOut, WaitTimeoutError } from '../admin/wait-timeout.ts';
 import { argumentsOf } from '../cluster-options/run-arguments.ts';
 import { ownProgram } from '../clusters/own-program.ts';
 import { handOver } from '../data-folder/folder-owner.driver.ts';
+import { fullDiskIn } from '../data-folder/free-space.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import type { LauncherMessage, RunOptions } from './run-command.driver.ts';
+import type { LauncherMessage } from './launcher-messages.ts';
+import type { RunOptions } from './run-command.driver.ts';
 
 const progressIntervalMs = 300;
 
@@ -20,6 +22,8 @@ export class StartError extends Error {
 export interface Deadline {
   readonly timeoutMs: number;
   readonly awaited: string;
+  /** Kills the launcher; the wait then fails with the signal's reason. */
+  readonly signal?: AbortSignal;
 }
 
 /** Runs `orrery run` as a process of its own, and answers its id when the cluster is ready. Says what it waits for. After a `WaitTimeoutError` the process still runs. */
@@ -39,9 +43,10 @@ export function launch(
 export async function launchCommand(
   layout: ClusterLayout,
   args: readonly string[],
-  { timeoutMs, awaited }: Deadline,
+  { timeoutMs, awaited, signal }: Deadline,
   terminal: Terminal,
 ): Promise<number | undefined> {
+  signal?.throwIfAborted();
   const output = layout.logFile('launcher');
   const file = openSync(output, 'w', 0o600);
   const child = spawn(process.execPath, [ownProgram, ...args, '--data', layout.root], {
@@ -49,21 +54,31 @@ export async function launchCommand(
     windowsHide: true,
     stdio: ['ignore', file, file, 'ipc'],
   });
-  const said = new Set<string>();
+  const kill = () => child.kill('SIGKILL');
+  signal?.addEventListener('abort', kill);
+  const report = reporter(terminal);
   const endProgress = terminal.isInteractive ? showProgress(layout, terminal) : undefined;
   let deadline: NodeJS.Timeout | undefined;
+  let step = 'loading';
   await new Promise<void>((resolve, reject) => {
-    deadline = setTimeout(() => timedOut(awaited, timeoutMs, layout.adminSocket).then(reject), timeoutMs);
+    deadline = setTimeout(async () => {
+      const { obstacles } = await timedOut(awaited, timeoutMs, layout.adminSocket);
+      // Early in an upgrade it is the old launcher that responds, and it lacks nothing.
+      const known = obstacles.length > 0 ? obstacles : [`the new launcher: ${step}`];
+      reject(new WaitTimeoutError(awaited, timeoutMs, known.concat(fullDiskIn(layout.root) ?? [])));
+    }, timeoutMs);
     child.on('message', (message: LauncherMessage) => {
+      if (signal?.aborted) return;
       if (message === 'ready') return resolve();
-      if ('upgraded' in message) return terminal.note(`${message.upgraded} runs the new version`);
-      for (const obstacle of message.obstacles.filter((one) => !said.has(one)))
-        terminal.note(`waiting for ${obstacle}`);
-      for (const obstacle of message.obstacles) said.add(obstacle);
+      if ('step' in message) step = message.step;
+      report(message);
     });
     child.once('error', reject);
-    child.once('exit', () => reject(new StartError(reasonFrom(output))));
+    child.once('exit', (_, killedBy) =>
+      reject(signal?.aborted ? signal.reason : new StartError(exitReason(layout, killedBy))),
+    );
   }).finally(() => {
+    signal?.removeEventListener('abort', kill);
     clearTimeout(deadline);
     endProgress?.();
     handOver(layout.root);
@@ -71,6 +86,21 @@ export async function launchCommand(
   child.disconnect();
   child.unref();
   return child.pid;
+}
+
+/** Prints each thing that a launcher reports, once. */
+function reporter(terminal: Terminal): (message: Exclude<LauncherMessage, 'ready'>) => void {
+  const said = new Set<string>();
+  const say = (how: 'note' | 'warn', text: string): void => {
+    if (!said.has(text)) terminal[how](text);
+    said.add(text);
+  };
+  return (message) => {
+    if ('warning' in message) say('warn', message.warning);
+    else if ('step' in message) say('note', message.step);
+    else if ('upgraded' in message) say('note', `${message.upgraded} runs the new version`);
+    else for (const obstacle of message.obstacles) say('note', `waiting for ${obstacle}`);
+  };
 }
 
 /** Keeps a line with the parts that are not ready, until the returned function is called. */
@@ -90,7 +120,14 @@ function showProgress({ adminSocket }: ClusterLayout, terminal: Terminal): () =>
   };
 }
 
-function reasonFrom(output: string): string {
-  const text = readFileSync(output, 'utf8').trim();
-  return text === '' ? 'the cluster exited during startup' : text.replace(/^orrery: /, '');
+/** On a full disk the launcher cannot write its reason. */
+function exitReason(layout: ClusterLayout, killedBy: string | null): string {
+  const output = layout.logFile('launcher');
+  const written = existsSync(output)
+    ? readFileSync(output, 'utf8')
+        .trim()
+        .replace(/^orrery: /, '')
+    : '';
+  const reasons = [written, killedBy && `the launcher was killed by ${killedBy}`, fullDiskIn(layout.root)];
+  return reasons.filter(Boolean).join('\n') || 'the cluster exited during startup';
 }

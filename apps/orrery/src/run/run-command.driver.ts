@@ -1,7 +1,6 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { releaseChoiceOf } from '@orrery/api/basics';
 import { PROTOCOL_VERSION } from '@orrery/bus';
 import type { CertificateNames, ClusterCertificates, Predecessor } from '@orrery/cluster';
@@ -10,15 +9,13 @@ import {
   CertificateKeeper,
   ClusterLauncher,
   type ClusterLayout,
-  CrashScope,
-  clusterLayout,
   completeNodes,
   etcdServerNames,
   machineNames,
   nameServersOf,
   networkOf,
   nodeAddress,
-  ProcessRecords,
+  type ProcessRecords,
   planCluster,
   Readiness,
   type ServicePlan,
@@ -26,26 +23,23 @@ import {
 import { defaultDashboardPort } from '@orrery/dashboard';
 import {
   type AdjustableTime,
-  createLogger,
   type Disk,
-  FileDisk,
   type HelperProcesses,
   type Host,
   type Logger,
   type Milliseconds,
   releaseMemoryWhenIdle,
-  systemHost,
-  systemProcesses,
 } from '@orrery/runtime';
-import { type ClusterNetwork, type MonitoringPorts, onUncaughtError } from '@orrery/service';
+import type { ClusterNetwork, MonitoringPorts } from '@orrery/service';
 import { serveAdmin } from '../admin/admin-socket.driver.ts';
+import { pausedClockNotice } from '../admin/paused-clock.ts';
 import type { Mode } from '../cluster-options/mode-choice.ts';
 import { lastStart } from '../clusters/last-start.driver.ts';
 import { readStartNote } from '../clusters/start-note.driver.ts';
 import type { UpOptions } from '../command-line/command-line.ts';
-import { claimDataFolder, markVersion } from '../data-folder/data-folder.ts';
+import { markVersion } from '../data-folder/data-folder.ts';
+import type { FolderLock } from '../data-folder/folder-lock.driver.ts';
 import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.ts';
-import { keepPrivate } from '../data-folder/private-files.driver.ts';
 import { withStoredRelease } from '../data-folder/stored-release.ts';
 import { eventFeed } from '../events/event-feed.ts';
 import { checkExternalRuntime } from '../external-runtime/external-runtime.driver.ts';
@@ -58,10 +52,12 @@ import { ServicePods } from '../service-pods/service-pods.ts';
 import { writeNewFile } from '../storage/backup-file.driver.ts';
 import { ownBuild } from '../version/own-build.ts';
 import { apiChoices } from './api-choices.driver.ts';
+import { becomeLauncher } from './become-launcher.driver.ts';
 import { etcdChoice } from './etcd-choice.driver.ts';
 import { withNodes } from './imported-cluster.ts';
 import { kubeletChoice } from './kubelet-choice.ts';
 import { LauncherControl } from './launcher-control.ts';
+import { tellParent } from './launcher-messages.ts';
 import { logChoice } from './log-choice.ts';
 import { checkProxyMode } from './proxy-choice.ts';
 import { schedulerChoices } from './scheduler-choices.driver.ts';
@@ -74,14 +70,8 @@ export type RunOptions = UpOptions &
     readonly flags?: GivenFlags | undefined;
   };
 
-/** What the process of a cluster tells the one that has started it. */
-export type LauncherMessage = 'ready' | { readonly obstacles: readonly string[] } | { readonly upgraded: string };
-
 /** How often a cluster that is not ready says why. */
 const progressInterval: Milliseconds = 10_000;
-
-/** Short buffers share a piece of memory of so many bytes. Node's 8 KiB are full after two objects of the API, and a new piece costs more than filling it. */
-const bufferPoolBytes = 64 * 1024;
 
 /**
  * Runs a cluster inside this process (and its children) until it is asked to stop: over the admin socket, or by SIGTERM or SIGINT. `helper`
@@ -94,7 +84,7 @@ export async function runCluster(
   helper?: HelperProcesses,
   adapt = (plans: ServicePlan[]) => plans,
 ): Promise<void> {
-  const { parts, disk, startedAt, wasLeft, exit } = await becomeLauncher(root, helper, takesOver).catch(
+  const { parts, disk, lock, startedAt, wasLeft, exit } = await becomeLauncher(root, helper, takesOver).catch(
     explainingDenial(root),
   );
   const { layout, host, childProcesses: processes } = parts;
@@ -121,6 +111,7 @@ export async function runCluster(
     options.topology &&
     (await (await import('./ha-parts.ts')).haParts(options, network, made.authority.certificate, host));
   const predecessor = takesOver ? await replaceLauncher(disk, parts.records, options) : undefined;
+  if (takesOver) tellParent({ step: 'starting the new services' });
   const launcher: ClusterLauncher = new ClusterLauncher({
     ...parts,
     plans,
@@ -165,7 +156,7 @@ export async function runCluster(
     await admitMachines({ bus: launcher.bus, subjects: launcher.subjects, host }, cluster);
   };
   const releasing = releaseMemoryWhenIdle(host.timers, host.logger);
-  await serveUntilStopped(launcher, readiness, layout, host, afterStart, servicePods, control.time);
+  await serveUntilStopped(launcher, readiness, layout, lock, host, afterStart, servicePods, control.time);
   await control.saveClock();
   releasing.cancel();
   certificates.stop();
@@ -179,44 +170,13 @@ async function replaceLauncher(
   { processes }: RunOptions,
 ): Promise<Predecessor | undefined> {
   const { takeOver } = await import('../take-over/take-over.ts');
+  tellParent({ step: 'stopping the old launcher' });
   if (processes) return takeOver(disk, records, (upgraded) => tellParent({ upgraded }));
   await records.earlierUnits();
   await records.end('launcher', 'SIGTERM');
   await records.endLeftovers();
   await records.note('launcher', process.pid);
   return undefined;
-}
-
-/** Takes a data folder for this process. `wasLeft`: its last launcher ended without `orrery down`. `isShared`: that launcher still runs. */
-export async function becomeLauncher(root: string, helper: HelperProcesses | undefined, isShared = false) {
-  Buffer.poolSize = bufferPoolBytes;
-  const layout = clusterLayout(root);
-  const disk = new FileDisk(root);
-  await claimDataFolder(disk, root);
-  const logger = createLogger({ level: 'info', file: layout.logFile('orrery') });
-  helper?.reportTo(logger);
-  const processes = helper ?? systemProcesses;
-  const host = systemHost({ dataFolder: root, logger, processes });
-  onUncaughtError(logger, (error) => {
-    const scope = CrashScope.current;
-    if (scope) scope.crash(error);
-    else logger.error('uncaught error outside of any service', { error });
-  });
-  const startedAt = host.clock.now();
-  const records = new ProcessRecords(disk);
-  // `orrery down` removes this file.
-  const wasLeft = !isShared && (await disk.readFile('run/processes.json')) !== undefined;
-  if (!isShared) await records.endLeftovers();
-  await keepPrivate(root);
-  if (!isShared) await records.note('launcher', process.pid);
-  const serviceCommand = (service: string) => [process.execPath, mainOf(service)] as const;
-  const exit = async (): Promise<void> => {
-    await records.note('launcher', undefined);
-    await helper?.stop();
-    process.exit(0);
-  };
-  const parts = { layout, host, childProcesses: processes, records, processId: process.pid, serviceCommand };
-  return { parts, disk, startedAt, wasLeft, exit };
 }
 
 /** Takes real nodes away that ended without `orrery down`, where the cluster is to have others now: no later `down` would know of them. */
@@ -290,6 +250,7 @@ export async function serveUntilStopped(
   launcher: ClusterLauncher,
   readiness: Readiness,
   { root, adminSocket, kubeconfig }: ClusterLayout,
+  lock: FolderLock,
   host: Host,
   afterStart: () => Promise<void>,
   servicePods?: ServicePods,
@@ -307,12 +268,15 @@ export async function serveUntilStopped(
   servicePods?.start(launched, ready);
   const scrapes = new ScrapeEndpoint(launcher, host, { root, kubeconfig });
   scrapes.start(launched);
-  const admin = await serveAdmin(adminSocket, async (path) =>
-    path === '/now'
-      ? (time ?? host.clock).now()
-      : answer(path, launcher, host, readiness, ready, stop, kubeconfig, scrapes),
-  );
+  const clock = time ?? host.clock;
+  const admin = await serveAdmin(adminSocket, async (path) => {
+    lock.check();
+    if (path === '/now') return clock.now();
+    if (path === '/paused') return time?.isPaused ?? false;
+    return answer(path, launcher, { ...host, clock }, readiness, ready, stop, kubeconfig, scrapes);
+  });
   const progress = host.timers.every(progressInterval, () => {
+    if (time?.isPaused) tellParent({ warning: pausedClockNotice });
     readiness.obstacles().then(
       (obstacles) => tellParent({ obstacles }),
       (error: unknown) => host.logger.debug('obstacles not known', { error }),
@@ -320,6 +284,7 @@ export async function serveUntilStopped(
   });
   const endProgress = (): void => progress.cancel();
   const tellReady = (): void => {
+    if (time?.isPaused) tellParent({ warning: pausedClockNotice });
     tellParent('ready');
     // Now, because a killed process does not leave the next one what it has compiled.
     flushCompileCache();
@@ -334,11 +299,6 @@ export async function serveUntilStopped(
   await scrapes.stop();
   await launcher.stop();
   await admin.stop();
-}
-
-/** `orrery up` listens until the cluster is ready, or until somebody has ended it. */
-function tellParent(message: LauncherMessage): void {
-  if (process.connected) process.send?.(message);
 }
 
 /** `/status`, `/obstacles`, `/protocol-version`, `/build`, `/ready`, `/shutdown`, `/events/QUERY`, `/backup/FILE`, `/stop/UNIT`, `/start/UNIT`, `/kill/UNIT`, `/step-down/UNIT`, `/log-level/UNIT/LEVEL`, `/dashboard/USER`, `/monitoring/CHOICES`, `/chaos/SUBJECT/BASE64`, `/history/BASE64`, `/logs/SEARCH`. */
@@ -394,9 +354,4 @@ async function answer(
     default:
       throw new Error(`there is no ${path} here`);
   }
-}
-
-/** The program of a service's own process. */
-function mainOf(service: string): string {
-  return fileURLToPath(new URL(`../programs/${service}.js`, import.meta.url));
 }

@@ -17,9 +17,10 @@ import {
   writeCredentials,
 } from '../node-bootstrap/node-credentials.ts';
 import { planNode } from '../node-bootstrap/plan-node.ts';
+import { becomeLauncher } from './become-launcher.driver.ts';
 import { logChoice } from './log-choice.ts';
 import { checkProxyMode } from './proxy-choice.ts';
-import { becomeLauncher, serveUntilStopped } from './run-command.driver.ts';
+import { serveUntilStopped } from './run-command.driver.ts';
 
 /** Between two looks at the machine's address and the age of its certificates; doubled after each failure, which may have left a request in the API. */
 const lookInterval: Milliseconds = 3_000;
@@ -31,7 +32,7 @@ export async function runNode(
   { nodeIps, logs }: Pick<UpOptions, 'nodeIps' | 'logs'>,
   helper: HelperProcesses,
 ): Promise<void> {
-  const { parts, disk, startedAt, exit } = await becomeLauncher(root, helper);
+  const { parts, disk, lock, startedAt, exit } = await becomeLauncher(root, helper);
   const { layout, host } = parts;
   const stored = await readCredentials(disk);
   if (!stored) throw new JoinError(`${root} contains no node; orrery join creates one`);
@@ -59,7 +60,7 @@ export async function runNode(
   };
   const nodes = completeNodes({ nodes: [stored.node], without: facts.without, cni: facts.network.cni });
   const readiness = new Readiness(launcher, host, { nodes, startedAt, kubeconfig: layout.kubeconfig });
-  await serveUntilStopped(launcher, readiness, layout, host, async () => repeat(follow, host));
+  await serveUntilStopped(launcher, readiness, layout, lock, host, async () => repeat(follow, host));
   await exit();
 }
 

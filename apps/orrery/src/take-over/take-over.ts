@@ -22,7 +22,7 @@ export async function takeOver(
 ): Promise<Predecessor> {
   const units = await records.earlierUnits();
   const brokers = units.filter((unit) => /^nats(-\d+)?$/.test(unit));
-  const services = units.filter((unit) => unit !== 'launcher' && !brokers.includes(unit));
+  const services = units.filter((unit) => unit !== 'launcher' && unit !== 'reaper' && !brokers.includes(unit));
   const accesses = await Promise.all(
     services.map(async (unit) => JSON.parse(await textOf(disk, `run/${unit}.json`)).bus as BusAccess),
   );
@@ -33,6 +33,8 @@ export async function takeOver(
   const [plainPort] = portsOf(accesses.find(({ tls }) => tls === undefined));
   const brokerPorts = portsOf(accesses.find(({ tls }) => tls !== undefined));
 
+  // First, or it would kill the services with their launcher. The new launcher's reaper adopts them.
+  await records.end('reaper', 'SIGKILL');
   // Killed, because a launcher that is asked to end stops every service.
   await records.end('launcher', 'SIGKILL');
   await records.inherit();

@@ -1,6 +1,5 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { featureGateWarnings } from '@orrery/api/basics';
 import { machineCniFolder, onProcessEnd } from '@orrery/cluster/basics';
@@ -17,6 +16,7 @@ import type { Call } from '../command-line/command.ts';
 import { type UpOptions, UsageError } from '../command-line/command-line.ts';
 import { listed } from '../command-line/option-values.ts';
 import { timeoutOf } from '../command-line/timeout-flag.ts';
+import { FolderLock, otherLaunchers } from '../data-folder/folder-lock.driver.ts';
 import { explainingDenial, handOver, makeDataFolder } from '../data-folder/folder-owner.driver.ts';
 import { withStoredRelease } from '../data-folder/stored-release.ts';
 import { hostChecks } from '../host/host-checks.ts';
@@ -157,7 +157,8 @@ async function start(
 ): Promise<number | undefined> {
   const { root } = cluster;
   makeDataFolder(root);
-  for (const folder of [cluster.logs, join(root, 'run')]) mkdirSync(folder, { recursive: true, mode: 0o700 });
+  const lock = await FolderLock.acquire(root, 'command').catch(explainingDenial(root));
+  mkdirSync(cluster.logs, { recursive: true, mode: 0o700 });
   writeStartNote(root, { ...readStartNote(root), ephemeral });
   const hadKubeconfig = existsSync(cluster.kubeconfig);
   try {
@@ -174,8 +175,10 @@ async function start(
   } catch (error) {
     if (ephemeral || error instanceof WaitTimeoutError) await (await stopping()).stopCluster(root, terminal);
     if (ephemeral) rmSync(root, { recursive: true, force: true });
-    if (!hadKubeconfig) rmSync(cluster.kubeconfig, { force: true });
+    if (!hadKubeconfig && otherLaunchers(root).length === 0) rmSync(cluster.kubeconfig, { force: true });
     throw pointingToDoctor(error);
+  } finally {
+    lock.release();
   }
 }
 

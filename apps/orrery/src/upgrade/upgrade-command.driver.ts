@@ -1,18 +1,21 @@
 import { isWithinSkew, PROTOCOL_VERSION, VersionSkewError } from '@orrery/bus';
-import { ProcessRecords } from '@orrery/cluster/basics';
+import { ProcessRecords, processFacts } from '@orrery/cluster/basics';
 import { FileDisk } from '@orrery/runtime';
 import { AdminError, askAdmin, isRunning } from '../admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
 import { logArguments } from '../cluster-options/log-options.ts';
 import { argumentsOf } from '../cluster-options/run-arguments.ts';
+import { withoutAbsentApis } from '../cluster-options/runtime-config.ts';
 import { withoutFixedPorts } from '../clusters/api-port.driver.ts';
 import { type Cluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import { lastStart } from '../clusters/last-start.driver.ts';
 import { readStartNote } from '../clusters/start-note.driver.ts';
-import { claimDataFolder } from '../data-folder/data-folder.ts';
+import { claimDataFolder, markedVersion } from '../data-folder/data-folder.ts';
+import { FolderLock } from '../data-folder/folder-lock.driver.ts';
 import { explainingDenial } from '../data-folder/folder-owner.driver.ts';
+import { fullDiskIn } from '../data-folder/free-space.driver.ts';
 import { launcherFolder } from '../data-folder/launcher-folder.driver.ts';
-import { launchCommand } from '../run/launch.driver.ts';
+import { launchCommand, StartError } from '../run/launch.driver.ts';
 import type { RunOptions } from '../run/run-command.driver.ts';
 import { UpgradeError } from '../take-over/take-over.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -41,22 +44,48 @@ export async function relaunch(cluster: Cluster, changes: Partial<RunOptions>, t
   const builds = { from: await buildOf(cluster, Math.min(responseTimeoutMs, timeoutMs)), to: ownBuild };
   const disk = new FileDisk(root);
   await claimDataFolder(disk, root);
-  const records = new ProcessRecords(disk);
+  const records = ProcessRecords.of(root);
   await records.checkPermission().catch(explainingDenial(root));
+  const launcher = records.processOf('launcher');
+  if (launcher === undefined)
+    throw new UpgradeError(`the cluster was not started from ${root} on this host; run orrery down and orrery up`);
+  checkRoom(root);
+  const lock = await FolderLock.acquire(root, 'command', [launcher]);
   process.chdir(await launcherFolder(root));
 
   const begun = performance.now();
   const isJoined = lastStart(root)?.joined !== undefined;
   // The services of a joined machine share one process.
   if (isJoined) await records.end('launcher', 'SIGTERM');
-  // The only trace of `--port 0` in options that were stored without a dashboard port.
-  const ports = options.controllerManagerPort === 0 && options.schedulerPort === 0 && withoutFixedPorts;
+  // An interrupted upgrade may have stored its version and nothing else.
+  const kubernetesVersion = (await markedVersion(disk)) ?? options.kubernetesVersion;
   const args = isJoined
     ? ['run-node', ...(options.nodeIps ? [`--node-ip=${options.nodeIps.join()}`] : []), ...logArguments(options.logs)]
-    : ['run', ...argumentsOf({ ...ports, ...options, ...changes }), '--take-over'];
-  const pid = await launchCommand(cluster, args, { timeoutMs, awaited: 'the upgrade, which goes on' }, terminal);
+    : takeOverArguments({ ...options, kubernetesVersion, ...changes }, launcher);
+  const pid = await launchCommand(cluster, args, { timeoutMs, awaited: 'the upgrade, which goes on' }, terminal)
+    .catch((cause: unknown) => {
+      if (!(cause instanceof StartError)) throw cause;
+      const state = records.processOf('launcher')
+        ? 'the old launcher was not replaced; repeat orrery upgrade'
+        : `the cluster is stopped; orrery ${isJoined ? 'join' : 'up'} completes the upgrade`;
+      throw new StartError(`${cause.message}\n${state}`, { cause });
+    })
+    .finally(() => lock.release());
   const seconds = ((performance.now() - begun) / 1000).toFixed(1);
   return { data: root, pid, from, to: PROTOCOL_VERSION, builds, seconds };
+}
+
+/** A cluster survives a full disk, but cannot start on one. Throws `UpgradeError`. */
+export function checkRoom(root: string): void {
+  const problem = fullDiskIn(root);
+  if (problem) throw new UpgradeError(`nothing was upgraded: ${problem}`);
+}
+
+function takeOverArguments(options: RunOptions, launcher: number): string[] {
+  // The only trace of `--port 0` in options that were stored without a dashboard port.
+  const ports = options.controllerManagerPort === 0 && options.schedulerPort === 0 && withoutFixedPorts;
+  const owner = /(?<= )--owner=\d+(?= --data )/.exec(processFacts(launcher)?.command ?? '') ?? [];
+  return ['run', ...argumentsOf(withoutAbsentApis({ ...ports, ...options })), '--take-over', ...owner];
 }
 
 async function versionOf({ adminSocket }: Cluster, timeoutMs: number): Promise<number> {

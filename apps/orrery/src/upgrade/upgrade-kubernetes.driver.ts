@@ -5,14 +5,16 @@ import { releaseOptions } from '../cluster-options/release-options.ts';
 import { type Cluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import { lastStart } from '../clusters/last-start.driver.ts';
 import { claimDataFolder, markVersion } from '../data-folder/data-folder.ts';
+import { checkUnlocked } from '../data-folder/folder-lock.driver.ts';
 import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.ts';
 import { storedRelease, withStoredRelease } from '../data-folder/stored-release.ts';
+import { announceUpgrade } from '../history/upgrade-entry.ts';
 import { UpgradeError } from '../take-over/take-over.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { releaseUpgrade } from './release-upgrade.ts';
-import { relaunch } from './upgrade-command.driver.ts';
+import { checkRoom, relaunch } from './upgrade-command.driver.ts';
 
-/** Moves a running or stopped cluster to a later Kubernetes version. All versions store objects alike, so none is rewritten. */
+/** Moves a running or stopped cluster to a later Kubernetes version. All versions store objects alike, so none is rewritten, and the one write of `markVersion` commits the upgrade. */
 export async function upgradeKubernetes(
   cluster: Cluster,
   version: string,
@@ -32,10 +34,13 @@ export async function upgradeKubernetes(
   for (const warning of warnings) terminal.warn(warning);
   const result = { data: root, kubernetesVersion: { from, to } };
   const text = `upgraded from Kubernetes ${from} to ${to}`;
+  checkRoom(root);
+  await announceUpgrade(disk, from).catch(explainingDenial(root));
   if (await isRunning(cluster.adminSocket)) {
     const { seconds, ...launched } = await relaunch(cluster, options, timeoutMs, terminal);
     return terminal.result({ ...launched, ...result }, `${text} in ${seconds} s`);
   }
+  checkUnlocked(root);
   await markVersion(disk, to).catch(explainingDenial(root));
   handOver(root);
   terminal.result(result, `${text}; orrery up starts the cluster`);

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Disk } from '@orrery/runtime';
+import { type Disk, FileDisk } from '@orrery/runtime';
+import { directoryIdentity, namesDirectory } from './directory-identity.driver.ts';
 import { processFacts } from './process-facts.driver.ts';
 
 /** A process that the launcher started. `startedAt` tells it from a later process with the same id. */
@@ -7,6 +8,8 @@ interface ProcessRecord {
   readonly processId: number;
   /** As in `ProcessFacts`. Empty where it is unknown: on Windows, and on macOS in the records of the first release. */
   readonly startedAt: string;
+  /** The `directoryIdentity` of its data directory. Earlier releases did not record it. */
+  readonly directory?: string | undefined;
 }
 
 /** After this a process that was asked to end is killed. */
@@ -21,12 +24,25 @@ export class ProcessRecords {
   private earlier: Readonly<Record<string, ProcessRecord>> = {};
   private writing: Promise<void> = Promise.resolve();
 
-  constructor(private readonly disk: Disk) {}
+  constructor(
+    private readonly disk: Disk,
+    private readonly directory?: string,
+  ) {}
+
+  /** The records of a data directory, without those that were copied from another one. */
+  static of(root: string): ProcessRecords {
+    return new ProcessRecords(new FileDisk(root), directoryIdentity(root));
+  }
 
   /** Notes the process of an instance, or with `undefined` that it has ended. */
   async note(instance: string, processId: number | undefined): Promise<void> {
     if (processId === undefined) this.records.delete(instance);
-    else this.records.set(instance, { processId, startedAt: processFacts(processId)?.startedAt ?? '' });
+    else
+      this.records.set(instance, {
+        processId,
+        startedAt: processFacts(processId)?.startedAt ?? '',
+        directory: this.directory,
+      });
     const content = Buffer.from(JSON.stringify(Object.fromEntries(this.records)));
     const write = () => this.disk.writeFile(file, content);
     this.writing = this.writing.then(write, write);
@@ -62,7 +78,8 @@ export class ProcessRecords {
   /** Keeps the earlier launcher's notes among ours, so that `orrery down` finds its processes too. */
   async inherit(): Promise<void> {
     await this.earlierUnits();
-    for (const [instance, record] of Object.entries(this.earlier)) this.records.set(instance, record);
+    for (const [instance, record] of Object.entries(this.earlier))
+      this.records.set(instance, { ...record, directory: this.directory });
   }
 
   /** Ends the earlier launcher's process of an instance, by force where `signal` does not. */
@@ -70,22 +87,49 @@ export class ProcessRecords {
     const record = this.earlier[instance];
     for (const next of [signal, 'SIGKILL']) {
       if (!record || !isAlive(record)) return;
-      process.kill(record.processId, next);
+      send(record, next);
       await untilEnded(record, endTimeoutMs);
     }
   }
 
-  /** Kills what an earlier launcher left running and forgets it. Answers the ids of the killed. Without a start time, an id may be another program's by now. */
-  async endLeftovers(): Promise<number[]> {
-    const alive = Object.values(await this.read()).filter((record) => record.startedAt !== '' && isAlive(record));
-    for (const { processId } of alive) process.kill(processId, 'SIGKILL');
+  /** Kills what an earlier launcher left running, and `unrecorded` processes, and forgets it. */
+  async endLeftovers(unrecorded: readonly ProcessRecord[] = []): Promise<void> {
+    const killed = kill([...unrecorded, ...Object.values(await this.read())]);
+    await Promise.all(killed.map((record) => untilEnded(record, endTimeoutMs)));
     await this.disk.remove(file);
-    return alive.map(({ processId }) => processId);
+  }
+
+  /** Kills the other processes that this launcher has noted, without touching the disk. */
+  killNoted(): void {
+    kill([...this.records.values()].filter(({ processId }) => processId !== process.pid));
   }
 
   private async read(): Promise<Record<string, ProcessRecord>> {
     const content = await this.disk.readFile(file);
-    return content ? JSON.parse(Buffer.from(content).toString('utf8')) : {};
+    const records: Record<string, ProcessRecord> = content ? JSON.parse(Buffer.from(content).toString('utf8')) : {};
+    return Object.values(records).some((record) => this.isOfThisDirectory(record)) ? records : {};
+  }
+
+  private isOfThisDirectory({ processId, directory }: ProcessRecord): boolean {
+    if (this.directory === undefined || directory === this.directory) return true;
+    if (directory !== undefined) return false;
+    // Windows shows no command lines; no leftovers are killed there.
+    return process.platform === 'win32' || namesDirectory(processFacts(processId)?.command ?? '', this.directory);
+  }
+}
+
+/** Returns the killed. Without a start time, an id may be another program's by now. */
+function kill(records: readonly ProcessRecord[]): ProcessRecord[] {
+  const alive = records.filter((record) => record.startedAt !== '' && isAlive(record));
+  for (const record of alive) send(record, 'SIGKILL');
+  return alive;
+}
+
+function send({ processId }: ProcessRecord, signal: string): void {
+  try {
+    process.kill(processId, signal);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
   }
 }
 

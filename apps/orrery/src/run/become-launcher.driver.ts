@@ -1,0 +1,58 @@
+import { fileURLToPath } from 'node:url';
+import { CrashScope, clusterLayout, ProcessRecords } from '@orrery/cluster';
+import { createLogger, FileDisk, type HelperProcesses, systemHost, systemProcesses } from '@orrery/runtime';
+import { onUncaughtError } from '@orrery/service';
+import { claimDataFolder } from '../data-folder/data-folder.ts';
+import { FolderLock } from '../data-folder/folder-lock.driver.ts';
+import { keepPrivate } from '../data-folder/private-files.driver.ts';
+import { tellParent } from './launcher-messages.ts';
+
+/** Short buffers share a piece of memory of so many bytes. Node's 8 KiB are full after two objects of the API, and a new piece costs more than filling it. */
+const bufferPoolBytes = 64 * 1024;
+
+/** Takes a data folder for this process. `wasLeft`: its last launcher ended without `orrery down`. `isShared`: that launcher still runs. */
+export async function becomeLauncher(root: string, helper: HelperProcesses | undefined, isShared = false) {
+  Buffer.poolSize = bufferPoolBytes;
+  const layout = clusterLayout(root);
+  const disk = new FileDisk(root);
+  await claimDataFolder(disk, root);
+  const records = ProcessRecords.of(root);
+  if (isShared) await records.earlierUnits();
+  const lock = await FolderLock.acquire(root, 'launcher', [process.ppid, records.processOf('launcher')]);
+  const logger = createLogger({ level: 'info', file: layout.logFile('orrery') });
+  helper?.reportTo(logger);
+  const processes = helper ?? systemProcesses;
+  const host = systemHost({ dataFolder: root, logger, processes });
+  onUncaughtError(logger, (error) => {
+    const scope = CrashScope.current;
+    if (scope) scope.crash(error);
+    else logger.error('uncaught error outside of any service', { error });
+  });
+  const startedAt = host.clock.now();
+  lock.watch(() => {
+    const warning = 'the data directory was moved or deleted, so the cluster stops';
+    logger.error(warning, { directory: root });
+    tellParent({ warning });
+    // A graceful stop would write to the old path, which may be another cluster's by now.
+    records.killNoted();
+    process.exit(1);
+  });
+  // `orrery down` removes this file.
+  const wasLeft = !isShared && (await disk.readFile('run/processes.json')) !== undefined;
+  if (!isShared) await records.endLeftovers();
+  await keepPrivate(root);
+  if (!isShared) await records.note('launcher', process.pid);
+  const serviceCommand = (service: string) => [process.execPath, mainOf(service)] as const;
+  const exit = async (): Promise<void> => {
+    await records.note('launcher', undefined).catch((error: unknown) => logger.warn('exit not recorded', { error }));
+    await helper?.stop();
+    process.exit(0);
+  };
+  const parts = { layout, host, childProcesses: processes, records, processId: process.pid, serviceCommand };
+  return { parts, disk, lock, startedAt, wasLeft, exit };
+}
+
+/** The program of a service's own process. */
+function mainOf(service: string): string {
+  return fileURLToPath(new URL(`../programs/${service}.js`, import.meta.url));
+}
