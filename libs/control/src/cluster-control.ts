@@ -135,8 +135,14 @@ export class ClusterControl {
     if (snapshot) await this.restorer.load(snapshot, false);
   }
 
-  /** An unfinished restore is left to the next start. */
+  /** Resolves when no operation is under way. */
+  idle(): Promise<void> {
+    return this.queue.inTurn(async () => undefined);
+  }
+
+  /** Ends the operation that is under way. An unfinished restore is left to the next start. */
   stop(): void {
+    this.queue.stop();
     this.restorer.stop();
   }
 

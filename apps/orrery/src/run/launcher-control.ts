@@ -26,6 +26,8 @@ type Options = ControlOptions & ReleaseChoice & { readonly containers: string; r
 
 /** The control API of a launcher's cluster. */
 export class LauncherControl {
+  private control: ClusterControl | undefined;
+
   private constructor(
     private readonly options: Options,
     private readonly disk: Disk,
@@ -78,6 +80,7 @@ export class LauncherControl {
       subjects,
       kubernetesVersion: this.options.kubernetesVersion,
       disk: this.disk,
+      operations: launcher.operations,
       clock: this.time ? adjustableClock(this.time) : (fixedClockReason(this.options) ?? ''),
       saveClock: (ahead) => writeClock(this.disk, this.time, ahead),
       problems: async () =>
@@ -101,16 +104,25 @@ export class LauncherControl {
         const onBus = clusterOnBus({ host, bus, subjects }, [...brokers, ...instances]);
         return new Chaos({
           ...onBus,
+          operations: launcher.operations,
           ask: (topic, to, data) =>
             brokers.includes(to) ? askBroker(launcher, topic, to.unit, data) : onBus.ask(topic, to, data),
         });
       },
     });
+    this.control = control;
     await control.recover();
     if (this.initial) await control.load(this.initial);
     await this.saveClock();
     if (this.initial) await this.disk.remove(initialSnapshotFile);
     await serveControl(control);
+  }
+
+  /** Before the services stop, which wait for timers of their own. An unfinished restore is left to the next start. */
+  async stop(): Promise<void> {
+    this.control?.stop();
+    await this.control?.idle();
+    this.time?.resume();
   }
 
   /** Does not throw: what was stored before is not behind the clock. */

@@ -14,6 +14,7 @@ export interface OperationOptions {
 
 /** Runs a cluster's operations one at a time. The wait for a turn needs no deadline, because each operation before it has one. */
 export class OperationQueue {
+  isStopped = false;
   private readonly turns = new Turns();
   private running: RunningOperation | undefined;
 
@@ -21,6 +22,12 @@ export class OperationQueue {
 
   get progress(): string | undefined {
     return this.running?.progress;
+  }
+
+  /** Ends the operation that runs, and rejects later ones. */
+  stop(): void {
+    this.isStopped = true;
+    this.running?.stop();
   }
 
   inTurn<T>(work: () => Promise<T>): Promise<T> {
@@ -35,6 +42,7 @@ export class OperationQueue {
   ): Promise<T> {
     const limit = timeout === null ? Number.POSITIVE_INFINITY : checkedDuration('timeout', timeout, hour);
     this.running = new RunningOperation(name, this.cluster, limit);
+    if (this.isStopped) this.running.stop();
     try {
       return await this.running.run(work, signal);
     } finally {

@@ -63,6 +63,11 @@ export class RunningOperation {
     this.isInterruptible = false;
   }
 
+  /** Ends it, also after its commit. */
+  stop(): void {
+    this.ending.abort(serviceUnavailable(`the cluster was stopped during ${this.name}`));
+  }
+
   private get awaitedText(): string {
     return typeof this.awaited === 'string' ? this.awaited : this.awaited();
   }

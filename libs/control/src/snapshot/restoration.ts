@@ -65,6 +65,11 @@ export class Restoration {
     await this.state.blockWrites(0);
   }
 
+  /** The cluster is stopping: no service is started again. */
+  abandon(): void {
+    this.stopped.clear();
+  }
+
   /** `prepare` runs before each pass of writes, with the node services that it concerns. */
   private async replaceObjects(
     snapshot: Snapshot,

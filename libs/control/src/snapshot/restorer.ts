@@ -14,7 +14,6 @@ export class Restorer {
   private readonly restoration: Restoration;
   private retry: { readonly timer: Timer; readonly reason: string } | undefined;
   private readonly openEntries = new Map<Snapshot, Operation | undefined>();
-  private isStopped = false;
 
   constructor(
     private readonly cluster: ControlledCluster,
@@ -66,7 +65,7 @@ export class Restorer {
   }
 
   stop(): void {
-    this.isStopped = true;
+    this.restoration.abandon();
     this.retry?.timer.cancel();
   }
 
@@ -84,7 +83,7 @@ export class Restorer {
     const reason = `a restore is incomplete, and writes are rejected until a retry succeeds: ${errorMessage(cause)}`;
     const retry = () =>
       this.queue.inTurn(() => this.finish({})).catch((error: unknown) => logger.warn('restore failed', { error }));
-    if (!this.isStopped) this.retry = { reason, timer: timers.after(retryDelay, retry) };
+    if (!this.queue.isStopped) this.retry = { reason, timer: timers.after(retryDelay, retry) };
     return serviceUnavailable(reason);
   }
 }

@@ -1,6 +1,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import { invariant } from '../invariant.ts';
 import type { Clock, Milliseconds } from './clock.ts';
+import { eventLoop } from './event-loop.ts';
 import { sleepUsing } from './sleep.ts';
 import { SystemClock } from './system-clock.ts';
 import { SystemTimers } from './system-timers.ts';
@@ -70,7 +71,7 @@ export class AdjustableTime implements Clock, Timers {
       if (this.pendingCount === 0) this.disarm();
       return true;
     };
-    const fire = (): void => void context.runInAsyncScope(() => setImmediate(() => finish() && callback()));
+    const fire = (): void => void context.runInAsyncScope(() => eventLoop.setImmediate(() => finish() && callback()));
     const entry: HeapEntry = { at: this.monotonic() + Math.max(0, delay), order: this.order++, fire };
     this.pending.push(entry);
     this.pendingCount += 1;
@@ -79,7 +80,7 @@ export class AdjustableTime implements Clock, Timers {
   }
 
   soon(callback: () => void): void {
-    setImmediate(callback);
+    eventLoop.setImmediate(callback);
   }
 
   every(interval: Milliseconds, callback: () => void): Timer {
@@ -174,7 +175,7 @@ export class AdjustableTime implements Clock, Timers {
   private async isQuiet(signal: AbortSignal | undefined): Promise<boolean> {
     // The first turn runs the timers' callbacks, and the second what they have deferred with `soon`.
     for (let quietTurns = 0; quietTurns < 2 && !signal?.aborted; ) {
-      await new Promise((resolve) => setImmediate(resolve));
+      await new Promise<void>((resolve) => eventLoop.setImmediate(resolve));
       quietTurns = this.held.size === 0 ? quietTurns + 1 : 0;
       if (quietTurns > 0 || signal?.aborted) continue;
       await new Promise<void>((resolve) => {
