@@ -10,6 +10,8 @@ export {
   type OperationDescription,
   type OperationLog,
   recordOperation,
+  replacesObjects,
+  versionAt,
 } from './operation.ts';
 export { OperationJournal } from './operations/operation-journal.ts';
 export { Recording, type Retention } from './recording/recording.ts';
@@ -19,6 +21,7 @@ export { RemoteOperationLog, respondToReport } from './remote/remote-operation-l
 export { respondToQuery } from './remote/respond-to-query.ts';
 export { diffText } from './text/diff-text.ts';
 export { fieldText, unpainted } from './text/field-text.ts';
+export { operationText } from './text/operation-text.ts';
 export { whyText } from './text/why-text.ts';
 export { isUserRequest } from './why/cause-graph.ts';
 export * from './why/why.ts';

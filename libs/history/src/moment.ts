@@ -1,27 +1,45 @@
 import { formatTime, type Milliseconds, parseDuration, parseTime } from '@orrery/runtime';
 import { type History, HistoryError, type Moment, type Span } from './history.ts';
+import { periodAt, periodsOf } from './periods.ts';
+import type { Range } from './spans.ts';
 
 /** A revision (`412`), a duration ago (`10m`), an RFC 3339 time, `start` or `now`. */
 export type When = number | string;
 
-/** The revision that `when` means. Durations count back from `nowMs`: the cluster's clock, or by default the recording's end. Throws `HistoryError`. */
+/**
+ * The revision that `when` means. Durations count back from `nowMs`: the cluster's clock, or by default the recording's end. A time that occurred again
+ * after a restore means its last occurrence. Throws `HistoryError`.
+ */
 export async function resolveMoment(history: History, when: When, nowMs?: Milliseconds): Promise<number> {
   const span = await history.span();
   const text = String(when).trim();
   if (text === 'now') return span.last.revision;
   if (text === 'start') return span.first.revision;
   if (/^#?\d+$/.test(text)) return checkedRevision(span, Number(text.replace('#', '')));
-  const timeMs = timeOf(text, nowMs ?? span.last.timeMs);
+  const periods = periodsOf(span, await history.operations(), nowMs);
+  const newest = periods.at(-1) as Range;
+  const timeMs = timeOf(text, nowMs ?? newest.last.timeMs);
   if (timeMs === undefined) {
     const forms = 'a revision (412), a duration ago (10m), an RFC 3339 time (2026-01-01T12:00:00Z), start or now';
     throw new HistoryError('invalid', `${JSON.stringify(text)} is not a point in time: use ${forms}`);
   }
-  if (timeMs < span.first.timeMs) throw notRecorded(`${formatTime(timeMs)} is before the recording`, span);
-  if (timeMs > Math.max(nowMs ?? Number.POSITIVE_INFINITY, span.last.timeMs))
-    throw notRecorded(`${formatTime(timeMs)} is after the recording`, span);
-  const gap = span.gaps.find(({ after, before }) => timeMs > after.timeMs && timeMs < before.timeMs);
+  const isLater = timeMs > newest.last.timeMs;
+  const period = periodAt(periods, timeMs) ?? (isLater && nowMs === undefined ? newest : undefined);
+  if (!period) throw notRecorded(`${formatTime(timeMs)} is ${isLater ? 'after' : 'before'} the recording`, span);
+  const revision = await revisionIn(history, period, timeMs);
+  const gap = span.gaps.find(({ after }) => after.revision === revision && timeMs > after.timeMs);
   if (gap) throw inGap(formatTime(timeMs), gap);
-  return history.revisionAt(timeMs);
+  return checkedRevision(span, revision);
+}
+
+async function revisionIn(history: History, { first, last }: Range, timeMs: Milliseconds): Promise<number> {
+  try {
+    return Math.max(first.revision, await history.revisionAt(timeMs, last.revision));
+  } catch (error) {
+    // A restore has set the clock to a time before all writes.
+    if (error instanceof HistoryError && error.reason === 'not-recorded') return first.revision;
+    throw error;
+  }
 }
 
 /** Throws `HistoryError` unless the state at that revision is recorded. */

@@ -25,7 +25,7 @@ export interface OperationDescription {
   readonly durationMs?: Milliseconds | undefined;
   /** Of a fault that is over. */
   readonly strikes?: number | undefined;
-  /** The Kubernetes versions of an upgrade. */
+  /** The Kubernetes versions of an upgrade. One of Orrery alone has the new build as its `subject`. */
   readonly versions?: { readonly from: string; readonly to: string } | undefined;
   /** Of an experiment. */
   readonly question?: string | undefined;
@@ -88,4 +88,15 @@ async function recorded<T>(log: OperationLog, first: OperationReport, work: (ame
     await report({ isOver: true, error: errorMessage(error) });
     throw error;
   }
+}
+
+export function replacesObjects({ kind }: Operation): boolean {
+  return kind === 'restore' || kind === 'fork' || kind === 'import';
+}
+
+/** The Kubernetes version at a revision. `current` is the cluster's, which a recording file does not know. */
+export function versionAt(operations: readonly Operation[], revision: number, current?: string): string | undefined {
+  const upgrades = operations.filter(({ versions }) => versions !== undefined);
+  const next = upgrades.find(({ start, end = start }) => revision <= end.revision);
+  return next?.versions?.from ?? current ?? upgrades.at(-1)?.versions?.to;
 }

@@ -3,8 +3,12 @@ import type { ServicePlan } from '@orrery/cluster';
 import { type History, OperationJournal, RemoteHistory, type Retention } from '@orrery/history';
 import type { Disk, Host } from '@orrery/runtime';
 
+/** Virtual time has no real clock beside it, and advancing it must not remove history. */
+export const testRetention: Partial<Retention> = { ageMaxMs: Number.MAX_SAFE_INTEGER };
+
 /** For a cluster that was planned without it. */
-export function recorderPlan(settings: Partial<Retention>): ServicePlan {
+export function recorderPlan(retention: Partial<Retention>): ServicePlan {
+  const settings = { ...testRetention, ...retention };
   return { service: 'recorder', unit: 'recorder-1', instance: 'recorder-1', role: 'recorder', settings };
 }
 

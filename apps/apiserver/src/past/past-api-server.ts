@@ -2,7 +2,7 @@ import { KubernetesRelease, type ReleaseChoice, ResourceTable } from '@orrery/ap
 import { type Bus, MemoryBroker, Subjects } from '@orrery/bus';
 import { CertificateAuthority } from '@orrery/certificates';
 import { type ApiWatcher, BusApiClient } from '@orrery/client';
-import { checkedRevision, type History, type Moment } from '@orrery/history';
+import { checkedRevision, type History, type Moment, type Operation, versionAt } from '@orrery/history';
 import type { Host } from '@orrery/runtime';
 import { Startup } from '@orrery/service';
 import { TrustedAuthorities } from '../authentication/certificates/trusted-authorities.ts';
@@ -51,12 +51,15 @@ export class PastApiServer {
 
   /** Throws `HistoryError`. */
   static async start({ history, revision, host, runtimeConfig, ...choice }: PastOptions): Promise<PastApiServer> {
-    const moment = await momentOf(history, revision);
+    const operations = await history.operations();
+    const moment = await momentOf(history, operations, revision);
+    const kubernetesVersion = versionAt(operations, revision, choice.kubernetesVersion);
+    const release = KubernetesRelease.of({ ...choice, kubernetesVersion });
     const store = await RecordedStore.open(history, revision);
     const bus = new MemoryBroker({ timers: host.timers }).connect();
     const cache = new ObjectCache(store, bus, subjects, host);
     const rbac = new RbacPolicy(ResourceTable.builtIn(), cache);
-    const state = { moment, store, cache, rbac, runtimeConfig, release: KubernetesRelease.of(choice), host };
+    const state = { moment, store, cache, rbac, runtimeConfig, release, host };
     const server = new PastApiServer(state, bus);
     await server.startup.run({ stop: () => bus.close() });
     await server.startup.run({ start: () => cache.fill(), stop: () => cache.stop() });
@@ -97,11 +100,15 @@ export class PastApiServer {
   }
 }
 
-/** A revision that changed no object has the time of the last one that did. */
-async function momentOf(history: History, revision: number): Promise<Moment> {
+/** A revision that changed no object has the time of the last one that did, and the last write of a restore the time that it set. */
+async function momentOf(history: History, operations: readonly Operation[], revision: number): Promise<Moment> {
   const span = await history.span();
   checkedRevision(span, revision);
   const [change] = await history.changes({ upTo: revision, limit: 1, newestFirst: true });
   const known = [span.first, ...span.gaps.map(({ before }) => before), span.last, ...(change ? [change] : [])];
-  return { revision, timeMs: Math.max(...known.filter((one) => one.revision <= revision).map(({ timeMs }) => timeMs)) };
+  const restored = operations.flatMap(({ kind, start, end }) =>
+    kind === 'restore' && end && end.revision > start.revision ? end : [],
+  );
+  const earlier = [...known, ...restored].filter((one) => one.revision <= revision);
+  return { revision, timeMs: earlier.reduce((one, other) => (other.revision >= one.revision ? other : one)).timeMs };
 }

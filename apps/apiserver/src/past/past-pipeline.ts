@@ -1,4 +1,11 @@
-import { type KubernetesRelease, type ResourceInfo, ResourceTable, servedRows, storagePrefix } from '@orrery/api';
+import {
+  apiVersionOf,
+  type KubernetesRelease,
+  type ResourceInfo,
+  ResourceTable,
+  servedRows,
+  storagePrefix,
+} from '@orrery/api';
 import type { Moment } from '@orrery/history';
 import { awaited, formatTime, type Host } from '@orrery/runtime';
 import { MetricsRegistry } from '@orrery/service';
@@ -95,7 +102,10 @@ function routesOf(
 /** A recording does not say which APIs were enabled: alpha and beta resources are also served where they have objects. */
 function rowsOf({ store, runtimeConfig, release }: PastState): ResourceInfo[] {
   const table = ResourceTable.builtIn(release);
-  const served = new Set(servedRows(table, runtimeConfig));
+  // The settings are today's, and the version may be that before an upgrade.
+  const prefixes = ['api/', ...table.all().map((row) => `${apiVersionOf(row)}=`)];
+  const settings = runtimeConfig?.filter((setting) => prefixes.some((prefix) => `${setting}=`.startsWith(prefix)));
+  const served = new Set(servedRows(table, settings));
   const reachable = new Set([...served].map((row) => storagePrefix(row)));
   return table
     .all()

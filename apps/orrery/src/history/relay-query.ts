@@ -14,14 +14,14 @@ export async function relayQuery(
     bus,
     subjects,
     operations,
-  }: { readonly bus: Bus; readonly subjects: Subjects; readonly operations?: OperationJournal },
+  }: { readonly bus: Bus; readonly subjects: Subjects; readonly operations: OperationJournal },
   base64: string,
 ): Promise<RelayedResponse> {
   try {
     const query = Buffer.from(base64, 'base64url');
-    await operations?.flush();
+    await operations.flush();
     const data =
-      (operations && (await respondToReport(query, operations))) ??
+      (await respondToReport(query, operations)) ??
       (await bus.request(subjects.history(), query, { timeoutMs: queryTimeoutMs }));
     return { base64: Buffer.from(data.buffer, data.byteOffset, data.length).toString('base64url') };
   } catch (error) {

@@ -231,7 +231,7 @@ describe('the reader of an exported file', () => {
     }
     await expect(opened(Buffer.alloc(0))).rejects.toThrow('file is not an Orrery recording');
     await expect(opened(Buffer.from('apiVersion: v1\nkind: Pod\n'))).rejects.toThrow('file is not an Orrery recording');
-    await expect(opened(Buffer.from('orrery recording v2\n…'))).rejects.toThrow('a recording of another release');
+    await expect(opened(Buffer.from('orrery recording v3\n…'))).rejects.toThrow('a recording of another release');
   });
 
   it('never returns other data after a bit flip', async () => {

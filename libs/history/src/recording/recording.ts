@@ -3,12 +3,14 @@ import type { Event } from '../events.ts';
 import type { Moment } from '../history.ts';
 import { OperationFiles } from '../operations/operation-files.ts';
 import { readSummary, type Segment, type SegmentSummary, sealedBytes } from './segment.ts';
+import { SegmentAges } from './segment-ages.ts';
 import { SegmentHistory } from './segment-history.ts';
 import { SegmentWriter, type State } from './segment-writer.ts';
 
 /** The oldest segments are removed beyond either limit. The newest always stays, even if its checkpoint alone is larger. */
 export interface Retention {
   readonly bytesMax: number;
+  /** In real time. */
   readonly ageMaxMs: Milliseconds;
 }
 
@@ -29,14 +31,16 @@ export class Recording extends SegmentHistory {
   private active: { readonly writer: SegmentWriter; readonly file: DiskFile } | undefined;
   private fileNumber = 0;
   private readonly disk: Disk;
+  private readonly ages: SegmentAges;
 
   constructor(
-    private readonly host: Pick<Host, 'disk' | 'clock' | 'logger'>,
+    private readonly host: Pick<Host, 'disk' | 'clock' | 'real' | 'logger'>,
     private readonly retention: Retention,
     private readonly operationFiles = new OperationFiles(host.disk),
   ) {
     super([], operationFiles);
     this.disk = host.disk;
+    this.ages = new SegmentAges(host);
   }
 
   /** `undefined` until the first checkpoint. */
@@ -66,6 +70,7 @@ export class Recording extends SegmentHistory {
         await this.disk.remove(path);
       }
       this.segments.push(...found.reverse());
+      await this.ages.open(this.segments);
     });
   }
 
@@ -118,10 +123,13 @@ export class Recording extends SegmentHistory {
     return this.exclusively(() => this.release());
   }
 
-  private isComplete({ isFull, first, last, dataBytes, checkpointBytes }: SegmentWriter): boolean {
+  private isComplete(writer: SegmentWriter): boolean {
+    const { isFull, dataBytes, checkpointBytes } = writer;
     const { bytesMax, ageMaxMs } = this.retention;
     const isLarge = dataBytes - checkpointBytes >= Math.max(bytesMax / segmentsMin, checkpointBytes);
-    return isFull || isLarge || last.timeMs - first.timeMs >= ageMaxMs / segmentsMin;
+    const isOld =
+      writer.last.revision > writer.first.revision && this.ages.durationOf(writer) >= ageMaxMs / segmentsMin;
+    return isFull || isLarge || isOld;
   }
 
   /** Each file is synced before the next one exists, so a power cut can tear only the newest. */
@@ -145,14 +153,14 @@ export class Recording extends SegmentHistory {
     if (previous && summary) this.segments.splice(-1, 1, this.sealed(previous.writer.name, summary));
     this.segments.push(this.active.writer);
     await previous?.file.close();
+    await this.ages.noteNewest(this.segments);
     await this.applyRetention();
   }
 
   private async applyRetention(): Promise<void> {
     const { bytesMax, ageMaxMs } = this.retention;
-    const isExpired = (segment?: Segment) => segment && segment.last.timeMs < this.host.clock.now() - ageMaxMs;
-    while (this.segments.length > 1 && (this.bytes > bytesMax || isExpired(this.segments[0])))
-      await this.removeOldest();
+    const isExpired = ([oldest, next]: Segment[]) => oldest && next && this.ages.ageOf(oldest, next) > ageMaxMs;
+    while (this.segments.length > 1 && (this.bytes > bytesMax || isExpired(this.segments))) await this.removeOldest();
   }
 
   private async removeOldest(): Promise<void> {

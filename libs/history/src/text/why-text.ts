@@ -1,8 +1,10 @@
 import { formatMicroTime, plain } from '@orrery/runtime';
 import type { FieldChange } from '../field-changes.ts';
 import { type Cause, refText } from '../history.ts';
+import type { Operation } from '../operation.ts';
 import type { Why, WhyStep } from '../why/why.ts';
 import { changeStyles, fieldText, type Paint, unpainted } from './field-text.ts';
+import { operationText } from './operation-text.ts';
 
 const fieldsMax = 4;
 /** They change along with the fields that tell the story. */
@@ -26,10 +28,12 @@ const subresourceVerbs: ReadonlyMap<string, string> = new Map([
 /** The chain from top to bottom, oldest write first. What only triggered a step joins it from the side. Times are UTC. */
 export function whyText({ object, field, steps, origin }: Why, paint: Paint = unpainted): string {
   const all = steps.flatMap((step) => [...step.triggeredBy, step]);
-  const days = [...new Set(all.map(({ timeMs }) => formatMicroTime(timeMs).slice(0, 10)))].sort();
+  const moments = all.flatMap((step) => [step, step.operation?.start ?? step]);
+  const days = [...new Set(moments.map(({ timeMs }) => formatMicroTime(timeMs).slice(0, 10)))].sort();
   const subject = `${field === undefined ? '' : `${field} of `}${refText(object)}`;
   const title = `${paint('bold', plain(subject))} ${paint('dim', `(${days.join(', ')} UTC)`)}`;
   const linesOf = (step: WhyStep, mark: string, rail: string, asked?: string): string[] => [
+    ...(step.operation ? [`${mark.slice(0, -1)}◆ ${operationLine(step.operation, days.length > 1, paint)}`] : []),
     `${mark} ${headline(step, days.length > 1, paint)}`,
     ...fieldLines(step.fields, asked, paint).map((line) => `${rail}     ${line}`),
   ];
@@ -40,25 +44,35 @@ export function whyText({ object, field, steps, origin }: Why, paint: Paint = un
     const joint = side.length === 0 ? [] : [`${index === 0 ? '╭' : '├'}─╯ ${paint('dim', 'triggered')}`];
     return [...side, ...joint, ...linesOf(step, '●', isLast ? ' ' : '│', isLast ? field : undefined)];
   });
-  const remark = origins[origin];
+  const remark = origin === 'component' && steps[0]?.operation ? undefined : origins[origin];
   return [title, ...lines, ...(remark === undefined ? [] : [paint('dim', remark)])].join('\n');
 }
 
 /** `12:00:01.250 #412 deployment-controller created ReplicaSet default/web-5d9c`. */
 function headline(step: WhyStep, hasDay: boolean, paint: Paint): string {
   const { timeMs, revision, type, kind, namespace, name, cause, repeats } = step;
-  const time = formatMicroTime(timeMs)
-    .slice(hasDay ? 5 : 11, 23)
-    .replace('T', ' ');
   const what = kind === '' ? refText(step) : `${kind} ${[namespace, name].filter(Boolean).join('/')}`;
   const remarks = [...(repeats > 0 ? [`${repeats + 1} times`] : []), ...(cause?.inferred ? ['cause inferred'] : [])];
   return [
-    paint('dim', `${time} #${revision}`),
+    paint('dim', `${timeText(timeMs, hasDay)} #${revision}`),
     paint('cyan', plain(writerOf(cause))),
     paint(changeStyles[type], verbOf(step)),
     plain(what),
     ...(remarks.length > 0 ? [paint('dim', `(${remarks.join(', ')})`)] : []),
   ].join(' ');
+}
+
+/** `12:00:01.250 kubernetes-admin restored the snapshot seeded`. */
+function operationLine(operation: Operation, hasDay: boolean, paint: Paint): string {
+  const time = paint('dim', timeText(operation.start.timeMs, hasDay));
+  const remark = operation.kind === 'fault' ? ` ${paint('dim', '(cause inferred)')}` : '';
+  return `${time} ${paint('cyan', plain(operation.user))} ${plain(operationText(operation))}${remark}`;
+}
+
+function timeText(timeMs: number, hasDay: boolean): string {
+  return formatMicroTime(timeMs)
+    .slice(hasDay ? 5 : 11, 23)
+    .replace('T', ' ');
 }
 
 function writerOf(cause: Cause | undefined): string {
@@ -71,6 +85,7 @@ function writerOf(cause: Cause | undefined): string {
 }
 
 function verbOf({ type, cause }: WhyStep): string {
+  if (cause?.verb === 'restore' && type !== 'DELETED') return 'restored';
   if (type === 'ADDED') return 'created';
   if (type === 'DELETED') return cause?.subresource === 'eviction' ? 'evicted' : 'deleted';
   if (cause?.verb.startsWith('delete')) return 'began deleting';

@@ -1,5 +1,5 @@
 import { type Change, refText } from '../history.ts';
-import { type CauseGraph, isUserRequest } from './cause-graph.ts';
+import { type CauseGraph, isRestoreWrite, isUserRequest } from './cause-graph.ts';
 
 /** Writes that one search reads. */
 const readMax = 20_000;
@@ -14,7 +14,7 @@ interface Way {
   readonly next: Way | undefined;
 }
 
-/** The cheapest way from the newest user request behind `last` to it, by triggers alone if there is one. Oldest first; `undefined` where none is found. */
+/** The cheapest way from the newest user request or restore behind `last` to it, by triggers alone if there is one. Oldest first; `undefined` where none is found. */
 export async function chainFromUser(graph: CauseGraph, last: Change): Promise<Change[] | undefined> {
   return (await search(graph, last, 'triggers')) ?? search(graph, last, 'all');
 }
@@ -23,7 +23,7 @@ async function search(graph: CauseGraph, last: Change, links: 'triggers' | 'all'
   const open = new Map<number, Way>([[last.revision, { change: last, cost: 0, next: undefined }]]);
   // Links lead to lower revisions, so the highest open one has its final cost, and the first request found is the newest.
   for (let way = takeNewest(open); way !== undefined && graph.size < readMax; way = takeNewest(open)) {
-    if (isUserRequest(way.change.cause)) return changesOf(way);
+    if (isUserRequest(way.change.cause) || isRestoreWrite(way.change.cause)) return changesOf(way);
     const reach = (changes: readonly Change[], cost: number): void => {
       for (const change of changes)
         if (cost < (open.get(change.revision)?.cost ?? Number.POSITIVE_INFINITY))

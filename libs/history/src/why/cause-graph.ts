@@ -10,6 +10,11 @@ export function isUserRequest(cause: Cause | undefined): boolean {
   return cause !== undefined && cause.controller === '' && !cause.inferred && !componentUser.test(cause.user);
 }
 
+/** A write of a restore, a fork or an import. */
+export function isRestoreWrite(cause: Cause | undefined): boolean {
+  return cause?.verb === 'restore';
+}
+
 /** The recorded writes, linked by their causes. Links only lead to lower revisions. */
 export class CauseGraph {
   private readonly read = new Map<number, Change | undefined>();

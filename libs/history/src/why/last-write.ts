@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { parseFieldPath, valueAt } from '../field-changes.ts';
+import { type FieldChange, fieldChanges, parseFieldPath, valueAt } from '../field-changes.ts';
 import {
   type Change,
   type History,
@@ -42,8 +42,15 @@ export async function lastWrite(history: History, ref: ObjectRef, upTo: number, 
   );
 }
 
+/** What a modification changed, with Secret values masked. */
+export async function changedFields(history: History, change: Change): Promise<FieldChange[]> {
+  const previous = change.type === 'MODIFIED' ? await versionBefore(history, change) : undefined;
+  const [before, after] = [previous && objectOf(previous), objectOf(change)];
+  return before && after ? fieldChanges(change, before, after) : [];
+}
+
 /** The object as it was before that write; `undefined` for its creation, and where that is not recorded. */
-export async function versionBefore(history: History, change: Change): Promise<ObjectVersion | undefined> {
+async function versionBefore(history: History, change: Change): Promise<ObjectVersion | undefined> {
   if (change.type === 'ADDED') return undefined;
   try {
     return (await history.objectsAt(change.revision - 1, refOf(change)))[0];

@@ -1,10 +1,12 @@
 import type { Milliseconds } from '@orrery/runtime';
-import { type FieldChange, fieldChanges } from '../field-changes.ts';
+import type { FieldChange } from '../field-changes.ts';
 import { type Cause, type Change, type History, type ObjectRef, refOf, refText } from '../history.ts';
 import { objectOf } from '../mask-secrets.ts';
+import type { Operation } from '../operation.ts';
 import { chainFromUser, chainOfTriggers, sideChain } from './cause-chain.ts';
 import { CauseGraph } from './cause-graph.ts';
-import { lastWrite, versionBefore } from './last-write.ts';
+import { changedFields, lastWrite } from './last-write.ts';
+import { OperationCauses } from './operation-causes.ts';
 
 /** One write on the way. */
 export interface WhyStep extends ObjectRef {
@@ -14,6 +16,8 @@ export interface WhyStep extends ObjectRef {
   /** Empty where the object is encrypted. */
   readonly kind: string;
   readonly cause: Cause | undefined;
+  /** The restore, fault, advance or other operation that led to this write. Only the first step that it led to has it. */
+  readonly operation?: Operation;
   /** What a modification changed. Secret values are masked. */
   readonly fields: readonly FieldChange[];
   /** Writes just before this one, by the same writer to the same object, that are left out. */
@@ -28,7 +32,7 @@ export interface Why {
   /** Oldest first; each led to the next. The last is the write in question. */
   readonly steps: readonly WhyStep[];
   /**
-   * What the first step is. `user`: a user's request. `component`: a component's own initiative, such as a heartbeat. `unknown`: earlier writes, or
+   * What the first step is. `user`: a user's request or operation. `component`: a component's own initiative, such as a heartbeat. `unknown`: earlier writes, or
    * its cause, are not recorded.
    */
   readonly origin: 'user' | 'component' | 'unknown';
@@ -46,38 +50,41 @@ export async function why(history: History, ref: ObjectRef, { field, at }: WhyOp
   const last = await lastWrite(history, ref, at ?? (await history.span()).last.revision, field);
   const graph = new CauseGraph(history);
   const fromUser = await chainFromUser(graph, last);
-  const chain = fromUser ?? (await chainOfTriggers(graph, last, new Set()));
+  const operations = new OperationCauses(history, await history.operations());
+  const chain = await operations.shortened(fromUser ?? (await chainOfTriggers(graph, last, new Set())));
   const known = new Set(chain.map(({ revision }) => revision));
   const steps: WhyStep[] = [];
-  for (const [change, repeats] of withoutRepeats(chain)) {
+  for (const run of runsOf(chain)) {
     const triggeredBy: WhyStep[] = [];
-    const side = await sideChain(graph, change, chain, known);
-    for (const [other, count] of withoutRepeats(side)) triggeredBy.push(await stepOf(history, other, count));
-    steps.push({ ...(await stepOf(history, change, repeats)), triggeredBy });
+    const isCaused = steps.length === 0 && operations.begins(chain);
+    const side = isCaused ? [] : await sideChain(graph, run.at(-1) as Change, chain, known);
+    for (const other of runsOf(await operations.shortened(side)))
+      triggeredBy.push(await stepOf(history, other, operations));
+    steps.push({ ...(await stepOf(history, run, operations)), triggeredBy });
   }
   const isCutOff = graph.hasMissedWrites || chain[0]?.cause === undefined;
-  const origin = fromUser ? 'user' : isCutOff ? 'unknown' : 'component';
+  const origin = fromUser || operations.begins(chain) ? 'user' : isCutOff ? 'unknown' : 'component';
   return { object: refOf(ref), ...(field !== undefined && { field }), steps, origin };
 }
 
-/** Of consecutive status updates by one writer to one object only the last stays, with the number of those left out. */
-function withoutRepeats(chain: readonly Change[]): [change: Change, repeats: number][] {
-  const kept: [Change, number][] = [];
-  const sameness = (change: Change): string | undefined =>
-    change.cause?.subresource === 'status' ? `${refText(change)} ${change.cause.user}` : undefined;
+/** Consecutive status updates by one writer to one object are one run, and so one step. */
+function runsOf(chain: readonly Change[]): Change[][] {
+  const runs: Change[][] = [];
+  const sameness = (change: Change | undefined): string | undefined =>
+    change?.cause?.subresource === 'status' ? `${refText(change)} ${change.cause.user}` : undefined;
   for (const change of chain) {
-    const [before, repeats = 0] = kept.at(-1) ?? [];
-    const isRepeat = before !== undefined && sameness(change) !== undefined && sameness(change) === sameness(before);
-    if (isRepeat) kept.pop();
-    kept.push([change, isRepeat ? repeats + 1 : 0]);
+    const run = runs.at(-1);
+    if (sameness(change) !== undefined && sameness(change) === sameness(run?.[0])) run?.push(change);
+    else runs.push([change]);
   }
-  return kept;
+  return runs;
 }
 
-async function stepOf(history: History, change: Change, repeats: number): Promise<WhyStep> {
+async function stepOf(history: History, run: readonly Change[], operations: OperationCauses): Promise<WhyStep> {
+  const change = run.at(-1) as Change;
   const { revision, timeMs, type, cause } = change;
-  const previous = type === 'MODIFIED' ? await versionBefore(history, change) : undefined;
-  const [before, after] = [previous && objectOf(previous), objectOf(change)];
-  const fields = before && after ? fieldChanges(change, before, after) : [];
-  return { ...refOf(change), revision, timeMs, type, kind: after?.kind ?? '', cause, fields, repeats, triggeredBy: [] };
+  const operation = operations.take(run);
+  const write = { ...refOf(change), revision, timeMs, type, kind: objectOf(change)?.kind ?? '', cause };
+  const fields = await changedFields(history, change);
+  return { ...write, ...(operation && { operation }), fields, repeats: run.length - 1, triggeredBy: [] };
 }
