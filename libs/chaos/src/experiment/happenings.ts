@@ -3,6 +3,7 @@ import { type Milliseconds, parseTime, sleepOrStop } from '@orrery/runtime';
 import type { ChaosCluster, ServiceInstance } from '../cluster/chaos-cluster.ts';
 import { problemOfInstance } from '../cluster/instance-orders.ts';
 import type { Happening } from '../description/result.ts';
+import { ClockReadings } from './clock-readings.ts';
 
 /** Of each source: a result goes into an object's status. */
 const happeningsMax = 150;
@@ -11,11 +12,14 @@ const textLengthMax = 200;
 /** What happens in a cluster beside faults and answers, for the time line. */
 export class Happenings {
   private readonly all: Happening[] = [];
+  private readonly readings: ClockReadings;
 
   constructor(
     private readonly cluster: ChaosCluster,
     private readonly listener?: (happening: Happening) => void,
-  ) {}
+  ) {
+    this.readings = new ClockReadings(cluster);
+  }
 
   note(
     source: Happening['source'],
@@ -43,6 +47,7 @@ export class Happenings {
     const { clock, timers } = this.cluster.host;
     let known: string | undefined;
     while (!signal.aborted) {
+      if (instance === this.cluster.instances[0]) await this.readings.take();
       const askedAt = clock.now();
       const problem = await problemOfInstance(this.cluster, instance);
       if (signal.aborted) return;
@@ -63,9 +68,10 @@ export class Happenings {
       api.list(Event, { namespace }),
       api.list(Event, { namespace: 'default', fieldSelector: 'involvedObject.kind=Node' }),
     ]);
+    await this.readings.take();
     const timed = lists
       .flatMap(({ items }) => items)
-      .map((event) => ({ event, at: latestTimeOf(event) }))
+      .map((event) => ({ event, at: this.readings.runnerTimeOf(latestTimeOf(event)) }))
       .filter(({ at }) => at > since)
       .sort((one, other) => one.at - other.at);
     for (const { event, at } of timed) {
