@@ -1,5 +1,6 @@
 import { isNotFound } from '@orrery/api/objects';
 import { Experiment } from '@orrery/chaos';
+import { HistoryError } from '@orrery/history';
 import type { Milliseconds } from '@orrery/runtime';
 import {
   apiOf,
@@ -14,18 +15,23 @@ import {
   text,
 } from '../endpoint/index.ts';
 import { objectsAt } from '../orrery/past-picture.ts';
-import { type Experiments, viewExperiments } from './experiment-views.ts';
+import { type Experiments, type ListedExperiment, viewExperiments } from './experiment-views.ts';
+import { recordedRuns } from './recorded-runs.ts';
 
 const pollInterval: Milliseconds = 1_000;
 
 export const experimentEndpoints = {
   'experiments.live': feed({ name: optional(text) }, ({ name }, context: FeedContext<Experiments>) =>
-    poll(context, pollInterval, async () => viewExperiments(await listExperiments(context), name)),
+    poll(context, pollInterval, async () =>
+      viewExperiments(await listExperiments(context), await listRuns(context), name),
+    ),
   ),
 
   'experiments.past': call({ name: optional(text), revision: count }, async ({ name, revision }, context) => {
     const { group, resource } = Experiment;
-    return viewExperiments(await objectsAt<Experiment>(historyOf(context), revision, { group, resource }), name);
+    const history = historyOf(context);
+    const objects = await objectsAt<Experiment>(history, revision, { group, resource });
+    return viewExperiments(objects, await recordedRuns(history, revision), name);
   }),
 };
 
@@ -35,6 +41,16 @@ async function listExperiments(context: Context): Promise<readonly Experiment[]>
     return (await apiOf(context).client.list(Experiment)).items;
   } catch (error) {
     if (isNotFound(error)) return [];
+    throw error;
+  }
+}
+
+/** None without a recorder that responds, which a banner reports. */
+async function listRuns({ history }: Context): Promise<ListedExperiment[]> {
+  try {
+    return history ? await recordedRuns(history) : [];
+  } catch (error) {
+    if (error instanceof HistoryError) return [];
     throw error;
   }
 }

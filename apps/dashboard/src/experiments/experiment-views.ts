@@ -18,6 +18,15 @@ export interface ExperimentDetails extends ExperimentRow {
   readonly schedule: string | undefined;
   /** Of the last run, once that is over. */
   readonly result: ExperimentResult | undefined;
+  /** Of a run without an object: who started it, and when by the cluster's clock. */
+  readonly run?: { readonly user: string; readonly timeMs: number };
+}
+
+export interface ListedExperiment {
+  readonly row: ExperimentRow;
+  /** Sorts the list. */
+  readonly time: string;
+  details(): ExperimentDetails | Promise<ExperimentDetails>;
 }
 
 export interface Experiments {
@@ -28,12 +37,21 @@ export interface Experiments {
 
 const rowsMax = 200;
 
-/** Chooses the one named, or else the newest. */
-export function viewExperiments(all: readonly Experiment[], name: string | undefined): Experiments {
-  const timeOf = ({ metadata, status }: Experiment): string => status?.finishedAt ?? metadata.creationTimestamp;
-  const sorted = all.toSorted((one, other) => timeOf(other).localeCompare(timeOf(one)));
-  const chosen = sorted.find(({ metadata }) => metadata.name === (name ?? metadata.name));
-  return { rows: sorted.slice(0, rowsMax).map(rowOf), chosen: chosen && detailsOf(chosen) };
+/** Chooses the one named, or else the newest. An object stands for the runs of its name. */
+export async function viewExperiments(
+  objects: readonly Experiment[],
+  runs: readonly ListedExperiment[],
+  name: string | undefined,
+): Promise<Experiments> {
+  const listed = objects.map((one) => ({
+    row: rowOf(one),
+    time: one.status?.finishedAt ?? one.metadata.creationTimestamp,
+    details: () => detailsOf(one),
+  }));
+  const byName = new Map([...runs, ...listed].map((one) => [one.row.name, one]));
+  const sorted = [...byName.values()].sort((one, other) => other.time.localeCompare(one.time));
+  const chosen = name === undefined ? sorted[0] : byName.get(name);
+  return { rows: sorted.slice(0, rowsMax).map(({ row }) => row), chosen: await chosen?.details() };
 }
 
 function rowOf({ metadata, spec, status }: Experiment): ExperimentRow {
@@ -53,12 +71,12 @@ function detailsOf(experiment: Experiment): ExperimentDetails {
   };
 }
 
-function wordsOf({ kind, ...fields }: { readonly kind: string }): string {
+export function wordsOf({ kind, ...fields }: { readonly kind?: unknown }): string {
   return [kind, ...Object.entries(fields).map(([name, value]) => `${name}=${value}`)].join(' ');
 }
 
 /** The CRD takes any JSON there. */
-function isResult(result: Partial<ExperimentResult> | undefined): result is ExperimentResult {
+export function isResult(result: Partial<ExperimentResult> | undefined): result is ExperimentResult {
   const isListOf = (list: unknown, isItem: (item: Record<string, unknown>) => boolean): boolean =>
     Array.isArray(list) && list.every((item) => typeof item === 'object' && item !== null && isItem(item));
   return (

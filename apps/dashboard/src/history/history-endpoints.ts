@@ -15,6 +15,7 @@ import {
 } from '../endpoint/index.ts';
 import { activityMarks, timeOf } from './activity.ts';
 import { ChangeLog, type ChangePage, stepFrom } from './change-log.ts';
+import { type OperationMark, operationMarks } from './operation-marks.ts';
 import { fieldList, waterfallOf } from './writes.ts';
 
 const activityIntervalMs = 1000;
@@ -35,6 +36,11 @@ export const historyEndpoints = {
   'history.activity': feed({}, (_, context: FeedContext<Moment[]>) => {
     const history = historyOf(context);
     return poll(context, activityIntervalMs, async () => activityMarks(history, await history.span()));
+  }),
+
+  'history.operations': feed({}, (_, context: FeedContext<OperationMark[]>) => {
+    const history = historyOf(context);
+    return poll(context, activityIntervalMs, () => operationMarks(history));
   }),
 
   'history.changes': feed(

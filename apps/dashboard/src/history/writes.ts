@@ -11,6 +11,7 @@ import {
   type WhyStep,
 } from '@orrery/history';
 import type { Milliseconds } from '@orrery/runtime';
+import { markOf, type OperationMark } from './operation-marks.ts';
 
 /** Changed fields, with values as short JSON. Secret values are masked. */
 export interface FieldList {
@@ -31,6 +32,8 @@ export interface Write extends ObjectRef, FieldList {
 
 export interface WaterfallStep extends Write {
   readonly repeats: number;
+  /** What led to this write. */
+  readonly operation: OperationMark | undefined;
   /** Not on the chain from the user's request: it triggered the next step that is. */
   readonly isTrigger: boolean;
 }
@@ -51,7 +54,7 @@ export async function writeOfChange(history: History, change: Change): Promise<W
 export function waterfallOf(steps: readonly WhyStep[], isTrigger = false): WaterfallStep[] {
   return steps.flatMap((step) => [
     ...waterfallOf(step.triggeredBy, true),
-    { ...writeOf(step), repeats: step.repeats, isTrigger },
+    { ...writeOf(step), repeats: step.repeats, isTrigger, operation: step.operation && markOf(step.operation) },
   ]);
 }
 

@@ -1,5 +1,6 @@
 import { Chaos, type ChaosCluster, ChaosError, checkFault, type Fault, faultText } from '@orrery/chaos';
 import { type Milliseconds, parseDuration } from '@orrery/runtime';
+import type { Session } from '../endpoint/index.ts';
 import type { FaultRequest, FaultView } from './picture.ts';
 
 const injectionsMax = 64;
@@ -19,10 +20,10 @@ export class FaultDesk {
   /** `cluster.instances` do not include the dashboard, which could not end a fault of its own. */
   constructor(private readonly cluster: ChaosCluster) {}
 
-  /** Resolves with the targets when the fault has begun; `until` ends it early. Throws `ChaosError`. */
+  /** Resolves with the targets when the fault has begun; the end of the session ends it early. Throws `ChaosError`. */
   async inject(
     { kind, instance, node, duration = '30s' }: FaultRequest,
-    until: AbortSignal,
+    { user, signal: until }: Pick<Session, 'user' | 'signal'>,
   ): Promise<readonly string[]> {
     if (this.playing.size >= injectionsMax) throw new ChaosError(`${injectionsMax} faults are active already`);
     const aim = { ...(instance !== undefined && { instance }), ...(node !== undefined && { node }) };
@@ -30,7 +31,7 @@ export class FaultDesk {
     const ending = new AbortController();
     const begun = Promise.withResolvers<readonly string[]>();
     const signal = AbortSignal.any([ending.signal, until]);
-    const played = new Chaos(this.cluster).inject(fault, { signal, begun: begun.resolve }).then(
+    const played = new Chaos({ ...this.cluster, user }).inject(fault, { signal, begun: begun.resolve }).then(
       () => begun.resolve([]),
       // After the beginning only the order to end can fail, and the fault expires without it.
       begun.reject,

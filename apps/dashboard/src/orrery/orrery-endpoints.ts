@@ -1,5 +1,6 @@
 import { ChaosError, clusterOnBus } from '@orrery/chaos';
 import { createInformers } from '@orrery/client';
+import { RemoteOperationLog } from '@orrery/history';
 import { type Milliseconds, plain, plainFields, SystemClock, sleepOrStop } from '@orrery/runtime';
 import {
   apiOf,
@@ -25,7 +26,7 @@ import { InstanceMonitor } from './instance-monitor.ts';
 import { LivePicture } from './live-picture.ts';
 import { pastPicture } from './past-picture.ts';
 import type { Picture, PictureQuery, ServiceLog, ServiceLogLine, Writers } from './picture.ts';
-import { recentWrites } from './recent-writes.ts';
+import { LiveWriters } from './recent-writes.ts';
 
 const pollInterval: Milliseconds = 1_000;
 const writersInterval: Milliseconds = 2_000;
@@ -59,7 +60,7 @@ export const orreryEndpoints = {
   }),
 
   'orrery.inject': call(faultRequest, async (request, context) =>
-    asRequest(sharedOf(context).faults.inject(request, context.session.signal)),
+    asRequest(sharedOf(context).faults.inject(request, context.session)),
   ),
 
   'orrery.end': call({ units: listOf(text) }, async ({ units }, context) =>
@@ -89,7 +90,8 @@ function sharedOf(context: Context): Shared {
       },
     }));
   const monitor = new InstanceMonitor(cluster, new SystemClock(), context.host.timers);
-  const created = { monitor, faults: new FaultDesk(clusterOnBus(cluster, targets)) };
+  const operations = context.history && new RemoteOperationLog(cluster.bus, cluster.subjects, context.host.logger);
+  const created = { monitor, faults: new FaultDesk({ ...clusterOnBus(cluster, targets), operations }) };
   shared.set(cluster, created);
   return created;
 }
@@ -102,6 +104,7 @@ async function sendPictures(context: FeedContext<Picture>): Promise<void> {
   const pauseOf = (unit: string) => faults.pauseOf(unit);
   const live = new LivePicture({ planned: cluster.units ?? [], monitor, informers, pauseOf });
   const frames = new Frames(context, frameInterval);
+  const counter = context.history && new LiveWriters(context.history, host.clock, new SystemClock());
   let chosen: PictureQuery = {};
   let writers: Writers | undefined;
   context.onInput(fields(query), (input) => {
@@ -128,7 +131,7 @@ async function sendPictures(context: FeedContext<Picture>): Promise<void> {
       frames.run(() => live.compose(chosen, writers)),
       repeat(pollInterval, poll),
       repeat(writersInterval, async () => {
-        writers = await writersNow(context);
+        writers = await writersNow(counter);
       }),
     ]);
   } finally {
@@ -137,9 +140,9 @@ async function sendPictures(context: FeedContext<Picture>): Promise<void> {
 }
 
 /** `undefined` without a recorder that responds. */
-async function writersNow({ history, host }: Context): Promise<Writers | undefined> {
+async function writersNow(counter: LiveWriters | undefined): Promise<Writers | undefined> {
   try {
-    return history && (await recentWrites(history, (await history.span()).last.revision, host.clock.now()));
+    return await counter?.count();
   } catch (error) {
     if (problemOf(error)) return undefined;
     throw error;

@@ -1,5 +1,5 @@
-import type { History } from '@orrery/history';
-import type { Milliseconds } from '@orrery/runtime';
+import { type Change, type History, type Moment, replacesObjects } from '@orrery/history';
+import type { Clock, Milliseconds } from '@orrery/runtime';
 import type { Flow, Writers } from './picture.ts';
 
 const windowMaxMs: Milliseconds = 30_000;
@@ -20,12 +20,54 @@ const controllerUser =
 /** All nodes share these users. */
 const nodeServiceUser = /^system:(kube-proxy|pod-network|volume-provisioner)$/;
 
-/** Counts by user the writes that lead up to a revision. The window ends at `untilMs`, or with that revision. */
+/** Counts by user the writes that lead up to a revision, since the last restore. The window ends at `untilMs`, or with that revision. */
 export async function recentWrites(history: History, revision: number, untilMs?: Milliseconds): Promise<Writers> {
-  const changes = await history.changes({ upTo: revision, limit: changesMax, newestFirst: true });
+  const restored = await lastRestore(history, revision);
+  const changes = await changesBetween(history, restored?.revision ?? 0, revision);
   const endMs = Math.max(untilMs ?? 0, changes[0]?.timeMs ?? 0);
-  const windowMs = Math.min(windowMaxMs, Math.max(windowMinMs, endMs - (changes.at(-1)?.timeMs ?? 0)));
-  const users = changes.flatMap(({ cause, timeMs }) => (cause?.user && timeMs >= endMs - windowMs ? [cause.user] : []));
+  const oldest = (changes.length < changesMax && restored) || changes.at(-1);
+  const windowMs = Math.min(windowMaxMs, Math.max(windowMinMs, endMs - (oldest?.timeMs ?? 0)));
+  return writersOf(
+    changes.filter(({ timeMs }) => timeMs >= endMs - windowMs),
+    windowMs,
+  );
+}
+
+/** The writers of the present, for one viewer. Writes do not age on a paused clock, so then they are counted in real time. */
+export class LiveWriters {
+  /** Since the pause, oldest first, by the real monotonic clock. */
+  private seen: Moment[] = [];
+
+  constructor(
+    private readonly history: History,
+    private readonly clusterClock: Clock,
+    private readonly realClock: Clock,
+  ) {}
+
+  async count(): Promise<Writers> {
+    const { history, clusterClock } = this;
+    const { revision } = (await history.span()).last;
+    const now = { revision, timeMs: this.realClock.monotonic() };
+    const recent = this.seen.filter(({ timeMs }) => timeMs >= now.timeMs - windowMaxMs);
+    this.seen = clusterClock.isPaused ? [...recent.filter((one) => one.revision >= revision - changesMax), now] : [];
+    const [oldest] = this.seen;
+    if (oldest === undefined) return recentWrites(history, revision, clusterClock.now());
+    const after = Math.max(oldest.revision, (await lastRestore(history, revision))?.revision ?? 0);
+    return writersOf(await changesBetween(history, after, revision), Math.max(windowMinMs, now.timeMs - oldest.timeMs));
+  }
+}
+
+async function lastRestore(history: History, revision: number): Promise<Moment | undefined> {
+  const ends = (await history.operations()).filter(replacesObjects).flatMap(({ end }) => end ?? []);
+  return ends.findLast((end) => end.revision <= revision);
+}
+
+function changesBetween(history: History, after: number, upTo: number): Promise<Change[]> {
+  return history.changes({ after, upTo, limit: changesMax, newestFirst: true });
+}
+
+function writersOf(changes: readonly Change[], windowMs: Milliseconds): Writers {
+  const users = changes.flatMap(({ cause }) => cause?.user || []);
   const counted = [...Map.groupBy(users, (user) => user)].map(([user, { length }]) => ({ user, writes: length }));
   return { windowMs, users: counted.sort((one, other) => other.writes - one.writes) };
 }

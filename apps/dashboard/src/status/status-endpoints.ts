@@ -12,6 +12,8 @@ export interface Status {
   readonly hasBus: boolean;
   /** The cluster's clock; for a recording its end. */
   readonly nowMs: Milliseconds;
+  /** Somebody has paused the cluster's clock. */
+  readonly isPaused: boolean;
   /** Absent without access to a history. The last known while the recorder is down. */
   readonly span?: Span | undefined;
   readonly apiProblem?: string | undefined;
@@ -38,8 +40,9 @@ export const statusEndpoints = {
     };
     const render = (): Status | undefined => {
       const nowMs = isRecording ? (found.span?.last.timeMs ?? 0) : Math.ceil(host.clock.now() / 1000) * 1000;
+      const { isPaused = false } = host.clock;
       const { user, isAdmin } = session;
-      const status = { user, isAdmin, isRecording, hasBus: cluster !== undefined, nowMs, ...found };
+      const status = { user, isAdmin, isRecording, hasBus: cluster !== undefined, nowMs, isPaused, ...found };
       const json = JSON.stringify(status);
       if (json === last) return undefined;
       last = json;

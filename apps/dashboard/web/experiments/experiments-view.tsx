@@ -24,13 +24,11 @@ export function ExperimentsView() {
 }
 
 function NoExperiments({ isLive }: { isLive: boolean }) {
-  if (!isLive) return <Empty title="No experiments">There were no Experiment objects at this moment.</Empty>;
+  if (!isLive) return <Empty title="No experiments">No experiment had begun at this moment.</Empty>;
   return (
     <Empty title="No experiments yet">
-      <p>Start the controller, and apply a built-in experiment or your own:</p>
-      <pre class="experiment-commands">
-        {'orrery chaos controller &\norrery chaos library scheduler-gone | kubectl apply -f -'}
-      </pre>
+      <p>Run a built-in experiment or your own:</p>
+      <pre class="experiment-commands">orrery chaos run scheduler-gone</pre>
     </Empty>
   );
 }
@@ -61,12 +59,13 @@ function List({ rows, chosen, name }: Experiments & { name: string | undefined }
 }
 
 function Details({ experiment }: { experiment: ExperimentDetails }) {
-  const { name, question, phase, reason, runs, schedule, result } = experiment;
+  const { name, question, phase, reason, runs, schedule, result, run } = experiment;
   const facts = [
     runs > 0 && `run ${runs}`,
+    run && `by ${run.user}`,
     result &&
       Math.abs(result.from) < 8e15 &&
-      `at ${timeText(result.from)} for ${durationText(result.to - result.from)}`,
+      `at ${timeText(run?.timeMs ?? result.from)} for ${durationText(result.to - result.from)}`,
     result && `seed ${result.seed}`,
     schedule && `schedule ${schedule}`,
   ];
@@ -77,9 +76,11 @@ function Details({ experiment }: { experiment: ExperimentDetails }) {
       <div class="row">
         <h2>{name}</h2>
         <span class="muted spacer">{facts.filter(Boolean).join(', ')}</span>
-        <a href={objectHref({ group: 'chaos.orrery.local', resource: 'experiments', namespace: '', name })}>
-          Open the object
-        </a>
+        {!run && (
+          <a href={objectHref({ group: 'chaos.orrery.local', resource: 'experiments', namespace: '', name })}>
+            Open the object
+          </a>
+        )}
       </div>
       <p>{question}</p>
       <p class={`experiment-verdict ${tones[phase] ?? ''}`}>

@@ -1,5 +1,5 @@
 import { computed } from '@preact/signals';
-import { status } from '../connection/index.ts';
+import { isPaused, status } from '../connection/index.ts';
 import { isDisconnected } from '../connection/live.ts';
 import { Icon, sentence } from '../design/index.ts';
 
@@ -11,6 +11,12 @@ export function Banners() {
     return <Banner title="The dashboard is unreachable." detail="What you see may be out of date. Reconnecting…" />;
   return (
     <>
+      {isPaused.value && (
+        <Banner
+          title="The cluster's clock is paused."
+          detail="Whatever needs time to pass waits for orrery time resume or orrery time advance."
+        />
+      )}
       {apiProblem.value && (
         <Banner title="The API server is unreachable." detail="Live objects may be out of date. Retrying…" />
       )}

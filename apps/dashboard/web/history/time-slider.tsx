@@ -1,8 +1,9 @@
 import './time-slider.css';
 import type { Moment, Span } from '@orrery/history';
-import { isRecording, status, useFeed } from '../connection/index.ts';
+import { isPaused, isRecording, status, useFeed } from '../connection/index.ts';
 import { durationText, Icon, type IconName, timeText } from '../design/index.ts';
 import { href, moment, navigate, nowMs, param, path, setMoment, useCommands } from '../navigation/index.ts';
+import { OperationMarks } from './operation-marks.tsx';
 import { isPlaying, position, seek, speed, step, togglePlay } from './travel.ts';
 
 const speeds = [1, 4, 16];
@@ -35,7 +36,10 @@ function Slider({ span, endMs }: { readonly span: Span; readonly endMs: number }
     { group: 'Time', title: `Go to ${end.toLowerCase()}`, keys: 'l', run: toEnd },
     { group: 'Time', title: 'Diff from this moment', keys: 'd', run: () => navigate(diffHref) },
   ]);
-  const ago = `${durationText(endMs - nowMs.value)} ${isRecording.value ? 'before the end' : 'ago'}`;
+  const ago =
+    nowMs.value > endMs
+      ? 'before a restore'
+      : `${durationText(endMs - nowMs.value)} ${isRecording.value ? 'before the end' : 'ago'}`;
   return (
     <footer class={isLive ? 'time' : 'time past'}>
       <div class="time-buttons">
@@ -65,8 +69,13 @@ function Slider({ span, endMs }: { readonly span: Span; readonly endMs: number }
         <Icon name="diff" />
         Diff
       </a>
-      <button type="button" class="button time-live" aria-pressed={param('at') === undefined} onClick={toEnd}>
-        {end}
+      <button
+        type="button"
+        class={isPaused.value ? 'button time-live is-paused' : 'button time-live'}
+        aria-pressed={param('at') === undefined}
+        onClick={toEnd}
+      >
+        {isLive && isPaused.value ? 'Paused' : end}
       </button>
     </footer>
   );
@@ -126,6 +135,7 @@ function Track({ span: { first, last, gaps } }: { readonly span: Span }) {
           seek(currentTarget.valueAsNumber);
         }}
       />
+      <OperationMarks percent={percent} />
       <div class="time-labels muted number">
         <span>{timeText(first.timeMs)}</span>
         {labels.map(
@@ -146,7 +156,7 @@ function Track({ span: { first, last, gaps } }: { readonly span: Span }) {
 function barsOf(marks: readonly Moment[]) {
   const bars = marks.slice(1).map((to, index) => {
     const [from = to, early = from, late = to] = [marks[index], marks[index - 1], marks[index + 2]];
-    const perSecond = (1000 * (late.revision - early.revision)) / Math.max(50, late.timeMs - early.timeMs);
+    const perSecond = (1000 * (late.revision - early.revision)) / Math.max(50, Math.abs(late.timeMs - early.timeMs));
     return { from, to, level: Math.log1p(perSecond) };
   });
   const levelMax = Math.max(1, ...bars.map(({ level }) => level));

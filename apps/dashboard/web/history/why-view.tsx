@@ -1,6 +1,7 @@
 import type { ObjectRef } from '@orrery/history';
+import type { OperationMark } from '../../src/history/operation-marks.ts';
 import { lastRevision, type OutputOf, useCall, useFeed } from '../connection/index.ts';
-import { countText, durationText, Empty, Loaded, Page, timeText } from '../design/index.ts';
+import { countText, durationText, Empty, Icon, Loaded, Page, timeText } from '../design/index.ts';
 import { moment, objectHref, param, path, refOfPath, whyHref } from '../navigation/index.ts';
 import { Fields, ParamForm, TypeBadge, Writer, WrittenObject } from './write-parts.tsx';
 
@@ -41,6 +42,7 @@ function summaryOf({ origin, steps }: OutputOf<'history.why'>): string {
   const chain = steps.filter(({ isTrigger }) => !isTrigger);
   const [first, last] = [chain[0], chain.at(-1)];
   const writer = first?.cause?.controller || first?.cause?.user;
+  if (first?.operation) return `This began when ${first.operation.user} ${first.operation.text}.`;
   if (origin === 'unknown' || !first || !last) return 'What came before the first write is not recorded.';
   const start = origin === 'user' ? `A request by ${writer}` : `A write by ${writer}, on its own initiative,`;
   if (chain.length === 1) return `${start} did this directly.`;
@@ -57,10 +59,13 @@ function Waterfall({ steps }: OutputOf<'history.why'>) {
   );
   return (
     <ol class="card history-scroll waterfall" aria-label="Chain of writes">
-      {steps.map((step, index) => {
+      {steps.flatMap((step, index) => {
         const to = places[index] ?? 0;
         const from = Math.min(to, places[index - 1] ?? to);
-        return (
+        return [
+          step.operation && (
+            <OperationStep key={step.operation.id} operation={step.operation} isTrigger={step.isTrigger} />
+          ),
           <li
             key={step.revision}
             class={`waterfall-step ${step.isTrigger ? 'is-trigger' : ''} ${step.isUserRequest ? 'by-user' : ''}`}
@@ -79,10 +84,33 @@ function Waterfall({ steps }: OutputOf<'history.why'>) {
               {index === 0 ? timeText(step.timeMs) : `+${durationText(step.timeMs - startMs)}`}
               <div class="muted">#{step.revision}</div>
             </div>
-          </li>
-        );
+          </li>,
+        ];
       })}
     </ol>
+  );
+}
+
+function OperationStep({
+  operation: { kind, user, text, timeMs },
+  isTrigger,
+}: {
+  operation: OperationMark;
+  isTrigger: boolean;
+}) {
+  return (
+    <li class={`waterfall-step by-user ${isTrigger ? 'is-trigger' : ''}`}>
+      <div class="writer">
+        <div class="writer-name is-user">
+          <Icon name="user" />
+          <span class="truncate">{user}</span>
+        </div>
+        <div class="muted">{kind === 'fault' ? 'fault · inferred' : kind}</div>
+      </div>
+      <div class="waterfall-write">{text}</div>
+      <div class="waterfall-lane" aria-hidden="true" />
+      <div class="waterfall-time number">{timeText(timeMs)}</div>
+    </li>
   );
 }
 

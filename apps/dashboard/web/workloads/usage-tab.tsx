@@ -1,7 +1,8 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { Amounts, UsageSample, WorkloadRef } from '../../src/workloads/protocol.ts';
 import { call, type Problem, problemOf } from '../connection/index.ts';
-import { countText, Empty, Loading, lazy } from '../design/index.ts';
+import { countText, Empty, Loading, lazy, timeText } from '../design/index.ts';
+import { nowMs } from '../navigation/index.ts';
 import type { Series } from './chart.tsx';
 import { LiveOnly, tokenOf } from './live-only.tsx';
 
@@ -57,7 +58,13 @@ function Usage({ target }: { target: WorkloadRef }) {
                 <strong>{text(totalOf(last, field))}</strong>
                 {reference > 0 && <span class="muted">{` of ${text(reference)} ${last.reference.name}`}</span>}
               </p>
-              <Chart times={times} series={series} unit={unit} text={text} label={`${title} over time`} />
+              <Chart
+                times={times}
+                series={series}
+                unit={unit}
+                text={text}
+                label={`${title} over time, until ${timeText(last.seconds * 1000)}`}
+              />
               {series.map(({ name, color, values }) => (
                 <div key={name} class="workload-series">
                   <i style={{ background: `var(${color})` }} />
@@ -84,8 +91,10 @@ function useSamples(target: WorkloadRef) {
     const sample = async (): Promise<void> => {
       if (left.signal.aborted) return;
       try {
-        const timed = { ...(await call('workloads.usage', target, left.signal)), seconds: Date.now() / 1000 };
-        setState(({ samples }) => ({ samples: [...samples, timed].slice(-samplesMax) }));
+        const timed = { ...(await call('workloads.usage', target, left.signal)), seconds: nowMs.peek() / 1000 };
+        // A paused clock repeats a time, and a restore sets it back.
+        const isEarlier = ({ seconds }: Timed) => seconds < timed.seconds;
+        setState(({ samples }) => ({ samples: [...samples.filter(isEarlier), timed].slice(-samplesMax) }));
       } catch (error) {
         setState(({ samples }) => ({ samples, problem: problemOf(error) }));
       }

@@ -1,0 +1,43 @@
+import { isRecord } from '@orrery/api/objects';
+import type { ExperimentResult } from '@orrery/chaos';
+import type { History, Operation } from '@orrery/history';
+import { formatTime } from '@orrery/runtime';
+import { isResult, type ListedExperiment, wordsOf } from './experiment-views.ts';
+
+/** From a file, so nothing is certain. */
+interface RunDetails {
+  readonly faults?: unknown;
+  readonly probes?: unknown;
+  readonly result?: Partial<ExperimentResult>;
+}
+
+/** The last run of each experiment in the history, as of a revision. Those of `orrery chaos run` have no object. */
+export async function recordedRuns(history: History, revision = Number.POSITIVE_INFINITY): Promise<ListedExperiment[]> {
+  const runs = (await history.operations()).filter(
+    ({ kind, start }) => kind === 'experiment' && start.revision <= revision,
+  );
+  return [...Map.groupBy(runs, ({ subject = '' }) => subject)].map(([name, all]) => {
+    const { id, start, end, user, question = '', verdict = 'Aborted', error = '' } = all.at(-1) as Operation;
+    const finishedAt = end && end.revision <= revision ? formatTime(end.timeMs) : undefined;
+    const row = {
+      name,
+      question,
+      phase: finishedAt ? verdict : 'Running',
+      reason: error,
+      runs: all.length,
+      finishedAt,
+    };
+    const details = async () => {
+      const stored = await history.detailsOf(id);
+      const { faults, probes, result: found }: RunDetails = isRecord(stored) ? stored : {};
+      const result = finishedAt && isResult(found) ? found : undefined;
+      const plan = { faults: linesOf(faults), probes: linesOf(probes), schedule: undefined };
+      return { ...row, ...plan, reason: String(result?.reason ?? error), result, run: { user, timeMs: start.timeMs } };
+    };
+    return { row, time: finishedAt ?? formatTime(start.timeMs), details };
+  });
+}
+
+function linesOf(list: unknown): string[] {
+  return Array.isArray(list) ? list.filter(isRecord).map(wordsOf) : [];
+}
