@@ -35,6 +35,7 @@ export * from './release/release-choice.ts';
 export * from './request/boolean-parameter.ts';
 export * from './resource/custom-kind.ts';
 export * from './resource/group-version.ts';
+export * from './resource/resource-names.ts';
 export * from './resource/resource-table.ts';
 export * from './resource/resource-type.ts';
 export * from './resource/runtime-config.ts';
