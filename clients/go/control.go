@@ -21,7 +21,9 @@ type Client struct {
 	dynamic dynamic.Interface
 }
 
-// Fault has the fields of orrery chaos inject, such as {"kind": "api-conflict", "user": "operator"}.
+// Fault has the fields of orrery chaos inject. This one fails the next status update:
+//
+//	Fault{"kind": "api-error", "user": "operator", "resource": "cronjobs/status", "verb": "update", "count": 1}
 type Fault map[string]any
 
 // New needs the configuration of an administrator, such as the one that envtest's Start returns.
@@ -94,7 +96,8 @@ func (c *Client) Strikes(ctx context.Context, name string) (int64, error) {
 	return strikes, err
 }
 
-// End returns when the fault has ended.
+// End returns when the fault has ended. If it never struck, the configuration's WarningHandler gets a warning,
+// which client-go logs by default.
 func (c *Client) End(ctx context.Context, name string) error {
 	return c.resource("faults").Delete(ctx, name, metav1.DeleteOptions{})
 }

@@ -1,10 +1,21 @@
 """A client of Orrery's control API, and the pytest fixture `orrery` with it."""
 
+import warnings
 from datetime import datetime
 
 import pytest
 
 API = ("control.orrery.dev", "v1")
+
+
+class FaultWarning(UserWarning):
+    """A fault has ended without a strike, or its resource is unknown."""
+
+
+def _warn(response: dict) -> dict:
+    for warning in response.get("status", {}).get("warnings", []):
+        warnings.warn(warning, FaultWarning, stacklevel=3)
+    return response
 
 
 class Control:
@@ -45,23 +56,23 @@ class Control:
 
     def restore(self, name: str) -> None:
         """Resets the cluster to a snapshot, and ends all faults that `inject` has begun."""
-        self._create("Restore", {"snapshot": name})
+        _warn(self._create("Restore", {"snapshot": name}))
 
     def inject(self, name: str, **fault: object) -> None:
         """Returns when the fault has begun. It has the fields of `orrery chaos inject`, and `kind`."""
-        self._create("Fault", fault, name)
+        _warn(self._create("Fault", fault, name))
 
     def strikes(self, name: str) -> int:
         """How many requests, events or containers a fault has affected."""
-        return self._objects.get_cluster_custom_object(*API, "faults", name)["status"]["strikes"]
+        return _warn(self._objects.get_cluster_custom_object(*API, "faults", name))["status"]["strikes"]
 
-    def end(self, name: str) -> None:
-        """Returns when the fault has ended."""
-        self._objects.delete_cluster_custom_object(*API, "faults", name)
+    def end(self, name: str) -> int:
+        """Ends the fault and returns its strikes. Emits a `FaultWarning` if there were none."""
+        return _warn(self._objects.delete_cluster_custom_object(*API, "faults", name))["status"]["strikes"]
 
-    def _create(self, kind: str, spec: dict, name: str = "") -> None:
+    def _create(self, kind: str, spec: dict, name: str = "") -> dict:
         body = {"apiVersion": "/".join(API), "kind": kind, "metadata": {"name": name}, "spec": spec}
-        self._objects.create_cluster_custom_object(*API, f"{kind.lower()}s", body)
+        return self._objects.create_cluster_custom_object(*API, f"{kind.lower()}s", body)
 
 
 @pytest.fixture(scope="session")

@@ -49,31 +49,43 @@ spec:
                       kind:
                         type: string
                         enum:
-                          - cut
-                          - delay
-                          - lose
-                          - repeat
-                          - reorder
                           - api-error
                           - api-conflict
                           - api-throttle
                           - api-late
-                          - api-lost
+                          - lost-response
+                          - stale-cache
                           - stale-list
                           - watch-break
                           - watch-expire
-                          - watch-lag
+                          - kill
+                          - crash-loop
+                          - freeze
+                          - cpu
+                          - memory
+                          - clock-skew
+                          - partition
+                          - delay
+                          - lose
+                          - repeat
+                          - reorder
                           - dns-error
                           - disk-slow
                           - disk-full
                           - disk-no-sync
-                          - clock
-                          - memory
-                          - cpu
-                          - pause
-                          - kill
-                          - crash-loop
                           - evict
+                          - error
+                          - api-errors
+                          - conflict
+                          - slow
+                          - api-lost
+                          - lost-answer
+                          - watch-lag
+                          - broken-watch
+                          - crash
+                          - pause
+                          - clock
+                          - cut
                         description: What goes wrong.
                       service:
                         type: string
@@ -105,7 +117,7 @@ spec:
                       namespace:
                         type: string
                         maxLength: 253
-                        description: "Of the pods. Default: the experiment's own, or else default."
+                        description: Of the pods, by default the experiment's own or else default; or of the API requests, by default all.
                       container:
                         type: string
                         maxLength: 253
@@ -122,7 +134,7 @@ spec:
                         type: integer
                         minimum: 1
                         maximum: 10000
-                        description: So many of those aimed at are struck, chosen from the seed.
+                        description: "So many targets are struck, chosen from the seed. For an API fault with user, userAgent, verb, subresource or namespace: so many requests."
                       share:
                         type: number
                         minimum: 0
@@ -157,7 +169,15 @@ spec:
                       resource:
                         type: string
                         maxLength: 253
-                        description: "Only requests and changes of this resource: pods."
+                        description: "Only requests and changes of this resource, spelled as for kubectl: po, Deployment, cronjobs.batch/status."
+                      subresource:
+                        type: string
+                        maxLength: 253
+                        description: "Only requests for this subresource: status."
+                      verb:
+                        type: string
+                        maxLength: 253
+                        description: "Only requests with one of these RBAC verbs: update,patch."
                       offset:
                         type: string
                         pattern: ^-?([0-9]+(\.[0-9]+)?(ms|s|m|h))+$

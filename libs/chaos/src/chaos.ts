@@ -6,6 +6,7 @@ import { checkFault, type Fault } from './description/fault.ts';
 import type { ExperimentResult } from './description/result.ts';
 import { ExperimentRun, type RunOptions } from './experiment/experiment-run.ts';
 import { playFault, type RoundListener } from './faults/injection.ts';
+import { checkTargets } from './faults/targets.ts';
 import { readyExperiment } from './library/ready-experiments.ts';
 
 export interface InjectOptions extends RoundListener {
@@ -28,6 +29,13 @@ export interface ActiveFault {
 /** What the command line and tests do to a cluster. */
 export class Chaos {
   constructor(readonly cluster: ChaosCluster) {}
+
+  /** For callers that do not wait for a delayed fault: throws the `ChaosError` that `inject` would reject with at once. */
+  check(value: unknown, path?: string): Fault {
+    const fault = checkFault(value, path);
+    checkTargets(this.cluster, fault);
+    return fault;
+  }
 
   /** Resolves when the last round of the fault is over. Throws `ChaosError`. */
   async inject(

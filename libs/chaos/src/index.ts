@@ -1,3 +1,5 @@
+export * from './catalogue/fault-catalogue.ts';
+export * from './catalogue/fault-names.ts';
 export * from './chaos.ts';
 export {
   askOnBus,

@@ -4,6 +4,7 @@ export * from './cluster/planned-cluster.ts';
 export { type ActiveFault, ActiveFaults } from './faults/active-faults.ts';
 export { FaultEffects, type Injector, type Revert } from './faults/fault-effects.ts';
 export { faultLimits } from './faults/fault-limits.ts';
+export { selectsRequest } from './faults/request-filter.ts';
 export * from './health/health-endpoints.ts';
 export { healthMetrics } from './health/health-metrics.ts';
 export * from './manager/leadership.ts';

@@ -1,5 +1,6 @@
 import type * as chaos from '@orrery/chaos';
 import type { Experiment } from '@orrery/chaos';
+import { errorMessage, rule, warnOfOptions } from '@orrery/runtime';
 import { newRecordingFile } from './failure-recordings.driver.ts';
 import type { TestCluster } from './test-cluster.ts';
 
@@ -16,11 +17,19 @@ export type {
 export interface InjectedFault {
   /** Of the round that has begun last; none before the first. */
   readonly targets: readonly string[];
+  /** Its resource is unknown, or it has ended without a strike. Each is also printed as a `FaultWarning`. */
+  readonly warnings: readonly string[];
   /** Lets time pass until its last round is over. */
   over(): Promise<chaos.FaultRound[]>;
   /** Ends it now. */
   end(): Promise<chaos.FaultRound[]>;
 }
+
+const durationFields = ['after', 'delay', 'duration', 'every', 'offset'] as const;
+type DurationField = (typeof durationFields)[number];
+
+/** As everywhere in tests, a duration may also be a number of milliseconds. */
+type TestFault = Omit<chaos.Fault, DurationField> & { readonly [Name in DurationField]?: string | number | undefined };
 
 /** The parts of a cluster's plan that chaos needs. */
 type Planned = { readonly unit: string; readonly service: chaos.ServiceInstance['service'] };
@@ -38,29 +47,36 @@ export class TestChaos {
     private readonly planned: () => readonly Planned[],
     private readonly seed: number,
     private readonly recordingDirectory?: string,
+    private readonly operations?: chaos.ChaosCluster['operations'],
   ) {}
 
   /** Resolves when the fault has begun; at once where it has `after`. Its chances follow from the cluster's seed. */
-  async inject(fault: chaos.Fault): Promise<InjectedFault> {
+  async inject(given: TestFault): Promise<InjectedFault> {
     const { chaos, library } = await this.loaded();
-    library.checkFault(fault);
+    const fault = chaos.check(withDurationTexts(given));
     const ending = new AbortController();
     const begun = Promise.withResolvers<void>();
     const rounds: chaos.FaultRound[] = [];
     const over = () => this.cluster.settle(played).then(() => rounds);
     const injected = {
       targets: [] as readonly string[],
+      warnings: [] as string[],
       over,
       end: () => {
         ending.abort();
         return over();
       },
     };
+    const warned = (warning: string): void => {
+      injected.warnings.push(warning);
+      emitWarning(warning);
+    };
     this.injections += 1;
     const played = this.track(
       chaos.inject(fault, {
         seed: `${this.seed}/${this.injections}`,
         signal: AbortSignal.any([ending.signal, this.closing.signal]),
+        warned,
         ended: (round) => rounds.push(round),
         begun: (targets) => {
           injected.targets = targets;
@@ -69,6 +85,8 @@ export class TestChaos {
       }),
     );
     if (fault.after === undefined) await this.cluster.settle(Promise.race([begun.promise, played]));
+    // A later round may find no target, and the test may never wait for it.
+    played.catch((error: unknown) => warned(`the fault "${library.faultText(fault)}" failed: ${errorMessage(error)}`));
     return injected;
   }
 
@@ -80,8 +98,10 @@ export class TestChaos {
     experiment: chaos.NamedExperiment | string,
     options: { readonly recording?: string } = {},
   ): Promise<chaos.ExperimentResult & { readonly recording?: string }> {
+    warnOfOptions('cluster.chaos.run', options, { recording: rule.string });
     const { chaos } = await this.loaded();
     const result = await this.cluster.settle(this.track(chaos.run(experiment, { signal: this.closing.signal })));
+    for (const warning of result.warnings ?? []) emitWarning(warning);
     const directory = result.verdict === 'Passed' || this.closing.signal.aborted ? undefined : this.recordingDirectory;
     const recording = options.recording ?? (directory && newRecordingFile(directory));
     if (!recording) return result;
@@ -132,11 +152,19 @@ export class TestChaos {
     this.loading ??= (async () => {
       const library = await import('@orrery/chaos');
       const instances = this.planned().map(({ unit, service }) => library.serviceInstance(service, unit, true));
-      return {
-        library,
-        chaos: new library.Chaos(library.clusterOnBus(await this.cluster.connect('chaos'), instances)),
-      };
+      const onBus = library.clusterOnBus(await this.cluster.connect('chaos'), instances);
+      return { library, chaos: new library.Chaos({ ...onBus, operations: this.operations }) };
     })();
     return this.loading;
   }
+}
+
+function emitWarning(warning: string): void {
+  process.emitWarning(warning, 'FaultWarning');
+}
+
+function withDurationTexts(fault: TestFault): unknown {
+  const numbers = durationFields.filter((name) => typeof fault?.[name] === 'number');
+  if (numbers.length === 0) return fault;
+  return { ...fault, ...Object.fromEntries(numbers.map((name) => [name, `${fault[name]}ms`])) };
 }

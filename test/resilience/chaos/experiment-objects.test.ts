@@ -49,7 +49,7 @@ describe('kind: Experiment', () => {
 
     await change({ faults: [{ kind: 'api-error', service: 'apiserver', resource: 'configmaps', duration: '3s' }] });
     expect(await ended(2)).toMatchObject({ phase: 'Failed', reason: expect.stringContaining('with 0s tolerated') });
-    await change({ faults: [{ kind: 'api-error', service: 'apiserver', resource: 'pod', duration: '3s' }] });
+    await change({ faults: [{ kind: 'api-error', service: 'apiserver', resource: 'secrets/status', duration: '3s' }] });
     expect(await ended(3)).toMatchObject({ phase: 'Inconclusive', reason: 'the faults have struck nothing' });
     await change({ faults: [{ kind: 'cut', service: 'storage', delay: '1s' }] });
     expect(await ended(4)).toMatchObject({

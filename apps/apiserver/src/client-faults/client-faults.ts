@@ -1,7 +1,7 @@
 import { badRequest, booleanParameter, conflict, internal, isExpired, tooManyRequests } from '@orrery/api';
 import { matchesWildcard } from '@orrery/api/simulation';
 import { awaited, type Task, type Work } from '@orrery/runtime';
-import type { ActiveFault, ServiceContext } from '@orrery/service';
+import { type ActiveFault, type ServiceContext, selectsRequest } from '@orrery/service';
 import type { ApiResponse } from '../http/api-response.ts';
 import { errorResponse } from '../http/error-response.ts';
 import type { ResourceContext } from '../registry/resource-context.ts';
@@ -30,8 +30,7 @@ export class ClientFaults {
     if (strikes('api-throttle').length > 0) throw tooManyRequests('Too many requests, please try again later.', 1);
     if (isUpdate && strikes('api-conflict').length > 0) throw conflict(info, target.name);
     const isWatchList = target.verb === 'watch' && booleanParameter(request.query, 'sendInitialEvents') === true;
-    // A streaming list cannot begin in the past; client-go then falls back to a plain one.
-    if (isWatchList && strikes('stale-list').length > 0) throw badRequest('injected fault: stale-list');
+    if (isWatchList) rejectStreamingList(strikes('stale-list'));
     const [stale] = target.verb === 'list' && !request.query.get('continue') ? strikes('stale-list') : [];
     const response = yield* stale ? staleList(context, stale.revision, route) : awaited(route(context));
     if (response.hijacked) return response;
@@ -47,8 +46,14 @@ function isAimedAt(fault: ActiveFault, { user, request, target }: ResourceContex
   return (
     matches(fault.user, user.name) &&
     matches(fault.userAgent, request.header('user-agent') ?? '') &&
-    (fault.resource === '' || fault.resource === target.resource)
+    selectsRequest(fault, target)
   );
+}
+
+/** A streaming list cannot begin in the past. client-go then falls back to a plain one, for which a fault with a count keeps its strike. */
+function rejectStreamingList(faults: readonly ActiveFault[]): void {
+  for (const fault of faults) if (fault.strikesMax > 0) fault.strikes -= 1;
+  if (faults.length > 0) throw badRequest('injected fault: stale-list');
 }
 
 /** The current list once that revision is compacted. */

@@ -10,8 +10,9 @@ export const chaosCommands: readonly Command[] = [
     operands: ['FAULT', '[FIELD=VALUE...]'],
     summary: 'inject a fault and wait until it expires; chaos library lists the kinds',
     examples: [
-      'orrery chaos inject cut service=scheduler duration=1m',
+      'orrery chaos inject partition service=scheduler duration=1m',
       'orrery chaos inject api-error service=apiserver rate=30%',
+      'orrery chaos inject api-error user=operator resource=cronjobs/status verb=update count=1',
       'orrery chaos inject kill podLabels=app=web count=1 every=10s times=6',
     ],
     flags: seedFlags,

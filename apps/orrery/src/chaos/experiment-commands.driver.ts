@@ -8,7 +8,10 @@ import {
   checkExperiment,
   Experiment,
   ExperimentController,
+  faultAliases,
+  faultEffect,
   faultKinds,
+  faultName,
   type Happening,
   type NamedExperiment,
   readyExperiment,
@@ -36,11 +39,15 @@ export function library({ operands: [name], terminal }: Call): void {
     return;
   }
   const experiments = readyExperiments();
-  const faults = Object.entries(faultKinds).map(([kind, { about, takes }]) => [kind, about, takes.join(' ')]);
+  const kinds = Object.entries(faultKinds).map(([id, fields]) => {
+    const name = faultName('chaos', id);
+    return [id, { name, aliases: faultAliases(name), about: faultEffect(name), ...fields }] as const;
+  });
+  const faults = kinds.map(([, { name, about, takes, aliases }]) => [name, about, takes.join(' '), aliases.join(' ')]);
   const questions = Object.entries(experiments).map(([name, { question }]) => [name, question]);
   terminal.result(
-    { faults: faultKinds, experiments },
-    table(['FAULT', 'WHAT HAPPENS', 'FIELDS'], faults, terminal.paint, () => undefined),
+    { faults: Object.fromEntries(kinds), experiments },
+    table(['FAULT', 'WHAT HAPPENS', 'FIELDS', 'ALIASES'], faults, terminal.paint, () => undefined),
     '',
     table(['EXPERIMENT', 'QUESTION'], questions, terminal.paint, () => undefined),
   );

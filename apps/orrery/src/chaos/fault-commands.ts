@@ -16,6 +16,7 @@ export async function inject(call: Call<typeof seedFlags>): Promise<void> {
       signal,
       begun: (targets) => terminal.note(plain(`${fault.kind} begins: ${targets.join(', ') || 'chance spares all'}`)),
       ended: (round) => terminal.result(round, `${fault.kind} is over: ${round.strikes} struck`),
+      warned: (warning) => terminal.warn(plain(warning)),
     }),
   );
 }
@@ -41,6 +42,8 @@ export async function end(call: Call<typeof reachFlags>): Promise<void> {
     return active;
   });
   call.terminal.result({ faults, silent }, `faults ended: ${faults.length}`);
+  for (const [text, parts] of Map.groupBy(faults, ({ fault }) => fault))
+    if (parts.every(({ strikes }) => strikes === 0)) call.terminal.warn(plain(`the fault "${text}" never struck`));
   warnOf(silent, call);
 }
 

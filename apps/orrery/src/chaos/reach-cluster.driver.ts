@@ -10,13 +10,14 @@ import {
 import { HttpApiClient, readKubeconfigFile } from '@orrery/client';
 import { services, UsageError } from '@orrery/cluster';
 import type { UnitStatus } from '@orrery/cluster/basics';
-import { type History, RemoteHistory } from '@orrery/history';
+import { type History, RemoteHistory, RemoteOperationLog } from '@orrery/history';
 import { type Host, type LogFields, type Logger, plain, systemHost } from '@orrery/runtime';
 import type { ServiceFile } from '@orrery/service';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { type Cluster, chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
-import { historyThroughLauncher } from '../history/open-history.driver.ts';
+import { historyThroughLauncher, operationsThroughLauncher } from '../history/open-history.driver.ts';
+import { clusterNow } from '../history/with-history.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { firstDocumentOf } from '../user-files/user-files.driver.ts';
 import type { reachFlags } from './chaos-flags.ts';
@@ -73,7 +74,16 @@ async function throughLauncher(place: Cluster, host: Host): Promise<Reached> {
     return { data: base64 === undefined ? undefined : Buffer.from(base64, 'base64url'), refusal };
   };
   return {
-    cluster: { host, api, instances, kubeconfig, ask },
+    cluster: {
+      host,
+      api,
+      instances,
+      kubeconfig,
+      ask,
+      operations: operationsThroughLauncher(place, host.logger),
+      user: 'kubernetes-admin',
+      clusterNow: () => clusterNow(place, host),
+    },
     history: historyThroughLauncher(place),
     close: () => api.close(),
   };
@@ -95,7 +105,10 @@ async function overBus(path: string, host: Host): Promise<Reached> {
   const bus = await NatsBus.connect({ ...access, timers, clock, ids, random, logger });
   const subjects = new Subjects(cluster);
   return {
-    cluster: clusterOnBus({ host, bus, subjects }, instances),
+    cluster: {
+      ...clusterOnBus({ host, bus, subjects }, instances),
+      operations: new RemoteOperationLog(bus, subjects, logger),
+    },
     history: new RemoteHistory(bus, subjects),
     close: () => bus.close(),
   };

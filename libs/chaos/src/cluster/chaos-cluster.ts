@@ -34,6 +34,10 @@ export interface ChaosCluster {
   ask(topic: 'chaos' | 'status', instance: ServiceInstance, data: Uint8Array): Promise<Reply>;
 }
 
+export function userOf({ user = 'system:admin' }: ChaosCluster): string {
+  return user;
+}
+
 /** After it an instance or the API counts as silent. */
 export const answerTimeout: Milliseconds = 3_000;
 

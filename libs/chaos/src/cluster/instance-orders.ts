@@ -35,7 +35,10 @@ export async function endFaults(
   instances = cluster.instances,
 ): Promise<number> {
   const order = { $case: 'end', value: { idPrefix } } as const;
-  const responses = await Promise.all(instances.map((instance) => tryOrder(cluster, instance, order)));
+  return strikesIn(await Promise.all(instances.map((instance) => tryOrder(cluster, instance, order))));
+}
+
+export function strikesIn(responses: readonly (Response | undefined)[]): number {
   return responses.flatMap((response) => response?.faults ?? []).reduce((sum, { strikes }) => sum + strikes, 0);
 }
 

@@ -89,5 +89,3 @@ function numberRule({ type, minimum = -Infinity, maximum = Infinity }: Schema): 
   const expected = `${type === 'number' ? 'a number' : 'a whole number'} from ${minimum} to ${maximum}`;
   return rule.that(expected, (value) => isNumber(value) && value >= minimum && value <= maximum);
 }
-
-export { shownValue as shown } from '@orrery/runtime';

@@ -1,7 +1,8 @@
 import { parseCronSchedule } from '@orrery/api/objects';
 import { defineKind, field, type ObjectOf } from '@orrery/operator';
+import { shownValue } from '@orrery/runtime';
 import { ChaosError, messageOf } from './chaos-error.ts';
-import { checkDurations, checkValue, durationField, shown, textField } from './check-value.ts';
+import { checkDurations, checkValue, durationField, textField } from './check-value.ts';
 import { checkFault, faultField } from './fault.ts';
 import { checkProbe, probeField } from './probe.ts';
 import { type ExperimentResult, verdicts } from './result.ts';
@@ -77,7 +78,7 @@ const specBytesMax = 3 * 1024 * 1024;
 /** Throws `ChaosError`. */
 export function checkExperiment(value: unknown): NamedExperiment {
   const { kind = 'Experiment', metadata, spec: given } = (value ?? {}) as Partial<Experiment>;
-  if (kind !== 'Experiment') throw new ChaosError(`kind must be Experiment, not ${shown(kind)}`);
+  if (kind !== 'Experiment') throw new ChaosError(`kind must be Experiment, not ${shownValue(kind)}`);
   if (typeof metadata?.name !== 'string') throw new ChaosError('an Experiment needs metadata.name');
   checkValue(textField(''), metadata.name, 'metadata.name');
   checkValue(specField, given, 'spec');

@@ -55,6 +55,8 @@ export interface ExperimentResult {
   readonly from: Milliseconds;
   readonly to: Milliseconds;
   readonly rounds: readonly FaultRound[];
+  /** About faults that never struck, or whose resource is unknown. Left out: there are none. */
+  readonly warnings?: readonly string[];
   readonly probes: readonly ProbeRecord[];
   readonly happenings: readonly Happening[];
 }

@@ -1,9 +1,11 @@
+import { recordOperation } from '@orrery/history';
 import { formatDuration, type Milliseconds, sleepOrStop } from '@orrery/runtime';
-import type { ChaosCluster } from '../cluster/chaos-cluster.ts';
+import { type ChaosCluster, userOf } from '../cluster/chaos-cluster.ts';
 import { endFaults } from '../cluster/instance-orders.ts';
 import { ChaosError, messageOf } from '../description/chaos-error.ts';
 import { millisecondsOf } from '../description/check-value.ts';
 import type { NamedExperiment } from '../description/experiment.ts';
+import { kindOf } from '../description/fault.ts';
 import { faultText } from '../description/fault-words.ts';
 import type { ExperimentResult, FaultRound, Happening, ProbeRecord, Verdict } from '../description/result.ts';
 import { playFault } from '../faults/injection.ts';
@@ -41,6 +43,8 @@ export class ExperimentRun {
   private readonly probes: RunningProbes;
   private readonly happenings: Happenings;
   private readonly rounds: FaultRound[] = [];
+  private readonly warnings: string[] = [];
+  private hasStruck = false;
   private readonly over = new AbortController();
   private readonly signal: AbortSignal;
   private readonly interval: Milliseconds;
@@ -63,7 +67,23 @@ export class ExperimentRun {
   }
 
   /** What goes wrong is told by the verdict. */
-  async run(): Promise<ExperimentResult> {
+  run(): Promise<ExperimentResult> {
+    const { cluster, experiment, stage } = this;
+    // Not `setup`, which may hold Secrets.
+    const { question, faults, probes } = experiment.spec;
+    const entry = { user: userOf(cluster), subject: experiment.metadata.name, question, targets: [stage.namespace] };
+    return recordOperation(
+      cluster.operations,
+      { kind: 'experiment', ...entry, details: { faults, probes } },
+      async (amend) => {
+        const result = await this.runToVerdict();
+        amend({ verdict: result.verdict, details: { faults, probes, result } });
+        return result;
+      },
+    );
+  }
+
+  private async runToVerdict(): Promise<ExperimentResult> {
     const { clock } = this.cluster.host;
     this.from = clock.now();
     const { metadata, spec } = this.experiment;
@@ -86,6 +106,7 @@ export class ExperimentRun {
       from,
       to,
       rounds,
+      ...(this.warnings.length > 0 && { warnings: this.warnings }),
       happenings: happenings.sorted(),
     };
   }
@@ -130,7 +151,14 @@ export class ExperimentRun {
         {
           begun: (targets, at) =>
             happenings.note('step', `${faultText(fault)} begins: ${targets.join(', ') || 'chance spares all'}`, { at }),
-          ended: (round) => this.rounds.push({ ...round, targets: shortened(round.targets) }),
+          ended: (round) => {
+            this.rounds.push({ ...round, targets: shortened(round.targets) });
+            this.hasStruck ||= round.strikes > 0 && kindOf(fault) !== 'clock';
+          },
+          warned: (warning) => {
+            this.warnings.push(warning);
+            happenings.note('step', `warning: ${warning}`);
+          },
         },
       ),
     );
@@ -152,10 +180,7 @@ export class ExperimentRun {
     const objections = probes.flatMap(({ claim, objection }) => (objection ? [`"${claim}" ${objection}`] : []));
     if (objections.length > 0) return this.ended(verdict, objections.join('; '), probes);
     if (verdict === 'Inconclusive') return this.ended(verdict, missed ?? '', probes);
-    if (
-      this.rounds.every(({ strikes }) => strikes === 0) &&
-      this.experiment.spec.faults.some(({ kind }) => mustStrike(kind))
-    ) {
+    if (!this.hasStruck && this.experiment.spec.faults.map(kindOf).some(mustStrike)) {
       return this.ended('Inconclusive', 'the faults have struck nothing', probes);
     }
     return this.ended('Passed', 'all probes held, within what they tolerate', probes);
@@ -180,7 +205,7 @@ export class ExperimentRun {
   }
 }
 
-/** A clock counts no strikes, and an eviction that a budget refuses is an answer. */
+/** A skewed clock strikes whether or not anything reads it, and an eviction that a budget refuses is an answer. */
 function mustStrike(kind: string): boolean {
   return kind !== 'clock' && kind !== 'evict';
 }

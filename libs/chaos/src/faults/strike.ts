@@ -2,13 +2,22 @@ import { isNotFound, isTooManyRequests, keyOf, keyText, Namespace, Pod } from '@
 import { Fault as FaultOrder } from '@orrery/proto/chaos';
 import { type Milliseconds, SeededRandom, sleepOrStop } from '@orrery/runtime';
 import type { ChaosCluster, ServiceInstance } from '../cluster/chaos-cluster.ts';
-import { endFaults, giveOrder, tryOrder } from '../cluster/instance-orders.ts';
+import { endFaults, giveOrder, strikesIn, tryOrder } from '../cluster/instance-orders.ts';
 import { patiently } from '../cluster/patiently.ts';
 import { millisecondsOf } from '../description/check-value.ts';
-import { durationOf, type Fault, type FaultKind, faultKinds, isForClients, isForPods } from '../description/fault.ts';
+import {
+  durationOf,
+  type Fault,
+  type FaultKind,
+  faultKinds,
+  isForClients,
+  isForPods,
+  kindOf,
+} from '../description/fault.ts';
 import { faultText } from '../description/fault-words.ts';
 import { type HookRule, hookRules } from './hook-rules.ts';
 import { podRules, runtimeOf } from './pod-rules.ts';
+import { requestFilter } from './request-filter.ts';
 import { instancesOf, peersOf, podsOf } from './targets.ts';
 
 /** One round of a fault that is to begin. */
@@ -21,6 +30,7 @@ export interface Round {
   readonly namespace: string;
   /** Ends it early. */
   readonly signal: AbortSignal;
+  warn(warning: string): void;
 }
 
 /** A round that has begun. */
@@ -36,10 +46,11 @@ const crashLoopInterval: Milliseconds = 200;
 /** Chooses the targets and begins. Throws `ChaosError`, and then has ended what it had begun. */
 export async function strike(cluster: ChaosCluster, round: Round): Promise<Strike> {
   const { fault, namespace, seed, signal } = round;
+  const kind = kindOf(fault);
   if (isForPods(fault)) {
     const pods = await patiently(cluster, signal, () => podsOf(cluster, fault, namespace, new SeededRandom(seed)));
     const targets = pods.map((pod) => keyText(keyOf(pod)));
-    if (!['kill', 'crash-loop', 'evict'].includes(fault.kind)) {
+    if (!['kill', 'crash-loop', 'evict'].includes(kind)) {
       const peers = await patiently(cluster, signal, () => peersOf(cluster, fault, pods));
       return { targets, ...(await hooking(cluster, round, podRules(cluster, fault, pods, peers))) };
     }
@@ -48,10 +59,10 @@ export async function strike(cluster: ChaosCluster, round: Round): Promise<Strik
       ...(await killing(cluster, round, pods, (pod, isFirst) => strikePod(cluster, round, pod, isFirst))),
     };
   }
-  const aim = isForClients(fault) ? { kind: fault.kind, service: 'apiserver' } : fault;
+  const aim = isForClients(fault) ? { kind, service: 'apiserver' } : fault;
   const instances = await patiently(cluster, signal, () => instancesOf(cluster, aim, new SeededRandom(seed)));
   const targets = instances.map(({ unit }) => unit);
-  if (fault.kind !== 'kill' && fault.kind !== 'crash-loop')
+  if (kind !== 'kill' && kind !== 'crash-loop')
     return { targets, ...(await hooking(cluster, round, hookRules(cluster, fault, instances))) };
   const kill = async (instance: ServiceInstance, isFirst: boolean): Promise<number> =>
     (await (isFirst ? giveOrder : tryOrder)(cluster, instance, { $case: 'kill', value: {} })) ? 1 : 0;
@@ -59,13 +70,14 @@ export async function strike(cluster: ChaosCluster, round: Round): Promise<Strik
 }
 
 /** The instances keep the time themselves; they are told the end only to learn the strikes, or to end early. */
-async function hooking(cluster: ChaosCluster, { fault, id, seed, signal }: Round, rules: readonly HookRule[]) {
+async function hooking(cluster: ChaosCluster, { fault, id, seed, signal, warn }: Round, rules: readonly HookRule[]) {
   const hooked = [...new Set(rules.map(({ on }) => on))];
-  const { kind, rate = (faultKinds[kind] as FaultKind).rate ?? 1, resource = '' } = fault;
-  const { user = '', userAgent = '' } = fault;
+  const kind = kindOf(fault);
+  const { rate = (faultKinds[kind] as FaultKind).rate ?? 1, user = '', userAgent = '' } = fault;
   const value = {
     ...{ user, userAgent, revision: kind === 'stale-list' ? await currentRevision(cluster, signal) : 0 },
-    ...{ id, kind, rate, resource, text: faultText(fault), durationMs: durationOf(fault) },
+    ...(await requestFilter(cluster, fault, warn)),
+    ...{ id, kind, rate, text: faultText(fault), durationMs: durationOf(fault) },
     delayMs: millisecondsOf(fault.delay, 1_000),
     offsetMs: millisecondsOf(fault.offset, 300_000),
     megabytes: kind === 'memory' ? (fault.megabytes ?? 256) : 0,
@@ -82,9 +94,10 @@ async function hooking(cluster: ChaosCluster, { fault, id, seed, signal }: Round
     await endFaults(cluster, id, hooked);
     throw result.reason;
   }
-  return {
-    ended: sleepOrStop(cluster.host.timers, value.durationMs, signal).then(() => endFaults(cluster, id, hooked)),
-  };
+  // A process that is still frozen at the end cannot report the strike that froze it.
+  const first = strikesIn(begun.map((result) => (result.status === 'fulfilled' ? result.value : undefined)));
+  const end = async () => Math.max(first, await endFaults(cluster, id, hooked));
+  return { ended: sleepOrStop(cluster.host.timers, value.durationMs, signal).then(end) };
 }
 
 async function currentRevision(cluster: ChaosCluster, signal: AbortSignal): Promise<number> {
@@ -114,7 +127,7 @@ async function killing<T>(
 }
 
 async function strikePod(cluster: ChaosCluster, { fault, signal }: Round, pod: Pod, isFirst: boolean): Promise<number> {
-  const { kind, container } = fault;
+  const [kind, { container }] = [kindOf(fault), fault];
   if (kind === 'evict') return patiently(cluster, signal, () => evict(cluster, pod));
   if (kind === 'kill' && container === undefined) {
     await patiently(cluster, signal, () => cluster.api.delete(Pod, keyOf(pod), { gracePeriodSeconds: 0 }));

@@ -4,13 +4,23 @@ import type { Random } from '@orrery/runtime';
 import type { ChaosCluster, ServiceInstance } from '../cluster/chaos-cluster.ts';
 import { leaderOf } from '../cluster/instance-orders.ts';
 import { ChaosError } from '../description/chaos-error.ts';
-import type { Fault } from '../description/fault.ts';
+import { countsStrikes, type Fault, isForPods } from '../description/fault.ts';
+
+/** An error lists so many, and counts the others. */
+const candidatesMax = 40;
+
+/** Throws `ChaosError` with the candidates for a service, instance, peer or node that the cluster does not have. Pods may yet be created. */
+export function checkTargets(cluster: ChaosCluster, fault: Fault): void {
+  if (isForPods(fault)) return;
+  for (const field of ['service', 'instance', 'peer', 'node'] as const) {
+    const name = fault[field];
+    if (name !== undefined) instancesNamed(cluster, name, field);
+  }
+}
 
 /** The instances that a round of a fault strikes. A node counts as one, with all its services. Throws `ChaosError` where it aims at none. */
 export async function instancesOf(cluster: ChaosCluster, fault: Fault, random: Random): Promise<ServiceInstance[]> {
   const { service, instance: unit, leader } = fault;
-  if (service !== undefined) instancesNamed(cluster, service, 'service');
-  if (unit !== undefined) instancesNamed(cluster, unit, 'instance');
   const nodes = await nodesOf(cluster, fault);
   const holder = leader && service !== undefined ? await leaderOf(cluster, service) : undefined;
   if (holder === '') throw new ChaosError(`no instance holds the Lease kube-system/kube-${service}`);
@@ -21,7 +31,11 @@ export async function instancesOf(cluster: ChaosCluster, fault: Fault, random: R
       (holder === undefined || one.instance === holder) &&
       (nodes === undefined || (one.service.perNode === true && nodes.includes(one.instance))),
   );
-  if (aimed.length === 0) throw new ChaosError('no instance of a service fits the aim');
+  if (aimed.length === 0)
+    throw new ChaosError(
+      `no instance of a service fits the aim; ${candidates(cluster.instances.map((one) => one.unit))}`,
+    );
+  if (fault.count !== undefined && countsStrikes(fault)) return aimed;
   const struck = chosen([...new Set(aimed.map((one) => one.instance))], fault, random);
   return aimed.filter((one) => struck.includes(one.instance));
 }
@@ -39,8 +53,13 @@ export async function podsOf(cluster: ChaosCluster, fault: Fault, home: string, 
       (container === '*' ||
         [...one.spec.containers, ...(one.spec.initContainers ?? [])].some(({ name }) => name === container)),
   );
-  if (aimed.length === 0) throw new ChaosError(`no pod in the namespace ${namespace} fits the aim`);
-  return chosen(aimed, fault, random);
+  if (aimed.length > 0) return chosen(aimed, fault, random);
+  const all = labelSelector === undefined ? items : (await cluster.api.list(Pod, { namespace })).items;
+  const textOf = ({ metadata, spec }: Pod) =>
+    container === '*' ? metadata.name : `${metadata.name} (${spec.containers.map(({ name }) => name).join(', ')})`;
+  throw new ChaosError(
+    `no pod in the namespace ${namespace} fits the aim; ${candidates(all.filter(isPodActive).map(textOf))}`,
+  );
 }
 
 /** The other pods that a fault's `peer` selects. Throws `ChaosError` where there is none. */
@@ -61,13 +80,23 @@ export async function peersOf(
 export function instancesNamed(
   { instances }: ChaosCluster,
   name: string,
-  as: 'service' | 'instance' | 'peer',
+  as: 'service' | 'instance' | 'peer' | 'node',
 ): ServiceInstance[] {
-  const namesOf = ({ service, unit }: ServiceInstance) =>
-    ({ service: [service.name], instance: [unit], peer: [service.name, unit] })[as];
+  const namesOf = ({ service, unit, instance }: ServiceInstance) =>
+    ({
+      service: [service.name],
+      instance: [unit],
+      peer: [service.name, unit],
+      node: service.perNode ? [instance] : [],
+    })[as];
   const found = instances.filter((one) => namesOf(one).includes(name));
   if (found.length > 0) return found;
-  throw new ChaosError(`there is no ${as} "${name}"; there are ${[...new Set(instances.flatMap(namesOf))].join(', ')}`);
+  throw new ChaosError(`there is no ${as} "${name}"; ${candidates([...new Set(instances.flatMap(namesOf))])}`);
+}
+
+function candidates(names: readonly string[]): string {
+  const more = names.length > candidatesMax ? ` and ${names.length - candidatesMax} more` : '';
+  return `there are ${names.slice(0, candidatesMax).join(', ') || 'none'}${more}`;
 }
 
 /** `undefined`: the fault names no nodes. */

@@ -13,6 +13,8 @@ export interface FaultStatus {
   /** Of all rounds so far. */
   strikes: number;
   message?: string;
+  /** Its resource is unknown, or it has ended without a strike. */
+  warnings?: readonly string[];
 }
 
 export interface NamedFault {
@@ -37,14 +39,15 @@ export class FaultTable {
 
   constructor(private readonly cluster: Pick<ControlledCluster, 'chaos' | 'host'>) {}
 
-  /** Resolves when the fault has begun; at once where it has `after`. Its chances follow from its name. */
-  async create(name: string, spec: unknown): Promise<NamedFault> {
-    const [chaos, { checkFault, faultText, ChaosError }] = await Promise.all([
+  /** Resolves when the fault has begun; at once where it has `after`. Its chances follow from its name. `user` is for the history. */
+  async create(name: string, spec: unknown, user?: string): Promise<NamedFault> {
+    const [{ cluster }, { Chaos, faultText, ChaosError }] = await Promise.all([
       this.cluster.chaos(),
       import('@orrery/chaos'),
     ]);
+    const chaos = new Chaos({ ...cluster, user: user || cluster.user });
     try {
-      const fault = checkFault(spec, 'spec');
+      const fault = chaos.check(spec, 'spec');
       const entry = this.add(name, fault, faultText(fault));
       const { status, id, ending } = entry;
       const begun = Promise.withResolvers<void>();
@@ -57,6 +60,7 @@ export class FaultTable {
           begun.resolve();
         },
         ended: ({ strikes }) => Object.assign(status, { phase: 'Pending', strikes: status.strikes + strikes }),
+        warned: (warning) => Object.assign(status, { warnings: [...(status.warnings ?? []), warning] }),
       });
       entry.over = played.then(
         () => void Object.assign(status, { phase: 'Ended' }),
@@ -91,8 +95,10 @@ export class FaultTable {
     return entry;
   }
 
-  async deleteAll(): Promise<void> {
-    await Promise.all([...this.entries.keys()].map((name) => this.delete(name)));
+  /** Resolves with their warnings. */
+  async deleteAll(): Promise<string[]> {
+    const deleted = await Promise.all([...this.entries.keys()].map((name) => this.delete(name)));
+    return deleted.flatMap(({ status }) => status.warnings ?? []);
   }
 
   private add(name: string, spec: Fault, description: string): Entry {

@@ -209,7 +209,8 @@ function isForClients({ user, userAgent }: Fault): boolean {
 }
 
 function struckOf(faults: readonly ActiveFault[]): ActiveFault[] {
-  const struck = faults.filter((fault) => fault.random.next() < fault.rate);
+  const isSpent = ({ strikes, strikesMax }: ActiveFault) => strikesMax > 0 && strikes >= strikesMax;
+  const struck = faults.filter((fault) => !isSpent(fault) && fault.random.next() < fault.rate);
   for (const fault of struck) fault.strikes += 1;
   return struck;
 }

@@ -1,10 +1,11 @@
-import { type ApiError, conflict, internal, tooManyRequests } from '@orrery/api/objects';
+import { type ApiError, booleanParameter, conflict, internal, tooManyRequests } from '@orrery/api/objects';
 import { apiv1, encodeMessage } from '@orrery/proto';
 import { type ActiveFault, type ActiveFaults, delayOf } from './active-faults.ts';
+import { type FaultedRequest, selectsRequest } from './request-filter.ts';
 
-/** Group, resource and name of a request's path. */
+/** Group, namespace, resource, name and subresource of a request's path. */
 const resourcePath =
-  /^\/(?:api|apis\/([^/]+))\/[^/]+(?:\/namespaces\/[^/]+(?=\/(?!status$|finalize$)))?\/([^/]+)(?:\/([^/]+))?/;
+  /^\/(?:api|apis\/([^/]+))\/[^/]+(?:\/namespaces\/([^/]+)(?=\/(?!status$|finalize$)))?\/([^/]+)(?:\/([^/]+))?(?:\/([^/]+))?/;
 
 /** The answer to an `orrery.api.v1.Request`: that of `send`, or a refusal in its place. A refused request is not carried out. */
 export async function* withApiFaults(
@@ -13,8 +14,9 @@ export async function* withApiFaults(
   send: () => AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {
   const { method, path } = apiv1.Request.decode(data);
-  const [, group = '', resource = '', name = ''] = resourcePath.exec(path.split('?')[0] ?? '') ?? [];
-  const meant = (fault: ActiveFault): boolean => fault.resource === '' || fault.resource === resource;
+  const request = requestOf(method, path);
+  const { group, resource, name } = request;
+  const meant = (fault: ActiveFault): boolean => selectsRequest(fault, request);
   const strikes = (kind: 'api-error' | 'api-throttle' | 'api-conflict') => faults.striking(kind, meant).length > 0;
   if (strikes('api-error')) return yield refusal(internal('a fault lets this request fail'));
   if (strikes('api-throttle')) return yield refusal(tooManyRequests('Too many requests, please try again later.', 1));
@@ -30,6 +32,18 @@ export async function* withApiFaults(
     isFirst = false;
     yield chunk;
   }
+}
+
+function requestOf(method: string, url: string): FaultedRequest & { readonly name: string } {
+  const [path = '', query] = url.split('?');
+  const [, group = '', namespace = '', resource = '', name = '', subresource = ''] = resourcePath.exec(path) ?? [];
+  const listVerb = booleanParameter(new URLSearchParams(query), 'watch') ? 'watch' : 'list';
+  const verbs: Record<string, string> = {
+    POST: 'create',
+    PUT: 'update',
+    ...(resource !== '' && name === '' && { GET: listVerb, DELETE: 'deletecollection' }),
+  };
+  return { verb: verbs[method] ?? method.toLowerCase(), group, namespace, resource, name, subresource };
 }
 
 function refusal({ status }: ApiError): Uint8Array {

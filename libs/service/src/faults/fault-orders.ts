@@ -86,6 +86,7 @@ export class FaultOrders {
     if (isNew && fault.kind === 'pause') void this.stall(fault, fault.durationMs, control);
     if (isNew && fault.kind === 'cpu') void this.throttle(fault, control);
     if (isNew && fault.kind === 'memory') occupyMemory(fault);
+    if (isNew && fault.kind === 'clock') fault.strikes += 1;
   }
 
   private check({ kind, megabytes, podUids }: Fault): void {

@@ -36,6 +36,13 @@ export class FaultSeams {
     const { bus, host } = plain;
     const { clock } = host;
     const now = () => (this.hooks ? clock.now() + this.hooks.clockOffset() : clock.now());
+    const skewed = {
+      now,
+      monotonic: clock.monotonic.bind(clock),
+      get isPaused() {
+        return clock.isPaused ?? false;
+      },
+    };
     this.busMetrics = new BusMetrics(this.metrics, clock);
     this.logMetrics = new RegistryLogMetrics(this.metrics, clock, bus, this.traffic);
     this.forgetReconnects = bus.onReconnect(() => this.busMetrics.reconnects.add());
@@ -47,7 +54,7 @@ export class FaultSeams {
         this.podInjector = injector;
       },
       bus: this.busOn(bus),
-      host: { ...host, clock: { now, monotonic: clock.monotonic.bind(clock) }, disk: this.diskOn(host.disk) },
+      host: { ...host, clock: skewed, disk: this.diskOn(host.disk) },
     };
   }
 

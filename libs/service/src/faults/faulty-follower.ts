@@ -1,6 +1,7 @@
-import { type LogEntry, LogExpiredError, StreamBrokenError } from '@orrery/bus';
+import { type LogEntry, LogExpiredError, StreamBrokenError, tokenName } from '@orrery/bus';
 import type { Clock, Milliseconds } from '@orrery/runtime';
 import { type ActiveFault, type ActiveFaults, delayOf } from './active-faults.ts';
+import { selectsRequest } from './request-filter.ts';
 
 type Result = IteratorResult<LogEntry>;
 interface Arrival {
@@ -66,8 +67,9 @@ export class FaultyFollower {
 
   private async strike({ subject, position }: LogEntry, arrivedAt: Milliseconds): Promise<void> {
     const { faults } = this;
-    const [, , , resource] = subject.split('.');
-    const ofResource = (fault: ActiveFault): boolean => fault.resource === '' || fault.resource === resource;
+    const [, , group = '', resource = '', , namespace = ''] = subject.split('.').map(tokenName);
+    const event = { verb: 'watch', group: group === 'core' ? '' : group, resource, subresource: '', namespace };
+    const ofResource = (fault: ActiveFault): boolean => selectsRequest(fault, event);
     const ofBroker = (fault: ActiveFault): boolean => fault.inbound && fault.subjects.length === 0;
     if (faults.striking('watch-expire', ofResource).length > 0) throw new LogExpiredError(position - 1, position + 1);
     if (faults.striking('watch-break', ofResource).length > 0) throw new StreamBrokenError(subject, position, 0);
