@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from '@jest/globals';
-import { ConfigMap, keyOf, Secret } from '@orrery/api';
+import { ConfigMap, keyOf, Node, Secret } from '@orrery/api';
 import { Reconciler, type SyncContext } from '@orrery/controller';
 import { ClusterBugError, type ClusterSimulation, simulateCluster } from '@orrery/sim/simulation';
 import { Note } from './known-bugs.ts';
@@ -75,6 +75,23 @@ describe('simulateCluster', () => {
     expect((await bugOf(runPrintedTest(bug, lazy))).message).toBe(bug.message);
   });
 
+  it('takes every name of a fault, and prefers an action of the user to an alias', async () => {
+    const plan = ['cut', 'watch-lag', 'kill', 'pause'].map((action, at) => ({ at, action, seed: 1 }));
+    const [run] = await simulateCluster({ plan, actions: { pause: ({ note }) => note('my own pause') } });
+    expect(run?.timeline).toMatch(/drop \w+ traffic.*stale-cache on.*power off.*my own pause/s);
+    expect(run?.faults).toBe(3);
+  });
+
+  it('runs the given Kubernetes version, and keeps it for the replay', async () => {
+    const actions: ClusterSimulation['actions'] = {
+      tell: ({ objects }) => Promise.reject(new Error(objects.list(Node)[0]?.status.nodeInfo?.kubeletVersion)),
+    };
+    const bug = await bugOf(simulateCluster({ version: '1.33', actions, plan: [{ at: 0, action: 'tell', seed: 1 }] }));
+    expect(bug.message).toContain('tell failed: v1.33.');
+    expect(bug.replay.version).toBe('1.33');
+    expect((await bugOf(runPrintedTest(bug, { actions }))).message).toBe(bug.message);
+  });
+
   it.each<[string, ClusterSimulation]>([
     ['secrets "a" is forbidden', { ...notes, controllers: [UnauthorizedReconciler], steps: 2, patience: '20s' }],
     ['"no pods": the check returned false', { invariants: { 'no pods': (_, { resource }) => resource !== 'pods' } }],
@@ -87,6 +104,7 @@ describe('simulateCluster', () => {
   it.each<[unknown, string]>([
     [7, 'the argument must be an object of options, not 7'],
     [{ sead: 1 }, 'has no option "sead"'],
+    [{ version: '1.2' }, 'unknown Kubernetes version "1.2"'],
     [{ seeds: 0 }, 'seeds must be an integer of at least 1, not 0'],
     [{ steps: 1e9 }, 'steps must be at most 10000'],
     [{ patience: 'soon' }, 'patience must be a duration'],

@@ -1,5 +1,6 @@
 /** `npm run sim`: the storage simulator and the cluster simulator. */
 import { parseArgs } from 'node:util';
+import { parseKubernetesVersion, ReleaseChoiceError } from '@orrery/api/basics';
 import { simulateStorage } from './campaign/simulate-storage.ts';
 import { findPlantedBugs } from './cluster-campaign/find-planted-bugs.ts';
 import { runClusterSeeds } from './cluster-campaign/run-cluster-seeds.ts';
@@ -15,6 +16,8 @@ const USAGE = `usage: npm run sim -- storage|cluster [OPTION]...
   --jobs N              worker processes (default 2)
 
   --steps N             cluster: user actions and faults for each seed (default 16)
+  --kubernetes-version VERSION
+                        cluster: such as 1.33 or 1.38 (default 1.36)
   --minutes N           storage: virtual time with faults for each seed (default 10; 4 with a planted bug)
   --lines N             storage: lines printed of a failure's history (default 60)`;
 
@@ -29,6 +32,7 @@ function readArguments() {
         seeds: { type: 'string' },
         from: { type: 'string' },
         steps: { type: 'string' },
+        'kubernetes-version': { type: 'string' },
         minutes: { type: 'string' },
         jobs: { type: 'string' },
         lines: { type: 'string' },
@@ -77,7 +81,7 @@ function campaign() {
 }
 
 function storage(): Promise<boolean> {
-  forbid('is an option of the cluster simulator', 'steps');
+  forbid('is an option of the cluster simulator', 'steps', 'kubernetes-version');
   return simulateStorage({
     ...campaign(),
     safetyMs: (number('minutes') ?? (values.mutation || values.mutations ? 4 : 10)) * 60_000,
@@ -90,7 +94,10 @@ function storage(): Promise<boolean> {
 
 function cluster(): Promise<boolean> {
   forbid('is an option of the storage simulator', 'minutes', 'lines');
-  const options = { ...campaign(), steps: integer('steps', 1, 10_000) };
+  if (values.mutation || values.mutations) forbid('cannot be combined with planted bugs', 'kubernetes-version');
+  const given = values['kubernetes-version'];
+  const version = given === undefined ? undefined : parseKubernetesVersion(given);
+  const options = { ...campaign(), version, steps: integer('steps', 1, 10_000) };
   if (values.mutations) return findPlantedBugs(options, clusterMutations);
   if (values.mutation === undefined) return runClusterSeeds(options);
   const mutation = clusterMutations.find(({ name }) => name === values.mutation);
@@ -108,6 +115,6 @@ const simulate = new Map(Object.entries({ storage, cluster })).get(positionals.j
 try {
   process.exitCode = (await simulate()) ? 0 : 1;
 } catch (error) {
-  if (error instanceof UnknownMutationError) refuse(error.message);
+  if (error instanceof UnknownMutationError || error instanceof ReleaseChoiceError) refuse(error.message);
   throw error;
 }

@@ -3,7 +3,8 @@ import type { WorkerProgram } from '../campaign/worker-process.driver.ts';
 import type { ClusterSimulation, SimulatedRun } from '../cluster-model/cluster-simulation.ts';
 
 /** One seed for a worker. */
-export interface ClusterOrder extends Pick<ClusterSimulation, 'seed' | 'steps' | 'shrinkRuns' | 'patience'> {
+export interface ClusterOrder
+  extends Pick<ClusterSimulation, 'seed' | 'steps' | 'version' | 'shrinkRuns' | 'patience'> {
   /** The planted bug that is switched on. */
   readonly mutation?: string;
 }
@@ -21,6 +22,7 @@ export interface ClusterCampaign {
   readonly from: number;
   readonly count: number;
   readonly steps?: number;
+  readonly version?: string;
   /** Worker processes. */
   readonly jobs: number;
   readonly say: (line: string) => void;

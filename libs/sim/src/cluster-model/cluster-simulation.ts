@@ -8,6 +8,8 @@ export interface ClusterSimulation {
   readonly seed?: number;
   /** How many consecutive seeds run. Default 1. */
   readonly seeds?: number;
+  /** The Kubernetes version, as for `startCluster`. */
+  readonly version?: string;
   /** The length of each generated plan. Default 16. */
   readonly steps?: number;
   /** Runs these steps instead of a generated plan, as a failure prints them. */
@@ -23,7 +25,7 @@ export interface ClusterSimulation {
   /** Names of built-in actions and faults that generated plans leave out. */
   readonly without?: readonly string[];
   /** Virtual time that the cluster may take to converge and fall silent. Default `18m`, which covers a work queue's longest backoff. */
-  readonly patience?: string;
+  readonly patience?: string | number;
   /** How many runs may be spent on shrinking a failed plan. Default 40, or 0 with `plan`. */
   readonly shrinkRuns?: number;
 }
@@ -94,7 +96,7 @@ export class ClusterBugError extends Error {
     /** The name of the check that failed. */
     readonly check: string,
     /** The options that reproduce it, with the shrunk plan. */
-    readonly replay: { readonly seed: number; readonly plan: readonly SimulationStep[] },
+    readonly replay: { readonly seed: number; readonly plan: readonly SimulationStep[]; readonly version?: string },
     options?: ErrorOptions,
   ) {
     super(story, options);

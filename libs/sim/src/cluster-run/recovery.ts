@@ -1,4 +1,4 @@
-import { parseDuration } from '@orrery/runtime';
+import { inMilliseconds } from '@orrery/runtime';
 import type { Finding } from '@orrery/testing/trials';
 import { convergenceChecks } from '../cluster-checks/convergence.ts';
 import type { ClusterSimulation } from '../cluster-model/cluster-simulation.ts';
@@ -21,7 +21,7 @@ export async function checkRecovery(
   simulation: ClusterSimulation,
 ): Promise<void> {
   const { time } = world;
-  const recoveryMsMax = parseDuration(simulation.patience ?? '18m') ?? 0;
+  const recoveryMsMax = inMilliseconds(simulation.patience ?? '18m');
   const start = { at: time.monotonic(), writes: log.writes };
   world.timeline.add('test', 'all faults are over: uncordon, resume, and delete the quota');
   while (world.finding === undefined) {

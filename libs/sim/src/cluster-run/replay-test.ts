@@ -6,7 +6,7 @@ const codeOptions = ['controllers', 'actions', 'invariants', 'eventually'] as co
 
 /** The source of a test for `node --test` that runs the plan. */
 export function replayTest(title: string, simulation: ClusterSimulation): string {
-  const { seed, patience, plan = [] } = simulation;
+  const { seed, version, patience, plan = [] } = simulation;
   const own = codeOptions.filter((name) => simulation[name] !== undefined);
   return [
     "import { test } from 'node:test';",
@@ -16,6 +16,7 @@ export function replayTest(title: string, simulation: ClusterSimulation): string
     '  await simulateCluster({',
     ...(own.length > 0 ? [`    ${own.join(', ')}, // as in the run that failed`] : []),
     `    seed: ${seed},`,
+    ...(version ? [`    version: ${inspect(version)},`] : []),
     ...(patience ? [`    patience: ${inspect(patience)},`] : []),
     '    plan: [',
     ...plan.map((step) => `      { at: ${step.at}, action: ${inspect(step.action)}, seed: ${step.seed} },`),

@@ -6,7 +6,7 @@ import { errorMessage } from '@orrery/runtime';
 import type { Finding, StoryLine } from '@orrery/testing/trials';
 import type { ClusterSimulation, SimulatedRun, SimulationStep } from '../cluster-model/cluster-simulation.ts';
 import { NoChoiceError, picker } from '../cluster-model/picker.ts';
-import { builtInActions } from '../cluster-steps/generate-plan.ts';
+import { actionId, builtInActions } from '../cluster-steps/generate-plan.ts';
 import { ClusterWorld } from '../cluster-world/cluster-world.ts';
 import { startWorld } from '../cluster-world/start-world.ts';
 import { LogChecker } from './log-checker.ts';
@@ -36,7 +36,7 @@ export async function runPlan(
   const log = new LogChecker(world);
   try {
     log.start();
-    await world.complete('the cluster starts', startWorld(world, simulation.operators), startMsMax);
+    await world.complete('the cluster starts', startWorld(world, simulation.operators, simulation.version), startMsMax);
     log.add(simulation.invariants);
     const begun = world.finding ? [] : await runSteps(world, plan, simulation);
     if (!world.finding) await checkRecovery(world, log, simulation);
@@ -90,7 +90,7 @@ async function runStep(
     if (Object.hasOwn(actions, action)) {
       note(action);
       await actions[action]?.(context);
-    } else await builtInActions[action]?.({ ...context, world, seed });
+    } else await builtInActions[actionId(action)]?.({ ...context, world, seed });
   } catch (error) {
     if (error instanceof NoChoiceError) return;
     const text = `${action} failed: ${errorMessage(error)}`;

@@ -55,5 +55,6 @@ function bugError({ seed, plan, lines, problems, finding }: FailedTrial, options
     'This test reproduces it:',
     replayTest(headline, { ...options, seed, plan }),
   );
-  return new ClusterBugError(story, headline, { seed, plan }, cause === undefined ? undefined : { cause });
+  const replay = { seed, plan, ...(options.version !== undefined && { version: options.version }) };
+  return new ClusterBugError(story, headline, replay, cause === undefined ? undefined : { cause });
 }

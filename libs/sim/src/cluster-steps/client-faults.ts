@@ -1,4 +1,4 @@
-import { Chaos, clusterOnBus, type Fault, serviceInstance } from '@orrery/chaos';
+import { Chaos, clusterOnBus, type Fault, faultName, serviceInstance } from '@orrery/chaos';
 import { services } from '@orrery/cluster';
 import { type Actions, faultDurations, faultLasts, type StepContext } from './step-context.ts';
 
@@ -41,7 +41,7 @@ async function inject(context: StepContext, fault: Fault): Promise<void> {
     ),
   );
   await Promise.all([
-    faultLasts(context, `${fault.kind} on the ${resource} of ${service}`, duration),
+    faultLasts(context, `${faultName('chaos', fault.kind)} on the ${resource} of ${service}`, duration),
     chaos.inject(
       { ...fault, service, resource, duration: `${duration}ms` },
       { seed: String(seed), signal: world.ended },

@@ -1,3 +1,4 @@
+import { type FaultId, faultIds } from '@orrery/chaos';
 import { SeededRandom } from '@orrery/runtime';
 import type { ClusterSimulation, SimulationStep } from '../cluster-model/cluster-simulation.ts';
 import { picker } from '../cluster-model/picker.ts';
@@ -7,7 +8,13 @@ import type { Actions } from './step-context.ts';
 import { userActions } from './user-actions.ts';
 import { workloads } from './workloads.ts';
 
-export const builtInActions: Actions = { ...workloads, ...userActions, ...machineFaults, ...clientFaults };
+const faultActions: Record<FaultId<'simulator'>, Actions[string]> = { ...machineFaults, ...clientFaults };
+export const builtInActions: Actions = { ...workloads, ...userActions, ...faultActions };
+
+/** The key of `builtInActions` for any name of a fault. Other words stay as they are. */
+export function actionId(name: string): string {
+  return faultIds('simulator', name)[0] ?? name;
+}
 
 /** User actions that apply only to some workloads. */
 const targets: Readonly<Record<string, readonly (keyof typeof workloads)[]>> = {
@@ -31,8 +38,9 @@ export function generatePlan(
 ): SimulationStep[] {
   const pick = picker(`${seed}/plan`);
   const random = new SeededRandom(`${seed}/steps`);
+  const omitted = without.map(actionId);
   const few = (length: number, names: readonly string[]): string[] => {
-    const allowed = names.filter((name) => !without.includes(name));
+    const allowed = names.filter((name) => !omitted.includes(name));
     return allowed.length === 0 ? [] : Array.from({ length }, () => pick(allowed));
   };
   const own = Object.keys(actions);
@@ -40,7 +48,7 @@ export function generatePlan(
   const hasTarget = (action: string) => targets[action]?.some((creation) => creations.includes(creation)) ?? true;
   const common = ['scale', 'scale', 'roll-out', 'roll-out', 'delete-workload', 'delete-pod'];
   const changes = few(5, [...common, ...Object.keys(userActions)].filter(hasTarget));
-  const faults = few(3, ['stale-cache', ...Object.keys({ ...machineFaults, ...clientFaults })]);
+  const faults = few(3, ['stale-cache', ...Object.keys(faultActions)]);
   const opening = [creations, own].filter(({ length }) => length > 0);
   const groups = [creations, changes, changes, changes, changes, faults, faults, own, own, own, own].filter(
     ({ length }) => length > 0,

@@ -11,9 +11,10 @@ export async function servicePlans(
   { storageReplicas, apiServers, candidates }: Topology,
   nodes: readonly string[],
   apiserver: TestSettings['apiserver'],
+  version: string | undefined,
 ): Promise<ServicePlan[]> {
   const plans = planTestCluster(
-    { storageReplicas, apiServers, volumeProvisioner: true, settings: { storage, apiserver } },
+    { storageReplicas, apiServers, version, volumeProvisioner: true, settings: { storage, apiserver } },
     { nodes, certificates: await silentClusterCertificates(), apiPorts: [] },
   );
   return plans.flatMap((plan) => (electedServices.includes(plan.service) ? replicas(plan, candidates) : [plan]));

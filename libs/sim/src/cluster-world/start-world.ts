@@ -19,10 +19,10 @@ const pollMs = 100;
 export const highPriority = 'simulation-high';
 
 /** Starts all services and operators. Resolves when workloads can run; the caller moves time. */
-export async function startWorld(world: ClusterWorld, operators: readonly Operator[]): Promise<void> {
+export async function startWorld(world: ClusterWorld, operators: readonly Operator[], version?: string): Promise<void> {
   const reviews = new Map(operators.map((one) => [`${one.namespace}/${one.name}`, webhooksOf(world, one)]));
   const localWebhooks = (namespace: string, name: string) => reviews.get(`${namespace}/${name}`);
-  const planning = servicePlans(world.topology, world.nodes, { localWebhooks });
+  const planning = servicePlans(world.topology, world.nodes, { localWebhooks }, version);
   world.time.hold(planning);
   const stages = Map.groupBy(await planning, ({ service }) =>
     /^(storage|apiserver)$/.test(service) ? service : 'others',
