@@ -16,7 +16,7 @@ it('tells the story of a bug, and the same one in a replay', async () => {
     '',
     'test        create with "one"',
     'controller  apply secrets default/a: made a',
-    'FAULT       the controller is killed before the answer reaches it, and starts again',
+    'FAULT       the controller is killed before the response reaches it, and starts again',
   ]);
   expect((await bugOf(reconciler(true), { ...test, ...bug.replay })).message).toBe(bug.message);
 });
@@ -30,9 +30,9 @@ it('leaves the faults that do not matter out of a story', async () => {
 it.each([
   [{ steps: [] }, 'needs steps'],
   [{ steps: [{ name: 'a', act() {}, chek() {} }] }, 'has no option "chek"'],
-  [{ without: ['fire'] }, 'there is no fault "fire"'],
-  [{ failOn: ['flood'] }, 'there is no fault "flood"'],
-  [{ failOn: true }, 'failOn is a list of faults'],
+  [{ without: ['fire'] }, 'without[0] must be one of'],
+  [{ failOn: ['lost-nod'] }, 'did you mean "lost-'],
+  [{ failOn: true }, 'failOn must be an array'],
   [{ replay: 'mix 9' }, 'there is no trial "mix 9"'],
 ])('refuses %j', async (wrong: object, message) => {
   await expect(testReconciler(reconciler(false), { ...test, ...wrong })).rejects.toThrow(message);

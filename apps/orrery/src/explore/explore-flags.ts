@@ -10,6 +10,7 @@ export const exploreFlags = {
     value: 'FILE',
     about: 'steps, checks and settings as YAML (default: create, delete and recreate the samples)',
   },
+  'kubernetes-version': { value: 'VERSION', about: "such as 1.33 or 1.38 (default: a replayed plan's, or 1.36)" },
   budget: { value: 'DURATION', default: '10m', about: 'begin no trial after this time' },
   jobs: { value: 'N', about: 'parallel trials (default: one more than there are CPUs, up to 8)' },
   only: { value: 'LIST', about: 'only these kinds of trials: kill-after-write,field' },

@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { availableParallelism, constants } from 'node:os';
 import { dirname } from 'node:path';
+import { faultIds, faultName } from '@orrery/chaos';
 import { UsageError } from '@orrery/cluster/basics';
 import { ManifestError } from '@orrery/cluster/manifests';
 import {
@@ -16,6 +17,7 @@ import {
   trialKinds,
 } from '@orrery/explore';
 import { formatDuration, type Milliseconds, parseDuration, plain } from '@orrery/runtime';
+import { releaseOptions } from '../cluster-options/release-options.ts';
 import { ownCommand } from '../clusters/own-program.ts';
 import type { Call } from '../command-line/command.ts';
 import { listed, oneOf, wholeNumber } from '../command-line/option-values.ts';
@@ -52,6 +54,7 @@ export async function runExploration(call: ExploreCall): Promise<void> {
       `${summaryOf(report)}, in ${elapsed()}`,
     );
     if (report.findings.length > 0) process.exitCode ??= 1;
+    else warnOfIdleFaults(call, report);
   } catch (cause) {
     const isOfInput =
       cause instanceof ExploreError || cause instanceof ManifestError || (cause instanceof Error && 'syscall' in cause);
@@ -67,22 +70,27 @@ function explorationOf(call: ExploreCall): Exploration {
     requeueWait: duration('requeue-wait'),
     timeout: duration('timeout'),
   };
-  const scenario = readScenario({
+  const given = readScenario({
     command: operands,
     timing,
     manifests: values.manifests ?? [],
     stepsFile: values.steps,
   });
+  const replay = values.replay === undefined ? undefined : readPlan(values.replay, given.steps);
+  const scenario = {
+    ...given,
+    kubernetesVersion: releaseOptions(values).kubernetesVersion ?? replay?.kubernetesVersion,
+  };
   let loggedAt = 0;
   const exploration = new Exploration({
     scenario,
     kinds: kindsOf(values),
-    replay: values.replay === undefined ? undefined : readPlan(values.replay, scenario.steps),
+    replay,
     seed: wholeNumber('seed', values.seed, 0, 2 ** 31),
     jobs: values.jobs === undefined ? Math.min(8, availableParallelism() + 1) : wholeNumber('jobs', values.jobs, 1, 64),
     budget: duration('budget'),
     failFast: values['fail-fast'],
-    files: new FindingFiles(values.output, scenario.steps, {
+    files: new FindingFiles(values.output, scenario, {
       replay: (plan) => replayCommand(call, plan),
       dashboard: (recording) => `orrery dashboard ${quoted(recording)}`,
     }),
@@ -101,12 +109,28 @@ function explorationOf(call: ExploreCall): Exploration {
 }
 
 function kindsOf({ only, without = '' }: ExploreCall['values']): TrialKind[] {
-  const kindsIn = (flag: string, list: string) => listed(list).map((kind) => oneOf(flag, kind, trialKinds));
+  const kindsIn = (flag: string, list: string) => listed(list).flatMap((word) => kindsNamed(flag, word));
   const [chosen, omitted] = [only === undefined ? trialKinds : kindsIn('only', only), kindsIn('without', without)];
   const kinds = trialKinds.filter((kind) => chosen.includes(kind) && !omitted.includes(kind));
   if (kinds.every((kind) => kind === 'mix'))
     throw new UsageError('--only and --without leave no fault or field to try');
   return kinds;
+}
+
+function kindsNamed(flag: string, word: string): TrialKind[] {
+  const faults = faultIds('explore', word);
+  const names = trialKinds.map((kind) => faultName('explore', kind));
+  return faults.length > 0 ? faults : [oneOf(flag, word, names) as TrialKind];
+}
+
+/** A run without findings says nothing about a fault that the user asked for and that never struck. */
+function warnOfIdleFaults({ values, terminal }: ExploreCall, { faults, trials }: ExploreReport): void {
+  if (values.replay !== undefined) {
+    if (trials.at(-1)?.status === 'skipped') terminal.warn('the faults of the replayed plan never struck');
+  } else if (values.only !== undefined) {
+    for (const id of kindsOf(values).flatMap((kind) => faultIds('explore', kind)))
+      if (!faults[id]) terminal.warn(`the fault "${faultName('explore', id)}" never struck`);
+  }
 }
 
 function replayCommand({ values, operands }: ExploreCall, plan: string): string {

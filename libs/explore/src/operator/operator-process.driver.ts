@@ -1,10 +1,13 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { Reaper } from '@orrery/runtime';
 import type { Launch } from './operator-home.driver.ts';
 import { OperatorOutput } from './operator-output.ts';
 import { familyOf, isRunnable, killFamily } from './process-family.driver.ts';
 
 /** For the output of a process that has exited, whose pipes a descendant may hold open. */
 const lastOutputMs = 1000;
+/** For when this process and its parent are both killed. */
+const reaper = new Reaper();
 
 /** One life of the operator, with all that it forks. None of it outlives this process. */
 export class OperatorProcess {
@@ -28,10 +31,12 @@ export class OperatorProcess {
     private readonly directory: string,
   ) {
     process.on('exit', this.killAll);
+    reaper.watch(this, child.pid && -child.pid);
     for (const stream of [child.stdout, child.stderr])
       stream?.setEncoding('utf8').on('data', (text: string) => this.output.add(text));
     this.ended = this.end().then((failure) => {
       process.off('exit', this.killAll);
+      reaper.watch(this, undefined);
       if (!this.isKilled) this.failure = failure;
     });
   }

@@ -1,6 +1,7 @@
-import { ApiError, internal, keyOf } from '@orrery/api/objects';
+import { ApiError, keyOf } from '@orrery/api/objects';
 import type { ApiResponse, InterceptedRequest } from '@orrery/apiserver';
 import type { ApiClient } from '@orrery/client';
+import { writeWithFaults } from '@orrery/testing/trials';
 import type { ObservedWrite } from '../plans/calm-runs.ts';
 import { type Fault, restartsOnOldState } from '../plans/trial-plan.ts';
 import type { TrialRecord } from '../plans/trial-record.ts';
@@ -41,29 +42,38 @@ export class OperatorWrites {
     else this.isLastWriter = false;
   }
 
-  async pass({ request, target, proceed }: InterceptedRequest): Promise<ApiResponse> {
+  pass({ request, target, proceed }: InterceptedRequest): Promise<ApiResponse> {
     const { record, objects, isLastWriter: followsOwnWrite } = this;
     const { revision } = objects;
     const existing = target.name === '' ? undefined : objects.all.find((one) => isAbout(target, one));
     const write = requestText(target, existing);
     const occurrence = this.observed.filter((one) => one.target === write).length;
-    if (record.strikes('kill-before-write', write, occurrence)) return this.die();
-    if (record.strikes('error', write, occurrence)) throw internal('injected fault: error');
-    if (existing && record.strikes('conflict', write, occurrence)) await this.touch(existing);
-    const response = await proceed();
-    await objects.catchUp();
-    const change = this.takeChange(target);
-    if (change === undefined) return response;
-    const { key, effect } = change;
-    const isConditional =
-      target.verb === 'update' || (target.verb === 'patch' && Buffer.from(request.body).includes('resourceVersion'));
-    this.observed.push({ target: write, occurrence, key, effect, isConditional, followsOwnWrite });
-    this.isLastWriter = objects.revision === Number(change.object.metadata.resourceVersion);
-    record.note('controller', changeText(write, change));
-    for (const fault of restartsOnOldState)
-      if (record.strikes(fault, write, occurrence)) this.staleMark = { fault, revision, write, key };
-    if (record.strikes('kill-after-write', write, occurrence)) return this.die();
-    return record.strikes('lost-response', write, occurrence) ? lostResponse : response;
+    let isNoOp = false;
+    const observe = (change: Change): void => {
+      const { key, effect } = change;
+      const isConditional =
+        target.verb === 'update' || (target.verb === 'patch' && Buffer.from(request.body).includes('resourceVersion'));
+      this.observed.push({ target: write, occurrence, key, effect, isConditional, followsOwnWrite });
+      this.isLastWriter = objects.revision === Number(change.object.metadata.resourceVersion);
+      record.note('controller', changeText(write, change));
+      for (const fault of restartsOnOldState)
+        if (record.strikes(fault, write, occurrence)) this.staleMark = { fault, revision, write, key };
+    };
+    return writeWithFaults({
+      strikes: (fault) => !isNoOp && record.strikes(fault, write, occurrence),
+      read: () => existing?.object,
+      patch: async (body) => existing && this.patch(existing, body),
+      send: async () => {
+        const response = await proceed();
+        await objects.catchUp();
+        const change = this.takeChange(target);
+        if (change) observe(change);
+        else isNoOp = true;
+        return response;
+      },
+      kill: () => this.die(),
+      loseResponse: () => lostResponse,
+    });
   }
 
   private takeChange(target: Target): Change | undefined {
@@ -73,17 +83,9 @@ export class OperatorWrites {
     return taken[0];
   }
 
-  /** A real write, so that the operator also gets its event. Of `managedFields`, because operators copy labels and annotations. */
-  private async touch({ type, object }: LiveObject): Promise<void> {
-    const { apiVersion, metadata } = object;
-    const fieldsV1 = { 'f:metadata': { 'f:annotations': { [`f:touched-${metadata.resourceVersion}`]: {} } } };
-    const entry = { manager: 'somebody-else', operation: 'Update', apiVersion, fieldsType: 'FieldsV1', fieldsV1 };
-    const others = metadata.managedFields?.filter(({ manager }) => manager !== entry.manager) ?? [];
+  private async patch({ type, object }: LiveObject, body: object): Promise<void> {
     try {
-      await this.api.patch(type, keyOf(object), {
-        type: 'merge',
-        body: { metadata: { managedFields: [...others, entry] } },
-      });
+      await this.api.patch(type, keyOf(object), { type: 'merge', body });
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
       this.record.note('test', `that change is rejected: ${error.message}`);

@@ -1,31 +1,34 @@
-import type { Chance } from '@orrery/testing/trials';
+import type { FaultId } from '@orrery/chaos';
+import { type Chance, sharedFaultTexts } from '@orrery/testing/trials';
 import type { ManifestObject } from '../scenario/scenario.ts';
 
-/** The line that each fault adds to a timeline. */
+const shared = sharedFaultTexts('operator');
+
+/** The line that each fault adds to a timeline. Their trials take turns in this order. */
 export const faultTexts = {
-  'kill-after-write': () => 'the operator is killed before the response reaches it, and starts again',
+  'kill-after-write': shared['kill-after-write'],
   'stale-restart': (write: string) => `the operator restarts, and its caches show the state from before "${write}"`,
   'stale-owner': (write: string) =>
     `the operator restarts, and its caches of custom resources show the state from before "${write}"`,
-  'missed-states': () => 'the watches break: the operator sees only what is left after the next two steps',
+  'missed-states': shared['missed-states'],
   'stale-cache': (resource: string) => `the cache of ${resource} lags behind`,
-  'lost-response': () => 'the response is lost',
-  conflict: (write: string) => `somebody else changes the object just before "${write}"`,
-  error: (write: string) => `"${write}" fails with status 500`,
-  'kill-before-write': (write: string) => `the operator is killed just before "${write}", and starts again`,
-  restart: () => 'the operator is restarted, with nothing to do',
-  downtime: () => 'the operator is down during the next step',
+  'lost-response': shared['lost-response'],
+  conflict: shared.conflict,
+  error: shared.error,
+  'kill-before-write': shared['kill-before-write'],
+  restart: shared.restart,
+  downtime: shared.downtime,
   recreate: () => 'the next step follows as soon as the objects are gone',
   'delete-owned': (key: string) => `somebody deletes ${key}`,
   'edit-owned': (key: string) => `somebody edits ${key}`,
-  'lost-pod': (key: string) => `${key} is deleted`,
+  'lost-pod': shared['lost-pod'],
   'lost-node': (key: string) => `the node of ${key} is down until its pods are evicted`,
-};
+} satisfies Record<Fault, (target: string) => string>;
 
 /** They mark a write, and strike once the object that it has deleted exists again. */
 export const restartsOnOldState = ['stale-restart', 'stale-owner'] as const;
 
-export type Fault = keyof typeof faultTexts;
+export type Fault = FaultId<'explore'>;
 export type TrialKind = Fault | 'field' | 'mix';
 export const trialKinds = [...Object.keys(faultTexts), 'field', 'mix'] as readonly TrialKind[];
 

@@ -34,6 +34,8 @@ export interface Scenario {
   readonly always: readonly string[];
   /** Wildcards over `Kind namespace/name field.path`. */
   readonly ignore: readonly string[];
+  /** Left out: the default of test clusters. */
+  readonly kubernetesVersion?: string | undefined;
   readonly nodes: number;
   readonly webhookPort: number;
   readonly timing: Timing;

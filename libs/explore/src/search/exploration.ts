@@ -34,7 +34,7 @@ const calmRunCount = 3;
 /** Learns from calm runs, plans trials, and confirms what they find. */
 export class Exploration {
   /** Grows while it runs. */
-  readonly report: ExploreReport = { findings: [], trials: [], planned: calmRunCount, pruned: 0 };
+  readonly report: ExploreReport = { findings: [], trials: [], faults: {}, planned: calmRunCount, pruned: 0 };
   private readonly clock = new SystemClock();
   private readonly pool: WorkerPool;
   /** By headline. */
@@ -128,6 +128,7 @@ export class Exploration {
     const begunAt = this.clock.monotonic();
     const outcome = await this.runTrial(plan);
     const seconds = (this.clock.monotonic() - begunAt) / 1000;
+    for (const { fault } of outcome.struck) this.report.faults[fault] = (this.report.faults[fault] ?? 0) + 1;
     const findings = outcome.findings.filter(({ headline }) => !this.calmHeadlines.includes(headline));
     const confirmed: boolean[] = [];
     for (const finding of findings)

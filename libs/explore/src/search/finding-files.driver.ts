@@ -1,17 +1,18 @@
 import { createHash } from 'node:crypto';
 import { accessSync, constants, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { checkValue } from '@orrery/chaos';
+import { kubernetesVersions } from '@orrery/api/basics';
+import { checkValue, faultIds, faultName, faultSpellings } from '@orrery/chaos';
 import { field } from '@orrery/operator';
 import { decodeText, errorMessage, plainLines } from '@orrery/runtime';
 import { storyText } from '@orrery/testing/trials';
-import { faultTexts, type TrialPlan } from '../plans/trial-plan.ts';
-import { ExploreError, type Step } from '../scenario/scenario.ts';
+import type { TrialPlan } from '../plans/trial-plan.ts';
+import { ExploreError, type Scenario, type Step } from '../scenario/scenario.ts';
 import type { Failure } from './confirm.ts';
 import type { SavedFinding } from './report.ts';
 
 const chanceField = field.object({
-  fault: field.enum(Object.keys(faultTexts)),
+  fault: field.enum(faultSpellings('explore')),
   step: field.integer({ minimum: 0 }),
   target: field.string(),
   occurrence: field.integer({ minimum: 0 }),
@@ -23,6 +24,7 @@ const editsField = field.object({
 });
 const planField = field.object({
   name: field.string(),
+  kubernetesVersion: field.enum([...kubernetesVersions]).optional(),
   steps: field.array(field.string()),
   chances: field.array(chanceField),
   field: editsField.optional(),
@@ -32,7 +34,7 @@ const planField = field.object({
 export class FindingFiles {
   constructor(
     private readonly directory: string,
-    private readonly steps: readonly Step[],
+    private readonly scenario: Pick<Scenario, 'steps' | 'kubernetesVersion'>,
     private readonly commands: { replay(plan: string): string; dashboard(recording: string): string },
   ) {}
 
@@ -57,12 +59,13 @@ export class FindingFiles {
     const cause = field
       ? `after a change of ${field.field}`
       : faults.length > 0
-        ? `after ${faults.join(' and ')}`
+        ? `after ${faults.map((id) => faultName('explore', id)).join(' and ')}`
         : 'without any fault';
     const commands = `Replay:  ${this.commands.replay(plan)}\nInspect: ${this.commands.dashboard(recording)}`;
     const story = plainLines(storyText(`${headline}, ${cause}`, outcome.lines, detail, commands));
-    const steps = this.steps.slice(0, to + 1).map((step) => step.name);
-    writeFileSync(plan, `${JSON.stringify({ name, steps, chances, field }, undefined, 2)}\n`);
+    const { kubernetesVersion } = this.scenario;
+    const steps = this.scenario.steps.slice(0, to + 1).map((step) => step.name);
+    writeFileSync(plan, `${JSON.stringify({ name, kubernetesVersion, steps, chances, field }, undefined, 2)}\n`);
     writeFileSync(`${stem}.txt`, `${story}\n`);
     return { headline, faults, story, plan, recording };
   }
@@ -79,13 +82,14 @@ export class FindingFiles {
 }
 
 /** Throws `ExploreError`. */
-export function readPlan(path: string, steps: readonly Step[]): TrialPlan {
+export function readPlan(path: string, steps: readonly Step[]): TrialPlan & Pick<Scenario, 'kubernetesVersion'> {
   try {
     const saved = JSON.parse(decodeText(readFileSync(path))) as TrialPlan & { steps: string[] };
     checkValue(planField, saved, 'plan');
     if (saved.steps.some((name, index) => name !== steps[index]?.name))
       throw new Error(`it was found with other steps: ${saved.steps.join(', ')}`);
-    return { ...saved, from: 0, to: saved.steps.length - 1 };
+    const chances = saved.chances.flatMap((one) => faultIds('explore', one.fault).map((fault) => ({ ...one, fault })));
+    return { ...saved, chances, from: 0, to: saved.steps.length - 1 };
   } catch (error) {
     throw new ExploreError(`${path} cannot be replayed: ${errorMessage(error)}`);
   }

@@ -24,6 +24,8 @@ export interface ExploreReport {
   readonly findings: SavedFinding[];
   /** The calm runs too. */
   readonly trials: TrialResult[];
+  /** How often each fault has struck, without the trials that confirm findings. */
+  readonly faults: Partial<Record<Fault, number>>;
   planned: number;
   pruned: number;
 }

@@ -1,6 +1,6 @@
-import { keyOf, type Pod } from '@orrery/api/objects';
+import type { Pod } from '@orrery/api/objects';
 import type { Milliseconds } from '@orrery/runtime';
-import { driftPatch } from '@orrery/testing/trials';
+import { changesOfIdleRestart, disturbObject, loseNode, objectFaults } from '@orrery/testing/trials';
 import { faultTexts } from '../plans/trial-plan.ts';
 import { baselineOf, differencesFrom, differencesText } from '../state/comparison.ts';
 import type { LiveObject } from '../state/live-objects.ts';
@@ -34,19 +34,19 @@ export class FaultsAtRest {
     }
   }
 
-  /** Compared with the trial's own state, so that a new random value shows. The first restart may do work that was only due later. */
+  /** Compared with the trial's own state, so that a new random value shows. */
   private async restart(): Promise<void> {
     const { operator, objects, record, scenario } = this.context;
-    for (const isLast of [false, true]) {
+    const differences = await changesOfIdleRestart(async (isSecond) => {
+      if (isSecond) record.note('FAULT', faultTexts.restart());
       const before = baselineOf([objects.state]);
       await operator.kill();
       await this.judge();
-      const differences = differencesFrom(before, objects.state, scenario.ignore);
-      if (differences.length === 0) return;
-      if (isLast)
-        record.find(`each restart changes ${differences[0]?.key}`, `Before → after:\n${differencesText(differences)}`);
-      record.note('FAULT', faultTexts.restart());
-    }
+      const found = differencesFrom(before, objects.state, scenario.ignore);
+      return found.length > 0 ? found : undefined;
+    });
+    if (differences)
+      record.find(`each restart changes ${differences[0]?.key}`, `Before → after:\n${differencesText(differences)}`);
   }
 
   private async restartOnOldState(): Promise<void> {
@@ -66,25 +66,11 @@ export class FaultsAtRest {
   }
 
   private disturbanceOf({ type, object, key }: LiveObject): (() => Promise<unknown>) | undefined {
-    const {
-      record,
-      cluster: { api },
-    } = this.context;
-    if (record.strikes('delete-owned', key)) return () => api.delete(type, keyOf(object));
-    if (record.strikes('lost-pod', key)) return () => api.delete(type, keyOf(object), { gracePeriodSeconds: 0 });
-    if (record.strikes('edit-owned', key))
-      return () => api.patch(type, keyOf(object), { type: 'strategic', body: driftPatch(object) ?? {} });
-    return record.strikes('lost-node', key) ? () => this.loseNode((object as Pod).spec.nodeName ?? '') : undefined;
-  }
-
-  /** It comes back, because pods with a local volume can run nowhere else. */
-  private async loseNode(node: string): Promise<void> {
-    const { cluster } = this.context;
-    await cluster.crash(`kubelet-${node}`);
-    for (const untilNotReadyThenEvicted of ['1m', '5m30s']) {
-      await cluster.clock.advance(untilNotReadyThenEvicted);
-      await this.rest.untilQuiet();
-    }
-    await cluster.start(`kubelet-${node}`);
+    const { record, cluster } = this.context;
+    const fault = objectFaults.find((one) => record.strikes(one, key));
+    if (fault) return () => disturbObject(cluster.api, fault, type, object);
+    if (!record.strikes('lost-node', key)) return undefined;
+    const advance = (by: string) => cluster.clock.advance(by).then(() => this.rest.untilQuiet());
+    return () => loseNode(cluster, (object as Pod).spec.nodeName ?? '', advance);
   }
 }

@@ -13,8 +13,8 @@ import type { TrialOrder, TrialOutcome } from './trial-order.ts';
 const options = { time: 'real', https: true, addOns: true, storage: 'orrery' } as const;
 
 /** The snapshot of a cluster with the scenario's manifests. Throws `ExploreError`. */
-export async function install({ installation, nodes, webhookPort }: Scenario): Promise<Uint8Array> {
-  const cluster = await startCluster({ ...options, nodes });
+export async function install({ installation, nodes, webhookPort, kubernetesVersion }: Scenario): Promise<Uint8Array> {
+  const cluster = await startCluster({ ...options, nodes, version: kubernetesVersion });
   // Webhooks last: nothing serves them yet.
   const isWebhook = (kind: string) => Number(kind.endsWith('WebhookConfiguration'));
   const documents = installation.toSorted((a, b) => isWebhook(a.object.kind) - isWebhook(b.object.kind));
@@ -45,6 +45,7 @@ export async function runTrial(order: TrialOrder, directory: string): Promise<Tr
   const cluster = await startCluster({
     ...options,
     from,
+    version: scenario.kubernetesVersion,
     seed,
     settings: { apiserver: { interceptor: { user, intercept } } },
   });

@@ -1,4 +1,4 @@
-import { type ApiObject, internal } from '@orrery/api/objects';
+import type { ApiObject } from '@orrery/api/objects';
 import type { Bus, Subjects } from '@orrery/bus';
 import {
   type ApiTransport,
@@ -12,6 +12,7 @@ import {
 import { type Host, Life, type Milliseconds, mortalHost, never } from '@orrery/runtime';
 import { mortalBus } from '../mortal-bus.ts';
 import type { TestConnection } from '../test-cluster.ts';
+import { injectedError, writeWithFaults } from '../trials/write-faults.ts';
 import { type AnsweredCall, type ApiCall, callOf, changeOf } from './api-call.ts';
 
 export type RequestFault = 'kill-after-write' | 'kill-before-write' | 'error' | 'lost-answer' | 'conflict' | 'slow';
@@ -80,28 +81,35 @@ export class FaultyProcess {
     this.pendingCount += 1;
     try {
       await this.host.timers.sleep(this.options.strikes('slow', call) ? slowness : latency);
-      if (this.options.strikes('error', call)) throw internal('the test lets this request fail');
-      return await (call.isWrite ? this.write(request, call) : this.own.send(request));
+      if (call.isWrite) return await this.write(request, call);
+      if (this.options.strikes('error', call)) throw injectedError();
+      return await this.own.send(request);
     } finally {
       this.pendingCount -= 1;
     }
   }
 
-  private async write(request: ApiTransportRequest, call: ApiCall): Promise<ApiTransportResponse> {
+  private write(request: ApiTransportRequest, call: ApiCall): Promise<ApiTransportResponse> {
     const { options } = this;
-    if (options.strikes('kill-before-write', call)) return this.die();
-    let before = await this.asOther(call);
-    if (before !== undefined && options.strikes('conflict', call)) {
-      before = await this.asOther(call, {
-        metadata: { annotations: { 'orrery.local/touched': before.metadata.resourceVersion } },
-      });
-    }
-    const answer = await this.own.send(request);
-    const answered = { ...call, ...outcomeOf(request, before, answer) };
-    await this.life.ask(async () => options.answered?.(answered));
-    if (options.strikes('kill-after-write', answered)) return this.die();
-    if (options.strikes('lost-answer', answered)) throw new ApiUnreachableError(request.path, 'unknown');
-    return answer;
+    let before: ApiObject | undefined;
+    let answered: AnsweredCall = call;
+    const readOrPatch = async (patch?: object) => {
+      before = (await this.asOther(call, patch)) ?? before;
+      return before;
+    };
+    return writeWithFaults({
+      strikes: (fault) => options.strikes(fault === 'lost-response' ? 'lost-answer' : fault, answered),
+      read: readOrPatch,
+      patch: readOrPatch,
+      send: async () => {
+        const answer = await this.own.send(request);
+        answered = { ...call, ...outcomeOf(request, before, answer) };
+        await this.life.ask(async () => options.answered?.(answered));
+        return answer;
+      },
+      kill: () => this.die(),
+      loseResponse: () => Promise.reject(new ApiUnreachableError(request.path, 'unknown')),
+    });
   }
 
   /** Reads the object of a call, or patches it. */

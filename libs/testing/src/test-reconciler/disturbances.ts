@@ -9,6 +9,7 @@ import {
 } from '@orrery/api/objects';
 import type { TestCluster } from '../test-cluster.ts';
 import { driftPatch, isKeptByOwner } from '../trials/drift.ts';
+import { disturbObject, loseNode } from '../trials/idle-faults.ts';
 import type { Fault, ReconcilerTest } from './reconciler-test.ts';
 import type { TrialRecord } from './trial-record.ts';
 
@@ -68,16 +69,13 @@ export class Disturbances {
     for (const type of [...record.resources.values()]) {
       for (const object of await this.list(type)) {
         if (!created.has(object.metadata.uid) || !isKeptByOwner(object) || object.kind === 'Pod') continue;
-        const [key, body] = [keyOf(object), driftPatch(object)];
-        // An earlier repair may have replaced it.
-        const change = (work: () => Promise<unknown>) => () =>
-          cluster.settle(cluster.api.get(type, key).then((found) => found && work()));
-        const remove = change(() => cluster.api.delete(type, key));
+        const body = driftPatch(object);
+        const remove = () => cluster.settle(disturbObject(cluster.api, 'delete-owned', type, object));
         if (body)
           yield {
             fault: 'drift',
             target: `edits ${textOf(object)}`,
-            strike: change(() => cluster.api.patch(type, key, { type: 'strategic', body })),
+            strike: () => cluster.settle(disturbObject(cluster.api, 'edit-owned', type, object)),
             edit: { deleteInstead: remove, isGeneratedIn: (replacement) => hasNewValue(object, replacement, body) },
           };
         yield { fault: 'drift', target: `deletes ${textOf(object)}`, strike: remove };
@@ -114,21 +112,16 @@ export class Disturbances {
     const { cluster } = this.trial;
     const running = (await this.list(Pod)).filter(({ status }) => status.phase === 'Running');
     const pod = running.find(isKeptByOwner);
-    const kubelet = `kubelet-${pod?.spec.nodeName}`;
-    if (pod === undefined || !cluster.units.includes(kubelet)) return;
+    const node = pod?.spec.nodeName ?? '';
+    if (pod === undefined || !cluster.units.includes(`kubelet-${node}`)) return;
     yield {
       fault: 'lost-pod',
       target: textOf(pod),
-      strike: () => cluster.settle(cluster.api.delete(Pod, keyOf(pod), { gracePeriodSeconds: 0 })),
+      strike: () => cluster.settle(disturbObject(cluster.api, 'lost-pod', Pod, pod)),
     };
     // Nothing is evicted when all nodes are down, and nobody would replace the test's own pods.
     if (cluster.units.filter((unit) => unit.startsWith('kubelet-')).length < 2 || !running.every(isKeptByOwner)) return;
-    const strike = async (): Promise<void> => {
-      await cluster.crash(kubelet);
-      await cluster.time.advance('6m30s');
-      await cluster.start(kubelet);
-    };
-    yield { fault: 'lost-node', target: pod.spec.nodeName ?? '', strike };
+    yield { fault: 'lost-node', target: node, strike: () => loseNode(cluster, node, (by) => cluster.time.advance(by)) };
   }
 
   private async list<T extends ApiObject>(type: ResourceType<T>): Promise<T[]> {

@@ -1,8 +1,9 @@
 import { type Chance, type FaultPlan, mix } from '../trials/fault-plan.ts';
+import { nameOf, namesIn } from './fault-choice.ts';
 import type { Fault } from './reconciler-test.ts';
 
 /** The share of its chances that each fault takes in a mix. */
-export const mixRates: Readonly<Record<Fault, number>> = {
+const mixRates: Readonly<Record<Fault, number>> = {
   'kill-after-write': 0.15,
   'kill-before-write': 0.05,
   error: 0.1,
@@ -57,4 +58,11 @@ export function faultPlans(
     ...faultsAtRest.filter((fault) => offered.has(fault)).map((fault) => only(fault)),
     ...Array.from({ length: mixes }, (_, index) => mix(seed, `mix ${index + 1}`, mixRates)),
   ];
+}
+
+/** Edits and deletions of owned objects share the trial `drift`, unless `failOn` or `replay` has chosen only one of them. */
+export function splitDrift(plan: FaultPlan, chosen: readonly string[]): FaultPlan[] {
+  const parts = namesIn(['drift']);
+  if (plan.name !== 'drift' || parts.filter((name) => namesIn(chosen).includes(name)).length !== 1) return [plan];
+  return parts.map((name) => ({ name, strikes: (chance) => plan.strikes(chance) && nameOf(chance) === name }));
 }

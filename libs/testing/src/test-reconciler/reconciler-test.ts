@@ -1,21 +1,10 @@
+import type { FaultId, FaultSpelling } from '@orrery/chaos';
 import type { ApiClient } from '@orrery/client';
-import type { RequestFault } from '../faults/faulty-process.ts';
 import type { TestCluster } from '../test-cluster.ts';
 import type { TestClusterOptions } from '../test-cluster-options.ts';
 
-export type Fault =
-  | RequestFault
-  | 'stale-cache'
-  | 'missed-states'
-  | 'repeated-events'
-  | 'downtime'
-  | 'haste'
-  | 'restart'
-  | 'round-trip'
-  | 'drift'
-  | 'recreate'
-  | 'lost-pod'
-  | 'lost-node';
+/** A fault as results name it. Options take all its names in the fault catalogue. */
+export type Fault = FaultId<'testReconciler'>;
 
 /** Something that a user does, and what has to come of it. Both get the API with all rights, and the trial's cluster for `apply`, `logs` and the like. */
 export interface Step {
@@ -39,12 +28,12 @@ export interface ReconcilerTest {
   readonly mixes?: number;
   /** Runs only the trial of this name, as a finding tells it. */
   readonly replay?: string;
-  /** What `drift`, `recreate`, `lost-pod`, `lost-node` and `round-trip` find is only a warning, unless they are named here or in `replay`. */
-  readonly failOn?: readonly Fault[];
+  /** What `edit-owned`, `delete-owned`, `recreate`, `lost-pod`, `lost-node` and `round-trip` find is only a warning, unless they are named here or in `replay`. */
+  readonly failOn?: readonly FaultSpelling<'testReconciler'>[];
   /** Faults that are left out. */
-  readonly without?: readonly Fault[];
+  readonly without?: readonly FaultSpelling<'testReconciler'>[];
   /** Virtual time that a `check` may take to hold. Default `1m`. */
-  readonly patience?: string;
+  readonly patience?: string | number;
   /** A finding saves the recording of its shortest trial in this directory, and names the file. Default: `ORRERY_RECORDING_DIR`, else none. */
   readonly recordingDirectory?: string;
   /** Default: a whole cluster with one node. */

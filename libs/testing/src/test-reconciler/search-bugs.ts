@@ -1,12 +1,14 @@
+import { faultName, faultSpellings } from '@orrery/chaos';
 import { checkOptionNames, DeclarationError } from '@orrery/controller';
 import { defineOperator, type Operator, type ReconcilerSource } from '@orrery/operator';
-import { errorMessage, parseDuration } from '@orrery/runtime';
+import { checkOptions, errorMessage, type OptionRules, rule } from '@orrery/runtime';
 import { keepMode, keepOpen } from '../cluster-keeper.driver.ts';
 import { attachRecording, recordingDirectory } from '../failure-recordings.driver.ts';
 import type { TestCluster } from '../test-cluster.ts';
 import { calm, exactly, type FaultPlan } from '../trials/fault-plan.ts';
 import { storyText } from '../trials/story.ts';
-import { faultPlans, mixRates, optInFaults, roundTrips } from './fault-plans.ts';
+import { namesIn, trialNamed } from './fault-choice.ts';
+import { faultPlans, optInFaults, roundTrips, splitDrift } from './fault-plans.ts';
 import { judgePlan, type Run } from './judge-plan.ts';
 import { type Fault, ReconcilerBugError, type ReconcilerReport, type ReconcilerTest } from './reconciler-test.ts';
 import { otherVersions } from './round-trip.ts';
@@ -42,22 +44,28 @@ class BugSearch {
     const { failOn = [], replay } = this.test;
     const plans = this.plansAfter(await this.mustPass(calm));
     const onlyWarns = ({ name }: FaultPlan) =>
-      name !== replay && optInFaults.some((fault) => fault === name && !failOn.includes(fault));
+      replay === undefined &&
+      namesIn([name]).some((one) => namesIn(optInFaults).includes(one) && !namesIn(failOn).includes(one));
     for (const plan of plans) if (!onlyWarns(plan)) await this.mustPass(plan);
     // Last, so that neither their time nor what they leave outside of the cluster affects a trial that can fail the test.
     for (const plan of plans) if (onlyWarns(plan)) await this.shouldPass(plan);
+    if (replay !== undefined && plans.length > 0 && Object.keys(this.faults).length === 0)
+      process.emitWarning(
+        `the faults of the replayed trial "${replay}" never struck, or were left out`,
+        'FaultWarning',
+      );
     return { trials: [calm, ...plans].map(({ name }) => name), faults: this.faults, warnings: this.warnings };
   }
 
   private plansAfter({ resources, offered }: TrialRecord): FaultPlan[] {
-    const { mixes = 3, replay } = this.test;
+    const { mixes = 3, failOn = [], replay } = this.test;
     const plans = [
       ...(otherVersions(this.operator).length > 0 ? [roundTrips] : []),
       ...faultPlans([...resources.keys()].sort(), offered, this.seed, mixes),
-    ];
+    ].flatMap((plan) => splitDrift(plan, replay === undefined ? failOn : [replay]));
     if (replay === undefined) return plans;
     const names = [calm, ...plans].map(({ name }) => name);
-    if (names.includes(replay)) return plans.filter(({ name }) => name === replay);
+    if (names.includes(trialNamed(replay))) return plans.filter(({ name }) => name === trialNamed(replay));
     throw new DeclarationError(`there is no trial "${replay}" to replay; there are ${names.join(', ')}`);
   }
 
@@ -103,46 +111,39 @@ function bugOf(
 ): Error {
   const faults = [...new Set(struck.map(({ fault }) => fault))];
   const names = reconcilers.map(({ settings }) => settings.name).join(', ');
-  const circumstances = faults.length === 0 ? 'without any fault' : `after ${faults.join(' and ')}`;
+  const named = (id: string) => faultName('testReconciler', id);
+  const circumstances = faults.length === 0 ? 'without any fault' : `after ${faults.map(named).join(' and ')}`;
   const isLeftOver = faults.length === 0 && replay !== calm.name;
   const story = storyText(
     `${names}: ${finding?.headline}, ${circumstances}`,
     lines,
     finding?.detail,
     isLeftOver && 'An earlier trial has passed the same steps: reset in "setUp" what lives outside of the cluster.',
-    `To replay it, add to the test: seed: ${seed}, replay: '${replay}'`,
+    `To replay it, add to the test: seed: ${seed}, replay: '${named(replay)}'`,
   );
   const options = finding?.cause === undefined ? undefined : { cause: finding.cause };
   return new ReconcilerBugError(story, faults, { seed, replay }, options);
 }
 
 function checkTest(test: ReconcilerTest): void {
-  const known = [
-    'steps',
-    'always',
-    'setUp',
-    'seed',
-    'mixes',
-    'replay',
-    'failOn',
-    'without',
-    'patience',
-    'recordingDirectory',
-    'cluster',
-  ];
-  checkOptionNames('testReconciler', test ?? {}, known);
+  const faults = rule.array(rule.oneOf(faultSpellings('testReconciler')));
+  const rules: OptionRules<ReconcilerTest> = {
+    steps: rule.any,
+    always: rule.warn(rule.function),
+    setUp: rule.warn(rule.function),
+    seed: rule.warn(rule.that('a number', Number.isFinite)),
+    mixes: rule.warn(rule.integer(0)),
+    replay: rule.any,
+    failOn: faults,
+    without: faults,
+    patience: rule.duration(),
+    recordingDirectory: rule.warn(rule.string),
+    cluster: rule.any,
+  };
+  checkOptions('testReconciler', test ?? {}, rules, DeclarationError);
   const isStep = (step: unknown) => typeof Reflect.get(Object(step), 'act') === 'function';
   if (!Array.isArray(test?.steps) || test.steps.length === 0 || !test.steps.every(isStep)) {
     throw new DeclarationError('testReconciler needs steps: [{ name, act: (api) => …, check: (api) => … }]');
   }
   for (const step of test.steps) checkOptionNames(`the step "${step.name}"`, step, ['name', 'act', 'check']);
-  if (!Array.isArray(test.failOn ?? [])) {
-    throw new DeclarationError(`failOn is a list of faults: ['${optInFaults.join("', '")}']`);
-  }
-  const unknown = [...(test.failOn ?? []), ...(test.without ?? [])].find((fault) => !Object.hasOwn(mixRates, fault));
-  if (unknown !== undefined)
-    throw new DeclarationError(`there is no fault "${unknown}"; there are ${Object.keys(mixRates).join(', ')}`);
-  if (test.patience !== undefined && parseDuration(String(test.patience)) === undefined) {
-    throw new DeclarationError(`patience is a duration such as "10m", not ${JSON.stringify(test.patience)}`);
-  }
 }

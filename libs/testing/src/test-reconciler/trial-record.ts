@@ -2,6 +2,7 @@ import type { ApiObject, ResourceType } from '@orrery/api/objects';
 import type { Clock, Milliseconds } from '@orrery/runtime';
 import type { Chance, FaultPlan } from '../trials/fault-plan.ts';
 import type { Finding, StoryLine } from '../trials/story.ts';
+import { nameOf } from './fault-choice.ts';
 import { faultText } from './fault-texts.ts';
 import type { Fault } from './reconciler-test.ts';
 
@@ -31,7 +32,8 @@ export class TrialRecord {
 
   constructor(
     private readonly plan: FaultPlan<Fault>,
-    private readonly without: readonly Fault[],
+    /** Names in the catalogue. */
+    private readonly without: readonly string[],
     private readonly clock: Clock,
   ) {
     this.begunAt = clock.monotonic();
@@ -45,7 +47,8 @@ export class TrialRecord {
 
   /** Offers the plan a chance, and tells whether the fault strikes. */
   strikes(fault: Fault, target = ''): boolean {
-    if (this.step < 0 || this.finding !== undefined || this.without.includes(fault)) return false;
+    if (this.step < 0 || this.finding !== undefined) return false;
+    if (this.without.length > 0 && this.without.includes(nameOf({ fault, target }))) return false;
     this.offered.add(fault);
     const place = `${fault} ${target}`;
     const chance = { fault, step: this.step, target, occurrence: this.occurrences.get(place) ?? 0 };

@@ -1,11 +1,13 @@
 import type { ApiObject } from '@orrery/api/objects';
 import { type ApiClient, resourceName } from '@orrery/client';
 import type { Operator } from '@orrery/operator';
-import { type Milliseconds, parseDuration, SystemTimers } from '@orrery/runtime';
+import { inMilliseconds, type Milliseconds, SystemTimers } from '@orrery/runtime';
 import { assembleCluster } from '../start-cluster.ts';
 import type { TestCluster } from '../test-cluster.ts';
 import type { FaultPlan } from '../trials/fault-plan.ts';
+import { changesOfIdleRestart } from '../trials/idle-faults.ts';
 import { Disturbances } from './disturbances.ts';
+import { namesIn } from './fault-choice.ts';
 import type { ReconcilerTest, Step } from './reconciler-test.ts';
 import { areRegenerated, hasConstantChange } from './regeneration.ts';
 import { lossInRoundTrip, type OtherVersion, otherVersions } from './round-trip.ts';
@@ -43,7 +45,7 @@ export async function runTrial(
   try {
     await cluster.install(operator);
     await test.setUp?.(cluster);
-    const record = new TrialRecord(plan, test.without ?? [], cluster.time);
+    const record = new TrialRecord(plan, namesIn(test.without), cluster.time);
     await new Trial(operator, test, cluster, record, unobserved).run();
     await inspect?.(cluster);
     return record;
@@ -193,7 +195,7 @@ class Trial {
 
   private async check(step: Omit<Step, 'act'>): Promise<void> {
     const { time } = this.cluster;
-    let left = parseDuration(this.test.patience ?? '1m') ?? 0;
+    let left = inMilliseconds(this.test.patience ?? '1m');
     for (let pause = quietTime; this.goesOn; pause *= 2) {
       await this.rest();
       const failure = await this.cluster.settle(this.failureOf((api) => step.check?.(api, this.cluster)));
@@ -204,16 +206,16 @@ class Trial {
     }
   }
 
-  /** The first restart may do work that was only due later; the second has no such excuse. */
   private async restart(step: Step): Promise<void> {
     const { operator, record } = this;
-    for (let count = 0; count < 2; count++) {
-      if (!record.strikes('restart')) return;
+    const changeCount = await changesOfIdleRestart(async () => {
+      if (!record.strikes('restart')) return undefined;
       const before = operator.changeCount;
       operator.kill();
       await this.check(step);
-      if (operator.changeCount === before) return;
-    }
+      return operator.changeCount - before || undefined;
+    });
+    if (changeCount === undefined) return;
     record.find(
       'each restart changes objects',
       'A run on an unchanged world should write nothing new: derive values from the object, or read them back.',
