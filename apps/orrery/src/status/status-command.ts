@@ -1,8 +1,10 @@
 import type { UnitStatus } from '@orrery/cluster/basics';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
+import { isClockPaused, pausedClockNotice } from '../admin/paused-clock.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
 import { chosenCluster } from '../clusters/known-clusters.driver.ts';
 import { command } from '../command-line/command.ts';
+import { fullDisks } from './full-disks.driver.ts';
 import { statusTable } from './status-table.ts';
 
 class UnhealthyError extends Error {
@@ -18,9 +20,11 @@ export const statusCommand = command({
   summary: "show each service's process, health, version, role and lag",
   flags: { check: { about: 'exit with 1 unless everything is running and healthy' } },
   run: async ({ values, operands, terminal }) => {
-    const { adminSocket } = chosenCluster(values, operands[0]);
+    const { adminSocket, root } = chosenCluster(values, operands[0]);
     const units = await askAdmin<UnitStatus[]>(adminSocket, '/status', responseTimeoutMs);
+    units.push(...fullDisks(root));
     terminal.print(values.json ? JSON.stringify(units, undefined, 2) : statusTable(units, terminal.paint));
+    if (await isClockPaused(adminSocket)) terminal.warn(pausedClockNotice);
     const unhealthy = units.filter(({ healthy }) => !healthy);
     const hasServices = units.some(({ service }) => service !== 'nats' && service !== 'load-balancer');
     if (values.check && (unhealthy.length > 0 || !hasServices)) throw new UnhealthyError(unhealthy);

@@ -1,0 +1,51 @@
+import { readdirSync, statfsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { UnitStatus } from '@orrery/cluster/basics';
+
+/** With less free space a disk counts as full: a failed write may leave a few blocks unused. */
+const freeBytesMin = 1024 * 1024;
+/** Reaches `nats/nats-1/jetstream` and `services/storage-1/wal`, but not the volumes of pods. */
+const depthMax = 3;
+
+/** An unhealthy row of `orrery status` for each full file system in the data directory, named after its topmost directory. */
+export function fullDisks(root: string): UnitStatus[] {
+  return mountsIn(root, '.', depthMax)
+    .filter((directory) => ifReadable(() => isFull(join(root, directory))))
+    .map((directory) => ({
+      service: 'disk',
+      instance: directory === '.' ? 'data-directory' : directory,
+      state: 'running',
+      processId: 0,
+      healthy: false,
+      message: `the disk is full; free space in ${join(root, directory)}`,
+      version: '',
+    }));
+}
+
+/** The directories that are on another device than their parent. Symbolic links are followed. */
+function mountsIn(root: string, directory: string, depth: number, parentDevice?: number): string[] {
+  const path = join(root, directory);
+  const stats = ifReadable(() => statSync(path));
+  if (!stats?.isDirectory()) return [];
+  const entries = depth > 0 ? ifReadable(() => readdirSync(path, { withFileTypes: true })) : [];
+  const below = (entries ?? [])
+    .filter((entry) => !entry.isFile())
+    .flatMap(({ name }) => mountsIn(root, join(directory, name), depth - 1, stats.dev));
+  return stats.dev === parentDevice ? below : [directory, ...below];
+}
+
+/** A total of zero means that the file system has no such limit. Root may also use the reserved blocks. */
+function isFull(path: string): boolean {
+  const { blocks, bsize, bfree, bavail, files, ffree } = statfsSync(path);
+  const free = process.getuid?.() === 0 ? bfree : bavail;
+  return (free * bsize < freeBytesMin && free < blocks / 2) || (files > 0 && ffree === 0);
+}
+
+/** `undefined` for a directory that was just removed, or belongs to another user. */
+function ifReadable<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}
