@@ -118,7 +118,7 @@ export class ClusterControl {
     return this.queue.inTurn(async () => {
       const warnings = await (this.clock?.during(endFaults) ?? endFaults());
       await this.restorer.restore({ ...this.withClock(snapshot), origin }, options);
-      return warnings ?? [];
+      return warnings;
     });
   }
 

@@ -69,10 +69,10 @@ const handlers: Record<ControlResource, Handler> = {
     for (const one of await snapshots.names()) all.push(await describeSaved(control, one));
     return all;
   },
-  faults({ faults }, { verb, name, spec }) {
+  faults({ faults }, { verb, name, spec, options }) {
     if (verb === 'list') return faults.list();
     if (verb !== 'create') return verb === 'get' ? faults.get(name) : faults.delete(name);
-    if (/^[a-z0-9][a-z0-9.-]{0,252}$/.test(name)) return faults.create(name, spec);
+    if (/^[a-z0-9][a-z0-9.-]{0,252}$/.test(name)) return faults.create(name, spec, options.user);
     throw badRequest('a Fault needs a metadata.name or generateName of lower-case letters, digits, dots and dashes');
   },
 };
