@@ -1,6 +1,6 @@
 import { mkdir, readdir, stat, writeFile } from 'node:fs/promises';
 import { availableParallelism, hostname } from 'node:os';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { CriError, namespaceModes } from '@orrery/cri';
 import type { Fault } from '@orrery/proto/chaos';
 import type * as cri from '@orrery/proto/cri';
@@ -378,7 +378,10 @@ class RuncDriver implements RuntimeDriver {
   }
 
   private async launchOf(id: string): Promise<Launch> {
-    return (await this.bundleOf(id).launch()) ?? { runc: this.runc };
+    const launch = (await this.bundleOf(id).launch()) ?? { runc: this.runc };
+    // The runtime's directory may have been moved since the container started.
+    const stateFolder = join(dirname(this.runc.stateFolder), basename(launch.runc.stateFolder));
+    return { ...launch, runc: { ...launch.runc, stateFolder } };
   }
 
   private bundleOf(id: string): ContainerBundle {
