@@ -22,7 +22,6 @@ import {
 } from '@orrery/cluster';
 import { defaultDashboardPort } from '@orrery/dashboard';
 import {
-  type AdjustableTime,
   type Disk,
   type HelperProcesses,
   type Host,
@@ -37,12 +36,13 @@ import type { Mode } from '../cluster-options/mode-choice.ts';
 import { lastStart } from '../clusters/last-start.driver.ts';
 import { readStartNote } from '../clusters/start-note.driver.ts';
 import type { UpOptions } from '../command-line/command-line.ts';
-import { markVersion } from '../data-folder/data-folder.ts';
+import { markedVersion, markVersion } from '../data-folder/data-folder.ts';
 import type { FolderLock } from '../data-folder/folder-lock.driver.ts';
 import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.ts';
 import { withStoredRelease } from '../data-folder/stored-release.ts';
 import { eventFeed } from '../events/event-feed.ts';
 import { checkExternalRuntime } from '../external-runtime/external-runtime.driver.ts';
+import { recordUpgrade } from '../history/upgrade-entry.ts';
 import { prepareMachineNetwork } from '../machine-network/machine-network.driver.ts';
 import { ScrapeEndpoint } from '../monitoring/scrape-endpoint.driver.ts';
 import { checkNodeAddresses } from '../node-bootstrap/node-addresses.driver.ts';
@@ -50,7 +50,7 @@ import { rememberedFlags, rememberFlags } from '../remembered-flags/flags-file.d
 import type { GivenFlags } from '../remembered-flags/remembered-flags.ts';
 import { ServicePods } from '../service-pods/service-pods.ts';
 import { writeNewFile } from '../storage/backup-file.driver.ts';
-import { ownBuild } from '../version/own-build.ts';
+import { buildText, ownBuild } from '../version/own-build.ts';
 import { apiChoices } from './api-choices.driver.ts';
 import { becomeLauncher } from './become-launcher.driver.ts';
 import { etcdChoice } from './etcd-choice.driver.ts';
@@ -69,6 +69,14 @@ export type RunOptions = UpOptions &
     /** What the next `orrery up` starts from, once the services have started. Default: unchanged. */
     readonly flags?: GivenFlags | undefined;
   };
+
+/** The history's entry for an upgrade that keeps the Kubernetes version. */
+const buildUpgrade = {
+  kind: 'upgrade',
+  user: 'kubernetes-admin',
+  subject: `Orrery ${buildText(ownBuild)}`,
+  isOver: true,
+} as const;
 
 /** How often a cluster that is not ready says why. */
 const progressInterval: Milliseconds = 10_000;
@@ -94,6 +102,7 @@ export async function runCluster(
   if (options.containers === 'runc') await checkProxyMode(options.proxyMode, processes);
   if (options.runtimeSocket) await checkExternalRuntime(options.runtimeSocket, layout);
   const control = await LauncherControl.open(options, disk, host);
+  for (const warning of control.notices) tellParent({ warning });
   const planWith = planner(layout, { ...options, controlApi: control.isOn }, nodes, host.logger);
   const names = () => certificateNames(options, nodes, network);
   const certificates = new CertificateKeeper({ disk, host, names, apiPort: options.port });
@@ -101,6 +110,7 @@ export async function runCluster(
   // Before the machine is changed: planning refuses wrong choices.
   const plans = adapt(planWith(made));
   if (wasLeft) await removeOtherNodes(layout, options, host.logger);
+  const isBuildUpgrade = takesOver && (await markedVersion(disk)) === options.kubernetesVersion;
   await markVersion(disk, options.kubernetesVersion);
   // Flags with which a service does not start must not replace those that worked.
   const provenFlags = (await rememberedFlags(root)) ?? flags;
@@ -121,7 +131,11 @@ export async function runCluster(
     ha,
     predecessor,
     time: control.time,
-    afterApiServers: () => control.start(launcher, layout, host),
+    afterApiServers: async () => {
+      await recordUpgrade(disk, launcher.operations, options);
+      if (isBuildUpgrade) await launcher.operations.report(buildUpgrade);
+      await control.start(launcher, layout, host);
+    },
   });
   certificates.start((renewed) => {
     handOver(root);
@@ -156,7 +170,7 @@ export async function runCluster(
     await admitMachines({ bus: launcher.bus, subjects: launcher.subjects, host }, cluster);
   };
   const releasing = releaseMemoryWhenIdle(host.timers, host.logger);
-  await serveUntilStopped(launcher, readiness, layout, lock, host, afterStart, servicePods, control.time);
+  await serveUntilStopped(launcher, readiness, layout, lock, host, afterStart, servicePods, control);
   await control.saveClock();
   releasing.cancel();
   certificates.stop();
@@ -254,8 +268,9 @@ export async function serveUntilStopped(
   host: Host,
   afterStart: () => Promise<void>,
   servicePods?: ServicePods,
-  time?: AdjustableTime,
+  control?: LauncherControl,
 ): Promise<void> {
+  const time = control?.time;
   const { promise: stopRequested, resolve: stop } = Promise.withResolvers<void>();
   process.once('SIGTERM', () => stop());
   process.once('SIGINT', () => stop());
@@ -294,7 +309,7 @@ export async function serveUntilStopped(
   await stopRequested;
   endProgress();
   // Services wait for timers of their own when they stop.
-  time?.resume();
+  await control?.stop();
   servicePods?.stop();
   await scrapes.stop();
   await launcher.stop();
