@@ -1,4 +1,10 @@
-import { type CustomResourceDefinition, ResourceTable } from '@orrery/api/objects';
+import {
+  type CustomResourceDefinition,
+  isResourceNamed,
+  type NamedResource,
+  namedBuiltInResources,
+  namedCustomResource,
+} from '@orrery/api/objects';
 import { isNear } from '@orrery/runtime';
 import { type History, HistoryError, type ObjectRef, refText } from './history.ts';
 import { objectOf } from './mask-secrets.ts';
@@ -8,14 +14,6 @@ export interface StoredResource {
   readonly group: string;
   readonly resource: string;
   readonly namespaced: boolean;
-}
-
-interface NamedResource {
-  readonly stored: StoredResource;
-  /** Plural, singular, kind and short names, in lower case. */
-  readonly names: readonly string[];
-  readonly group: string;
-  readonly versions: readonly string[];
 }
 
 /** Changes that are searched for deleted CRDs, and for names to suggest. */
@@ -28,14 +26,9 @@ const definitions = { group: 'apiextensions.k8s.io', resource: 'customresourcede
  * that exist at the revision `at`, then those of other times. Throws `HistoryError`.
  */
 export async function resolveKind(history: History, kind: string, at: number): Promise<StoredResource> {
-  const [name = '', ...rest] = kind.toLowerCase().split('.');
-  const qualifier = rest.join('.');
-  const isMeant = ({ names, group, versions }: NamedResource): boolean =>
-    names.includes(name) &&
-    (qualifier === '' ||
-      `${group}.`.startsWith(`${qualifier}.`) ||
-      versions.some((version) => `${version}.${group}` === qualifier || (group === '' && version === qualifier)));
-  const builtIn = builtInResources();
+  const [name = ''] = kind.toLowerCase().split('.');
+  const isMeant = (one: NamedResource) => isResourceNamed(one, kind);
+  const builtIn = namedBuiltInResources();
   const all = builtIn.some(isMeant) ? builtIn : [...builtIn, ...(await customResources(history, at))];
   const found = all.find(isMeant);
   if (found) return found.stored;
@@ -61,32 +54,13 @@ export async function resolveObject(history: History, text: string, namespace: s
   throw new HistoryError('not-recorded', `${refText(ref)} ${problem}`);
 }
 
-function builtInResources(): NamedResource[] {
-  return ResourceTable.ofAnyVersion()
-    .all()
-    .map(({ storage, namespaced, resource, singular, kind, shortNames, group, version }) => ({
-      stored: { group: storage.group, resource: storage.resource, namespaced },
-      names: [resource, singular, kind.toLowerCase(), ...shortNames],
-      group,
-      versions: [version],
-    }));
-}
-
 async function customResources(history: History, at: number): Promise<NamedResource[]> {
   const current = await history.objectsAt(at, definitions);
   const changed = await history.changes({ ...definitions, limit: searchedMax, newestFirst: true });
   const byName = Map.groupBy([...current, ...changed], ({ name }) => name);
   return [...byName.values()].flatMap(([version]) => {
     const { spec } = ((version && objectOf(version)) ?? {}) as Partial<CustomResourceDefinition>;
-    if (spec?.names === undefined) return [];
-    const { group, scope, versions } = spec;
-    const { plural, kind, singular = kind, shortNames = [] } = spec.names;
-    return {
-      stored: { group, resource: plural, namespaced: scope === 'Namespaced' },
-      names: [plural, singular, kind, ...shortNames].map((name) => name.toLowerCase()),
-      group,
-      versions: versions.map(({ name }) => name),
-    };
+    return spec?.names === undefined ? [] : namedCustomResource(spec);
   });
 }
 
