@@ -149,3 +149,20 @@ describe('the certificate controllers', () => {
     expect((await names()).sort()).toEqual(['other', 'resting', 'undecided']);
   });
 });
+
+it('issued and failed requests stay for an hour of cluster time while the clock is ahead', async () => {
+  const cluster = await startCluster({ services, time: 'real', startTime: '2100-01-01T00:00:00Z' });
+  try {
+    await decide(cluster, 'Approved', draft('issued', { expirationSeconds: 600 }));
+    await decide(cluster, 'Approved', draft('failed', { usages: ['server auth'] }));
+    await cluster.clock.advance('20m');
+    expect((await cluster.api.list(CertificateSigningRequest)).items).toMatchObject([
+      { status: { conditions: [{}, { type: 'Failed' }] } },
+      { status: { certificate: expect.any(String) } },
+    ]);
+    await cluster.clock.advance('41m');
+    await cluster.waitForAll(CertificateSigningRequest, (all) => all.length === 0);
+  } finally {
+    await cluster.close();
+  }
+});

@@ -81,7 +81,7 @@ export class NodeServer implements CertificateHolder<Pick<KubeletConfig, 'https'
       }),
     );
     metrics.computed('gauge', servingCertificateTtl, () =>
-      this.https ? [[[], timeLeft(this.https, host.clock.now()) / 1000]] : [],
+      this.https ? [[[], timeLeft(this.https, (host.real ?? host).clock.now()) / 1000]] : [],
     );
     const configuration = kubeletConfiguration(config, Number(context.capacity.pods));
     const servicePods = new ServicePodLogs(pods.lister, config.serviceLogsFolder);

@@ -1,7 +1,7 @@
 import { CertificateSigningRequest, type ObjectKey } from '@orrery/api/objects';
 import type { Informers, Lister } from '@orrery/client';
 import { done, type Outcome, type ReconcileContext, Reconciler, requeueAfter } from '@orrery/controller';
-import type { Clock } from '@orrery/runtime';
+import type { Host } from '@orrery/runtime';
 import { removalTime } from './removal-time.ts';
 
 /** Deletes certificate requests that were answered long enough ago, or that nobody answers. */
@@ -11,16 +11,17 @@ export class CertificateCleanerReconciler {
 
   constructor(
     informers: Informers,
-    private readonly clock: Clock,
+    private readonly host: Pick<Host, 'clock' | 'real'>,
   ) {
     this.requests = informers.for(CertificateSigningRequest).lister;
   }
 
   async reconcile(key: ObjectKey, { api }: ReconcileContext): Promise<Outcome> {
     const request = this.requests.get(key);
-    const end = request && removalTime(request);
+    const now = this.host.clock.now();
+    const end = request && removalTime(request, now - (this.host.real?.clock.now() ?? now));
     if (request === undefined || end === undefined || request.metadata.deletionTimestamp !== undefined) return done();
-    const left = end - this.clock.now();
+    const left = end - now;
     if (left > 0) return requeueAfter(left);
     // Somebody may have approved it just now: then the server refuses, and it gets its time.
     const { uid, resourceVersion } = request.metadata;

@@ -8,14 +8,18 @@ const answeredFor: Milliseconds = hour;
 /** For an approval, and then for the signer. */
 const waitingFor: Milliseconds = 24 * hour;
 
-/** When nobody needs a request any more; `undefined` for one that stays. */
-export function removalTime({ metadata, status }: CertificateSigningRequest): Milliseconds | undefined {
+/** When nobody needs a request any more; `undefined` for one that stays. A certificate expires in real time, which is `clockAhead` behind the cluster's. */
+export function removalTime(
+  { metadata, status }: CertificateSigningRequest,
+  clockAhead: Milliseconds = 0,
+): Milliseconds | undefined {
   const { conditions = [], certificate } = status;
   if (conditions.length === 0) return later(metadata.creationTimestamp, waitingFor);
   const isIssued = Boolean(certificate) && conditions.some(({ type }) => type === 'Approved');
+  const expiry = isIssued ? expiryOf(certificate) : undefined;
   const times = [
     ...conditions.map(({ type, lastUpdateTime }) => later(lastUpdateTime, timeAfter(type, isIssued))),
-    isIssued ? expiryOf(certificate) : undefined,
+    expiry === undefined ? undefined : expiry + clockAhead,
   ].filter((time) => time !== undefined);
   return times.length === 0 ? undefined : Math.min(...times);
 }

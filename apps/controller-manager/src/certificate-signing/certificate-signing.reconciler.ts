@@ -44,7 +44,11 @@ export class CertificateSigningReconciler {
     const now = (this.host.real ?? this.host).clock.now();
     const problem = check(asked, spec.usages ?? []);
     if (problem !== undefined) {
-      const reason = { reason: 'SignerValidationFailure', message: problem, lastUpdateTime: formatTime(now) };
+      const reason = {
+        reason: 'SignerValidationFailure',
+        message: problem,
+        lastUpdateTime: formatTime(this.host.clock.now()),
+      };
       return { ...status, conditions: [...(status.conditions ?? []), { type: 'Failed', status: 'True', ...reason }] };
     }
     const { validToDate } = new X509Certificate(authority.keyPair.certificate);

@@ -131,7 +131,7 @@ export const controllers: Readonly<Record<string, (from: ControllerDependencies)
   'certificatesigningrequest-approving-controller': ({ informers, host }) =>
     new CertificateApprovingReconciler(informers, host),
   'certificatesigningrequest-cleaner-controller': ({ informers, host }) =>
-    new CertificateCleanerReconciler(informers, host.clock),
+    new CertificateCleanerReconciler(informers, host),
   'clusterrole-aggregation-controller': ({ informers }) => new ClusterRoleAggregationReconciler(informers),
   'ttl-controller': ({ informers }) => new TtlReconciler(informers),
   'node-ipam-controller': (from) =>
