@@ -7,7 +7,7 @@ import { programsFolder, releaseIn } from '../bundle/destination.ts';
 import { loadEntry } from '../bundle/load-product.cjs';
 import { builtInsImport, bundleBuiltIns } from '../bundle/node-20/older-node.ts';
 import { writeDeclarations } from './declarations.ts';
-import { licenseFiles, manualFolder, writeManual } from './package-manual.ts';
+import { helpersFolder, licenseFiles, manualFolder, writeManual } from './package-manual.ts';
 
 const root = join(import.meta.dirname, '../..');
 /** The oldest versions of Node that `require` ES modules. */
@@ -30,7 +30,7 @@ const entries = readdirSync(join(import.meta.dirname, 'entries')).map((file) => 
 }));
 
 /**
- * Makes the package that people install, in `folder`, from what `npm run build` has written. Replaces `package.json`, `README.md`, `bin`, `dist` and `docs` there; what else is in the
+ * Makes the package that people install, in `folder`, from what `npm run build` has written. Replaces `package.json`, `README.md`, `bin`, `dist`, `docs` and `clients` there; what else is in the
  * folder is not touched and not packed.
  */
 export async function makePackageFolder(folder: string): Promise<void> {
@@ -81,7 +81,14 @@ function installable(
     engines: { node: oldestNode },
     bin: { orrery: command, 'orrery-cli': command },
     exports: { ...Object.fromEntries(exported), './package.json': './package.json' },
-    files: ['bin', 'dist', manualFolder, ...licenseFiles, ...doors.flatMap((door) => [`${door}.js`, `${door}.d.ts`])],
+    files: [
+      'bin',
+      'dist',
+      manualFolder,
+      helpersFolder,
+      ...licenseFiles,
+      ...doors.flatMap((door) => [`${door}.js`, `${door}.d.ts`]),
+    ],
   };
 }
 

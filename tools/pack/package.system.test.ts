@@ -23,7 +23,14 @@ describe('the installed package', () => {
     expect(Object.keys(packages['node_modules/orrery']).join()).not.toMatch(/dependencies|script/i);
   });
 
-  it.each(['LICENSE', 'NOTICE'])('carries %s', (file) => {
+  it.each([
+    'LICENSE',
+    'NOTICE',
+    'clients/go/go.mod',
+    'clients/go/control.go',
+    'clients/python/pyproject.toml',
+    'clients/python/pytest_orrery.py',
+  ])('carries %s', (file) => {
     expect(readFileSync(join(folder, 'node_modules/orrery', file))).toEqual(readFileSync(join(checkout, file)));
   });
 
