@@ -91,7 +91,7 @@ describe('a traced cluster', () => {
     expect(spans.filter(({ name }) => /leases|events|nodes/.test(name))).toEqual([]);
   });
 
-  it('gives the same trace for the same seed, and lives the same history as without tracing', async () => {
+  it('gives the same trace for the same seed, at real times, and lives the same history as without tracing', async () => {
     const histories: unknown[] = [];
     const act = async (cluster: TestCluster) => {
       await rollOut(cluster);
@@ -99,9 +99,13 @@ describe('a traced cluster', () => {
       const order = (await cluster.history()).map((line) => line.replace(/ \w+$/, ''));
       histories.push([order, await cluster.api.list(Pod)]);
     };
+    const began = BigInt(Date.now() - 1_000) * 1_000_000n;
     const first = await spansOf({ seed: 7 }, act);
     expect(first.length).toBeGreaterThan(30);
-    expect(await spansOf({ seed: 7 }, act)).toEqual(first);
+    expect(first.filter(({ start }) => start < began)).toEqual([]);
+    expect(named(first, 'schedule pod')[0]?.attributes['orrery.cluster_time']).toMatch(/^2026-01-01T/);
+    const timeless = (spans: ReceivedSpan[]) => spans.map((span) => ({ ...span, start: 0, end: 0 }));
+    expect(timeless(await spansOf({ seed: 7 }, act))).toEqual(timeless(first));
     expect(await spansOf({ seed: 7, otlpEndpoint: undefined }, act)).toEqual([]);
     expect(histories[2]).toEqual(histories[0]);
   });

@@ -1,5 +1,7 @@
 import {
   BoundedMap,
+  type Clock,
+  formatMicroTime,
   type Host,
   type Ids,
   idStream,
@@ -20,6 +22,8 @@ export const traceAgeMax: Milliseconds = 15 * 60_000;
 const writesMax = 65_536;
 /** A wall clock that reads so much less than expected has been set back. */
 const clockStep: Milliseconds = 2;
+/** Clocks that differ by less show the same time. */
+const clockTolerance: Milliseconds = 1_000;
 
 interface KnownWrite extends SpanContext {
   readonly revision: number;
@@ -38,6 +42,8 @@ export class CausalSpans implements SpanRecorder {
     private readonly host: Pick<Host, 'clock' | 'ids'>,
     private readonly samplingRatePerMillion: number,
     finished: (span: FinishedSpan) => void,
+    /** For the spans' own times. The age of a trace is in cluster time. */
+    private readonly realClock: Clock = host.clock,
   ) {
     this.ids = idStream(host.ids, 'spans');
     this.supply = { now: () => this.now(), newSpanId: () => this.newTraceId().slice(16), finished };
@@ -45,8 +51,8 @@ export class CausalSpans implements SpanRecorder {
 
   /** The wall clock is rounded down to milliseconds, so the largest offset seen is the truest. */
   now(): Milliseconds {
-    const wall = this.host.clock.now();
-    const monotonic = this.host.clock.monotonic();
+    const wall = this.realClock.now();
+    const monotonic = this.realClock.monotonic();
     const offset = wall - monotonic;
     if (offset > this.clockOffset || offset < this.clockOffset - clockStep) this.clockOffset = offset;
     return monotonic + this.clockOffset;
@@ -60,7 +66,13 @@ export class CausalSpans implements SpanRecorder {
 
   start(origin: SpanOrigin, describe: () => SpanDescription): RecordedSpan | undefined {
     const place = this.placeOf(origin);
-    return place && new OpenSpan(this.supply, place, describe());
+    return place && new OpenSpan(this.supply, place, this.withClusterTime(describe()));
+  }
+
+  private withClusterTime(description: SpanDescription): SpanDescription {
+    const now = this.host.clock.now();
+    if (Math.abs(now - this.realClock.now()) < clockTolerance) return description;
+    return { ...description, attributes: { ...description.attributes, 'orrery.cluster_time': formatMicroTime(now) } };
   }
 
   private placeOf({ traceParent, triggers, mayBeRoot, rootTraceId }: SpanOrigin): SpanPlace | undefined {

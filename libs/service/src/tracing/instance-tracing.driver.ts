@@ -1,4 +1,4 @@
-import { SystemTimers, systemRandom } from '@orrery/runtime';
+import { SystemClock, SystemTimers, systemRandom } from '@orrery/runtime';
 import { MetricsRegistry } from '../metrics/metrics-registry.ts';
 import type { ServiceContext } from '../service.ts';
 import { ORRERY_VERSION } from '../version.ts';
@@ -9,8 +9,8 @@ import { SpanExporter } from './span-exporter.ts';
 import { checkTracingConfig, type TracingConfig } from './tracing-config.ts';
 
 /**
- * The spans of a service instance, and their export. Spans have the host's IDs and times. The receiver is outside any simulation, so the export has
- * real timers: in virtual time it neither waits for the cluster nor changes its history.
+ * The spans of a service instance, and their export. Spans have the host's IDs. The receiver is outside any simulation, so spans have real times, and the
+ * export real timers: in virtual time it neither waits for the cluster nor changes its history.
  */
 export class InstanceTracing {
   /** What the service gets: its host has `spans`. */
@@ -32,7 +32,7 @@ export class InstanceTracing {
     const logger = host.logger.child({ otlpEndpoint: config.endpoint });
     const outside = { timers: new SystemTimers(), random: systemRandom, logger };
     this.exporter = new SpanExporter(transport, resource, outside, metrics);
-    const spans = new CausalSpans(host, samplingRatePerMillion, (span) => this.exporter.add(span));
+    const spans = new CausalSpans(host, samplingRatePerMillion, (span) => this.exporter.add(span), new SystemClock());
     this.context = { ...context, host: { ...host, spans } };
     host.death?.addEventListener('abort', () => void this.stop());
   }

@@ -1,9 +1,13 @@
 import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from 'node:http2';
+import { RetryInfo, RpcStatus } from '@orrery/proto/otlp';
+import type { Milliseconds } from '@orrery/runtime';
 import { readBytes, systemCas } from '@orrery/runtime/http';
-import { ExportRejectedError, type OtlpTransport } from './span-exporter.ts';
+import { ExportDeferredError, ExportRejectedError, type OtlpTransport } from './span-exporter.ts';
 
 /** As OTLP has them: cancelled, deadline exceeded, aborted, out of range, unavailable, data loss. */
 const retryableCodes = ['1', '4', '10', '11', '14', '15'];
+/** Retried only with a `RetryInfo`. */
+const resourceExhausted = '8';
 const responseBytesMax = 64 * 1024;
 /** Before each message: a flag for compression, and the length. */
 const prefixBytes = 5;
@@ -24,7 +28,9 @@ export class OtlpGrpc implements OtlpTransport {
     if (code === '0') return body.subarray(prefixBytes);
     if (code === undefined) throw new Error(`${this.url.host} responded without a gRPC status`);
     const problem = `${this.url.host} responded with gRPC status ${code}: ${outcome['grpc-message'] ?? ''}`;
-    throw retryableCodes.includes(String(code)) ? new Error(problem) : new ExportRejectedError(problem);
+    const delay = retryDelayIn(String(outcome['grpc-status-details-bin'] ?? ''));
+    const mayRetry = retryableCodes.includes(String(code)) || (code === resourceExhausted && delay !== undefined);
+    throw mayRetry ? new ExportDeferredError(problem, delay) : new ExportRejectedError(problem);
   }
 
   close(): void {
@@ -55,5 +61,18 @@ export class OtlpGrpc implements OtlpTransport {
     // The call that is under way gets the error too.
     this.session = session.on('error', () => session.destroy());
     return session;
+  }
+}
+
+/** `undefined` where the status has no `RetryInfo`, or cannot be read. */
+function retryDelayIn(status: string): Milliseconds | undefined {
+  try {
+    const { details } = RpcStatus.decode(Buffer.from(status, 'base64'));
+    const info = details.find(({ typeUrl }) => typeUrl.endsWith('/google.rpc.RetryInfo'));
+    if (info === undefined) return undefined;
+    const { seconds = 0n, nanos = 0 } = RetryInfo.decode(info.value).retryDelay ?? {};
+    return Number(seconds) * 1000 + nanos / 1e6;
+  } catch {
+    return undefined;
   }
 }

@@ -1,5 +1,5 @@
-import { HttpConnections, readBytes, sendRequest } from '@orrery/runtime/http';
-import { ExportRejectedError, type OtlpTransport } from './span-exporter.ts';
+import { HttpConnections, readBytes, retryAfterDelay, sendRequest } from '@orrery/runtime/http';
+import { ExportDeferredError, ExportRejectedError, type OtlpTransport } from './span-exporter.ts';
 
 /** As OTLP has them. */
 const retryableStatuses = [429, 502, 503, 504];
@@ -22,7 +22,9 @@ export class OtlpHttp implements OtlpTransport {
     if (status >= 200 && status < 300)
       return response.headers['content-type']?.startsWith(protobuf) ? body : new Uint8Array();
     const problem = `POST ${this.url.href}: status ${status}`;
-    throw retryableStatuses.includes(status) ? new Error(problem) : new ExportRejectedError(problem);
+    throw retryableStatuses.includes(status)
+      ? new ExportDeferredError(problem, retryAfterDelay(response.headers['retry-after']))
+      : new ExportRejectedError(problem);
   }
 
   close(): void {

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { ExportTraceServiceRequest, ExportTraceServiceResponse } from '@orrery/proto/otlp';
 import { virtualHost } from '@orrery/runtime';
 import { MetricsRegistry } from '../metrics/metrics-registry.ts';
-import { bufferedSpansMax, ExportRejectedError, SpanExporter } from './span-exporter.ts';
+import { bufferedSpansMax, ExportDeferredError, ExportRejectedError, SpanExporter } from './span-exporter.ts';
 
 const accept = async () => new Uint8Array();
 const hang = (signal: AbortSignal) =>
@@ -39,6 +39,13 @@ describe('the export of spans', () => {
     expect(receiver.names).toEqual(Array.from({ length: bufferedSpansMax }, (_, at) => `${at}`));
     expect(metrics.text()).toContain(`orrery_spans_exported_total ${bufferedSpansMax}\n`);
     expect(metrics.text()).toContain('orrery_spans_dropped_total{reason="buffer_full"} 10\n');
+  });
+
+  it('waits for as long as the receiver asks', async () => {
+    const { time, receiver, add } = exporting(() => Promise.reject(new ExportDeferredError('status 429', 20_000)));
+    add(1);
+    await time.advance(25_000);
+    expect(receiver.attempts).toBe(2);
   });
 
   const partly = ExportTraceServiceResponse.encode({

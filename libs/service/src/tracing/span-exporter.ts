@@ -24,6 +24,19 @@ export class ExportRejectedError extends Error {
   override readonly name = 'ExportRejectedError';
 }
 
+/** The receiver may take the request later. */
+export class ExportDeferredError extends Error {
+  override readonly name = 'ExportDeferredError';
+
+  constructor(
+    message: string,
+    /** The least backoff that it has asked for. */
+    readonly retryAfterMs: Milliseconds = 0,
+  ) {
+    super(message);
+  }
+}
+
 /** Spans that wait or are being sent; further ones are dropped. */
 export const bufferedSpansMax = 8_192;
 const batchMax = 512;
@@ -33,6 +46,7 @@ const requestTimeout: Milliseconds = 10_000;
 /** For the last spans of a service that stops. */
 const stopTimeout: Milliseconds = 1_000;
 const retryBackoff = { initialMs: 500, maxMs: 30_000 };
+const retryAfterMax: Milliseconds = 300_000;
 
 /** Sends spans in batches, one at a time. No caller ever waits for the receiver. */
 export class SpanExporter {
@@ -86,16 +100,16 @@ export class SpanExporter {
     let delay = batchDelay;
     do {
       if (delay > 0 && !signal.aborted) await sleepOrStop(this.host.timers, delay, signal);
-      const isSettled = await this.sendBatch();
-      if (!isSettled && signal.aborted) break;
-      if (isSettled) this.backoff.reset();
-      delay = !isSettled ? this.backoff.next() : this.spans.length < batchMax ? batchDelay : 0;
+      const backoff = await this.sendBatch();
+      if (backoff !== undefined && signal.aborted) break;
+      if (backoff === undefined) this.backoff.reset();
+      delay = backoff ?? (this.spans.length < batchMax ? batchDelay : 0);
     } while (this.spans.length > 0);
     this.sending = undefined;
   }
 
-  /** False where the batch is to be sent again. */
-  private async sendBatch(): Promise<boolean> {
+  /** The backoff, where the batch is to be sent again. */
+  private async sendBatch(): Promise<Milliseconds | undefined> {
     const batch = this.spans.slice(0, batchMax);
     let rejected = batch.length;
     try {
@@ -105,12 +119,13 @@ export class SpanExporter {
       this.report(rejected > 0 ? `the receiver rejected some spans: ${refusal.message}` : undefined);
     } catch (error) {
       this.report(errorMessage(error));
-      if (!(error instanceof ExportRejectedError)) return false;
+      const wanted = error instanceof ExportDeferredError ? Math.min(error.retryAfterMs, retryAfterMax) : 0;
+      if (!(error instanceof ExportRejectedError)) return Math.max(this.backoff.next(), wanted);
     }
     this.spans.splice(0, batch.length);
     this.exported.add(batch.length - rejected);
     this.dropped.rejected.add(rejected);
-    return true;
+    return undefined;
   }
 
   /** One line when exports begin to fail, and one when they work again. */
