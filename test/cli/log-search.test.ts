@@ -47,6 +47,17 @@ it.each([
   expect(await logs(...args).ended).toMatchObject({ exitCode: 2, stderr: expect.stringMatching(message) });
 });
 
+it("counts --since from the cluster's time, for pods and services", async () => {
+  await user.orrery('time', 'advance', '11m', named);
+  expect((await logs('--pods', '--since', '8m').ended).stdout).toBe('');
+  expect((await logs('--pods', '--since', '1h').ended).stdout).toContain('till is empty');
+  const following = logs('scheduler', '-f', '--since', '8m');
+  await user.orrery('stop', 'scheduler-1', named);
+  await user.orrery('start', 'scheduler-1', named);
+  await following.prints(/service started/);
+  await following.stop();
+});
+
 it('warns of a node that does not respond, and fails if none does', async () => {
   await user.orrery('stop', 'log-collector-node-2', named);
   const warning = expect.stringContaining('no logs from node-2');

@@ -88,6 +88,19 @@ describe('Elasticsearch', () => {
     ]);
   });
 
+  it('stores a line where the index can add no field to those of the template', async () => {
+    const index = new BulkIndex();
+    const { endpoint, requests } = await serve(index.respond);
+    index.failureOf = (document) => {
+      const { properties } = JSON.parse(String(requests[0]?.body)).template.mappings;
+      const fits = (value: object, mapped = {}) => Object.keys(value).every((field) => field in mapped);
+      const isMapped = fits(document, properties) && fits(document.kubernetes, properties.kubernetes?.properties);
+      return isMapped ? undefined : [400, 'illegal_argument_exception'];
+    };
+    await new Elasticsearch(endpoint).send(recordsOf('plain'), signal);
+    expect([...index.documents.values()]).toMatchObject([{ message: 'plain' }]);
+  });
+
   it("does not take another server's 200 for an acknowledgement", async () => {
     const { endpoint } = await serve(() => ({ body: '{}' }));
     await expect(new Elasticsearch(endpoint).send(recordsOf('a'), signal)).rejects.toThrow(
@@ -125,6 +138,15 @@ describe('Loki', () => {
     expect(await new Loki((await serve(() => reply)).endpoint).send(recordsOf('a'), signal)).toMatchObject(delivery);
   });
 
+  it('gets a long message in lines of at most 256 KB, without a split character', async () => {
+    const { endpoint, requests } = await serve(() => ({ status: 204 }));
+    const message = '語𠮷'.repeat(43_000);
+    await new Loki(endpoint).send(recordsOf(message), signal);
+    const lines: string[] = JSON.parse(String(requests[0]?.body)).streams[0].values.map((entry: string[]) => entry[1]);
+    expect(lines.map((line) => Buffer.byteLength(line))).toEqual([256_000, 45_000]);
+    expect(lines.join('')).toBe(message);
+  });
+
   it('halves a request that is too large', async () => {
     const { endpoint } = await serve(({ body }) => ({ status: body.length > 1_000 ? 413 : 204 }));
     const records = recordsOf('a'.repeat(600), 'b'.repeat(600), 'c'.repeat(1_000));
@@ -145,6 +167,15 @@ it('OTLP gets resource attributes, fields and severity, and reports a partial su
   );
   const [first] = logs?.scopeLogs[0]?.logRecords ?? [];
   expect([first?.timeUnixNano, first?.severityNumber, first?.traceId.length]).toEqual([1767323045500000000n, 13, 16]);
+});
+
+it.each([
+  [500, { rejected: 1 }],
+  [503, { retry: [{}] }],
+  [401, { retry: [{}] }],
+])('OTLP handles status %d', async (status, delivery) => {
+  const { endpoint } = await serve(() => ({ status }));
+  expect(await new Otlp(endpoint).send(recordsOf('a'), signal)).toMatchObject(delivery);
 });
 
 it('verifies the server, presents a client certificate, and reads credentials for each request', async () => {

@@ -58,6 +58,8 @@ export class Receiver {
 }
 
 export interface BulkDocument {
+  readonly '@timestamp': string;
+  readonly cluster_time?: string;
   readonly message: string;
   readonly json?: Record<string, unknown>;
   readonly orrery_service?: string;

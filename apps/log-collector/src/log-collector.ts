@@ -1,16 +1,18 @@
 import { Pod } from '@orrery/api/objects';
-import type { Host } from '@orrery/runtime';
+import { type Host, SystemClock } from '@orrery/runtime';
 import type { HealthCheck, Manager } from '@orrery/service';
 import type { Destination } from './destinations/destination.ts';
 import { diskLogFiles } from './files/disk-log-files.ts';
 import { HostLogFiles } from './files/host-log-files.driver.ts';
 import type { LogCollectorConfig } from './log-collector-config.ts';
 import { Pipeline } from './pipeline.ts';
+import { RecordTimes } from './records/record-times.ts';
 import { KnownPods, mayLoseLogs } from './tailing/known-pods.ts';
 
 /** Runs the pipeline on the node's files, and feeds it the node's pods. */
 export class LogCollector implements HealthCheck {
   readonly checkName = 'log collector';
+  private pipeline: Pipeline | undefined;
 
   constructor(
     private readonly config: LogCollectorConfig,
@@ -29,7 +31,11 @@ export class LogCollector implements HealthCheck {
       pods: podLogs ? diskLogFiles(podLogs) : new HostLogFiles(podLogsFolder),
       services: serviceLogsFolder === undefined ? undefined : new HostLogFiles(serviceLogsFolder),
     };
-    const pipeline = new Pipeline({ ...config, files, pods, destinations, host, metrics });
+    const times = new RecordTimes(host.clock, new SystemClock());
+    // A line must not wait for a paused clock.
+    const { clock } = host.real ?? host;
+    const pipeline = new Pipeline({ ...config, files, pods, destinations, times, host: { ...host, clock }, metrics });
+    this.pipeline = pipeline;
     for (const destination of destinations) await startup.run(destination);
     // Before the informer: the logs of services matter most while the API server is down.
     await startup.run(pipeline);
@@ -44,8 +50,8 @@ export class LogCollector implements HealthCheck {
     pods.hasSynced = true;
   }
 
-  /** A destination that is down does not make the collector unhealthy: a restart would not help. */
+  /** An outside destination that is down does not make the collector unhealthy: a restart would not help. */
   health(): string | undefined {
-    return this.manager.informers.problem;
+    return this.pipeline?.problem ?? this.manager.informers.problem;
   }
 }

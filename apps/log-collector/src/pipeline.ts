@@ -1,10 +1,11 @@
-import { type Host, type Milliseconds, sleepOrStop, WorkLoop } from '@orrery/runtime';
+import { errorMessage, type Host, type Milliseconds, sleepOrStop, WorkLoop } from '@orrery/runtime';
 import type { MetricsRegistry } from '@orrery/service';
 import { readCheckpoint, writeCheckpoint } from './buffer/checkpoint.ts';
 import { RecordBuffer } from './buffer/record-buffer.ts';
 import type { Destination } from './destinations/destination.ts';
 import type { LogShipping } from './log-collector-config.ts';
 import type { LogRecord } from './records/log-record.ts';
+import type { RecordTimes } from './records/record-times.ts';
 import { collectorMetrics } from './shipping/collector-metrics.ts';
 import { Shipper } from './shipping/shipper.ts';
 import type { TailState } from './tailing/tail.ts';
@@ -14,6 +15,8 @@ export interface PipelineOptions
   extends Pick<TailsOptions, 'nodeName' | 'files' | 'pods'>,
     Pick<LogShipping, 'bufferBytesMax' | 'multiline'> {
   readonly destinations: readonly Destination[];
+  /** Left out: the cluster's clock is the real one. */
+  readonly times?: RecordTimes;
   readonly host: Host;
   readonly metrics: MetricsRegistry;
 }
@@ -42,7 +45,7 @@ export class Pipeline {
   private checkpointedAt: Milliseconds = 0;
   /** Offsets or cursors have moved since the last checkpoint. */
   private isDirty = false;
-  private isDiskFailing = false;
+  private diskProblem: string | undefined;
 
   constructor(private readonly options: PipelineOptions) {
     const { host, destinations, files, bufferBytesMax = 256 * 2 ** 20, multiline = true } = options;
@@ -72,6 +75,11 @@ export class Pipeline {
       timers,
       logger,
     );
+  }
+
+  /** Why its disk takes no records. */
+  get problem(): string | undefined {
+    return this.options.destinations.find(({ problem }) => problem)?.problem ?? this.diskProblem;
   }
 
   async start(): Promise<void> {
@@ -115,6 +123,7 @@ export class Pipeline {
   }
 
   private async readLogs(): Promise<boolean> {
+    for (const destination of this.options.destinations) destination.checkClock?.();
     await this.checkpointIfDue();
     if (await this.tails.read((records) => this.accept(records))) this.reading.wake();
     return true;
@@ -122,7 +131,7 @@ export class Pipeline {
 
   private async accept(records: readonly LogRecord[]): Promise<void> {
     this.isDirty = true;
-    this.buffer.append(records);
+    this.buffer.append(this.options.times?.stamp(records) ?? records);
     this.metrics.read.add(records.length);
     for (const shipper of this.shippers) shipper.wake();
     if (this.shippers.length === 0) this.release();
@@ -140,7 +149,7 @@ export class Pipeline {
     if (!this.buffer.mustSave && !(this.isDirty && sinceMs >= this.pace.checkpointMs)) return;
     try {
       await this.checkpoint();
-      this.isDiskFailing = false;
+      this.diskProblem = undefined;
     } catch (error) {
       await this.goOnWithoutDisk(error);
     }
@@ -149,8 +158,8 @@ export class Pipeline {
   /** Logs matter most on a node in trouble. Destinations that work get a moment to take what is in memory; then the oldest of it is dropped. */
   private async goOnWithoutDisk(error: unknown): Promise<void> {
     const { logger, clock } = this.options.host;
-    if (!this.isDiskFailing) logger.warn('log checkpoint not written', { error });
-    this.isDiskFailing = true;
+    if (this.diskProblem === undefined) logger.warn('log checkpoint not written', { error });
+    this.diskProblem = `cannot write the log buffer: ${errorMessage(error)}`;
     this.isDirty = true;
     this.checkpointedAt = clock.now();
     if (this.buffer.mustSave) await this.drain();

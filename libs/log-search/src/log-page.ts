@@ -2,8 +2,10 @@ import type { logsv1 } from '@orrery/proto';
 
 /** A line of a container, or with `service` one of Orrery's own. */
 export interface LogLine {
-  /** RFC 3339 in UTC, with nanoseconds. */
+  /** In cluster time: RFC 3339 in UTC, with nanoseconds. */
   readonly time: string;
+  /** The cluster's clock has been behind `time` since, as after a restore. Such lines are sorted first. */
+  readonly rewound?: boolean;
   readonly node: string;
   readonly namespace?: string;
   readonly pod?: string;
@@ -43,12 +45,27 @@ export function unavailableText(unavailable: readonly UnavailableNode[]): string
   });
 }
 
-export function lineOf(node: string, { time, isStderr, message, service, ...ofPod }: logsv1.Line): LogLine {
-  return { time, node, ...(service ? { service } : ofPod), stream: isStderr ? 'stderr' : 'stdout', message };
+export function lineOf(node: string, { time, rewound, isStderr, message, service, ...ofPod }: logsv1.Line): LogLine {
+  return {
+    time,
+    ...(rewound && { rewound }),
+    node,
+    ...(service ? { service } : ofPod),
+    stream: isStderr ? 'stderr' : 'stdout',
+    message,
+  };
 }
 
 /** Lines of one time keep their order on each node. */
 export function inOrder(lines: LogLine[]): LogLine[] {
-  const compare = (a: string, b: string) => Number(a > b) - Number(a < b);
-  return lines.sort((a, b) => compare(a.time, b.time) || compare(a.node, b.node));
+  return lines.sort((a, b) => compareLines(a, b) || compare(a.node, b.node));
+}
+
+/** Rewound lines first, then by time. */
+export function compareLines(a: Pick<LogLine, 'time' | 'rewound'>, b: Pick<LogLine, 'time' | 'rewound'>): number {
+  return Number(b.rewound === true) - Number(a.rewound === true) || compare(a.time, b.time);
+}
+
+function compare(a: string, b: string): number {
+  return Number(a > b) - Number(a < b);
 }

@@ -147,7 +147,9 @@ export class RecordBuffer {
         return await write();
       } catch (error) {
         if (!(error instanceof DiskFullError)) throw error;
-        if (this.obsolete.length === 0 && this.segments[0]?.file !== undefined) this.dropOldest();
+        const [oldest] = this.segments;
+        // What is also in memory can wait there.
+        if (this.obsolete.length === 0 && oldest && !oldest.records) this.dropOldest();
         const file = this.obsolete.shift();
         if (file === undefined) throw error;
         await this.disk.remove(`${folder}/${file}`);

@@ -1,4 +1,4 @@
-import type { LogRecord, LogSource } from '../records/log-record.ts';
+import { type LogRecord, type LogSource, uniqueIdOf } from '../records/log-record.ts';
 
 /** `withoutJson` leaves out the fields of a JSON message. `bare` also has the labels as one list, so that no user's key is a field. */
 export type DocumentForm = 'full' | 'withoutJson' | 'bare';
@@ -20,6 +20,19 @@ export const indexTemplate = {
         message: { type: 'text' },
         stream: keyword,
         orrery_service: keyword,
+        cluster_time: { type: 'date_nanos' },
+        // All fields of the bare form: an index at its limit of fields can add none.
+        kubernetes: {
+          properties: {
+            host: keyword,
+            namespace_name: keyword,
+            pod_name: keyword,
+            pod_id: keyword,
+            container_name: keyword,
+            restart_count: { type: 'long' },
+            label_list: keyword,
+          },
+        },
       },
     },
   },
@@ -30,7 +43,10 @@ export class BulkBody {
   private buffer = Buffer.alloc(0);
   private length = 0;
 
-  constructor(private readonly index: string) {}
+  constructor(
+    private readonly index: string,
+    private readonly runId = '',
+  ) {}
 
   /** A `create` action and a document for each record. */
   of(records: readonly LogRecord[], form: DocumentForm): Uint8Array {
@@ -39,7 +55,9 @@ export class BulkBody {
     let action = this.buffer;
     let lastSource: LogSource | undefined;
     let metadata = this.buffer;
-    for (const { id, time, rank = 0, stream, message, fields, source } of records) {
+    for (const record of records) {
+      const { realTime, rank = 0, stream, message, fields, source } = record;
+      const time = realTime ?? record.time;
       if (!time.startsWith(day)) {
         day = time.slice(0, 10);
         action = Buffer.from(`{"create":{"_index":${JSON.stringify(this.indexOf(day))},"_id":"`);
@@ -48,7 +66,8 @@ export class BulkBody {
       lastSource = source;
       // With `fields`, the message is valid JSON on one line. Copying it keeps large numbers exact.
       const json = fields && form === 'full' ? `,"json":${message}` : '';
-      const own = `${id}"}}\n{"@timestamp":"${time}","rank":${rank},"stream":"${stream}","message":${JSON.stringify(message)}${json}`;
+      const clusterTime = realTime && form !== 'bare' ? `,"cluster_time":"${record.time}"` : '';
+      const own = `${uniqueIdOf(record, this.runId)}"}}\n{"@timestamp":"${time}"${clusterTime},"rank":${rank},"stream":"${stream}","message":${JSON.stringify(message)}${json}`;
       this.add(action, own, metadata);
     }
     return this.buffer.subarray(0, this.length);

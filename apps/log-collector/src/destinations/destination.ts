@@ -18,6 +18,10 @@ export interface Delivery {
 export interface Destination extends Part {
   /** The key of its cursor, and its label in metrics. */
   readonly name: string;
+  /** Of a destination on the collector's own disk: why it cannot store records. */
+  readonly problem?: string | undefined;
+  /** Called before each pass over the logs, for a destination that must notice when the cluster's clock goes back. */
+  checkClock?(): void;
   /** One call at a time. A rejection means that all records are sent again. */
   send(records: readonly LogRecord[], signal: AbortSignal): Promise<Delivery>;
 }

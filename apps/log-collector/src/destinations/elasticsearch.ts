@@ -27,8 +27,9 @@ export class Elasticsearch implements Destination {
   constructor(
     private readonly endpoint: Endpoint,
     private readonly index = defaultIndex,
+    runId = '',
   ) {
-    this.body = new BulkBody(index);
+    this.body = new BulkBody(index, runId);
     this.needsTemplate = index === defaultIndex;
   }
 

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { decodeText, type Host, type Milliseconds, withDeadline } from '@orrery/runtime';
-import { HttpConnections, sendRequest } from '@orrery/runtime/http';
+import { HttpConnections, retryAfterDelay, sendRequest } from '@orrery/runtime/http';
 import type { Endpoint, EndpointRequest, EndpointResponse } from './endpoint.ts';
 import type { HttpTarget } from './http-target.ts';
 
@@ -13,7 +13,7 @@ export class HttpEndpoint implements Endpoint {
 
   constructor(
     private readonly target: HttpTarget,
-    private readonly host: Pick<Host, 'timers' | 'clock'>,
+    private readonly host: Pick<Host, 'timers'>,
   ) {}
 
   async request(
@@ -31,7 +31,7 @@ export class HttpEndpoint implements Endpoint {
         () => this.connections.request(url, { method, headers, ca, cert, key, signal }),
         body,
       );
-      const retryAfterMs = this.delayOf(response.headers['retry-after']);
+      const retryAfterMs = retryAfterDelay(response.headers['retry-after']);
       return { status: response.statusCode ?? 0, body: await bytesOf(response), retryAfterMs };
     };
     return withDeadline(this.host.timers, requestTimeout, exchange, canceled);
@@ -47,11 +47,6 @@ export class HttpEndpoint implements Endpoint {
     if (username === undefined) return {};
     const credentials = `${username}:${password ?? (await textOf(passwordFile))}`;
     return { authorization: `Basic ${Buffer.from(credentials).toString('base64')}` };
-  }
-
-  /** `Retry-After` is a number of seconds or a date. */
-  private delayOf(header = ''): Milliseconds | undefined {
-    return (/^\d+$/.test(header) ? Number(header) * 1000 : Date.parse(header) - this.host.clock.now()) || undefined;
   }
 }
 

@@ -6,13 +6,15 @@ import {
   keyValues,
   type LogRecord as OtlpRecord,
 } from '@orrery/proto/otlp';
-import { type LogRecord, type LogSource, nanosOf } from '../records/log-record.ts';
+import { type LogRecord, type LogSource, nanosOf, uniqueIdOf } from '../records/log-record.ts';
 import type { Delivery, Destination } from './destination.ts';
-import { afterFailure, bySource, type Endpoint, isSuccess } from './endpoint.ts';
+import { afterFailure, bySource, type Endpoint, isSuccess, reasonOf } from './endpoint.ts';
 
 const severities = new Map(
   Object.entries({ trace: 1, debug: 5, info: 9, warn: 13, warning: 13, error: 17, fatal: 21 }),
 );
+/** What OTLP retries, a request that can be halved, and wrong credentials or paths, which say nothing about the records. */
+const recoverableStatuses = [429, 502, 503, 504, 413, 401, 403, 404, 407];
 const scope = { name: 'orrery-log-collector', version: '' };
 const noId = new Uint8Array();
 
@@ -20,18 +22,23 @@ const noId = new Uint8Array();
 export class Otlp implements Destination {
   readonly name = 'otlp';
 
-  constructor(private readonly endpoint: Endpoint) {}
+  constructor(
+    private readonly endpoint: Endpoint,
+    private readonly runId = '',
+  ) {}
 
   async send(records: readonly LogRecord[], signal: AbortSignal): Promise<Delivery> {
     const resourceLogs = bySource(records).map(([source, own]) => ({
       resource: { attributes: keyValues(resourceOf(source)) },
-      scopeLogs: [{ scope, logRecords: own.map(recordOf) }],
+      scopeLogs: [{ scope, logRecords: own.map((record) => recordOf(record, this.runId)) }],
     }));
     const body = encodeMessage(ExportLogsServiceRequest, { resourceLogs });
     const response = await this.endpoint.request(
       { path: '/v1/logs', contentType: 'application/x-protobuf', body },
       signal,
     );
+    if (response.status >= 400 && !recoverableStatuses.includes(response.status))
+      return { rejected: records.length, reason: reasonOf(response) };
     if (!isSuccess(response.status)) return afterFailure(response, records, (part) => this.send(part, signal));
     // Some receivers respond with JSON whatever they were sent.
     if (response.body.toString('latin1', 0, 1) === '{') return {};
@@ -68,8 +75,8 @@ function resourceOf({
   };
 }
 
-function recordOf(record: LogRecord): OtlpRecord {
-  const { id, stream, message, fields } = record;
+function recordOf(record: LogRecord, runId: string): OtlpRecord {
+  const { time, realTime, stream, message, fields } = record;
   const level = fields?.level ?? fields?.severity;
   const severityText = typeof level === 'string' ? level : '';
   return {
@@ -78,7 +85,12 @@ function recordOf(record: LogRecord): OtlpRecord {
     severityNumber: severities.get(severityText.toLowerCase()) ?? 0,
     severityText,
     body: anyValue(message),
-    attributes: keyValues({ ...fields, 'log.iostream': stream, 'log.record.uid': id }),
+    attributes: keyValues({
+      ...fields,
+      'log.iostream': stream,
+      'log.record.uid': uniqueIdOf(record, runId),
+      ...(realTime && { 'orrery.cluster_time': time }),
+    }),
     traceId: idOf(fields?.trace_id ?? fields?.traceId, 16),
     spanId: idOf(fields?.span_id ?? fields?.spanId, 8),
   };

@@ -18,6 +18,8 @@ export interface Block {
   /** The earliest and the latest time of its entries. */
   readonly first: string;
   readonly last: string;
+  /** Where it starts in the store. */
+  readonly position: number;
   /** Empty where they are damaged. */
   entries(): readonly Entry[];
 }
@@ -61,8 +63,8 @@ function encodeBlock(source: LogSource, entries: readonly Entry[]): Buffer {
   return Buffer.from(`${JSON.stringify({ source, first, last })}\t${JSON.stringify(entries)}\n`);
 }
 
-/** Leaves out a torn or damaged block. */
-export function decodeBlocks(data: Uint8Array): Block[] {
+/** Leaves out a torn or damaged block. `position` is that of `data` in the store. */
+export function decodeBlocks(data: Uint8Array, position = 0): Block[] {
   const bytes = Buffer.from(data.buffer, data.byteOffset, data.length);
   const blocks: Block[] = [];
   for (let start = 0, end = bytes.indexOf(newline); end >= 0; start = end + 1, end = bytes.indexOf(newline, start)) {
@@ -74,7 +76,7 @@ export function decodeBlocks(data: Uint8Array): Block[] {
       const all = parsed(line.subarray(split + 1));
       return Array.isArray(all) ? all.filter(isEntry) : [];
     };
-    blocks.push({ ...header, entries });
+    blocks.push({ ...header, position: position + start, entries });
   }
   return blocks;
 }
@@ -87,7 +89,7 @@ function parsed(bytes: Buffer): unknown {
   }
 }
 
-function isHeader(value: unknown): value is Omit<Block, 'entries'> {
+function isHeader(value: unknown): value is Omit<Block, 'entries' | 'position'> {
   const { source, first, last } = (value ?? {}) as Partial<Block>;
   const texts = [first, last, source?.namespace, source?.pod, source?.podUid, source?.container];
   return texts.every((text) => typeof text === 'string') && Number.isInteger(source?.restartCount) && !!source?.labels;

@@ -1,4 +1,4 @@
-import { type Disk, type DiskFile, DiskFullError } from '@orrery/runtime';
+import { type Disk, type DiskFile, DiskFullError, type Logger } from '@orrery/runtime';
 import type { Delivery } from '../destinations/destination.ts';
 import type { LogRecord } from '../records/log-record.ts';
 import { type Block, decodeBlocks, encodeBlocks } from './block.ts';
@@ -27,6 +27,7 @@ export class RecentStore {
   constructor(
     private readonly disk: Disk,
     private readonly bytesMax: number,
+    private readonly logger?: Logger,
   ) {}
 
   /** Oldest first, as they are now. */
@@ -62,10 +63,10 @@ export class RecentStore {
     // A follower reads only what is new. The file may be closed meanwhile.
     if (file && segment === this.kept.at(-1)) {
       const part = await file.read(from - segment.start, to - from).catch(() => undefined);
-      if (part) return decodeBlocks(part);
+      if (part) return decodeBlocks(part, from);
     }
     const whole = await this.disk.readFile(pathOf(segment));
-    return whole && decodeBlocks(whole.subarray(from - segment.start, to - segment.start));
+    return whole && decodeBlocks(whole.subarray(from - segment.start, to - segment.start), from);
   }
 
   /** Resolves when the store has grown beyond `position`, or `signal` aborts. */
@@ -127,12 +128,20 @@ export class RecentStore {
     } catch (error) {
       // What follows must not continue a torn block.
       await this.close();
-      if (error instanceof DiskFullError) await this.evict((this.end - (this.kept[0]?.start ?? 0)) / 2);
+      if (error instanceof DiskFullError) await this.makeRoom();
       throw error;
     }
     segment.end += data.length;
     segment.last = undefined;
     for (const wake of [...this.listeners]) wake();
+  }
+
+  /** Gives up the older half, but not the newest segments: a disk that stays full would otherwise cost all lines, and gain nothing. */
+  private async makeRoom(): Promise<void> {
+    const start = this.kept[0]?.start ?? 0;
+    await this.evict(Math.max((this.end - start) / 2, 2 * segmentBytesMax));
+    const bytes = (this.kept[0]?.start ?? 0) - start;
+    if (bytes > 0) this.logger?.warn('disk full, oldest searchable logs removed', { bytes });
   }
 
   private async newSegment(): Promise<DiskFile> {

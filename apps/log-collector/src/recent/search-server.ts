@@ -3,6 +3,7 @@ import { encodeMessage, logsv1 } from '@orrery/proto';
 import { type ServiceContext, Startup } from '@orrery/service';
 import { lineFilter } from './line-filter.ts';
 import type { RecentStore } from './recent-store.ts';
+import type { Rewinds } from './rewinds.ts';
 import { StoreScan } from './store-scan.ts';
 
 /** Followers included. */
@@ -16,6 +17,7 @@ export class SearchServer {
   constructor(
     private readonly store: RecentStore,
     private readonly context: Pick<ServiceContext, 'bus' | 'subjects' | 'host' | 'instance'>,
+    private readonly rewinds?: Rewinds,
   ) {}
 
   async start(): Promise<void> {
@@ -47,7 +49,10 @@ export class SearchServer {
 
   private async *batches(query: logsv1.Query, signal: AbortSignal): AsyncGenerator<logsv1.Batch> {
     const { timers } = this.context.host;
-    const scan = new StoreScan(this.store, await lineFilter(query, timers), timers, signal);
+    this.rewinds?.observe(this.store.end);
+    // Pages are separated by `until`, so with it lines are in the order of their times alone.
+    const rewinds = query.until ? undefined : this.rewinds;
+    const scan = new StoreScan(this.store, await lineFilter(query, timers), timers, signal, rewinds);
     const first =
       query.after === undefined
         ? await scan.newest(Math.min(query.limit, logLinesMax), query.since)

@@ -1,8 +1,10 @@
+import { compareLines } from '@orrery/log-search';
 import { logsv1 } from '@orrery/proto';
 import type { Timers } from '@orrery/runtime';
 import type { Block } from './block.ts';
 import type { LineFilter } from './line-filter.ts';
 import type { RecentStore } from './recent-store.ts';
+import type { Rewinds } from './rewinds.ts';
 
 /** Of the messages in a search's result; older lines give way. */
 const resultLengthMax = 4 * 1024 * 1024;
@@ -23,6 +25,7 @@ export class StoreScan {
     private readonly filter: LineFilter,
     private readonly timers: Timers,
     private readonly signal: AbortSignal,
+    private readonly rewinds?: Rewinds,
   ) {}
 
   /** The newest `limit` matches. Lines arrive out of time order across containers, so only what is known to be older is skipped. */
@@ -32,6 +35,7 @@ export class StoreScan {
     let found: Match[] = [];
     /** Set once matches were left out: nothing before it can be in the result. */
     let floor = '';
+    let hasMore = false;
     for (const segment of limit > 0 ? segments.reverse() : []) {
       if (this.signal.aborted) break;
       if (segment.last !== undefined && (segment.last < floor || segment.last < since)) continue;
@@ -41,9 +45,10 @@ export class StoreScan {
       if (end === segment.end) segment.last = times.at(-1);
       const all = inOrder([...(await this.matchesIn(blocks.filter(({ last }) => last >= floor))), ...found]);
       found = newestOf(all, limit);
-      if (found.length < all.length) floor = found[0]?.line.time ?? '';
+      hasMore ||= found.length < all.length;
+      if (hasMore && !found[0]?.line.rewound) floor = found[0]?.line.time ?? '';
     }
-    return batchOf(found, { position, hasMore: floor !== '' });
+    return batchOf(found, { position, hasMore });
   }
 
   /** The matches behind `after` as they are stored, until the signal aborts. */
@@ -70,11 +75,13 @@ export class StoreScan {
     const found: Match[] = [];
     for (const block of blocks.filter(this.filter.admits)) {
       const { namespace, pod, podUid, container, restartCount, labels, service = '' } = block.source;
+      const limit = this.rewinds?.limitAt(block.position);
       for (const entry of block.entries()) {
         const [time, isStderr, message, id] = entry;
         if (this.filter.matches(entry)) {
           const origin = { namespace, pod, podUid, container, restartCount, labels, service };
-          found.push({ id, line: { time, isStderr: isStderr === 1, message, ...origin } });
+          const rewound = limit !== undefined && time > limit;
+          found.push({ id, line: { time, rewound, isStderr: isStderr === 1, message, ...origin } });
         }
         this.steps += (message.length + 1) * this.filter.cost;
         if (this.steps < sliceSteps) continue;
@@ -87,10 +94,10 @@ export class StoreScan {
   }
 }
 
-/** By time, then by arrival. A line that was delivered again after a crash counts once. */
+/** By `compareLines`, then by arrival. A line that was delivered again after a crash counts once. */
 function inOrder(matches: Match[]): Match[] {
   const unique = [...new Map(matches.map((match) => [match.id, match])).values()];
-  return unique.sort(({ line: a }, { line: b }) => Number(a.time > b.time) - Number(a.time < b.time));
+  return unique.sort((a, b) => compareLines(a.line, b.line));
 }
 
 function newestOf(matches: readonly Match[], limit: number): Match[] {

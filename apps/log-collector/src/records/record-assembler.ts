@@ -75,17 +75,17 @@ export class RecordAssembler {
     if (!goesOn) this.addWhole(draft, line.fields);
   }
 
-  /** Gives up waiting in a stream that has had no line for too long before `now`. */
+  /** Gives up waiting in a stream that has had no line for too long before `now`, or whose clock was set back. */
   expire(now: Milliseconds): void {
     const { partials, events } = this.state;
     for (const stream of ['stdout', 'stderr'] as const) {
       const partial = partials[stream];
-      if (partial && now - partial.readAt >= partialTimeout) {
+      if (partial && Math.abs(now - partial.readAt) >= partialTimeout) {
         partials[stream] = undefined;
         this.addWhole(partial, undefined);
       }
       const event = events[stream];
-      if (event && now - event.readAt >= eventTimeout) this.finishEvent(stream);
+      if (event && Math.abs(now - event.readAt) >= eventTimeout) this.finishEvent(stream);
     }
   }
 

@@ -119,7 +119,7 @@ export class Shipper {
   }
 
   private warn(message: string, fields: Record<string, unknown>): void {
-    const now = this.host.clock.now();
+    const now = this.host.clock.monotonic();
     if (now - (this.warnedAt.get(message) ?? -Infinity) < warningInterval) return;
     this.warnedAt.set(message, now);
     this.logger.warn(message, fields);

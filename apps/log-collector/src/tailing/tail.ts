@@ -50,7 +50,7 @@ export class Tail {
     this.path = path;
     this.folder = path.slice(0, Math.max(0, path.indexOf('/')));
     this.labels = labels;
-    this.foundAt = clock.now();
+    this.foundAt = clock.monotonic();
     this.log = new RotatingLog({ files, path, salt: `${nodeName}/${path}`, onGap }, position);
     const sourceOf = (service: string | undefined) => this.sources.get(service) ?? this.newSource(service);
     this.assembler = new RecordAssembler({ multiline, sourceOf }, assembler);
@@ -70,7 +70,7 @@ export class Tail {
     if (this.folder === '') return true;
     const labels = pods.labelsOf(this.folder) ?? this.labels;
     if (labels !== this.labels) this.sources.clear();
-    if (labels === undefined && pods.hasSynced && clock.now() - this.foundAt >= labelsTimeout) this.labels = {};
+    if (labels === undefined && pods.hasSynced && clock.monotonic() - this.foundAt >= labelsTimeout) this.labels = {};
     else this.labels = labels;
     return this.labels !== undefined;
   }

@@ -47,7 +47,7 @@ export async function searchLogs(
 
 /** `05:01:51.123 default/web-1/main listening`. Further lines of a message are indented, so that none passes for another pod's. */
 function lineText({ time, service, namespace, pod, container, message }: LogLine, paint: Paint): string {
-  if (service !== undefined) return logText({ time, ...readLogLine(message, service) }, paint);
+  if (service !== undefined) return logText({ ...readLogLine(message, service), time }, paint);
   const lines = message.split('\n').map((line) => line.split('\t').map(plain).join('\t'));
   const source = paint('bold', plain(`${namespace}/${pod}/${container}`));
   return `${paint('dim', plain(time).slice(11, 23))} ${source} ${lines.join('\n    ')}`;
