@@ -2,6 +2,7 @@ import type { EtcdConfig } from '@orrery/apiserver';
 import { type ClusterCertificates, clusterLayout, planCluster, type ServicePlan } from '@orrery/cluster';
 import { tracingTo } from '@orrery/service';
 import type { TestClusterOptions } from './test-cluster-options.ts';
+import { testRetention } from './test-recording.ts';
 
 export interface TestClusterFacts {
   readonly nodes: readonly string[];
@@ -20,7 +21,13 @@ export function planTestCluster(
   const { storageReplicas = 1, apiServers = 1, controllers = ['*'] } = options;
   const { addOns, volumeProvisioner, simulatedBackends, version: kubernetesVersion, featureGates } = options;
   const shape = { containers: 'simulated' as const, nodes, storageReplicas, apiPort: apiPorts[0] ?? 0, etcd };
-  const choices = { controllers: [...controllers], addOns, volumeProvisioner, simulatedBackends, recorder: {} };
+  const choices = {
+    controllers: [...controllers],
+    addOns,
+    volumeProvisioner,
+    simulatedBackends,
+    recorder: testRetention,
+  };
   const tracing = options.otlpEndpoint === undefined ? undefined : tracingTo(options.otlpEndpoint);
   const logCollector = options.logCollector || options.services?.includes('log-collector') ? {} : undefined;
   const without = isWanted('kubelet', options) ? [] : ['metrics-server'];

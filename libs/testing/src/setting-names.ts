@@ -23,6 +23,7 @@ export const settingNames = {
     'advertiseAddress',
     'simulatedPodCidr',
     'simulatedBackends',
+    'simulatedMetrics',
     'installsPodRules',
     'controlApi',
     'serviceAccount',
