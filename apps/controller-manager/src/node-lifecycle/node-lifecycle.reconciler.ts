@@ -34,11 +34,15 @@ import {
 
 const evictingTaints = new Set([notReadyTaint, unreachableTaint]);
 const leaseNamespace = 'kube-node-lease';
+/** A controller that notices the end of a grace period later than this has not been running itself. */
+const latenessMax: Milliseconds = 1_000;
 
 /** When a sign of life was last seen here; the node's own clock does not matter. */
 interface Heard {
   readonly sign: string;
   readonly at: Milliseconds;
+  /** The grace period has ended once, and is not extended again. */
+  readonly wasOverdue?: boolean;
   /** The `renewTime` that the API server had while the cache was behind. */
   readonly liveRenewTime?: string;
 }
@@ -107,9 +111,9 @@ export class NodeLifecycleReconciler {
     const before = this.heard.get(node.metadata.name);
     if (before === undefined) this.registered(node);
     const isNews = before === undefined || (before.sign !== sign && sign.trim() !== '');
-    const heard = isNews ? { sign, at: now } : before;
-    this.heard.set(node.metadata.name, heard);
     const grace = ready === undefined ? startupGracePeriod : gracePeriod;
+    const heard = isNews ? { sign, at: now } : afterSuspension(before, grace, now);
+    this.heard.set(node.metadata.name, heard);
     return Math.max(0, heard.at + grace - now);
   }
 
@@ -150,6 +154,13 @@ export class NodeLifecycleReconciler {
       this.events.event(pod, 'Warning', 'NodeNotReady', 'Node is not ready');
     }
   }
+}
+
+/** A suspended host has stopped the kubelet along with the controller. The node gets as long as the controller was late, up to a grace period. */
+function afterSuspension(heard: Heard, grace: Milliseconds, now: Milliseconds): Heard {
+  const lateness = now - heard.at - grace;
+  if (lateness < 0 || heard.wasOverdue) return heard;
+  return { ...heard, wasOverdue: true, at: lateness > latenessMax ? Math.min(now, now - grace + lateness) : heard.at };
 }
 
 /** Its pods have to go, because it does not work. */
