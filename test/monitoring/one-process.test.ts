@@ -2,6 +2,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
+import { eventually } from '../support/eventually.ts';
 import { run } from '../support/orrery-command.ts';
 import { itIsMonitored, MonitoredCluster } from './monitored-cluster.ts';
 
@@ -16,6 +17,12 @@ describe('a cluster in one process', () => {
       run('promtool', ['test', 'rules', join(cluster.folder, 'rules.test.yml')]),
     ]);
     for (const outcome of outcomes) expect(outcome).toMatchObject({ exitCode: 0, stderr: '' });
+  });
+
+  it("keeps getting the pods' usage after the clock is advanced", async () => {
+    expect(await cluster.orrery('time', 'advance', '15m')).toMatchObject({ exitCode: 0 });
+    const fresh = `timestamp(container_memory_working_set_bytes) > ${Date.now() / 1000} and container_last_seen > time() + 600`;
+    await eventually('a new sample arrives', async () => (await cluster.prometheus.query(fresh)).length > 0);
   });
 
   it('serves only metrics, and only for the newest token', async () => {

@@ -39,6 +39,8 @@ function prometheusConfiguration({ cluster, scrapePort, intervalSeconds }: Monit
     scrape_configs: [
       {
         job_name: `orrery-${cluster}`,
+        // Kubelets stamp usage with the cluster's time, and Prometheus drops samples that are far from its own.
+        honor_timestamps: false,
         authorization,
         http_sd_configs: [{ url: `http://127.0.0.1:${scrapePort}/targets`, refresh_interval: interval, authorization }],
         relabel_configs: [{ target_label: 'cluster', replacement: cluster }],
