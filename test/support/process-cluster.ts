@@ -88,9 +88,10 @@ export class ProcessCluster {
       string,
       { processId: number }
     >;
-    // The launcher first: it would start the others again.
-    const { launcher, ...others } = records;
-    for (const record of [launcher, ...Object.values(others)]) if (record) process.kill(record.processId, 'SIGKILL');
+    // These two first: the reaper would kill the others, and the launcher would start them again.
+    const { reaper, launcher, ...others } = records;
+    for (const record of [reaper, launcher, ...Object.values(others)])
+      if (record) process.kill(record.processId, 'SIGKILL');
   }
 
   /** Clients that write while `during` runs; the names of their objects contain `mark`. Answers the names of what was acknowledged. */

@@ -25,6 +25,7 @@ import { services } from '../services.ts';
 import type { BrokerFaults } from './broker-faults.ts';
 import { busServices } from './bus-services.ts';
 import { BusTap, busObserver } from './bus-tap.ts';
+import { ChildProcesses } from './child-processes.ts';
 import { InProcessUnit } from './in-process-unit.ts';
 import { lastErrorIn } from './last-error.ts';
 import { MachineUnit } from './machine-unit.ts';
@@ -72,6 +73,7 @@ export class ClusterLauncher {
   /** Adds advances, restores, faults and upgrades to the history. */
   readonly operations: OperationJournal;
   private readonly startup = new Startup();
+  private readonly children: ChildProcesses;
   private readonly units: Unit[] = [];
   private readonly revisions: RevisionHistory;
   private isStarted = false;
@@ -95,6 +97,7 @@ export class ClusterLauncher {
       bus: () => this.bus,
       disk: () => recorderDisk,
     });
+    this.children = new ChildProcesses(parts.records, parts.host);
     this.revisions = new RevisionHistory(parts.host.clock);
     this.tap = new BusTap(this.subjects, parts.processes ? () => this.connect(busObserver.name) : undefined);
     this.plans = new Map(parts.plans.map((plan) => [plan.unit, plan]));
@@ -114,6 +117,8 @@ export class ClusterLauncher {
   private async startAll(): Promise<void> {
     const { startup } = this;
     const { ha, predecessor } = this.parts;
+    await startup.run({ stop: () => this.children.stop() });
+    for (const { unit } of this.parts.plans) this.children.adopt(unit, predecessor?.processOf(unit));
     await startup.run({ stop: () => predecessor?.endAll() });
     if (ha) this.units.push(ha.loadBalancer);
     if (ha) await startup.run(ha.loadBalancer);
@@ -289,7 +294,7 @@ export class ClusterLauncher {
       childProcesses,
       revisions: this.revisions,
       storageRevision: () => this.storageRevision(),
-      onProcess: (unit, processId) => this.noteProcess(unit, processId),
+      onProcess: (unit, processId) => this.children.note(unit, processId),
     });
     this.broker = broker;
     this.units.push(...broker.units);
@@ -309,13 +314,6 @@ export class ClusterLauncher {
     const members = this.units.filter(({ service }) => service === 'storage');
     const statuses = await Promise.all(members.map((member) => member.status()));
     return statuses.find(({ leader }) => leader)?.revision;
-  }
-
-  /** A full disk must not keep a process from being restarted. The next note includes this one. */
-  private async noteProcess(unit: string, processId: number | undefined): Promise<void> {
-    await this.parts.records
-      .note(unit, processId)
-      .catch((error: unknown) => this.logger.warn('process not recorded', { unit, processId, error }));
   }
 
   private async unitOf(plan: ServicePlan, links: InProcessLinks): Promise<Unit> {
@@ -370,7 +368,7 @@ export class ClusterLauncher {
         return log && lastErrorIn(Buffer.from(log).toString('utf8'));
       },
       health: () => askStatus(this.bus, subject),
-      onProcess: (processId) => this.noteProcess(plan.unit, processId),
+      onProcess: (processId) => this.children.note(plan.unit, processId),
     });
   }
 
