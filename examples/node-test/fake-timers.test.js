@@ -4,6 +4,8 @@ import { ConfigMap } from 'orrery/api';
 import { startCluster } from 'orrery/testing';
 
 test('timers and Date follow the cluster', async () => {
+  // Optional: a cluster also starts while the timers are mocked.
+  mock.timers.enable();
   const cluster = await startCluster({ services: ['storage', 'apiserver'], startTime: '2030-01-01T00:00:00Z' });
   cluster.clock.drive(mock.timers);
   const body = () => JSON.stringify({ metadata: { name: 'late' }, data: { hour: String(new Date().getUTCHours()) } });

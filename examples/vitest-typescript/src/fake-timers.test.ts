@@ -3,7 +3,9 @@ import { startCluster } from 'orrery/testing';
 import { expect, test, vi } from 'vitest';
 
 test('timers and Date follow the cluster', async () => {
-  const cluster = await startCluster({ services: ['storage', 'apiserver'], startTime: '2030-01-01T00:00:00Z' });
+  // Optional: a cluster also starts while the timers are fake.
+  vi.useFakeTimers();
+  await using cluster = await startCluster({ services: ['storage', 'apiserver'], startTime: '2030-01-01T00:00:00Z' });
   cluster.clock.drive(vi);
   const body = () => JSON.stringify({ metadata: { name: 'late' }, data: { hour: String(new Date().getUTCHours()) } });
   const headers = { 'content-type': 'application/json' };
@@ -12,6 +14,5 @@ test('timers and Date follow the cluster', async () => {
   setTimeout(create, 3_600_000);
 
   const created = await cluster.waitFor(ConfigMap, { namespace: 'default', name: 'late' }, Boolean, { timeout: '61m' });
-  await cluster.close();
   expect(created?.data).toEqual({ hour: '1' });
 }, 60_000);
