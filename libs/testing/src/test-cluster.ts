@@ -56,6 +56,7 @@ import {
 } from './test-past.ts';
 import { recorderPlan, settledHistory, testJournal } from './test-recording.ts';
 import { isServed, type ReconcilerFactory, TestedControllers } from './tested-controllers.ts';
+import { markVersion } from './version-mark.ts';
 import { ClusterWaits, callerOf, type ObjectWait, type WaitOptions } from './waits/cluster-waits.ts';
 
 /** First token of all subjects of a test cluster. */
@@ -168,7 +169,7 @@ export class TestCluster {
     this.certificates = parts.certificates;
     const planned = () =>
       this.launcher.plans.map((plan) => ({ unit: plan.unit, service: plan.definition ?? services[plan.service] }));
-    this.chaos = new TestChaos(this, planned, parts.seed, parts.recordingDirectory);
+    this.chaos = new TestChaos(this, planned, parts.seed, parts.recordingDirectory, this.operations);
     const controlled = {
       operations: this.operations,
       kubernetesVersion: parts.options?.version,
@@ -214,6 +215,7 @@ export class TestCluster {
     const snapshot = this.parts.options?.from?.content;
     await serveControl(this.control);
     await this.launcher.startAll(async () => {
+      await markVersion(this.control.cluster);
       if (this.parts.disks.size > 0) await this.settle(this.control.recover());
       if (snapshot) await this.settle(this.control.load(snapshot));
     });
@@ -338,7 +340,8 @@ export class TestCluster {
     this.control.stop();
     await this.dashboards.close();
     await this.recorded.close();
-    await this.settle(this.control.faults.deleteAll());
+    for (const warning of await this.settle(this.control.faults.deleteAll()))
+      process.emitWarning(warning, 'FaultWarning');
     await this.chaos.close();
     await this.operations.close();
     await this.settle(this.controllers.stop());
