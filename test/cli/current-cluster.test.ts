@@ -34,10 +34,11 @@ it.each([
   expect((await withKubeconfig(file, line)).stderr).toMatch(/^orrery: .* stopped cluster in .*\.orrery\n$/);
 });
 
-it('list and start say that the clock is paused', async () => {
+it('list, status and start say that the clock is paused', async () => {
   expect(await orrery('list')).not.toContain('paused');
   await orrery('stop scheduler-1 --name dev');
   await orrery('time pause --name dev');
   expect(await orrery('list')).toMatch(/dev +running, clock paused/);
-  expect((await withKubeconfig(dev, 'start scheduler-1 --timeout 1s')).stderr).toContain('clock is paused');
+  for (const line of ['status', 'start scheduler-1 --timeout 1s'])
+    expect((await withKubeconfig(dev, line)).stderr).toContain('clock is paused');
 });
