@@ -1,0 +1,6 @@
+/** @needs nats-server */
+
+import { onTheCommandLine } from './random-sequences.ts';
+import { seeds } from './steps.ts';
+
+onTheCommandLine(seeds(3));

@@ -1,0 +1,4 @@
+import { inTestClusters } from './random-sequences.ts';
+import { seeds } from './steps.ts';
+
+inTestClusters(seeds(5));
