@@ -1,6 +1,9 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
 import { APIService, CustomResourceDefinition, Deployment, HorizontalPodAutoscaler, Service } from '@orrery/api';
-import { startCluster, type TestCluster, type TestClusterOptions } from '@orrery/testing';
+import { ClusterSnapshot, startCluster, type TestCluster, type TestClusterOptions } from '@orrery/testing';
 
 const key = { namespace: 'default', name: 'web' };
 const labels = { app: 'web' };
@@ -46,6 +49,32 @@ it('an HPA follows simulated usage up and down, also after a restore and in a fo
   await cluster.restore(snapshot);
   const fork = await cluster.fork();
   expect(await replicasAfter('2m', fork).finally(() => fork.close())).toBe(5);
+  expect(await replicasAfter('2m')).toBe(5);
+});
+
+it('an imported HPA keeps its replicas until a rule changes the usage', async () => {
+  await start();
+  await cluster.settle(cluster.api.patch(Deployment, key, { type: 'merge', body: { spec: { replicas: 3 } } }));
+  await autoscale();
+  expect(await replicasAfter('30s')).toBe(3);
+  const directory = mkdtempSync(join(tmpdir(), 'orrery-autoscaling-'));
+  try {
+    const paths = [
+      'api/v1/nodes',
+      'api/v1/pods',
+      'apis/apps/v1/deployments',
+      'apis/apps/v1/replicasets',
+      'apis/autoscaling/v2/horizontalpodautoscalers',
+    ];
+    for (const [at, path] of paths.entries())
+      writeFileSync(join(directory, `${at}.json`), JSON.stringify((await cluster.raw.get(`/${path}`)).body));
+    await cluster.close();
+    cluster = await startCluster({ from: ClusterSnapshot.fromDump(directory) });
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+  expect(await replicasAfter('10m')).toBe(3);
+  await load();
   expect(await replicasAfter('2m')).toBe(5);
 });
 

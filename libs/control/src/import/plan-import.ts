@@ -15,6 +15,7 @@ import {
 import { isBootstrapObject, isKindLeftOut } from './left-out.ts';
 import { type Placeholder, placeholderNode, placeholdersFor } from './placeholders.ts';
 import { simulateNodes } from './simulate-nodes.ts';
+import { steadyUsageRules } from './steady-usage.ts';
 
 export interface ImportOptions extends ReleaseChoice {
   readonly keepSecrets?: boolean | undefined;
@@ -68,7 +69,8 @@ class ImportPlan {
     this.checkOwners();
     this.checkNodes(timeMs);
     this.throwProblems();
-    for (const placeholder of placeholdersFor(objects)) this.addPlaceholder(placeholder, timeMs);
+    for (const placeholder of [...placeholdersFor(objects), ...steadyUsageRules(objects)])
+      this.addPlaceholder(placeholder, timeMs);
     const nodes = simulateNodes(objects, formatTime(timeMs), notes);
     if (nodes.length > nodesMax) throw new ImportError(`the input has ${nodes.length} nodes; the limit is ${nodesMax}`);
     const stored = [...objects].map(([key, object]) => ({ key, value: encodeObject(object), modRevision: 0 }));
