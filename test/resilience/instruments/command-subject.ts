@@ -67,7 +67,8 @@ export class CommandSubject implements Subject {
       case 'copy':
         // Files may vanish while they are copied.
         spawnSync('cp', ['-a', this.root(), join(this.user.home, 'copy')]);
-        return this.orrery('down', '--data=copy', '--remove');
+        await this.orrery('down', '--data=copy');
+        return rmSync(join(this.user.home, 'copy'), { recursive: true });
       default:
         return this.orrery('time', action.do, name);
     }
