@@ -5,7 +5,6 @@ import (
 	"context"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -69,11 +68,7 @@ func (c *Client) Settle(ctx context.Context) error {
 
 // Save saves all objects and the time as a snapshot, replacing any of that name.
 func (c *Client) Save(ctx context.Context, name string) error {
-	err := c.resource("snapshots").Delete(ctx, name, metav1.DeleteOptions{})
-	if err != nil && !errors.IsNotFound(err) {
-		return err
-	}
-	return c.create(ctx, "snapshots", "Snapshot", name, map[string]any{})
+	return c.create(ctx, "snapshots", "Snapshot", name, map[string]any{"replace": true})
 }
 
 // Restore resets the cluster to a snapshot, and ends all faults that Inject has begun.

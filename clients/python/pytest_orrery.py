@@ -49,10 +49,7 @@ class Control:
 
     def save(self, name: str) -> None:
         """Saves all objects and the time as a snapshot, replacing any of that name."""
-        saved = self._objects.list_cluster_custom_object(*API, "snapshots")["items"]
-        if any(one["metadata"]["name"] == name for one in saved):
-            self._objects.delete_cluster_custom_object(*API, "snapshots", name)
-        self._create("Snapshot", {}, name)
+        self._create("Snapshot", {"replace": True}, name)
 
     def restore(self, name: str) -> None:
         """Resets the cluster to a snapshot, and ends all faults that `inject` has begun."""

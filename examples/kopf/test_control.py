@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 import yaml
 from kubernetes import client, config, watch
+from pytest_orrery import FaultWarning
 
 HERE = Path(__file__).parent
 BLOG = ("example.com", "v1", "default", "websites", "blog")
@@ -95,3 +96,9 @@ def test_a_website_is_scaled_once_a_fault_of_the_operator_has_ended(orrery, faul
 
     orrery.end("operator")
     wait_for_ready(3)
+
+
+def test_a_fault_that_never_strikes_warns(orrery) -> None:
+    orrery.inject("idle", kind="api-error", user=OPERATOR, resource="Website", verb="delete", count=1)
+    with pytest.warns(FaultWarning, match="never struck"):
+        assert orrery.end("idle") == 0

@@ -27,7 +27,7 @@ it('a controller-runtime operator on envtest is reset, advanced by a day, and gi
   const output = await inShell(`
     export KUBEBUILDER_ASSETS=$("$ORRERY" envtest "$PWD/assets")
     go -C "$CHECKOUT/examples/controller-runtime" test -count=1 -vet=off -v ./test/control -ginkgo.no-color`);
-  expect(output).toContain('Ran 4 of 4 Specs');
+  expect(output).toContain('Ran 6 of 6 Specs');
 });
 
 it('a kopf operator under pytest is reset, advanced by a day, and given faults', async () => {
@@ -38,5 +38,5 @@ it('a kopf operator under pytest is reset, advanced by a day, and given faults',
     python3 -m venv venv && cd examples/kopf
     ../../venv/bin/pip install --no-compile -r requirements.txt
     ../../venv/bin/pytest`);
-  expect(output).toContain('5 passed');
+  expect(output).toContain('6 passed');
 });

@@ -3,6 +3,7 @@ package control_test
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/rest"
 	"orrery.dev/control"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -27,6 +29,7 @@ import (
 
 var cluster *control.Client
 var admin client.Client
+var warnings strings.Builder
 var blog = metav1.ObjectMeta{Namespace: "default", Name: "blog"}
 
 func TestControl(t *testing.T) {
@@ -45,6 +48,7 @@ var _ = BeforeSuite(func() {
 	admin, err = client.New(config, client.Options{})
 	Expect(err).NotTo(HaveOccurred())
 	komega.SetClient(admin)
+	config.WarningHandler = rest.NewWarningWriter(&warnings, rest.WarningWriterOptions{})
 	cluster, err = control.New(config)
 	Expect(err).NotTo(HaveOccurred())
 
@@ -116,6 +120,21 @@ var _ = DescribeTable("rolls an image out once a fault of the operator has ended
 	Entry("409s", control.Fault{"kind": "api-conflict", "user": "operator", "resource": "deployments"}),
 	Entry("a stale watch", control.Fault{"kind": "watch-lag", "user": "operator", "resource": "websites", "delay": "1h"}),
 )
+
+var _ = It("retries a status update that fails", func(ctx SpecContext) {
+	fault := control.Fault{"kind": "api-error", "user": "operator", "resource": "Website/status", "verb": "update,patch", "count": 1}
+	Expect(cluster.Inject(ctx, "status", fault)).To(Succeed())
+	site := &webv1.Website{ObjectMeta: blog}
+	Expect(komega.Update(site, func() { site.Spec.Image = "blog:2" })()).To(Succeed())
+	Eventually(servedImage).Should(Equal("blog:2"))
+	Expect(cluster.Strikes(ctx, "status")).To(BeEquivalentTo(1))
+})
+
+var _ = It("is warned of a fault that never strikes", func(ctx SpecContext) {
+	Expect(cluster.Inject(ctx, "idle", control.Fault{"kind": "api-error", "user": "nobody"})).To(Succeed())
+	Expect(cluster.End(ctx, "idle")).To(Succeed())
+	Expect(warnings.String()).To(ContainSubstring(`user=nobody" never struck`))
+})
 
 func servedImage() (string, error) {
 	site := &webv1.Website{ObjectMeta: blog}
