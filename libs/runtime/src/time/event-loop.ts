@@ -7,7 +7,7 @@ export const eventLoop = {
   setImmediate: original('setImmediate'),
   queueMicrotask: original('queueMicrotask'),
   Date: original('Date'),
-  performance: original('performance'),
+  performance: original('performance') as { now(): number },
 };
 
 /** The fakes of Jest and Vitest may be installed before this module loads. They keep the originals on their `clock`. */
