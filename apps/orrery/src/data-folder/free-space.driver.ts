@@ -1,18 +1,46 @@
-import { existsSync, statfsSync } from 'node:fs';
+import { readdirSync, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** With less, the files that a start writes do not fit. */
+/** With less free space a disk counts as full: a failed write may leave a few blocks unused. */
 const freeBytesMin = 1024 * 1024;
+/** Reaches `nats/nats-1/jetstream` and `services/storage-1/wal`, but not the volumes of pods. */
+const depthMax = 3;
 
-/** Names the full disk, if the data directory has one. Its parts may be mounted from other disks. */
-export function fullDiskIn(root: string): string | undefined {
-  const full = ['', 'run', 'services', 'nats', 'logs'].map((name) => join(root, name)).find(isFull);
-  return full && `the disk of ${full} is full; free some space and repeat the command`;
+/** The topmost directory of each full file system in the data directory, relative to it. */
+export function fullDirectories(root: string): string[] {
+  return mountsIn(root, '.', depthMax).filter((directory) => ifReadable(() => isFull(join(root, directory))));
 }
 
+/** What a failed command says about a full disk, if the data directory has one. */
+export function fullDiskIn(root: string): string | undefined {
+  const [full] = fullDirectories(root);
+  return full && `the disk of ${join(root, full)} is full; free some space and repeat the command`;
+}
+
+/** The directories that are on another device than their parent. Symbolic links are followed. */
+function mountsIn(root: string, directory: string, depth: number, parentDevice?: number): string[] {
+  const path = join(root, directory);
+  const stats = ifReadable(() => statSync(path));
+  if (!stats?.isDirectory()) return [];
+  const entries = depth > 0 ? ifReadable(() => readdirSync(path, { withFileTypes: true })) : [];
+  const below = (entries ?? [])
+    .filter((entry) => !entry.isFile())
+    .flatMap(({ name }) => mountsIn(root, join(directory, name), depth - 1, stats.dev));
+  return stats.dev === parentDevice ? below : [directory, ...below];
+}
+
+/** A total of zero means that the file system has no such limit. Root may also use the reserved blocks. */
 function isFull(path: string): boolean {
-  if (!existsSync(path)) return false;
-  const { blocks, bavail, bsize } = statfsSync(path);
-  // Some file systems report no size.
-  return blocks > 0 && bavail * bsize < freeBytesMin;
+  const { blocks, bsize, bfree, bavail, files, ffree } = statfsSync(path);
+  const free = process.getuid?.() === 0 ? bfree : bavail;
+  return (free * bsize < freeBytesMin && free < blocks / 2) || (files > 0 && ffree === 0);
+}
+
+/** `undefined` for a directory that was just removed, or belongs to another user. */
+function ifReadable<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
 }

@@ -4,7 +4,7 @@ import { isClockPaused, pausedClockNotice } from '../admin/paused-clock.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
 import { chosenCluster } from '../clusters/known-clusters.driver.ts';
 import { command } from '../command-line/command.ts';
-import { fullDisks } from './full-disks.driver.ts';
+import { fullDisks } from './full-disks.ts';
 import { statusTable } from './status-table.ts';
 
 class UnhealthyError extends Error {
