@@ -89,7 +89,8 @@ module.exports = {
   ],
   options: {
     doNotFollow: { path: 'node_modules|/dist/|/generated/' },
-    exclude: { path: '/dist/|/node_modules/(?!@orrery)' },
+    // Its parser cannot read the `await using` of that test.
+    exclude: { path: '/dist/|/node_modules/(?!@orrery)|^test/sdk/strict-test-api' },
     includeOnly: '^(apps|libs|test)/',
     tsPreCompilationDeps: true,
     combinedDependencies: true,
