@@ -134,6 +134,13 @@ function database(storage: string) {
 }
 
 describe('a fork', () => {
+  it('keeps its rules for simulated pods when the test adds another', async () => {
+    const cluster = await open(startCluster());
+    const inherited = await cluster.simulate({ usage: { cpu: '100m' } });
+    const added = await (await open(cluster.fork())).simulate({ usage: { memory: '1Mi' } });
+    expect([inherited.name, added.name]).toEqual(['rule-000001', 'rule-000002']);
+  });
+
   it('keeps running, crashed and finished pods as they are, and a script goes on where it was', async () => {
     const source = await open(startCluster({ nodes: 2, addOns: true }));
     await source.simulate({ match: { image: 'flaky' }, crashes: 2 });

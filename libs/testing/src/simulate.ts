@@ -1,5 +1,6 @@
 import { CustomResourceDefinition, isNotFound, SimulatedPodRule, type SimulatedPodRuleSpec } from '@orrery/api/objects';
 import { simulatedPodRuleDefinition } from '@orrery/api/simulation';
+import type { Snapshot } from '@orrery/control';
 import type { TestCluster } from './test-cluster.ts';
 
 /** A SimulatedPodRule that a test has created. */
@@ -14,6 +15,14 @@ export class Simulation {
   private count = 0;
 
   constructor(private readonly cluster: Pick<TestCluster, 'api' | 'apply' | 'settle'>) {}
+
+  /** New rules must not take the names of those that come with a snapshot. */
+  continueAfter({ objects }: Snapshot): void {
+    for (const { key } of objects) {
+      const [, number = 0] = /\/simulatedpodrules\/_\/rule-(\d{6})$/.exec(key) ?? [];
+      this.count = Math.max(this.count, Number(number));
+    }
+  }
 
   async add(spec: SimulatedPodRuleSpec): Promise<SimulationRule> {
     const { cluster } = this;

@@ -213,6 +213,7 @@ export class TestCluster {
   /** Starts all services; `startCluster` calls it. */
   async startAll(): Promise<void> {
     const snapshot = this.parts.options?.from?.content;
+    if (snapshot) this.simulation.continueAfter(snapshot);
     await serveControl(this.control);
     await this.launcher.startAll(async () => {
       await markVersion(this.control.cluster);
@@ -484,6 +485,7 @@ export class TestCluster {
   /** Resets all objects and the clock. Revisions keep growing, so informers stay correct. */
   async restore(snapshot: ClusterSnapshot): Promise<void> {
     checkSnapshot('cluster.restore', snapshot);
+    this.simulation.continueAfter(snapshot.content);
     await this.control.restore(snapshot.content);
   }
 
