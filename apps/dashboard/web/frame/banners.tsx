@@ -14,7 +14,7 @@ export function Banners() {
       {isPaused.value && (
         <Banner
           title="The cluster's clock is paused."
-          detail="Whatever needs time to pass waits for orrery time resume or orrery time advance."
+          detail="Rollouts and deletions wait. To continue: orrery time resume"
         />
       )}
       {apiProblem.value && (

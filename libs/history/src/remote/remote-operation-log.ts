@@ -1,9 +1,10 @@
 import type { Bus, Subjects } from '@orrery/bus';
 import { encodeMessage, historyv1 } from '@orrery/proto';
-import type { Logger, Milliseconds } from '@orrery/runtime';
+import { type Logger, type Milliseconds, SystemTimers, withDeadline } from '@orrery/runtime';
 import type { Operation, OperationLog, OperationReport } from '../operation.ts';
 import { isOperation, jsonOf } from '../operations/operation-files.ts';
 
+/** Real time, since that of the bus may be virtual and stand still. */
 const timeoutMs: Milliseconds = 3_000;
 
 /** For a process without the recorder's disk. It needs the permissions of `queriesHistory`. */
@@ -18,7 +19,9 @@ export class RemoteOperationLog implements OperationLog {
     const query = { method: historyv1.Query_Method.METHOD_REPORT_OPERATION, json: JSON.stringify(report) };
     try {
       const request = encodeMessage(historyv1.Query, historyv1.Query.fromPartial(query));
-      const response = await this.bus.request(this.subjects.history(), request, { timeoutMs });
+      const response = await withDeadline(new SystemTimers(), timeoutMs, (signal) =>
+        this.bus.request(this.subjects.history(), request, { signal }),
+      );
       const operation = jsonOf(historyv1.QueryResponse.decode(response).json);
       return isOperation(operation) ? operation : undefined;
     } catch (error) {
