@@ -5,7 +5,6 @@ export * from './kinds.ts';
 export * from './mask-secrets.ts';
 export * from './moment.ts';
 export {
-  type AmendOperation,
   type Operation,
   type OperationDescription,
   type OperationLog,

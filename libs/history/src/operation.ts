@@ -57,7 +57,7 @@ export interface OperationLog {
 }
 
 /** Adds what was not known at the start. It need not be awaited. */
-export type AmendOperation = (facts: Partial<OperationDescription> & { readonly details?: unknown }) => void;
+type AmendOperation = (facts: Partial<OperationDescription> & { readonly details?: unknown }) => void;
 
 /** Does `work` as an entry of the history, which is written before it begins and again when it has ended. Without a log it only does the work. */
 export function recordOperation<T>(
