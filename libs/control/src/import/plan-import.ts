@@ -69,8 +69,9 @@ class ImportPlan {
     this.checkOwners();
     this.checkNodes(timeMs);
     this.throwProblems();
-    for (const placeholder of [...placeholdersFor(objects), ...steadyUsageRules(objects)])
-      this.addPlaceholder(placeholder, timeMs);
+    // One by one: a PVC that is added here needs a PV in turn.
+    for (const placeholder of placeholdersFor(objects)) this.addPlaceholder(placeholder, timeMs);
+    for (const rule of steadyUsageRules(objects)) this.addPlaceholder(rule, timeMs);
     const nodes = simulateNodes(objects, formatTime(timeMs), notes);
     if (nodes.length > nodesMax) throw new ImportError(`the input has ${nodes.length} nodes; the limit is ${nodesMax}`);
     const stored = [...objects].map(([key, object]) => ({ key, value: encodeObject(object), modRevision: 0 }));
