@@ -136,8 +136,8 @@ function database(storage: string) {
 describe('a fork', () => {
   it('keeps its rules for simulated pods when the test adds another', async () => {
     const cluster = await open(startCluster());
-    const inherited = await cluster.simulate({ usage: { cpu: '100m' } });
-    const added = await (await open(cluster.fork())).simulate({ usage: { memory: '1Mi' } });
+    const inherited = await cluster.simulate({ match: { image: 'web' }, usage: { cpu: '100m' } });
+    const added = await (await open(cluster.fork())).simulate({ match: { image: 'web' }, usage: { memory: '1Mi' } });
     expect([inherited.name, added.name]).toEqual(['rule-000001', 'rule-000002']);
   });
 

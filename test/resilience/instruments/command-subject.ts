@@ -16,6 +16,8 @@ const timers = new SystemTimers();
 export class CommandSubject implements Subject {
   readonly isVirtual = false;
   generation = 0;
+  /** Of all commands so far. */
+  stderr = '';
   readonly api: Api = (...request) => withApi(join(this.root(), 'kubeconfig'), (api) => api(...request));
   readonly elapsed = Date.now;
   readonly retry = retried;
@@ -134,7 +136,9 @@ export class CommandSubject implements Subject {
   private async orrery(...args: string[]): Promise<string> {
     if (this.isKilled) throw new Error('killed');
     this.command = this.user.start(orreryScript, ...args);
-    return succeeded(await this.command.ended);
+    const outcome = await this.command.ended;
+    this.stderr += outcome.stderr;
+    return succeeded(outcome);
   }
 
   private async moveOn(): Promise<void> {
@@ -146,7 +150,7 @@ export class CommandSubject implements Subject {
   private async effectOf(step: Step): Promise<() => Promise<boolean>> {
     const now = async () => Date.parse((await this.api('GET', `${controlPath}/clocks/cluster`)).status.now);
     const start = await now();
-    if (step.do === 'advance') return async () => (await now()) > start + step.minutes * 30_000;
+    if (step.do === 'advance') return async () => (await now()) > start + 90_000;
     if (['fork', 'import', 'upgrade', 'restart'].includes(step.do)) {
       const known = this.launchers();
       return async () => this.launchers().some((id) => !known.includes(id));

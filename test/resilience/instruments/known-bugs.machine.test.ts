@@ -1,32 +1,35 @@
-import { it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import { CommandSubject } from './command-subject.ts';
 import { sequenceTimeoutMs } from './random-sequences.ts';
 import { runSequence } from './sequence-run.ts';
 import type { Step } from './steps.ts';
 
-const saved: Step[] = [
-  { do: 'write', first: 0, count: 100 },
-  { do: 'save', name: 'a' },
-  { do: 'write', first: 100, count: 100 },
-];
+jest.setTimeout(sequenceTimeoutMs);
 
-const cases: Record<string, Step[]> = {
-  'completes a killed restore of a snapshot that a failed save was to replace': [
-    ...saved,
+/** Returns what the commands printed on standard error. */
+async function play(...steps: Step[]): Promise<string> {
+  const sequence = { seed: 0, version: '1.36', nodes: 2, steps };
+  const subject = new CommandSubject(sequence, 'memory');
+  await runSequence(sequence, subject);
+  return subject.stderr;
+}
+
+it('keeps the snapshot that a failed save was to replace, and completes its killed restore', async () => {
+  const stderr = await play(
+    { do: 'write', first: 0, count: 100 },
+    { do: 'save', name: 'a' },
+    { do: 'write', first: 100, count: 100 },
     { do: 'save', name: 'a', full: 0 },
     { do: 'restore', name: 'a', kill: 'effect' },
-  ],
-  'keeps its nodes and its time after a killed advance and a killed fork': [
-    { do: 'advance', minutes: 30, kill: 'effect' },
-    { do: 'fork', kill: 'effect' },
-  ],
-};
+  );
+  expect(stderr).toContain('no space left');
+});
 
-it.concurrent.each(Object.entries(cases))(
-  'orrery up %s',
-  (_, steps) => {
-    const sequence = { seed: 0, version: '1.36', nodes: 2, steps };
-    return runSequence(sequence, new CommandSubject(sequence, 'memory'));
-  },
-  sequenceTimeoutMs,
-);
+it('keeps its nodes and its time after a killed advance, fork and import', async () => {
+  const stderr = await play(
+    { do: 'advance', minutes: 60, kill: 'effect' },
+    { do: 'fork', kill: 'effect' },
+    { do: 'import', kill: 'effect' },
+  );
+  expect(stderr).toContain('an advance was interrupted; the clock is set to its end');
+});
