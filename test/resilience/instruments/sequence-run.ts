@@ -138,6 +138,8 @@ class SequenceRun {
   /** An action that was not acknowledged has taken effect wholly or not at all. */
   private outcomes(state: State, step: Step, isDone: boolean, elapsed: number): State[] {
     const after = applied(state, step, elapsed);
+    // A clock that was seen to move must not go back.
+    if (step.do === 'advance' && step.kill === 'effect') return [running(restarted(after), elapsed)];
     const states =
       step.do === 'write' ? this.written.map((values) => ({ ...state, values })) : isDone ? [after] : [state, after];
     if (!isDone && step.do === 'upgrade') states.push(restarted(state));
