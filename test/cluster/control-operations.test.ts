@@ -1,7 +1,9 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { ClusterRole, ConfigMap, Pod } from '@orrery/api/objects';
 import { ClusterSnapshot, startCluster, type TestCluster } from '@orrery/testing';
+import { printedFaultWarnings } from '../support/printed-fault-warnings.ts';
 
+const printed = printedFaultWarnings();
 const opened: TestCluster[] = [];
 async function open(starting: Promise<TestCluster>): Promise<TestCluster> {
   opened.push(await starting);
@@ -111,6 +113,14 @@ it('a save that fails keeps the snapshot that it was to replace', async () => {
   cluster.disks.get('test')?.freeUp();
   await control(cluster, 'restores', { snapshot: 'base' });
   expect(await names(cluster)).toEqual(['first']);
+});
+
+it('a restore warns of a Fault that it ends without a strike', async () => {
+  const cluster = await open(startCluster({ services: ['storage', 'apiserver'] }));
+  const snapshot = await cluster.snapshot();
+  await control(cluster, 'faults', { kind: 'api-error', user: 'nobody' });
+  await cluster.restore(snapshot);
+  expect(printed).toEqual([expect.stringContaining('never struck')]);
 });
 
 describe('in real time', () => {

@@ -486,7 +486,7 @@ export class TestCluster {
   async restore(snapshot: ClusterSnapshot): Promise<void> {
     checkSnapshot('cluster.restore', snapshot);
     this.simulation.continueAfter(snapshot.content);
-    await this.control.restore(snapshot.content);
+    for (const warning of await this.control.restore(snapshot.content)) process.emitWarning(warning, 'FaultWarning');
   }
 
   /** An independent cluster with the objects, time and options of this one, but without the test's own controllers. Close it too. */
