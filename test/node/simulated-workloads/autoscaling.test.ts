@@ -13,11 +13,12 @@ const podMetrics = `${metricsApi}/namespaces/default/pods`;
 let cluster: TestCluster;
 afterEach(() => cluster.close());
 
-async function start(options: TestClusterOptions = {}): Promise<void> {
+async function start(
+  options: TestClusterOptions = {},
+  requests: Record<string, string> = { cpu: '100m' },
+): Promise<void> {
   cluster = await startCluster(options);
-  const containers = [
-    { name: 'main', image: 'web', resources: { requests: { cpu: '100m' }, limits: { cpu: '400m' } } },
-  ];
+  const containers = [{ name: 'main', image: 'web', resources: { requests, limits: { cpu: '400m' } } }];
   const spec = { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } };
   await cluster.settle(cluster.api.create(Deployment, { metadata: key, spec }));
   await cluster.waitFor(Deployment, key, (found) => found?.status.readyReplicas === 1);
@@ -52,8 +53,8 @@ it('an HPA follows simulated usage up and down, also after a restore and in a fo
   expect(await replicasAfter('2m')).toBe(5);
 });
 
-it('an imported HPA keeps its replicas until a rule changes the usage', async () => {
-  await start();
+it('an imported HPA keeps its replicas until a rule changes the usage, also where only its pods have requests', async () => {
+  await start({}, {});
   await cluster.settle(cluster.api.patch(Deployment, key, { type: 'merge', body: { spec: { replicas: 3 } } }));
   await autoscale();
   expect(await replicasAfter('30s')).toBe(3);

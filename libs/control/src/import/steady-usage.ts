@@ -2,6 +2,7 @@ import {
   type Container,
   type Deployment,
   type HorizontalPodAutoscaler,
+  type Pod,
   Quantity,
   SimulatedPodRule,
 } from '@orrery/api/objects';
@@ -19,7 +20,8 @@ interface ResourceTarget {
 /** SimulatedPodRules, after their CRD, that put autoscaled pods at their HPA's target. With the default usage, the copy would scale them down. */
 export function steadyUsageRules(objects: ImportedObjects): Placeholder[] {
   const autoscalers = objectsOf<HorizontalPodAutoscaler>(objects, 'autoscaling/horizontalpodautoscalers');
-  const rules = autoscalers.flatMap((autoscaler) => rulesFor(autoscaler, objects));
+  const pods = objectsOf<Pod>(objects, 'core/pods');
+  const rules = autoscalers.flatMap((autoscaler) => rulesFor(autoscaler, objects, pods));
   const type = { apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition' };
   const status = { storedVersions: [SimulatedPodRule.version] };
   return rules.length === 0 ? [] : [{ ...type, ...simulatedPodRuleDefinition, status }, ...rules];
@@ -28,6 +30,7 @@ export function steadyUsageRules(objects: ImportedObjects): Placeholder[] {
 function rulesFor(
   { metadata: { namespace, name }, spec }: HorizontalPodAutoscaler,
   objects: ImportedObjects,
+  pods: readonly Pod[],
 ): Placeholder[] {
   const owner = { kind: spec.scaleTargetRef.kind, name: spec.scaleTargetRef.name };
   const workload = objects.get(`/registry/apps/${owner.kind.toLowerCase()}s/${namespace}/${owner.name}`) as
@@ -37,7 +40,7 @@ function rulesFor(
   // One metric at its target is enough: an HPA follows the one that asks for most.
   const metric = targets.find((one) => one.name === 'cpu') ?? targets.find((one) => one.name === 'memory');
   if (metric === undefined) return [];
-  const { containers = [], initContainers = [] } = workload?.spec?.template.spec ?? {};
+  const { containers = [], initContainers = [] } = (workload && podSpecOf(workload, pods)) ?? {};
   const running = [...containers, ...initContainers.filter(({ restartPolicy }) => restartPolicy === 'Always')];
   const measured = running.filter((one) => metric.container === undefined || one.name === metric.container);
   return measured.map((container) => ({
@@ -50,6 +53,18 @@ function rulesFor(
       usage: usageAt(metric, container, measured.length),
     },
   }));
+}
+
+/** A pod has what its template may lack: requests from its limits or a LimitRange, and injected sidecars. */
+function podSpecOf({ metadata: { namespace }, spec }: Deployment, pods: readonly Pod[]) {
+  const labels = Object.entries(spec?.template.metadata?.labels ?? {});
+  const pod = pods.find(
+    ({ metadata, status }) =>
+      metadata.namespace === namespace &&
+      status?.phase === 'Running' &&
+      labels.every(([name, value]) => metadata.labels?.[name] === value),
+  );
+  return pod?.spec ?? spec?.template.spec;
 }
 
 /** Rounded down, because usage above the target would add replicas without end. */
