@@ -1,4 +1,4 @@
-import { errorMessage, type Milliseconds } from '@orrery/runtime';
+import { errorMessage, type Milliseconds, type Timer } from '@orrery/runtime';
 import type { Moment } from './history.ts';
 
 export const operationKinds = [
@@ -39,6 +39,8 @@ export interface Operation extends OperationDescription {
   readonly start: Moment;
   /** Absent while it runs, and for good if its process was killed. */
   readonly end?: Moment | undefined;
+  /** Of one that runs outside the launcher: the real time by which its process reports again, unless it was killed. */
+  readonly leaseEndMs?: Milliseconds | undefined;
   /** Why it failed. */
   readonly error?: string | undefined;
 }
@@ -54,6 +56,8 @@ export interface OperationReport extends OperationDescription, Partial<Pick<Oper
 export interface OperationLog {
   /** Never rejects, and waits for seconds at most. `undefined`: it was not recorded. */
   report(report: OperationReport): Promise<Operation | undefined>;
+  /** Of a log that sets `leaseEndMs`: calls `renew` whenever a running operation has to be reported again. */
+  keepAlive?(renew: () => void): Timer;
 }
 
 /** Adds what was not known at the start. It need not be awaited. */
@@ -80,11 +84,14 @@ async function recorded<T>(log: OperationLog, first: OperationReport, work: (ame
     return reported;
   };
   await report({});
+  const renewal = log.keepAlive?.(() => void report({}));
   try {
     const result = await work((facts) => void report(facts));
+    renewal?.cancel();
     await report({ isOver: true });
     return result;
   } catch (error) {
+    renewal?.cancel();
     await report({ isOver: true, error: errorMessage(error) });
     throw error;
   }

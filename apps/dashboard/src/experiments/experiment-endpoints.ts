@@ -1,7 +1,7 @@
 import { isNotFound } from '@orrery/api/objects';
 import { Experiment } from '@orrery/chaos';
 import { HistoryError } from '@orrery/history';
-import type { Milliseconds } from '@orrery/runtime';
+import { type Milliseconds, SystemClock } from '@orrery/runtime';
 import {
   apiOf,
   type Context,
@@ -31,7 +31,7 @@ export const experimentEndpoints = {
     const { group, resource } = Experiment;
     const history = historyOf(context);
     const objects = await objectsAt<Experiment>(history, revision, { group, resource });
-    return viewExperiments(objects, await recordedRuns(history, revision), name);
+    return viewExperiments(objects, await recordedRuns(history, { revision }), name);
   }),
 };
 
@@ -48,7 +48,7 @@ async function listExperiments(context: Context): Promise<readonly Experiment[]>
 /** None without a recorder that responds, which a banner reports. */
 async function listRuns({ history }: Context): Promise<ListedExperiment[]> {
   try {
-    return history ? await recordedRuns(history) : [];
+    return history ? await recordedRuns(history, { realNowMs: new SystemClock().now() }) : [];
   } catch (error) {
     if (error instanceof HistoryError) return [];
     throw error;

@@ -1,7 +1,7 @@
 import { isRecord } from '@orrery/api/objects';
 import type { ExperimentResult } from '@orrery/chaos';
 import type { History, Operation } from '@orrery/history';
-import { formatTime } from '@orrery/runtime';
+import { formatTime, type Milliseconds } from '@orrery/runtime';
 import { isResult, type ListedExperiment, wordsOf } from './experiment-views.ts';
 
 /** From a file, so nothing is certain. */
@@ -11,18 +11,24 @@ interface RunDetails {
   readonly result?: Partial<ExperimentResult>;
 }
 
-/** The last run of each experiment in the history, as of a revision. Those of `orrery chaos run` have no object. */
-export async function recordedRuns(history: History, revision = Number.POSITIVE_INFINITY): Promise<ListedExperiment[]> {
+/** The last run of each experiment in the history, as of a revision or of the real time. Those of `orrery chaos run` have no object. */
+export async function recordedRuns(
+  history: Pick<History, 'operations' | 'detailsOf'>,
+  { revision = Number.POSITIVE_INFINITY, realNowMs = 0 }: { revision?: number; realNowMs?: Milliseconds },
+): Promise<ListedExperiment[]> {
   const runs = (await history.operations()).filter(
     ({ kind, start }) => kind === 'experiment' && start.revision <= revision,
   );
   return [...Map.groupBy(runs, ({ subject = '' }) => subject)].map(([name, all]) => {
-    const { id, start, end, user, question = '', verdict = 'Aborted', error = '' } = all.at(-1) as Operation;
+    const last = all.at(-1) as Operation;
+    const { id, start, end, user, question = '', verdict = 'Aborted', leaseEndMs = realNowMs } = last;
+    const isAbandoned = leaseEndMs < realNowMs;
+    const error = isAbandoned ? 'its process has stopped reporting' : (last.error ?? '');
     const finishedAt = end && end.revision <= revision ? formatTime(end.timeMs) : undefined;
     const row = {
       name,
       question,
-      phase: finishedAt ? verdict : 'Running',
+      phase: finishedAt || isAbandoned ? verdict : 'Running',
       reason: error,
       runs: all.length,
       finishedAt,

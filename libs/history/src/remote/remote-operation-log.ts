@@ -1,11 +1,20 @@
 import type { Bus, Subjects } from '@orrery/bus';
 import { encodeMessage, historyv1 } from '@orrery/proto';
-import { type Logger, type Milliseconds, SystemTimers, withDeadline } from '@orrery/runtime';
+import {
+  type Host,
+  type Logger,
+  type Milliseconds,
+  SystemClock,
+  SystemTimers,
+  type Timer,
+  withDeadline,
+} from '@orrery/runtime';
 import type { Operation, OperationLog, OperationReport } from '../operation.ts';
 import { isOperation, jsonOf } from '../operations/operation-files.ts';
 
 /** Real time, since that of the bus may be virtual and stand still. */
 const timeoutMs: Milliseconds = 3_000;
+const leaseDuration: Milliseconds = 30_000;
 
 /** For a process without the recorder's disk. It needs the permissions of `queriesHistory`. */
 export class RemoteOperationLog implements OperationLog {
@@ -13,13 +22,22 @@ export class RemoteOperationLog implements OperationLog {
     private readonly bus: Pick<Bus, 'request'>,
     private readonly subjects: Subjects,
     private readonly logger: Logger,
+    private readonly real: Pick<Host, 'clock' | 'timers'> = { clock: new SystemClock(), timers: new SystemTimers() },
   ) {}
 
+  keepAlive(renew: () => void): Timer {
+    return this.real.timers.every(leaseDuration / 3, renew);
+  }
+
   async report(report: OperationReport): Promise<Operation | undefined> {
-    const query = { method: historyv1.Query_Method.METHOD_REPORT_OPERATION, json: JSON.stringify(report) };
+    const leaseEndMs = report.isOver ? undefined : this.real.clock.now() + leaseDuration;
+    const query = {
+      method: historyv1.Query_Method.METHOD_REPORT_OPERATION,
+      json: JSON.stringify({ ...report, leaseEndMs }),
+    };
     try {
       const request = encodeMessage(historyv1.Query, historyv1.Query.fromPartial(query));
-      const response = await withDeadline(new SystemTimers(), timeoutMs, (signal) =>
+      const response = await withDeadline(this.real.timers, timeoutMs, (signal) =>
         this.bus.request(this.subjects.history(), request, { signal }),
       );
       const operation = jsonOf(historyv1.QueryResponse.decode(response).json);
