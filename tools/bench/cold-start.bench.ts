@@ -4,7 +4,7 @@ import { OrreryCluster } from './cluster/orrery-cluster.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
 import { ratioFigure, standingTargets } from './report/standing-targets.ts';
 import { median } from './report/statistics.ts';
-import { missingPrograms, UpstreamCluster } from './upstream/upstream-cluster.ts';
+import { missingPrograms, startUpstreamCluster } from './upstream/upstream-cluster.ts';
 
 const runs = 5;
 
@@ -32,7 +32,7 @@ async function measureUpstream({ folder }: Bench): Promise<Figure> {
   const samples: number[] = [];
   for (let run = 0; run < runs; run++) {
     const started = performance.now();
-    await using _cluster = await UpstreamCluster.up(join(folder, `upstream-${run}`), 1);
+    await using _cluster = await startUpstreamCluster(join(folder, `upstream-${run}`), 1);
     samples.push(performance.now() - started);
   }
   return { name, value: median(samples), unit: 'ms', note: `median of ${runs}` };

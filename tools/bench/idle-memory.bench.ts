@@ -5,7 +5,7 @@ import { OrreryCluster } from './cluster/orrery-cluster.ts';
 import { processTree, proportionalMegabytes } from './cluster/process-tree.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
 import { standingTargets } from './report/standing-targets.ts';
-import { missingPrograms, UpstreamCluster } from './upstream/upstream-cluster.ts';
+import { missingPrograms, startUpstreamCluster } from './upstream/upstream-cluster.ts';
 
 const idleMs = 5_000;
 
@@ -24,7 +24,7 @@ async function measureUpstream({ folder }: Bench): Promise<Figure> {
   const name = "idle memory: upstream's control plane with kwok";
   const missing = missingPrograms();
   if (missing.length > 0) return { name, value: undefined, unit: 'MB', note: `not on PATH: ${missing.join(', ')}` };
-  await using cluster = await UpstreamCluster.up(join(folder, 'upstream-idle'), 1);
+  await using cluster = await startUpstreamCluster(join(folder, 'upstream-idle'), 1);
   await sleep(idleMs);
   const value = cluster.processIds.reduce((sum, processId) => sum + proportionalMegabytes(processId), 0);
   return { name, value, unit: 'MB', note: `${cluster.processIds.length} processes` };

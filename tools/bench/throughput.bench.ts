@@ -12,7 +12,7 @@ import { processorSeconds, processTree } from './cluster/process-tree.ts';
 import { profiledRun } from './profile/profiled-run.ts';
 import type { Bench, Benchmark, Figure, Target } from './report/figure.ts';
 import { ratioFigure, standingTargets } from './report/standing-targets.ts';
-import { missingPrograms, UpstreamCluster } from './upstream/upstream-cluster.ts';
+import { missingPrograms, startUpstreamCluster } from './upstream/upstream-cluster.ts';
 
 const nodes = 100;
 const few = 1_000;
@@ -66,7 +66,7 @@ async function upstreams(pods: number, bench: Bench): Promise<Figure> {
   if (missing.length > 0) {
     return { name: figureName(name), value: undefined, unit: 'pods/s', note: `not on PATH: ${missing.join(', ')}` };
   }
-  await using cluster = await UpstreamCluster.up(join(bench.folder, `upstream-${pods}`), nodes);
+  await using cluster = await startUpstreamCluster(join(bench.folder, `upstream-${pods}`), nodes);
   return figure(name, await podsUntilRunning(cluster.access, pods, cluster.processIds), bench);
 }
 

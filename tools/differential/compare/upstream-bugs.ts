@@ -1,0 +1,10 @@
+import type { Comparison } from './comparison.ts';
+
+/** A bug of kube-apiserver that Orrery does not copy. docs/conformance.md lists each by its name. */
+interface UpstreamBug {
+  readonly name: string;
+  /** As narrow as the bug: a difference that it matches is not reported. */
+  explains(comparison: Comparison): boolean;
+}
+
+export const upstreamBugs: readonly UpstreamBug[] = [];
