@@ -44,6 +44,16 @@ it('takes any name of a fault, reports its id, and warns of a replay in which it
   expect(printed).toEqual(['the faults of the replayed trial "lost-response" never struck, or were left out']);
 });
 
+it('warns of a fault in failOn that never strikes, unless the test skips it', async () => {
+  await testReconciler(MetadataCopier, {
+    ...copying,
+    mixes: 0,
+    failOn: ['api-conflict', 'drift', 'lost-node', 'recreate'],
+    without: ['recreate'],
+  });
+  expect(printed).toEqual(['the fault "lost-node" in failOn never struck, or was left out']);
+});
+
 it.each<Partial<ReconcilerTest>>([
   { replay: 'delete-owned' },
   { replay: 'drift', without: ['edit-owned'] },

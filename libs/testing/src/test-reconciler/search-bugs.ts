@@ -7,7 +7,7 @@ import { attachRecording, recordingDirectory } from '../failure-recordings.drive
 import type { TestCluster } from '../test-cluster.ts';
 import { calm, exactly, type FaultPlan } from '../trials/fault-plan.ts';
 import { storyText } from '../trials/story.ts';
-import { namesIn, trialNamed } from './fault-choice.ts';
+import { nameOf, namesIn, trialNamed } from './fault-choice.ts';
 import { faultPlans, optInFaults, roundTrips, splitDrift } from './fault-plans.ts';
 import { judgePlan, type Run } from './judge-plan.ts';
 import { type Fault, ReconcilerBugError, type ReconcilerReport, type ReconcilerTest } from './reconciler-test.ts';
@@ -28,6 +28,7 @@ export async function searchBugs(
 
 class BugSearch {
   private readonly faults: Partial<Record<Fault, number>> = {};
+  private readonly struckNames = new Set<string>();
   private readonly warnings: string[] = [];
   private readonly keep = keepMode();
   private readonly seed: number;
@@ -49,12 +50,23 @@ class BugSearch {
     for (const plan of plans) if (!onlyWarns(plan)) await this.mustPass(plan);
     // Last, so that neither their time nor what they leave outside of the cluster affects a trial that can fail the test.
     for (const plan of plans) if (onlyWarns(plan)) await this.shouldPass(plan);
-    if (replay !== undefined && plans.length > 0 && Object.keys(this.faults).length === 0)
+    if (replay === undefined) this.warnOfIdleFaults();
+    else if (plans.length > 0 && Object.keys(this.faults).length === 0)
       process.emitWarning(
         `the faults of the replayed trial "${replay}" never struck, or were left out`,
         'FaultWarning',
       );
     return { trials: [calm, ...plans].map(({ name }) => name), faults: this.faults, warnings: this.warnings };
+  }
+
+  /** A passing test says nothing about a fault that it asks for and that never struck. */
+  private warnOfIdleFaults(): void {
+    const { failOn, without } = this.test;
+    for (const spelling of new Set(failOn)) {
+      const names = namesIn([spelling]).filter((name) => !namesIn(without).includes(name));
+      if (names.length > 0 && !names.some((name) => this.struckNames.has(name)))
+        process.emitWarning(`the fault "${spelling}" in failOn never struck, or was left out`, 'FaultWarning');
+    }
   }
 
   private plansAfter({ resources, offered }: TrialRecord): FaultPlan[] {
@@ -99,6 +111,7 @@ class BugSearch {
   private async judge(plan: FaultPlan): Promise<TrialRecord> {
     const record = await judgePlan(plan, this.run);
     for (const { fault } of record.struck) this.faults[fault] = (this.faults[fault] ?? 0) + 1;
+    for (const chance of record.struck) this.struckNames.add(nameOf(chance));
     return record;
   }
 }
