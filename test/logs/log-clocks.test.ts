@@ -122,3 +122,18 @@ it('a collector is unhealthy while its disk is full, and has all lines afterward
   expect((await status()).healthy).toBe(true);
   expect(await tail(cluster, 200)).toEqual(Array.from({ length: 100 }, (_, at) => String(at + 1)));
 });
+
+it('a query counts back by a string or by milliseconds', async () => {
+  const cluster = await start({});
+  await run(cluster, 'web', 'echo early; sleep 60; echo late');
+  await cluster.waitForLog({ text: 'late' });
+  await cluster.time.advance('1s');
+  const found = async (range: Parameters<typeof cluster.searchLogs>[0]) =>
+    (await cluster.searchLogs({ pod: 'web', ...range })).lines.map(({ message }) => message);
+  for (const ago of ['30s', 30_000]) {
+    expect(await found({ since: ago })).toEqual(['late']);
+    expect(await cluster.waitForLog({ pod: 'web', until: ago })).toMatchObject({ message: 'early' });
+  }
+  expect(await found({ since: 0 })).toEqual([]);
+  await expect(found({ since: -1 })).rejects.toThrow('is not a point in time');
+});

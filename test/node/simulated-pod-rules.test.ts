@@ -57,8 +57,11 @@ describe('SimulatedPodRules', () => {
     expect((await cluster.api.get(Pod, key('db')))?.metadata.annotations).toBeUndefined();
   });
 
-  it('delay the start and the readiness of a new pod', async () => {
-    await cluster.simulate({ match: { image: 'docker.io/library/db' }, startDelay: '20s', readyAfter: '30s' });
+  it.each([
+    { startDelay: '20s', readyAfter: '30s' },
+    { startDelay: 20_000, readyAfter: 30_000, exitAfter: 30 * 86_400_000, stopDelay: 0, logEvery: 1_500.5 },
+  ])('delay the start and the readiness of a new pod by %j', async (durations) => {
+    await cluster.simulate({ match: { image: 'docker.io/library/db' }, ...durations });
     await create('db');
     expect((await after('19s', 'db'))?.state?.running).toBeUndefined();
     expect(await after('30s', 'db')).toMatchObject({ ready: false, state: { running: {} } });

@@ -1,7 +1,12 @@
 import { CustomResourceDefinition, isNotFound, SimulatedPodRule, type SimulatedPodRuleSpec } from '@orrery/api/objects';
 import { simulatedPodRuleDefinition } from '@orrery/api/simulation';
 import type { Snapshot } from '@orrery/control';
+import { type WithMilliseconds, withDurationTexts } from './duration-texts.ts';
 import type { TestCluster } from './test-cluster.ts';
+
+const durationFields = ['startDelay', 'readyAfter', 'exitAfter', 'stopDelay', 'logEvery'] as const;
+
+export type TestPodRule = WithMilliseconds<SimulatedPodRuleSpec, (typeof durationFields)[number]>;
 
 /** A SimulatedPodRule that a test has created. */
 export interface SimulationRule {
@@ -24,7 +29,8 @@ export class Simulation {
     }
   }
 
-  async add(spec: SimulatedPodRuleSpec): Promise<SimulationRule> {
+  async add(rule: TestPodRule): Promise<SimulationRule> {
+    const spec = withDurationTexts(rule, durationFields);
     const { cluster } = this;
     const name = `rule-${String(++this.count).padStart(6, '0')}`;
     const manifest = ({ group, version }: { group: string; version: string }, kind: string, rest: object) => ({

@@ -1,6 +1,7 @@
 import type * as chaos from '@orrery/chaos';
 import type { Experiment } from '@orrery/chaos';
 import { errorMessage, rule, warnOfOptions } from '@orrery/runtime';
+import { type WithMilliseconds, withDurationTexts } from './duration-texts.ts';
 import { newRecordingFile } from './failure-recordings.driver.ts';
 import type { TestCluster } from './test-cluster.ts';
 
@@ -17,7 +18,7 @@ export type {
 export interface InjectedFault {
   /** Of the round that has begun last; none before the first. */
   readonly targets: readonly string[];
-  /** Its resource is unknown, or it has ended without a strike. Each is also printed as a `FaultWarning`. */
+  /** Its resource is unknown, or it has ended without a known strike. Each is also printed as a `FaultWarning`. */
   readonly warnings: readonly string[];
   /** Lets time pass until its last round is over. */
   over(): Promise<chaos.FaultRound[]>;
@@ -26,10 +27,17 @@ export interface InjectedFault {
 }
 
 const durationFields = ['after', 'delay', 'duration', 'every', 'offset'] as const;
-type DurationField = (typeof durationFields)[number];
+type TestFault = WithMilliseconds<chaos.Fault, (typeof durationFields)[number]>;
 
-/** As everywhere in tests, a duration may also be a number of milliseconds. */
-type TestFault = Omit<chaos.Fault, DurationField> & { readonly [Name in DurationField]?: string | number | undefined };
+type Spec = chaos.ExperimentSpec;
+
+interface TestExperiment extends Omit<chaos.NamedExperiment, 'spec'> {
+  readonly spec: WithMilliseconds<Omit<Spec, 'faults' | 'probes' | 'changes'>, 'interval' | 'recovery'> & {
+    readonly faults: readonly TestFault[];
+    readonly probes: readonly WithMilliseconds<chaos.Probe, 'tolerate'>[];
+    readonly changes?: readonly WithMilliseconds<NonNullable<Spec['changes']>[number], 'after'>[] | undefined;
+  };
+}
 
 /** The parts of a cluster's plan that chaos needs. */
 type Planned = { readonly unit: string; readonly service: chaos.ServiceInstance['service'] };
@@ -53,7 +61,7 @@ export class TestChaos {
   /** Resolves when the fault has begun; at once where it has `after`. Its chances follow from the cluster's seed. */
   async inject(given: TestFault): Promise<InjectedFault> {
     const { chaos, library } = await this.loaded();
-    const fault = chaos.check(withDurationTexts(given));
+    const fault = chaos.check(withDurationTexts(given, durationFields));
     const ending = new AbortController();
     const begun = Promise.withResolvers<void>();
     const rounds: chaos.FaultRound[] = [];
@@ -95,11 +103,12 @@ export class TestChaos {
    * cluster's history afterwards; by default a new one in `recordingDirectory`, unless the experiment passes.
    */
   async run(
-    experiment: chaos.NamedExperiment | string,
+    given: TestExperiment | string,
     options: { readonly recording?: string } = {},
   ): Promise<chaos.ExperimentResult & { readonly recording?: string }> {
     warnOfOptions('cluster.chaos.run', options, { recording: rule.string });
     const { chaos } = await this.loaded();
+    const experiment = typeof given === 'string' ? given : experimentOf(given);
     const result = await this.cluster.settle(this.track(chaos.run(experiment, { signal: this.closing.signal })));
     for (const warning of result.warnings ?? []) emitWarning(warning);
     const directory = result.verdict === 'Passed' || this.closing.signal.aborted ? undefined : this.recordingDirectory;
@@ -163,8 +172,16 @@ function emitWarning(warning: string): void {
   process.emitWarning(warning, 'FaultWarning');
 }
 
-function withDurationTexts(fault: TestFault): unknown {
-  const numbers = durationFields.filter((name) => typeof fault?.[name] === 'number');
-  if (numbers.length === 0) return fault;
-  return { ...fault, ...Object.fromEntries(numbers.map((name) => [name, `${fault[name]}ms`])) };
+function experimentOf(given: TestExperiment): chaos.NamedExperiment {
+  let spec = withDurationTexts(given?.spec, ['interval', 'recovery']);
+  const lists = [
+    ['faults', durationFields],
+    ['probes', ['tolerate']],
+    ['changes', ['after']],
+  ] as const;
+  for (const [name, fields] of lists) {
+    const list = spec?.[name];
+    if (Array.isArray(list)) spec = { ...spec, [name]: list.map((item) => withDurationTexts(item, fields)) };
+  }
+  return { ...given, spec: spec as Spec };
 }

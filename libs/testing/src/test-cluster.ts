@@ -5,7 +5,6 @@ import {
   type LookupKey,
   Pod,
   type ResourceType,
-  type SimulatedPodRuleSpec,
 } from '@orrery/api/objects';
 import { type Bus, Subjects } from '@orrery/bus';
 import { type ApiWatcher, BusApiClient, createInformers, type Informer, type Informers } from '@orrery/client';
@@ -13,7 +12,7 @@ import { type ClusterCertificates, type ServicePlan, services } from '@orrery/cl
 import { type ClusterControl, serveControl } from '@orrery/control';
 import type { PluginSockets } from '@orrery/grpc/plugins';
 import { type Diff, type History, type OperationJournal, saveRecording, type When, type Why } from '@orrery/history';
-import type { LogLine, LogPage, LogQuery } from '@orrery/log-search';
+import type { LogLine, LogPage } from '@orrery/log-search';
 import type { Kind, Operator, RunningOperator } from '@orrery/operator';
 import {
   AdjustableTime,
@@ -38,7 +37,7 @@ import { ObjectCopies } from './object-copies.ts';
 import { type ClusterFetch, clusterFetch } from './other-clients/cluster-fetch.ts';
 import { RawApi } from './raw-api.ts';
 import { RegistryHistory } from './registry-history.ts';
-import { Simulation, type SimulationRule } from './simulate.ts';
+import { Simulation, type SimulationRule, type TestPodRule } from './simulate.ts';
 import { TestChaos } from './test-chaos.ts';
 import { TestClock } from './test-clock.ts';
 import type { TestClusterOptions } from './test-cluster-options.ts';
@@ -46,6 +45,7 @@ import type { TestClusterParts } from './test-cluster-parts.ts';
 import { testControl } from './test-control.ts';
 import { type Dashboard, type DashboardOptions, TestDashboard } from './test-dashboard.ts';
 import { TestLauncher } from './test-launcher.ts';
+import type { TestLogQuery } from './test-log-search.ts';
 import { TestLogSearch } from './test-log-search.ts';
 import {
   type ClusterDiffOptions,
@@ -304,7 +304,7 @@ export class TestCluster {
   }
 
   /** Creates a SimulatedPodRule, which says how the pods that it selects behave, running ones too. */
-  simulate(rule: SimulatedPodRuleSpec): Promise<SimulationRule> {
+  simulate(rule: TestPodRule): Promise<SimulationRule> {
     return this.simulation.add(rule);
   }
 
@@ -395,12 +395,12 @@ export class TestCluster {
   }
 
   /** Searches the recent logs of all pods, deleted ones included. Needs `logCollector`, which takes up to two seconds to store a line: see `waitForLog`. */
-  searchLogs(query: LogQuery = {}): Promise<LogPage> {
+  searchLogs(query: TestLogQuery = {}): Promise<LogPage> {
     return this.logSearch.search(query);
   }
 
   /** Waits until a stored line matches, moving virtual time as needed, and returns the newest. Needs `logCollector`. Rejects with `ConditionNotMetError`. */
-  async waitForLog(query: LogQuery, options: WaitOptions = {}): Promise<LogLine> {
+  async waitForLog(query: TestLogQuery, options: WaitOptions = {}): Promise<LogLine> {
     warnOfOptions('cluster.waitForLog', options, { timeout: rule.any });
     return this.logSearch.waitFor(query, this.timeoutOf(options));
   }

@@ -8,12 +8,17 @@ import {
   unavailableText,
 } from '@orrery/log-search';
 import { ConditionNotMetError, type Milliseconds } from '@orrery/runtime';
+import { type WithMilliseconds, withDurationTexts } from './duration-texts.ts';
 import type { ClusterWaits } from './waits/cluster-waits.ts';
 
 const queryFields = Object.keys({
   ...{ text: true, regex: true, origin: true, namespace: true, labelSelector: true, pod: true },
   ...{ container: true, service: true, node: true, since: true, until: true, limit: true },
 } satisfies Record<keyof LogQuery, true>);
+
+export type TestLogQuery = WithMilliseconds<LogQuery, 'since' | 'until'>;
+
+const logQueryOf = (query: TestLogQuery) => withDurationTexts(query, ['since', 'until']) as LogQuery;
 
 /** Searches the log collectors of a test cluster. */
 export class TestLogSearch {
@@ -23,11 +28,11 @@ export class TestLogSearch {
     private readonly waits: ClusterWaits,
   ) {}
 
-  async search(query: LogQuery): Promise<LogPage> {
-    return this.waits.settle(this.searchFor('cluster.searchLogs', query).search(query));
+  async search(query: TestLogQuery): Promise<LogPage> {
+    return this.waits.settle(this.searchFor('cluster.searchLogs', query).search(logQueryOf(query)));
   }
 
-  async waitFor(query: LogQuery, timeout: Milliseconds): Promise<LogLine> {
+  async waitFor(query: TestLogQuery, timeout: Milliseconds): Promise<LogLine> {
     const search = this.searchFor('cluster.waitForLog', query);
     const done = new AbortController();
     let problems: string[] = [];
@@ -37,7 +42,7 @@ export class TestLogSearch {
         const newest = lines.at(-1);
         if (newest) resolve(newest);
       };
-      search.follow({ ...query, limit: 1 }, done.signal, onPage).catch(reject);
+      search.follow({ ...logQueryOf(query), limit: 1 }, done.signal, onPage).catch(reject);
     });
     try {
       return await this.waits.within(found, timeout);
@@ -51,7 +56,7 @@ export class TestLogSearch {
     }
   }
 
-  private searchFor(method: string, query: LogQuery): LogSearch {
+  private searchFor(method: string, query: TestLogQuery): LogSearch {
     checkOptionNames(method, query, queryFields);
     if (this.nodes.length === 0)
       throw new Error(`${method}: this cluster has no log collector; start it with { logCollector: true }`);
