@@ -18,6 +18,7 @@ export { checkFault, type Fault, faultKinds } from './description/fault.ts';
 export { faultOfWords, faultText } from './description/fault-words.ts';
 export type { Probe } from './description/probe.ts';
 export type * from './description/result.ts';
+export { strikesText } from './description/result.ts';
 export { readyExperiment, readyExperiments } from './library/ready-experiments.ts';
 export { html } from './report/markup.ts';
 export { reportPage } from './report/report-page.ts';

@@ -139,3 +139,39 @@ describe('a fault that never strikes', () => {
     await fault.end();
   });
 });
+
+describe('the strikes of a fault are unknown', () => {
+  const lag = { kind: 'stale-cache', service: 'scheduler', resource: 'pods' } as const;
+  const unknown = expect.stringContaining('has an unknown number of strikes');
+
+  it.each(['restarted', 'down'])('if its instance is %s at the end', async (state) => {
+    const fault = await cluster.chaos.inject({ ...lag, duration: '10m' });
+    await cluster.settle(api.patch(Pod, key, { type: 'merge', body: { metadata: { labels: { state } } } }));
+    await cluster.time.advance('2s');
+    expect((await cluster.chaos.active())[0]?.strikes).toBeGreaterThan(0);
+    await cluster.crash('scheduler-1');
+    if (state === 'restarted') await cluster.start('scheduler-1');
+    expect(await fault.end()).toMatchObject([{ strikes: 0, isLowerBound: true }]);
+    expect(printed).toEqual([unknown]);
+    await cluster.start('scheduler-1');
+  });
+
+  it('in an experiment that kills its instance, with durations in milliseconds', async () => {
+    const result = await cluster.chaos.run({
+      metadata: { name: 'forgotten' },
+      spec: {
+        question: '?',
+        faults: [
+          { ...lag, duration: 5_000 },
+          { kind: 'kill', service: 'scheduler', after: 1_000 },
+        ],
+        changes: [{ after: 500, apply: { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'late' } } }],
+        probes: [{ kind: 'nodes', tolerate: 2_000 }],
+        interval: 500,
+        recovery: 60_000,
+      },
+    });
+    expect(result).toMatchObject({ warnings: [unknown], probes: [{ tolerance: 2_000 }] });
+    expect(await cluster.chaos.report(result)).toContain('0 or more struck');
+  });
+});

@@ -122,8 +122,8 @@ function summaryOf(bars: readonly Bar[], start: number): string {
   return first.join(', ') || 'nothing';
 }
 
-function outcomeOf({ targets, strikes }: Result['rounds'][number]): string {
-  return `${targets.join(', ') || 'no target'}, ${strikes} struck`;
+function outcomeOf({ targets, strikes, isLowerBound }: Result['rounds'][number]): string {
+  return `${targets.join(', ') || 'no target'}, ${strikes}${isLowerBound ? ' or more' : ''} struck`;
 }
 
 function secondsOf(ms: number): string {

@@ -1,4 +1,4 @@
-import { faultOfWords } from '@orrery/chaos';
+import { faultOfWords, strikesText } from '@orrery/chaos';
 import { formatDuration, plain } from '@orrery/runtime';
 import type { Call } from '../command-line/command.ts';
 import { table } from '../terminal/table.ts';
@@ -15,7 +15,7 @@ export async function inject(call: Call<typeof seedFlags>): Promise<void> {
       seed,
       signal,
       begun: (targets) => terminal.note(plain(`${fault.kind} begins: ${targets.join(', ') || 'chance spares all'}`)),
-      ended: (round) => terminal.result(round, `${fault.kind} is over: ${round.strikes} struck`),
+      ended: (round) => terminal.result(round, `${fault.kind} is over: ${strikesText(round)}`),
       warned: (warning) => terminal.warn(plain(warning)),
     }),
   );
@@ -42,8 +42,12 @@ export async function end(call: Call<typeof reachFlags>): Promise<void> {
     return active;
   });
   call.terminal.result({ faults, silent }, `faults ended: ${faults.length}`);
-  for (const [text, parts] of Map.groupBy(faults, ({ fault }) => fault))
-    if (parts.every(({ strikes }) => strikes === 0)) call.terminal.warn(plain(`the fault "${text}" never struck`));
+  for (const [text, parts] of Map.groupBy(faults, ({ fault }) => fault)) {
+    if (parts.some(({ strikes }) => strikes > 0)) continue;
+    // It may have struck at an instance that has restarted since.
+    const instances = parts.map(({ instance }) => instance).join(', ');
+    call.terminal.warn(plain(`the fault "${text}" never struck at ${instances}`));
+  }
   warnOf(silent, call);
 }
 

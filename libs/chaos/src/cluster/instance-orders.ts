@@ -28,14 +28,14 @@ export async function giveOrder(cluster: ChaosCluster, to: ServiceInstance, orde
   return response;
 }
 
-/** Ends the faults whose id begins with `idPrefix`, and answers their strikes. A silent instance ends them by itself. */
+/** Ends the faults whose id begins with `idPrefix`, and returns each instance's response. A silent instance ends them by itself. */
 export async function endFaults(
   cluster: ChaosCluster,
   idPrefix: string,
   instances = cluster.instances,
-): Promise<number> {
+): Promise<(Response | undefined)[]> {
   const order = { $case: 'end', value: { idPrefix } } as const;
-  return strikesIn(await Promise.all(instances.map((instance) => tryOrder(cluster, instance, order))));
+  return Promise.all(instances.map((instance) => tryOrder(cluster, instance, order)));
 }
 
 export function strikesIn(responses: readonly (Response | undefined)[]): number {

@@ -12,6 +12,14 @@ export interface FaultRound {
   readonly to: Milliseconds;
   /** Messages, requests, writes, processes or pods that it has struck. */
   readonly strikes: number;
+  /** `strikes` lacks those of an instance that has restarted or did not respond at the end. */
+  readonly isLowerBound?: boolean;
+}
+
+export type StrikeCount = Pick<FaultRound, 'strikes' | 'isLowerBound'>;
+
+export function strikesText({ strikes, isLowerBound }: StrikeCount): string {
+  return `${strikes}${isLowerBound ? ' or more' : ''} struck`;
 }
 
 /** `failing` may heal; `violated` is a promise broken for good; `unknown`: the API did not tell. */
@@ -55,7 +63,7 @@ export interface ExperimentResult {
   readonly from: Milliseconds;
   readonly to: Milliseconds;
   readonly rounds: readonly FaultRound[];
-  /** About faults that never struck, or whose resource is unknown. Left out: there are none. */
+  /** About faults that never struck, or whose strikes or resource are unknown. Left out: there are none. */
   readonly warnings?: readonly string[];
   readonly probes: readonly ProbeRecord[];
   readonly happenings: readonly Happening[];

@@ -181,7 +181,9 @@ export class ExperimentRun {
     if (objections.length > 0) return this.ended(verdict, objections.join('; '), probes);
     if (verdict === 'Inconclusive') return this.ended(verdict, missed ?? '', probes);
     if (!this.hasStruck && this.experiment.spec.faults.map(kindOf).some(mustStrike)) {
-      return this.ended('Inconclusive', 'the faults have struck nothing', probes);
+      const isUnknown = this.rounds.some(({ strikes, isLowerBound }) => strikes === 0 && isLowerBound);
+      const reason = isUnknown ? 'it is unknown whether the faults have struck' : 'the faults have struck nothing';
+      return this.ended('Inconclusive', reason, probes);
     }
     return this.ended('Passed', 'all probes held, within what they tolerate', probes);
   }

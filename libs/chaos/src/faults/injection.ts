@@ -12,7 +12,7 @@ import { checkTargets } from './targets.ts';
 export interface RoundListener {
   begun?(targets: readonly string[], at: Milliseconds): void;
   ended?(round: FaultRound): void;
-  /** The fault's resource is unknown, or all its rounds are over without a strike. Each warning comes once. */
+  /** The fault's resource is unknown, or all its rounds are over without a known strike. Each warning comes once. */
   warned?(warning: string): void;
 }
 
@@ -31,6 +31,7 @@ export async function playFault(
     warnings.add(warning);
   };
   let hasStruck = false;
+  let mayHaveStruck = false;
   const first = clock.monotonic() + millisecondsOf(fault.after);
   for (let index = 0; index < (fault.times ?? 1); index += 1) {
     const wait = first + index * millisecondsOf(fault.every, durationOf(fault)) - clock.monotonic();
@@ -39,9 +40,14 @@ export async function playFault(
     const round = { ...plan, warn, id: `${plan.id}${index}/`, seed: `${plan.seed}/${index}` };
     const played = await playRound(cluster, round, listener);
     hasStruck ||= played.strikes > 0;
+    mayHaveStruck ||= played.isLowerBound === true;
     listener.ended?.(played);
   }
-  if (!hasStruck) warn(`the fault "${faultText(fault)}" never struck`);
+  if (hasStruck) return;
+  const outcome = mayHaveStruck
+    ? 'has an unknown number of strikes: an instance restarted or did not respond'
+    : 'never struck';
+  warn(`the fault "${faultText(fault)}" ${outcome}`);
 }
 
 /** Each round is an entry of the history. */
@@ -54,8 +60,9 @@ function playRound(cluster: ChaosCluster, round: Round, listener: RoundListener)
     const { targets, ended } = await strike(cluster, round);
     amend({ targets });
     listener.begun?.(targets, from);
-    const strikes = await ended;
-    amend({ strikes });
-    return { fault: text, targets, from, to: clock.now(), strikes };
+    const count = await ended;
+    // `why` rules out a fault with zero strikes as a cause.
+    if (count.strikes > 0 || !count.isLowerBound) amend({ strikes: count.strikes });
+    return { fault: text, targets, from, to: clock.now(), ...count };
   });
 }

@@ -15,6 +15,7 @@ import {
   kindOf,
 } from '../description/fault.ts';
 import { faultText } from '../description/fault-words.ts';
+import type { StrikeCount } from '../description/result.ts';
 import { type HookRule, hookRules } from './hook-rules.ts';
 import { podRules, runtimeOf } from './pod-rules.ts';
 import { requestFilter } from './request-filter.ts';
@@ -37,7 +38,7 @@ export interface Round {
 export interface Strike {
   readonly targets: readonly string[];
   /** Resolves with the number of strikes when the round is over. */
-  readonly ended: Promise<number>;
+  readonly ended: Promise<StrikeCount>;
 }
 
 /** Between two looks at whether a killed process or container is back. */
@@ -96,7 +97,12 @@ async function hooking(cluster: ChaosCluster, { fault, id, seed, signal, warn }:
   }
   // A process that is still frozen at the end cannot report the strike that froze it.
   const first = strikesIn(begun.map((result) => (result.status === 'fulfilled' ? result.value : undefined)));
-  const end = async () => Math.max(first, await endFaults(cluster, id, hooked));
+  const end = async (): Promise<StrikeCount> => {
+    const responses = await endFaults(cluster, id, hooked);
+    // An instance that has restarted responds without the fault.
+    const isLowerBound = responses.some((response) => !response?.faults.length);
+    return { strikes: Math.max(first, strikesIn(responses)), ...(isLowerBound && { isLowerBound }) };
+  };
   return { ended: sleepOrStop(cluster.host.timers, value.durationMs, signal).then(end) };
 }
 
@@ -115,13 +121,13 @@ async function killing<T>(
   const until = host.clock.monotonic() + durationOf(fault);
   const killAll = async (isFirst: boolean): Promise<number> =>
     (await Promise.all(victims.map((victim) => kill(victim, isFirst)))).reduce((sum, one) => sum + one, 0);
-  const goOn = async (first: number): Promise<number> => {
+  const goOn = async (first: number): Promise<StrikeCount> => {
     let strikes = first;
     while (host.clock.monotonic() < until && !signal.aborted) {
       await sleepOrStop(host.timers, Math.min(crashLoopInterval, until - host.clock.monotonic()), signal);
       if (host.clock.monotonic() < until && !signal.aborted) strikes += await killAll(false);
     }
-    return strikes;
+    return { strikes };
   };
   return { ended: goOn(await killAll(true)) };
 }

@@ -1,5 +1,6 @@
 import { formatDuration, formatTime, type Milliseconds } from '@orrery/runtime';
 import type { ExperimentResult, FaultRound, Happening, ProbeRecord } from '../description/result.ts';
+import { strikesText } from '../description/result.ts';
 import { html, type Markup } from './markup.ts';
 import { reportStyle } from './report-style.ts';
 
@@ -112,8 +113,8 @@ function story({ from, rounds, probes, happenings }: ExperimentResult): Markup[]
     );
 }
 
-function outcomeOf({ targets, strikes }: FaultRound): string {
-  return `${targets.join(', ') || 'no target'}, ${strikes} struck`;
+function outcomeOf({ targets, ...count }: FaultRound): string {
+  return `${targets.join(', ') || 'no target'}, ${strikesText(count)}`;
 }
 
 function secondsOf(time: Milliseconds): string {
