@@ -1,8 +1,9 @@
 /** @needs linux, kubectl, setsid */
 import { execFileSync } from 'node:child_process';
-import { readFile } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, it, jest } from '@jest/globals';
+import { eventually } from '../support/eventually.ts';
 import { create, Explorer, note } from './explorer.ts';
 
 jest.setTimeout(300_000);
@@ -52,6 +53,26 @@ it.each([
   await readFile(pipe);
   expect(user.leftovers.length).toBeGreaterThan(4);
   expect(await running.stop(signal)).toMatchObject({ exitCode, stderr: '' });
+});
+
+it("kills the operator's process group after SIGKILL of both the command and its worker", async () => {
+  const pipe = join(user.home, 'worker');
+  execFileSync('mkfifo', [pipe]);
+  // The response shows that the worker has finished starting the operator.
+  const running = user.explore(
+    {},
+    '--',
+    'sh',
+    '-c',
+    `trap '' TERM INT HUP; sleep 600 & kubectl get --raw /version; echo $PPID > worker; wait`,
+  );
+  const parents = [Number(running.child.pid), Number.parseInt(await readFile(pipe, 'utf8'), 10)];
+  const processes = () => user.leftovers.filter((name) => /^\d+$/.test(name));
+  expect(processes().length).toBeGreaterThanOrEqual(4);
+  // Stopped first, so that neither cleans up after the other.
+  for (const signal of ['SIGSTOP', 'SIGKILL']) for (const pid of parents) process.kill(pid, signal);
+  await eventually('the operator and its child exit', async () => processes().length === 0);
+  for (const directory of user.leftovers) await rm(join(user.home, directory), { recursive: true });
 });
 
 it.each([

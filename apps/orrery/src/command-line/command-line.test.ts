@@ -159,6 +159,12 @@ describe('the command line', () => {
 describe('the help', () => {
   const helpOf = (...words: string[]): string => help(words, commands, (_, text) => text);
 
+  it('names the flag that turns the dashboard off, because --dashboard-port does not', () => {
+    const [, advice = ''] = /(--\S+ \S+) turns the dashboard off/.exec(helpOf('up')) ?? [];
+    expect(understood(['up', ...advice.split(' ')]).options).toMatchObject({ without: ['dashboard'] });
+    expect(() => understood(['up', '--dashboard-port', 'off'])).toThrow('--dashboard-port must be');
+  });
+
   it('of a command has its options and no others', () => {
     expect(helpOf('storage', 'restore')).toMatch(
       /^usage: orrery storage restore FILE.*--members LIST.*default storage-1/s,
