@@ -1,0 +1,33 @@
+import { valueAt } from '../../run/json-path.ts';
+import type { Session } from '../../run/session.ts';
+
+/** What the script of a sample must know about its kind. */
+interface Particulars {
+  /** Replaces what upstream chooses at random. */
+  readonly mask?: (text: string) => string;
+  /** The sample is never stored. Implied for kinds without the verb `update`. */
+  readonly isCreateOnly?: boolean;
+  /** The name only names the script, and is not sent. */
+  readonly isNameless?: boolean;
+  /** Creates what the sample refers to. */
+  readonly prepare?: (session: Session) => Promise<unknown>;
+  /** Whether the API server's own controllers are done with the stored object. They own its status, so the sample's is not stored. */
+  readonly isSettled?: (stored: unknown) => boolean;
+}
+
+function hasCondition(type: string, status?: string): Particulars['isSettled'] {
+  return (stored) =>
+    ((valueAt(stored, 'status', 'conditions') ?? []) as { type: string; status: string }[]).some(
+      (condition) => condition.type === type && condition.status === (status ?? condition.status),
+    );
+}
+
+export const particulars: Readonly<Record<string, Particulars>> = {
+  APIService: { isSettled: hasCondition('Available') },
+  CustomResourceDefinition: { isSettled: hasCondition('Established', 'True') },
+  FlowSchema: { isSettled: hasCondition('Dangling') },
+  LocalSubjectAccessReview: { isNameless: true },
+  Pod: { mask: (text) => text.replace(/kube-api-access-\w{5}/g, 'kube-api-access-<random>') },
+  SelfSubjectAccessReview: { isNameless: true },
+  SubjectAccessReview: { isNameless: true },
+};
