@@ -76,7 +76,7 @@ export class ObjectCreator {
     strategy.prepareForCreate(object, strategyContext(this.host, attributes.namespace, context.user));
     const undo: Undo[] = [];
     try {
-      for (const hook of this.hooks) undo.push(...(yield* awaited(hook.beforeCreate(stored, object))));
+      for (const hook of this.hooks) undo.push(...(yield* awaited(hook.beforeCreate(stored, object, options.dryRun))));
       yield* awaited(context.notes.yieldIfBusy());
       const errors = strategy.sliced
         ? yield* runInSlices(strategy.sliced.validate(object), context.notes.yieldIfBusy)

@@ -174,12 +174,8 @@ export class ObjectUpdater {
   }
 
   /** What the kind's strategy makes of the update, and finds wrong with it. */
-  private *checked(
-    { info, stored, target, notes }: ResourceContext,
-    object: ApiObject,
-    old: ApiObject,
-    undo: Undo[],
-  ): Task<FieldError[]> {
+  private *checked(context: ResourceContext, object: ApiObject, old: ApiObject, undo: Undo[]): Task<FieldError[]> {
+    const { info, stored, target, notes } = context;
     const strategy = strategyOf(stored);
     const { sliced } = strategy;
     yield* awaited(notes.yieldIfBusy());
@@ -194,7 +190,8 @@ export class ObjectUpdater {
       return strategy.validateSubresourceUpdate?.(target.subresource, object, old) ?? strategy.validate(object);
     }
     strategy.prepareForUpdate(object, old, strategyContext(this.host, target.namespace));
-    for (const hook of this.hooks) undo.push(...(yield* awaited(hook.beforeUpdate(stored, object, old))));
+    const { dryRun } = writeOptionsOf(context);
+    for (const hook of this.hooks) undo.push(...(yield* awaited(hook.beforeUpdate(stored, object, old, dryRun))));
     yield* awaited(notes.yieldIfBusy());
     if (sliced) return yield* runInSlices(sliced.validateUpdate(object, old), notes.yieldIfBusy);
     return strategy.validateUpdate(object, old, info);
