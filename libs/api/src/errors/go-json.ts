@@ -7,8 +7,8 @@ const escapedByGo: Readonly<Record<string, string>> = {
 };
 
 /** JSON with the escapes that Go's encoder adds, for texts that must be those that upstream writes. */
-export function goJson(value: unknown): string {
-  const text = JSON.stringify(value);
+export function goJson(value: unknown, indent?: number): string {
+  const text = JSON.stringify(value, null, indent);
   return /[<>&\u2028\u2029]/.test(text)
     ? text.replace(/[<>&\u2028\u2029]/g, (character) => escapedByGo[character] ?? character)
     : text;

@@ -20,3 +20,8 @@ export function inRelease<T>(release: KubernetesRelease, work: () => T): T {
 export function isEnabled(feature: Feature): boolean {
   return current.has(feature);
 }
+
+/** The types of that release. */
+export function currentTypes(): KubernetesRelease['types'] {
+  return current.types;
+}

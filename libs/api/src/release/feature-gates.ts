@@ -22,6 +22,7 @@ export const featureGates = {
   AtomicWriteVolumeUserFields: { since: '1.37', on: '1.38' },
   CgroupNamespacesSupport: { since: '1.38', isStoredOnly: true },
   CgroupOptions: { since: '1.38', isStoredOnly: true },
+  ClearingNominatedNodeNameAfterBinding: { since: '1.34', on: '1.35' },
   ClusterTrustBundle: { on: '1.37', onUnlessChosen: true },
   ClusterTrustBundleProjection: { on: '1.37', onUnlessChosen: true },
   ConditionalAuthorization: { since: '1.38', isStoredOnly: true },

@@ -1,8 +1,9 @@
-import type { NodeSelectorTerm, ObjectMeta, Pod, PodSpec, PodTemplateSpec, Volume } from '../../generated/kinds.ts';
+import type { ObjectMeta, Pod, PodSpec, PodTemplateSpec, Volume } from '../../generated/kinds.ts';
 import { ipWarnings } from '../service/legacy-ip-fields.ts';
 import { fractionWarnings, warningsOfClaimSpec } from '../storage/claim-warnings.ts';
 import { warningsOfContainers, warningsOfPortNames, warningsOfPorts } from './container-warnings.ts';
 import { containersOf } from './containers-of.ts';
+import { nodeLabelWarnings, nodeSelectorTermWarnings } from './node-label-warnings.ts';
 import {
   appArmorAnnotationPrefix,
   seccompContainerAnnotationPrefix,
@@ -15,17 +16,6 @@ const deprecatedAnnotations: Readonly<Record<string, string>> = {
   'scheduler.alpha.kubernetes.io/critical-pod': useField('non-functional in v1.16+', 'priorityClassName'),
   'security.alpha.kubernetes.io/sysctls': useField('non-functional in v1.11+', 'sysctls'),
   'security.alpha.kubernetes.io/unsafe-sysctls': useField('non-functional in v1.11+', 'sysctls'),
-};
-
-const deprecatedNodeLabels: Readonly<Record<string, string>> = {
-  'beta.kubernetes.io/arch': 'deprecated since v1.14; use "kubernetes.io/arch" instead',
-  'beta.kubernetes.io/os': 'deprecated since v1.14; use "kubernetes.io/os" instead',
-  'failure-domain.beta.kubernetes.io/region': 'deprecated since v1.17; use "topology.kubernetes.io/region" instead',
-  'failure-domain.beta.kubernetes.io/zone': 'deprecated since v1.17; use "topology.kubernetes.io/zone" instead',
-  'beta.kubernetes.io/instance-type': 'deprecated since v1.17; use "node.kubernetes.io/instance-type" instead',
-  'app.kubernetes.io/created-by': 'deprecated since v1.9',
-  'scheduler.alpha.kubernetes.io/preferAvoidPods': 'deprecated since v1.22; use Taints and Tolerations instead',
-  'node-role.kubernetes.io/master': 'use "node-role.kubernetes.io/control-plane" instead',
 };
 
 /** The names by which upstream's warnings speak of sources that went away, or will. */
@@ -82,30 +72,21 @@ function warningsOfNodeLabels(spec: PodSpec, path: string): string[] {
   const requiredPath = `${path}.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms`;
   const preferredPath = `${path}.affinity.nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution`;
   return [
-    ...Object.keys(spec.nodeSelector ?? {}).flatMap((key) => deprecation(key, `${path}.nodeSelector[${key}]: `)),
+    ...Object.keys(spec.nodeSelector ?? {}).flatMap((key) => nodeLabelWarnings(key, `${path}.nodeSelector[${key}]: `)),
     ...(affinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? []).flatMap((term, i) =>
-      warningsOfTerm(term, `${requiredPath}[${i}]`),
+      nodeSelectorTermWarnings(term, `${requiredPath}[${i}]`),
     ),
     ...(affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).flatMap(({ preference }, i) =>
-      warningsOfTerm(preference ?? {}, `${preferredPath}[${i}].preference`),
+      nodeSelectorTermWarnings(preference ?? {}, `${preferredPath}[${i}].preference`),
     ),
     ...(spec.topologySpreadConstraints ?? []).flatMap(({ topologyKey, labelSelector }, i) => {
       const at = `${path}.topologySpreadConstraints[${i}]`;
       return [
-        ...deprecation(topologyKey, `${at}.topologyKey: ${topologyKey} is `),
+        ...nodeLabelWarnings(topologyKey, `${at}.topologyKey: ${topologyKey} is `),
         ...(labelSelector ? [] : [`${at}.labelSelector: a null labelSelector results in matching no pod`]),
       ];
     }),
   ];
-}
-
-function warningsOfTerm({ matchExpressions = [] }: NodeSelectorTerm, path: string): string[] {
-  return matchExpressions.flatMap(({ key }, i) => deprecation(key, `${path}.matchExpressions[${i}].key: ${key} is `));
-}
-
-function deprecation(label: string, head: string): string[] {
-  const text = deprecatedNodeLabels[label];
-  return text === undefined ? [] : [`${head}${text}`];
 }
 
 function warningsOfAnnotations(annotations: Readonly<Record<string, string>>, path: string): string[] {
