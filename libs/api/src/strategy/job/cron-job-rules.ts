@@ -2,11 +2,11 @@ import { type FieldError, invalidValue, notSupported, required } from '../../err
 import type { CronJob, CronJobSpec } from '../../generated/kinds.ts';
 import { CronScheduleError, isKnownTimeZone, parseCronSchedule } from '../../schedule/cron-schedule.ts';
 import { isIanaTimeZone } from '../../schedule/iana-time-zones.ts';
-import { dnsSubdomainErrors } from '../../selectors/label-format.ts';
 import { validateChoice } from '../choice-validation.ts';
 import { validateNonNegatives } from '../field-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
-import { warningsOfPodTemplate } from '../pod/pod-warnings.ts';
+import { isNewGeneration } from '../pod-template/changed-template-warnings.ts';
+import { shownSelector } from '../pod-template/pod-template-validation.ts';
 import { jobSpecWarnings, validateJobSpec } from './job-spec-validation.ts';
 import { podNameWarnings } from './pod-name-warnings.ts';
 
@@ -14,29 +14,27 @@ import { podNameWarnings } from './pod-name-warnings.ts';
 const nameLengthMax = 52;
 const concurrencyPolicies = ['Allow', 'Forbid', 'Replace'];
 const timeZoneWarning =
-  'CRON_TZ or TZ used in spec.spec.schedule is not officially supported, see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details';
+  'cannot use TZ or CRON_TZ in spec.spec.schedule, use timeZone instead, see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details';
 const timeZonePart = /^[A-Za-z.\-_0-9+]{1,14}$/;
 
 export const cronJobRules: KindRules<CronJob> = {
   countsGenerations: true,
-  nameErrors: (name) => {
-    const errors = dnsSubdomainErrors(name);
-    if (name.length > nameLengthMax) errors.push(`must be no more than ${nameLengthMax} characters`);
-    return errors;
-  },
-  validate: ({ spec }, old) => [
+
+  validate: ({ metadata: { name = '' }, spec }, old) => [
     ...(spec.schedule ? validateSchedule(spec, old?.spec, 'spec.schedule') : [required('spec.schedule')]),
     ...validateNonNegatives(spec, ['startingDeadlineSeconds'], 'spec'),
     ...(old && old.spec.timeZone === spec.timeZone ? [] : validateTimeZone(spec.timeZone, 'spec.timeZone')),
     ...validateChoice(spec.concurrencyPolicy, concurrencyPolicies, 'spec.concurrencyPolicy'),
     ...validateJobTemplate(spec, 'spec.jobTemplate.spec'),
     ...validateNonNegatives(spec, ['successfulJobsHistoryLimit', 'failedJobsHistoryLimit'], 'spec'),
+    ...(!old && name.length > nameLengthMax
+      ? [invalidValue('metadata.name', name, `must be no more than ${nameLengthMax} characters`)]
+      : []),
   ],
   warnings: ({ metadata, spec }, old) => [
     ...(old ? [] : podNameWarnings(metadata.name)),
-    ...(spec.jobTemplate?.spec ? jobSpecWarnings(spec.jobTemplate.spec, 'spec.jobTemplate.spec') : []),
-    ...(spec.jobTemplate?.spec
-      ? warningsOfPodTemplate(spec.jobTemplate.spec.template, 'spec.jobTemplate.spec.template')
+    ...(spec.jobTemplate?.spec && isNewGeneration(metadata, old)
+      ? jobSpecWarnings(spec.jobTemplate.spec, 'spec.jobTemplate.spec')
       : []),
     ...(spec.schedule?.includes('TZ') ? [timeZoneWarning] : []),
   ],
@@ -75,7 +73,7 @@ function validateTimeZone(timeZone: string | undefined, field: string): FieldErr
   if (malformed) return [unknown];
   if (timeZone.toLowerCase() === 'local') {
     const text = 'timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones';
-    return [invalidValue(field, timeZone, text)];
+    return [invalidValue(field, timeZone, text), ...(timeZone === 'Local' ? [] : [unknown])];
   }
   return isIanaTimeZone(timeZone) && isKnownTimeZone(timeZone) ? [] : [unknown];
 }
@@ -85,7 +83,9 @@ function validateJobTemplate({ jobTemplate }: CronJobSpec, path: string): FieldE
   if (!spec) return [];
   return [
     ...validateJobSpec(spec, path),
-    ...(spec.selector ? [invalidValue(`${path}.selector`, spec.selector, '`selector` will be auto-generated')] : []),
+    ...(spec.selector
+      ? [invalidValue(`${path}.selector`, shownSelector(spec.selector), '`selector` will be auto-generated')]
+      : []),
     ...(spec.manualSelector ? [notSupported(`${path}.manualSelector`, true, ['nil', 'false'])] : []),
   ];
 }

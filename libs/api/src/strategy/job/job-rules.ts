@@ -2,11 +2,17 @@ import { type FieldError, invalidValue, required } from '../../errors/field-erro
 import type { Job, JobSpec, PodTemplateSpec } from '../../generated/kinds.ts';
 import { isEnabled } from '../../release/current-release.ts';
 import { dnsLabelErrors } from '../../selectors/label-format.ts';
+import { sortedMap, validateImmutableObject } from '../internal-value/internal-value.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateLabelSelector } from '../object-meta/label-selector-validation.ts';
 import { validateImmutable } from '../object-meta/object-meta-validation.ts';
-import { changedTemplateWarnings } from '../pod-template/changed-template-warnings.ts';
-import { selects } from '../pod-template/pod-template-validation.ts';
+import { isNewGeneration } from '../pod-template/changed-template-warnings.ts';
+import {
+  selects,
+  shownSelector,
+  validateSelected,
+  validateSelectorUnchanged,
+} from '../pod-template/pod-template-validation.ts';
 import { isIndexed, jobSpecWarnings, validateJobSpec } from './job-spec-validation.ts';
 import { holds, validateJobStatusUpdate } from './job-status-validation.ts';
 import { podNameWarnings } from './pod-name-warnings.ts';
@@ -22,25 +28,21 @@ export const jobRules: KindRules<Job> = {
   prepareForCreate: (job) => {
     if (!job.spec.manualSelector) selectOwnPods(job);
   },
-  validate: (job, old) => [
-    ...validateGeneratedSelector(job, old),
-    ...validateJobSpec(job.spec, 'spec'),
-    ...validateSelector(job.spec),
-    ...validatePodHostname(job),
-  ],
+  validate: (job, old) => {
+    const ofSpec = [...validateJobSpec(job.spec, 'spec'), ...validateSelector(job.spec)];
+    // Upstream reports the spec's errors twice in an update.
+    return [...validateGeneratedSelector(job, old), ...ofSpec, ...validatePodHostname(job), ...(old ? ofSpec : [])];
+  },
   validateUpdate: (job, old) => [
     ...validateCompletions(job.spec, old.spec),
-    ...validateImmutable(job.spec.selector, old.spec.selector, 'spec.selector'),
+    ...validateSelectorUnchanged(job.spec.selector, old.spec.selector),
     ...validateTemplateUpdate(job, old),
-    ...(['completionMode', 'podFailurePolicy', 'backoffLimitPerIndex', 'managedBy', 'successPolicy'] as const).flatMap(
-      (name) => validateImmutable(job.spec[name], old.spec[name], `spec.${name}`),
-    ),
+    ...validatePoliciesUnchanged(job.spec, old.spec),
   ],
   validateStatusUpdate: validateJobStatusUpdate,
   warnings: (job, old) => [
     ...(old ? [] : podNameWarnings(job.metadata.name)),
-    ...jobSpecWarnings(job.spec, 'spec'),
-    ...changedTemplateWarnings(job, old),
+    ...(isNewGeneration(job.metadata, old) ? jobSpecWarnings(job.spec, 'spec') : []),
   ],
 };
 
@@ -64,7 +66,7 @@ function selectOwnPods({ metadata, spec }: Job): void {
 function ownLabels({ metadata }: Pick<Job, 'metadata'>): Record<string, string> {
   return Object.fromEntries([
     ...uidLabels.map((label) => [label, metadata.uid]),
-    ...nameLabels.map((label) => [label, metadata.name]),
+    ...nameLabels.map((label) => [label, metadata.name ?? '']),
   ]) as Record<string, string>;
 }
 
@@ -84,7 +86,7 @@ function validateGeneratedSelector(job: Job, old: Job | undefined): FieldError[]
   }
   const generated = Object.fromEntries(labels.map((label) => [label, expected[label] ?? '']));
   if (selects(spec.selector, generated) === false) {
-    findings.push(invalidValue('spec.selector', spec.selector, '`selector` not auto-generated'));
+    findings.push(invalidValue('spec.selector', shownSelector(spec.selector), '`selector` not auto-generated'));
   }
   return findings;
 }
@@ -94,16 +96,13 @@ function validateHasLabel(template: PodTemplateSpec, label: string, expected: st
   const field = 'spec.template.metadata.labels';
   if (!(label in labels)) return [required(`${field}[${label}]`, `must be '${expected}'`)];
   if (labels[label] === expected) return [];
-  return [invalidValue(`${field}[${label}]`, labels, `must be '${expected}'`)];
+  return [invalidValue(`${field}[${label}]`, sortedMap(labels), `must be '${expected}'`)];
 }
 
 function validateSelector({ selector, template }: JobSpec): FieldError[] {
-  const labels = template?.metadata?.labels ?? {};
   return [
     ...(selector ? validateLabelSelector(selector, 'spec.selector') : [required('spec.selector')]),
-    ...(!selector || selects(selector, labels) === false
-      ? [invalidValue('spec.template.metadata.labels', labels, '`selector` does not match template `labels`')]
-      : []),
+    ...validateSelected(template, selector),
   ];
 }
 
@@ -116,6 +115,21 @@ function validatePodHostname({ metadata, spec }: Job): FieldError[] {
   return [invalidValue('metadata.name', metadata.name, text)];
 }
 
+function validatePoliciesUnchanged(spec: JobSpec, old: JobSpec): FieldError[] {
+  return [
+    ...validateImmutable(spec.completionMode, old.completionMode, 'spec.completionMode'),
+    ...validateImmutableObject(
+      'batch.v1.PodFailurePolicy',
+      spec.podFailurePolicy,
+      old.podFailurePolicy,
+      'spec.podFailurePolicy',
+    ),
+    ...validateImmutable(spec.backoffLimitPerIndex, old.backoffLimitPerIndex, 'spec.backoffLimitPerIndex'),
+    ...validateImmutable(spec.managedBy, old.managedBy, 'spec.managedBy'),
+    ...validateImmutableObject('batch.v1.SuccessPolicy', spec.successPolicy, old.successPolicy, 'spec.successPolicy'),
+  ];
+}
+
 function validateCompletions(spec: JobSpec, old: JobSpec): FieldError[] {
   if (!isIndexed(spec)) return validateImmutable(spec.completions, old.completions, 'spec.completions');
   if (spec.completions === undefined || spec.completions === old.completions) return [];
@@ -125,13 +139,18 @@ function validateCompletions(spec: JobSpec, old: JobSpec): FieldError[] {
 }
 
 /** Where and with how much a suspended job's pods will run may still be decided: queues do so before they start a job. */
-function validateTemplateUpdate(job: Job, old: Job): FieldError[] {
-  const idle = !old.status.startTime || holds(old.status, 'Suspended');
-  const open = old.spec.suspend === true && idle;
-  const mayMove = open && (!old.status.startTime || isEnabled('MutableSchedulingDirectivesForSuspendedJobs'));
-  let before = mayMove ? withSchedulingOf(old.spec.template, job.spec.template) : old.spec.template;
-  if (open && isEnabled('MutablePodResourcesForSuspendedJobs')) before = withResourcesOf(before, job.spec.template);
-  return validateImmutable(job.spec.template, before, 'spec.template');
+function validateTemplateUpdate({ spec: { template } }: Job, { spec: old, status }: Job): FieldError[] {
+  const isIdle = old.suspend && !status.active && (!status.startTime || holds(status, 'Suspended'));
+  const mayMove = isEnabled('MutableSchedulingDirectivesForSuspendedJobs') ? isIdle : old.suspend && !status.startTime;
+  const before = mayMove ? withSchedulingOf(old.template, template) : old.template;
+  return isIdle && isEnabled('MutablePodResourcesForSuspendedJobs')
+    ? validateImmutableObject(
+        'core.v1.PodSpec',
+        template.spec,
+        withResourcesOf(before, template).spec,
+        'spec.template.spec',
+      )
+    : validateImmutableObject('core.v1.PodTemplateSpec', template, before, 'spec.template');
 }
 
 function withResourcesOf(old: PodTemplateSpec, { spec }: PodTemplateSpec): PodTemplateSpec {

@@ -3,6 +3,8 @@ import type { JobSpec } from '../../generated/kinds.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
 import { validateDomainPrefixedPath } from '../domain-name/domain-name-validation.ts';
 import { validateNonNegatives } from '../field-validation.ts';
+import { internalValue } from '../internal-value/internal-value.ts';
+import { warningsOfPodTemplate } from '../pod/pod-warnings.ts';
 import { validatePodTemplate } from '../pod-template/pod-template-validation.ts';
 import { validatePodFailurePolicy } from './pod-failure-policy-validation.ts';
 import { validateSuccessPolicy } from './success-policy-validation.ts';
@@ -41,11 +43,13 @@ export function isIndexed({ completionMode }: JobSpec): boolean {
   return completionMode === 'Indexed';
 }
 
-/** What upstream warns of, of an indexed job that has grown too large. */
 export function jobSpecWarnings(spec: JobSpec, path: string): string[] {
   const { completions = 0, parallelism = 0 } = spec;
   const large = isIndexed(spec) && completions > completionsSoftMax && parallelism > untrackedParallelismMin;
-  return large ? [`${path}: ${manyIndexesText}`] : [];
+  return [
+    ...(large ? [`${path}: ${manyIndexesText}`] : []),
+    ...warningsOfPodTemplate(spec.template, `${path}.template`),
+  ];
 }
 
 function validateCounts(spec: JobSpec, path: string): FieldError[] {
@@ -80,7 +84,7 @@ function validateIndexed(spec: JobSpec, path: string): FieldError[] {
     const text = `must be less than or equal to ${parallelismMax} when completion mode is Indexed`;
     findings.push(invalidValue(`${path}.parallelism`, parallelism, text));
   }
-  if (completions !== undefined && maxFailedIndexes > completions) {
+  if (completions !== undefined && spec.maxFailedIndexes !== undefined && maxFailedIndexes > completions) {
     const text = 'must be less than or equal to completions';
     findings.push(invalidValue(`${path}.maxFailedIndexes`, maxFailedIndexes, text));
   }
@@ -119,7 +123,14 @@ function validateNonIndexed(spec: JobSpec, path: string): FieldError[] {
 
 function validateSuccess(spec: JobSpec, path: string): FieldError[] {
   if (!spec.successPolicy) return [];
-  if (!isIndexed(spec)) return [invalidValue(path, spec.successPolicy, 'requires indexed completion mode')];
+  if (!isIndexed(spec))
+    return [
+      invalidValue(
+        path,
+        internalValue('batch.v1.SuccessPolicy', spec.successPolicy),
+        'requires indexed completion mode',
+      ),
+    ];
   return validateSuccessPolicy(spec.successPolicy, spec.completions ?? 0, path);
 }
 

@@ -1,7 +1,9 @@
 import { duplicateValue, type FieldError, invalidField, invalidValue, required } from '../../errors/field-error.ts';
 import type { Job, JobStatus } from '../../generated/kinds.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { validateNonNegatives } from '../field-validation.ts';
+import { internalValue } from '../internal-value/internal-value.ts';
 import { countIndexes, firstCommonIndex, IndexIntervalsError } from './index-intervals.ts';
 import { isIndexed } from './job-spec-validation.ts';
 
@@ -10,12 +12,22 @@ import { isIndexed } from './job-spec-validation.ts';
  * applies only where a field that it is about has changed, for a change of the spec may break it until the controller catches up.
  */
 export function validateJobStatusUpdate(job: Job, old: Job): FieldError[] {
+  const { status } = job;
   return [
-    ...validateCounters(job.status),
-    ...validateConditions(job, old),
+    ...validateCounters(status),
+    ...(turned(job, old, 'Complete', 'Failed') ? validateExclusive(status, 'Complete', 'Failed') : []),
+    ...(turned(job, old, 'Complete', 'FailureTarget') ? validateExclusive(status, 'Complete', 'FailureTarget') : []),
     ...validateTimes(job, old),
+    ...(turned(job, old, 'Failed') || changed(job, old, 'failedIndexes')
+      ? validateImplied(status, 'Failed', 'FailureTarget')
+      : []),
+    ...(turned(job, old, 'Complete', 'SuccessCriteriaMet')
+      ? validateImplied(status, 'Complete', 'SuccessCriteriaMet')
+      : []),
     ...validateFinished(job, old),
     ...validateIndexes(job, old),
+    ...validateRunningPods(job, old),
+    ...validateSuccessCriteria(job),
     ...validateTransition(job, old),
   ];
 }
@@ -50,31 +62,23 @@ function validateCounters(status: JobStatus): FieldError[] {
   return findings;
 }
 
-function validateConditions(job: Job, old: Job): FieldError[] {
-  const is = (condition: string) => holds(job.status, condition);
-  const excluded = (one: string, other: string) =>
-    is(one) && is(other)
-      ? [invalidField('status.conditions', `cannot set ${one}=True and ${other}=true conditions`)]
-      : [];
-  const without = (one: string, other: string) =>
-    is(one) && !is(other)
-      ? [invalidField('status.conditions', `cannot set ${one}=True condition without the ${other}=true condition`)]
-      : [];
+function validateExclusive(status: JobStatus, one: string, other: string): FieldError[] {
+  if (!holds(status, one) || !holds(status, other)) return [];
+  return [invalidField('status.conditions', `cannot set ${one}=True and ${other}=true conditions`)];
+}
+
+function validateImplied(status: JobStatus, one: string, other: string): FieldError[] {
+  if (!holds(status, one) || holds(status, other)) return [];
+  return [invalidField('status.conditions', `cannot set ${one}=True condition without the ${other}=true condition`)];
+}
+
+function validateSuccessCriteria({ spec, status }: Job): FieldError[] {
+  const isPremature = spec.successPolicy && holds(status, 'Complete') && !holds(status, 'SuccessCriteriaMet');
+  const text = 'cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True';
   return [
-    ...(turned(job, old, 'Complete', 'Failed') ? excluded('Complete', 'Failed') : []),
-    ...(turned(job, old, 'Complete', 'FailureTarget') ? excluded('Complete', 'FailureTarget') : []),
-    ...(turned(job, old, 'Failed', 'FailureTarget') ? without('Failed', 'FailureTarget') : []),
-    ...(turned(job, old, 'Complete', 'SuccessCriteriaMet') ? without('Complete', 'SuccessCriteriaMet') : []),
-    ...excluded('SuccessCriteriaMet', 'Failed'),
-    ...excluded('SuccessCriteriaMet', 'FailureTarget'),
-    ...(job.spec.successPolicy && !is('SuccessCriteriaMet') && is('Complete')
-      ? [
-          invalidField(
-            'status.conditions',
-            'cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True',
-          ),
-        ]
-      : []),
+    ...validateExclusive(status, 'SuccessCriteriaMet', 'Failed'),
+    ...validateExclusive(status, 'SuccessCriteriaMet', 'FailureTarget'),
+    ...(isPremature ? [invalidField('status.conditions', text)] : []),
   ];
 }
 
@@ -93,7 +97,7 @@ function validateTimes(job: Job, old: Job): FieldError[] {
   }
   const moved = changed(job, old, 'startTime', 'completionTime');
   if (moved && startTime && completionTime && completionTime < startTime) {
-    const text = 'completionTime cannot be set before startTime';
+    const text = 'must be equal to or after `startTime`';
     findings.push(invalidValue('status.completionTime', completionTime, text));
   }
   return findings;
@@ -114,10 +118,22 @@ function validateFinished(job: Job, old: Job): FieldError[] {
   const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
   const uncounted = succeeded.length + failed.length;
   if (isFinished && (ended || changed(job, old, 'uncountedTerminatedPods')) && uncounted > 0) {
-    const text = 'uncountedTerminatedPods needs to be empty for finished job';
-    findings.push(invalidValue('status.uncountedTerminatedPods', status.uncountedTerminatedPods, text));
+    const text = 'must be empty for finished job';
+    findings.push(
+      invalidValue(
+        'status.uncountedTerminatedPods',
+        internalValue('batch.v1.UncountedTerminatedPods', status.uncountedTerminatedPods),
+        text,
+      ),
+    );
   }
-  if (isFinished && (ended || changed(job, old, 'terminating')) && (status.terminating ?? 0) > 0) {
+  return findings;
+}
+
+function validateRunningPods(job: Job, old: Job): FieldError[] {
+  const { status } = job;
+  const findings: FieldError[] = [];
+  if (finished(job) && (!finished(old) || changed(job, old, 'terminating')) && (status.terminating ?? 0) > 0) {
     findings.push(invalidValue('status.terminating', status.terminating, 'terminating>0 is invalid for finished job'));
   }
   const { ready } = status;
@@ -180,10 +196,10 @@ function validateTransition(job: Job, old: Job): FieldError[] {
   }
   const { completionTime } = status;
   if (completionTime && old.status.completionTime && completionTime !== old.status.completionTime) {
-    findings.push(invalidValue('status.completionTime', completionTime, 'completionTime cannot be mutated'));
+    findings.push(invalidValue('status.completionTime', completionTime, 'field is immutable'));
   }
   if (old.status.startTime && changed(job, old, 'startTime') && !spec.suspend && !resumed(job, old)) {
-    findings.push(required('status.startTime', 'startTime cannot be removed for unsuspended job'));
+    findings.push(startTimeError(status));
   }
   if (holds(old.status, 'SuccessCriteriaMet') && !holds(status, 'SuccessCriteriaMet')) {
     findings.push(invalidField('status.conditions', 'cannot disable the SuccessCriteriaMet=True condition'));
@@ -198,5 +214,14 @@ function validateTransition(job: Job, old: Job): FieldError[] {
 
 /** The job has just been taken up again, and starts anew. */
 function resumed(job: Job, old: Job): boolean {
-  return holds(old.status, 'Suspended') && !holds(job.status, 'Suspended');
+  return (
+    holds(old.status, 'Suspended') &&
+    (job.status.conditions ?? []).some(({ type, status }) => type === 'Suspended' && status === 'False')
+  );
+}
+
+function startTimeError({ startTime }: JobStatus): FieldError {
+  return isEnabled('jobStartTimeErrorsSayImmutable')
+    ? invalidValue('status.startTime', startTime ?? null, 'field is immutable for unsuspended job once set')
+    : required('status.startTime', 'startTime cannot be removed for unsuspended job');
 }

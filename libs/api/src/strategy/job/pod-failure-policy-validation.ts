@@ -26,8 +26,8 @@ const operators = ['In', 'NotIn'];
 const statuses = ['False', 'True', 'Unknown'];
 
 export function validatePodFailurePolicy(spec: JobSpec, { rules }: PodFailurePolicy, path: string): FieldError[] {
-  const { containers = [], initContainers = [] } = spec.template?.spec ?? {};
-  const containerNames = new Set([...containers, ...initContainers].map(({ name }) => name));
+  const { containers, initContainers = [] } = spec.template?.spec ?? {};
+  const containerNames = new Set([...(containers ?? []), ...initContainers].map(({ name }) => name));
   const list = rules ?? [];
   return [
     ...(list.length > ruleCountMax ? [tooMany(`${path}.rules`, list.length, ruleCountMax)] : []),
@@ -77,7 +77,7 @@ function validateConditions(conditions: readonly PodFailurePolicyOnPodConditions
 }
 
 function validateExitCodes(
-  { operator, containerName, values = [] }: PodFailurePolicyOnExitCodesRequirement,
+  { operator, containerName, values: given }: PodFailurePolicyOnExitCodesRequirement,
   containerNames: ReadonlySet<string>,
   path: string,
 ): FieldError[] {
@@ -87,7 +87,8 @@ function validateExitCodes(
     findings.push(invalidValue(`${path}.containerName`, containerName, text));
   }
   const at = `${path}.values`;
-  if (values.length === 0) findings.push(invalidValue(at, values, 'at least one value is required'));
+  const values = given ?? [];
+  if (values.length === 0) findings.push(invalidValue(at, given ?? null, 'at least one value is required'));
   if (values.length > exitCodeCountMax) findings.push(tooMany(at, values.length, exitCodeCountMax));
   const repeats = repeatsIn(values);
   for (const [i, code] of values.entries()) {

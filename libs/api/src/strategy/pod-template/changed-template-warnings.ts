@@ -8,6 +8,12 @@ interface TemplateOwner {
 
 /** What upstream warns of in the template of a controller: when it is new, and whenever its spec has changed. */
 export function changedTemplateWarnings({ metadata, spec }: TemplateOwner, old: TemplateOwner | undefined): string[] {
-  if (old && old.metadata.generation === metadata.generation) return [];
-  return warningsOfPodTemplate(spec.template, 'spec.template');
+  return isNewGeneration(metadata, old) ? warningsOfPodTemplate(spec.template, 'spec.template') : [];
+}
+
+export function isNewGeneration(
+  { generation }: ObjectMeta,
+  old: { readonly metadata: ObjectMeta } | undefined,
+): boolean {
+  return !old || old.metadata.generation !== generation;
 }

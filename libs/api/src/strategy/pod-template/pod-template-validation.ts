@@ -2,6 +2,7 @@ import { type FieldError, forbiddenField, invalidValue, notSupported, required }
 import type { LabelSelector, PodTemplateSpec } from '../../generated/kinds.ts';
 import { labelSelectorMatcher } from '../../selectors/label-selector.ts';
 import { SelectorError } from '../../selectors/selector-error.ts';
+import { internalValue, sortedMap, validateImmutableObject } from '../internal-value/internal-value.ts';
 import { isEmptySelector, validateLabelSelector } from '../object-meta/label-selector-validation.ts';
 import { validateAnnotations, validateLabels } from '../object-meta/object-meta-validation.ts';
 import { validatePodAnnotations } from '../pod/pod-annotations-validation.ts';
@@ -14,7 +15,7 @@ export function validatePodTemplate(template: PodTemplateSpec | undefined, path:
   const { metadata, spec } = template;
   const findings = validateTemplateMetadata(template, path);
   if (!spec) return [...findings, required(`${path}.spec`)];
-  findings.push(...validatePodAnnotations(metadata?.annotations, spec, `${path}.annotations`));
+
   findings.push(...validatePodSpec(spec, `${path}.spec`));
   findings.push(...validateProfilesMatch(metadata, spec, `${path}.spec`));
   if ((spec.ephemeralContainers?.length ?? 0) > 0) {
@@ -24,10 +25,11 @@ export function validatePodTemplate(template: PodTemplateSpec | undefined, path:
   return findings;
 }
 
-export function validateTemplateMetadata({ metadata }: PodTemplateSpec, path: string): FieldError[] {
+export function validateTemplateMetadata({ metadata, spec }: PodTemplateSpec, path: string): FieldError[] {
   return [
     ...validateLabels(metadata?.labels, `${path}.labels`),
     ...validateAnnotations(metadata?.annotations, `${path}.annotations`),
+    ...(spec ? validatePodAnnotations(metadata?.annotations, spec, `${path}.annotations`) : []),
   ];
 }
 
@@ -47,12 +49,20 @@ export function validateRunningPodTemplate(
   const path = 'spec.template';
   const malformedText = malformedSelectorTexts[kind];
   if (selector && malformedText !== undefined && selects(selector, {}) === undefined) {
-    return [invalidValue('spec.selector', selector, malformedText)];
+    const error = invalidValue('spec.selector', shownSelector(selector), malformedText);
+    return kind === 'StatefulSet' ? [error, ...validateKeepsRunning(template, kind, path)] : [error];
   }
   if (!template) return [required(path)];
-  const findings = validateSelected(template, selector, path);
-  findings.push(...validateTemplate(template, path));
-  const { restartPolicy, activeDeadlineSeconds } = template.spec ?? {};
+  return [
+    ...validateSelected(template, selector),
+    ...validateTemplate(template, path),
+    ...validateKeepsRunning(template, kind, path),
+  ];
+}
+
+function validateKeepsRunning(template: PodTemplateSpec | undefined, kind: string, path: string): FieldError[] {
+  const findings: FieldError[] = [];
+  const { restartPolicy, activeDeadlineSeconds } = template?.spec ?? {};
   if (restartPolicy && restartPolicy !== 'Always') {
     findings.push(notSupported(`${path}.spec.restartPolicy`, restartPolicy, ['Always']));
   }
@@ -73,18 +83,28 @@ export function validateControllerSelector(selector: LabelSelector | undefined, 
   return findings;
 }
 
-function validateSelected(template: PodTemplateSpec, selector: LabelSelector | undefined, path: string): FieldError[] {
-  if (selector && isEmptySelector(selector)) return [];
-  const labels = template.metadata?.labels ?? {};
-  // A selector that is missing selects nothing.
-  if (selector && selects(selector, labels) !== false) return [];
-  return [
-    invalidValue(
-      `${path}.metadata.labels`,
-      template.metadata?.labels ?? null,
-      '`selector` does not match template `labels`',
-    ),
-  ];
+export function validateSelectorUnchanged(
+  selector: LabelSelector | undefined,
+  old: LabelSelector | undefined,
+): FieldError[] {
+  return validateImmutableObject('meta.v1.LabelSelector', selector, old, 'spec.selector');
+}
+
+export function shownSelector(selector: LabelSelector): unknown {
+  return internalValue('meta.v1.LabelSelector', selector);
+}
+
+/** A selector that is missing selects nothing. */
+export function validateSelected(template: PodTemplateSpec, selector: LabelSelector | undefined): FieldError[] {
+  return selector && selects(selector, template.metadata?.labels ?? {}) !== false ? [] : [notSelected(template)];
+}
+
+export function notSelected({ metadata }: PodTemplateSpec): FieldError {
+  return invalidValue(
+    'spec.template.metadata.labels',
+    sortedMap(metadata?.labels),
+    '`selector` does not match template `labels`',
+  );
 }
 
 /** `undefined` for a malformed selector, which is reported elsewhere. */

@@ -3,6 +3,7 @@ import { findingsOfEach } from '../../errors/findings.ts';
 import type { Container, EphemeralContainer } from '../../generated/kinds.ts';
 import { dnsLabelErrors } from '../../selectors/label-format.ts';
 import { validateChoice } from '../choice-validation.ts';
+import { repeatsIn } from '../repeats.ts';
 import { validateContainerRestartPolicy, validateInitContainerRestartPolicy } from './container-restart-validation.ts';
 import { validateEnv, validateEnvFrom } from './env-validation.ts';
 import { validateDevices, validateMounts } from './mount-validation.ts';
@@ -19,12 +20,12 @@ const messagePolicies = ['File', 'FallbackToLogsOnError'];
 /** The regular containers of a pod: each by itself, and what they must not share. */
 export function validateContainers(containers: readonly Container[], pod: PodContext, path: string): FieldError[] {
   if (containers.length === 0) return [required(path)];
-  const names = new Set<string>();
+  const repeats = repeatsIn(containers, ({ name }) => name);
   const findings = findingsOfEach(containers, (container, i) => {
     const at = `${path}[${i}]`;
     return [
       ...validateCommon(container, pod, at),
-      ...validateUnique(container.name, names, `${at}.name`),
+      ...(repeats.has(i) ? [duplicateValue(`${at}.name`, container.name)] : []),
       ...validateProbes(container, pod, at),
       ...validateContainerRestartPolicy(container, at),
     ];
@@ -67,7 +68,7 @@ export function validateCommon(container: Container | EphemeralContainer, pod: P
     ...(container.image ? [] : [required(`${path}.image`)]),
     ...validateChoice(container.terminationMessagePolicy, messagePolicies, `${path}.terminationMessagePolicy`),
     ...validateContainerPorts(container.ports ?? [], `${path}.ports`),
-    ...validateEnv(container.env ?? [], pod.volumes, `${path}.env`),
+    ...validateEnv(container.env ?? [], `${path}.env`),
     ...validateEnvFrom(container.envFrom ?? [], `${path}.envFrom`),
     ...validateMounts(container, pod.volumes, `${path}.volumeMounts`),
     ...validateDevices(container, pod.volumes, `${path}.volumeDevices`),

@@ -43,8 +43,11 @@ export function validateFieldRef(
 ): FieldError[] {
   if (!apiVersion) return [required(`${path}.apiVersion`)];
   if (!fieldPath) return [required(`${path}.fieldPath`)];
+  // An old name of the field.
+  if (fieldPath === 'spec.host' && apiVersion === 'v1')
+    return validateFieldRef({ apiVersion, fieldPath: 'spec.nodeName' }, supported, path);
   const field = `${path}.fieldPath`;
-  const [, base = fieldPath, key] = /^(.*)\['(.*)'\]$/.exec(fieldPath) ?? [];
+  const [, base = fieldPath, key] = (fieldPath.endsWith("']") && /^(.+?)\['(.*)'\]$/s.exec(fieldPath)) || [];
   const problem = conversionProblem(apiVersion, base, fieldPath);
   if (problem !== undefined) return [invalidValue(field, fieldPath, `error converting fieldPath: ${problem}`)];
   if (key === undefined) return supported.includes(base) ? [] : [notSupported(field, base, supported)];
@@ -78,6 +81,7 @@ export function validateResourceFieldRef(
 function validateDivisor(resource: string, divisor: string | undefined, field: string): FieldError[] {
   const amount = Quantity.tryParse(divisor ?? '');
   if (amount === undefined || amount.isZero) return [];
+  if (!resourceFields.includes(resource) && !hugePages.test(resource)) return [];
   const text = amount.toString();
   const refuse = (values: string, noun: string) => [
     invalidValue(field, resource, `only divisor's values ${values} are supported with the ${noun} resource`),

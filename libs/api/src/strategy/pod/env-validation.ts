@@ -1,11 +1,13 @@
 import { type FieldError, invalidTexts, invalidValue, required, valueNotFound } from '../../errors/field-error.ts';
 import { findingsOfEach } from '../../errors/findings.ts';
-import type { EnvFromSource, EnvVar, EnvVarSource, Volume } from '../../generated/kinds.ts';
+import type { EnvFromSource, EnvVar, EnvVarSource, PodSpec } from '../../generated/kinds.ts';
 import { isEnabled } from '../../release/current-release.ts';
 import { dnsLabelErrors, dnsSubdomainErrors } from '../../selectors/label-format.ts';
 import { configKeyErrors } from '../config/config-key.ts';
+import { validateRequiredFormat } from '../field-validation.ts';
+import { containersOf } from './containers-of.ts';
 import { validateFieldRef, validateResourceFieldRef } from './downward-api-validation.ts';
-import { validateDescendingPath } from './path-validation.ts';
+import { validateNoBacksteps } from './path-validation.ts';
 
 const envNameText = "a valid environment variable name must consist only of printable ASCII characters other than '='";
 const noSourceText =
@@ -26,14 +28,12 @@ const envFieldPaths = [
   'status.podIPs',
 ];
 
-type Volumes = ReadonlyMap<string, Volume>;
-
-export function validateEnv(vars: readonly EnvVar[], volumes: Volumes, path: string): FieldError[] {
+export function validateEnv(vars: readonly EnvVar[], path: string): FieldError[] {
   return findingsOfEach(vars, (variable, i) => {
     const at = `${path}[${i}]`;
     return [
       ...validateEnvName(variable.name, `${at}.name`),
-      ...(variable.valueFrom ? validateSource(variable, variable.valueFrom, volumes, `${at}.valueFrom`) : []),
+      ...(variable.valueFrom ? validateSource(variable, variable.valueFrom, `${at}.valueFrom`) : []),
     ];
   });
 }
@@ -58,7 +58,7 @@ function validateEnvName(name: string | undefined, field: string): FieldError[] 
   return /^[ -<>-~]+$/.test(name) ? [] : [invalidValue(field, name, envNameText)];
 }
 
-function validateSource(variable: EnvVar, source: EnvVarSource, volumes: Volumes, path: string): FieldError[] {
+function validateSource(variable: EnvVar, source: EnvVarSource, path: string): FieldError[] {
   const chosen = Object.values(source).filter((value) => value !== undefined).length;
   const { fieldRef, resourceFieldRef, fileKeyRef } = source;
   const findings: FieldError[] = [];
@@ -71,7 +71,7 @@ function validateSource(variable: EnvVar, source: EnvVarSource, volumes: Volumes
     if (!ref.key) findings.push(required(`${path}.${kind}.key`));
     else findings.push(...invalidTexts(`${path}.${kind}.key`, ref.key, configKeyErrors(ref.key)));
   }
-  if (fileKeyRef) findings.push(...validateFileKeyRef(fileKeyRef, volumes, `${path}.fileKeyRef`));
+  if (fileKeyRef) findings.push(...validateFileKeyRef(fileKeyRef, `${path}.fileKeyRef`));
   if (chosen === 0)
     findings.push(invalidValue(path, '', isEnabled('EnvFiles') ? noSourceText : noSourceTextWithoutFiles));
   else if (variable.value) findings.push(invalidValue(path, '', 'may not be specified when `value` is not empty'));
@@ -82,22 +82,32 @@ function validateSource(variable: EnvVar, source: EnvVarSource, volumes: Volumes
 /** A variable from a file that another container leaves in a volume of the pod. */
 function validateFileKeyRef(
   { volumeName, path: file, key }: NonNullable<EnvVarSource['fileKeyRef']>,
-  volumes: Volumes,
   path: string,
 ): FieldError[] {
-  const findings: FieldError[] = [];
-  const volume = volumes.get(volumeName);
-  if (!volumeName) findings.push(required(`${path}.volumeName`));
-  else if (dnsLabelErrors(volumeName).length > 0) {
-    findings.push(...invalidTexts(`${path}.volumeName`, volumeName, dnsLabelErrors(volumeName)));
-  } else if (!volume) findings.push(valueNotFound(`${path}.volumeName`, volumeName));
-  else if (!volume.emptyDir) {
-    findings.push(invalidValue(`${path}.volumeName`, volumeName, 'referenced volume must be of type emptyDir'));
-  }
-  findings.push(...(file ? validateDescendingPath(file, `${path}.path`) : [required(`${path}.path`)]));
-  return [...findings, ...validateEnvName(key, `${path}.key`)];
+  return [
+    ...validateEnvName(key, `${path}.key`),
+    ...validateRequiredFormat(volumeName, dnsLabelErrors, `${path}.volumeName`),
+    ...(file ? validateNoBacksteps(file, `${path}.path`) : [required(`${path}.path`)]),
+  ];
 }
 
+export function validateEnvFileVolumes(spec: PodSpec, path: string): FieldError[] {
+  const volumes = new Map(spec.volumes?.map((volume) => [volume.name, volume]));
+  return findingsOfEach(containersOf(spec, path), ({ container: { env = [] }, path: at }) =>
+    findingsOfEach(env, ({ valueFrom }, i) => {
+      const name = valueFrom?.fileKeyRef?.volumeName;
+      if (name === undefined || volumes.get(name)?.emptyDir) return [];
+      const field = `${at}.env[${i}].valueFrom.fileKeyRef.volumeName`;
+      return [
+        volumes.has(name)
+          ? invalidValue(field, name, 'referenced volume must be of type emptyDir')
+          : valueNotFound(field, name),
+      ];
+    }),
+  );
+}
+
+/** Upstream checks these names as prefixes, which may end with a dash. */
 function validateObjectName(name: string | undefined, field: string): FieldError[] {
-  return name ? invalidTexts(field, name, dnsSubdomainErrors(name)) : [required(field)];
+  return validateRequiredFormat(name, (text) => dnsSubdomainErrors(text.replace(/.-$/s, 'a')), field);
 }

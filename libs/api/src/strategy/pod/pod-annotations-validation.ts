@@ -47,6 +47,7 @@ function validateTolerationsAnnotation(text: string | undefined, path: string): 
   if (!text) return [];
   try {
     const tolerations: unknown = JSON.parse(text);
+    if (tolerations === null) return [];
     if (!Array.isArray(tolerations))
       return [invalidValue(path, tolerationsAnnotation, 'must be a list of tolerations')];
     return validateTolerations(tolerations as Toleration[], `${path}.${tolerationsAnnotation}`);
@@ -57,5 +58,5 @@ function validateTolerationsAnnotation(text: string | undefined, path: string): 
 }
 
 function isInt32(text: string): boolean {
-  return /^(0|-?[1-9]\d*)$/.test(text) && Math.abs(Number(text) + 0.5) < 2 ** 31;
+  return /^(0|[1-9]\d*|-\d+)$/.test(text) && Math.abs(Number(text) + 0.5) < 2 ** 31;
 }

@@ -4,15 +4,18 @@ import { containersOf } from './containers-of.ts';
 
 const systems = ['linux', 'windows'];
 
-/** What only Linux has, in upstream's order: of a pod, of its security context, of a container's. */
-const linuxPodFields = ['hostUsers', 'hostPID', 'hostIPC', 'shareProcessNamespace'] as const;
-const linuxPodContextFields = [
+/** What only Linux has, in upstream's order: of a pod and its security context, and of a container's. */
+const linuxPodFields = [
   'appArmorProfile',
   'seLinuxOptions',
+  'hostUsers',
+  'hostPID',
+  'hostIPC',
   'seccompProfile',
   'fsGroup',
   'fsGroupChangePolicy',
   'sysctls',
+  'shareProcessNamespace',
   'runAsUser',
   'runAsGroup',
   'supplementalGroups',
@@ -38,7 +41,7 @@ const linuxPodText = 'windows options cannot be set for a linux pod';
 export function validatePodOs(spec: PodSpec, path: string): FieldError[] {
   if (!spec.os) return [];
   const { name } = spec.os;
-  if (!name) return [required(`${path}.os.name`, 'cannot be empty')];
+  if (!name) return [required(`${path}.os.name`)];
   if (!systems.includes(name)) return [notSupported(`${path}.os`, name, systems)];
   return name === 'windows' ? validateWindowsPod(spec, path) : validateLinuxPod(spec, path);
 }
@@ -54,10 +57,10 @@ function validateLinuxPod(spec: PodSpec, path: string): FieldError[] {
 }
 
 function validateWindowsPod(spec: PodSpec, path: string): FieldError[] {
-  const findings = [
-    ...forbidden(spec.securityContext, linuxPodContextFields, `${path}.securityContext`),
-    ...forbidden(spec, linuxPodFields, path),
-  ];
+  const fields = { ...spec, ...spec.securityContext };
+  const findings = linuxPodFields.flatMap((field) =>
+    forbidden(fields, [field], field in spec ? path : `${path}.securityContext`),
+  );
   for (const { container, path: at } of containersOf(spec, path)) {
     findings.push(...forbidden(container.securityContext, linuxContextFields, `${at}.securityContext`));
   }

@@ -2,21 +2,24 @@ import type { Container, LabelSelector, Pod, PodSpec } from '../../generated/kin
 import { deepEqual } from '../../object/deep-equal.ts';
 import { Quantity } from '../../quantity/quantity.ts';
 import { isEnabled } from '../../release/current-release.ts';
+import { normalized } from '../../schema/normalized.ts';
+import type { StrategyContext } from '../strategy.ts';
 import { containersOf } from './containers-of.ts';
 import { completePodResources } from './pod-resources-defaults.ts';
+import { appArmorAnnotationWarning } from './pod-warnings.ts';
 import { appArmorAnnotationPrefix, validateAppArmorProfile } from './security-profile-validation.ts';
 
 /** A new pod's first status, and what its labels and annotations mean for its spec. */
-export function preparePod(pod: Pod): void {
+export function preparePod(pod: Pod, { now, warn }: StrategyContext): void {
   if (isEnabled('PodLevelResourcesFixDefaulting')) completePodResources(pod.spec);
-  pod.status = { phase: 'Pending', qosClass: qosClassOf(pod) };
+  pod.status = { phase: 'Pending', qosClass: pod.status?.qosClass || qosClassOf(pod) };
   if ((pod.spec.schedulingGates?.length ?? 0) > 0) {
     const message = 'Scheduling is blocked due to non-empty scheduling gates';
     const condition = { type: 'PodScheduled', status: 'False', reason: 'SchedulingGated', message };
-    pod.status.conditions = [condition];
+    pod.status.conditions = [normalized('api.core.v1.PodCondition', { ...condition, lastTransitionTime: now })];
   }
   mergeLabelKeys(pod);
-  copyAppArmorAnnotations(pod);
+  copyAppArmorAnnotations(pod, warn);
   if (isEnabled('appArmorFieldsSetAnnotations')) annotateAppArmorProfiles(pod);
 }
 
@@ -60,14 +63,16 @@ function mergeLabelKeys({ metadata: { labels = {} }, spec }: Pod): void {
 }
 
 /** The annotations that were there before the fields still say which profile a container gets. */
-function copyAppArmorAnnotations({ metadata: { annotations }, spec }: Pod): void {
+function copyAppArmorAnnotations({ metadata: { annotations }, spec }: Pod, warn: StrategyContext['warn']): void {
   if (annotations === undefined || spec.os?.name === 'windows') return;
   for (const { container } of containersOf(spec, '')) {
     const annotation = annotations[appArmorAnnotationPrefix + container.name];
     if (annotation === undefined || container.securityContext?.appArmorProfile) continue;
     const profile = profileOf(annotation);
     const isValid = profile !== undefined && validateAppArmorProfile(profile, '').length === 0;
-    if (!isValid || deepEqual(profile, spec.securityContext?.appArmorProfile)) continue;
+    if (isValid && deepEqual(profile, spec.securityContext?.appArmorProfile)) continue;
+    warn?.(`metadata.annotations[${appArmorAnnotationPrefix}${container.name}]: ${appArmorAnnotationWarning}`);
+    if (!isValid) continue;
     container.securityContext = { ...container.securityContext, appArmorProfile: profile };
   }
 }

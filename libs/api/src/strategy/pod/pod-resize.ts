@@ -4,6 +4,7 @@ import { semanticEqual } from '../../object/semantic-equal.ts';
 import { Quantity } from '../../quantity/quantity.ts';
 import { isEnabled } from '../../release/current-release.ts';
 import type { SubresourceRules } from '../kind-rules.ts';
+import { keepMetadata } from '../object-meta/status-metadata.ts';
 import { isRestartable } from './container-validation.ts';
 import { mirrorAnnotation } from './pod-annotations-validation.ts';
 import { qosClassOf } from './pod-preparation.ts';
@@ -16,6 +17,7 @@ type Amounts = Readonly<Record<string, string>>;
 export const podResizeRules: SubresourceRules<Pod> = {
   countsGenerations: true,
   prepare: (pod, old) => {
+    keepMetadata(pod, old);
     const containers = withResources(pod.spec.containers, old.spec.containers);
     const initContainers = withResources(pod.spec.initContainers, old.spec.initContainers);
     const { resources: _, ...unchanged } = old.spec;
@@ -49,8 +51,7 @@ function validateResize(pod: Pod, old: Pod): FieldError[] {
   const refusal = refusalOf(old);
   // Upstream's text for an empty path.
   if (refusal) return [forbiddenField('[]', refusal)];
-  const findings = validateContainerNames(pod.spec, old.spec);
-  if (findings.length > 0) return findings;
+  const findings: FieldError[] = [];
   const qosClass = old.status.qosClass ?? qosClassOf(old);
   if (qosClassOf(pod) !== qosClass) {
     findings.push(invalidValue('spec', qosClass, 'Pod QOS Class may not change as a result of resizing'));
@@ -59,18 +60,20 @@ function validateResize(pod: Pod, old: Pod): FieldError[] {
   if (running && !running.resources) {
     findings.push(forbiddenField('spec', 'Pod running on node without support for resize'));
   }
-  findings.push(...validatePodLevel(pod, old), ...validateContainers(pod, old));
-  const rest = { ...pod.spec, containers: [], initContainers: [], resources: old.spec.resources };
-  if (findings.length === 0 && !semanticEqual(rest, { ...old.spec, containers: [], initContainers: [] })) {
-    findings.push(forbiddenField('spec', 'only cpu and memory resources are mutable'));
-  }
-  return findings;
+  const misplaced = validateContainerNames(pod.spec, old.spec);
+  return [
+    ...findings,
+    ...validatePodLevel(pod, old),
+    ...(misplaced.length > 0 ? misplaced : validateContainers(pod, old)),
+  ];
 }
 
 function refusalOf({ metadata, spec }: Pod): string | undefined {
   if (metadata.annotations?.[mirrorAnnotation] !== undefined) return 'static pods cannot be resized';
   if ((spec.resources?.requests || spec.resources?.limits) && !isEnabled('InPlacePodLevelResourcesVerticalScaling')) {
-    return 'pods with pod-level resources cannot be resized';
+    return isEnabled('resizeErrorsNameTheirCause')
+      ? 'resize of pods with pod-level resources is forbidden when InPlacePodLevelResourcesVerticalScalingEnabled feature gate is disabled'
+      : 'pods with pod-level resources cannot be resized';
   }
   return spec.os?.name === 'windows' ? 'windows pods cannot be resized' : undefined;
 }
@@ -80,47 +83,54 @@ function validateContainerNames(spec: PodSpec, old: PodSpec): FieldError[] {
     const now = (spec[list] ?? []).map(({ name }) => name);
     const before = (old[list] ?? []).map(({ name }) => name);
     if (now.length !== before.length) {
-      return [forbiddenField(`spec.${list}`, 'containers may not be added or removed on resize')];
+      return [forbiddenField(`spec.${list}`, `${list} may not be added or removed on resize`)];
     }
     return now.flatMap((name, i) =>
       name === before[i]
         ? []
-        : [forbiddenField(`spec.${list}[${i}].name`, 'containers may not be renamed or reordered on resize')],
+        : [forbiddenField(`spec.${list}[${i}].name`, `${list} may not be renamed or reordered on resize`)],
     );
   });
 }
 
-function validateContainers({ spec }: Pod, { spec: old }: Pod): FieldError[] {
-  const lists = ['initContainers', 'containers'] as const;
-  return lists.flatMap((list) =>
-    (old[list] ?? []).flatMap((before, i) => {
-      const now = spec[list]?.[i];
-      if (!now) return [];
-      const path = `spec.${list}[${i}]`;
-      const runsOnce = list === 'initContainers' && !isRestartable(before);
-      const rejections = runsOnce && !semanticEqual(now, before) ? validateInitResize(now, path) : [];
-      if (rejections.length > 0) return rejections;
-      const immutable =
-        list === 'containers'
-          ? forbiddenField('spec', 'only cpu and memory resources are mutable')
-          : forbiddenField(path, 'only cpu and memory resources for init or sidecar containers are mutable');
-      return [
-        ...validateRemoval(now, before, `${path}.resources`),
-        ...validateMemoryLimit(now, before, `${path}.resources.limits[memory]`),
-        ...(differsInSizeOnly(now, before) ? [] : [immutable]),
-      ];
-    }),
-  );
+/** One container before and after the resize. */
+interface Resize {
+  readonly now: Container;
+  readonly before: Container;
+  readonly path: string;
 }
 
-function validateInitResize({ resizePolicy = [] }: Container, path: string): FieldError[] {
-  if (!isEnabled('InPlacePodVerticalScalingInitContainers')) {
+function validateContainers({ spec }: Pod, { spec: old }: Pod): FieldError[] {
+  const resizesIn = (list: 'initContainers' | 'containers'): Resize[] =>
+    (old[list] ?? []).map((before, i) => ({ before, now: spec[list]?.[i] ?? before, path: `spec.${list}[${i}]` }));
+  const [init, regular] = [resizesIn('initContainers'), resizesIn('containers')];
+  return [
+    ...[...init.filter(({ before }) => isResizableInit(before)), ...regular].flatMap(({ now, before, path }) => [
+      ...validateRemoval(now, before, `${path}.resources`),
+      ...validateMemoryLimit(now, before, `${path}.resources.limits[memory]`),
+    ]),
+    ...regular
+      .filter(({ now, before }) => !differsInSizeOnly(now, before))
+      .map(() => forbiddenField('spec', 'only cpu and memory resources are mutable')),
+    ...init.flatMap(validateInitResize),
+  ];
+}
+
+function isResizableInit(container: Container): boolean {
+  return isRestartable(container) || isEnabled('InPlacePodVerticalScalingInitContainers');
+}
+
+function validateInitResize({ now, before, path }: Resize): FieldError[] {
+  if (semanticEqual(now, before)) return [];
+  if (!isResizableInit(before))
     return [forbiddenField('spec', 'resources for non-sidecar init containers are immutable')];
-  }
+  const immutable = isEnabled('resizeErrorsNameTheirCause')
+    ? forbiddenField(path, 'only cpu and memory resources for init or sidecar containers are mutable')
+    : forbiddenField('spec', 'only cpu and memory resources for sidecar containers are mutable');
+  const restarts =
+    !isRestartable(before) && now.resizePolicy?.some(({ restartPolicy }) => restartPolicy === 'RestartContainer');
   const text = 'non-sidecar init containers with a resize policy of RestartContainer cannot be resized';
-  return resizePolicy.some(({ restartPolicy }) => restartPolicy === 'RestartContainer')
-    ? [forbiddenField(path, text)]
-    : [];
+  return [...(differsInSizeOnly(now, before) ? [] : [immutable]), ...(restarts ? [forbiddenField(path, text)] : [])];
 }
 
 function validateMemoryLimit(now: Container, before: Container, field: string): FieldError[] {

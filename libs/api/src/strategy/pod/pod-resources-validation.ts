@@ -4,7 +4,7 @@ import { Quantity } from '../../quantity/quantity.ts';
 import { isEnabled } from '../../release/current-release.ts';
 import { ratcheting } from '../ratcheting.ts';
 import { validateResourceName } from '../resource-amounts/resource-amounts-validation.ts';
-import { isPodLevelResource, podLevelResources } from '../resource-amounts/resource-names.ts';
+import { isHugePages, isPodLevelResource, podLevelResources } from '../resource-amounts/resource-names.ts';
 import { aggregateContainers } from './container-requests.ts';
 import { validateResources } from './resources-validation.ts';
 
@@ -16,9 +16,10 @@ export function validatePodResources(spec: PodSpec, claimNames: ReadonlySet<stri
     return ratcheting([forbiddenField(path, 'may not be set for a windows pod')]);
   }
   return [
-    ...(resources.claims ? [forbiddenField(`${path}.claims`, 'claims cannot be set for Resources at pod-level')] : []),
+    ...(resources.claims ? [forbiddenField(`${path}.claims`, 'claims may not be set for Resources at pod-level')] : []),
     ...validateResources(resources, claimNames, path, validatePodResourceName),
-    ...validateRequestsCover(spec, path),
+    ...validateCovers(spec, 'requests', path),
+    ...ratcheting(validateCovers(spec, 'limits', path)),
     ...validateContainerLimits(spec, path),
   ];
 }
@@ -26,15 +27,16 @@ export function validatePodResources(spec: PodSpec, claimNames: ReadonlySet<stri
 function validatePodResourceName(name: string, field: string): FieldError[] {
   const findings = validateResourceName(name, field);
   if (findings.length > 0 || isPodLevelResource(name)) return findings;
-  return [notSupported(field, name, podLevelResources)];
+  return [notSupported(field, name, [...podLevelResources, 'hugepages-'].sort())];
 }
 
-function validateRequestsCover(spec: PodSpec, path: string): FieldError[] {
-  return [...aggregateContainers(spec, 'requests')].flatMap(([name, asked]) => {
-    const own = Quantity.tryParse(spec.resources?.requests?.[name] ?? '');
-    if (own === undefined || asked.compare(own) <= 0) return [];
-    const text = `must be greater than or equal to aggregate container requests of ${asked}`;
-    return [invalidValue(`${path}.requests[${name}]`, own.toString(), text)];
+/** Of the limits, only those of huge pages add up: they cannot be overcommitted. */
+function validateCovers(spec: PodSpec, kind: 'requests' | 'limits', path: string): FieldError[] {
+  return [...aggregateContainers(spec, kind)].flatMap(([name, total]) => {
+    const own = Quantity.tryParse(spec.resources?.[kind]?.[name] ?? '');
+    if (own === undefined || total.compare(own) <= 0 || (kind === 'limits' && !isHugePages(name))) return [];
+    const text = `must be greater than or equal to aggregate container ${kind} of ${total}`;
+    return [invalidValue(`${path}.${kind}[${name}]`, own.toString(), text)];
   });
 }
 

@@ -15,6 +15,8 @@ import { validateProfilesMatch } from './security-profile-validation.ts';
 
 export const podRules: KindRules<Pod> = {
   countsGenerations: true,
+  // Only its QoS class survives.
+  keepsStatusOnCreate: true,
   prepareForCreate: preparePod,
   prepareForStatusUpdate: preparePodStatus,
   validate: (pod, old) => [...validatePod(pod), ...(old ? [] : validateNewPod(pod))],
@@ -38,7 +40,7 @@ function validatePod({ metadata, spec }: Pod): FieldError[] {
   );
   return [
     ...validatePodAnnotations(metadata.annotations, spec, 'metadata.annotations'),
-    ...validatePodSpec(spec, 'spec', metadata.name),
+    ...validatePodSpec(spec, 'spec', metadata),
     ...validateTokenVolumes({ spec }),
     ...images,
   ];

@@ -5,16 +5,18 @@ import {
   invalidTexts,
   invalidValue,
   required,
+  tooLong,
 } from '../../errors/field-error.ts';
-import type { PodSpec } from '../../generated/kinds.ts';
+import type { ObjectMeta, PodSpec } from '../../generated/kinds.ts';
 import { isEnabled } from '../../release/current-release.ts';
-import { dnsLabelErrors, dnsSubdomainErrors, lengthText, qualifiedNameErrors } from '../../selectors/label-format.ts';
+import { dnsLabelErrors, dnsSubdomainErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { validateChoice } from '../choice-validation.ts';
 import { validateLabels } from '../object-meta/object-meta-validation.ts';
 import { ratcheting } from '../ratcheting.ts';
 import { validateContainers, validateInitContainers } from './container-validation.ts';
 import { containersOf } from './containers-of.ts';
 import { validateDnsConfig, validateHostAliases } from './dns-validation.ts';
+import { validateEnvFileVolumes } from './env-validation.ts';
 import { validateEphemeralContainers } from './ephemeral-container-validation.ts';
 import { validateNodeAffinity } from './node-selector-validation.ts';
 import { validatePodAffinities } from './pod-affinity-validation.ts';
@@ -33,23 +35,23 @@ import { validateHostProcess } from './windows-options-validation.ts';
 const restartPolicies = ['Always', 'OnFailure', 'Never'];
 const dnsPolicies = ['ClusterFirstWithHostNet', 'ClusterFirst', 'Default', 'None'];
 const preemptionPolicies = ['PreemptLowerPriority', 'Never'];
-const deadlineSecondsMax = 2 ** 31 - 1;
+export const deadlineSecondsMax = 2 ** 31 - 1;
 const hostnameOverrideLengthMax = 64;
 
-/** A pod's spec, in a pod and in a template. `path` is `spec` or `spec.template.spec`; `podName` is empty in templates. */
-export function validatePodSpec(spec: PodSpec, path: string, podName = ''): FieldError[] {
-  const { volumes, findings } = validateVolumes(spec.volumes ?? [], podName, `${path}.volumes`);
+/** A pod's spec, in a pod and in a template. `path` is `spec` or `spec.template.spec`; `metadata` is absent in templates. */
+export function validatePodSpec(spec: PodSpec, path: string, metadata?: ObjectMeta): FieldError[] {
+  const { volumes, findings } = validateVolumes(spec.volumes ?? [], metadata?.name ?? '', `${path}.volumes`);
   const pod = podContextOf(spec, volumes);
   const grace = spec.terminationGracePeriodSeconds;
   return [
     ...(grace === undefined ? [required(`${path}.terminationGracePeriodSeconds`)] : []),
     ...findings,
-    ...validateResourceClaims(spec.resourceClaims ?? [], `${path}.resourceClaims`),
+    ...validateResourceClaims(spec.resourceClaims ?? [], metadata, `${path}.resourceClaims`),
     ...validateContainers(spec.containers ?? [], pod, `${path}.containers`),
     ...validateInitContainers(spec.initContainers ?? [], spec.containers ?? [], pod, `${path}.initContainers`),
     ...validateEphemeralContainers(spec, pod, `${path}.ephemeralContainers`),
     ...validatePodResources(spec, pod.claimNames, `${path}.resources`),
-    ...validateHostNetworkPorts(spec, podName !== '', path),
+    ...validateHostNetworkPorts(spec, metadata !== undefined, path),
     ...validateChoice(spec.restartPolicy, restartPolicies, `${path}.restartPolicy`),
     ...validateChoice(spec.dnsPolicy, dnsPolicies, `${path}.dnsPolicy`),
     ...validateLabels(spec.nodeSelector, `${path}.nodeSelector`),
@@ -62,16 +64,20 @@ export function validatePodSpec(spec: PodSpec, path: string, podName = ''): Fiel
     ...validateHostProcess(spec, path),
     ...validateHostUsers(spec, path),
     ...validateUserNamespaceDevices(spec, path),
-    ...validateNames(spec, path),
+    ...validateHostnameOverride(spec, `${path}.hostnameOverride`),
+    ...validateNames(spec, ['serviceAccountName', 'nodeName'], dnsSubdomainErrors, path),
     ...validateDeadline(spec.activeDeadlineSeconds, `${path}.activeDeadlineSeconds`),
-    ...validateHostname(spec, path),
+    ...validateNames(spec, ['hostname', 'subdomain'], dnsLabelErrors, path),
     ...validateTolerations(spec.tolerations ?? [], `${path}.tolerations`),
     ...validateHostAliases(spec.hostAliases ?? [], `${path}.hostAliases`),
+    ...validateNames(spec, ['priorityClassName'], dnsSubdomainErrors, path),
+    ...validateRuntimeClassName(spec.runtimeClassName, `${path}.runtimeClassName`),
     ...(spec.preemptionPolicy === undefined
       ? []
       : validateChoice(spec.preemptionPolicy, preemptionPolicies, `${path}.preemptionPolicy`)),
     ...validateResources(spec.overhead && { limits: spec.overhead }, new Set(), `${path}.overhead`),
     ...validatePodOs(spec, path),
+    ...validateEnvFileVolumes(spec, path),
   ];
 }
 
@@ -112,29 +118,33 @@ function validateUserNamespaceDevices(spec: PodSpec, path: string): FieldError[]
   );
 }
 
-/** Names of other objects. */
-function validateNames(spec: PodSpec, path: string): FieldError[] {
-  const fields = ['serviceAccountName', 'nodeName', 'priorityClassName', 'runtimeClassName'] as const;
+/** Names that may be left out. */
+function validateNames<F extends string>(
+  spec: Partial<Record<NoInfer<F>, string>>,
+  fields: readonly F[],
+  errors: (name: string) => string[],
+  path: string,
+): FieldError[] {
   return fields.flatMap((field) => {
     const name = spec[field];
-    return name ? invalidTexts(`${path}.${field}`, name, dnsSubdomainErrors(name)) : [];
+    return name ? invalidTexts(`${path}.${field}`, name, errors(name)) : [];
   });
 }
 
-function validateHostname(spec: PodSpec, path: string): FieldError[] {
-  const { hostname, subdomain, hostnameOverride: override } = spec;
-  const findings = hostname ? invalidTexts(`${path}.hostname`, hostname, dnsLabelErrors(hostname)) : [];
-  if (subdomain) findings.push(...invalidTexts(`${path}.subdomain`, subdomain, dnsLabelErrors(subdomain)));
-  if (override === undefined) return findings;
-  const field = `${path}.hostnameOverride`;
-  if (spec.hostNetwork) findings.push(forbiddenField(field, 'may not be specified when `hostNetwork` is true'));
-  if (spec.setHostnameAsFQDN) {
-    findings.push(forbiddenField(field, 'may not be specified when `setHostnameAsFQDN` is true'));
-  }
-  if (override.length > hostnameOverrideLengthMax) {
-    findings.push(invalidValue(field, override, lengthText(hostnameOverrideLengthMax)));
-  }
-  return [...findings, ...invalidTexts(field, override, dnsSubdomainErrors(override))];
+/** Earlier releases stored an empty one. */
+function validateRuntimeClassName(name: string | undefined, field: string): FieldError[] {
+  return name === undefined ? [] : ratcheting(invalidTexts(field, name, dnsSubdomainErrors(name)));
+}
+
+function validateHostnameOverride(spec: PodSpec, field: string): FieldError[] {
+  const { hostnameOverride: override } = spec;
+  if (override === undefined) return [];
+  const conflicts = (['setHostnameAsFQDN', 'hostNetwork'] as const).filter((name) => spec[name]);
+  return [
+    ...conflicts.map((name) => forbiddenField(field, `may not be specified when ${name} is true`)),
+    ...(override.length > hostnameOverrideLengthMax ? [tooLong(field, hostnameOverrideLengthMax)] : []),
+    ...invalidTexts(field, override, dnsSubdomainErrors(override)),
+  ];
 }
 
 function validateDeadline(seconds: number | undefined, field: string): FieldError[] {

@@ -9,11 +9,15 @@ import {
   tooLong,
 } from '../../errors/field-error.ts';
 import type { Container, ContainerStatus, Pod, PodSpec } from '../../generated/kinds.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { dnsSubdomainErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { validateImmutable } from '../object-meta/object-meta-validation.ts';
+import { withoutRatcheted } from '../ratcheting.ts';
 import { repeatsIn } from '../repeats.ts';
 import { isDualStack, validateIp } from '../service/ip-validation.ts';
+import { standardIp, validateLegacyIp } from '../service/legacy-ip-fields.ts';
 import { isRestartable } from './container-validation.ts';
+import { validateExtendedClaimStatus } from './extended-claim-status-validation.ts';
 import { validateId } from './id-validation.ts';
 import { validatePodAnnotations, validatePodAnnotationsUpdate } from './pod-annotations-validation.ts';
 
@@ -24,23 +28,48 @@ const healths = ['Healthy', 'Unhealthy', 'Unknown'];
 /** What a kubelet, or anybody else, may report of a pod. */
 export function validatePodStatus(pod: Pod, old: Pod): FieldError[] {
   const { status, spec } = pod;
-  const { nominatedNodeName: node } = status;
+
   const { annotations } = pod.metadata;
   return [
     ...validatePodAnnotationsUpdate(annotations, old.metadata.annotations),
     ...validatePodAnnotations(annotations, spec, 'metadata.annotations'),
-    ...(status.conditions ?? []).flatMap(({ type }, i) =>
-      systemConditions.has(type) ? [] : invalidTexts(`metadata.conditions[${i}].Type`, type, qualifiedNameErrors(type)),
-    ),
-    ...(node && node !== old.status.nominatedNodeName
-      ? invalidTexts('status.nominatedNodeName', node, dnsSubdomainErrors(node))
-      : []),
+    ...(status.conditions ?? []).flatMap(({ type, observedGeneration }, i) => [
+      ...validateObservedGeneration(
+        observedGeneration,
+        old.status.conditions?.[i]?.observedGeneration,
+        `status.conditions[${i}]`,
+      ),
+      ...(systemConditions.has(type)
+        ? []
+        : invalidTexts(`status.conditions[${i}].Type`, type, qualifiedNameErrors(type))),
+    ]),
+    ...validateNomination(status.nominatedNodeName, old),
+    ...validateObservedGeneration(status.observedGeneration, old.status.observedGeneration, 'status'),
     ...validateImmutable(status.qosClass ?? '', old.status.qosClass ?? '', 'status.qosClass'),
     ...validateTransitions(pod, old),
     ...validateClaimStatuses(status.resourceClaimStatuses ?? [], spec),
-    ...validateAddresses(pod),
+    ...withoutRatcheted(validateExtendedClaimStatus(pod), () => validateExtendedClaimStatus(old)),
+    ...withoutRatcheted(validateAddresses(pod), () => validateAddresses(old)),
     ...validateContainerStatuses(pod),
   ];
+}
+
+/** Earlier releases stored negative ones. */
+function validateObservedGeneration(
+  generation: number | undefined,
+  old: number | undefined,
+  path: string,
+): FieldError[] {
+  if ((generation ?? 0) >= 0 || generation === old) return [];
+  return [invalidValue(`${path}.observedGeneration`, generation, 'must be a non-negative integer')];
+}
+
+function validateNomination(node: string | undefined, old: Pod): FieldError[] {
+  if (!node || node === old.status.nominatedNodeName) return [];
+  const field = 'status.nominatedNodeName';
+  const findings = invalidTexts(field, node, dnsSubdomainErrors(node));
+  if (!old.spec.nodeName || !isEnabled('ClearingNominatedNodeNameAfterBinding')) return findings;
+  return [...findings, forbiddenField(field, 'may not be set on pods that are already bound to a node')];
 }
 
 /** A container that has ended for good does not run again. */
@@ -87,7 +116,8 @@ function validateClaimStatuses(
     if (seen.has(name)) findings.push(duplicateValue(field, name));
     seen.add(name);
     if (resourceClaimName === undefined) return findings;
-    return [...findings, ...invalidTexts(field, resourceClaimName, dnsSubdomainErrors(resourceClaimName))];
+    const at = isEnabled('claimStatusErrorsNameTheirField') ? field.replace(/name$/, 'resourceClaimName') : field;
+    return [...findings, ...invalidTexts(at, resourceClaimName, dnsSubdomainErrors(resourceClaimName))];
   });
 }
 
@@ -104,14 +134,24 @@ function validateAddresses({ status }: Pod): FieldError[] {
 /** At most one address of each family. */
 function validateIps(addresses: readonly { ip: string }[], field: string): FieldError[] {
   const ips = addresses.map(({ ip }) => ip);
-  const findings = ips.flatMap((ip, i) => validateIp(ip, `${field}[${i}]`));
+  const findings = ips.flatMap((ip, i) => validateLegacyIp(ip, `${field}[${i}]`));
   if (ips.length < 2) return findings;
-  if (!isDualStack(ips) || ips.length > 2) {
-    findings.push(invalidValue(field, addresses, 'may specify no more than one IP for each IP family'));
-  }
-  const repeats = repeatsIn(ips);
-  const repeated = [...ips.entries()].filter(([i]) => repeats.has(i));
-  return [...findings, ...repeated.map(([i]) => duplicateValue(`${field}[${i}]`, addresses[i]))];
+  const malformed = ips.find((ip) => validateIp(standardIp(ip), field).length > 0);
+  if (malformed !== undefined) {
+    findings.push({
+      type: 'internal',
+      field,
+      detail: `failed to check for dual stack with error:invalid IP[${ips.indexOf(malformed)}]: ${malformed}`,
+    });
+  } else if (ips.length === 2 && isDualStack(ips.map(standardIp))) return findings;
+  return [
+    ...findings,
+    invalidValue(
+      field,
+      ips.map((IP) => ({ IP })),
+      'may specify no more than one IP for each IP family',
+    ),
+  ];
 }
 
 function validateContainerStatuses({ status, spec }: Pod): FieldError[] {
@@ -134,7 +174,7 @@ function validateContainerStatuses({ status, spec }: Pod): FieldError[] {
 
 function validateUsers(statuses: readonly ContainerStatus[], spec: PodSpec, path: string): FieldError[] {
   return statuses.flatMap(({ user }, i) => {
-    const field = `${path}[${i}].linux`;
+    const field = `${path}[${i}].user.linux`;
     if (!user?.linux) return [];
     if (spec.os?.name === 'windows') return [forbiddenField(field, 'cannot be set for a windows pod')];
     const { uid, gid, supplementalGroups = [] } = user.linux;

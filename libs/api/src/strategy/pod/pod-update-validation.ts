@@ -1,20 +1,32 @@
-import { type FieldError, forbiddenField, invalidValue } from '../../errors/field-error.ts';
+import { type FieldError, forbiddenField, invalidValue, required } from '../../errors/field-error.ts';
+import { findingsOfEach } from '../../errors/findings.ts';
 import type { Container, NodeAffinity, NodeSelectorTerm, Pod, PodSpec, Toleration } from '../../generated/kinds.ts';
 import { canonicalJson } from '../../object/canonical-json.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
 import { semanticEqual } from '../../object/semantic-equal.ts';
 import { differenceText } from '../difference-text.ts';
-import { validatePodAnnotationsUpdate } from './pod-annotations-validation.ts';
+import { internalValue, sortedMap } from '../internal-value/internal-value.ts';
+import { validateTrimmedImage } from './image-validation.ts';
+import { validatePodAnnotations, validatePodAnnotationsUpdate } from './pod-annotations-validation.ts';
+import { deadlineSecondsMax } from './pod-spec-validation.ts';
+import { validateTolerations } from './toleration-validation.ts';
 
 const otherFieldsText =
   'pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)';
+const termType = 'core.v1.NodeSelectorTerm';
 const termsPath = 'spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms';
 
 /** A pod's spec is fixed but for a few fields. */
 export function validatePodUpdate(pod: Pod, old: Pod): FieldError[] {
   const findings = validatePodAnnotationsUpdate(pod.metadata.annotations, old.metadata.annotations);
-  const count = validateContainerCount(pod.spec, old.spec);
-  if (count) return [...findings, count];
+  // Upstream reports errors in annotations, images and tolerations a second time.
+  findings.push(...validatePodAnnotations(pod.metadata.annotations, pod.spec, 'metadata.annotations'));
+  for (const list of ['containers', 'initContainers'] as const) {
+    const containers = pod.spec[list] ?? [];
+    if (containers.length !== (old.spec[list]?.length ?? 0))
+      return [...findings, forbiddenField(`spec.${list}`, 'pod updates may not add or remove containers')];
+    findings.push(...validateImages(containers, `spec.${list}`));
+  }
   const deadline = validateDeadlineChange(pod.spec.activeDeadlineSeconds, old.spec.activeDeadlineSeconds);
   findings.push(...deadline);
   if (deadline.length > 0 && pod.spec.activeDeadlineSeconds !== undefined) return findings;
@@ -23,7 +35,8 @@ export function validatePodUpdate(pod: Pod, old: Pod): FieldError[] {
   if (isGated(old.spec)) findings.push(...validateGatedChange(pod.spec, old.spec));
   const rest = withChangesAllowed(pod.spec, old.spec);
   if (semanticEqual(rest, old.spec)) return findings;
-  return [...findings, forbiddenField('spec', `${otherFieldsText}\n${differenceText(old.spec, rest)}`)];
+  const difference = differenceText(internalValue('core.v1.PodSpec', old.spec), internalValue('core.v1.PodSpec', rest));
+  return [...findings, forbiddenField('spec', `${otherFieldsText}\n${difference}`)];
 }
 
 /** As long as it is gated, a pod may be told more about the nodes that it may run on. */
@@ -31,15 +44,16 @@ function isGated({ schedulingGates = [] }: PodSpec): boolean {
   return schedulingGates.length > 0;
 }
 
-function validateContainerCount(spec: PodSpec, old: PodSpec): FieldError | undefined {
-  const list = (['containers', 'initContainers'] as const).find(
-    (name) => (spec[name]?.length ?? 0) !== (old[name]?.length ?? 0),
+function validateImages(containers: readonly Container[], path: string): FieldError[] {
+  return findingsOfEach(containers, ({ image }, i) =>
+    image ? validateTrimmedImage(image, `${path}[${i}].image`) : [required(`${path}[${i}].image`)],
   );
-  return list && forbiddenField(`spec.${list}`, 'pod updates may not add or remove containers');
 }
 
 function validateDeadlineChange(seconds: number | undefined, old: number | undefined): FieldError[] {
   const field = 'spec.activeDeadlineSeconds';
+  if (seconds !== undefined && (seconds < 0 || seconds > deadlineSecondsMax))
+    return [invalidValue(field, seconds, `must be between 0 and ${deadlineSecondsMax}, inclusive`)];
   if (old === undefined || seconds === old) return [];
   if (seconds === undefined) {
     return [invalidValue(field, null, 'must not update from a positive integer to nil value')];
@@ -52,7 +66,7 @@ function validateTolerationChange(tolerations: readonly Toleration[], old: reado
   const now = new Set(tolerations.map(withoutSeconds));
   const kept = old.every((before) => now.has(withoutSeconds(before)));
   return kept
-    ? []
+    ? validateTolerations(tolerations, 'spec.tolerations')
     : [forbiddenField('spec.tolerations', 'existing toleration can not be modified except its tolerationSeconds')];
 }
 
@@ -69,18 +83,34 @@ function validateGatedChange(spec: PodSpec, old: PodSpec): FieldError[] {
   const selector = spec.nodeSelector ?? {};
   if (Object.entries(old.nodeSelector ?? {}).some(([key, value]) => selector[key] !== value)) {
     const text = 'only additions to spec.nodeSelector are allowed (no mutations or deletions)';
-    findings.push(invalidValue('spec.nodeSelector', selector, text));
+    findings.push(invalidValue('spec.nodeSelector', sortedMap(spec.nodeSelector), text));
   }
   const before = termsOf(old.affinity?.nodeAffinity);
   const after = termsOf(spec.affinity?.nodeAffinity);
   if (before.length > 0 && before.length !== after.length) {
     const text = 'no additions/deletions to non-empty NodeSelectorTerms list are allowed';
-    return [...findings, invalidValue(termsPath, after, text)];
+    return [
+      ...findings,
+      invalidValue(
+        termsPath,
+        internalValue(
+          termType,
+          spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms,
+        ),
+        text,
+      ),
+    ];
   }
   for (const [i, term] of before.entries()) {
     const now = after[i];
     if (now !== undefined && hasOnlyAdditions(now, term)) continue;
-    findings.push(invalidValue(`${termsPath}[${i}]`, now, 'only additions are allowed (no mutations or deletions)'));
+    findings.push(
+      invalidValue(
+        `${termsPath}[${i}]`,
+        internalValue(termType, now),
+        'only additions are allowed (no mutations or deletions)',
+      ),
+    );
   }
   return findings;
 }
@@ -115,6 +145,7 @@ function withChangesAllowed(spec: PodSpec, old: PodSpec): PodSpec {
   if (!isGated(old)) return rest;
   const { nodeAffinity: _, ...affinity } = spec.affinity ?? {};
   const before = old.affinity?.nodeAffinity;
+  if (semanticEqual(spec.affinity?.nodeAffinity, before)) return { ...rest, nodeSelector: old.nodeSelector };
   const hasAffinity = before !== undefined || old.affinity !== undefined || Object.values(affinity).some(Boolean);
   return {
     ...rest,

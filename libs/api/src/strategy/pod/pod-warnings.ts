@@ -1,3 +1,4 @@
+import { findingsOfEach } from '../../errors/findings.ts';
 import type { ObjectMeta, Pod, PodSpec, PodTemplateSpec, Volume } from '../../generated/kinds.ts';
 import { ipWarnings } from '../service/legacy-ip-fields.ts';
 import { fractionWarnings, warningsOfClaimSpec } from '../storage/claim-warnings.ts';
@@ -9,8 +10,11 @@ import {
   seccompContainerAnnotationPrefix,
   seccompPodAnnotation,
 } from './security-profile-validation.ts';
+import { volumeFileWarnings } from './volume-file-warnings.ts';
 
 const useField = (version: string, field: string) => `${version}; use the "${field}" field instead`;
+
+export const appArmorAnnotationWarning = useField('deprecated since v1.30', 'appArmorProfile');
 
 const deprecatedAnnotations: Readonly<Record<string, string>> = {
   'scheduler.alpha.kubernetes.io/critical-pod': useField('non-functional in v1.16+', 'priorityClassName'),
@@ -49,7 +53,7 @@ function warningsOf(spec: PodSpec, metadata: Partial<ObjectMeta> = {}, prefix: s
     ...warningsOfNodeLabels(spec, path),
     ...warningsOfAnnotations(metadata.annotations ?? {}, `${prefix}metadata.annotations`),
     ...(spec.volumes ?? []).flatMap((volume, i) => warningsOfVolume(volume, `${path}.volumes[${i}]`)),
-    ...warningsOfTokenPaths(spec, path),
+    ...findingsOfEach(spec.volumes ?? [], volumeFileWarnings),
     ...repeats(spec.hostAliases ?? [], ({ ip }) => ip).map(
       ([i, ip]) => `${path}.hostAliases[${i}].ip: duplicate ip ${JSON.stringify(ip)}`,
     ),
@@ -60,10 +64,10 @@ function warningsOf(spec: PodSpec, metadata: Partial<ObjectMeta> = {}, prefix: s
     ...warningsOfContainers(spec, path),
     ...warningsOfPorts(spec, path),
     ...warningsOfPortNames(spec, path),
-    ...(spec.dnsConfig?.nameservers ?? []).flatMap((ip, i) => ipWarnings(ip, `${path}.dnsConfig.nameservers[${i}]`)),
-    ...(spec.hostAliases ?? []).flatMap(({ ip = '' }, i) => ipWarnings(ip, `${path}.hostAliases[${i}].ip`)),
     ...(grace < 0 ? [`${path}.terminationGracePeriodSeconds: ${negativeText}`] : []),
     ...warningsOfAffinity(spec, `${path}.affinity`),
+    ...(spec.dnsConfig?.nameservers ?? []).flatMap((ip, i) => ipWarnings(ip, `${path}.dnsConfig.nameservers[${i}]`)),
+    ...(spec.hostAliases ?? []).flatMap(({ ip = '' }, i) => ipWarnings(ip, `${path}.hostAliases[${i}].ip`)),
   ];
 }
 
@@ -96,36 +100,12 @@ function warningsOfAnnotations(annotations: Readonly<Record<string, string>>, pa
 }
 
 function warningsOfVolume(volume: Volume, path: string): string[] {
-  // What is left of a source whose feature gate is off.
-  const hasEmptySource = volume.projected?.sources?.some((source) => Object.keys(source).length === 0);
   const template = volume.ephemeral?.volumeClaimTemplate;
   return [
     ...deprecatedVolumes.filter(([source]) => volume[source]).map(([, name, text]) => `${path}.${name}: ${text}`),
-    ...(hasEmptySource ? [`volume ${JSON.stringify(volume.name)} (Projected) has no sources provided`] : []),
+
     ...(template?.spec ? warningsOfClaimSpec(template.spec, `${path}.ephemeral.volumeClaimTemplate.spec`) : []),
   ];
-}
-
-/** A token's file may be hidden by another one of the same name. */
-function warningsOfTokenPaths({ volumes = [] }: PodSpec, path: string): string[] {
-  const sources = volumes.flatMap(({ projected }) => projected?.sources ?? []);
-  const tokens = new Set(sources.flatMap(({ serviceAccountToken }) => serviceAccountToken?.path ?? []));
-  if (tokens.size === 0) return [];
-  return volumes.flatMap(({ projected }, i) =>
-    (projected?.sources ?? []).flatMap(({ configMap, secret, downwardAPI, clusterTrustBundle }) => {
-      const at = `${path}.volumes[${i}].projected.sources`;
-      const clash = (field: string, file: string | undefined) =>
-        file !== undefined && tokens.has(file)
-          ? [`${at}.${field}: has duplicated path with ServiceAccountToken ${JSON.stringify(file)}`]
-          : [];
-      return [
-        ...(configMap?.items ?? []).flatMap((item, j) => clash(`configMap[${j}]`, item.path)),
-        ...(secret?.items ?? []).flatMap((item, j) => clash(`secrets[${j}]`, item.path)),
-        ...(downwardAPI?.items ?? []).flatMap((item, j) => clash(`downwardAPI[${j}]`, item.path)),
-        ...clash('ClusterTrustBundle', clusterTrustBundle?.path),
-      ];
-    }),
-  );
 }
 
 function warningsOfPullSecrets(secrets: readonly { name?: string }[], path: string): string[] {
@@ -159,9 +139,9 @@ function warningsOfProfiles(spec: PodSpec, annotations: Readonly<Record<string, 
       ...(securityContext?.seccompProfile
         ? []
         : warn(seccompContainerAnnotationPrefix + name, useField('non-functional in v1.27+', 'seccompProfile'))),
-      ...(appArmorProfile || securityContext?.appArmorProfile
+      ...(prefix === '' || appArmorProfile || securityContext?.appArmorProfile
         ? []
-        : warn(appArmorAnnotationPrefix + name, useField('deprecated since v1.30', 'appArmorProfile'))),
+        : warn(appArmorAnnotationPrefix + name, appArmorAnnotationWarning)),
     ]),
   ];
 }

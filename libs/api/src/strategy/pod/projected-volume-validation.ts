@@ -8,6 +8,7 @@ import {
 } from '../../errors/field-error.ts';
 import type { KeyToPath, Volume } from '../../generated/kinds.ts';
 import { dnsSubdomainErrors } from '../../selectors/label-format.ts';
+import { internalValue } from '../internal-value/internal-value.ts';
 import { validateLabelSelector } from '../object-meta/label-selector-validation.ts';
 import { validateFieldRef, validateResourceFieldRef } from './downward-api-validation.ts';
 import { validateProjectedPath } from './path-validation.ts';
@@ -19,7 +20,7 @@ const tokenSecondsMin = 600;
 const tokenSecondsMax = 2 ** 32;
 const certificateSecondsMin = 3_600;
 const certificateSecondsMax = 91 * 86_400;
-const keyTypes = ['ECDSAP256', 'ECDSAP384', 'ECDSAP521', 'ED25519', 'RSA3072', 'RSA4096'];
+const keyTypes = ['RSA3072', 'RSA4096', 'ECDSAP256', 'ECDSAP384', 'ECDSAP521', 'ED25519'];
 
 type Projected = NonNullable<Volume['projected']>;
 type Projection = NonNullable<Projected['sources']>[number];
@@ -112,7 +113,13 @@ function validateTrustBundle(bundle: Projection['clusterTrustBundle'], path: str
   const { name, signerName, labelSelector, path: file } = bundle;
   const findings: FieldError[] = [];
   if (name !== undefined && signerName !== undefined) {
-    findings.push(invalidValue(path, bundle, 'only one of name and signerName may be used'));
+    findings.push(
+      invalidValue(
+        path,
+        internalValue('core.v1.ClusterTrustBundleProjection', bundle),
+        'only one of name and signerName may be used',
+      ),
+    );
   } else if (name !== undefined) {
     if (name === '') findings.push(required(`${path}.name`, 'must be a valid object name'));
     // A name with a colon starts with its signer: `example.com:signer:name`.

@@ -13,6 +13,7 @@ export function validateResizePolicy(
   podRestartPolicy: string | undefined,
   path: string,
 ): FieldError[] {
+  const subject = isEnabled('resizePolicyErrorsNameThePod') ? 'pod `restartPolicy`' : '`restartPolicy`';
   const seen = new Set<string>();
   return policies.flatMap(({ resourceName, restartPolicy }, i) => {
     const findings = seen.has(resourceName) ? [duplicateValue(`${path}[${i}]`, resourceName)] : [];
@@ -20,7 +21,7 @@ export function validateResizePolicy(
     findings.push(...validateChoice(resourceName, resizableResources, path));
     findings.push(...validateChoice(restartPolicy, resizePolicies, path));
     if (podRestartPolicy === 'Never' && restartPolicy !== 'NotRequired') {
-      const text = "must be 'NotRequired' when `restartPolicy` is 'Never'";
+      const text = `must be 'NotRequired' when ${subject} is 'Never'`;
       findings.push(invalidValue(path, restartPolicy ?? '', text));
     }
     return findings;

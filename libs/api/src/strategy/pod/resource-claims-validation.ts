@@ -1,9 +1,25 @@
-import { duplicateValue, type FieldError, invalidTexts, invalidValue, required } from '../../errors/field-error.ts';
-import type { PodSpec } from '../../generated/kinds.ts';
+import {
+  duplicateValue,
+  type FieldError,
+  forbiddenField,
+  invalidTexts,
+  invalidValue,
+  required,
+} from '../../errors/field-error.ts';
+import type { ObjectMeta, PodSpec } from '../../generated/kinds.ts';
 import { dnsLabelErrors, dnsSubdomainErrors } from '../../selectors/label-format.ts';
+import { internalValue } from '../internal-value/internal-value.ts';
+import { ratcheting } from '../ratcheting.ts';
+import { mirrorAnnotation } from './pod-annotations-validation.ts';
 
 /** The resource claims of a pod: each an object that exists, or one that is made from a template. */
-export function validateResourceClaims(claims: NonNullable<PodSpec['resourceClaims']>, path: string): FieldError[] {
+export function validateResourceClaims(
+  claims: NonNullable<PodSpec['resourceClaims']>,
+  metadata: ObjectMeta | undefined,
+  path: string,
+): FieldError[] {
+  if (metadata?.annotations?.[mirrorAnnotation] !== undefined)
+    return ratcheting(claims.map(() => forbiddenField('[]', 'static pods do not support resource claims')));
   const names = new Set<string>();
   return claims.flatMap((claim, i) => {
     const at = `${path}[${i}]`;
@@ -15,11 +31,11 @@ export function validateResourceClaims(claims: NonNullable<PodSpec['resourceClai
     names.add(name);
     if (object !== undefined && template !== undefined) {
       const text = 'at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified';
-      findings.push(invalidValue(at, claim, text));
+      findings.push(invalidValue(at, internalValue('core.v1.PodResourceClaim', claim), text));
     }
     if (object === undefined && template === undefined) {
       const text = 'must specify one of: `resourceClaimName`, `resourceClaimTemplateName`';
-      findings.push(invalidValue(at, claim, text));
+      findings.push(invalidValue(at, internalValue('core.v1.PodResourceClaim', claim), text));
     }
     for (const field of ['resourceClaimName', 'resourceClaimTemplateName'] as const) {
       const value = claim[field];

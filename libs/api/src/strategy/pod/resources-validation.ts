@@ -29,11 +29,19 @@ export function validateResources(
 ): FieldError[] {
   if (!resources) return [];
   const { limits = {}, requests = {}, claims = [] } = resources;
-  const findings = validateAmounts(limits, `${path}.limits`, validateName);
-  for (const [name, text] of Object.entries(requests)) {
-    findings.push(...validateAmounts({ [name]: text }, `${path}.requests`, validateName));
-    findings.push(...validateAgainstLimit(name, text, limits, path));
-  }
+  const validateEntry = (kind: 'limits' | 'requests', [name, text]: [string, string]) => {
+    const at = `${path}.${kind}[${name}]`;
+    return [
+      ...validateName(name, at),
+      ...validateAmount(name, text, at),
+      ...(kind === 'requests' ? validateAgainstLimit(name, text, limits, path) : []),
+      ...validateWholePages(name, text, at),
+    ];
+  };
+  const findings = [
+    ...Object.entries(limits).flatMap((entry) => validateEntry('limits', entry)),
+    ...Object.entries(requests).flatMap((entry) => validateEntry('requests', entry)),
+  ];
   const names = [...Object.keys(limits), ...Object.keys(requests)];
   if (names.some(isHugePages) && !names.includes('cpu') && !names.includes('memory')) {
     findings.push(forbiddenField(path, 'HugePages require cpu or memory'));
@@ -41,16 +49,10 @@ export function validateResources(
   return [...findings, ...validateClaims(claims, claimNames, `${path}.claims`)];
 }
 
-function validateAmounts(amounts: Amounts, path: string, validateName: ValidateName): FieldError[] {
-  return Object.entries(amounts).flatMap(([name, text]) => {
-    const at = `${path}[${name}]`;
-    const findings = [...validateName(name, at), ...validateAmount(name, text, at)];
-    const amount = Quantity.tryParse(text);
-    if (amount && isHugePages(name) && !isMultipleOfPageSize(name, amount)) {
-      findings.push(invalidValue(at, amount.toString(), `${amount} is not positive integer multiple of ${name}`));
-    }
-    return findings;
-  });
+function validateWholePages(name: string, text: string, field: string): FieldError[] {
+  const amount = isHugePages(name) ? Quantity.tryParse(text) : undefined;
+  if (!amount || isMultipleOfPageSize(name, amount)) return [];
+  return [invalidValue(field, amount.toString(), `${amount} is not positive integer multiple of ${name}`)];
 }
 
 function validateAgainstLimit(name: string, text: string, limits: Amounts, path: string): FieldError[] {

@@ -2,6 +2,7 @@ import { duplicateValue, type FieldError, invalidValue, required } from '../../e
 import type { PodSecurityContext, PodSpec, SecurityContext } from '../../generated/kinds.ts';
 import { isEnabled } from '../../release/current-release.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
+import { internalValue } from '../internal-value/internal-value.ts';
 import { ratcheting } from '../ratcheting.ts';
 import { validateId } from './id-validation.ts';
 import { validateAppArmorProfile, validateSeccompProfile } from './security-profile-validation.ts';
@@ -41,7 +42,11 @@ export function validateSecurityContext(
 function validateEscalation(context: SecurityContext, path: string): FieldError[] {
   if (context.allowPrivilegeEscalation !== false) return [];
   const refuse = (other: string) =>
-    invalidValue(path, context, `cannot set \`allowPrivilegeEscalation\` to false and ${other}`);
+    invalidValue(
+      path,
+      internalValue('core.v1.SecurityContext', context),
+      `cannot set \`allowPrivilegeEscalation\` to false and ${other}`,
+    );
   return [
     ...(context.privileged ? [refuse('`privileged` to true')] : []),
     ...(context.capabilities?.add ?? [])
@@ -100,6 +105,7 @@ function validateHostSysctl(spec: PodSpec, name: string, field: string): FieldEr
   if (spec.hostNetwork && dotted.startsWith('net.')) {
     return [invalidValue(field, name, "may not be specified when 'hostNetwork' is true")];
   }
-  const isIpc = dotted.startsWith('fs.mqueue.') || /^kernel\.(shm|msg|sem)/.test(dotted);
+  const isIpc =
+    dotted.startsWith('fs.mqueue.') || /^kernel\.(sem|shm(all|max|mni|_rmid_forced)?|msg(max|mnb|mni)?)$/.test(dotted);
   return spec.hostIPC && isIpc ? [invalidValue(field, name, "may not be specified when 'hostIPC' is true")] : [];
 }

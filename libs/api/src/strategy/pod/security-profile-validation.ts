@@ -7,6 +7,7 @@ import {
   tooLong,
 } from '../../errors/field-error.ts';
 import type { AppArmorProfile, ObjectMeta, PodSpec, SeccompProfile } from '../../generated/kinds.ts';
+import { internalValue } from '../internal-value/internal-value.ts';
 import { containersOf } from './containers-of.ts';
 import { validateDescendingPath } from './path-validation.ts';
 
@@ -27,7 +28,9 @@ export function validateSeccompProfile(profile: SeccompProfile | undefined, path
   const field = `${path}.localhostProfile`;
   if (type !== 'Localhost') {
     const text = 'can only be set when seccomp type is Localhost';
-    return localhostProfile === undefined ? findings : [...findings, invalidValue(field, profile, text)];
+    return localhostProfile === undefined
+      ? findings
+      : [...findings, invalidValue(field, internalValue('core.v1.SeccompProfile', profile), text)];
   }
   if (localhostProfile === undefined) {
     return [...findings, required(field, 'must be set when seccomp type is Localhost')];

@@ -1,6 +1,7 @@
 import { type FieldError, invalidTexts, invalidValue, notSupported } from '../../errors/field-error.ts';
 import { findingsOfEach } from '../../errors/findings.ts';
 import type { Toleration } from '../../generated/kinds.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { labelValueErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 
 export const taintEffects = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
@@ -34,6 +35,12 @@ function validateOperator({ operator, value = '' }: Toleration, field: string): 
       return texts.length > 0 ? [invalidValue(field, value, texts.join(';'))] : [];
     case 'Exists':
       return value ? [invalidValue(field, value, "value must be empty when `operator` is 'Exists'")] : [];
+    case 'Lt':
+    case 'Gt': {
+      // Upstream lists them as supported even while their alpha gate rejects them.
+      const comparisons = isEnabled('tolerationErrorsListComparisons') ? ['Lt', 'Gt'] : [];
+      return [notSupported(field, operator, ['Equal', 'Exists', ...comparisons])];
+    }
     default:
       return [notSupported(field, operator, ['Equal', 'Exists'])];
   }

@@ -80,6 +80,6 @@ export function isIntegerResource(name: string): boolean {
 /** Whether the amount is a whole number of pages of the size in the name. */
 export function isMultipleOfPageSize(name: string, amount: Quantity): boolean {
   const pageSize = Quantity.tryParse(name.slice(hugePagesPrefix.length));
-  if (pageSize === undefined || pageSize.sign() <= 0 || !pageSize.isWhole || amount.sign() < 0) return false;
+  if (pageSize === undefined || pageSize.sign() <= 0 || !pageSize.isWhole) return false;
   return BigInt(amount.toNumber()) % BigInt(pageSize.toNumber()) === 0n;
 }

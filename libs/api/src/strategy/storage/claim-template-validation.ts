@@ -12,7 +12,8 @@ export function validateClaimTemplate(template: PersistentVolumeClaimTemplate, p
   return [
     ...validateAnnotations(metadata.annotations, `${path}.metadata.annotations`),
     ...validateLabels(metadata.labels, `${path}.metadata.labels`),
-    ...surplus.map(([field]) => forbiddenField(`${path}.metadata.${field}`, 'cannot be set')),
+    // Upstream lowercases only the first letter of the Go field's name.
+    ...surplus.map(([field]) => forbiddenField(`${path}.metadata.${field === 'uid' ? 'uID' : field}`, 'cannot be set')),
     ...validateClaimSpec(spec ?? {}, `${path}.spec`),
   ];
 }

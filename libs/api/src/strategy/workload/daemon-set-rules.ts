@@ -3,10 +3,13 @@ import type { DaemonSet, DaemonSetUpdateStrategy } from '../../generated/kinds.t
 import { deepEqual } from '../../object/deep-equal.ts';
 import { validateNonNegatives } from '../field-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
-import { validateImmutable } from '../object-meta/object-meta-validation.ts';
 import { changedTemplateWarnings } from '../pod-template/changed-template-warnings.ts';
-import { validateControllerSelector, validateRunningPodTemplate } from '../pod-template/pod-template-validation.ts';
-import { magnitudeOf, validateAtMostWhole, validateIntOrPercent } from './int-or-percent.ts';
+import {
+  validateControllerSelector,
+  validateRunningPodTemplate,
+  validateSelectorUnchanged,
+} from '../pod-template/pod-template-validation.ts';
+import { magnitudeOf, shownStrategy, validateAtMostWhole, validateIntOrPercent } from './int-or-percent.ts';
 import { validateCollisionCount } from './replicas-status-validation.ts';
 
 /** Counts changes of the template; what was a field in older versions is an annotation in apps/v1. */
@@ -19,7 +22,8 @@ export const daemonSetRules: KindRules<DaemonSet> = {
     const changed = !deepEqual(daemonSet.spec.template, old.spec.template);
     setTemplateGeneration(daemonSet, templateGenerationOf(old) + (changed ? 1 : 0));
   },
-  validate: ({ spec }) => [
+  validate: ({ spec }, old) => [
+    ...(old ? validateSelectorUnchanged(spec.selector, old.spec.selector) : []),
     // A missing selector is reported as one that does not match the template.
     ...(spec.selector ? validateControllerSelector(spec.selector, 'daemonset') : []),
     ...validateRunningPodTemplate(spec.template, spec.selector, 'DaemonSet'),
@@ -27,8 +31,9 @@ export const daemonSetRules: KindRules<DaemonSet> = {
     ...validateUpdateStrategy(spec.updateStrategy ?? {}, 'spec.updateStrategy'),
     ...validateNonNegatives(spec, ['revisionHistoryLimit'], 'spec'),
   ],
-  validateUpdate: ({ spec }, old) => validateImmutable(spec.selector, old.spec.selector, 'spec.selector'),
-  warnings: changedTemplateWarnings,
+
+  warnings: (daemonSet, old) =>
+    old && templateGenerationOf(old) === templateGenerationOf(daemonSet) ? [] : changedTemplateWarnings(daemonSet, old),
   validateStatusUpdate: ({ status }, old) => [
     ...validateNonNegatives(
       status,
@@ -61,7 +66,7 @@ function setTemplateGeneration({ metadata }: DaemonSet, count: number): void {
 function validateUpdateStrategy({ type = '', rollingUpdate }: DaemonSetUpdateStrategy, path: string): FieldError[] {
   if (type === 'OnDelete') return [];
   if (type !== 'RollingUpdate') {
-    const shown = { Type: type, RollingUpdate: rollingUpdate ?? null };
+    const shown = shownStrategy({ type, rollingUpdate });
     return [notSupported(path, shown, ['RollingUpdate', 'OnDelete'])];
   }
   if (!rollingUpdate) return [required(`${path}.rollingUpdate`)];

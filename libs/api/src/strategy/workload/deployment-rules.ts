@@ -2,11 +2,16 @@ import { type FieldError, forbiddenField, invalidValue, notSupported } from '../
 import type { Deployment, DeploymentStrategy } from '../../generated/kinds.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
 import { validateNonNegatives } from '../field-validation.ts';
+import { podNameWarnings } from '../job/pod-name-warnings.ts';
 import type { KindRules } from '../kind-rules.ts';
-import { validateImmutable, validateNonNegative } from '../object-meta/object-meta-validation.ts';
+import { validateNonNegative } from '../object-meta/object-meta-validation.ts';
 import { changedTemplateWarnings } from '../pod-template/changed-template-warnings.ts';
-import { validateControllerSelector, validateRunningPodTemplate } from '../pod-template/pod-template-validation.ts';
-import { magnitudeOf, validateAtMostWhole, validateIntOrPercent } from './int-or-percent.ts';
+import {
+  validateControllerSelector,
+  validateRunningPodTemplate,
+  validateSelectorUnchanged,
+} from '../pod-template/pod-template-validation.ts';
+import { magnitudeOf, shownStrategy, validateAtMostWhole, validateIntOrPercent } from './int-or-percent.ts';
 import {
   validateAtMostReplicas,
   validateAvailableReady,
@@ -19,6 +24,10 @@ export const deploymentRules: KindRules<Deployment> = {
   prepareForUpdate: ({ metadata }, old) => {
     if (deepEqual(metadata.annotations, old.metadata.annotations)) return;
     metadata.generation = (old.metadata.generation ?? 0) + 1;
+  },
+  prepareForStatusUpdate: ({ metadata }, old) => {
+    if (old.metadata.labels) metadata.labels = old.metadata.labels;
+    else delete metadata.labels;
   },
   validate: ({ spec }) => {
     const { minReadySeconds = 0, progressDeadlineSeconds: deadline } = spec;
@@ -35,8 +44,11 @@ export const deploymentRules: KindRules<Deployment> = {
         : []),
     ];
   },
-  validateUpdate: ({ spec }, old) => validateImmutable(spec.selector, old.spec.selector, 'spec.selector'),
-  warnings: changedTemplateWarnings,
+  validateUpdate: ({ spec }, old) => validateSelectorUnchanged(spec.selector, old.spec.selector),
+  warnings: (deployment, old) => [
+    ...(old ? [] : podNameWarnings(deployment.metadata.name)),
+    ...changedTemplateWarnings(deployment, old),
+  ],
   validateStatusUpdate: ({ status }, old) => [
     ...validateNonNegatives(
       status,
@@ -47,6 +59,7 @@ export const deploymentRules: KindRules<Deployment> = {
         'readyReplicas',
         'availableReplicas',
         'unavailableReplicas',
+        'terminatingReplicas',
         'collisionCount',
       ],
       'status',
@@ -67,9 +80,7 @@ function validateStrategy(strategy: DeploymentStrategy, path: string): FieldErro
     case 'RollingUpdate':
       return validateRollingUpdate(rollingUpdate ?? {}, `${path}.rollingUpdate`);
     default:
-      return [
-        notSupported(path, { Type: type ?? '', RollingUpdate: rollingUpdate ?? null }, ['Recreate', 'RollingUpdate']),
-      ];
+      return [notSupported(path, shownStrategy(strategy), ['Recreate', 'RollingUpdate'])];
   }
 }
 

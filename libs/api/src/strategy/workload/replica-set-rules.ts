@@ -1,11 +1,15 @@
 import type { FieldError } from '../../errors/field-error.ts';
-import type { ReplicaSet, ReplicaSetStatus, ReplicationControllerStatus } from '../../generated/kinds.ts';
+import type { ReplicaSet, ReplicaSetStatus } from '../../generated/kinds.ts';
 import { validateNonNegatives } from '../field-validation.ts';
 import { podNameWarnings } from '../job/pod-name-warnings.ts';
 import type { KindRules } from '../kind-rules.ts';
-import { validateImmutable, validateNonNegative } from '../object-meta/object-meta-validation.ts';
+import { validateNonNegative } from '../object-meta/object-meta-validation.ts';
 import { changedTemplateWarnings } from '../pod-template/changed-template-warnings.ts';
-import { validateControllerSelector, validateRunningPodTemplate } from '../pod-template/pod-template-validation.ts';
+import {
+  validateControllerSelector,
+  validateRunningPodTemplate,
+  validateSelectorUnchanged,
+} from '../pod-template/pod-template-validation.ts';
 import { validateAtMostReplicas, validateAvailableReady } from './replicas-status-validation.ts';
 
 export const replicaSetRules: KindRules<ReplicaSet> = {
@@ -16,7 +20,7 @@ export const replicaSetRules: KindRules<ReplicaSet> = {
     ...validateControllerSelector(spec.selector, 'deployment'),
     ...validateRunningPodTemplate(spec.template, spec.selector, 'ReplicaSet'),
   ],
-  validateUpdate: ({ spec }, old) => validateImmutable(spec.selector, old.spec.selector, 'spec.selector'),
+  validateUpdate: ({ spec }, old) => validateSelectorUnchanged(spec.selector, old.spec.selector),
   warnings: (replicaSet, old) => [
     ...(old ? [] : podNameWarnings(replicaSet.metadata.name)),
     ...changedTemplateWarnings(replicaSet, old),
@@ -25,10 +29,10 @@ export const replicaSetRules: KindRules<ReplicaSet> = {
 };
 
 /** Of a ReplicationController as well. */
-export function validateReplicaSetStatus(status: ReplicaSetStatus | ReplicationControllerStatus): FieldError[] {
+export function validateReplicaSetStatus(status: ReplicaSetStatus): FieldError[] {
   const counts = ['fullyLabeledReplicas', 'readyReplicas', 'availableReplicas'] as const;
   return [
-    ...validateNonNegatives(status, ['replicas', ...counts, 'observedGeneration'], 'status'),
+    ...validateNonNegatives(status, ['replicas', ...counts, 'observedGeneration', 'terminatingReplicas'], 'status'),
     ...validateAtMostReplicas(status, counts),
     ...validateAvailableReady(status, 'readyReplicas'),
   ];

@@ -1,6 +1,6 @@
 import { type FieldError, forbiddenField, invalidTexts, invalidValue, required } from '../../errors/field-error.ts';
 import type { PodTemplateSpec, StatefulSet, StatefulSetSpec } from '../../generated/kinds.ts';
-import { deepEqual } from '../../object/deep-equal.ts';
+import { semanticEqual } from '../../object/semantic-equal.ts';
 import { isEnabled } from '../../release/current-release.ts';
 import { dnsLabelErrors } from '../../selectors/label-format.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
@@ -16,6 +16,7 @@ import {
 } from '../pod-template/pod-template-validation.ts';
 import { ratcheting } from '../ratcheting.ts';
 import { validateClaimSpec } from '../storage/claim-spec-validation.ts';
+import { warningsOfClaimSpec } from '../storage/claim-warnings.ts';
 import { magnitudeOf, validateAtMostWhole, validateIntOrPercent } from './int-or-percent.ts';
 import {
   validateAtMostReplicas,
@@ -50,7 +51,9 @@ export const statefulSetRules: KindRules<StatefulSet> = {
     ...(old || !isEnabled('statefulSetTemplatesAreValidated') ? [] : validateClaimTemplates(spec)),
     ...validateNonNegatives(spec, ['replicas', 'minReadySeconds'], 'spec'),
     ...validateNonNegative(spec.ordinals?.start ?? 0, 'spec.ordinals.start'),
-    ...(spec.serviceName ? invalidTexts('spec.serviceName', spec.serviceName, dnsLabelErrors(spec.serviceName)) : []),
+    ...(spec.serviceName && !old
+      ? invalidTexts('spec.serviceName', spec.serviceName, dnsLabelErrors(spec.serviceName))
+      : []),
     ...validateControllerSelector(spec.selector, 'statefulset'),
     ...validateRunningPodTemplate(templateOfPods(spec), spec.selector, 'StatefulSet', (template, path) =>
       validateTemplate(template, old?.spec, path),
@@ -58,10 +61,13 @@ export const statefulSetRules: KindRules<StatefulSet> = {
   ],
   validateUpdate: ({ spec }, old) => {
     const same = { ...spec, ...Object.fromEntries(changeable.map((name) => [name, old.spec[name]])) };
-    return deepEqual(same, old.spec) ? [] : [forbiddenField('spec', updateText)];
+    return semanticEqual(same, old.spec) ? [] : [forbiddenField('spec', updateText)];
   },
   warnings: (statefulSet, old) => [
     ...changedTemplateWarnings(statefulSet, old),
+    ...(statefulSet.spec.volumeClaimTemplates ?? []).flatMap(({ spec = {} }, i) =>
+      warningsOfClaimSpec(spec, `spec.volumeClaimTemplates[${i}]${old ? '.Spec' : ''}`),
+    ),
     ...((statefulSet.spec.revisionHistoryLimit ?? 0) < 0 ? [historyWarning] : []),
   ],
   validateStatusUpdate: ({ status }, old) => {
@@ -80,7 +86,8 @@ function validateTemplate(template: PodTemplateSpec, old: StatefulSetSpec | unde
   if (!isEnabled('statefulSetTemplatesAreValidated')) return validateTemplateMetadata(template, path);
   const findings = validatePodTemplate(template, path);
   const wasInvalid = findings.length > 0 && old && validatePodTemplate(templateOfPods(old), path).length > 0;
-  return wasInvalid ? validateTemplateMetadata(template, path) : findings;
+  // Upstream reports errors in the metadata twice.
+  return [...(wasInvalid ? [] : findings), ...validateTemplateMetadata(template, path)];
 }
 
 function validatePodManagementPolicy(policy: string | undefined): FieldError[] {
@@ -94,19 +101,24 @@ function validateUpdateStrategy(
   path: string,
 ): FieldError[] {
   const at = `${path}.rollingUpdate`;
+  const shownRollingUpdate = rollingUpdate
+    ? { Partition: rollingUpdate.partition ?? 0, MaxUnavailable: rollingUpdate.maxUnavailable ?? null }
+    : null;
   const recreates = type === 'Recreate' && isEnabled('StatefulSetRecreateStrategy');
   switch (recreates ? 'OnDelete' : type) {
     case '':
       return [required(path)];
     case 'OnDelete':
-      return rollingUpdate ? [invalidValue(at, rollingUpdate, "only allowed for updateStrategy 'RollingUpdate'")] : [];
+      return rollingUpdate
+        ? [invalidValue(at, shownRollingUpdate, "only allowed for updateStrategy 'RollingUpdate'")]
+        : [];
     case 'RollingUpdate':
       return [
         ...validateNonNegative(rollingUpdate?.partition ?? 0, `${at}.partition`),
         ...validateMaxUnavailable(rollingUpdate?.maxUnavailable, `${at}.maxUnavailable`),
       ];
     default: {
-      const shown = { Type: type, RollingUpdate: rollingUpdate ?? null };
+      const shown = { Type: type, RollingUpdate: shownRollingUpdate };
       const others = isEnabled('StatefulSetRecreateStrategy') ? ", 'OnDelete', or 'Recreate'" : " or 'OnDelete'";
       return ratcheting([invalidValue(path, shown, `must be 'RollingUpdate'${others}`)]);
     }
@@ -142,12 +154,9 @@ function validateClaimTemplates({ volumeClaimTemplates = [] }: StatefulSetSpec):
 /** The pods of the set have names of their own, and a volume for each claim template, which their containers may mount. */
 function templateOfPods({ template, volumeClaimTemplates = [] }: StatefulSetSpec): PodTemplateSpec | undefined {
   if (!template?.spec) return template;
-  const own = template.spec.volumes ?? [];
-  const ownNames = new Set(own.map(({ name }) => name));
-  const claimed = volumeClaimTemplates
-    .map(({ metadata }) => metadata?.name ?? '')
-    .filter((name) => name !== '' && !ownNames.has(name))
-    .map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
+  const claimNames = new Set(volumeClaimTemplates.map(({ metadata }) => metadata?.name ?? ''));
+  const claimed = [...claimNames].map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
+  const own = (template.spec.volumes ?? []).filter(({ name }) => !claimNames.has(name));
   const { hostname: _, subdomain: __, ...spec } = template.spec;
-  return { ...template, spec: { ...spec, volumes: [...own, ...claimed] } };
+  return { ...template, spec: { ...spec, volumes: [...claimed, ...own] } };
 }
