@@ -73,7 +73,10 @@ export class ObjectCreator {
     yield* this.fields.guard(object, () => this.admission.admit(attributes), attributes.warn);
     yield* awaited(context.notes.yieldIfBusy());
     dedupOwnerReferences(object, context.notes, 'afterAdmission');
-    strategy.prepareForCreate(object, strategyContext(this.host, attributes.namespace, context.user));
+    strategy.prepareForCreate(object, {
+      ...strategyContext(this.host, attributes.namespace, context.user),
+      warn: attributes.warn,
+    });
     const undo: Undo[] = [];
     try {
       for (const hook of this.hooks) undo.push(...(yield* awaited(hook.beforeCreate(stored, object, options.dryRun))));

@@ -32,6 +32,7 @@ export function fieldValue(context: FieldContext, fieldPath: string): string | u
       return formatMap(pod.metadata.labels);
     case 'metadata.annotations':
       return formatMap(pod.metadata.annotations);
+    case 'spec.host':
     case 'spec.nodeName':
       return pod.spec.nodeName ?? '';
     case 'spec.serviceAccountName':

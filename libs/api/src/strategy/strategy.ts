@@ -22,6 +22,8 @@ export interface StrategyContext {
   newUid(): string;
   /** Five random characters for `generateName`. */
   nameSuffix(): string;
+  /** Sends a warning, even if the request then fails. */
+  readonly warn?: (text: string) => void;
 }
 
 /** See the methods of `Strategy` with the same names. */

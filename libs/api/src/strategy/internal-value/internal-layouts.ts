@@ -4,12 +4,6 @@
  * omitted when unset. `...name` is embedded. Fields that a release lacks are skipped.
  */
 export const internalLayouts: Readonly<Record<string, string>> = {
-  'apps.DaemonSetUpdateStrategy': 'Type RollingUpdate',
-  'apps.DeploymentStrategy': 'Type RollingUpdate',
-  'apps.RollingUpdateDaemonSet': 'MaxUnavailable MaxSurge',
-  'apps.RollingUpdateDeployment': 'MaxUnavailable MaxSurge',
-  'apps.RollingUpdateStatefulSetStrategy': 'Partition MaxUnavailable',
-  'apps.StatefulSetUpdateStrategy': 'Type RollingUpdate',
   'batch.PodFailurePolicyOnPodConditionsPattern': 'Type Status',
   'batch.PodFailurePolicyRule': 'Action OnExitCodes OnPodConditions',
   'batch.SuccessPolicyRule': 'SucceededIndexes SucceededCount',

@@ -1,6 +1,7 @@
 import { duplicateValue, type FieldError, forbiddenField, valueNotFound } from '../../errors/field-error.ts';
 import { findingsOfEach } from '../../errors/findings.ts';
 import type { EphemeralContainer, PodSpec } from '../../generated/kinds.ts';
+import { ratcheting } from '../ratcheting.ts';
 import { validateCommon } from './container-validation.ts';
 import { validateTrimmedImage } from './image-validation.ts';
 import type { PodContext } from './pod-context.ts';
@@ -29,13 +30,14 @@ export function validateEphemeralContainers(spec: PodSpec, pod: PodContext, path
     if (names.has(name)) findings.push(duplicateValue(`${at}.name`, name));
     names.add(name);
     if (target && !others.has(target)) findings.push(valueNotFound(`${at}.targetContainerName`, target));
-    return [...findings, ...validateForbidden(container, at)];
+    return [...findings, ...ratcheting(validateForbidden(container, at))];
   });
 }
 
 function validateForbidden(container: EphemeralContainer, path: string): FieldError[] {
+  // Resources are always there, by default empty.
   const findings = forbiddenFields
-    .filter((field) => isSet(container[field]))
+    .filter((field) => (field === 'resources' ? Object.keys(container.resources ?? {}).length > 0 : container[field]))
     .map((field) => forbiddenField(`${path}.${field}`, forbiddenText));
   for (const [i, mount] of (container.volumeMounts ?? []).entries()) {
     for (const field of ['subPath', 'subPathExpr'] as const) {
@@ -43,9 +45,4 @@ function validateForbidden(container: EphemeralContainer, path: string): FieldEr
     }
   }
   return findings;
-}
-
-/** Resources are always there, by default empty. */
-function isSet(value: unknown): boolean {
-  return value !== undefined && JSON.stringify(value) !== '{}';
 }
