@@ -1,4 +1,5 @@
 export { addressInCidr, type Cidr, lastOffset, offsetInCidr, parseCidr, parseCidrs } from './addresses/cidr.ts';
+export * from './addresses/go-url.ts';
 export { hostAndPort, isIpv4, isIpv6 } from './addresses/ip-address.ts';
 export { podAddress } from './addresses/object-addresses.ts';
 export { applyDefaults } from './defaulting/apply-defaults.ts';
@@ -78,6 +79,7 @@ export * from './selectors/label-format.ts';
 export * from './selectors/label-selector.ts';
 export * from './selectors/selector-error.ts';
 export * from './simulation/simulated-pod-rule.ts';
+export { validateWebhookClient } from './strategy/admission-registration/webhook-client-validation.ts';
 export { type AccessReview, validateAccessReview } from './strategy/authorization/access-review-validation.ts';
 export { validateBindingTarget } from './strategy/binding/binding-rules.ts';
 export { GenericStrategy } from './strategy/generic-strategy.ts';
@@ -88,11 +90,14 @@ export {
   prepareMetaForUpdate,
 } from './strategy/object-meta/object-meta-preparation.ts';
 export {
+  validateAnnotations,
   validateImmutable,
+  validateLabels,
   validateMeta,
   validateMetaUpdate,
 } from './strategy/object-meta/object-meta-validation.ts';
 export * from './strategy/pod/pod-references.ts';
+export { ratcheting } from './strategy/ratcheting.ts';
 export { repeatsIn } from './strategy/repeats.ts';
 export { isExtendedResource } from './strategy/resource-amounts/resource-names.ts';
 export { validateClusterIps } from './strategy/service/cluster-ips-validation.ts';

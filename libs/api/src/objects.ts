@@ -1,6 +1,7 @@
 /** What everybody needs who reads and writes objects of the API; the rules that only an API server asks for are behind `index.ts`. */
 
 export * from './addresses/cidr.ts';
+export * from './addresses/go-url.ts';
 export * from './addresses/ip-address.ts';
 export * from './addresses/object-addresses.ts';
 export type * from './devices/device-parts.ts';

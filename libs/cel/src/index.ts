@@ -46,6 +46,7 @@ export { semverValue } from './library/semver-functions.ts';
 export type { CelSchema } from './schema/cel-schema.ts';
 export { escapeFieldName } from './schema/escape-name.ts';
 export { typeOfKind } from './schema/kind-type.ts';
+export { schemaDurationNanos } from './schema/schema-duration.ts';
 export { type SchemaTypeOptions, typeOfSchema, valueCountMax } from './schema/schema-type.ts';
 export { goTypeName, valueOfSchema } from './schema/schema-value.ts';
 export { CelCompileError, type CelIssue } from './syntax/cel-issue.ts';

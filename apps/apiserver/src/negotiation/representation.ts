@@ -139,7 +139,12 @@ class StoredBytes implements Representation {
 
   list(objects: readonly CachedObject[], metadata: ListMetadata): ApiResponse {
     const { listKind } = this.info;
-    const head = { kind: listKind, apiVersion: apiVersionOf(this.info), metadata, items: [] };
+    const head = {
+      kind: listKind,
+      apiVersion: apiVersionOf(this.info),
+      metadata: listMetadataOf(this.info, metadata),
+      items: [],
+    };
     const body = [encoder.encode(JSON.stringify(head).slice(0, -2)), ...itemPieces(objects, this.info), listEnd];
     const sharedList = () =>
       objects.every(({ shared }) => shared) ? { ...head, items: objects.map(({ shared }) => shared) } : undefined;
@@ -182,7 +187,10 @@ class Rendered implements Representation {
       return this.respond(list, 200);
     }
     const listed = saysKind(info) ? items : items.map(withoutKind);
-    return this.respond({ kind: info.listKind, apiVersion: apiVersionOf(info), metadata, items: listed }, 200);
+    return this.respond(
+      { kind: info.listKind, apiVersion: apiVersionOf(info), metadata: listMetadataOf(info, metadata), items: listed },
+      200,
+    );
   }
 
   watchEvent(type: WatchEventType, object: CachedObject): Uint8Array {
@@ -244,4 +252,9 @@ class Rendered implements Representation {
     const body: ResponseBody = encoder.encode(`${text}\n`);
     return { status, contentType: 'application/json', body, negotiated: {} };
   }
+}
+
+/** Upstream's lists of custom resources are unstructured, and so keep an empty token. */
+function listMetadataOf({ custom }: ResourceInfo, metadata: ListMetadata): ListMetadata {
+  return custom === undefined ? metadata : { continue: '', ...metadata };
 }

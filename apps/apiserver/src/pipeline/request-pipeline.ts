@@ -1,5 +1,4 @@
 import {
-  ApiError,
   forbidden,
   methodNotAllowed,
   type ResourceCatalog,
@@ -244,7 +243,6 @@ function checkServed(info: ResourceInfo, target: ResourceRequest): void {
   if (!scoped && !allNamespaces) throw unknownResource();
   if (target.subresource === '') {
     if (!info.verbs.includes(target.verb)) throw methodNotAllowed(info, target.verb);
-    if (target.verb === 'create' && info.custom?.terminating) throw creationForbidden(info);
     return;
   }
   const subresource = info.subresources.find(({ name }) => name === target.subresource);
@@ -252,12 +250,6 @@ function checkServed(info: ResourceInfo, target: ResourceRequest): void {
   // Discovery does not name it, but whatever is behind a proxy may be asked.
   if (target.subresource === 'proxy' && target.verb === 'options') return;
   if (!subresource.verbs.includes(target.verb)) throw methodNotAllowed(info, target.verb);
-}
-
-/** Whoever creates an instance now would have it deleted at once. */
-function creationForbidden(info: ResourceInfo): ApiError {
-  const { status } = methodNotAllowed(info, 'create');
-  return new ApiError({ ...status, message: 'create not allowed while custom resource definition is terminating' });
 }
 
 /** Clients are warned whatever the answer is, errors too. */

@@ -2,6 +2,7 @@ import {
   ApiError,
   type ApiObject,
   copyJson,
+  forbidden,
   invalid,
   isAlreadyExists,
   resourceVersionOnCreate,
@@ -57,6 +58,12 @@ export class ObjectCreator {
   private *attempt(context: ResourceContext, object: ApiObject): Task<CachedObject> {
     const { stored } = context;
     adoptNamespace(object, context);
+    if (stored.custom?.terminating)
+      throw forbidden(
+        stored,
+        object.metadata.name ?? '',
+        'create not allowed while custom resource definition is terminating',
+      );
     const strategy = strategyOf(stored);
     const { resourceVersion } = object.metadata;
     const options = writeOptionsOf(context);

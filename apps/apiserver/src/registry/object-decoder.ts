@@ -86,6 +86,11 @@ export class ObjectDecoder {
 
   /** An object that server-side apply has made: it names only fields that there are. `typeErrors`: why it still is none. */
   decodeApplied(value: ApiObject, context: ResourceContext): { object: ApiObject; typeErrors: readonly string[] } {
+    const { custom } = context.info;
+    if (custom !== undefined) {
+      custom.pruneMetadata(value);
+      return { object: completed(value as unknown as Record<string, unknown>, context), typeErrors: [] };
+    }
     const { fields, typeErrors } = inspect(value as unknown as Record<string, unknown>, context.info);
     return { object: completed(fields, context), typeErrors };
   }

@@ -25,3 +25,7 @@ export function isEnabled(feature: Feature): boolean {
 export function currentTypes(): KubernetesRelease['types'] {
   return current.types;
 }
+
+export function currentRelease(): KubernetesRelease {
+  return current;
+}

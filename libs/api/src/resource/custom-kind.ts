@@ -7,7 +7,7 @@ import type { ApiObject } from './resource-type.ts';
 export interface DecodedCustomResource {
   /** Without the fields that the schema does not know. */
   readonly value: Record<string, unknown>;
-  /** Paths of what was dropped: `spec.foo`. Sorted. */
+  /** Paths of what was dropped: `spec.foo`. */
   readonly unknownFields: readonly string[];
   /** Why the value cannot be decoded; the first one counts. */
   readonly typeErrors: readonly string[];
@@ -57,9 +57,11 @@ export interface CustomKind {
   readonly warnings: readonly string[];
   /** The definition is being deleted: nothing may be created any more. */
   readonly terminating: boolean;
-  /** Checks metadata and drops unknown fields. `value` may be changed. */
+  /** Checks metadata and drops unknown fields and nulls that the schema does not allow. `value` may be changed. */
   decode(value: Record<string, unknown>): DecodedCustomResource;
-  /** Drops unknown fields and malformed metadata. Changes `object`. */
+  /** Drops only what is unknown or malformed in the object's own metadata: the results of an apply and of admission are validated with their nulls. */
+  pruneMetadata(object: ApiObject): void;
+  /** Drops unknown fields, nulls that the schema does not allow, and malformed metadata. Changes `object`. */
   prune(object: ApiObject): void;
   /** Like `applyDefaults`, but never fails: a stored object stays readable whatever defaults its CRD gets later. */
   defaultStored(object: ApiObject): void;

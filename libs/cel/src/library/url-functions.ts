@@ -1,3 +1,4 @@
+import { type GoUrl, parseGoUrl, parseRequestUri } from '@orrery/api/objects';
 import { types } from '../types/cel-type.ts';
 import { type CelValue, OpaqueValue } from '../values/cel-value.ts';
 import { ListValue } from '../values/list-value.ts';
@@ -7,22 +8,12 @@ import { type CelLibrary, fn, method } from './cel-function.ts';
 
 const { bool, string } = types;
 const urlType = types.opaque('kubernetes.URL');
-const shape = /^(?:([a-zA-Z][a-zA-Z0-9+.-]*):)?(?:\/\/(?:[^/?#@]*@)?([^/?#]*))?([^?#]*)(?:\?([^#]*))?(?:#.*)?$/s;
-
-/** As Go's `net/url` takes it apart. */
-interface UrlParts {
-  readonly scheme: string;
-  /** With the port. */
-  readonly host: string;
-  readonly path: string;
-  readonly query: string;
-}
 
 class UrlValue extends OpaqueValue {
   override readonly typeName = 'kubernetes.URL';
 
   constructor(
-    readonly parts: UrlParts,
+    readonly parts: GoUrl,
     private readonly text: string,
   ) {
     super();
@@ -40,7 +31,7 @@ class UrlValue extends OpaqueValue {
 /** Kubernetes' URLs: absolute URLs and absolute paths. */
 export const urlFunctions: CelLibrary = [
   fn('url', 'string_to_url', [string], urlType, (text: string) => new UrlValue(parse(text), text)),
-  fn('isURL', 'is_url_string', [string], bool, (text: string) => typeof attempt(text) !== 'string'),
+  fn('isURL', 'is_url_string', [string], bool, (text: string) => typeof parseRequestUri(text) !== 'string'),
   method('getScheme', 'url_get_scheme', [urlType], string, ({ parts }: UrlValue) => parts.scheme),
   method('getHost', 'url_get_host', [urlType], string, ({ parts }: UrlValue) => parts.host),
   method('getHostname', 'url_get_hostname', [urlType], string, ({ parts }: UrlValue) => splitHost(parts.host).name),
@@ -53,32 +44,17 @@ export const urlFunctions: CelLibrary = [
 
 /** What is wrong with a URL, or `undefined`. */
 export function urlProblem(text: string): string[] | undefined {
-  const parts = attempt(text);
+  const parts = parseRequestUri(text);
   return typeof parts === 'string' ? [`parse ${JSON.stringify(text)}: ${parts}`] : undefined;
 }
 
-function parse(text: string): UrlParts {
-  const parts = attempt(text);
+function parse(text: string): GoUrl {
+  const asRequest = parseRequestUri(text);
+  const parts = typeof asRequest === 'string' ? asRequest : parseGoUrl(text);
   if (typeof parts === 'string') {
     throw new CelRuntimeError(`URL parse error during conversion from string: parse ${JSON.stringify(text)}: ${parts}`);
   }
   return parts;
-}
-
-/** The parts, or what is wrong with the text: Go's `ParseRequestURI`. */
-function attempt(text: string): UrlParts | string {
-  if (text === '') return 'empty url';
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what is looked for
-  if (/[\x00-\x1f\x7f]/.test(text)) return 'net/url: invalid control character in URL';
-  const [, scheme = '', host, path = '', query = ''] = shape.exec(text) ?? [];
-  if (scheme === '' && !text.startsWith('/')) return 'invalid URI for request';
-  const badEscape = /%(?![0-9a-fA-F]{2})/.exec(`${host ?? ''}${path}`);
-  if (badEscape !== null)
-    return `invalid URL escape ${JSON.stringify(path.slice(path.indexOf('%'), path.indexOf('%') + 3))}`;
-  const port = /:([^\]]*)$/.exec(host ?? '')?.[1] ?? '';
-  if (!/^\d*$/.test(port)) return `invalid port ${JSON.stringify(`:${port}`)} after host`;
-  if (/[\s<>"]/.test(host ?? '')) return 'invalid character " " in host name';
-  return { scheme: scheme.toLowerCase(), host: host ?? '', path, query };
 }
 
 function splitHost(host: string): { name: string; port: string } {

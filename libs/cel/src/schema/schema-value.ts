@@ -9,12 +9,13 @@ import { CelRuntimeError } from '../values/runtime-errors.ts';
 import { TimestampValue } from '../values/timestamp-value.ts';
 import { type CelSchema, schemaIn } from './cel-schema.ts';
 import { escapeFieldName, namesByEscaped } from './escape-name.ts';
+import { schemaDurationNanos } from './schema-duration.ts';
 import { withMetadata } from './schema-type.ts';
 
 /** JSON as its schema says, lazily: field names escaped, formats as timestamps, durations and bytes. `isRoot` as for `typeOfSchema`. */
 export function valueOfSchema(json: unknown, schema: CelSchema, isRoot = false): CelValue {
   if (json === null || json === undefined) return null;
-  if (schema['x-kubernetes-int-or-string']) return valueOfJson(json);
+  if (schema['x-kubernetes-int-or-string']) return intOrString(json);
   switch (schema.type) {
     case 'object':
       return objectOrMap(
@@ -27,7 +28,7 @@ export function valueOfSchema(json: unknown, schema: CelSchema, isRoot = false):
       return typeof json === 'string' ? text(json, schema.format) : wrongType('string', json);
     case 'integer':
       if (typeof json === 'bigint') return json;
-      return typeof json === 'number' ? BigInt(Math.trunc(json)) : wrongType('int', json);
+      return typeof json === 'number' && goTypeName(json) === 'int64' ? BigInt(json) : wrongType('int', json);
     case 'number':
       if (typeof json === 'bigint') return Number(json);
       return typeof json === 'number' ? json : wrongType('float', json);
@@ -89,14 +90,29 @@ function text(json: string, format: string | undefined): CelValue {
     case 'byte':
       return Uint8Array.from(Buffer.from(json, 'base64'));
     case 'duration':
-      return DurationValue.parse(json) ?? invalid('duration', json);
+      return duration(json);
     case 'date':
       return TimestampValue.parse(`${json}T00:00:00Z`) ?? invalid('date', json);
     case 'date-time':
-      return TimestampValue.parse(json) ?? invalid('date-time', json);
+      return (
+        TimestampValue.parse(json || '1970-01-01T00:00:00Z') ??
+        TimestampValue.parse(`${json}Z`) ??
+        invalid('date-time', json)
+      );
     default:
       return json;
   }
+}
+
+function intOrString(json: unknown): CelValue {
+  if (typeof json === 'string' || goTypeName(json) === 'int64') return valueOfJson(json);
+  throw new CelRuntimeError('invalid data, expected XIntOrString value to be either a string or integer');
+}
+
+function duration(json: string): CelValue {
+  const nanos = schemaDurationNanos(json);
+  if (nanos === undefined) throw new CelRuntimeError(`Invalid duration ${json}: unable to parse ${json} as duration`);
+  return new DurationValue(nanos);
 }
 
 function invalid(format: string, json: string): never {
@@ -115,7 +131,7 @@ export function goTypeName(json: unknown): string {
     case 'object':
       return 'map[string]interface {}';
     case 'number':
-      return Number.isInteger(json) ? 'int64' : 'float64';
+      return Number.isInteger(json) && Math.abs(json) < 2 ** 63 ? 'int64' : 'float64';
     case 'bigint':
       return 'int64';
     case 'boolean':

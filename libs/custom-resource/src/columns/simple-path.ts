@@ -12,6 +12,7 @@ export function readSimplePath(object: unknown, path: string): PathValue {
   let at = '';
   for (const name of namesOf(path)) {
     at = `${at}.${name}`;
+    if (value === null) return { kind: 'absent' };
     if (!isJsonObject(value)) return { kind: 'blocked', at, value };
     if (!Object.hasOwn(value, name)) return { kind: 'absent' };
     value = value[name];

@@ -10,8 +10,8 @@ import {
 } from '../schema/schema-node.ts';
 
 /**
- * Fills in the schema's defaults, in place. A `null` that the schema does not allow counts as absent: it becomes the default, or goes
- * where there is none. Idempotent. Stops where the defaults add up to more than a request may hold, and gives the limit that they pass.
+ * Fills in the schema's defaults, in place. A `null` that the schema does not allow counts as absent: it becomes the default
+ * if there is one. Idempotent. Stops where the defaults add up to more than a request may hold, and gives the limit that they pass.
  */
 export function applySchemaDefaults(value: unknown, schema: Schema | undefined): string | undefined {
   const added = new JsonTally();
@@ -41,10 +41,8 @@ function defaultFields(object: Record<string, unknown>, schema: Schema, added: J
   }
   for (const name of describedParts(object, schema)) {
     const known = propertyOf(schema, name) ?? valueSchemaOf(schema);
-    if (isForbiddenNull(object[name], known)) {
-      if (known?.default !== undefined && added.add(known.default)) object[name] = copyJson(known.default);
-      else delete object[name];
-    }
+    if (known?.default !== undefined && isForbiddenNull(object[name], known) && added.add(known.default))
+      object[name] = copyJson(known.default);
     fill(object[name], known, added);
   }
 }

@@ -9,6 +9,7 @@ import {
 import { CelEnvironment, expressionsIn } from '@orrery/cel';
 import { formatWarnings } from '../validation/known-formats.ts';
 import { validateApproval } from './api-approval.ts';
+import { validateCaBundleUpdate } from './conversion-validation.ts';
 import { conditionIsTrue, withCondition } from './definition-condition.ts';
 import { validateNames } from './names-validation.ts';
 import { validateSpec } from './spec-validation.ts';
@@ -25,12 +26,15 @@ export const definitionRules: KindRules<CustomResourceDefinition> = {
   prepareForUpdate: addStoredVersion,
   prepareForDelete: beginCleanup,
   validate: (definition, old) => [
-    ...validateName(definition),
+    ...(old ? [] : validateName(definition)),
     ...validateAll(definition, old),
     ...validateApproval(definition, old),
   ],
   warnings: formatWarnings,
-  validateUpdate: validateUnchanged,
+  validateUpdate: (definition, old) => [
+    ...validateCaBundleUpdate(definition, old),
+    ...validateUnchanged(definition, old),
+  ],
   validateStatusUpdate: (definition) => validateNames(acceptedNames(definition), 'status.acceptedNames'),
 };
 
@@ -62,7 +66,7 @@ function beginCleanup(definition: CustomResourceDefinition, { now }: StrategyCon
 
 function validateName({ metadata, spec }: CustomResourceDefinition): FieldError[] {
   const { plural } = spec.names ?? {};
-  if (metadata.name === `${plural}.${spec.group}`) return [];
+  if (!metadata.name || metadata.name === `${plural}.${spec.group}`) return [];
   return [invalidValue('metadata.name', metadata.name, 'must be spec.names.plural+"."+spec.group')];
 }
 

@@ -54,6 +54,24 @@ function validateNode(schema: Schema, path: string, place: Place): FieldError[] 
 
 const unsupported = ['id', 'additionalItems', 'patternProperties', 'definitions', 'dependencies', '$ref'] as const;
 
+/** Upstream does not look at the structure of such a schema. */
+export function hasUnsupportedKeyword(schema: Schema): boolean {
+  return (
+    unsupportedIn(schema).length > 0 || hasItemList(schema) || schema['x-kubernetes-preserve-unknown-fields'] === false
+  );
+}
+
+function unsupportedIn(schema: Schema): string[] {
+  return unsupported.filter((name) => {
+    const said = schema[name];
+    return isJsonObject(said) ? Object.keys(said).length > 0 : said !== undefined && said !== '';
+  });
+}
+
+function hasItemList({ items }: Schema): boolean {
+  return Array.isArray(items) && items.length > 0;
+}
+
 function validateKeywords(schema: Schema, path: string, { noDefaults, insideMeta }: Place): FieldError[] {
   const { type } = schema;
   const findings: FieldError[] = [];
@@ -61,9 +79,7 @@ function validateKeywords(schema: Schema, path: string, { noDefaults, insideMeta
   if (schema.default !== undefined && noDefaults !== undefined) {
     findings.push(forbiddenField(childPath(path, 'default'), `must not be set ${noDefaults}`));
   }
-  for (const name of unsupported) {
-    const said = schema[name];
-    if (said === undefined || said === '' || (isJsonObject(said) && Object.keys(said).length === 0)) continue;
+  for (const name of unsupportedIn(schema)) {
     findings.push(forbiddenField(childPath(path, name), `${name} is not supported`));
   }
   if (type === 'null') {
@@ -71,7 +87,7 @@ function validateKeywords(schema: Schema, path: string, { noDefaults, insideMeta
       forbiddenField(childPath(path, 'type'), 'type cannot be set to null, use nullable as an alternative'),
     );
   }
-  if (Array.isArray(schema.items)) {
+  if (hasItemList(schema)) {
     findings.push(forbiddenField(childPath(path, 'items'), 'items must be a schema object and not an array'));
   }
   if (insideMeta && isEmbedded(schema)) {

@@ -7,12 +7,15 @@ import {
   type FieldError,
   invalidValue,
   notSupported,
+  ratcheting,
   required,
 } from '@orrery/api';
 import type { CelEnvironment } from '@orrery/cel';
+import { nodesOf } from '../schema/schema-node.ts';
 import { ValidationBudget } from '../validation/validation-budget.ts';
 import { validateCompiledSize } from './compiled-size.ts';
 import { validateConversion } from './conversion-validation.ts';
+import { internalVersions } from './internal-form.ts';
 import { validateWantedNames } from './names-validation.ts';
 import {
   validateColumn,
@@ -30,27 +33,30 @@ export function validateSpec(
 ): FieldError[] {
   const excess = validateCompiledSize(spec.versions ?? [], `${path}.versions`);
   if (excess.length > 0) return excess;
-  const { versions = [] } = spec;
+  const versions = spec.versions ?? [];
+  const parts = new SharedParts(spec, environment);
   const versionsPath = `${path}.versions`;
   const names = versions.map(({ name }) => name);
-  return [
+  return ratcheting([
     ...validateGroup(spec.group, `${path}.group`),
     ...validateScope(spec.scope, `${path}.scope`),
     ...versions.flatMap(({ schema }, i) =>
       schema?.openAPIV3Schema ? [] : [required(`${versionsPath}[${i}].schema.openAPIV3Schema`)],
     ),
+    ...validatePruned(spec, path),
     ...versions.flatMap((version, i) => validateVersion(version, `${versionsPath}[${i}]`)),
-    ...new SharedParts(spec, environment).validatePerVersion(versionsPath),
+    ...parts.validatePerVersion(versionsPath),
     ...(new Set(names).size < names.length
-      ? [invalidValue(versionsPath, versions, 'must contain unique version names')]
+      ? [invalidValue(versionsPath, parts.shownVersions(), 'must contain unique version names')]
       : []),
     ...(versions.filter(({ storage }) => storage).length === 1
       ? []
-      : [invalidValue(versionsPath, spec.versions ?? null, 'must have exactly one version marked as storage version')]),
+      : [invalidValue(versionsPath, parts.shownVersions(), 'must have exactly one version marked as storage version')]),
+    ...(names[0] ? validateVersionName(names[0], `${path}.version`) : []),
     ...validateWantedNames(spec.names ?? {}, `${path}.names`),
-    ...new SharedParts(spec, environment).validateShared(path),
+    ...parts.validateShared(path),
     ...validateConversion(spec.conversion, `${path}.conversion`),
-  ];
+  ]);
 }
 
 function validateGroup(group: string | undefined, path: string): FieldError[] {
@@ -67,14 +73,37 @@ function validateScope(scope: string | undefined, path: string): FieldError[] {
 }
 
 function validateVersion(version: CustomResourceDefinitionVersion, path: string): FieldError[] {
-  const texts = dns1035LabelErrors(version.name ?? '');
+  return [...validateVersionName(version.name ?? '', `${path}.name`), ...validateDeprecation(version, path)];
+}
+
+function validateVersionName(name: string, path: string): FieldError[] {
+  const texts = dns1035LabelErrors(name);
+  return texts.length > 0 ? [invalidValue(path, name, texts.join(','))] : [];
+}
+
+/** What needs pruning. */
+function validatePruned(
+  { preserveUnknownFields, versions, conversion }: CustomResourceDefinitionSpec,
+  path: string,
+): FieldError[] {
+  if (!preserveUnknownFields) return [];
+  const hasDefaults = nodesOf(versions?.map(({ schema }) => schema?.openAPIV3Schema)).some(
+    (node) => node.default !== undefined,
+  );
+  const { strategy = 'None' } = conversion ?? {};
   return [
-    ...(texts.length > 0 ? [invalidValue(`${path}.name`, version.name ?? '', texts.join(','))] : []),
-    ...validateDeprecation(version, path),
+    ...(hasDefaults
+      ? [invalidValue(`${path}.preserveUnknownFields`, true, 'must be false in order to use defaults in the schema')]
+      : []),
+    ...(strategy === 'None'
+      ? []
+      : [invalidValue(`${path}.conversion.strategy`, strategy, 'must be None if spec.preserveUnknownFields is true')]),
   ];
 }
 
-type PartName = 'schema' | 'subresources' | 'additionalPrinterColumns' | 'selectableFields';
+const partNames = ['schema', 'subresources', 'additionalPrinterColumns', 'selectableFields'] as const;
+
+type PartName = (typeof partNames)[number];
 
 /**
  * What all versions have in common upstream takes for a part of the whole definition, and reports there: findings about the schema of a
@@ -98,7 +127,12 @@ class SharedParts {
       ...(this.isShared('additionalPrinterColumns')
         ? []
         : validateColumnsOf(version, `${path}[${i}].additionalPrinterColumns`)),
-      ...(this.isShared('selectableFields') ? [] : validateFieldsOf(version, `${path}[${i}].selectableFields`)),
+      ...(this.isShared('selectableFields')
+        ? []
+        : validateFieldsOf(
+            this.isShared('schema') ? { ...version, schema: undefined } : version,
+            `${path}[${i}].selectableFields`,
+          )),
     ]);
   }
 
@@ -113,12 +147,25 @@ class SharedParts {
       ...(this.isShared('additionalPrinterColumns')
         ? validateColumnsOf(first, `${path}.additionalPrinterColumns`)
         : []),
-      ...(this.isShared('selectableFields') ? validateFieldsOf(first, `${path}.selectableFields`) : []),
+      ...(this.isShared('selectableFields') ? this.validateSharedFields(first, `${path}.selectableFields`) : []),
     ];
   }
 
+  /** The versions as errors show them: without their shared parts. */
+  shownVersions(): unknown {
+    const shared = Object.fromEntries(partNames.filter((part) => this.isShared(part)).map((part) => [part, undefined]));
+    return this.spec.versions
+      ? internalVersions(this.spec.versions.map((version) => ({ ...version, ...shared })))
+      : null;
+  }
+
+  private validateSharedFields(first: CustomResourceDefinitionVersion, path: string): FieldError[] {
+    if (!first.selectableFields?.length || this.isShared('schema')) return validateFieldsOf(first, path);
+    return [invalidValue(path, '', 'may only be set when validations.schema is included')];
+  }
+
   private isShared(part: PartName): boolean {
-    const { versions = [] } = this.spec;
+    const versions = this.spec.versions ?? [];
     const isShared = this.shared.get(part) ?? versions.every((other) => deepEqual(other[part], versions[0]?.[part]));
     this.shared.set(part, isShared);
     return isShared;

@@ -14,11 +14,12 @@ import type { CelEnvironment } from '@orrery/cel';
 import { validateRules } from '../rules/rule-validation.ts';
 import { resolveFieldPath } from '../schema/resolve-field-path.ts';
 import type { Schema } from '../schema/schema-node.ts';
+import { nodesOf } from '../schema/schema-node.ts';
 import { validateStructural } from '../schema/structural-validation.ts';
-import { withKnownFormats } from '../validation/known-formats.ts';
 import { ValidationBudget } from '../validation/validation-budget.ts';
 import { validateDefaults } from './defaults-validation.ts';
-import { validateSchema } from './schema-validation.ts';
+import { internalSchema } from './internal-form.ts';
+import { hasUnsupportedKeyword, validateSchema } from './schema-validation.ts';
 
 const columnTypes = ['boolean', 'date', 'integer', 'number', 'string'];
 const columnFormats = ['byte', 'date', 'date-time', 'double', 'float', 'int32', 'int64', 'password'];
@@ -70,9 +71,13 @@ export function validateVersionSchema(
   const at = `${path}.openAPIV3Schema`;
   const findings = hasStatus ? validateRoot(schema, at) : [];
   if (schema.nullable) findings.push(forbiddenField(`${at}.nullable`, 'nullable cannot be true at the root'));
-  const structural = validateStructural(schema, at);
-  const faults = structural.length > 0 ? structural : validateDefaults(withKnownFormats(schema), at, budget);
   const schemaFindings = validateSchema(schema, at);
+  const nodes = nodesOf(schema);
+  if (schemaFindings.length > 0 && nodes.some(hasUnsupportedKeyword)) return [...findings, ...schemaFindings];
+  if (findings.length + schemaFindings.length === 0 && nodes.some(({ $schema }) => $schema))
+    findings.push(invalidValue(at, '', "OpenAPIV3Schema 'schema' is not supported"));
+  const structural = validateStructural(schema, at);
+  const faults = structural.length > 0 ? structural : validateDefaults(schema, at, budget);
   const ruleFindings = faults.length > 0 ? [] : validateRules(schema, at, schemaFindings, environment);
   return [...findings, ...faults, ...schemaFindings, ...ruleFindings];
 }
@@ -85,7 +90,7 @@ function validateRoot(schema: Schema, path: string): FieldError[] {
   }
   if (Object.keys(schema).every((name) => rootFields.has(name))) return [];
   const detail = `only [${[...rootFields.values()].join(' ')}] fields are allowed at the root of the schema if the status subresource is enabled`;
-  return [invalidValue(path, schema, detail)];
+  return [invalidValue(path, internalSchema(schema), detail)];
 }
 
 export function validateDeprecation(version: CustomResourceDefinitionVersion, path: string): FieldError[] {
@@ -116,7 +121,7 @@ export function validateScale(scale: CustomResourceSubresourceScale | undefined,
     ...validateReplicasPath(specReplicasPath, '.spec', `${path}.scale.specReplicasPath`),
     ...validateReplicasPath(statusReplicasPath, '.status', `${path}.scale.statusReplicasPath`),
     ...(labelSelectorPath
-      ? validatePathUnder(labelSelectorPath, ['.status', '.spec'], `${path}.scale.labelSelectorPath`)
+      ? validatePathUnder(labelSelectorPath, ['.spec', '.status'], `${path}.scale.labelSelectorPath`)
       : []),
   ];
 }
@@ -128,7 +133,13 @@ function validateReplicasPath(jsonPath: string | undefined, root: string, path: 
 function validatePathUnder(jsonPath: string, roots: readonly string[], path: string): FieldError[] {
   const errors = validateSimplePath(jsonPath, path);
   if (errors.length > 0 || roots.some((root) => jsonPath.startsWith(`${root}.`))) return errors;
-  return [invalidValue(path, jsonPath, `should be a json path under ${[...roots].sort().reverse().join(' or ')}`)];
+  return [
+    invalidValue(
+      path,
+      jsonPath,
+      `should be a json path under ${roots.length > 1 ? 'either ' : ''}${roots.join(' or ')}`,
+    ),
+  ];
 }
 
 function validateSimplePath(jsonPath: string, path: string): FieldError[] {

@@ -3,6 +3,7 @@ import {
   dnsSubdomainErrors,
   type FieldError,
   invalidValue,
+  pathSegmentErrors,
   type ResourceInfo,
   releaseOf,
   type ScalePaths,
@@ -17,6 +18,7 @@ import { propertyOf, type Schema } from '../schema/schema-node.ts';
 import { validateListUniqueness } from '../validation/list-uniqueness.ts';
 import type { OldValue } from '../validation/unchanged-values.ts';
 import { validateValueSliced } from '../validation/validate-value.ts';
+import { errorsUnder } from '../validation/value-errors.ts';
 import { validateScaleSpec, validateScaleStatus } from './scale-validation.ts';
 
 /** What the objects of one version of a CRD are validated against. */
@@ -46,23 +48,26 @@ export class CustomResourceValidation implements SlicedValidation {
     return [...findings, ...(yield* ruleFindings(this.source, findings, object, undefined))];
   }
 
-  *validateUpdate(object: ApiObject, old: ApiObject): Sliced<FieldError[]> {
+  *validateUpdate(object: ApiObject, old: ApiObject, warn?: (text: string) => void): Sliced<FieldError[]> {
     const { info, schema, scale } = this.source;
     const typeErrors = validateTypeMeta(object, info);
     if (typeErrors.length > 0) return typeErrors;
+    const metadataErrors = validateMetaUpdate(object.metadata, old.metadata);
     const findings = [
-      ...validateMetaUpdate(object.metadata, old.metadata),
-      ...validateMeta(object.metadata, info.namespaced, dnsSubdomainErrors),
+      ...validateMeta(object.metadata, info.namespaced, pathSegmentErrors),
+      // Upstream's generic update and its validator of custom resources both report these.
+      ...metadataErrors,
+      ...metadataErrors,
       ...(yield* validateValueSliced(object, schema, '', { value: old, schema }, info.release)),
       ...validateScaleSpec(object, scale),
       ...validateScaleStatus(object, scale),
       ...validateEmbedded(object, schema),
       ...newListErrors(object, old, schema),
     ];
-    return [...findings, ...(yield* ruleFindings(this.source, findings, object, old))];
+    return [...findings, ...(yield* ruleFindings(this.source, findings, object, old, warn))];
   }
 
-  *validateStatusUpdate(object: ApiObject, old: ApiObject): Sliced<FieldError[]> {
+  *validateStatusUpdate(object: ApiObject, old: ApiObject, warn?: (text: string) => void): Sliced<FieldError[]> {
     const { info, schema, scale } = this.source;
     const typeErrors = validateTypeMeta(object, info);
     if (typeErrors.length > 0) return typeErrors;
@@ -72,7 +77,7 @@ export class CustomResourceValidation implements SlicedValidation {
       ...validateScaleStatus(object, scale),
       ...newListErrors(object, old, schema),
     ];
-    return [...findings, ...(yield* ruleFindings(this.source, findings, object, old))];
+    return [...findings, ...(yield* ruleFindings(this.source, findings, object, old, warn))];
   }
 }
 
@@ -89,13 +94,8 @@ function* validateStatus(object: ApiObject, old: ApiObject, { schema, info }: Va
   const { status } = object as { status?: unknown };
   const statusSchema = propertyOf(schema, 'status');
   if (status === undefined || !statusSchema) return [];
-  const before: OldValue | undefined = 'status' in old ? { value: old.status, schema: statusSchema } : undefined;
-  return (yield* validateValueSliced(status, statusSchema, '', before, info.release)).map(underStatus);
-}
-
-/** The texts of findings speak of fields of the status, as upstream's do. */
-function underStatus(finding: FieldError): FieldError {
-  return { ...finding, field: finding.field === '<nil>' ? 'status' : `status.${finding.field}` };
+  const before: OldValue = { value: 'status' in old ? old.status : null, schema: statusSchema };
+  return errorsUnder('status', yield* validateValueSliced(status, statusSchema, '', before, info.release));
 }
 
 /** Objects that broke the rules of their lists before may go on doing so. */
@@ -118,10 +118,11 @@ function* ruleFindings(
   findings: readonly FieldError[],
   object: ApiObject,
   old: ApiObject | undefined,
+  warn?: (text: string) => void,
 ): Sliced<FieldError[]> {
   const rules = source.rules();
   if (!rules) return [];
-  if (!findings.some(({ type }) => blocking.has(type))) return yield* rules.validate(object, old);
+  if (!findings.some(({ type }) => blocking.has(type))) return yield* rules.validate(object, old, warn);
   const detail =
     'some validation rules were not checked because the object was invalid; correct the existing errors to complete validation';
   return [invalidValue('<nil>', releaseOf(source.info).has('errorsQuoteNull') ? 'null' : null, detail)];

@@ -16,9 +16,9 @@ import { customPrinter } from '../columns/custom-printer.ts';
 import { readSimplePath } from '../columns/simple-path.ts';
 import { applySchemaDefaults } from '../defaulting/apply-schema-defaults.ts';
 import { conditionIsTrue } from '../definition/definition-condition.ts';
-import { coerceMetadata } from '../metadata/embedded-metadata.ts';
+import { coerceEmbedded, coerceMetadata } from '../metadata/embedded-metadata.ts';
 import { publishSchema } from '../openapi/publish-schema.ts';
-import { prune } from '../pruning/prune.ts';
+import { prune, pruneNulls } from '../pruning/prune.ts';
 import { SchemaRules } from '../rules/schema-rules.ts';
 import type { JsonObject, Schema } from '../schema/schema-node.ts';
 import { validateStructural } from '../schema/structural-validation.ts';
@@ -67,15 +67,26 @@ export class DefinedKind implements CustomKind {
   }
 
   decode(value: Record<string, unknown>): DecodedCustomResource {
-    const { unknownFields, typeErrors } = coerceMetadata(value, this.schema, false);
+    const own = coerceMetadata(value, false);
     const dropped = prune(value, this.schema, true);
-    return { value, unknownFields: [...unknownFields, ...dropped].sort(), typeErrors };
+    pruneNulls(value, this.schema);
+    const embedded = coerceEmbedded(value, this.schema, false);
+    return {
+      value,
+      unknownFields: [...own.unknownFields, ...dropped, ...embedded.unknownFields],
+      typeErrors: [...own.typeErrors, ...embedded.typeErrors],
+    };
+  }
+
+  pruneMetadata(object: ApiObject): void {
+    coerceMetadata(object as unknown as JsonObject, true);
   }
 
   prune(object: ApiObject): void {
-    const fields = object as unknown as JsonObject;
-    coerceMetadata(fields, this.schema, true);
-    prune(fields, this.schema, true);
+    this.pruneMetadata(object);
+    prune(object, this.schema, true);
+    pruneNulls(object, this.schema);
+    coerceEmbedded(object, this.schema, true);
   }
 
   defaultStored(object: ApiObject): void {

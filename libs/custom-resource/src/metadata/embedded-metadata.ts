@@ -3,6 +3,7 @@ import {
   dns1035LabelErrors,
   type FieldError,
   Findings,
+  fieldErrorText,
   invalidValue,
   type ObjectMeta,
   pathSegmentErrors,
@@ -16,6 +17,7 @@ import {
   isJsonObject,
   itemsOf,
   type JsonObject,
+  keyPath,
   propertyOf,
   type Schema,
   valueSchemaOf,
@@ -30,14 +32,20 @@ export interface MetadataReport {
 }
 
 /**
- * Brings the metadata of a resource and of the resources embedded in it into the form of `ObjectMeta`, in place. `dropMalformed`: what has
+ * Brings the metadata of a resource into the form of `ObjectMeta`, in place. `dropMalformed`: what has
  * not the right type goes, as for objects that were stored before a schema said so; otherwise it is reported.
  */
-export function coerceMetadata(object: JsonObject, schema: Schema, dropMalformed: boolean): MetadataReport {
+export function coerceMetadata(object: JsonObject, dropMalformed: boolean): MetadataReport {
   const coercion = new Coercion(dropMalformed);
   coercion.resource(object, '');
-  coercion.fields(object, schema, '');
-  return { unknownFields: coercion.unknownFields.items, typeErrors: coercion.typeErrors.items };
+  return coercion.report();
+}
+
+/** As `coerceMetadata`, for the resources that are embedded in a value. */
+export function coerceEmbedded(value: unknown, schema: Schema, dropMalformed: boolean): MetadataReport {
+  const coercion = new Coercion(dropMalformed);
+  coercion.fields(value, schema, '');
+  return coercion.report();
 }
 
 class Coercion {
@@ -46,17 +54,22 @@ class Coercion {
 
   constructor(private readonly dropMalformed: boolean) {}
 
+  report(): MetadataReport {
+    return { unknownFields: this.unknownFields.items.sort(), typeErrors: this.typeErrors.items };
+  }
+
   resource(object: JsonObject, path: string): void {
     if (path !== '') for (const name of ['apiVersion', 'kind']) this.text(object, name, path);
     if (!Object.hasOwn(object, 'metadata')) return;
     const at = childPath(path, 'metadata');
     const { metadata } = object;
-    const { pruned, unknownFields, typeErrors } = checkShape(objectMetaType, metadata ?? {}, at);
+    const { pruned, unknownFields, typeErrors } = checkShape(objectMetaType, metadata ?? {});
     if (typeErrors.length === 0) {
       object.metadata = pruned;
-      for (const field of unknownFields) this.unknownFields.add(field);
+      for (const field of unknownFields) this.unknownFields.add(`${at}.${field}`);
     } else if (!this.dropMalformed) {
-      for (const error of typeErrors) this.typeErrors.add(error);
+      const [error = ''] = typeErrors;
+      this.typeErrors.add(path === '' ? error : fieldErrorText(invalidValue(at, metadata, error)));
     } else if (isJsonObject(metadata)) {
       object.metadata = wellFormed(metadata);
     } else {
@@ -71,7 +84,7 @@ class Coercion {
       for (const [i, item] of value.entries()) this.node(item, items, `${path}[${i}]`);
     } else if (isJsonObject(value)) {
       for (const name of describedParts(value, schema)) {
-        this.node(value[name], propertyOf(schema, name) ?? valueSchemaOf(schema), childPath(path, name));
+        this.node(value[name], propertyOf(schema, name) ?? valueSchemaOf(schema), pathOfPart(schema, path, name));
       }
     }
   }
@@ -84,8 +97,12 @@ class Coercion {
   private text(object: JsonObject, name: string, path: string): void {
     if (!Object.hasOwn(object, name) || typeof object[name] === 'string') return;
     if (this.dropMalformed) delete object[name];
-    else this.typeErrors.add(`${childPath(path, name)}: Invalid value: "string": must be string`);
+    else this.typeErrors.add(fieldErrorText(invalidValue(childPath(path, name), object[name], 'must be a string')));
   }
+}
+
+function pathOfPart(schema: Schema, path: string, name: string): string {
+  return propertyOf(schema, name) ? childPath(path, name) : keyPath(path, name);
 }
 
 /** The fields of metadata that can be read one by one. */
@@ -103,15 +120,16 @@ export function validateEmbedded(value: unknown, schema: Schema | undefined, pat
   if (!schema) return [];
   if (Array.isArray(value)) {
     const items = itemsOf(schema);
-    return value.flatMap((item, i) => validateNode(item, items, `${path}[${i}]`));
+    return value.flatMap((item, i) => validateResources(item, items, `${path}[${i}]`));
   }
   if (!isJsonObject(value)) return [];
   return describedParts(value, schema).flatMap((name) =>
-    validateNode(value[name], propertyOf(schema, name) ?? valueSchemaOf(schema), childPath(path, name)),
+    validateResources(value[name], propertyOf(schema, name) ?? valueSchemaOf(schema), pathOfPart(schema, path, name)),
   );
 }
 
-function validateNode(value: unknown, schema: Schema | undefined, path: string): FieldError[] {
+/** As `validateEmbedded`, for a value that may be an embedded resource itself. */
+export function validateResources(value: unknown, schema: Schema | undefined, path: string): FieldError[] {
   const own = schema && isEmbedded(schema) && isJsonObject(value) ? validateResource(value, path) : [];
   return [...own, ...validateEmbedded(value, schema, path)];
 }
@@ -119,11 +137,14 @@ function validateNode(value: unknown, schema: Schema | undefined, path: string):
 function validateResource(object: JsonObject, path: string): FieldError[] {
   const findings = (['apiVersion', 'kind'] as const)
     .filter((name) => !Object.hasOwn(object, name))
-    .map((name) => required(`${path}.${name}`));
+    .map((name) => required(childPath(path, name)));
   const { apiVersion, kind, metadata } = object;
-  if (apiVersion !== undefined) findings.push(...validateText(apiVersion, versionProblem, `${path}.apiVersion`));
-  if (kind !== undefined) findings.push(...validateText(kind, kindProblem, `${path}.kind`));
-  return isJsonObject(metadata) ? [...findings, ...validateEmbeddedMeta(metadata, `${path}.metadata`)] : findings;
+  if (apiVersion !== undefined)
+    findings.push(...validateText(apiVersion, versionProblem, childPath(path, 'apiVersion')));
+  if (kind !== undefined) findings.push(...validateText(kind, kindProblem, childPath(path, 'kind')));
+  return metadata === undefined
+    ? findings
+    : [...findings, ...validateEmbeddedMeta(metadata, childPath(path, 'metadata'))];
 }
 
 function validateText(value: unknown, problemOf: (text: string) => string | undefined, path: string): FieldError[] {
@@ -142,8 +163,10 @@ function kindProblem(kind: string): string | undefined {
 }
 
 /** An embedded object need not have a name, and may or may not have a namespace. */
-function validateEmbeddedMeta(metadata: JsonObject, path: string): FieldError[] {
-  const { name, namespace, ...rest } = metadata as unknown as ObjectMeta;
+function validateEmbeddedMeta(metadata: unknown, path: string): FieldError[] {
+  const { pruned, typeErrors } = checkShape(objectMetaType, metadata ?? {});
+  if (typeErrors[0] !== undefined) return [invalidValue(path, metadata, typeErrors[0])];
+  const { name, namespace, ...rest } = pruned as ObjectMeta;
   const complete = { ...rest, name: name || 'fakename', ...(namespace && { namespace }) } as ObjectMeta;
   return validateMeta(complete, namespace !== undefined && namespace !== '', pathSegmentErrors, path);
 }

@@ -3,6 +3,7 @@ import {
   childPath,
   describedParts,
   isEmbedded,
+  isForbiddenNull,
   isJsonObject,
   isPreserving,
   itemsOf,
@@ -24,6 +25,18 @@ export function prune(value: unknown, schema: Schema, isResource: boolean): stri
   const root = isResource ? { ...schema, 'x-kubernetes-embedded-resource': true } : schema;
   pruning.value(value, root, '');
   return pruning.dropped.items.sort();
+}
+
+/** Drops the fields that are `null` although their schema is not nullable and has no default, in place. */
+export function pruneNulls(value: unknown, schema: Schema | undefined): void {
+  if (schema === undefined) return;
+  if (Array.isArray(value)) for (const item of value) pruneNulls(item, itemsOf(schema));
+  if (!isJsonObject(value)) return;
+  for (const name of describedParts(value, schema)) {
+    const known = propertyOf(schema, name) ?? valueSchemaOf(schema);
+    if (isForbiddenNull(value[name], known) && known?.default === undefined) delete value[name];
+    else pruneNulls(value[name], known);
+  }
 }
 
 class Pruning {

@@ -29,9 +29,8 @@ export function compileRules(schema: Schema, isRoot: boolean, base = CelEnvironm
     const oldSelf = rule.optionalOldSelf ? types.optional(self) : self;
     const environment = base.with({ self, oldSelf });
     const { program, problem } = tryCompile(environment, rule.rule, 'bool');
-    const { program: message, problem: messageProblem } = rule.messageExpression
-      ? tryCompile(environment, rule.messageExpression, 'string')
-      : {};
+    const { program: message, problem: messageProblem } =
+      program && rule.messageExpression ? tryCompile(environment, rule.messageExpression, 'string') : {};
     return {
       rule,
       program,

@@ -1,5 +1,6 @@
-import { type FieldError, forbiddenField, invalidValue, type ValidationRule } from '@orrery/api';
+import { type FieldError, forbiddenField, invalidValue } from '@orrery/api';
 import { CelEnvironment, type CompiledExpression, valueCountMax } from '@orrery/cel';
+import { internalRule } from '../definition/internal-form.ts';
 import {
   celSchemaOf,
   childPath,
@@ -18,6 +19,9 @@ const schemaCostMax = 100_000_000;
 /** Of the rules that make a schema too expensive, this many are named: those with at least a hundredth of what all may cost. */
 const expensiveMax = 4;
 const expensiveCostMin = schemaCostMax / 100;
+
+const untypedText =
+  'internal error: failed to construct type information for x-kubernetes-validations rules: unable to convert structural schema to CEL declarations';
 
 interface Cost {
   readonly path: string;
@@ -95,14 +99,17 @@ class RuleValidation {
   }
 
   private rules(schema: Schema, { path, count, uncorrelatable }: Place, isRoot: boolean): void {
-    for (const [i, compiled] of compileRules(schema, isRoot, this.environment).entries()) {
+    const rules = compileRules(schema, isRoot, this.environment);
+    if (rules.length === 0 && schema['x-kubernetes-validations']?.length)
+      this.errors.push({ type: 'internal', field: childPath(path, 'x-kubernetes-validations'), detail: untypedText });
+    for (const [i, compiled] of rules.entries()) {
       const at = `${childPath(path, 'x-kubernetes-validations')}[${i}]`;
       const { rule, program, problem, message, messageProblem, usesOldSelf } = compiled;
       const occurrences = count ?? valueCountMax(celSchemaOf(schema), isRoot || isEmbedded(schema));
       this.cost(program, occurrences, `${at}.rule`, 'estimated rule cost');
-      if (problem !== undefined) this.errors.push(invalidValue(`${at}.rule`, inGoForm(rule), problem));
+      if (problem !== undefined) this.errors.push(invalidValue(`${at}.rule`, internalRule(rule), problem));
       if (messageProblem !== undefined) {
-        this.errors.push(invalidValue(`${at}.messageExpression`, inGoForm(rule), messageProblem));
+        this.errors.push(invalidValue(`${at}.messageExpression`, internalRule(rule), messageProblem));
       }
       this.cost(message, 1, `${at}.messageExpression`, 'estimated messageExpression cost');
       if (usesOldSelf && uncorrelatable !== undefined) {
@@ -124,20 +131,8 @@ class RuleValidation {
   }
 }
 
-/** A rule as upstream's errors show it: the fields of the internal type, those that are not set included. */
-function inGoForm(rule: ValidationRule): Record<string, unknown> {
-  return {
-    Rule: rule.rule,
-    Message: rule.message ?? '',
-    MessageExpression: rule.messageExpression ?? '',
-    Reason: rule.reason ?? null,
-    FieldPath: rule.fieldPath ?? '',
-    OptionalOldSelf: rule.optionalOldSelf ?? null,
-  };
-}
-
 function times(count: number | undefined, countMax: number | undefined): number | undefined {
-  return count === undefined || countMax === undefined ? undefined : count * countMax;
+  return count === undefined || countMax === undefined ? undefined : count * Math.max(0, countMax);
 }
 
 /** Does one of the sorted texts begin with `start`? */

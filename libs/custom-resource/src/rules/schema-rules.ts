@@ -3,11 +3,14 @@ import {
   defaultRelease,
   duplicateValue,
   type FieldError,
+  fieldErrorText,
+  findingsMax,
   forbiddenField,
   invalidField,
   invalidValue,
   type KubernetesRelease,
   required,
+  runAtOnce,
   type Sliced,
   type ValidationRule,
 } from '@orrery/api';
@@ -51,15 +54,35 @@ export class SchemaRules {
 
   /** `undefined` where the schema has none. */
   static of(schema: Schema, release = defaultRelease): SchemaRules | undefined {
-    const root = ruleNode(schema, true);
+    const root = ruleNode(schema, true, new Map());
     return root && new SchemaRules(root, release);
   }
 
-  /** `old`: before an update. What is unchanged may go on breaking rules that came later. */
-  *validate(object: ApiObject, old: ApiObject | undefined): Sliced<FieldError[]> {
+  /** `old`: before an update. What is unchanged may go on breaking rules that came later, with a warning. */
+  *validate(object: ApiObject, old: ApiObject | undefined, warn?: (text: string) => void): Sliced<FieldError[]> {
     const run = new RuleRun(this.release);
     yield* run.node(this.root, object, old && { value: old, schema: this.root.schema }, '', false);
+    for (const error of run.ratcheted) warn?.(fieldErrorText(error));
     return run.errors;
+  }
+}
+
+/** Checks the defaults of a schema against its rules, within the cost limit of one object. */
+export class DefaultRules {
+  private readonly run: RuleRun;
+  private readonly nodes = new Map<Schema, RuleNode | undefined>();
+
+  constructor(release: KubernetesRelease) {
+    this.run = new RuleRun(release, false);
+  }
+
+  /** A default must pass as an unchanged value, and as a new one. */
+  validate(schema: Schema, path: string): FieldError[] {
+    const { run } = this;
+    const node = ruleNode(schema, false, this.nodes);
+    for (const old of [{ value: schema.default, schema }, undefined])
+      if (node && run.errors.length === 0) runAtOnce(run.node(node, schema.default, old, path, false));
+    return run.errors.splice(0);
   }
 }
 
@@ -73,10 +96,11 @@ interface RuleNode {
   readonly items: RuleNode | undefined;
 }
 
-function ruleNode(schema: Schema, isRoot: boolean): RuleNode | undefined {
+function ruleNode(schema: Schema, isRoot: boolean, known: Map<Schema, RuleNode | undefined>): RuleNode | undefined {
+  if (known.has(schema)) return known.get(schema);
   const properties = new Map<string, RuleNode>();
   for (const [name, property] of Object.entries(schema.properties ?? {})) {
-    const node = ruleNode(property, false);
+    const node = ruleNode(property, false, known);
     if (node) properties.set(name, node);
   }
   const values = valueSchemaOf(schema);
@@ -86,11 +110,11 @@ function ruleNode(schema: Schema, isRoot: boolean): RuleNode | undefined {
     isRoot: isRoot || isEmbedded(schema),
     rules: compileRules(schema, isRoot),
     properties,
-    values: values && ruleNode(values, false),
-    items: items && ruleNode(items, false),
+    values: values && ruleNode(values, false, known),
+    items: items && ruleNode(items, false, known),
   };
   const isNeeded = node.rules.length > 0 || properties.size > 0 || node.values || node.items;
-  return isNeeded ? node : undefined;
+  return known.set(schema, isNeeded ? node : undefined).get(schema);
 }
 
 /** A part of an object that rules are about. */
@@ -104,16 +128,20 @@ interface RuledValue {
 /** One object on its way through all rules. */
 class RuleRun {
   readonly errors: FieldError[] = [];
+  readonly ratcheted: FieldError[] = [];
   private readonly unchanged = new UnchangedValues();
   private spent = 0;
   private spentInSlice = 0;
   private exhausted = false;
 
-  constructor(private readonly release: KubernetesRelease) {}
+  constructor(
+    private readonly release: KubernetesRelease,
+    private readonly ratchets = true,
+  ) {}
 
   *node(node: RuleNode, value: unknown, old: OldValue | undefined, path: string, unchanged: boolean): Sliced<void> {
     if (value === null || value === undefined || this.exhausted) return;
-    const same = unchanged || (old !== undefined && this.unchanged.has(value, old));
+    const same = unchanged || (this.ratchets && old !== undefined && this.unchanged.has(value, old));
     if (node.rules.length > 0) yield* this.rules(node, value, old, path, same);
     if (Array.isArray(value)) yield* this.items(node, value, old, path, same);
     else if (isJsonObject(value)) yield* this.fields(node, value, old, path, same);
@@ -180,19 +208,22 @@ class RuleRun {
     const { schema, path, isForgiven } = ruled;
     const at = path === '' ? '<nil>' : path;
     const failed = (detail: string) => this.errors.push(invalidValue(at, schema.type ?? '', detail));
+    if (rule.rule.trim() === '') return;
     if (!program) return void failed(`rule compile error: ${problem ?? ''}`);
     const budget = new CostBudget(ruleCostMax);
     try {
       const holds = program.evaluate(activation, budget);
       if (!this.charge(budget)) return void failed(outOfBudget);
-      if (holds === true || isForgiven) return;
+      if (holds === true || (isForgiven && this.ratcheted.length >= findingsMax)) return;
     } catch (error) {
       if (!(error instanceof CelRuntimeError)) throw error;
       return void failed(this.charge(budget) ? this.failureText(error, rule) : outOfBudget);
     }
     const field = rule.fieldPath ? pathOf(rule.fieldPath, schema, path) : at;
     const shown = this.release.has('celRuleErrorsShowValues') ? ruled.value : (schema.type ?? '');
-    this.errors.push(findingOf(rule, field, shown, this.message(compiled, activation) ?? messageOf(rule)));
+    const found = isForgiven ? this.ratcheted : this.errors;
+    found.push(findingOf(rule, field, shown, this.message(compiled, activation) ?? messageOf(rule)));
+    if (this.exhausted) failed(outOfBudget);
   }
 
   private failureText(error: CelRuntimeError, rule: ValidationRule): string {
@@ -213,12 +244,13 @@ class RuleRun {
     const budget = new CostBudget(ruleCostMax);
     try {
       const text = message.evaluate(activation, budget);
-      this.charge(budget);
       const shown = typeof text === 'string' ? text.trim() : '';
       return shown === '' || Buffer.byteLength(shown) > messageBytesMax || shown.includes('\n') ? undefined : shown;
     } catch (error) {
       if (!(error instanceof CelRuntimeError)) throw error;
       return undefined;
+    } finally {
+      this.charge(budget);
     }
   }
 

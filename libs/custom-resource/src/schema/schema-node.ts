@@ -32,8 +32,20 @@ export function nodesOf(value: unknown, found: Schema[] = []): Schema[] {
   if (Array.isArray(value)) for (const item of value) nodesOf(item, found);
   if (!isJsonObject(value)) return found;
   found.push(value);
-  const { properties, items, additionalProperties, allOf, anyOf, oneOf, not } = value;
-  return nodesOf([Object.values(properties ?? {}), items, additionalProperties, allOf, anyOf, oneOf, not], found);
+  const {
+    properties,
+    items,
+    additionalProperties,
+    allOf,
+    anyOf,
+    oneOf,
+    not,
+    definitions,
+    patternProperties,
+    additionalItems,
+  } = value;
+  const named = [properties, definitions, patternProperties].map((map) => Object.values(map ?? {}));
+  return nodesOf([named, additionalItems, items, additionalProperties, allOf, anyOf, oneOf, not], found);
 }
 
 /** Own fields only: `constructor` is a name like any other. */

@@ -1,18 +1,9 @@
 import { type FieldError, required } from '@orrery/api';
-import { childPath, itemsOf, keyPath, type Schema, valueSchemaOf } from './schema-node.ts';
+import { childPath, itemsOf, keyPath, propertyOf, type Schema } from './schema-node.ts';
 
-/** Every field that `allOf`, `anyOf`, `oneOf` or `not` speaks of must be specified outside of them as well. */
-export function validateCompleteness(schema: Schema, path: string): FieldError[] {
-  const items = itemsOf(schema);
-  const values = valueSchemaOf(schema);
-  return [
-    ...junctorErrors(schema, schema, path, path),
-    ...(items ? validateCompleteness(items, childPath(path, 'items')) : []),
-    ...Object.entries(schema.properties ?? {}).flatMap(([name, property]) =>
-      validateCompleteness(property, keyPath(childPath(path, 'properties'), name)),
-    ),
-    ...(values ? validateCompleteness(values, childPath(path, 'additionalProperties')) : []),
-  ];
+/** Every field that the root's `allOf`, `anyOf`, `oneOf` or `not` speaks of must be specified outside of them. Upstream checks no others. */
+export function validateCompleteness(root: Schema, path: string): FieldError[] {
+  return junctorErrors(root, root, path, path);
 }
 
 /** `structure` at `path` is what the junctors of `schema` at `at` speak of. */
@@ -32,7 +23,7 @@ function nestedErrors(schema: Schema, structure: Schema | undefined, path: strin
     ...Object.entries(schema.properties ?? {}).flatMap(([name, property]) =>
       nestedErrors(
         property,
-        structure.properties?.[name],
+        propertyOf(structure, name),
         keyPath(childPath(path, 'properties'), name),
         keyPath(childPath(at, 'properties'), name),
       ),

@@ -40,7 +40,7 @@ function validateNode(schema: Schema, level: Level, path: string): FieldError[] 
       : []),
     ...(values ? validateNode(values, 'field', childPath(path, 'additionalProperties')) : []),
     ...validateExtensions(schema, path),
-    ...validateJunctors(schema, path, skippedAnyOf(schema)),
+    ...validateJunctors(schema, path, 'ownAndFirst'),
     ...validateType(schema, level, path),
     ...validateMetadata(schema, level, path),
   ];
@@ -117,18 +117,15 @@ function restrictsOnlyNames({ type: _, default: __, properties = {}, ...rest }: 
 
 const intOrStringAnyOf = [{ type: 'integer' }, { type: 'string' }];
 
-/** Int-or-string may be told to clients that know only types: by `anyOf`, or by the first of `allOf`. */
-function skippedAnyOf({ anyOf, allOf }: Schema): 'own' | 'first' | 'none' {
-  if (anyOf && deepEqual(anyOf, intOrStringAnyOf)) return 'own';
-  return allOf?.[0] && deepEqual(allOf[0].anyOf, intOrStringAnyOf) ? 'first' : 'none';
-}
+/** Int-or-string may be told to clients that know only types: by `anyOf`, also in the first of `allOf`. */
+type TypedAnyOf = 'ownAndFirst' | 'own' | 'none';
 
-function validateJunctors(schema: Schema, path: string, skip: 'own' | 'first' | 'none'): FieldError[] {
+function validateJunctors(schema: Schema, path: string, skip: TypedAnyOf): FieldError[] {
   const findings: FieldError[] = [];
   for (const name of ['anyOf', 'allOf', 'oneOf'] as const) {
-    if (name === 'anyOf' && skip === 'own') continue;
+    if (name === 'anyOf' && skip !== 'none' && deepEqual(schema.anyOf, intOrStringAnyOf)) continue;
     for (const [i, nested] of (schema[name] ?? []).entries()) {
-      const nestedSkip = name === 'allOf' && i === 0 && skip === 'first' ? 'own' : 'none';
+      const nestedSkip = name === 'allOf' && i === 0 && skip === 'ownAndFirst' ? 'own' : 'none';
       findings.push(...validateNested(nested, `${childPath(path, name)}[${i}]`, nestedSkip));
     }
   }
@@ -149,7 +146,6 @@ const structureOnly: readonly (readonly [name: string, detail: string])[] = [
   ['title', 'must be empty to be structural'],
   ['description', 'must be empty to be structural'],
   ['nullable', 'must be false to be structural'],
-  ['externalDocs', 'must be undefined to be structural'],
   ['x-kubernetes-preserve-unknown-fields', 'must be false to be structural'],
   ['x-kubernetes-embedded-resource', 'must be false to be structural'],
   ['x-kubernetes-int-or-string', 'must be false to be structural'],
@@ -169,7 +165,7 @@ function validateNested(schema: Schema, path: string, skip: 'own' | 'none'): Fie
       validateNested(property, keyPath(childPath(path, 'properties'), name), 'none'),
     ),
     ...structureOnly
-      .filter(([name]) => isSaid(fields[name]))
+      .filter(([name]) => (name === 'default' ? schema.default !== undefined : isSaid(fields[name])))
       .map(([name, detail]) => forbiddenField(childPath(path, name), detail)),
     ...(propertyOf(schema, 'metadata')
       ? [forbiddenField(`${childPath(path, 'properties')}[metadata]`, 'must not be specified in a nested context')]

@@ -1,29 +1,27 @@
-import { isIpv4, isIpv6, parseCidr } from '@orrery/api';
-import { parseDuration, parseTime } from '@orrery/runtime';
+import { isIp, isIpv6, parseRequestUri } from '@orrery/api';
+import { schemaDurationNanos } from '@orrery/cel';
+import { formatTime, parseTime } from '@orrery/runtime';
+import { isEmailAddress } from './email-address.ts';
 
 const uuid = (version: string, variant: string) =>
   new RegExp(`^[0-9a-f]{8}-?[0-9a-f]{4}-?${version}-?${variant}-?[0-9a-f]{12}$`, 'i');
 const hex4 = '[0-9a-f]{4}';
 
-const hostname =
-  /^([a-zA-Z0-9\p{S}\p{L}]((-?[a-zA-Z0-9\p{S}\p{L}]{0,62})?)|([a-zA-Z0-9\p{S}\p{L}](([a-zA-Z0-9\-\p{S}\p{L}]{0,61}[a-zA-Z0-9\p{S}\p{L}])?)(\.)){1,}([a-zA-Z0-9\p{S}\p{L}])(-?[a-zA-Z0-9\p{S}\p{L}]){1,62})$/u;
-const durationUnits = 'ns|us|µs|ms|s|m|h|d|w|nanosecs?|microsecs?|millisecs?|secs?|mins?|hours?|days?|weeks?';
-/** Beyond Go's durations, upstream's strfmt accepts days, weeks, spaces and units as words. */
-const wordDuration = new RegExp(`^\\s*(\\d+(\\.\\d*)?\\s*(${durationUnits})\\s*)+$`, 'i');
-const durationLengthMax = 256;
+const hostLabel = /^(?!-)[\d\p{S}\p{L}-]+(?<!-)$/u;
+const cardNumber =
+  /^(4\d{12}(\d{3})?|5[1-5]\d{14}|(6011|65\d\d|35\d\d)\d{12}|3[47]\d{13}|3(0[0-5]|[68]\d)\d{11}|(2131|1800)\d{11})$/;
 const dnsLabel = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 
 /** The formats that upstream checks in texts; all others are ignored. A `-` in a name does not count: `datetime` is `date-time`. */
 const checks: Readonly<Record<string, (text: string) => boolean>> = {
   bsonobjectid: (text) => /^[0-9a-f]{24}$/i.test(text),
-  uri: isRequestUri,
-  email: (text) => /^[^\s@<>"]+@[^\s@<>"]+$/.test(text) || /<[^\s@<>"]+@[^\s@<>"]+>$/.test(text),
-  hostname: (text) => text.length <= 255 && hostname.test(text) && text.split('.').every((part) => part.length <= 63),
-  ipv4: isIpv4,
+  uri: (text) => typeof parseRequestUri(text) !== 'string',
+  email: isEmailAddress,
+  hostname: isHostname,
+  ipv4: (text) => text.includes('.') && isPaddedIp(text),
   ipv6: isIpv6,
   cidr: isCidr,
-  mac: (text) =>
-    /^([0-9a-f]{2}([:-]))([0-9a-f]{2}\2){4}[0-9a-f]{2}$/i.test(text) || /^([0-9a-f]{4}\.){2}[0-9a-f]{4}$/i.test(text),
+  mac: isMac,
   uuid: (text) => uuid(hex4, hex4).test(text),
   uuid3: (text) => uuid('3[0-9a-f]{3}', hex4).test(text),
   uuid4: (text) => uuid('4[0-9a-f]{3}', '[89ab][0-9a-f]{3}').test(text),
@@ -32,13 +30,13 @@ const checks: Readonly<Record<string, (text: string) => boolean>> = {
   isbn10: isIsbn10,
   isbn13: isIsbn13,
   creditcard: isCreditCard,
-  ssn: (text) => /^\d{3}[- ]?\d{2}[- ]?\d{4}$/.test(text),
+  ssn: (text) => /^\d{3}[- ]\d{2}[- ]\d{4}$/.test(text),
   hexcolor: (text) => /^#?([0-9a-f]{3}|[0-9a-f]{6})$/i.test(text),
   rgbcolor: isRgbColor,
   byte: (text) => text.length % 4 === 0 && /^[A-Za-z0-9+/]+={0,2}$/.test(text),
   password: () => true,
   date: isDate,
-  duration: isDuration,
+  duration: (text) => schemaDurationNanos(text) !== undefined,
   datetime: isDateTime,
   k8sshortname: (text) => dnsLabel.test(text),
   k8slongname: (text) =>
@@ -51,22 +49,29 @@ export function formatCheck(format: string): ((text: string) => boolean) | undef
   return Object.hasOwn(checks, name) ? checks[name] : undefined;
 }
 
-function isRequestUri(text: string): boolean {
-  if (text.startsWith('/')) return !/\s/.test(text);
-  return /^[a-z][a-z0-9+.-]*:/i.test(text) && URL.canParse(text);
+/** Upstream wants only letters in the last of several labels, and a dash in a single label only as its second character. */
+function isHostname(text: string): boolean {
+  if (Buffer.byteLength(text) > 255) return false;
+  const labels = text.split('.');
+  if (labels.some((label) => Buffer.byteLength(label) > 63)) return false;
+  if (labels.length === 1) return /^[\d\p{S}\p{L}]-?[\d\p{S}\p{L}]*$/u.test(text);
+  return labels.every((label) => hostLabel.test(label)) && /\.\p{L}{2,}$/u.test(text);
+}
+
+/** Its numbers may have leading zeros. */
+function isPaddedIp(text: string): boolean {
+  return isIp(text.replace(/\b0+(?=\w)/g, ''));
 }
 
 function isCidr(text: string): boolean {
-  try {
-    parseCidr(text);
-    return true;
-  } catch {
-    return false;
-  }
+  const [, address = '', bits] = /^([^/]+)\/(\d+)$/.exec(text) ?? [];
+  return isPaddedIp(address) && Number(bits) <= (address.includes(':') ? 128 : 32);
 }
 
-function isDuration(text: string): boolean {
-  return text.length <= durationLengthMax && (parseDuration(text) !== undefined || wordDuration.test(text));
+/** Of 6, 8 or 20 bytes. */
+function isMac(text: string): boolean {
+  const isGrouped = /^(\w\w(:\w\w){5,19}|\w\w(-\w\w){5,19}|\w{4}(\.\w{4}){2,9})$/.test(text);
+  return isGrouped && /^([0-9a-f]{12}|[0-9a-f]{16}|[0-9a-f]{40})$/i.test(text.replace(/\W/g, ''));
 }
 
 function isIsbn10(text: string): boolean {
@@ -85,7 +90,7 @@ function isIsbn13(text: string): boolean {
 /** Luhn's check over what card issuers give out: 13 to 16 digits. */
 function isCreditCard(text: string): boolean {
   const digits = text.replace(/\D/g, '');
-  if (!/^[3-6]\d{12,15}$/.test(digits)) return false;
+  if (!cardNumber.test(digits)) return false;
   const sum = [...digits].reverse().reduce((total, digit, i) => {
     const doubled = i % 2 === 0 ? Number(digit) : Number(digit) * 2;
     return total + (doubled > 9 ? doubled - 9 : doubled);
@@ -95,16 +100,16 @@ function isCreditCard(text: string): boolean {
 
 function isRgbColor(text: string): boolean {
   const channels = /^rgb\(\s*(\d{1,3})\s*,\s*(\d{1,3})\s*,\s*(\d{1,3})\s*\)$/.exec(text);
-  return channels?.slice(1).every((channel) => Number(channel) <= 255) ?? false;
+  return channels?.slice(1).every((channel) => Number(channel) <= 255 && !/^0\d/.test(channel)) ?? false;
 }
 
 function isDate(text: string): boolean {
-  return /^\d{4}-\d{2}-\d{2}$/.test(text) && parseTime(`${text}T00:00:00Z`) !== undefined;
+  const at = /^\d{4}-\d{2}-\d{2}$/.test(text) ? parseTime(`${text}T00:00:00Z`) : undefined;
+  return at !== undefined && formatTime(at).startsWith(text);
 }
 
+/** Upstream takes any character before the fraction, any digits as the zone, and anything after a second `T`. */
 function isDateTime(text: string): boolean {
-  const parts = /^(\d{4}-\d{2}-\d{2})[Tt](\d{2}):(\d{2}):(\d{2})(\.\d+)?([Zz]|[+-]\d{2}:\d{2})?$/.exec(text);
-  if (!parts) return false;
-  const [, date = '', hour, minute, second] = parts;
-  return isDate(date) && Number(hour) < 24 && Number(minute) < 60 && Number(second) < 61;
+  const [date = '', time = ''] = text.split(/t/i, 2);
+  return isDate(date) && /^([01]\d|2[0-3]):[0-5]\d:[0-5]\d([^\n]\d+)?(z|[+-]\d\d:\d\d)$/i.test(time);
 }

@@ -20,7 +20,9 @@ export function oldItems(old: OldValue | undefined): (item: unknown) => OldValue
   const schema = old && itemsOf(old.schema);
   if (!schema || old.schema['x-kubernetes-list-type'] !== 'map' || !Array.isArray(old.value)) return () => undefined;
   const keys = old.schema['x-kubernetes-list-map-keys'] ?? [];
-  const objects = old.value.filter(isJsonObject);
+  const hasKeys = (item: unknown) => isJsonObject(item) && keys.every((key) => typeof (item[key] ?? null) !== 'object');
+  // Of items with the same keys, the first counts.
+  const objects = old.value.filter(hasKeys).reverse();
   const byKey = new Map(objects.map((value) => [listItemKey(value, keys), { value, schema }]));
   return (item) => (isJsonObject(item) ? byKey.get(listItemKey(item, keys)) : undefined);
 }

@@ -1,5 +1,6 @@
 import {
   canonicalJson,
+  currentRelease,
   defaultRelease,
   type FieldError,
   fieldErrorText,
@@ -10,7 +11,7 @@ import {
   type Sliced,
   shownErrors,
 } from '@orrery/api';
-import { boundedRegex } from '@orrery/cel';
+import { boundedRegex, goTypeName } from '@orrery/cel';
 import {
   childPath,
   isIntOrString,
@@ -23,6 +24,7 @@ import {
   valuesOf,
 } from '../schema/schema-node.ts';
 import { formatCheck } from './formats.ts';
+import { numberErrors } from './number-errors.ts';
 import { matchesPattern } from './pattern-match.ts';
 import { type OldValue, oldField, oldItems, UnchangedValues } from './unchanged-values.ts';
 import { smallStepsPerStep, ValidationBudget, ValidationTooCostlyError } from './validation-budget.ts';
@@ -34,7 +36,6 @@ import {
   missing,
   moreThan,
   notInEnum,
-  notInRange,
   outOfBounds,
   wrongType,
 } from './value-errors.ts';
@@ -47,7 +48,7 @@ export function validateValue(
   old?: OldValue,
   budget = new ValidationBudget(),
 ): FieldError[] {
-  return runAtOnce(validateValueSliced(value, schema, path, old, defaultRelease, budget));
+  return runAtOnce(validateValueSliced(value, schema, path, old, currentRelease(), budget));
 }
 
 /** `validateValue` for a caller that can pause. */
@@ -93,8 +94,8 @@ class ValueValidation {
     private readonly release: KubernetesRelease,
   ) {}
 
-  /** `forgives`: an unchanged value has no errors. Not so for the schemas in `allOf` and its like, which are only a part of the value's. */
-  *node(value: unknown, schema: Schema, path: string, old: OldValue | undefined, forgives = true): Sliced<Verdict> {
+  /** An unchanged value has no errors. The schemas in `allOf` and its like see no old value. */
+  *node(value: unknown, schema: Schema, path: string, old?: OldValue): Sliced<Verdict> {
     this.budget.spend(stepsOf(value, schema));
     if (this.budget.endsSlice()) yield;
     const verdict = new Verdict();
@@ -104,7 +105,7 @@ class ValueValidation {
       const isTyped = schema.type !== undefined || schema.format !== undefined || isIntOrString(schema);
       verdict.matched += commonMatches + (isTyped ? 1 : 0);
       if (schema.anyOf || schema.oneOf || schema.allOf || schema.not)
-        yield* this.junctors(value, schema, path, old, verdict);
+        yield* this.junctors(value, schema, path, verdict);
       if (typeof value === 'string') yield* this.text(value, schema, path, verdict);
       else if (typeof value === 'number' || typeof value === 'bigint')
         verdict.add(numberErrors(value, schema, path, this.release), 2);
@@ -112,7 +113,7 @@ class ValueValidation {
     }
     verdict.add(enumErrors(value, schema, path, this.budget));
     if (isJsonObject(value)) yield* this.object(value, schema, path, old, verdict);
-    if (forgives && !isValid(verdict) && old !== undefined && this.unchanged.has(value, old)) verdict.errors.length = 0;
+    if (!isValid(verdict) && old !== undefined && this.unchanged.has(value, old)) verdict.errors.length = 0;
     return verdict;
   }
 
@@ -160,54 +161,51 @@ class ValueValidation {
     this.budget.spend((names.length + (schema.required?.length ?? 0)) / 2);
     for (const name of names) {
       const known = propertyOf(schema, name) ?? valueSchemaOf(schema);
-      if (known) verdict.merge(yield* this.node(object[name], known, childPath(path, name), oldField(old, name)));
+      if (known)
+        verdict.merge(
+          yield* this.node(
+            object[name],
+            known,
+            known === schema.additionalProperties ? `${path}.${name}` : childPath(path, name),
+            oldField(old, name),
+          ),
+        );
       else if (valuesOf(schema) === false) verdict.add([forbiddenProperty(path, name)]);
     }
     const absent = (schema.required ?? []).filter((name) => !Object.hasOwn(object, name));
     verdict.add(absent.map((name) => missing(childPath(path, name))));
   }
 
-  private *junctors(
-    value: unknown,
-    schema: Schema,
-    path: string,
-    old: OldValue | undefined,
-    verdict: Verdict,
-  ): Sliced<void> {
+  private *junctors(value: unknown, schema: Schema, path: string, verdict: Verdict): Sliced<void> {
     const failure = (text: string) => verdict.add([compositeFailure(path, text)]);
     if (schema.anyOf?.length) {
-      const { validCount, best } = yield* this.alternatives(value, schema.anyOf, path, old);
+      const { validCount, best } = yield* this.alternatives(value, schema.anyOf, path);
       if (validCount === 0) failure('must validate at least one schema (anyOf)');
       verdict.merge(best);
     }
     if (schema.oneOf?.length) {
-      const { validCount, best } = yield* this.alternatives(value, schema.oneOf, path, old);
+      const { validCount, best } = yield* this.alternatives(value, schema.oneOf, path);
       if (validCount === 0) failure('must validate one and only one schema (oneOf). Found none valid');
       if (validCount <= 1) verdict.merge(best);
       else failure(`must validate one and only one schema (oneOf). Found ${validCount} valid alternatives`);
     }
     if (schema.allOf?.length) {
-      const { validCount, all } = yield* this.alternatives(value, schema.allOf, path, old);
+      const { validCount, all } = yield* this.alternatives(value, schema.allOf, path);
       verdict.merge(all);
       if (validCount < schema.allOf.length)
         failure(`must validate all the schemas (allOf)${validCount === 0 ? '. None validated' : ''}`);
     }
-    if (schema.not && isValid(yield* this.node(value, schema.not, path, old, false))) {
+    if (schema.not && isValid(yield* this.node(value, schema.not, path))) {
       failure('must not validate the schema (not)');
     }
   }
 
-  private *alternatives(
-    value: unknown,
-    schemas: readonly Schema[],
-    path: string,
-    old: OldValue | undefined,
-  ): Sliced<Alternatives> {
+  private *alternatives(value: unknown, schemas: readonly Schema[], path: string): Sliced<Alternatives> {
     const all = new Verdict();
     let best: Verdict | undefined;
     let validCount = 0;
     for (const schema of schemas) {
-      const verdict = yield* this.node(value, schema, path, old, false);
+      const verdict = yield* this.node(value, schema, path);
       if (!best || (validCount === 0 && (isValid(verdict) || verdict.matched > best.matched))) best = verdict;
       if (isValid(verdict)) validCount += 1;
       all.merge(verdict);
@@ -243,7 +241,7 @@ function typeNameOf(value: unknown): string {
   if (value === null) return 'null';
   if (Array.isArray(value)) return 'array';
   if (typeof value === 'bigint') return 'integer';
-  if (typeof value === 'number') return Number.isInteger(value) ? 'integer' : 'number';
+  if (typeof value === 'number') return goTypeName(value) === 'int64' ? 'integer' : 'number';
   return typeof value;
 }
 
@@ -276,55 +274,9 @@ function lengthErrors(text: string, { minLength, maxLength }: Schema, path: stri
   return [];
 }
 
-function numberErrors(number: number | bigint, schema: Schema, path: string, release: KubernetesRelease): FieldError[] {
-  const { minimum, maximum, exclusiveMinimum, exclusiveMaximum, multipleOf } = schema;
-  const value = Number(number);
-  const errors = release.has('crdNumberFormats') ? capacityErrors(number, schema, 'Checked', path) : [];
-  if (multipleOf !== undefined) {
-    errors.push(...capacityErrors(multipleOf, schema, 'MultipleOf', path));
-    if (!isMultiple(value, multipleOf)) {
-      errors.push(outOfBounds(path, value, `should be a multiple of ${multipleOf}`));
-    }
-  }
-  if (minimum !== undefined) {
-    errors.push(...capacityErrors(minimum, schema, 'Minimum boundary', path));
-    if (exclusiveMinimum ? value <= minimum : value < minimum) {
-      errors.push(
-        outOfBounds(path, value, `should be greater than ${exclusiveMinimum ? '' : 'or equal to '}${minimum}`),
-      );
-    }
-  }
-  if (maximum !== undefined) {
-    errors.push(...capacityErrors(maximum, schema, 'Maximum boundary', path));
-    if (exclusiveMaximum ? value >= maximum : value > maximum) {
-      errors.push(outOfBounds(path, value, `should be less than ${exclusiveMaximum ? '' : 'or equal to '}${maximum}`));
-    }
-  }
-  return errors;
-}
-
-/** Does a number fit into the type and format? Upstream asks that of the bounds as well, whenever there is a number to check. */
-function capacityErrors(value: number | bigint, schema: Schema, subject: string, path: string): FieldError[] {
-  const { type, format } = schema;
-  if (isIntOrString(schema)) return [];
-  if (type === 'number') {
-    const fits = format !== 'float' || Number.isFinite(Math.fround(Number(value)));
-    return fits ? [] : [notInRange(path, subject, type, format)];
-  }
-  if (type !== 'integer') return [];
-  const bits = format === 'int32' ? 32 : 64;
-  const isWhole = typeof value === 'bigint' || Number.isInteger(value);
-  const fits = isWhole && BigInt.asIntN(bits, BigInt(value)) === BigInt(value);
-  return fits ? [] : [notInRange(path, subject, type, bits === 32 || format === 'int64' ? format : undefined)];
-}
-
-function isMultiple(value: number, factor: number): boolean {
-  return Number.isInteger(factor < 1 ? value * (1 / factor) : value / factor);
-}
-
-/** Upstream wants `null` among the values also where the field is nullable. */
+/** Upstream converts a number to the type of each allowed value, and never accepts `null`. */
 function enumErrors(value: unknown, { enum: allowed }: Schema, path: string, budget: ValidationBudget): FieldError[] {
-  if (!allowed) return [];
+  if (!allowed?.length) return [];
   const known = enums.get(allowed) ?? {
     texts: new Set(allowed.map(canonicalJson)),
     error: notInEnum('', null, allowed),
@@ -332,7 +284,14 @@ function enumErrors(value: unknown, { enum: allowed }: Schema, path: string, bud
   enums.set(allowed, known);
   const text = canonicalJson(value);
   budget.spend(text.length / (typeof value === 'object' ? 5 : smallStepsPerStep));
-  return known.texts.has(text) ? [] : [{ ...known.error, field: path || '<nil>', badValue: value }];
+  const isAllowed = known.texts.has(text) || (typeof value === 'number' && known.texts.has(convertedText(value)));
+  return isAllowed && value !== null ? [] : [{ ...known.error, field: path || '<nil>', badValue: value }];
+}
+
+/** Go makes an integer of a fraction, and a character of an integer. */
+function convertedText(value: number): string {
+  const isCodePoint = Number.isInteger(value) && value >= 0 && value <= 0x10ffff;
+  return canonicalJson(isCodePoint ? String.fromCodePoint(value) : Math.trunc(value));
 }
 
 /** Made once for each enum: both it and the list of values to check may be long. */

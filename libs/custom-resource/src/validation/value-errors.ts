@@ -72,3 +72,11 @@ export function compositeFailure(path: string, detail: string): FieldError {
 function fieldOf(path: string): string {
   return path === '' ? noField : path;
 }
+
+/** For a part that is validated on its own, such as the status: the texts keep their relative paths, as upstream's do. */
+export function errorsUnder(path: string, errors: readonly FieldError[]): FieldError[] {
+  return errors.map((error) => ({
+    ...error,
+    field: error.field === noField ? path : `${path}.${error.field.replace(/^\./, '')}`,
+  }));
+}

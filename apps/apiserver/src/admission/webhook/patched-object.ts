@@ -56,7 +56,7 @@ function completed({ attributes, row, kind }: Invocation, before: ApiObject, res
   const changed = !deepEqual(before, after);
   if (carriesResource(row, attributes.subresource)) {
     applyDefaults(row, after);
-    row.custom?.coerce(after);
+    row.custom?.pruneMetadata(after);
   }
   return { after, changed };
 }

@@ -1,5 +1,7 @@
+import { parseGoUrl } from '../../addresses/go-url.ts';
 import { type FieldError, invalidValue, required } from '../../errors/field-error.ts';
 import { dnsSubdomainErrors } from '../../selectors/label-format.ts';
+import { ratcheting } from '../ratcheting.ts';
 
 const urlForm = '; desired format: https://host[/path]';
 
@@ -22,17 +24,16 @@ export function validateWebhookClient({ url, service }: WebhookClient, path: str
 }
 
 function validateUrl(text: string, field: string): FieldError[] {
-  const match = /^(?:([a-zA-Z][a-zA-Z0-9+.-]*):)?(?:\/\/([^/?#]*))?([^?#]*)(?:\?([^#]*))?(?:#(.*))?$/s.exec(text);
-  const [, scheme = '', authority = '', , query = '', fragment = ''] = match ?? [];
-  const at = authority.lastIndexOf('@');
-  const user = at >= 0 ? authority.slice(0, at) : '';
-  const host = authority.slice(at + 1);
+  const url = parseGoUrl(text);
+  if (typeof url === 'string')
+    return ratcheting([required(field, `url must be a valid URL: parse ${JSON.stringify(text)}: ${url}${urlForm}`)]);
+  const { scheme, user, host, query, fragment } = url;
   const findings: FieldError[] = [];
-  if (scheme.toLowerCase() !== 'https') {
-    findings.push(invalidValue(field, scheme.toLowerCase(), `'https' is the only allowed URL scheme${urlForm}`));
+  if (scheme !== 'https') {
+    findings.push(invalidValue(field, scheme, `'https' is the only allowed URL scheme${urlForm}`));
   }
   if (host === '') findings.push(invalidValue(field, host, `host must be specified${urlForm}`));
-  if (at >= 0) findings.push(invalidValue(field, user, 'user information is not permitted in the URL'));
+  if (user !== undefined) findings.push(invalidValue(field, user, 'user information is not permitted in the URL'));
   if (fragment !== '') findings.push(invalidValue(field, fragment, 'fragments are not permitted in the URL'));
   if (query !== '') findings.push(invalidValue(field, query, 'query parameters are not permitted in the URL'));
   return findings;
