@@ -59,6 +59,8 @@ export * from './strategy/pod/pod-references.ts';
 export { requiredKeys } from './strategy/pod/required-keys.ts';
 export * from './strategy/pod/service-pod.ts';
 export { isExtendedResource } from './strategy/resource-amounts/resource-names.ts';
+export { standardCidr, standardIp } from './strategy/service/legacy-ip-fields.ts';
+export { allocatesNodePorts } from './strategy/service/service-needs.ts';
 export * from './version/versioned-fact.ts';
 export * from './volumes/claims-of-pod.ts';
 export * from './volumes/classless-volumes.ts';

@@ -30,6 +30,11 @@ export class CompiledExpression {
     return this.estimate;
   }
 
+  /** As `estimateCost`, for an expression whose variable is not `self`. */
+  estimateCostOver(variable: CelType): CostEstimate {
+    return estimateCost(this.checked, variable);
+  }
+
   /** Names of the declared variables that the expression reads. */
   variables(): ReadonlySet<string> {
     return new Set(this.checked.variables.values());

@@ -25,7 +25,12 @@ export {
 export type { CompiledExpression } from './compiled-expression.ts';
 export { CostBudget } from './cost/cost-budget.ts';
 export type { CostEstimate } from './cost/cost-estimate.ts';
-export { deviceEnvironment, deviceTypeName, newDeviceSelectorEnvironment } from './device-environment.ts';
+export {
+  deviceEnvironment,
+  deviceTypeName,
+  exceedsSelectorCost,
+  newDeviceSelectorEnvironment,
+} from './device-environment.ts';
 export { CelEnvironment, CelResultTypeError, type CompileOptions } from './environment.ts';
 export type { Activation } from './evaluator/evaluator.ts';
 export { expressionsIn } from './expressions-in.ts';

@@ -20,11 +20,11 @@ import { ResourceHandler } from '../registry/resource-handler.ts';
 import { SystemWriter } from '../registry/system-writer.ts';
 import { UnreadableObjectDeleter } from '../registry/unreadable-object-deleter.ts';
 import type { WriteHook } from '../registry/write-hook.ts';
-import { addedRanges } from '../service-addresses/added-ranges.ts';
 import { AddressAllocator } from '../service-addresses/address-allocator.ts';
 import { AddressClaims } from '../service-addresses/address-claims.ts';
 import { AddressRepair } from '../service-addresses/address-repair.ts';
 import { ServiceAddressHook } from '../service-addresses/service-address-hook.ts';
+import { usableCidrs } from '../service-addresses/usable-cidrs.ts';
 import { WatchHandler } from '../watch/watch-handler.ts';
 import { AdmissionModule } from './admission.module.ts';
 import { AuthorizationModule } from './authorization.module.ts';
@@ -44,9 +44,8 @@ const WRITE_HOOKS = token<readonly WriteHook[]>('WRITE_HOOKS');
       WRITE_HOOKS,
       [SERVER_CONFIG, AddressClaims, ObjectCache, HOST],
       ({ serviceCidr, nodePortRange }, claims, cache, { random }) => {
-        const allocator = new AddressAllocator(claims, parseCidrs(serviceCidr), nodePortRange, random, () =>
-          addedRanges(cache),
-        );
+        const cidrs = parseCidrs(serviceCidr);
+        const allocator = new AddressAllocator(claims, cidrs, nodePortRange, random, () => usableCidrs(cache, cidrs));
         return [new ServiceAddressHook(allocator, claims)];
       },
     ),

@@ -1,10 +1,13 @@
-import { addressInCidr, type Cidr, type IpFamily, ipFamilyOf, lastOffset, offsetInCidr } from '@orrery/api';
+import { addressInCidr, type Cidr, type IpFamily, lastOffset, offsetInCidr } from '@orrery/api';
 import type { Random } from '@orrery/runtime';
 import type { AddressClaims, ClaimOwner } from './address-claims.ts';
+import { claimedIp } from './service-plan.ts';
 
 /** Addresses at the start of the range are left to those who ask for a certain one, as upstream does: a 16th, within these bounds. */
 const staticBandMin = 16;
 const staticBandMax = 256;
+/** Of node ports it is a 32nd. */
+const staticPortsMax = 128;
 /** Of a larger range only so many addresses are given to those who ask for any. */
 const offsetMax = 2 ** 32;
 /** Random picks before the range is searched from end to end. */
@@ -15,8 +18,16 @@ export class AllocationError extends Error {
   override readonly name = 'AllocationError';
 }
 
+/** Where a write of a Service gets its addresses. Each method throws `AllocationError`. */
+export interface AddressSource {
+  takeIp(ip: string, owner: ClaimOwner): Promise<void>;
+  anyIp(family: IpFamily, owner: ClaimOwner): Promise<string>;
+  takePort(port: number, owner: ClaimOwner): Promise<void>;
+  anyPort(owner: ClaimOwner): Promise<number>;
+}
+
 /** Gives cluster IPs and node ports away. */
-export class AddressAllocator {
+export class AddressAllocator implements AddressSource {
   constructor(
     private readonly claims: AddressClaims,
     /** One, or one of each family. */
@@ -24,7 +35,7 @@ export class AddressAllocator {
     private readonly ports: { readonly from: number; readonly to: number },
     private readonly random: Random,
     /** Ranges that come and go while the server runs. */
-    private readonly addedRanges: () => readonly Cidr[] = () => [],
+    private readonly usableCidrs: () => readonly Cidr[],
   ) {}
 
   /** The families that the cluster has; the first one is the default. */
@@ -32,30 +43,24 @@ export class AddressAllocator {
     return this.ranges.map(({ family }) => family);
   }
 
-  /** Throws `AllocationError`. */
-  async takeIp(ip: string, owner: ClaimOwner): Promise<void> {
-    const range = this.rangeOf(ipFamilyOf(ip));
-    const isInside = [range, ...this.addedRanges()].some((one) => {
-      const offset = offsetInCidr(one, ip);
-      return offset !== undefined && offset >= 1n && offset <= lastOffset(one);
+  isInRange(ip: string): boolean {
+    return this.usableCidrs().some((cidr) => {
+      const offset = offsetInCidr(cidr, claimedIp(ip));
+      return offset !== undefined && offset >= 1n && offset <= lastOffset(cidr);
     });
-    if (!isInside) {
-      throw new AllocationError(
-        `failed to allocate IP ${ip}: the provided IP (${ip}) is not in the valid range. The range of valid IPs is ${range.text}`,
-      );
-    }
-    if (await this.claims.claimIp(ip, owner)) return;
+  }
+
+  async takeIp(ip: string, owner: ClaimOwner): Promise<void> {
+    if (!this.isInRange(ip))
+      throw new AllocationError(`failed to allocate IP ${ip}: the provided network does not match the current range`);
+    if (await this.claims.claimIp(claimedIp(ip), owner)) return;
     throw new AllocationError(`failed to allocate IP ${ip}: provided IP is already allocated`);
   }
 
   async anyIp(family: IpFamily, owner: ClaimOwner): Promise<string> {
-    const own = this.rangeOf(family);
-    const ip = await this.anyIpOf(own, owner);
-    if (ip !== undefined) return ip;
-    for (const range of this.addedRanges()) {
-      if (range.family !== family || range.text === own.text) continue;
-      const added = await this.anyIpOf(range, owner);
-      if (added !== undefined) return added;
+    for (const cidr of this.usableCidrs()) {
+      const ip = cidr.family === family ? await this.anyIpOf(cidr, owner) : undefined;
+      if (ip !== undefined) return ip;
     }
     throw new AllocationError('failed to allocate a serviceIP: range is full');
   }
@@ -65,13 +70,12 @@ export class AddressAllocator {
     const band = Math.min(Math.max(staticBandMin, Math.floor(size / 16)), staticBandMax);
     const from = size > band * 2 ? 1 + band : 1;
     const to = Math.min(Number(lastOffset(range)), offsetMax);
-    const offset = await this.search(from, to, (candidate) =>
-      this.claims.claimIp(addressInCidr(range, candidate), owner),
-    );
+    const claim = (candidate: number) => this.claims.claimIp(addressInCidr(range, candidate), owner);
+    const offset = await this.searchAboveFirst(1, from, to, claim);
     return offset === undefined ? undefined : addressInCidr(range, offset);
   }
 
-  private rangeOf(family: IpFamily): Cidr {
+  rangeOf(family: IpFamily): Cidr {
     const range = this.ranges.find((one) => one.family === family);
     if (range !== undefined) return range;
     throw new AllocationError(`failed to allocate a serviceIP: ${family} is not configured on this cluster`);
@@ -87,9 +91,23 @@ export class AddressAllocator {
 
   async anyPort(owner: ClaimOwner): Promise<number> {
     const { from, to } = this.ports;
-    const port = await this.search(from, to, (candidate) => this.claims.claimPort(candidate, owner));
+    const size = to - from + 1;
+    const band = size > staticBandMin ? Math.min(Math.max(staticBandMin, Math.floor(size / 32)), staticPortsMax) : 0;
+    const port = await this.searchAboveFirst(from, from + band, to, (candidate) =>
+      this.claims.claimPort(candidate, owner),
+    );
     if (port !== undefined) return port;
     throw new AllocationError('failed to allocate a nodePort: range is full');
+  }
+
+  /** The static band, below `dynamicFrom`, is used only when the rest is full. */
+  private async searchAboveFirst(
+    from: number,
+    dynamicFrom: number,
+    to: number,
+    claim: (candidate: number) => Promise<boolean>,
+  ): Promise<number | undefined> {
+    return (await this.search(dynamicFrom, to, claim)) ?? this.search(from, dynamicFrom - 1, claim);
   }
 
   /** A free number in `from`..`to`: some at random first, then all in order. */
@@ -98,6 +116,7 @@ export class AddressAllocator {
     to: number,
     claim: (candidate: number) => Promise<boolean>,
   ): Promise<number | undefined> {
+    if (from > to) return undefined;
     for (let pick = 0; pick < randomPicksMax; pick += 1) {
       const candidate = from + this.random.integer(to - from + 1);
       if (await claim(candidate)) return candidate;

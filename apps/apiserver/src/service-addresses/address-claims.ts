@@ -63,6 +63,10 @@ export class AddressClaims {
     return (await this.store.create(`${nodePortPrefix}${port}`, value, '0', causeBeside(ownCause('create')))).succeeded;
   }
 
+  async isPortClaimed(port: number): Promise<boolean> {
+    return (await this.store.get(`${nodePortPrefix}${port}`)).stored !== undefined;
+  }
+
   async releasePort(port: number): Promise<void> {
     await this.release(`${nodePortPrefix}${port}`);
   }

@@ -1,4 +1,5 @@
-import { needsClusterIp, needsHealthCheckPort, type Service } from '@orrery/api';
+import { needsClusterIp, type Service } from '@orrery/api';
+import { canonicalIp, standardIp } from '@orrery/api/objects';
 
 /** The addresses that a Service holds. */
 export interface HeldAddresses {
@@ -8,19 +9,15 @@ export interface HeldAddresses {
 
 export function heldBy({ spec }: Service): HeldAddresses {
   const { clusterIP = '', clusterIPs = [], ports = [], healthCheckNodePort = 0 } = spec;
-  const ips = needsClusterIp(spec) ? new Set([clusterIP, ...clusterIPs].filter(isAddress)) : [];
+  const ips = needsClusterIp(spec) ? new Set([clusterIP, ...clusterIPs].filter(isAddress).map(claimedIp)) : [];
   const nodePorts = new Set([...ports.map(({ nodePort = 0 }) => nodePort), healthCheckNodePort]);
   nodePorts.delete(0);
   return { ips: [...ips], ports: [...nodePorts] };
 }
 
-/** Does this Service get a port of the nodes for each of its own, without asking for a certain one? */
-export function wantsNodePorts({ spec: { type, allocateLoadBalancerNodePorts = true } }: Service): boolean {
-  return type === 'NodePort' || (type === 'LoadBalancer' && allocateLoadBalancerNodePorts);
-}
-
-export function wantsHealthCheckPort({ spec }: Service): boolean {
-  return needsHealthCheckPort(spec);
+/** The name of the IPAddress object, however the Service spells the address. */
+export function claimedIp(ip: string): string {
+  return canonicalIp(standardIp(ip));
 }
 
 function isAddress(ip: string): boolean {

@@ -1,4 +1,4 @@
-import { addressInCidr, parseCidr } from '@orrery/api/objects';
+import { addressInCidr, parseCidr, standardCidr } from '@orrery/api/objects';
 
 /** The prefix length and size of a node's range. */
 export const nodeBlocks = { IPv4: { length: 24, size: 1n << 8n }, IPv6: { length: 64, size: 1n << 64n } };
@@ -38,5 +38,5 @@ function blockAt(cidr: ReturnType<typeof parseCidr>): string {
 
 /** The API has taken numbers with leading zeros in the past. */
 function parseLeniently(cidr: string): ReturnType<typeof parseCidr> {
-  return parseCidr(cidr.replace(/\b0+(?=\d)/g, ''));
+  return parseCidr(standardCidr(cidr));
 }

@@ -1,4 +1,4 @@
-import type { EndpointSlice, Service } from '@orrery/api/objects';
+import { type EndpointSlice, isIp, type Service, standardIp } from '@orrery/api/objects';
 import type { Lister } from '@orrery/client';
 import type { Answer } from 'dns-packet';
 import { addressOfLabel, addressOfReverseName, labelOf } from './address-names.ts';
@@ -153,7 +153,7 @@ function serviceNameOf({ metadata }: EndpointSlice): string {
 }
 
 function clusterIpsOf({ spec }: Service): string[] {
-  return (spec.clusterIPs ?? []).filter((address) => address !== 'None');
+  return (spec.clusterIPs ?? []).filter((address) => address !== 'None').map(standardIp);
 }
 
 function hostsOf({ metadata, addressType, endpoints, ports }: EndpointSlice): EndpointHost[] {
@@ -161,7 +161,9 @@ function hostsOf({ metadata, addressType, endpoints, ports }: EndpointSlice): En
   return (endpoints ?? [])
     .filter(({ conditions }) => conditions?.ready !== false)
     .flatMap(({ hostname, addresses }) =>
-      addresses.map((address) => ({ label: hostname || labelOf(address), address, ports: ports ?? [] })),
+      addresses
+        .map((address) => (isIp(standardIp(address)) ? standardIp(address) : address))
+        .map((address) => ({ label: hostname || labelOf(address), address, ports: ports ?? [] })),
     );
 }
 

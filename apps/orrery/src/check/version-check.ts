@@ -72,8 +72,23 @@ class VersionCheck {
     const problems = namespace === undefined ? [] : await this.createNamespace(namespace);
     if (problems.length > 0) return problems;
     const root = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
-    const path = `${root}${namespace === undefined ? '' : `/namespaces/${namespace}`}/${resource}?dryRun=All`;
-    return this.create(path, { ...object, metadata: { ...object.metadata, namespace } });
+    const path = `${root}${namespace === undefined ? '' : `/namespaces/${namespace}`}/${resource}`;
+    const placed = { ...object, metadata: { ...object.metadata, namespace } };
+    const findings = await this.create(`${path}?dryRun=All`, placed);
+    if (group !== '' || resource !== 'services' || findings.some(({ verdict }) => verdict === 'rejected'))
+      return findings;
+    return this.allocate(path, placed);
+  }
+
+  /** A dry run checks neither the range of node ports nor whether a cluster IP is free. */
+  private async allocate(path: string, service: Manifest): Promise<Finding[]> {
+    const name = service.metadata.name || 'generated';
+    const findings = await this.create(path, {
+      ...service,
+      metadata: { ...service.metadata, name, finalizers: undefined, resourceVersion: undefined },
+    });
+    await this.cluster.raw.delete(`${path}/${name}`);
+    return findings;
   }
 
   private async create(path: string, object: object): Promise<Finding[]> {

@@ -109,6 +109,7 @@ export const featureGates = {
   SELinuxChangePolicy: { on: '1.33', locked: '1.36' },
   SELinuxMount: { on: '1.37', onUnlessChosen: true },
   SELinuxMountReadWriteOncePod: { on: '1.33', locked: '1.36' },
+  ServiceCIDRStatusFieldWiping: { since: '1.36', on: '1.36' },
   ServiceTrafficDistribution: { on: '1.33', locked: '1.33' },
   ShardedListAndWatch: { since: '1.36', onUnlessChosen: true, isStoredOnly: true },
   SidecarContainers: { on: '1.33', locked: '1.33' },

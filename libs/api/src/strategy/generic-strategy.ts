@@ -31,6 +31,7 @@ export class GenericStrategy implements Strategy {
   readonly defaultPropagationWarning: string | undefined;
   private readonly countsGenerations: boolean;
   private readonly hasStatus: boolean;
+  private readonly protectsStatus: boolean;
   private readonly rules: KindRules;
 
   constructor(
@@ -45,12 +46,14 @@ export class GenericStrategy implements Strategy {
     const { countsGenerations: counts = false } = rules;
     this.countsGenerations = typeof counts === 'boolean' ? counts : releaseOf(info).has(counts);
     this.hasStatus = info.subresources.some(({ name }) => name === 'status');
+    this.protectsStatus =
+      this.hasStatus && (!rules.protectsStatusWith || releaseOf(info).has(rules.protectsStatusWith));
   }
 
   prepareForCreate(object: SpecAndStatus, context: StrategyContext): void {
     this.dropDisabledFields(object);
     prepareMetaForCreate(object, this.info, context);
-    if (this.hasStatus && !this.rules.keepsStatusOnCreate) setStatus(object, emptyStatus(this.info));
+    if (this.protectsStatus && !this.rules.keepsStatusOnCreate) setStatus(object, emptyStatus(this.info));
     if (this.countsGenerations) object.metadata.generation = 1;
     this.rules.prepareForCreate?.(object, context);
   }
@@ -58,7 +61,7 @@ export class GenericStrategy implements Strategy {
   prepareForUpdate(object: SpecAndStatus, old: SpecAndStatus, context: StrategyContext): void {
     this.dropDisabledFields(object, old);
     prepareMetaForUpdate(object, old);
-    if (this.hasStatus) setStatus(object, old.status ?? emptyStatus(this.info));
+    if (this.protectsStatus) setStatus(object, old.status ?? emptyStatus(this.info));
     this.rules.prepareForUpdate?.(object, old, context);
     if (this.countsGenerations && !deepEqual(desiredState(object), desiredState(old))) {
       object.metadata.generation = (old.metadata.generation ?? 0) + 1;
@@ -125,6 +128,10 @@ export class GenericStrategy implements Strategy {
 
   warnings(object: ApiObject, old: ApiObject | undefined): string[] {
     return this.rules.warnings?.(object, old) ?? [];
+  }
+
+  statusWarnings(object: ApiObject): string[] {
+    return this.rules.statusWarnings?.(object) ?? [];
   }
 
   prepareForDelete(object: ApiObject, context: StrategyContext): void {

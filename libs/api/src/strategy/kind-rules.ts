@@ -24,6 +24,8 @@ export interface KindRules<T extends ApiObject = ApiObject> {
   readonly countsGenerations?: boolean | Feature;
   /** A client may create the object with a status: nodes register themselves with theirs. */
   readonly keepsStatusOnCreate?: boolean;
+  /** Without this feature, creates and updates of the object itself write its status too. */
+  readonly protectsStatusWith?: Feature;
   /** False where an update must name the resourceVersion that it replaces. */
   readonly allowsUnconditionalUpdate?: boolean;
   readonly allowsCreateOnUpdate?: boolean;
@@ -43,6 +45,7 @@ export interface KindRules<T extends ApiObject = ApiObject> {
   validateStatusUpdate?(object: T, old: T): FieldError[];
   /** What the client should know of an object that is accepted; sent as `Warning` headers. `old` only for updates. */
   warnings?(object: T, old: T | undefined): string[];
+  statusWarnings?(object: T): string[];
   /** Called for the first deletion of an object: what it adds to the finalizers keeps the object. */
   prepareForDelete?(object: T, context: StrategyContext): void;
   /** By the name of the subresource. */

@@ -53,6 +53,7 @@ export interface Strategy {
   validateSubresourceUpdate?(subresource: string, object: ApiObject, old: ApiObject): FieldError[];
   /** What the client is warned of, of an object that has been prepared. `old` only for updates. */
   warnings?(object: ApiObject, old: ApiObject | undefined): string[];
+  statusWarnings?(object: ApiObject): string[];
   /** Marks an object whose deletion is asked for the first time, before it is decided whether it stays for a while. Changes `object`. */
   prepareForDelete?(object: ApiObject, context: StrategyContext): void;
   /** Seconds between the request to delete and the deletion; 0 = at once. Only pods have more. */

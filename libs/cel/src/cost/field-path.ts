@@ -42,7 +42,7 @@ function stepInto(type: CelType, name: string): CelType | undefined {
       return name === '@items' || name === '@values' ? type.element : undefined;
     case 'map':
       if (name === '@keys') return type.key;
-      return name === '@items' || name === '@values' ? type.value : undefined;
+      return name === '@items' || name === '@values' || type.boundsSelections ? type.value : undefined;
     case 'object':
       return type.fields.get(name);
     default:

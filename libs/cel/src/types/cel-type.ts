@@ -4,7 +4,14 @@ import { escapeKeyword } from '../syntax/reserved-words.ts';
 export type CelType =
   | { readonly kind: PlainKind; readonly lengthMax?: number }
   | { readonly kind: 'list'; readonly element: CelType; readonly countMax?: number }
-  | { readonly kind: 'map'; readonly key: CelType; readonly value: CelType; readonly countMax?: number }
+  | {
+      readonly kind: 'map';
+      readonly key: CelType;
+      readonly value: CelType;
+      readonly countMax?: number;
+      /** Cost estimates bound `map.key` as they do `map['key']`. */
+      readonly boundsSelections?: true;
+    }
   | { readonly kind: 'optional'; readonly element: CelType }
   | { readonly kind: 'type'; readonly of: CelType }
   | { readonly kind: 'string' | 'bytes'; readonly lengthMax?: number }

@@ -1,5 +1,6 @@
 import { valueAt } from '../../run/json-path.ts';
 import type { Session } from '../../run/session.ts';
+import { maskAllocated } from './service-allocation.ts';
 
 /** What the script of a sample must know about its kind. */
 interface Particulars {
@@ -29,5 +30,6 @@ export const particulars: Readonly<Record<string, Particulars>> = {
   LocalSubjectAccessReview: { isNameless: true },
   Pod: { mask: (text) => text.replace(/kube-api-access-\w{5}/g, 'kube-api-access-<random>') },
   SelfSubjectAccessReview: { isNameless: true },
+  Service: { mask: maskAllocated },
   SubjectAccessReview: { isNameless: true },
 };

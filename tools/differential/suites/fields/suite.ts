@@ -2,6 +2,7 @@ import type { Script, Suite } from '../../run/suite.ts';
 import { Plan } from './plan.ts';
 import { SampleRun } from './sample-run.ts';
 import { readSamples } from './samples.ts';
+import { serviceAllocation } from './service-allocation.ts';
 import { workloadScripts } from './workloads/scripts.ts';
 
 /** Valid objects of the built-in kinds, with mistakes that are generated from the API facts. */
@@ -19,6 +20,6 @@ export const fields: Suite = {
         },
       }),
     );
-    return [...generated, ...workloadScripts()];
+    return [...generated, serviceAllocation, ...workloadScripts()];
   },
 };

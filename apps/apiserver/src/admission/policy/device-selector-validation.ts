@@ -1,11 +1,12 @@
 import {
   type DeviceClass,
   type FieldError,
+  forbiddenField,
   invalidValue,
   type ResourceClaim,
   type ResourceClaimTemplate,
 } from '@orrery/api';
-import { newDeviceSelectorEnvironment, types } from '@orrery/cel';
+import { exceedsSelectorCost, newDeviceSelectorEnvironment, typeText } from '@orrery/cel';
 import { compileExpression } from '../../expressions/compilation.ts';
 
 type Stored = ReadonlySet<string>;
@@ -33,7 +34,15 @@ function selectorFindings({ selectors = [] }: Selecting, path: string, stored: S
   return selectors.flatMap(({ cel }, i) => {
     const source = cel?.expression ?? '';
     if (stored.has(source.trim())) return [];
-    const { problem } = compileExpression(newDeviceSelectorEnvironment(), source, [types.bool, types.dyn]);
-    return problem === '' ? [] : [invalidValue(`${path}.selectors[${i}].cel.expression`, source, problem)];
+    return expressionFindings(source, `${path}.selectors[${i}].cel.expression`);
   });
+}
+
+function expressionFindings(source: string, field: string): FieldError[] {
+  const { expression, problem } = compileExpression(newDeviceSelectorEnvironment(), source);
+  if (!expression) return [invalidValue(field, source, problem)];
+  const { resultType } = expression;
+  if (resultType.kind !== 'bool' && resultType.kind !== 'dyn')
+    return [invalidValue(field, source, `must evaluate to bool or the unknown type, not ${typeText(resultType)}`)];
+  return exceedsSelectorCost(expression) ? [forbiddenField(field, 'too complex, exceeds cost limit')] : [];
 }

@@ -2,6 +2,7 @@ import { type FieldError, invalidTexts, invalidValue, notSupported, required } f
 import type { APIService } from '../../generated/kinds.ts';
 import { dns1035LabelErrors, dnsSubdomainErrors, pathSegmentErrors } from '../../selectors/label-format.ts';
 import type { KindRules } from '../kind-rules.ts';
+import { keepMetadata } from '../object-meta/status-metadata.ts';
 
 const groupPriorityMax = 20_000;
 const versionPriorityMax = 1000;
@@ -23,6 +24,7 @@ export const apiServiceRules: KindRules<APIService> = {
     if (apiService.spec.service) return;
     apiService.status = { conditions: [{ ...localCondition, lastTransitionTime: now }] };
   },
+  prepareForStatusUpdate: keepMetadata,
   validate: (apiService) => [
     ...validateName(apiService),
     ...validateGroupVersion(apiService.spec),

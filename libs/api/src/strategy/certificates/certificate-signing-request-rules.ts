@@ -7,7 +7,6 @@ import {
   required,
 } from '../../errors/field-error.ts';
 import type { CertificateSigningRequest } from '../../generated/kinds.ts';
-import { deepEqual } from '../../object/deep-equal.ts';
 import { validateSignerName } from '../domain-name/domain-name-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { repeatsIn } from '../repeats.ts';
@@ -80,7 +79,8 @@ export const certificateSigningRequestRules: KindRules<CertificateSigningRequest
       prepare: (request, old, { now }) => {
         const { conditions } = request.status;
         request.spec = old.spec;
-        request.status = { ...old.status, ...(conditions && { conditions }) };
+        const { conditions: _old, ...kept } = old.status;
+        request.status = { ...kept, ...(conditions && { conditions }) };
         dateConditions(request, old, now);
       },
       validate: (request, old) => validateKeptConditions(request, old, true),
@@ -110,12 +110,17 @@ function dateConditions({ status }: CertificateSigningRequest, old: CertificateS
   }
 }
 
-/** A signer who leaves the decision out does not mean to take it back. */
-function keepDecision({ status }: CertificateSigningRequest, old: CertificateSigningRequest): void {
-  const conditions = status.conditions ?? [];
-  const types = new Set(conditions.map(({ type }) => type));
-  const missing = (old.status.conditions ?? []).filter(({ type }) => decisions.includes(type) && !types.has(type));
-  if (missing.length > 0) status.conditions = [...missing, ...conditions];
+/** Through the status, changes to a decision are discarded. Validation rejects one that is added or removed. */
+function keepDecision(
+  { status: { conditions = [] } }: CertificateSigningRequest,
+  old: CertificateSigningRequest,
+): void {
+  for (const decision of decisions) {
+    const before = (old.status.conditions ?? []).filter(({ type }) => type === decision);
+    const places = conditions.flatMap(({ type }, i) => (type === decision ? [i] : []));
+    if (places.length !== before.length) continue;
+    for (const [n, condition] of before.entries()) conditions[places[n] as number] = { ...condition };
+  }
 }
 
 function validateSpec(
@@ -124,7 +129,7 @@ function validateSpec(
 ): FieldError[] {
   const findings: FieldError[] = [];
   const requestError = old ? undefined : signingRequestError(request ?? '');
-  if (requestError !== undefined) findings.push(invalidValue('spec.request', request ?? '', requestError));
+  if (requestError !== undefined) findings.push(invalidValue('spec.request', request ?? null, requestError));
   if (asked.length === 0) findings.push(required('spec.usages'));
   if (!old) findings.push(...validateUsages(asked, 'spec.usages'));
   if (signerName === legacySigner && old?.signerName !== legacySigner) {
@@ -184,18 +189,14 @@ function validateKeptConditions(
   mayDecide: boolean,
 ): FieldError[] {
   const ofType = (type: string, { conditions = [] } = status) => conditions.filter((one) => one.type === type);
+  const growth = (type: string) => ofType(type).length - ofType(type, old).length;
   const path = 'status.conditions';
-  return finalConditions.flatMap((type) => {
-    const [now, before] = [ofType(type), ofType(type, old)];
-    const shown = JSON.stringify(type);
-    if (now.length < before.length) {
-      return [forbiddenField(path, `updates may not remove a condition of type ${shown}`)];
-    }
-    if (mayDecide || !decisions.includes(type)) return [];
-    if (now.length > before.length) return [forbiddenField(path, `updates may not add a condition of type ${shown}`)];
-    if (deepEqual(now, before)) return [];
-    return [forbiddenField(path, `updates may not modify a condition of type ${shown}`)];
-  });
+  const forbid = (verb: string) => (type: string) =>
+    forbiddenField(path, `updates may not ${verb} a condition of type "${type}"`);
+  return [
+    ...finalConditions.filter((type) => growth(type) < 0).map(forbid('remove')),
+    ...decisions.filter((type) => !mayDecide && growth(type) > 0).map(forbid('add')),
+  ];
 }
 
 function validateKeptCertificate({ status }: CertificateSigningRequest, old: CertificateSigningRequest): FieldError[] {

@@ -2,11 +2,15 @@ import { type FieldError, forbiddenField, invalidTexts, required } from '../../e
 import type { DeviceClass, ResourceClaim, ResourceClaimTemplate } from '../../generated/kinds.ts';
 import type { AllocationResult, ResourceClaimConsumerReference } from '../../generated/resource-v1.ts';
 import { canonicalJson } from '../../object/canonical-json.ts';
+import { deepEqual } from '../../object/deep-equal.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { validateChoice } from '../choice-validation.ts';
+import { validateImmutableObject } from '../internal-value/internal-value.ts';
 import type { KindRules } from '../kind-rules.ts';
-import { validateAnnotations, validateImmutable, validateLabels } from '../object-meta/object-meta-validation.ts';
+import { keepMetadata } from '../object-meta/status-metadata.ts';
 import { validateNodeSelector } from '../pod/node-selector-validation.ts';
 import { isExtendedResource } from '../resource-amounts/resource-names.ts';
+import { validateTemplateMeta } from '../storage/claim-template-validation.ts';
 import { validateList, validateSet } from './bounded-list-validation.ts';
 import {
   requestNamesOf,
@@ -28,17 +32,15 @@ const consumerCountMax = 256;
 const resultCountMax = 32;
 
 export const resourceClaimRules: KindRules<ResourceClaim> = {
-  validate: ({ spec }, old) => (old ? [] : validateDeviceClaim(spec.devices ?? {}, 'spec.devices')),
-  validateUpdate: ({ spec }, old) => validateImmutable(spec, old.spec, 'spec'),
-  prepareForStatusUpdate: (claim, old) => dropDeallocatedDevices(claim, old),
+  validate: ({ spec }, old) =>
+    skipsSpec(spec, old?.spec) ? [] : validateDeviceClaim(spec.devices ?? {}, 'spec.devices'),
+  validateUpdate: ({ spec }, old) => validateImmutableObject('resource.v1.ResourceClaimSpec', spec, old.spec, 'spec'),
+  prepareForStatusUpdate: (claim, old) => {
+    keepMetadata(claim, old);
+    dropDeallocatedDevices(claim, old);
+  },
   validateStatusUpdate: (claim, old) => [
-    ...validateSet(
-      claim.status.reservedFor ?? [],
-      consumerCountMax,
-      'status.reservedFor',
-      ({ uid }) => uid,
-      validateConsumer,
-    ),
+    ...validateSet(claim.status.reservedFor ?? [], consumerCountMax, 'status.reservedFor', 'uid', validateConsumer),
     ...validateDeviceStatuses(claim.status.devices ?? [], claim.status.allocation, 'status.devices'),
     ...validateReservation(claim, old),
     ...validateAllocation(claim, old.status.allocation),
@@ -47,14 +49,14 @@ export const resourceClaimRules: KindRules<ResourceClaim> = {
 
 export const resourceClaimTemplateRules: KindRules<ResourceClaimTemplate> = {
   validate: ({ spec }, old) =>
-    old
+    skipsSpec(spec, old?.spec)
       ? []
       : [
-          ...validateLabels(spec.metadata?.labels, 'spec.metadata.labels'),
-          ...validateAnnotations(spec.metadata?.annotations, 'spec.metadata.annotations'),
+          ...validateTemplateMeta(spec.metadata, 'spec.metadata'),
           ...validateDeviceClaim(spec.spec?.devices ?? {}, 'spec.spec.devices'),
         ],
-  validateUpdate: ({ spec }, old) => validateImmutable(spec, old.spec, 'spec'),
+  validateUpdate: ({ spec }, old) =>
+    validateImmutableObject('resource.v1.ResourceClaimTemplateSpec', spec, old.spec, 'spec'),
 };
 
 export const deviceClassRules: KindRules<DeviceClass> = {
@@ -70,6 +72,11 @@ export const deviceClassRules: KindRules<DeviceClass> = {
     ];
   },
 };
+
+/** Older versions also report what is wrong with a changed spec, which is immutable. */
+function skipsSpec(spec: object, old: object | undefined): boolean {
+  return old !== undefined && (isEnabled('deviceErrorsAreDeclarative') || deepEqual(spec, old));
+}
 
 /** What was told of devices that the claim gives back has no meaning any more. */
 function dropDeallocatedDevices({ status }: ResourceClaim, { status: old }: ResourceClaim): void {
@@ -103,7 +110,7 @@ function validateReservation({ metadata, status }: ResourceClaim, { status: old 
 function validateAllocation({ spec, status }: ResourceClaim, old: AllocationResult | undefined): FieldError[] {
   const { allocation } = status;
   if (!allocation) return [];
-  if (old) return validateImmutable(allocation, old, 'status.allocation');
+  if (old) return validateImmutableObject('resource.v1.AllocationResult', allocation, old, 'status.allocation');
   const names = requestNamesOf(spec.devices ?? {});
   const path = 'status.allocation.devices';
   return [

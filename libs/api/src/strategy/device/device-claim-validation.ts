@@ -14,6 +14,7 @@ import type {
   DeviceSelector,
   DeviceToleration,
 } from '../../generated/resource-v1.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import {
   dnsLabelErrors,
   dnsSubdomainErrors,
@@ -21,8 +22,8 @@ import {
   qualifiedNameErrors,
 } from '../../selectors/label-format.ts';
 import { validateRequiredFormat } from '../field-validation.ts';
-import { validateList, validateSet } from './bounded-list-validation.ts';
-import { validateDriverName, validateFullAttributeName } from './device-format.ts';
+import { itself, validateList, validateSet } from './bounded-list-validation.ts';
+import { deviceTaintEffects, validateDriverName, validateFullAttributeName } from './device-format.ts';
 
 /** Upstream's limits of each list. */
 const countMax = 32;
@@ -46,7 +47,7 @@ interface WantedDevices {
 export function validateDeviceClaim(claim: DeviceClaim, path: string): FieldError[] {
   const names = requestNamesOf(claim);
   return [
-    ...validateSet(claim.requests ?? [], countMax, `${path}.requests`, ({ name }) => name, validateRequest),
+    ...validateSet(claim.requests ?? [], countMax, `${path}.requests`, 'name', validateRequest),
     ...validateList(claim.constraints ?? [], countMax, `${path}.constraints`, (constraint, at) =>
       validateConstraint(constraint, names, at),
     ),
@@ -106,23 +107,15 @@ function validateRequest(request: DeviceRequest, at: string): FieldError[] {
   if (!exactly && firstAvailable.length === 0) {
     return [...findings, required(at, 'exactly one of `exactly` or `firstAvailable` is required')];
   }
-  if (exactly && firstAvailable.length > 0) {
-    const text = 'exactly one of `exactly` or `firstAvailable` is required, but multiple fields are set';
-    return [...findings, invalidValue(at, null, text)];
-  }
-  if (exactly) return [...findings, ...validateWanted(exactly, `${at}.exactly`)];
+  const text = 'exactly one of `exactly` or `firstAvailable` is required, but multiple fields are set';
+  const conflict = exactly && firstAvailable.length > 0 ? [invalidValue(at, null, text)] : [];
+  if (conflict.length > 0 && isEnabled('deviceErrorsAreDeclarative')) return [...findings, ...conflict];
   const path = `${at}.firstAvailable`;
-  const alternatives = validateSet(
-    firstAvailable,
-    alternativeCountMax,
-    path,
-    (one) => one.name,
-    (one, where) => [
-      ...invalidTexts(`${where}.name`, one.name ?? '', dnsLabelErrors(one.name ?? '')),
-      ...validateWanted(one, where),
-    ],
-  );
-  return [...findings, ...alternatives];
+  const alternatives = validateSet(firstAvailable, alternativeCountMax, path, 'name', (one, where) => [
+    ...invalidTexts(`${where}.name`, one.name ?? '', dnsLabelErrors(one.name ?? '')),
+    ...validateWanted(one, where),
+  ]);
+  return [...findings, ...alternatives, ...(exactly ? validateWanted(exactly, `${at}.exactly`) : []), ...conflict];
 }
 
 function validateWanted(wanted: WantedDevices, path: string): FieldError[] {
@@ -160,7 +153,7 @@ function validateToleration({ key, operator = '', value = '', effect }: DeviceTo
     default:
       findings.push(notSupported(`${at}.operator`, operator, ['Equal', 'Exists']));
   }
-  const effects = ['NoExecute', 'NoSchedule', 'None'];
+  const effects = deviceTaintEffects();
   if (effect && !effects.includes(effect)) findings.push(notSupported(`${at}.effect`, effect, effects));
   return findings;
 }
@@ -176,13 +169,16 @@ function validateConstraint(
       ? validateFullAttributeName(matchAttribute, `${at}.matchAttribute`)
       : distinctAttribute !== undefined
         ? validateFullAttributeName(distinctAttribute, `${at}.distinctAttribute`)
-        : [
-            required(
-              at,
-              'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set',
-            ),
-          ]),
+        : [missingAttribute(at)]),
   ];
+}
+
+function missingAttribute(at: string): FieldError {
+  if (!isEnabled('DRAConsumableCapacity')) return required(`${at}.matchAttribute`);
+  return required(
+    at,
+    'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set',
+  );
 }
 
 function validateConfig(config: DeviceClaimConfiguration, names: ReadonlySet<string>, at: string): FieldError[] {
@@ -194,11 +190,5 @@ export function validateReferences(
   names: ReadonlySet<string>,
   path: string,
 ): FieldError[] {
-  return validateSet(
-    requests,
-    countMax,
-    path,
-    (name) => name,
-    (name, at) => validateRequestReference(name, names, at),
-  );
+  return validateSet(requests, countMax, path, itself, (name, at) => validateRequestReference(name, names, at));
 }

@@ -9,6 +9,7 @@ import {
 import type {
   AllocatedDeviceStatus,
   AllocationResult,
+  Device,
   DeviceRequestAllocationResult,
   NetworkDeviceData,
 } from '../../generated/resource-v1.ts';
@@ -16,7 +17,7 @@ import { dnsLabelErrors, qualifiedNameErrors } from '../../selectors/label-forma
 import { validateConditions } from '../condition/condition-validation.ts';
 import { canonicalAddressErrors } from '../networking/canonical-ip-validation.ts';
 import { repeatsIn } from '../repeats.ts';
-import { validateList, validateSet } from './bounded-list-validation.ts';
+import { itself, validateList, validateSet } from './bounded-list-validation.ts';
 import { validateRawObject } from './device-claim-validation.ts';
 import { validateDriverName, validatePoolName } from './device-format.ts';
 
@@ -40,15 +41,21 @@ export function validateDeviceStatuses(
   path: string,
 ): FieldError[] {
   const allocated = new Set((allocation?.devices?.results ?? []).map(deviceIdentity));
-  return validateSet(statuses, Number.POSITIVE_INFINITY, path, deviceIdentity, (status, at) => [
-    ...validateIdentity(status, at),
-    ...(allocated.has(deviceIdentity(status))
-      ? []
-      : [invalidValue(at, deviceIdentity(status), 'must be an allocated device in the claim')]),
-    ...validateStatusConditions(status, `${at}.conditions`),
-    ...(status.data === undefined ? [] : validateRawObject(status.data, dataLengthMax, `${at}.data`)),
-    ...validateNetworkData(status.networkData, `${at}.networkData`),
-  ]);
+  return validateSet(
+    statuses,
+    Number.POSITIVE_INFINITY,
+    path,
+    { name: 'deviceID', of: shownIdentity },
+    (status, at) => [
+      ...validateIdentity(status, at),
+      ...(allocated.has(deviceIdentity(status))
+        ? []
+        : [invalidValue(at, shownIdentity(status), 'must be an allocated device in the claim')]),
+      ...validateStatusConditions(status, `${at}.conditions`),
+      ...(status.data === undefined ? [] : validateRawObject(status.data, dataLengthMax, `${at}.data`)),
+      ...validateNetworkData(status.networkData, `${at}.networkData`),
+    ],
+  );
 }
 
 export function validateIdentity({ driver, pool, device = '', shareID }: DeviceIdentity, at: string): FieldError[] {
@@ -62,7 +69,7 @@ export function validateIdentity({ driver, pool, device = '', shareID }: DeviceI
 
 /** Conditions for and against binding go together, and no condition is both. */
 export function validateBindingConditions(
-  { bindingConditions = [], bindingFailureConditions = [] }: DeviceRequestAllocationResult,
+  { bindingConditions = [], bindingFailureConditions = [] }: Device | DeviceRequestAllocationResult,
   at: string,
 ): FieldError[] {
   const field = `${at}.bindingConditions`;
@@ -79,11 +86,11 @@ export function validateBindingConditions(
   }
   if (bindingConditions.length === 0 && bindingFailureConditions.length > 0) {
     const text = 'bindingConditions are required to use bindingFailureConditions';
-    findings.push(invalidValue(field, bindingConditions, text));
+    findings.push(invalidValue(field, null, text));
   }
   if (bindingFailureConditions.length === 0 && bindingConditions.length > 0) {
     const text = 'bindingFailureConditions are required to use bindingConditions';
-    findings.push(invalidValue(failureField, bindingFailureConditions, text));
+    findings.push(invalidValue(failureField, null, text));
   }
   return findings;
 }
@@ -103,6 +110,10 @@ export function deviceIdentity({ driver, pool, device, shareID }: DeviceIdentity
   return shareID === undefined ? id : `${id}/${shareID}`;
 }
 
+function shownIdentity({ driver = '', pool = '', device = '', shareID = '' }: DeviceIdentity) {
+  return { Driver: driver, Pool: pool, Device: device, ShareID: shareID };
+}
+
 function validateStatusConditions(status: AllocatedDeviceStatus, path: string): FieldError[] {
   const conditions = status.conditions ?? [];
   return [
@@ -117,12 +128,8 @@ function validateNetworkData(data: NetworkDeviceData | undefined, path: string):
   return [
     ...validateLength(interfaceName, interfaceNameLengthMax, `${path}.interfaceName`),
     ...validateLength(hardwareAddress, hardwareAddressLengthMax, `${path}.hardwareAddress`),
-    ...validateSet(
-      ips,
-      ipCountMax,
-      `${path}.ips`,
-      (ip) => ip,
-      (ip, at) => invalidTexts(at, ip, canonicalAddressErrors(ip)),
+    ...validateSet(ips, ipCountMax, `${path}.ips`, itself, (ip, at) =>
+      invalidTexts(at, ip, canonicalAddressErrors(ip)),
     ),
   ];
 }

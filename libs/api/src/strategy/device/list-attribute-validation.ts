@@ -11,10 +11,11 @@ const types = ['bool', 'int', 'string', 'version'] as const;
 
 /** Unchanged attributes pass: a cluster that named no version may have stored them. */
 export function validateListAttributes(
-  { devices = [] }: ResourceSliceSpec,
+  spec: ResourceSliceSpec,
   old: ResourceSliceSpec | undefined,
   validateScalar: ValidateScalar,
 ): FieldError[] {
+  const devices = spec.devices ?? [];
   if (!isEnabled('deviceListAttributesAreValidated') || !devices.some(hasList)) return [];
   if (deepEqual(devices.map(attributesOf), old?.devices?.map(attributesOf))) return [];
   if (devices.length > deviceCountMax) return [tooMany('spec.devices', devices.length, deviceCountMax)];

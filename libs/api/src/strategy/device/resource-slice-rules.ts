@@ -1,12 +1,4 @@
-import {
-  type FieldError,
-  invalidTexts,
-  invalidValue,
-  notSupported,
-  required,
-  tooLong,
-  tooMany,
-} from '../../errors/field-error.ts';
+import { type FieldError, invalidTexts, invalidValue, tooLong, tooMany } from '../../errors/field-error.ts';
 import type { DeviceTaintRule, ResourceSlice } from '../../generated/kinds.ts';
 import type {
   Device,
@@ -17,21 +9,27 @@ import type {
 } from '../../generated/resource-v1.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
 import { isEnabled } from '../../release/current-release.ts';
-import {
-  dnsLabelErrors,
-  dnsSubdomainErrors,
-  labelValueErrors,
-  qualifiedNameErrors,
-} from '../../selectors/label-format.ts';
+import { dnsLabelErrors, labelValueErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
+import { validateChoice } from '../choice-validation.ts';
 import { validateConditions } from '../condition/condition-validation.ts';
-import { validateRequiredFormat } from '../field-validation.ts';
+import { internalValue } from '../internal-value/internal-value.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateImmutable } from '../object-meta/object-meta-validation.ts';
 import { keepMetadata } from '../object-meta/status-metadata.ts';
-import { validateNodeSelector } from '../pod/node-selector-validation.ts';
-import { validateList, validateSet } from './bounded-list-validation.ts';
-import { validateAttributeName, validateDriverName, validatePoolName } from './device-format.ts';
+import { ratcheting } from '../ratcheting.ts';
+import { validateEntries, validateList, validateSet } from './bounded-list-validation.ts';
+import { validateConsumedCounters, validateSharedCounters } from './counter-validation.ts';
+import {
+  deviceTaintEffects,
+  missingPart,
+  validateAttributeName,
+  validateDriverName,
+  validatePoolName,
+} from './device-format.ts';
+import { validateDeviceNodes, validateSliceNodes } from './device-nodes-validation.ts';
+import { validateBindingConditions } from './device-status-validation.ts';
 import { validateListAttributes } from './list-attribute-validation.ts';
+import { validateRequestPolicy } from './request-policy-validation.ts';
 
 const deviceCountMax = 128;
 /** Of devices with taints or counters, which cost more. */
@@ -39,11 +37,9 @@ const heavyDeviceCountMax = 64;
 const attributeCountMax = 32;
 const attributeLengthMax = 64;
 const taintCountMax = 16;
-const counterSetCountMax = 8;
-const effects = ['NoExecute', 'NoSchedule', 'None'];
+const attributeNameLengthMax = 96;
 const semanticVersion =
   /^(0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\d*)(-(0|[1-9]\d*|\d*[a-zA-Z-][0-9a-zA-Z-]*)(\.(0|[1-9]\d*|\d*[a-zA-Z-][0-9a-zA-Z-]*))*)?(\+[0-9a-zA-Z-]+(\.[0-9a-zA-Z-]+)*)?$/;
-const placesText = '`nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection`';
 
 export const resourceSliceRules: KindRules<ResourceSlice> = {
   countsGenerations: true,
@@ -57,24 +53,10 @@ export const resourceSliceRules: KindRules<ResourceSlice> = {
   validate: ({ spec }, old) => [
     ...validateDriverName(spec.driver, 'spec.driver'),
     ...validatePool(spec.pool, 'spec.pool'),
-    ...validatePlace(spec),
-    ...validateDevices(spec, old?.spec),
+    ...(old ? validateUnchanged(spec, old.spec) : []),
+    ...validateSliceNodes(spec),
+    ...ratcheting([...validateContents(spec), ...validateDevices(spec, old?.spec), ...validateSharedCounters(spec)]),
     ...validateListAttributes(spec, old?.spec, validateAttribute),
-    ...validateSet(
-      spec.sharedCounters ?? [],
-      counterSetCountMax,
-      'spec.sharedCounters',
-      ({ name }) => name,
-      (set, at) => [
-        ...validateRequiredFormat(set.name, dnsLabelErrors, `${at}.name`),
-        ...(Object.keys(set.counters ?? {}).length === 0 ? [required(`${at}.counters`)] : []),
-      ],
-    ),
-  ],
-  validateUpdate: ({ spec }, { spec: old }) => [
-    ...validateImmutable(spec.pool?.name, old.pool?.name, 'spec.pool.name'),
-    ...validateImmutable(spec.driver, old.driver, 'spec.driver'),
-    ...validateImmutable(spec.nodeName, old.nodeName, 'spec.nodeName'),
   ],
 };
 
@@ -134,57 +116,35 @@ function validatePool(pool: ResourcePool | undefined, path: string): FieldError[
   ];
 }
 
-/** Devices are reachable from one node, from some, from all, or each says it for itself. */
-function validatePlace(spec: ResourceSliceSpec): FieldError[] {
-  const findings: FieldError[] = [];
-  const places: string[] = [];
-  if (spec.nodeName) {
-    places.push('`nodeName`');
-    findings.push(...invalidTexts('spec.nodeName', spec.nodeName, dnsSubdomainErrors(spec.nodeName)));
-  } else if (spec.nodeName === '') {
-    findings.push(invalidValue('spec.nodeName', '', 'must be either unset or set to a non-empty string'));
-  }
-  if (spec.nodeSelector) {
-    places.push('`nodeSelector`');
-    findings.push(...validateNodeSelector(spec.nodeSelector, 'spec.nodeSelector'));
-    const terms = spec.nodeSelector.nodeSelectorTerms ?? [];
-    if (terms.length !== 1) {
-      const text = 'must have exactly one node selector term';
-      findings.push(invalidValue('spec.nodeSelector.nodeSelectorTerms', terms, text));
-    }
-  }
-  for (const name of ['allNodes', 'perDeviceNodeSelection'] as const) {
-    if (spec[name]) places.push(`\`${name}\``);
-    else if (spec[name] === false) {
-      findings.push(invalidValue(`spec.${name}`, false, 'must be either unset or set to true'));
-    }
-  }
-  if (places.length === 0) findings.push(required('spec', `exactly one of ${placesText} is required`));
-  if (places.length > 1) {
-    const text = `exactly one of ${placesText} is required, but multiple fields are set`;
-    findings.push(invalidValue('spec', `{${places.join(', ')}}`, text));
-  }
-  if (spec.sharedCounters && spec.devices) {
-    findings.push(invalidValue('spec', '', 'only one of `sharedCounters` or `devices` is allowed'));
-  }
-  return findings;
+function validateUnchanged(spec: ResourceSliceSpec, old: ResourceSliceSpec): FieldError[] {
+  return [
+    ...validateImmutable(spec.pool?.name, old.pool?.name, 'spec.pool.name'),
+    ...validateImmutable(spec.driver, old.driver, 'spec.driver'),
+    ...validateImmutable(spec.nodeName, old.nodeName, 'spec.nodeName'),
+  ];
 }
 
-function validateDevices({ devices = [] }: ResourceSliceSpec, old: ResourceSliceSpec | undefined): FieldError[] {
-  const heavy = devices.some(({ taints, consumesCounters }) => taints?.length || consumesCounters?.length);
+function validateContents({ sharedCounters, devices }: ResourceSliceSpec): FieldError[] {
+  if (!sharedCounters || !devices || !isEnabled('counterSetsHaveOwnSlices')) return [];
+  return [invalidValue('spec', '', 'only one of `sharedCounters` or `devices` is allowed')];
+}
+
+function validateDevices(spec: ResourceSliceSpec, old: ResourceSliceSpec | undefined): FieldError[] {
+  const devices = spec.devices ?? [];
+  const heavy =
+    isEnabled('counterSetsHaveOwnSlices') &&
+    devices.some(({ taints, consumesCounters }) => taints?.length || consumesCounters?.length);
   const countMax = heavy ? heavyDeviceCountMax : deviceCountMax;
-  return validateSet(
-    devices,
-    countMax,
-    'spec.devices',
-    ({ name }) => name,
-    (device, at) =>
-      validateDevice(
-        device,
-        old?.devices?.find(({ name }) => name === device.name),
-        at,
-      ),
-  );
+  return validateSet(devices, countMax, 'spec.devices', 'name', (device, at) => [
+    ...validateDevice(
+      device,
+      old?.devices?.find(({ name }) => name === device.name),
+      at,
+    ),
+    ...validateConsumedCounters(device, spec, at),
+    ...validateDeviceNodes(device, spec, at),
+    ...validateBindingConditions(device, at),
+  ]);
 }
 
 function validateDevice(device: Device, old: Device | undefined, at: string): FieldError[] {
@@ -194,11 +154,16 @@ function validateDevice(device: Device, old: Device | undefined, at: string): Fi
   return [
     ...invalidTexts(`${at}.name`, name, dnsLabelErrors(name)),
     ...(count > attributeCountMax ? [invalidValue(at, count, text)] : []),
-    ...Object.entries(attributes).flatMap(([key, attribute]) => [
-      ...validateAttributeName(key, `${at}.attributes[${key}]`),
-      ...validateAttribute(attribute, `${at}.attributes[${key}]`),
-    ]),
-    ...Object.keys(capacity).flatMap((key) => validateAttributeName(key, `${at}.capacity[${key}]`)),
+    ...validateEntries(
+      attributes,
+      attributeNameLengthMax,
+      `${at}.attributes`,
+      validateAttributeName,
+      validateAttribute,
+    ),
+    ...validateEntries(capacity, attributeNameLengthMax, `${at}.capacity`, validateAttributeName, (one, where) =>
+      validateRequestPolicy(one, device, `${where}.requestPolicy`),
+    ),
     ...(old && deepEqual(old.taints, device.taints)
       ? []
       : validateList(taints, taintCountMax, `${at}.taints`, (taint, where) => validateTaint(taint, where, undefined))),
@@ -220,7 +185,13 @@ function validateAttribute(attribute: DeviceAttribute, at: string): FieldError[]
     findings.push(tooLong(`${at}.version`, attributeLengthMax));
   }
   if (given === 1) return findings;
-  return [...findings, invalidValue(at, given === 0 ? '' : attribute, 'exactly one value must be specified')];
+  const text = 'exactly one value must be specified';
+  return [
+    ...findings,
+    given === 0
+      ? missingPart(at, text)
+      : invalidValue(at, internalValue('resource.v1.DeviceAttribute', attribute), text),
+  ];
 }
 
 function validateTaint(taint: DeviceTaint, at: string, old: DeviceTaint | undefined): FieldError[] {
@@ -230,6 +201,5 @@ function validateTaint(taint: DeviceTaint, at: string, old: DeviceTaint | undefi
     ...invalidTexts(`${at}.value`, value, labelValueErrors(value)),
   ];
   if (old?.effect === effect) return findings;
-  if (effect === '') return [...findings, required(`${at}.effect`)];
-  return effects.includes(effect) ? findings : [...findings, notSupported(`${at}.effect`, effect, effects)];
+  return [...findings, ...validateChoice(effect, deviceTaintEffects(), `${at}.effect`)];
 }

@@ -12,7 +12,7 @@ const twoSegmentsText = 'should be a domain with at least two segments separated
 /** `hook.example.com`: names of webhooks. */
 export function validateFullyQualifiedName(name: string | undefined, field: string): FieldError[] {
   if (!name) return [required(field)];
-  const findings = invalidTexts(field, name, dnsSubdomainErrors(name));
+  const findings = joined(field, name, dnsSubdomainErrors(name));
   if (findings.length > 0) return findings;
   if (name.split('.').length >= 3) return [];
   return [invalidValue(field, name, 'should be a domain with at least three segments separated by dots')];
@@ -22,11 +22,11 @@ export function validateFullyQualifiedName(name: string | undefined, field: stri
 export function validateFullyQualifiedDomainName(name: string | undefined, field: string): FieldError[] {
   if (!name) return [required(field)];
   const domain = name.replace(/\.$/, '');
-  const findings = invalidTexts(field, domain, dnsSubdomainErrors(domain));
+  const findings = joined(field, domain, dnsSubdomainErrors(domain));
   if (findings.length > 0) return findings;
   const labels = domain.split('.');
   if (labels.length < 2) return [invalidValue(field, domain, twoSegmentsText)];
-  return labels.flatMap((label) => invalidTexts(field, label, dnsLabelErrors(label)));
+  return labels.flatMap((label) => joined(field, label, dnsLabelErrors(label))).slice(0, 1);
 }
 
 /** `example.com/path`: controllers of ingress classes, managers of jobs. */
@@ -87,4 +87,8 @@ function validateFirstWrong(
   const wrong = labels.find((label) => errors(label).length > 0);
   if (wrong === undefined) return [];
   return errors(wrong).map((text) => invalidValue(field, shown, `validating label ${JSON.stringify(wrong)}: ${text}`));
+}
+
+function joined(field: string, value: string, texts: readonly string[]): FieldError[] {
+  return texts.length === 0 ? [] : [invalidValue(field, value, texts.join(','))];
 }

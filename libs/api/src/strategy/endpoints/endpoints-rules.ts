@@ -1,20 +1,26 @@
 import { type FieldError, invalidTexts, required } from '../../errors/field-error.ts';
 import type { EndpointAddress, EndpointSubset, Endpoints } from '../../generated/kinds.ts';
+import { deepEqual } from '../../object/deep-equal.ts';
 import { dnsLabelErrors, dnsSubdomainErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validatePortNumber, validateProtocol } from '../pod/port-validation.ts';
-import { validateIp, validateNonSpecialIp } from '../service/ip-validation.ts';
+import { ipWarnings, validateLegacyIp, validateNonSpecialIp } from '../service/legacy-ip-fields.ts';
 
 type Port = NonNullable<EndpointSubset['ports']>[number];
 
 export const endpointsRules: KindRules<Endpoints> = {
   allowsCreateOnUpdate: true,
-  validate: ({ metadata, subsets = [] }) => {
+  validate: ({ metadata, subsets = [] }, old) => {
     // A cluster within one machine serves its API at the loopback address, and says so.
     const isApi = metadata.namespace === 'default' && metadata.name === 'kubernetes';
     const validateReach = isApi ? () => [] : validateNonSpecialIp;
-    return subsets.flatMap((subset, i) => validateSubset(subset, validateReach, `subsets[${i}]`));
+    const errors = subsets.flatMap((subset, i) => validateSubset(subset, validateReach, `subsets[${i}]`));
+    return errors.length > 0 && deepEqual(subsets, old?.subsets) ? [] : errors;
   },
+  warnings: ({ metadata, subsets = [] }) =>
+    metadata.labels?.['endpoints.kubernetes.io/managed-by'] === 'endpoint-controller'
+      ? []
+      : subsets.flatMap(subsetWarnings),
 };
 
 type ValidateReach = (ip: string, field: string) => FieldError[];
@@ -41,7 +47,7 @@ function validateAddress(
   path: string,
 ): FieldError[] {
   return [
-    ...validateIp(ip, `${path}.ip`),
+    ...validateLegacyIp(ip, `${path}.ip`),
     ...(hostname ? invalidTexts(`${path}.hostname`, hostname, dnsLabelErrors(hostname)) : []),
     ...(nodeName === undefined ? [] : invalidTexts(`${path}.nodeName`, nodeName, dnsSubdomainErrors(nodeName))),
     ...validateReach(ip, `${path}.ip`),
@@ -58,4 +64,10 @@ function validatePort({ name, port, protocol, appProtocol }: Port, needsName: bo
       ? []
       : invalidTexts(`${path}.appProtocol`, appProtocol, qualifiedNameErrors(appProtocol))),
   ];
+}
+
+function subsetWarnings(subset: EndpointSubset, index: number): string[] {
+  return (['addresses', 'notReadyAddresses'] as const).flatMap((list) =>
+    (subset[list] ?? []).flatMap(({ ip }, i) => ipWarnings(ip, `subsets[${index}].${list}[${i}].ip`)),
+  );
 }

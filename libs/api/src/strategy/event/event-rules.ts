@@ -1,10 +1,12 @@
 import { type FieldError, invalidTexts, invalidValue, required } from '../../errors/field-error.ts';
 import type { Event } from '../../generated/kinds.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
+import { semanticEqual } from '../../object/semantic-equal.ts';
 import type { GroupVersion } from '../../resource/group-version.ts';
-import { qualifiedNameErrors } from '../../selectors/label-format.ts';
+import { dnsSubdomainErrors, pathSegmentErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
+import { internalValue } from '../internal-value/internal-value.ts';
 import type { KindRules } from '../kind-rules.ts';
-import { validateImmutable } from '../object-meta/object-meta-validation.ts';
+import { immutableText } from '../object-meta/object-meta-validation.ts';
 
 /** Where events about cluster-scoped objects live. */
 const clusterEventNamespaces: ReadonlySet<string> = new Set(['default', 'kube-system']);
@@ -31,6 +33,7 @@ const otherNamespaceText = 'does not match event.namespace';
 export const eventRules: KindRules<Event> = {
   garbageCollection: 'Unsupported',
   allowsCreateOnUpdate: true,
+  nameErrors: pathSegmentErrors,
   validate: (event, old, requested) => [
     ...(event.eventTime ? validateNewEvent(event, reporterField(requested)) : validateOldEvent(event)),
     ...(old === undefined && isStrict(requested) ? validateStrictly(event) : []),
@@ -75,6 +78,7 @@ function validateNewEvent(event: Event, reporterField: string): FieldError[] {
 
 function validateStrictly(event: Event): FieldError[] {
   const { type = '', eventTime, firstTimestamp, lastTimestamp, count = 0, source } = event;
+  const { name } = event.metadata;
   const isSourced = (source?.component ?? '') !== '' || (source?.host ?? '') !== '';
   const unwanted = [
     ...(firstTimestamp ? ['firstTimestamp'] : []),
@@ -83,6 +87,7 @@ function validateStrictly(event: Event): FieldError[] {
     ...(isSourced ? ['source'] : []),
   ];
   return [
+    ...(name ? invalidTexts('metadata.name', name, dnsSubdomainErrors(name)) : []),
     ...validateSeries(event),
     ...(eventTime ? [] : [required('eventTime')]),
     ...(eventTypes.has(type) ? [] : [invalidValue('type', '', `has invalid value: ${type}`)]),
@@ -102,8 +107,16 @@ function validateSeries({ series }: Event): FieldError[] {
 function validateSame(event: Event, old: Event): FieldError[] {
   return [
     ...(deepEqual(event.series, old.series) ? [] : validateSeries(event)),
-    ...immutableFields.flatMap((field) => validateImmutable(event[field], old[field], field)),
+    ...immutableFields
+      .filter((field) => !semanticEqual(event[field], old[field]))
+      .map((field) => immutableError(event, field)),
   ];
+}
+
+function immutableError(event: Event, field: (typeof immutableFields)[number]): FieldError {
+  const shown = internalValue('core.v1.Event', { [field]: event[field] }) as Record<string, unknown>;
+  const value = shown[field.charAt(0).toUpperCase() + field.slice(1)];
+  return invalidValue(field === 'reportingComponent' ? 'reportingController' : field, value, immutableText);
 }
 
 function validateLength(text: string, lengthMax: number, field: string): FieldError[] {

@@ -8,6 +8,7 @@ import type {
 } from '../../generated/flowcontrol-v1.ts';
 import type { PriorityLevelConfiguration } from '../../generated/kinds.ts';
 import type { KindRules } from '../kind-rules.ts';
+import { keepMetadata } from '../object-meta/status-metadata.ts';
 import { mandatoryPriorityLevels, validateMandatory } from './mandatory-configuration.ts';
 import { validateUniqueConditions } from './unique-condition-validation.ts';
 
@@ -19,7 +20,7 @@ const responseTypes = ['Queue', 'Reject'];
 
 export const priorityLevelConfigurationRules: KindRules<PriorityLevelConfiguration> = {
   countsGenerations: true,
-  allowsUnconditionalUpdate: false,
+  prepareForStatusUpdate: keepMetadata,
   validate: ({ metadata, spec, status }) => [
     ...validateSpec(metadata.name, spec),
     ...validateMandatory(mandatoryPriorityLevels, metadata.name, spec),
@@ -32,7 +33,7 @@ function validateSpec(name: string, spec: PriorityLevelConfigurationSpec): Field
   const { type = '', limited, exempt } = spec;
   const findings: FieldError[] = [];
   if ((name === 'exempt') !== (type === 'Exempt')) {
-    findings.push(invalidValue('spec.type', type, "type must be 'Exempt' if and only if name is 'exempt'"));
+    findings.push(invalidValue('spec.type', type, "must be 'Exempt' if and only if `name` is 'exempt'"));
   }
   switch (type) {
     case 'Exempt':

@@ -9,6 +9,6 @@ export function validateUniqueConditions(
   const repeats = repeatsIn(conditions, ({ type = '' }) => type);
   return conditions.flatMap(({ type = '' }, i) => [
     ...(repeats.has(i) ? [duplicateValue(`${path}[${i}].type`, type)] : []),
-    ...(type === '' ? [required(`${path}[${i}].type`, 'must not be empty')] : []),
+    ...(type === '' ? [required(`${path}[${i}].type`)] : []),
   ]);
 }

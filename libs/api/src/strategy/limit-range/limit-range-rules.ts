@@ -24,6 +24,9 @@ type List = (typeof lists)[number];
 
 export const limitRangeRules: KindRules<LimitRange> = {
   allowsCreateOnUpdate: true,
+  prepareForCreate: ({ metadata }, { newUid }) => {
+    metadata.name ||= newUid();
+  },
   validate: ({ spec }) => {
     const seen = new Set<string>();
     return (spec.limits ?? []).flatMap((item, i) => {

@@ -18,18 +18,18 @@ const scopes = ['Cluster', 'Namespace'];
 
 export const ingressClassRules: KindRules<IngressClass> = {
   countsGenerations: true,
-  validate: ({ spec }) => [
+  validate: ({ spec }, old) => [
+    ...(old ? validateImmutable(spec.controller ?? '', old.spec.controller, 'spec.controller') : []),
     ...((spec.controller ?? '').length > controllerLengthMax ? [tooLong('spec.controller', controllerLengthMax)] : []),
     ...validateDomainPrefixedPath(spec.controller, 'spec.controller'),
     ...(spec.parameters ? validateParameters(spec.parameters, 'spec.parameters') : []),
   ],
-  validateUpdate: ({ spec }, old) => validateImmutable(spec.controller, old.spec.controller, 'spec.controller'),
 };
 
 function validateParameters(parameters: IngressClassParametersReference, path: string): FieldError[] {
   const findings = validateTypedReference(parameters, path);
   const { scope, namespace } = parameters;
-  if (!scope) return [...findings, required(`${path}.scope`)];
+  if (scope === undefined) return [...findings, required(`${path}.scope`)];
   if (!scopes.includes(scope)) return [...findings, notSupported(`${path}.scope`, scope, scopes)];
   if (scope === 'Cluster') {
     if (namespace === undefined) return findings;

@@ -13,7 +13,12 @@ import { wildcardSubdomainErrors } from '../domain-name/domain-name-validation.t
 import type { KindRules } from '../kind-rules.ts';
 import { portNameErrors, validatePortNumber } from '../pod/port-validation.ts';
 import { ratcheting } from '../ratcheting.ts';
-import { validateIp } from '../service/ip-validation.ts';
+import { standardIp, validateLegacyIp } from '../service/legacy-ip-fields.ts';
+import {
+  loadBalancerIps,
+  loadBalancerWarnings,
+  validateLoadBalancerHostname,
+} from '../service/load-balancer-validation.ts';
 import { serviceNameErrors } from '../service/service-name.ts';
 import { validateTypedReference } from './typed-reference-validation.ts';
 
@@ -29,17 +34,16 @@ export const ingressRules: KindRules<Ingress> = {
     ...validateSpec(ingress.spec, old?.spec, 'spec'),
     ...(old ? [] : validateClassAnnotation(ingress)),
   ],
-  validateStatusUpdate: ({ status }) =>
-    (status.loadBalancer?.ingress ?? []).flatMap(({ ip, hostname }, i) => {
-      const at = `status.loadBalancer.ingress[${i}]`;
-      return [
-        ...(ip ? validateIp(ip, `${at}.ip`) : []),
-        ...(hostname ? invalidTexts(`${at}.hostname`, hostname, dnsSubdomainErrors(hostname)) : []),
-        ...(hostname && isIp(hostname) ? [invalidValue(`${at}.hostname`, hostname, notAnAddressText)] : []),
-      ];
-    }),
-  warnings: ({ metadata }, old) =>
-    !old && metadata.annotations?.[classAnnotation] !== undefined
+  validateStatusUpdate: ({ status }, old) => {
+    const kept = loadBalancerIps(old);
+    return (status.loadBalancer?.ingress ?? []).flatMap(({ ip, hostname }, i) => [
+      ...(ip && !kept.has(ip) ? validateLegacyIp(ip, `status.loadBalancer.ingress[${i}].ip`) : []),
+      ...(hostname ? validateLoadBalancerHostname(hostname, `status.loadBalancer.ingress[${i}].hostname`) : []),
+    ]);
+  },
+  statusWarnings: loadBalancerWarnings,
+  warnings: ({ metadata, spec }, old) =>
+    !old && spec.ingressClassName === undefined && metadata.annotations?.[classAnnotation] !== undefined
       ? [`annotation ${JSON.stringify(classAnnotation)} is deprecated, please use 'spec.ingressClassName' instead`]
       : [],
 };
@@ -89,7 +93,7 @@ function validateRule(rule: IngressRule, skipsWildcards: boolean, at: string): F
   const { host = '' } = rule;
   const findings: FieldError[] = [];
   if (host !== '') {
-    if (isIp(host)) findings.push(invalidValue(`${at}.host`, host, notAnAddressText));
+    if (isIp(standardIp(host))) findings.push(...ratcheting([invalidValue(`${at}.host`, host, notAnAddressText)]));
     findings.push(...invalidTexts(`${at}.host`, host, hostErrors(host)));
   }
   return host.includes('*') && skipsWildcards ? findings : [...findings, ...validateHttp(rule, at)];

@@ -3,12 +3,16 @@ import type { ServiceCIDR } from '../../generated/kinds.ts';
 import type { ServiceCIDRSpec } from '../../generated/networking-v1.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateImmutable } from '../object-meta/object-meta-validation.ts';
-import { isDualStack } from '../service/ip-validation.ts';
+import { keepMetadata } from '../object-meta/status-metadata.ts';
+import { isDualStack, validateCidr } from '../service/ip-validation.ts';
+import { standardCidr } from '../service/legacy-ip-fields.ts';
 import { validateCanonicalNetwork } from './canonical-ip-validation.ts';
 
 const cidrCountMax = 2;
 
 export const serviceCidrRules: KindRules<ServiceCIDR> = {
+  protectsStatusWith: 'ServiceCIDRStatusFieldWiping',
+  prepareForStatusUpdate: keepMetadata,
   validate: ({ spec }, old) => (old ? [] : validateCidrs(spec, 'spec.cidrs')),
   validateUpdate: ({ spec }, old) => validateCidrsUpdate(spec, old.spec.cidrs ?? [], 'spec.cidrs'),
 };
@@ -27,9 +31,9 @@ function validateCidrs({ cidrs = [] }: ServiceCIDRSpec, path: string): FieldErro
   const shown = { CIDRs: cidrs };
   if (cidrs.length === 0) return [required(path, 'at least one CIDR required')];
   if (cidrs.length > cidrCountMax) return [invalidValue(path, shown, 'may only hold up to 2 values')];
-  if (cidrs.length === 2 && !isDualStack(cidrs)) {
-    const text = 'may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64';
-    return [invalidValue(path, shown, text)];
-  }
-  return cidrs.flatMap((cidr, i) => validateCanonicalNetwork(cidr, `${path}[${i}]`));
+  const errors = cidrs.flatMap((cidr, i) => validateCanonicalNetwork(cidr, `${path}[${i}]`));
+  const readable = cidrs.map(standardCidr).filter((cidr) => validateCidr(cidr, path).length === 0);
+  if (readable.length < 2 || isDualStack(readable)) return errors;
+  const text = 'may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64';
+  return [...errors, invalidValue(path, cidrs, text)];
 }

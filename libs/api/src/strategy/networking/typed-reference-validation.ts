@@ -12,11 +12,7 @@ export function validateTypedReference(
 ): FieldError[] {
   return [
     ...(typeof apiGroup === 'string' ? invalidTexts(`${path}.apiGroup`, apiGroup, dnsSubdomainErrors(apiGroup)) : []),
-    ...(kind === ''
-      ? [required(`${path}.kind`, 'kind is required')]
-      : invalidTexts(`${path}.kind`, kind, pathSegmentErrors(kind))),
-    ...(name === ''
-      ? [required(`${path}.name`, 'name is required')]
-      : invalidTexts(`${path}.name`, name, pathSegmentErrors(name))),
+    ...(kind === '' ? [required(`${path}.kind`)] : invalidTexts(`${path}.kind`, kind, pathSegmentErrors(kind))),
+    ...(name === '' ? [required(`${path}.name`)] : invalidTexts(`${path}.name`, name, pathSegmentErrors(name))),
   ];
 }

@@ -29,7 +29,7 @@ function validateIdentity(configMap: ConfigMapNodeConfigSource, place: Place, pa
   return (['uid', 'resourceVersion'] as const).flatMap((field) => {
     const isSet = Boolean(configMap[field]);
     if (place === 'spec') return isSet ? [forbiddenField(`${path}.${field}`, `${field} must not be set in spec`)] : [];
-    return isSet ? [] : [required(`${path}.${field}`, `${field} must be set in status`)];
+    return isSet ? [] : [required(`${path}.${field}`)];
   });
 }
 
@@ -40,6 +40,6 @@ function validateField(
   path: string,
 ): FieldError[] {
   const value = configMap[field];
-  if (!value) return [required(`${path}.${field}`, `${field} must be set`)];
+  if (!value) return [required(`${path}.${field}`)];
   return invalidTexts(`${path}.${field}`, value, errors(value));
 }

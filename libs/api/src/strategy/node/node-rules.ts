@@ -8,13 +8,14 @@ import {
   required,
 } from '../../errors/field-error.ts';
 import type { Node, Taint } from '../../generated/kinds.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { labelValueErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { taintEffects } from '../pod/toleration-validation.ts';
-import { repeatsIn } from '../repeats.ts';
+import { ratcheting } from '../ratcheting.ts';
 import { validateAmount } from '../resource-amounts/resource-amounts-validation.ts';
-import { isDualStack, validateCidr } from '../service/ip-validation.ts';
-import { cidrWarnings } from '../service/legacy-ip-fields.ts';
+import { isDualStack, validateCidr, validateNetwork } from '../service/ip-validation.ts';
+import { cidrWarnings, standardCidr, validateLegacyCidr } from '../service/legacy-ip-fields.ts';
 import { validateConfigSource, validateConfigStatus } from './node-config-validation.ts';
 
 export const nodeRules: KindRules<Node> = {
@@ -26,16 +27,20 @@ export const nodeRules: KindRules<Node> = {
   prepareForUpdate: ({ spec }, { spec: old }) => {
     if (!old.configSource) delete spec.configSource;
   },
+  prepareForStatusUpdate: ({ status }, old) => {
+    if (status.config && !old.status.config) delete status.config;
+  },
   validate: (node) => [
     // Upstream looks for taints under the metadata.
     ...validateTaints(node.spec.taints ?? [], 'metadata.taints'),
     ...validateAmounts(node),
+    ...validateSwap(node),
     ...validatePodCidrs(node.spec.podCIDRs ?? []),
   ],
   validateUpdate: validateNodeUpdate,
   validateStatusUpdate: (node, old) => [...validateAmounts(node), ...validateNodeUpdate(node, old)],
   warnings: ({ spec }) => [
-    ...(spec.configSource ? ['spec.configSource: the feature is no longer supported in-tree'] : []),
+    ...(spec.configSource ? ['spec.configSource: the feature is removed'] : []),
     ...(spec.externalID ? ['spec.externalID: this field is deprecated, and is unused by Kubernetes'] : []),
     ...(spec.podCIDRs ?? []).flatMap((cidr, i) => cidrWarnings(cidr, `spec.podCIDRs[${i}]`)),
   ],
@@ -43,22 +48,29 @@ export const nodeRules: KindRules<Node> = {
 
 function validateNodeUpdate({ spec, status }: Node, { spec: old }: Node): FieldError[] {
   const findings: FieldError[] = [];
-  const addresses = (status?.addresses ?? []).map(({ type, address }) => ({ type, address }));
+  const addresses = (status?.addresses ?? []).map(({ type = '', address = '' }) => ({ Type: type, Address: address }));
   const seen = new Set<string>();
   for (const [i, address] of addresses.entries()) {
     const key = JSON.stringify(address);
     if (seen.has(key)) findings.push(duplicateValue(`status.addresses[${i}]`, address));
     seen.add(key);
   }
+  const isDeclarative = isEnabled('nodeSetOnceErrorsAreDeclarative');
   const before = old.podCIDRs ?? (old.podCIDR ? [old.podCIDR] : []);
   const now = spec.podCIDRs ?? (spec.podCIDR ? [spec.podCIDR] : []);
   if (before.length > 0 && JSON.stringify(before) !== JSON.stringify(now)) {
-    const text = 'node updates may not change podCIDR except from "" to valid';
-    findings.push(forbiddenField('spec.podCIDRs', text));
+    findings.push(
+      now.length === 0 && isDeclarative
+        ? setOnceError('spec.podCIDRs', 'cleared')
+        : changeError('spec.podCIDRs', 'podCIDR'),
+    );
   }
   if (old.providerID && spec.providerID !== old.providerID) {
-    const text = 'node updates may not change providerID except from "" to valid';
-    findings.push(forbiddenField('spec.providerID', text));
+    findings.push(
+      isDeclarative
+        ? setOnceError('spec.providerID', spec.providerID ? 'modified' : 'cleared')
+        : changeError('spec.providerID', 'providerID'),
+    );
   }
   if (spec.configSource) findings.push(...validateConfigSource(spec.configSource, 'spec', 'spec.configSource'));
   if (status?.config) findings.push(...validateConfigStatus(status.config, 'status.config'));
@@ -66,6 +78,14 @@ function validateNodeUpdate({ spec, status }: Node, { spec: old }: Node): FieldE
     findings.push(forbiddenField('spec.externalID', 'may not be updated'));
   }
   return findings;
+}
+
+function changeError(field: string, name: string): FieldError {
+  return forbiddenField(field, `node updates may not change ${name} except from "" to valid`);
+}
+
+function setOnceError(field: string, change: 'cleared' | 'modified'): FieldError {
+  return invalidValue(field, null, `field cannot be ${change} once set`);
 }
 
 function validateAmounts({ status }: Node): FieldError[] {
@@ -79,19 +99,30 @@ function validateAmounts({ status }: Node): FieldError[] {
 /** At most one range of each family. */
 function validatePodCidrs(cidrs: readonly string[]): FieldError[] {
   const field = 'spec.podCIDRs';
-  const findings = cidrs.flatMap((cidr, i) => validateCidr(cidr, `${field}[${i}]`));
+  const findings = cidrs.flatMap((cidr, i) => validateLegacyCidr(cidr, `${field}[${i}]`, validateNetwork));
   if (cidrs.length < 2) return findings;
-  if (!isDualStack(cidrs) || cidrs.length > 2) {
-    findings.push(invalidValue(field, cidrs, 'may specify no more than one CIDR for each IP family'));
+  const unreadable = cidrs.findIndex((cidr) => validateCidr(standardCidr(cidr), field).length > 0);
+  if (unreadable >= 0) {
+    const cause = `invalid CIDR[${unreadable}]: <nil> (invalid CIDR address: ${cidrs[unreadable]})`;
+    findings.push({
+      type: 'internal',
+      field,
+      detail: `invalid PodCIDRs. failed to check with dual stack with error:${cause}`,
+    });
   }
-  const repeats = repeatsIn(cidrs);
-  const repeated = [...cidrs.entries()].filter(([i]) => repeats.has(i));
-  return [...findings, ...repeated.map(([i, cidr]) => duplicateValue(`${field}[${i}]`, cidr))];
+  if (unreadable < 0 && cidrs.length === 2 && isDualStack(cidrs)) return findings;
+  return [...findings, invalidValue(field, cidrs, 'may specify no more than one CIDR for each IP family')];
+}
+
+function validateSwap({ status }: Node): FieldError[] {
+  const capacity = status?.nodeInfo?.swap?.capacity;
+  if (capacity === undefined || capacity > 0) return [];
+  return ratcheting([invalidValue('metadata.nodeSwapStatus.capacity', capacity, 'must be greater than zero')]);
 }
 
 function validateTaints(taints: readonly Taint[], path: string): FieldError[] {
   const seen = new Set<string>();
-  return taints.flatMap(({ key = '', value = '', effect }, i) => {
+  return taints.flatMap(({ key = '', value = '', effect = '', timeAdded = null }, i) => {
     const at = `${path}[${i}]`;
     const findings = invalidTexts(`${at}.key`, key, qualifiedNameErrors(key));
     const texts = labelValueErrors(value);
@@ -99,7 +130,13 @@ function validateTaints(taints: readonly Taint[], path: string): FieldError[] {
     if (!effect) findings.push(required(`${at}.effect`));
     else if (!taintEffects.includes(effect)) findings.push(notSupported(`${at}.effect`, effect, taintEffects));
     if (seen.has(`${effect}/${key}`)) {
-      findings.push(duplicateValue(at, { key, value, effect }, 'taints must be unique by key and effect pair'));
+      findings.push(
+        duplicateValue(
+          at,
+          { Key: key, Value: value, Effect: effect, TimeAdded: timeAdded },
+          'taints must be unique by key and effect pair',
+        ),
+      );
     }
     seen.add(`${effect}/${key}`);
     return findings;

@@ -57,7 +57,10 @@ function validateAggregation({ clusterRoleSelectors }: NonNullable<ClusterRole['
   if (selectors.length === 0) {
     return [required(path, 'at least one clusterRoleSelector required if aggregationRule is non-nil')];
   }
-  return selectors.flatMap((selector, i) => validateLabelSelector(selector, `${path}[${i}]`));
+  return selectors.flatMap((selector, i) => {
+    const errors = validateLabelSelector(selector, `${path}[${i}]`);
+    return errors.length === 0 ? [] : [...errors, invalidValue(`${path}[${i}]`, null, 'invalid label selector.')];
+  });
 }
 
 function bindingRules(namespaced: boolean): KindRules<RoleBinding | ClusterRoleBinding> {

@@ -2,14 +2,16 @@ import { type FieldError, invalidValue, required } from '../../errors/field-erro
 import type { ResourceQuota, ResourceQuotaSpec } from '../../generated/kinds.ts';
 import { Quantity } from '../../quantity/quantity.ts';
 import { isEnabled } from '../../release/current-release.ts';
+import { internalValue } from '../internal-value/internal-value.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { immutableText } from '../object-meta/object-meta-validation.ts';
+import { ratcheting } from '../ratcheting.ts';
 import {
   type Amounts,
   validateAmount,
   validateQuotaResourceName,
 } from '../resource-amounts/resource-amounts-validation.ts';
-import { isHugePages, isQuotaResource } from '../resource-amounts/resource-names.ts';
+import { isQuotaResource } from '../resource-amounts/resource-names.ts';
 
 /** Scopes that say which pods or claims count, and whether they are a question of yes or no. */
 const scopes: Readonly<Record<string, 'exists' | 'values'>> = {
@@ -40,14 +42,13 @@ const unfitText = 'unsupported scope applied to resource';
 export const resourceQuotaRules: KindRules<ResourceQuota> = {
   validate: ({ spec, status }) => [
     ...validateAmounts(spec.hard, 'spec.hard'),
-    ...validateScopes(spec),
-    ...validateScopeSelector(spec),
+    ...ratcheting([...validateScopes(spec), ...validateScopeSelector(spec)]),
     ...validateStatus(status),
   ],
   validateUpdate: ({ spec }, { spec: old }) => {
     const sorted = (list: readonly string[] = []) => JSON.stringify([...new Set(list)].sort());
     if (sorted(spec.scopes) === sorted(old.scopes)) return [];
-    return [invalidValue('spec.scopes', spec.scopes ?? [], immutableText)];
+    return [invalidValue('spec.scopes', spec.scopes ?? null, immutableText)];
   },
   validateStatusUpdate: ({ metadata, status }) => [
     ...(metadata.resourceVersion ? [] : [required('resourceVersion')]),
@@ -91,14 +92,16 @@ function validateScopes({ scopes: given = [], hard }: ResourceQuotaSpec): FieldE
   return [...findings, ...conflicts(given).map(() => invalidValue(field, given, 'conflicting scopes'))];
 }
 
-function validateScopeSelector({ scopeSelector, scopes: given = [], hard }: ResourceQuotaSpec): FieldError[] {
+function validateScopeSelector({ scopeSelector, scopes: given, hard }: ResourceQuotaSpec): FieldError[] {
   if (!scopeSelector) return [];
   const field = 'spec.scopeSelector.matchExpressions';
   const requirements = scopeSelector.matchExpressions ?? [];
   const unfit = unfitOnce(hard);
   const findings = requirements.flatMap(({ scopeName, operator, values = [] }) => [
     ...(scopeName in scopes ? [] : [invalidValue(`${field}.scopeName`, scopeName, 'unsupported scope')]),
-    ...unfit(scopeName).map(() => invalidValue(field, scopeSelector, unfitText)),
+    ...unfit(scopeName).map(() =>
+      invalidValue(field, internalValue('core.v1.ScopeSelector', scopeSelector), unfitText),
+    ),
     ...(scopes[scopeName] === 'exists' && operator !== 'Exists'
       ? [invalidValue(`${field}.operator`, operator, existsOnlyText)]
       : []),
@@ -135,7 +138,7 @@ function unfitOnce(hard: Amounts | undefined): (scope: string) => string[] {
     const kind = scope in scopes ? scope : '';
     if (seen.has(kind)) return [];
     seen.add(kind);
-    return unfitResources(scope, hard);
+    return unfitResources(scope, hard).slice(0, 1);
   };
 }
 
@@ -153,7 +156,7 @@ function appliesTo(scope: string, resource: string): boolean {
     case 'NotBestEffort':
     case 'PriorityClass':
     case 'CrossNamespacePodAffinity':
-      return resource === 'pods' || podComputeResources.has(resource) || isPodHugePages(scope, resource);
+      return resource === 'pods' || podComputeResources.has(resource);
     case 'BestEffort':
       return resource === 'pods';
     case 'VolumeAttributesClass':
@@ -161,12 +164,6 @@ function appliesTo(scope: string, resource: string): boolean {
     default:
       return true;
   }
-}
-
-/** Classes and affinities are asked of pods of every sort, with all that they may request. */
-function isPodHugePages(scope: string, resource: string): boolean {
-  if (scope !== 'PriorityClass' && scope !== 'CrossNamespacePodAffinity') return false;
-  return isHugePages(resource.replace(/^requests\./, '')) || resource.endsWith('ephemeral-storage');
 }
 
 function conflicts(given: readonly string[]): (typeof conflictingScopes)[number][] {

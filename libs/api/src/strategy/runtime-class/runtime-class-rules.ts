@@ -1,28 +1,32 @@
-import { duplicateValue, type FieldError, invalidTexts } from '../../errors/field-error.ts';
+import { duplicateValue, type FieldError, invalidTexts, required } from '../../errors/field-error.ts';
 import type { Toleration } from '../../generated/core-v1.ts';
 import type { RuntimeClass } from '../../generated/kinds.ts';
 import { canonicalJson } from '../../object/canonical-json.ts';
+import { isEnabled } from '../../release/current-release.ts';
 import { dnsLabelErrors } from '../../selectors/label-format.ts';
+import { internalValue } from '../internal-value/internal-value.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateImmutable, validateLabels } from '../object-meta/object-meta-validation.ts';
+import { nodeLabelWarnings } from '../pod/node-label-warnings.ts';
+import { validateResources } from '../pod/resources-validation.ts';
 import { validateTolerations } from '../pod/toleration-validation.ts';
+import { ratcheting } from '../ratcheting.ts';
 import { repeatsIn } from '../repeats.ts';
-import { validateAmount, validateContainerResourceName } from '../resource-amounts/resource-amounts-validation.ts';
 
 export const runtimeClassRules: KindRules<RuntimeClass> = {
   allowsUnconditionalUpdate: false,
-  validate: ({ handler = '', overhead, scheduling }, old) =>
-    old
-      ? []
-      : [
-          ...invalidTexts('handler', handler, dnsLabelErrors(handler)),
-          ...Object.entries(overhead?.podFixed ?? {}).flatMap(([name, amount]) => [
-            ...validateContainerResourceName(name, 'overhead.limits'),
-            ...validateAmount(name, amount, `overhead.limits[${name}]`),
-          ]),
-          ...validateLabels(scheduling?.nodeSelector, 'scheduling.nodeSelector'),
-          ...validateUniqueTolerations(scheduling?.tolerations ?? [], 'scheduling.tolerations'),
-        ],
+  allowsCreateOnUpdate: true,
+  validate: ({ handler = '', overhead, scheduling }) =>
+    ratcheting([
+      ...(handler === '' && isEnabled('runtimeClassErrorsAreDeclarative')
+        ? [required('handler')]
+        : invalidTexts('handler', handler, dnsLabelErrors(handler))),
+      ...validateResources({ limits: overhead?.podFixed }, new Set(), 'overhead'),
+      ...validateLabels(scheduling?.nodeSelector, 'scheduling.nodeSelector'),
+      ...validateUniqueTolerations(scheduling?.tolerations ?? [], 'scheduling.tolerations'),
+    ]),
+  warnings: ({ scheduling }) =>
+    Object.keys(scheduling?.nodeSelector ?? {}).flatMap((key) => nodeLabelWarnings(key, 'scheduling.nodeSelector: ')),
   validateUpdate: ({ handler }, old) => validateImmutable(handler, old.handler, 'handler'),
 };
 
@@ -30,7 +34,9 @@ function validateUniqueTolerations(tolerations: readonly Toleration[], path: str
   const keyOf = ({ key, operator, value, effect }: Toleration) => ({ key, operator, value, effect });
   const repeats = repeatsIn(tolerations, (toleration) => canonicalJson(keyOf(toleration)));
   return [
-    ...validateTolerations(tolerations, path),
-    ...tolerations.flatMap((toleration, i) => (repeats.has(i) ? [duplicateValue(`${path}[${i}]`, toleration)] : [])),
+    ...validateTolerations(tolerations, isEnabled('runtimeClassErrorsAreDeclarative') ? path : `${path}.tolerations`),
+    ...tolerations.flatMap((toleration, i) =>
+      repeats.has(i) ? [duplicateValue(`${path}[${i}]`, internalValue('core.v1.Toleration', toleration))] : [],
+    ),
   ];
 }

@@ -1,6 +1,6 @@
 import { type FieldError, forbiddenField } from '../../errors/field-error.ts';
 import type { PriorityClass } from '../../generated/kinds.ts';
-import { validateGivenChoice } from '../choice-validation.ts';
+import { validateChoice } from '../choice-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateImmutable } from '../object-meta/object-meta-validation.ts';
 
@@ -13,18 +13,23 @@ const systemValues: Readonly<Record<string, number>> = {
 const preemptionPolicies = ['PreemptLowerPriority', 'Never'];
 
 export const priorityClassRules: KindRules<PriorityClass> = {
-  countsGenerations: true,
-  validate: (priorityClass, old) => [
-    ...(old ? [] : validateValue(priorityClass)),
-    ...validateGivenChoice(priorityClass.preemptionPolicy, preemptionPolicies, 'preemptionPolicy'),
-  ],
+  prepareForCreate: ({ metadata }) => {
+    metadata.generation = 1;
+  },
+  validate: (priorityClass, old) =>
+    old
+      ? []
+      : [
+          ...validateValue(priorityClass),
+          ...validateChoice(priorityClass.preemptionPolicy, preemptionPolicies, 'preemptionPolicy'),
+        ],
   validateUpdate: ({ value, preemptionPolicy }, old) => [
     ...((value ?? 0) === (old.value ?? 0) ? [] : [forbiddenField('value', 'may not be changed in an update.')]),
     ...validateImmutable(preemptionPolicy, old.preemptionPolicy, 'preemptionPolicy'),
   ],
 };
 
-function validateValue({ metadata: { name }, value = 0, globalDefault = false }: PriorityClass): FieldError[] {
+function validateValue({ metadata: { name = '' }, value = 0, globalDefault = false }: PriorityClass): FieldError[] {
   if (!name.startsWith(systemPrefix)) {
     if (value <= userValueMax) return [];
     return [forbiddenField('value', `maximum allowed value of a user defined priority is ${userValueMax}`)];

@@ -2,7 +2,8 @@ import { duplicateValue, type FieldError, invalidValue, notSupported, required }
 import type { ServiceSpec } from '../../generated/kinds.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
 import { repeatsIn } from '../repeats.ts';
-import { ipFamilyOf, isDualStack, validateIp } from './ip-validation.ts';
+import { ipFamilyOf, isDualStack } from './ip-validation.ts';
+import { validateLegacyIp } from './legacy-ip-fields.ts';
 import { isHeadless } from './service-needs.ts';
 
 const families = ['IPv4', 'IPv6'];
@@ -12,10 +13,10 @@ const field = 'spec.clusterIPs';
 const fixedText = 'may not change once set';
 
 /** The addresses of a Service, their families, and how many it wants. Allocation checks this before it gives any away. */
-export function validateClusterIps(spec: ServiceSpec): FieldError[] {
+export function validateClusterIps(spec: ServiceSpec, old?: ServiceSpec): FieldError[] {
   if (spec.type === 'ExternalName') return [];
   const { clusterIPs = [] } = spec;
-  const malformed = validateAddresses(clusterIPs);
+  const malformed = validateAddresses(clusterIPs, old?.clusterIPs ?? []);
   const findings = [
     ...validateFirst(spec),
     ...validateFamilies(spec.ipFamilies ?? []),
@@ -46,9 +47,9 @@ function validateFamilies(given: readonly string[]): FieldError[] {
   ]);
 }
 
-function validateAddresses(ips: readonly string[]): FieldError[] {
+function validateAddresses(ips: readonly string[], kept: readonly string[]): FieldError[] {
   return ips.flatMap((ip, i) => {
-    if (i > 0 || ip !== 'None') return validateIp(ip, `${field}[${i}]`);
+    if (i > 0 || ip !== 'None') return kept.includes(ip) ? [] : validateLegacyIp(ip, `${field}[${i}]`);
     return ips.length > 1 ? [invalidValue(field, ips, "'None' must be the first and only value")] : [];
   });
 }
@@ -95,7 +96,7 @@ function validateKept(
   const findings: FieldError[] = [];
   if (now.length === 0) findings.push(invalidValue(`${path}[0]`, now, `${noun} can not be unset`));
   if (now.length > 0 && before.length > 0 && now[0] !== before[0]) {
-    findings.push(invalidValue(`${path}[0]`, now, fixedText));
+    findings.push(invalidValue(`${path}[0]`, spec.clusterIPs, fixedText));
   }
   if (now.length === 1 && before.length > 1 && spec.ipFamilyPolicy !== 'SingleStack') {
     const released = list === 'clusterIPs' ? 'clusterIP' : 'ipFamily';

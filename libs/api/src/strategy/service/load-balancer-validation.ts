@@ -7,11 +7,12 @@ import {
   notSupported,
   required,
 } from '../../errors/field-error.ts';
-import type { Service } from '../../generated/kinds.ts';
+import type { Ingress, Service, ServiceSpec } from '../../generated/kinds.ts';
 import { isEnabled } from '../../release/current-release.ts';
 import { dnsSubdomainErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
-import { validateCidr, validateIp, validateNetwork } from './ip-validation.ts';
-import { validateLegacyCidr } from './legacy-ip-fields.ts';
+import { ratcheting } from '../ratcheting.ts';
+import { validateCidr, validateNetwork } from './ip-validation.ts';
+import { ipWarnings, standardIp, validateLegacyCidr, validateLegacyIp } from './legacy-ip-fields.ts';
 
 const sourceRangesAnnotation = 'service.beta.kubernetes.io/load-balancer-source-ranges';
 const onlyLoadBalancerText = "may only be used when `type` is 'LoadBalancer'";
@@ -21,16 +22,20 @@ const ipModes = ['Proxy', 'VIP'];
 export function validateLoadBalancer(service: Service): FieldError[] {
   const { spec } = service;
   const isLoadBalancer = spec.type === 'LoadBalancer';
-  const { allocateLoadBalancerNodePorts: allocates, loadBalancerClass } = spec;
+  const { allocateLoadBalancerNodePorts: allocates } = spec;
   const findings = validateSourceRanges(service);
   if (allocates !== undefined && !isLoadBalancer) {
     findings.push(forbiddenField('spec.allocateLoadBalancerNodePorts', onlyLoadBalancerText));
   }
   if (allocates === undefined && isLoadBalancer) findings.push(required('allocateLoadBalancerNodePorts'));
-  if (loadBalancerClass === undefined) return findings;
+  return [...findings, ...validateLoadBalancerClass(spec)];
+}
+
+export function validateLoadBalancerClass({ type, loadBalancerClass }: ServiceSpec): FieldError[] {
+  if (loadBalancerClass === undefined) return [];
   const field = 'spec.loadBalancerClass';
-  if (!isLoadBalancer) return [...findings, forbiddenField(field, onlyLoadBalancerText)];
-  return [...findings, ...invalidTexts(field, loadBalancerClass, qualifiedNameErrors(loadBalancerClass))];
+  if (type !== 'LoadBalancer') return [forbiddenField(field, onlyLoadBalancerText)];
+  return invalidTexts(field, loadBalancerClass, qualifiedNameErrors(loadBalancerClass));
 }
 
 /** Where clients may come from; upstream's older way to say it is an annotation. */
@@ -41,26 +46,29 @@ function validateSourceRanges({ metadata, spec }: Service): FieldError[] {
   if (!isField && annotation === undefined) return [];
   const field = isField ? 'spec.LoadBalancerSourceRanges' : `metadata.annotations[${sourceRangesAnnotation}]`;
   const findings = spec.type === 'LoadBalancer' ? [] : [forbiddenField(field, onlyLoadBalancerText)];
-  const texts = isField ? ranges : (annotation?.trim() ?? '').split(',').filter((text) => text !== '');
+  const texts = isField || !annotation?.trim() ? ranges : annotation.split(',');
   // For the annotation's sake, blanks around a range are put up with.
   const validate = isEnabled('sourceRangesMustBeNetworks') ? validateNetwork : validateCidr;
   return [
     ...findings,
-    ...texts.flatMap((text, i) => validateLegacyCidr(text.trim(), isField ? `${field}[${i}]` : field, validate)),
+    ...ratcheting(
+      texts.flatMap((text, i) => validateLegacyCidr(text.trim(), isField ? `${field}[${i}]` : field, validate)),
+    ),
   ];
 }
 
 /** What a load balancer reports of itself. */
-export function validateServiceStatus({ spec, status }: Service): FieldError[] {
+export function validateServiceStatus({ spec, status }: Service, old: Service): FieldError[] {
   const { ingress = [] } = status?.loadBalancer ?? {};
   const path = 'status.loadBalancer.ingress';
   if (spec.type !== 'LoadBalancer') {
     return ingress.length > 0 ? [forbiddenField(path, "may only be used when `spec.type` is 'LoadBalancer'")] : [];
   }
+  const kept = loadBalancerIps(old);
   return ingress.flatMap(({ ip, ipMode, hostname }, i) => [
-    ...(ip ? validateIp(ip, `${path}[${i}].ip`) : []),
+    ...(ip && !kept.has(ip) ? validateLegacyIp(ip, `${path}[${i}].ip`) : []),
     ...validateIpMode(ip, ipMode, `${path}[${i}].ipMode`),
-    ...(hostname ? validateHostname(hostname, `${path}[${i}].hostname`) : []),
+    ...(hostname ? validateLoadBalancerHostname(hostname, `${path}[${i}].hostname`) : []),
   ]);
 }
 
@@ -70,8 +78,18 @@ function validateIpMode(ip: string | undefined, mode: string | undefined, field:
   return ipModes.includes(mode) ? [] : [notSupported(field, mode, ipModes)];
 }
 
-function validateHostname(hostname: string, field: string): FieldError[] {
+export function validateLoadBalancerHostname(hostname: string, field: string): FieldError[] {
   const findings = invalidTexts(field, hostname, dnsSubdomainErrors(hostname));
-  if (isIp(hostname)) findings.push(invalidValue(field, hostname, 'must be a DNS name, not an IP address'));
+  if (isIp(standardIp(hostname))) findings.push(invalidValue(field, hostname, 'must be a DNS name, not an IP address'));
   return findings;
+}
+
+export function loadBalancerIps({ status }: Service | Ingress): ReadonlySet<string | undefined> {
+  return new Set(status?.loadBalancer?.ingress?.map(({ ip }) => ip));
+}
+
+export function loadBalancerWarnings({ status }: Service | Ingress): string[] {
+  return (status.loadBalancer?.ingress ?? []).flatMap(({ ip = '' }, i) =>
+    ipWarnings(ip, `status.loadBalancer.ingress[${i}]`),
+  );
 }

@@ -5,16 +5,17 @@ import { isEnabled } from '../../release/current-release.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateClusterIpsUpdate } from './cluster-ips-validation.ts';
 import { cidrWarnings, ipWarnings } from './legacy-ip-fields.ts';
-import { validateServiceStatus } from './load-balancer-validation.ts';
+import { loadBalancerWarnings, validateLoadBalancerClass, validateServiceStatus } from './load-balancer-validation.ts';
 import { serviceNameErrors } from './service-name.ts';
 import {
+  allocatesNodePorts,
   isExternallyAccessible,
   isHeadless,
   needsClusterIp,
   needsHealthCheckPort,
   needsNodePorts,
 } from './service-needs.ts';
-import { topologyHintsAnnotation, validateService } from './service-validation.ts';
+import { topologyHintsAnnotation, trafficPolicies, validateService } from './service-validation.ts';
 
 export const serviceRules: KindRules<Service> = {
   nameErrors: serviceNameErrors,
@@ -22,6 +23,7 @@ export const serviceRules: KindRules<Service> = {
   prepareForCreate: (service) => {
     service.status = { loadBalancer: {} };
     const { spec } = service;
+    dropInternalTrafficPolicy(spec);
     if (spec.clusterIP && !spec.clusterIPs?.length) spec.clusterIPs = [spec.clusterIP];
   },
   prepareForUpdate: (service, { spec: old }) => {
@@ -30,22 +32,26 @@ export const serviceRules: KindRules<Service> = {
     keepAllocated(spec, old);
     alignClusterIps(spec, old);
     dropWhatTypeDoesNotHave(spec, old);
+    dropInternalTrafficPolicy(spec);
   },
-  validate: validateService,
-  validateUpdate: ({ spec }, { spec: old }) => [...validateClusterIpsUpdate(spec, old), ...validateFixed(spec, old)],
+  validate: (service, old) => [
+    ...(old ? validateChange(service.spec, old.spec) : []),
+    ...validateService(service, old),
+  ],
   validateStatusUpdate: validateServiceStatus,
   warnings: warningsOfService,
+  statusWarnings: loadBalancerWarnings,
 };
 
 /** A client that leaves allocated values out, as `kubectl replace` does, does not mean to give them back. */
 function keepAllocated(spec: ServiceSpec, old: ServiceSpec): void {
   if (needsClusterIp(spec) && needsClusterIp(old)) {
     if (!spec.clusterIP && old.clusterIP) spec.clusterIP = old.clusterIP;
-    if (!spec.clusterIPs?.length && spec.clusterIP === old.clusterIP && old.clusterIPs) {
+    if (!spec.clusterIPs?.length && old.clusterIPs) {
       spec.clusterIPs = old.clusterIPs;
     }
   }
-  if (needsNodePorts(spec) && needsNodePorts(old)) keepNodePorts(spec, old);
+  if (allocatesNodePorts(spec) && allocatesNodePorts(old)) keepNodePorts(spec, old);
   if (needsHealthCheckPort(spec) && needsHealthCheckPort(old) && old.healthCheckNodePort) {
     spec.healthCheckNodePort ||= old.healthCheckNodePort;
   }
@@ -60,7 +66,6 @@ function keepNodePorts(spec: ServiceSpec, old: ServiceSpec): void {
     const nodePort = before.get(port.name ?? '');
     if (port.nodePort || !nodePort || used.has(nodePort)) continue;
     port.nodePort = nodePort;
-    used.add(nodePort);
   }
 }
 
@@ -68,7 +73,7 @@ function keepNodePorts(spec: ServiceSpec, old: ServiceSpec): void {
 function alignClusterIps(spec: ServiceSpec, old: ServiceSpec): void {
   const sameList = deepEqual(spec.clusterIPs ?? [], old.clusterIPs ?? []);
   if (spec.clusterIP === old.clusterIP) {
-    if (!spec.clusterIPs?.length && old.clusterIPs?.length) delete spec.clusterIP;
+    if (!spec.clusterIPs?.length && old.clusterIPs?.length) spec.clusterIPs = old.clusterIPs;
     return;
   }
   if (!sameList) return;
@@ -82,10 +87,11 @@ function dropWhatTypeDoesNotHave(spec: ServiceSpec, old: ServiceSpec): void {
     for (const field of fields) if (deepEqual(spec[field], old[field])) delete spec[field];
   };
   if (!needsClusterIp(spec) && needsClusterIp(old)) {
-    if (deepEqual(spec.clusterIPs, old.clusterIPs)) dropSame('clusterIP');
-    dropSame('clusterIPs', 'ipFamilies', 'ipFamilyPolicy');
+    if (spec.clusterIP === old.clusterIP && deepEqual(spec.clusterIPs, old.clusterIPs))
+      dropSame('clusterIP', 'clusterIPs');
+    dropSame('ipFamilies', 'ipFamilyPolicy');
   }
-  if (!needsNodePorts(spec) && needsNodePorts(old) && deepEqual(nodePortsOf(spec), nodePortsOf(old))) {
+  if (!needsNodePorts(spec) && needsNodePorts(old) && addsNoNodePort(spec, old)) {
     for (const port of spec.ports ?? []) delete port.nodePort;
   }
   if (!needsHealthCheckPort(spec) && needsHealthCheckPort(old)) dropSame('healthCheckNodePort');
@@ -95,15 +101,23 @@ function dropWhatTypeDoesNotHave(spec: ServiceSpec, old: ServiceSpec): void {
   if (!isExternallyAccessible(spec) && isExternallyAccessible(old)) dropSame('externalTrafficPolicy');
 }
 
-function nodePortsOf({ ports = [] }: ServiceSpec): number[] {
-  return ports.map(({ nodePort = 0 }) => nodePort).sort((a, b) => a - b);
+/** An ExternalName Service is never served with one. An unsupported value stays for validation to reject. */
+function dropInternalTrafficPolicy(spec: ServiceSpec): void {
+  if (spec.type === 'ExternalName' && trafficPolicies.includes(spec.internalTrafficPolicy ?? ''))
+    delete spec.internalTrafficPolicy;
 }
 
-function validateFixed(spec: ServiceSpec, old: ServiceSpec): FieldError[] {
-  const findings: FieldError[] = [];
+function addsNoNodePort({ ports = [] }: ServiceSpec, old: ServiceSpec): boolean {
+  const before = new Set(old.ports?.map(({ nodePort }) => nodePort));
+  return ports.every(({ nodePort }) => !nodePort || before.has(nodePort));
+}
+
+function validateChange(spec: ServiceSpec, old: ServiceSpec): FieldError[] {
+  const findings = validateClusterIpsUpdate(spec, old);
   if (spec.type === 'LoadBalancer' && old.type === 'LoadBalancer' && spec.loadBalancerClass !== old.loadBalancerClass) {
     findings.push(invalidValue('spec.loadBalancerClass', spec.loadBalancerClass ?? null, 'may not change once set'));
   }
+  findings.push(...validateLoadBalancerClass(spec));
   if (needsHealthCheckPort(spec) && needsHealthCheckPort(old) && spec.healthCheckNodePort !== old.healthCheckNodePort) {
     findings.push(forbiddenField('spec.healthCheckNodePort', 'field is immutable'));
   }
@@ -139,11 +153,13 @@ function warningsOfService({ metadata, spec }: Service): string[] {
 }
 
 function addressWarnings({
+  clusterIPs = [],
   externalIPs = [],
   loadBalancerIP = '',
   loadBalancerSourceRanges = [],
 }: ServiceSpec): string[] {
   return [
+    ...clusterIPs.flatMap((ip, i) => ipWarnings(ip, `spec.clusterIPs[${i}]`)),
     ...externalIPs.flatMap((ip, i) => ipWarnings(ip, `spec.externalIPs[${i}]`)),
     ...ipWarnings(loadBalancerIP, 'spec.loadBalancerIP'),
     ...loadBalancerSourceRanges.flatMap((cidr, i) => cidrWarnings(cidr, `spec.loadBalancerSourceRanges[${i}]`)),

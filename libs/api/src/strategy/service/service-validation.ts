@@ -13,21 +13,21 @@ import { validateChoice, validateGivenChoice } from '../choice-validation.ts';
 import { validateLabels } from '../object-meta/object-meta-validation.ts';
 import { validatePortNumber, validatePortReference, validateProtocol } from '../pod/port-validation.ts';
 import { ratcheting } from '../ratcheting.ts';
+import { repeatsIn } from '../repeats.ts';
 import { validateClusterIps } from './cluster-ips-validation.ts';
-import { validateNonSpecialIp } from './ip-validation.ts';
-import { standardIp, validateLegacyIp } from './legacy-ip-fields.ts';
+import { validateLegacyIp, validateNonSpecialIp } from './legacy-ip-fields.ts';
 import { validateLoadBalancer } from './load-balancer-validation.ts';
 import { isExternallyAccessible, isHeadless, needsHealthCheckPort } from './service-needs.ts';
 
 const types = ['ClusterIP', 'ExternalName', 'LoadBalancer', 'NodePort'];
 const affinities = ['ClientIP', 'None'];
-const trafficPolicies = ['Cluster', 'Local'];
+export const trafficPolicies = ['Cluster', 'Local'];
 const trafficDistributions = ['PreferClose', 'PreferSameZone', 'PreferSameNode'];
 const affinitySecondsMax = 86_400;
 const topologyModeAnnotation = 'service.kubernetes.io/topology-mode';
 export const topologyHintsAnnotation = 'service.kubernetes.io/topology-aware-hints';
 
-export function validateService(service: Service): FieldError[] {
+export function validateService(service: Service, old: Service | undefined): FieldError[] {
   const { spec } = service;
   const hasPorts = (spec.ports?.length ?? 0) > 0;
   return [
@@ -37,7 +37,7 @@ export function validateService(service: Service): FieldError[] {
     ...validatePortList(spec),
     ...validateLabels(spec.selector, 'spec.selector'),
     ...validateAffinity(spec),
-    ...validateClusterIps(spec),
+    ...validateClusterIps(spec, old?.spec),
     ...validateExternalIps(spec.externalIPs ?? []),
     ...validateChoice(spec.type, types, 'spec.type'),
     ...validatePortConflicts(spec),
@@ -62,7 +62,7 @@ function validateType(spec: ServiceSpec): FieldError[] {
   if (type !== 'ExternalName') return [];
   const text = 'may not be set for ExternalName services';
   const findings: FieldError[] = [];
-  if (spec.clusterIP || spec.clusterIPs?.length) findings.push(forbiddenField('spec.clusterIPs', text));
+  if (spec.clusterIPs?.length) findings.push(forbiddenField('spec.clusterIPs', text));
   if (spec.ipFamilies?.length) findings.push(forbiddenField('spec.ipFamilies', text));
   if (spec.ipFamilyPolicy !== undefined) findings.push(forbiddenField('spec.ipFamilyPolicy', text));
   const name = spec.externalName?.replace(/\.$/, '') ?? '';
@@ -71,21 +71,16 @@ function validateType(spec: ServiceSpec): FieldError[] {
 }
 
 function validatePortList({ ports = [] }: ServiceSpec): FieldError[] {
-  const names = new Set<string>();
-  return ports.flatMap((port, i) => {
-    const at = `spec.ports[${i}]`;
-    const findings = validatePort(port, ports.length > 1, at);
-    if (port.name && names.has(port.name)) findings.push(duplicateValue(`${at}.name`, port.name));
-    names.add(port.name ?? '');
-    return findings;
-  });
+  const repeats = repeatsIn(ports, ({ name }) => name);
+  return ports.flatMap((port, i) => validatePort(port, ports.length > 1, repeats.has(i), `spec.ports[${i}]`));
 }
 
-function validatePort(port: ServicePort, needsName: boolean, path: string): FieldError[] {
+function validatePort(port: ServicePort, needsName: boolean, repeatsName: boolean, path: string): FieldError[] {
   const { name, appProtocol } = port;
   return [
     ...(needsName && !name ? [required(`${path}.name`)] : []),
     ...(name ? invalidTexts(`${path}.name`, name, dnsLabelErrors(name)) : []),
+    ...(name && repeatsName ? [duplicateValue(`${path}.name`, name)] : []),
     ...validatePortNumber(port.port, `${path}.port`),
     ...validateProtocol(port.protocol, `${path}.protocol`),
     ...validatePortReference(port.targetPort, `${path}.targetPort`),
@@ -112,10 +107,14 @@ function validatePortConflicts({ type, ports = [] }: ServiceSpec): FieldError[] 
   const taken = new Set<string>();
   for (const [i, { protocol, port }] of ports.entries()) {
     const key = `${protocol}/${port}`;
-    if (taken.has(key)) findings.push(duplicateValue(`spec.ports[${i}]`, { protocol, port }));
+    if (taken.has(key)) findings.push(duplicateValue(`spec.ports[${i}]`, shownPort(protocol, port)));
     taken.add(key);
   }
   return findings;
+}
+
+function shownPort(protocol = '', port = 0) {
+  return { Name: '', Protocol: protocol, AppProtocol: null, Port: port, TargetPort: 0, NodePort: 0 };
 }
 
 function validateAffinity({ sessionAffinity, sessionAffinityConfig: config }: ServiceSpec): FieldError[] {
@@ -138,7 +137,7 @@ function validateAffinity({ sessionAffinity, sessionAffinityConfig: config }: Se
 function validateExternalIps(ips: readonly string[]): FieldError[] {
   return ips.flatMap((ip, i) => {
     const findings = validateLegacyIp(ip, `spec.externalIPs[${i}]`);
-    return findings.length > 0 ? findings : validateNonSpecialIp(standardIp(ip), `spec.externalIPs[${i}]`);
+    return findings.length > 0 ? findings : validateNonSpecialIp(ip, `spec.externalIPs[${i}]`);
   });
 }
 

@@ -1,5 +1,5 @@
 import { type FieldError, forbiddenField } from '../../errors/field-error.ts';
-import type { PersistentVolumeClaimTemplate } from '../../generated/kinds.ts';
+import type { ObjectMeta, PersistentVolumeClaimTemplate } from '../../generated/kinds.ts';
 import { validateAnnotations, validateLabels } from '../object-meta/object-meta-validation.ts';
 import { validateClaimSpec } from './claim-spec-validation.ts';
 
@@ -7,14 +7,20 @@ const templateMetadata: ReadonlySet<string> = new Set(['labels', 'annotations'])
 
 /** A claim that is made together with its pod. */
 export function validateClaimTemplate(template: PersistentVolumeClaimTemplate, path: string): FieldError[] {
-  const { metadata = {} as NonNullable<PersistentVolumeClaimTemplate['metadata']>, spec } = template;
+  return [
+    ...validateTemplateMeta(template.metadata, `${path}.metadata`),
+    ...validateClaimSpec(template.spec ?? {}, `${path}.spec`),
+  ];
+}
+
+/** Only labels and annotations pass from a template to its claims. */
+export function validateTemplateMeta(metadata: Partial<ObjectMeta> = {}, path: string): FieldError[] {
   const surplus = Object.entries(metadata).filter(([field, value]) => !templateMetadata.has(field) && isSet(value));
   return [
-    ...validateAnnotations(metadata.annotations, `${path}.metadata.annotations`),
-    ...validateLabels(metadata.labels, `${path}.metadata.labels`),
+    ...validateAnnotations(metadata.annotations, `${path}.annotations`),
+    ...validateLabels(metadata.labels, `${path}.labels`),
     // Upstream lowercases only the first letter of the Go field's name.
-    ...surplus.map(([field]) => forbiddenField(`${path}.metadata.${field === 'uid' ? 'uID' : field}`, 'cannot be set')),
-    ...validateClaimSpec(spec ?? {}, `${path}.spec`),
+    ...surplus.map(([field]) => forbiddenField(`${path}.${field === 'uid' ? 'uID' : field}`, 'cannot be set')),
   ];
 }
 

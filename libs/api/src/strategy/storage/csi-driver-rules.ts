@@ -13,21 +13,11 @@ const lifecycleModes = ['Persistent', 'Ephemeral'];
 const tokenSecondsMin = 600;
 const tokenSecondsMax = 2 ** 32;
 const updatePeriodSecondsMin = 10;
-const changeableFields = [
-  'podInfoOnMount',
-  'storageCapacity',
-  'fsGroupPolicy',
-  'tokenRequests',
-  'requiresRepublish',
-  'seLinuxMount',
-  'nodeAllocatableUpdatePeriodSeconds',
-] as const;
 
 export const csiDriverRules: KindRules<CSIDriver> = {
   allowsUnconditionalUpdate: false,
   prepareForUpdate: ({ spec, metadata }, old) => {
-    const changed = changeableFields.some((name) => !deepEqual(spec[name], old.spec[name]));
-    if (changed) metadata.generation = (old.metadata.generation ?? 0) + 1;
+    if (!deepEqual(spec, old.spec)) metadata.generation = (old.metadata.generation ?? 0) + 1;
   },
   validate: ({ spec }) => {
     const period = spec.nodeAllocatableUpdatePeriodSeconds;

@@ -12,6 +12,7 @@ import { Quantity } from '../../quantity/quantity.ts';
 import { isEnabled } from '../../release/current-release.ts';
 import { qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { differenceText } from '../difference-text.ts';
+import { internalValue } from '../internal-value/internal-value.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { immutableText, validateImmutable } from '../object-meta/object-meta-validation.ts';
 import { validateAmount, validateBasicAmount } from '../resource-amounts/resource-amounts-validation.ts';
@@ -44,7 +45,10 @@ export const persistentVolumeClaimRules: KindRules<PersistentVolumeClaim> = {
     if (!old.dataSource && !old.dataSourceRef) dropUnknownSource(spec);
     alignDataSources(spec);
   },
-  validate: ({ spec }) => validateClaimSpec(spec, 'spec'),
+  validate: ({ spec }, old) => {
+    const hadGroup = typeof (old?.spec.dataSource?.apiGroup ?? old?.spec.dataSourceRef?.apiGroup) === 'string';
+    return validateClaimSpec(spec, 'spec').filter(({ field }) => !hadGroup || !field.endsWith('.apiGroup'));
+  },
   validateUpdate: validateClaimUpdate,
   validateStatusUpdate: validateClaimStatus,
   warnings: warningsOfClaim,
@@ -74,7 +78,8 @@ function validateClaimUpdate(claim: PersistentVolumeClaim, old: PersistentVolume
   const findings = validateClassAnnotation(claim, old);
   const [before, after] = comparableSpecs(claim, old);
   if (!semanticEqual(after, before)) {
-    findings.push(forbiddenField('spec', `${immutableSpecText}\n${differenceText(before, after)}`));
+    const shown = (spec: PersistentVolumeClaimSpec) => internalValue('core.v1.PersistentVolumeClaimSpec', spec);
+    findings.push(forbiddenField('spec', `${immutableSpecText}\n${differenceText(shown(before), shown(after))}`));
   }
   findings.push(...validateShrinking(claim, old));
   findings.push(...validateImmutable(claim.spec.volumeMode, old.spec.volumeMode, 'volumeMode'));
@@ -144,7 +149,7 @@ function validateClaimStatus({ metadata, spec, status = {} }: PersistentVolumeCl
     findings.push(...validateBasicAmount(text, `status.capacity[${name}]`));
   }
   for (const [name, value] of Object.entries(status.allocatedResourceStatuses ?? {})) {
-    const field = 'status.allocatedResourceStatus';
+    const field = 'status.allocatedResourceStatuses';
     findings.push(...validateResourceKey(name, field));
     if (!resizeStatuses.includes(value)) findings.push(notSupported(field, name, resizeStatuses));
   }

@@ -11,13 +11,16 @@ import { semanticEqual } from '../../object/semantic-equal.ts';
 import { dnsLabelErrors, dnsSubdomainErrors } from '../../selectors/label-format.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
 import { differenceText } from '../difference-text.ts';
+import { validateRequiredFormat } from '../field-validation.ts';
+import { internalValue, sortedMap } from '../internal-value/internal-value.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { immutableText, validateImmutable } from '../object-meta/object-meta-validation.ts';
 import { validateNodeSelector } from '../pod/node-selector-validation.ts';
 import { validateNoBacksteps } from '../pod/path-validation.ts';
+import { ratcheting } from '../ratcheting.ts';
 import { validateBasicAmount, validatePositiveAmount } from '../resource-amounts/resource-amounts-validation.ts';
 import { validateAccessModes, validateClassName, volumeModes } from './claim-spec-validation.ts';
-import { warningsOfPersistentVolume } from './persistent-volume-warnings.ts';
+import { mountOptionsAnnotation, warningsOfPersistentVolume } from './persistent-volume-warnings.ts';
 import {
   type SourceValidators,
   validateCsiDriverName,
@@ -29,6 +32,21 @@ import {
 } from './volume-source-validators.ts';
 
 const reclaimPolicies = ['Delete', 'Recycle', 'Retain'];
+const sourcesWithMountAnnotation = [
+  'awsElasticBlockStore',
+  'azureDisk',
+  'azureFile',
+  'cephfs',
+  'cinder',
+  'gcePersistentDisk',
+  'glusterfs',
+  'iscsi',
+  'nfs',
+  'photonPersistentDisk',
+  'quobyte',
+  'rbd',
+  'vsphereVolume',
+] as const;
 
 type Csi = NonNullable<PersistentVolumeSpec['csi']>;
 type SecretReference = { name?: string; namespace?: string };
@@ -41,8 +59,9 @@ export const persistentVolumeRules: KindRules<PersistentVolume> = {
     const isDated = status.lastPhaseTransitionTime !== undefined;
     const isNewDate = isDated && status.lastPhaseTransitionTime !== old.lastPhaseTransitionTime;
     if (status.phase !== old.phase && !isNewDate) status.lastPhaseTransitionTime = now;
+    else if (!isDated && old.lastPhaseTransitionTime) status.lastPhaseTransitionTime = old.lastPhaseTransitionTime;
   },
-  validate: ({ metadata, spec }) => validateVolumeSpec(spec, metadata.name),
+  validate: (volume) => [...validateVolumeSpec(volume.spec, volume.metadata.name), ...validateMountAnnotation(volume)],
   validateUpdate: validateVolumeUpdate,
   validateStatusUpdate: ({ metadata }) => (metadata.resourceVersion ? [] : [required('resourceVersion')]),
   warnings: warningsOfPersistentVolume,
@@ -58,9 +77,12 @@ function validateVolumeSpec(spec: PersistentVolumeSpec, name: string): FieldErro
     ...validateVolumeAffinity(nodeAffinity),
     ...validateSources(spec, persistentVolumeSources, 'spec'),
   ];
-  const { iscsi, local, hostPath } = spec;
-  if (iscsi) findings.push(...validateTargetPortal(iscsi, name, 'spec.iscsi.targetportal', iscsi.targetPortal));
-  if (local && !nodeAffinity) findings.push(required('spec.nodeAffinity', 'Local volume requires node affinity'));
+  const { iscsi, hostPath } = spec;
+  const source = Object.keys(persistentVolumeSources).find((one) => one in spec);
+  if (iscsi && source === 'iscsi')
+    findings.push(...validateTargetPortal(iscsi, name, 'spec.iscsi.targetportal', iscsi.targetPortal));
+  if (source === 'local' && !nodeAffinity)
+    findings.push(required('spec.nodeAffinity', 'Local volume requires node affinity'));
   if (hostPath && /^\/+$/.test(hostPath.path) && reclaim === 'Recycle') {
     const text = "may not be 'recycle' for a hostPath mount of '/'";
     findings.push(forbiddenField('spec.persistentVolumeReclaimPolicy', text));
@@ -73,10 +95,42 @@ function validateVolumeSpec(spec: PersistentVolumeSpec, name: string): FieldErro
   ];
 }
 
+/** A pod's in-tree volume, translated to CSI for a VolumeAttachment. */
+export function validateInlineVolume(spec: PersistentVolumeSpec, path: string): FieldError[] {
+  const context = 'in the context of inline volumes';
+  const forbid = (name: keyof PersistentVolumeSpec, text = 'may not be specified') =>
+    spec[name] === undefined ? [] : [forbiddenField(`${path}.${name}`, `${text} ${context}`)];
+  return [
+    ...forbid('claimRef'),
+    ...forbid('capacity'),
+    ...(spec.csi ? [] : [required(`${path}.csi`, `has to be specified ${context}`)]),
+    ...(spec.accessModes?.length
+      ? validateAccessModes(spec.accessModes, `${path}.accessModes`)
+      : [required(`${path}.accessModes`)]),
+    ...(spec.persistentVolumeReclaimPolicy === 'Retain'
+      ? []
+      : forbid('persistentVolumeReclaimPolicy', 'may only be Retain')),
+    ...forbid('nodeAffinity'),
+    ...validateSources(spec, persistentVolumeSources, path),
+    ...forbid('storageClassName'),
+    ...(spec.volumeMode === 'Filesystem'
+      ? []
+      : forbid('volumeMode', 'may not specify volumeMode other than Filesystem')),
+  ];
+}
+
+function validateMountAnnotation({ metadata, spec }: PersistentVolume): FieldError[] {
+  if (metadata.annotations?.[mountOptionsAnnotation] === undefined) return [];
+  if (sourcesWithMountAnnotation.some((source) => spec[source])) return [];
+  const text = 'may not specify mount options for this volume type';
+  return ratcheting([forbiddenField(`metadata.annotations.${mountOptionsAnnotation}`, text)]);
+}
+
 function validateCapacity(capacity: Readonly<Record<string, string>>): FieldError[] {
   const names = Object.keys(capacity);
   const findings = names.length > 0 ? [] : [required('spec.capacity')];
-  if (names.length !== 1 || names[0] !== 'storage') findings.push(notSupported('spec.capacity', capacity, ['storage']));
+  if (names.length !== 1 || names[0] !== 'storage')
+    findings.push(notSupported('spec.capacity', names.length > 0 ? sortedMap(capacity) : null, ['storage']));
   for (const [name, text] of Object.entries(capacity)) {
     findings.push(...validateBasicAmount(text, `spec.capacity[${name}]`));
     findings.push(...validatePositiveAmount(text, `spec.capacity[${name}]`));
@@ -169,11 +223,9 @@ function validateCsi(source: Csi, path: string): FieldError[] {
     ...secrets.flatMap((field) => {
       const secret = source[field];
       if (!secret) return [];
-      const { name = '', namespace = '' } = secret;
       return [
-        ...validateGivenSecret(secret, `${path}.${field}`),
-        ...(name ? invalidTexts(`${path}.${field}.name`, name, dnsSubdomainErrors(name)) : []),
-        ...(namespace ? invalidTexts(`${path}.${field}.namespace`, namespace, dnsLabelErrors(namespace)) : []),
+        ...validateRequiredFormat(secret.name, dnsSubdomainErrors, `${path}.${field}.name`),
+        ...validateRequiredFormat(secret.namespace, dnsLabelErrors, `${path}.${field}.namespace`),
       ];
     }),
   ];
@@ -187,17 +239,28 @@ function validateVolumeUpdate({ spec }: PersistentVolume, { spec: old }: Persist
   const findings: FieldError[] = [];
   if (!semanticEqual(after, before)) {
     const text = 'spec.persistentvolumesource is immutable after creation';
-    findings.push(forbiddenField('spec.persistentvolumesource', `${text}\n${differenceText(before, after)}`));
+    findings.push(
+      forbiddenField(
+        'spec.persistentvolumesource',
+        `${text}\n${differenceText(shownSource(before), shownSource(after))}`,
+      ),
+    );
   }
   findings.push(...validateImmutable(spec.volumeMode, old.volumeMode, 'volumeMode'));
   if (old.nodeAffinity && !semanticEqual(withGaKeys(old.nodeAffinity, spec.nodeAffinity), spec.nodeAffinity)) {
     const text = `${immutableText}, except for updating from beta label to GA`;
-    findings.push(invalidValue('nodeAffinity', spec.nodeAffinity ?? null, text));
+    findings.push(invalidValue('nodeAffinity', internalValue('core.v1.VolumeNodeAffinity', spec.nodeAffinity), text));
   }
   if (old.volumeAttributesClassName !== undefined && spec.volumeAttributesClassName === undefined) {
     findings.push(forbiddenField('spec.volumeAttributesClassName', 'update from non-nil value to nil is forbidden'));
   }
   return findings;
+}
+
+function shownSource(source: Partial<PersistentVolumeSpec>): unknown {
+  const names = Object.keys(persistentVolumeSources).map((name) => name.toLowerCase());
+  const fields = Object.entries(internalValue('core.v1.PersistentVolumeSpec', source) as object);
+  return Object.fromEntries(fields.filter(([name]) => names.includes(name.toLowerCase())));
 }
 
 function sourceOf(spec: PersistentVolumeSpec): Partial<PersistentVolumeSpec> {

@@ -11,10 +11,12 @@ import type { StorageClass } from '../../generated/kinds.ts';
 import { canonicalJson } from '../../object/canonical-json.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
 import { isEnabled } from '../../release/current-release.ts';
-import { labelValueErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
-import { validateChoice, validateGivenChoice } from '../choice-validation.ts';
+import { qualifiedNameErrors } from '../../selectors/label-format.ts';
+import { validateGivenChoice } from '../choice-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { immutableText, validateImmutable } from '../object-meta/object-meta-validation.ts';
+import { nodeLabelWarnings } from '../pod/node-label-warnings.ts';
+import { ratcheting } from '../ratcheting.ts';
 import { repeatsIn } from '../repeats.ts';
 import { validateDriver, validateParameters } from './class-parameters-validation.ts';
 
@@ -22,7 +24,13 @@ const reclaimPolicies = ['Delete', 'Retain'];
 const bindingModes = ['Immediate', 'WaitForFirstConsumer'];
 
 export const storageClassRules: KindRules<StorageClass> = {
-  validate: (storageClass, old) => (old ? [] : validateStorageClass(storageClass)),
+  validate: (storageClass) => ratcheting(validateStorageClass(storageClass)),
+  warnings: ({ allowedTopologies = [] }) =>
+    allowedTopologies.flatMap(({ matchLabelExpressions = [] }, i) =>
+      matchLabelExpressions.flatMap(({ key }, j) =>
+        nodeLabelWarnings(key, `allowedTopologies[${i}].matchLabelExpressions[${j}].key: `),
+      ),
+    ),
   validateUpdate: (storageClass, old) => [
     ...(['parameters', 'provisioner', 'reclaimPolicy'] as const)
       .filter((name) => !deepEqual(storageClass[name], old[name]))
@@ -41,7 +49,7 @@ function validateStorageClass(storageClass: StorageClass): FieldError[] {
     ...validateDriver(provisioner, 'provisioner'),
     ...validateParameters(parameters, 'parameters'),
     ...(reclaimPolicy ? validateGivenChoice(reclaimPolicy, reclaimPolicies, 'reclaimPolicy') : []),
-    ...validateChoice(volumeBindingMode, bindingModes, 'volumeBindingMode'),
+    ...validateGivenChoice(volumeBindingMode, bindingModes, 'volumeBindingMode'),
     ...validateTopologies(allowedTopologies, 'allowedTopologies'),
   ];
 }
@@ -64,7 +72,6 @@ function validateTopology({ matchLabelExpressions = [] }: TopologySelectorTerm, 
     const repeatedValues = repeatsIn(values);
     for (const [j, value] of values.entries()) {
       if (repeatedValues.has(j)) findings.push(duplicateValue(`${at}.values[${j}]`, value));
-      findings.push(...invalidTexts(`${at}.values[${j}]`, value, labelValueErrors(value)));
     }
     findings.push(...invalidTexts(`${at}.key`, key, qualifiedNameErrors(key)));
     if (keys.has(key)) findings.push(duplicateValue(`${at}.key`, key));

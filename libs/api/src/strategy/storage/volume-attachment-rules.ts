@@ -9,8 +9,11 @@ import {
 import type { VolumeAttachment } from '../../generated/kinds.ts';
 import type { VolumeAttachmentSource, VolumeAttachmentStatus, VolumeError } from '../../generated/storage-v1.ts';
 import { dnsSubdomainErrors } from '../../selectors/label-format.ts';
+import { validateImmutableObject } from '../internal-value/internal-value.ts';
 import type { KindRules } from '../kind-rules.ts';
-import { validateImmutable } from '../object-meta/object-meta-validation.ts';
+import { keepMetadata } from '../object-meta/status-metadata.ts';
+import { ratcheting } from '../ratcheting.ts';
+import { validateInlineVolume } from './persistent-volume-rules.ts';
 import { validateCsiDriverName } from './volume-source-validators.ts';
 
 const metadataSizeMaxBytes = 256 * 1024;
@@ -19,7 +22,7 @@ const oneSourceText = 'must specify exactly one of inlineVolumeSpec and persiste
 
 export const volumeAttachmentRules: KindRules<VolumeAttachment> = {
   allowsUnconditionalUpdate: false,
-  countsGenerations: true,
+  prepareForStatusUpdate: keepMetadata,
   prepareForCreate: (attachment) => {
     attachment.status = { attached: false };
   },
@@ -28,9 +31,9 @@ export const volumeAttachmentRules: KindRules<VolumeAttachment> = {
     ...validateSource(spec.source ?? {}, 'spec.source'),
     ...invalidTexts('spec.nodeName', spec.nodeName ?? '', dnsSubdomainErrors(spec.nodeName ?? '')),
     ...validateStatus(status),
-    ...(old ? [] : validateCsiDriverName(spec.attacher, 'spec.attacher').filter(({ type }) => type !== 'required')),
+    ...(old ? [] : validateNames(spec)),
   ],
-  validateUpdate: ({ spec }, old) => validateImmutable(spec, old.spec, 'spec'),
+  validateUpdate: ({ spec }, old) => validateImmutableObject('storage.v1.VolumeAttachmentSpec', spec, old.spec, 'spec'),
   validateStatusUpdate: ({ status }) => validateStatus(status),
 };
 
@@ -39,11 +42,20 @@ function validateSource(
   path: string,
 ): FieldError[] {
   if (inlineVolumeSpec && persistentVolumeName !== undefined) return [forbiddenField(path, oneSourceText)];
-  if (inlineVolumeSpec) return [];
+  if (inlineVolumeSpec) return ratcheting(validateInlineVolume(inlineVolumeSpec, `${path}.inlineVolumeSpec`));
   if (persistentVolumeName === undefined) return [required(path, oneSourceText)];
   const field = `${path}.persistentVolumeName`;
-  if (persistentVolumeName === '') return [required(field, 'must specify non empty persistentVolumeName')];
-  return invalidTexts(field, persistentVolumeName, dnsSubdomainErrors(persistentVolumeName));
+  return persistentVolumeName === '' ? [required(field, 'must specify non empty persistentVolumeName')] : [];
+}
+
+function validateNames({ attacher, source }: VolumeAttachment['spec']): FieldError[] {
+  const volume = source?.persistentVolumeName;
+  return [
+    ...validateCsiDriverName(attacher, 'spec.attacher').filter(({ type }) => type !== 'required'),
+    ...(volume === undefined
+      ? []
+      : invalidTexts('spec.source.persistentVolumeName', volume, dnsSubdomainErrors(volume))),
+  ];
 }
 
 function validateStatus({

@@ -17,6 +17,10 @@ status:
   images: [{names: ["example.org/cart:3"], sizeBytes: 5000000}]
   volumesAttached: [{name: kubernetes.io/csi/disks^vol-1, devicePath: /dev/sdf}]
   runtimeHandlers: [{name: runc, features: {userNamespaces: true}}]
+cases:
+  - {path: spec.podCIDR, value: 10.200.07.1/24}
+  - {path: spec.podCIDR, value: "::ffff:10.200.7.0/120"}
+  - {path: spec.podCIDRs.1, value: none}
 ---
 apiVersion: node.k8s.io/v1
 kind: RuntimeClass
@@ -26,6 +30,10 @@ overhead: {podFixed: {cpu: 200m, memory: 96Mi}}
 scheduling:
   nodeSelector: {example.org/kvm: "true"}
   tolerations: [{key: example.org/kvm, operator: Equal, value: only, effect: NoExecute, tolerationSeconds: 30}]
+cases:
+  - {path: scheduling.tolerations.0.operator, value: In}
+  - {path: overhead.podFixed, value: {cpu: "-1"}}
+  - {path: scheduling.nodeSelector, value: {beta.kubernetes.io/os: linux}}
 ---
 apiVersion: scheduling.k8s.io/v1
 kind: PriorityClass
@@ -58,6 +66,8 @@ spec:
 status:
   hard: {pods: "10", requests.cpu: "4"}
   used: {pods: "1", requests.cpu: 500m}
+cases:
+  - {path: spec, value: {hard: {requests.ephemeral-storage: 1Gi}, scopes: [PriorityClass]}}
 ---
 # Without a service, the API is local, and no server dials anything.
 apiVersion: apiregistration.k8s.io/v1

@@ -4,6 +4,19 @@ metadata: {name: fpga}
 spec:
   selectors: [{cel: {expression: device.driver == "fpga.example.org"}}]
   config: [{opaque: {driver: fpga.example.org, parameters: {clock: fast}}}]
+cases:
+  - {path: spec.selectors.0.cel.expression, value: 'device.driver'}
+  - {path: spec.selectors.0.cel.expression, value: 'device.attributes["a"].on'}
+  - {path: spec.selectors.0.cel.expression, value: 'device.attributes["a"].model.matches("^x.*")'}
+  - {path: spec.selectors.0.cel.expression, value: 'device.attributes["a"]["model"].lowerAscii().contains("x")'}
+  - {path: spec.selectors.0.cel.expression, value: 'device.attributes["a"].model == device.attributes["b"].model'}
+  - {path: spec.selectors.0.cel.expression, value: 'cel.bind(a, device.attributes["a"], a.model.contains("x"))'}
+  - {path: spec.selectors.0.cel.expression, value: 'device.capacity["a"].memory.compareTo(quantity("1Gi")) > 0'}
+  - {path: spec.selectors.0.cel.expression, value: 'device.capacity["a"].memory == quantity("1Gi")'}
+  - {path: spec.selectors.0.cel.expression, value: 'device.attributes["a"].v.isGreaterThan(semver("1.0.0"))'}
+  - {path: spec.selectors.0.cel.expression, value: 'device.attributes["a"].?model.orValue("").contains("x")'}
+  - {path: spec.selectors.0.cel.expression, value: 'device.attributes.all(d, device.attributes[d].all(n, n.contains(d)))'}
+  - {path: spec.selectors.0.cel.expression, value: 'device.capacity.all(a, device.capacity.all(b, device.capacity.all(c, device.capacity.all(d, a == d))))'}
 ---
 apiVersion: resource.k8s.io/v1
 kind: ResourceClaim
@@ -38,6 +51,9 @@ status:
       networkData: {interfaceName: net1, ips: [192.0.2.5/24], hardwareAddress: "02:00:00:00:00:05"}
       conditions:
         - {type: Ready, status: "True", reason: Flashed, message: done, lastTransitionTime: "2020-03-01T10:00:00Z"}
+cases:
+  - {path: metadata.annotations, value: {a: b}}
+  - {path: metadata.finalizers, value: [example.org/hold]}
 ---
 apiVersion: resource.k8s.io/v1
 kind: ResourceClaimTemplate
@@ -62,6 +78,8 @@ spec:
         fpga.example.org/bus: {string: pci0}
         firmware: {version: 2.1.0}
       capacity: {memory: {value: 8Gi}}
+cases:
+  - {path: spec.devices, value: null}
 ---
 apiVersion: resource.k8s.io/v1
 kind: ResourceSlice

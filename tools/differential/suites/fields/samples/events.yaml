@@ -9,6 +9,8 @@ count: 3
 source: {component: watchdog, host: rack-7}
 firstTimestamp: "2020-03-01T10:00:00Z"
 lastTimestamp: "2020-03-01T10:05:00Z"
+cases:
+  - {path: metadata.name, value: "shop:reader.17a"}
 ---
 apiVersion: v1
 kind: Event
@@ -33,3 +35,5 @@ action: Measure
 note: The cart is quick again
 reportingController: example.org/watchdog
 reportingInstance: watchdog-1
+cases:
+  - {path: metadata.name, value: "shop:reader.17c"}

@@ -21,6 +21,8 @@ spec:
     nodePublishSecretRef: {namespace: disks, name: mount}
     nodeExpandSecretRef: {namespace: disks, name: grow}
 status: {phase: Bound, reason: Matched, message: in use, lastPhaseTransitionTime: "2020-03-01T10:00:00Z"}
+cases:
+  - {path: metadata.annotations, value: {volume.beta.kubernetes.io/mount-options: ro}}
 ---
 apiVersion: v1
 kind: PersistentVolume

@@ -54,6 +54,8 @@ status:
       - {hostname: edge.example.org}
   conditions:
     - {type: Provisioned, status: "True", reason: Done, message: ready, lastTransitionTime: "2020-03-01T10:00:00Z"}
+cases:
+  - {path: status.loadBalancer.ingress.0.ip, value: 192.0.2.020}
 ---
 apiVersion: v1
 kind: Service
@@ -70,6 +72,10 @@ subsets:
     ports:
       - {name: sql, port: 5432, protocol: TCP, appProtocol: postgresql}
       - {name: metrics, port: 9187}
+cases:
+  - {path: subsets.0.addresses.0.ip, value: 192.0.2.031}
+  - {path: subsets.0.addresses.0.ip, value: "::ffff:192.0.2.31"}
+  - {path: subsets.0.addresses.0.ip, value: "2001:DB8:0::31"}
 ---
 apiVersion: discovery.k8s.io/v1
 kind: EndpointSlice
@@ -86,6 +92,10 @@ endpoints:
 ports:
   - {name: sql, port: 5432, protocol: TCP, appProtocol: postgresql}
   - {name: metrics, port: 9187}
+cases:
+  - {path: endpoints.0.addresses.0, value: 192.0.2.031}
+  - {path: endpoints.0.addresses.0, value: "::ffff:192.0.2.31"}
+  - {path: endpoints.0.addresses.0, value: "2001:DB8:0::31"}
 ---
 apiVersion: discovery.k8s.io/v1
 kind: EndpointSlice

@@ -39,6 +39,9 @@ allowVolumeExpansion: true
 volumeBindingMode: WaitForFirstConsumer
 allowedTopologies:
   - matchLabelExpressions: [{key: topology.kubernetes.io/zone, values: [north, south]}]
+cases:
+  - {path: allowedTopologies.0.matchLabelExpressions.0.values, value: []}
+  - {path: allowedTopologies.0.matchLabelExpressions.0.key, value: failure-domain.beta.kubernetes.io/zone}
 ---
 apiVersion: storage.k8s.io/v1
 kind: VolumeAttributesClass
@@ -65,6 +68,8 @@ metadata: {name: rack-7}
 spec:
   drivers:
     - {name: disks.example.org, nodeID: i-0042, topologyKeys: [example.org/rack], allocatable: {count: 16}}
+cases:
+  - {path: spec.drivers.0.allocatable.count, value: 8}
 ---
 apiVersion: storage.k8s.io/v1
 kind: CSIStorageCapacity
