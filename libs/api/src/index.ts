@@ -15,6 +15,7 @@ export * from './errors/api-error.ts';
 export * from './errors/api-errors.ts';
 export * from './errors/field-error.ts';
 export * from './errors/findings.ts';
+export { goJson } from './errors/go-json.ts';
 export * from './generated/kinds.ts';
 export * from './limits/json-size.ts';
 export * from './limits/sliced.ts';
@@ -70,6 +71,7 @@ export * from './resource/runtime-config.ts';
 export * from './schema/check-shape.ts';
 export * from './schema/inexact-integers.ts';
 export * from './schema/json-object.ts';
+export { jsonSyntaxFault } from './schema/json-syntax-fault.ts';
 export { normalized } from './schema/normalized.ts';
 export * from './schema/parse-json-strict.ts';
 export * from './schema/type-schemas.ts';
@@ -97,7 +99,7 @@ export {
   validateMetaUpdate,
 } from './strategy/object-meta/object-meta-validation.ts';
 export * from './strategy/pod/pod-references.ts';
-export { ratcheting } from './strategy/ratcheting.ts';
+export { ratcheting, withoutRatcheted } from './strategy/ratcheting.ts';
 export { repeatsIn } from './strategy/repeats.ts';
 export { isExtendedResource } from './strategy/resource-amounts/resource-names.ts';
 export { validateClusterIps } from './strategy/service/cluster-ips-validation.ts';

@@ -9,7 +9,7 @@ import { listTransformations } from './list-transformations.ts';
 import { networkFunctions } from './network-functions.ts';
 import { operators } from './operators.ts';
 import { optionalFunctions } from './optional-functions.ts';
-import { quantityFunctions } from './quantity-functions.ts';
+import { quantityFunctions, quantitySignMethod } from './quantity-functions.ts';
 import { regexFunctions } from './regex-functions.ts';
 import { semverFunctions } from './semver-functions.ts';
 import { stringFunctions } from './string-functions.ts';
@@ -29,6 +29,7 @@ export const kubernetesLibraries: CelLibrary = [
   ...listTransformations,
   ...urlFunctions,
   ...quantityFunctions,
+  ...quantitySignMethod,
   ...networkFunctions,
   ...formatFunctions,
   ...semverFunctions,
@@ -41,7 +42,9 @@ const availability: readonly (readonly [CelLibrary, isAvailable: () => boolean])
   [semverFunctions, () => isEnabled('celSemverLibrary')],
   [listTransformations, () => isEnabled('celListsExtension')],
   [listInclusion, () => isEnabled('celIncludesFunction')],
-  [imageFunctions, () => !isEnabled('celLacksImageLibrary')],
+  // Upstream has neither; earlier releases of Orrery did.
+  [imageFunctions, () => false],
+  [quantitySignMethod, () => false],
 ];
 
 /** Those that new expressions may not call in the current release. */

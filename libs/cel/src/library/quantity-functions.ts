@@ -11,7 +11,11 @@ const quantity = types.opaque('kubernetes.Quantity');
 class QuantityValue extends OpaqueValue {
   override readonly typeName = 'kubernetes.Quantity';
 
-  constructor(readonly amount: Quantity) {
+  constructor(
+    readonly amount: Quantity,
+    /** Upstream goes by how it was written: `1000m` and `1.5Gi` are no integers. */
+    readonly isScaledInteger = amount.isWhole,
+  ) {
     super();
   }
 
@@ -31,9 +35,15 @@ export function quantityValue(amount: Quantity): CelValue {
 
 /** Kubernetes' quantities. */
 export const quantityFunctions: CelLibrary = [
-  fn('quantity', 'string_to_quantity', [string], quantity, (text: string) => new QuantityValue(parse(text))),
+  fn(
+    'quantity',
+    'string_to_quantity',
+    [string],
+    quantity,
+    (text: string) => new QuantityValue(parse(text), isScaledInteger(text)),
+  ),
   fn('isQuantity', 'is_quantity_string', [string], bool, (text: string) => Quantity.tryParse(text) !== undefined),
-  method('sign', 'quantity_sign', [quantity], int, ({ amount }: QuantityValue) => BigInt(amount.sign())),
+  fn('sign', 'quantity_sign', [quantity], int, sign),
   method(
     'isGreaterThan',
     'quantity_is_greater_than',
@@ -55,36 +65,57 @@ export const quantityFunctions: CelLibrary = [
     amount.toFloat(),
   ),
   method('asInteger', 'quantity_get_int', [quantity], int, asInteger),
-  method('isInteger', 'quantity_is_integer', [quantity], bool, ({ amount }: QuantityValue) => amount.isWhole),
+  method('isInteger', 'quantity_is_integer', [quantity], bool, isInteger),
   method(
     'add',
     'quantity_add',
     [quantity, quantity],
     quantity,
-    (x: QuantityValue, y: QuantityValue) => new QuantityValue(x.amount.add(y.amount)),
+    (x: QuantityValue, y: QuantityValue) =>
+      new QuantityValue(x.amount.add(y.amount), x.isScaledInteger && y.isScaledInteger),
   ),
   method(
     'add',
     'quantity_add_int',
     [quantity, int],
     quantity,
-    (x: QuantityValue, y: bigint) => new QuantityValue(x.amount.add(Quantity.of(y))),
+    (x: QuantityValue, y: bigint) => new QuantityValue(x.amount.add(Quantity.of(y)), x.isScaledInteger),
   ),
   method(
     'sub',
     'quantity_sub',
     [quantity, quantity],
     quantity,
-    (x: QuantityValue, y: QuantityValue) => new QuantityValue(x.amount.sub(y.amount)),
+    (x: QuantityValue, y: QuantityValue) =>
+      new QuantityValue(x.amount.sub(y.amount), x.isScaledInteger && y.isScaledInteger),
   ),
   method(
     'sub',
     'quantity_sub_int',
     [quantity, int],
     quantity,
-    (x: QuantityValue, y: bigint) => new QuantityValue(x.amount.sub(Quantity.of(y))),
+    (x: QuantityValue, y: bigint) => new QuantityValue(x.amount.sub(Quantity.of(y)), x.isScaledInteger),
   ),
 ];
+
+export const quantitySignMethod: CelLibrary = [method('sign', 'quantity_sign', [quantity], int, sign)];
+
+function sign({ amount }: QuantityValue): bigint {
+  return BigInt(amount.sign());
+}
+
+/** Does Go hold the valid quantity as 64 bits with a power of ten that is not negative? */
+function isScaledInteger(text: string): boolean {
+  const [, whole = '', fraction = '', suffix = ''] = /^[+-]?0*(\d*)\.?(\d*)(.*)$/.exec(text) ?? [];
+  const digits = Math.max(1, whole.length) + fraction.length;
+  if (suffix.endsWith('i')) return fraction === '' && digits + 3 * ' KMGTPE'.indexOf(suffix.charAt(0)) <= 14;
+  const power = suffix.length > 1 ? Number(suffix.slice(1)) : 3 * ('num kMGTPE'.indexOf(suffix || ' ') - 3);
+  return digits <= 18 && power >= fraction.length;
+}
+
+function isInteger(value: QuantityValue): boolean {
+  return value.isScaledInteger && Math.abs(value.amount.toFloat()) < 2 ** 63;
+}
 
 function parse(text: string): Quantity {
   try {
@@ -95,7 +126,7 @@ function parse(text: string): Quantity {
   }
 }
 
-function asInteger({ amount }: QuantityValue): bigint {
-  if (!amount.isWhole) throw new CelRuntimeError('cannot convert value to integer');
-  return checkedInt(BigInt(amount.toNumber()));
+function asInteger(value: QuantityValue): bigint {
+  if (!isInteger(value)) throw new CelRuntimeError('cannot convert value to integer');
+  return checkedInt(BigInt(value.amount.toNumber()));
 }
