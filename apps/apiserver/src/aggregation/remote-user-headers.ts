@@ -1,4 +1,5 @@
 import type { UserInfo } from '../authentication/user-info.ts';
+import { encodeHeader } from '../http/header-text.ts';
 import type { ForwardedHeaders } from '../node-proxy/http-forwarding.driver.ts';
 
 /** How an authenticating proxy names the user, as upstream's servers are told to. */
@@ -13,12 +14,12 @@ export const remoteUserHeaders = {
 export function headersOfUser({ name, groups, uid, extra = {} }: UserInfo): ForwardedHeaders {
   const extras = Object.entries(extra).map(([key, values]) => [
     `${remoteUserHeaders.extraPrefix}${escapedKey(key)}`.toLowerCase(),
-    [...values],
+    values.map(encodeHeader),
   ]);
   return {
-    [remoteUserHeaders.user.toLowerCase()]: name,
-    ...(groups.length > 0 && { [remoteUserHeaders.group.toLowerCase()]: [...groups] }),
-    ...(uid !== undefined && uid !== '' && { [remoteUserHeaders.uid.toLowerCase()]: uid }),
+    [remoteUserHeaders.user.toLowerCase()]: encodeHeader(name),
+    ...(groups.length > 0 && { [remoteUserHeaders.group.toLowerCase()]: groups.map(encodeHeader) }),
+    ...(uid !== undefined && uid !== '' && { [remoteUserHeaders.uid.toLowerCase()]: encodeHeader(uid) }),
     ...Object.fromEntries(extras),
   };
 }

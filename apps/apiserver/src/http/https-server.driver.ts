@@ -18,6 +18,7 @@ import type { HttpsConfig } from '../config/api-server-config.ts';
 import { type ApiRequest, bodyBytesMax, type Credentials, type UpgradeRequest } from './api-request.ts';
 import { type ApiResponse, bodyChunks, bodyLength, wholeBody } from './api-response.ts';
 import { errorResponse } from './error-response.ts';
+import { encodeHeader } from './header-text.ts';
 import { compressed } from './response-compression.ts';
 import { refuseUnparsed } from './unparsed-request.driver.ts';
 import { isForWebSocket, serveOverWebSocket, webSocketToken } from './web-socket-stream.driver.ts';
@@ -255,7 +256,7 @@ function credentialsOf(incoming: Incoming): Credentials {
 }
 
 function headersOf(response: ApiResponse, length: number | undefined): Record<string, string | string[]> {
-  const warnings = (response.warnings ?? []).map((text) => `299 - "${text.replace(/["\\]/g, '\\$&')}"`);
+  const warnings = (response.warnings ?? []).map((text) => `299 - "${encodeHeader(text).replace(/["\\]/g, '\\$&')}"`);
   return {
     'content-type': response.contentType,
     'cache-control': 'no-cache, private',

@@ -17,6 +17,8 @@ export class RequestNotes {
   readonly yieldIfBusy: Pause;
   private waitedUntil: Milliseconds = 0;
   private cutsWarnings = false;
+  private warningsLength = 0;
+  private warned: Set<string> | undefined;
   private take: ((content: unknown) => void) | undefined;
 
   /** No `turn`: a write of the server itself, which never yields. */
@@ -24,16 +26,18 @@ export class RequestNotes {
     this.yieldIfBusy = turn?.yieldIfBusy ?? noPause;
   }
 
-  /** Past the limit, warnings are cut, and further ones are dropped. */
+  /** As upstream, a text with a control character is dropped. Past the limit, warnings are cut, and further ones are dropped. */
   warn(text: string): void {
-    const length = this.warnings.reduce((sum, warning) => sum + warning.length, 0);
-    if (!this.cutsWarnings && length + text.length > warningsLengthMax) {
-      this.cutsWarnings = true;
-      for (const warning of [...this.warnings.splice(0), text]) this.warn(warning);
-    } else if (!this.cutsWarnings || length < warningsLengthMax) {
-      const shown = this.cutsWarnings ? text.slice(0, cutWarningLengthMax) : text;
-      if (!this.warnings.includes(shown)) this.warnings.push(shown);
-    }
+    if (text === '' || this.warned?.has(text) || (this.cutsWarnings && this.warningsLength >= warningsLengthMax))
+      return;
+    const characters = leadingCharacters(text, this.cutsWarnings ? cutWarningLengthMax : warningsLengthMax + 1);
+    if (/\p{Cc}/u.test(this.cutsWarnings ? characters.join('') : text)) return;
+    this.warned = (this.warned ?? new Set()).add(text);
+    this.show(characters);
+    if (this.cutsWarnings || this.warningsLength <= warningsLengthMax) return;
+    this.cutsWarnings = true;
+    this.warningsLength = 0;
+    for (const warning of this.warnings.splice(0)) this.show(leadingCharacters(warning, cutWarningLengthMax));
   }
 
   /** Call it at the end of a wait. Webhooks that are called in parallel count once. */
@@ -58,4 +62,13 @@ export class RequestNotes {
   annotate(key: string, value: string): void {
     if (!this.annotations.has(key)) this.annotations.set(key, value);
   }
+
+  private show(characters: readonly string[]): void {
+    this.warnings.push(characters.join(''));
+    this.warningsLength += characters.length;
+  }
+}
+
+function leadingCharacters(text: string, count: number): string[] {
+  return [...text.slice(0, 2 * count)].slice(0, count);
 }

@@ -89,7 +89,9 @@ function withRunnablePlugin(access: ClusterAccess): ClusterAccess {
 function warningsOf(response: IncomingMessage): string[] | undefined {
   if (response.headers.warning === undefined) return undefined;
   return response.headersDistinct.warning?.map((header) =>
-    (/^299 \S+ "(.*)"/.exec(header)?.[1] ?? header).replaceAll(/\\(.)/g, '$1'),
+    Buffer.from(/^299 \S+ "(.*)"/.exec(header)?.[1] ?? header, 'latin1')
+      .toString()
+      .replaceAll(/\\(.)/g, '$1'),
   );
 }
 
