@@ -24,13 +24,12 @@ const topics: Record<string, readonly [number, (stage: Stage, isFirst: boolean) 
   evaluation: [8, evaluateExpressions],
 };
 
-const featureGates = 'MutatingAdmissionPolicy=true';
 const runtimeConfig = 'admissionregistration.k8s.io/v1beta1=true';
 
 export const admission: Suite = {
   name: 'admission',
-  upstreamFlags: { 'feature-gates': featureGates, 'runtime-config': runtimeConfig },
-  apiServerSettings: { featureGates, runtimeConfig },
+  upstreamFlags: { 'feature-gates': 'MutatingAdmissionPolicy=true', 'runtime-config': runtimeConfig },
+  apiServerSettings: { featureGates: { MutatingAdmissionPolicy: true }, runtimeConfig: [runtimeConfig] },
   scripts: (scale) =>
     Object.entries(topics).flatMap(([topic, [count, run]]) =>
       Array.from(

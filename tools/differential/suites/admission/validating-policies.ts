@@ -72,7 +72,7 @@ export async function runValidatingPolicies(stage: Stage): Promise<void> {
 
 function randomSpec(dice: Dice, known: readonly string[]): JsonRecord {
   const anyFact = () => dice.pick(dice.chance(0.2) ? authorizerFacts : known);
-  const shown = (fact: string) => `'%s'.format([${fact}])`;
+  const shown = (fact: string) => `'%s'.format([dyn(${fact})])`;
   const ending = dice.pick(['', '', '\n']);
   const validation = (fact: string) => ({
     expression: `${shown(fact)} == 'true'${ending}`,
