@@ -1,4 +1,4 @@
-import { isIp } from '@orrery/api';
+import { isIp } from '@orrery/api/objects';
 
 /** RFC 5322's limit for a line. It bounds the backtracking. */
 const lengthMax = 998;

@@ -1,4 +1,4 @@
-import { isIp, isIpv6, parseRequestUri } from '@orrery/api';
+import { isIp, isIpv6, parseRequestUri } from '@orrery/api/objects';
 import { schemaDurationNanos } from '@orrery/cel';
 import { formatTime, parseTime } from '@orrery/runtime';
 import { isEmailAddress } from './email-address.ts';
