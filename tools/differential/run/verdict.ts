@@ -1,5 +1,5 @@
 import { type ApiResponse, isRawJson } from './api-connection.ts';
-import { isRecord, type JsonRecord, valueAt } from './json-path.ts';
+import { isRecord, valueAt } from './json-path.ts';
 
 /** What is compared of a response, without the values that differ between two runs of one server. */
 export interface Verdict {
@@ -11,7 +11,7 @@ export interface Verdict {
   /** The body of a success, without `managedFields`. */
   readonly object?: unknown;
   readonly managedFields?: readonly unknown[];
-  /** An error's `details`, with its causes sorted. */
+  /** An error's `details`, with its causes as a set: upstream validates metadata several times, and repeats them. */
   readonly details?: unknown;
   readonly message?: string;
 }
@@ -32,13 +32,9 @@ export function verdictOf({ code, headers, text, body }: ApiResponse): Verdict {
   }
   if (!isRecord(body) || body.kind !== 'Status') return { code, warnings, message: stableText(text) };
   const details = stable(body.details, []);
-  const causes = valueAt(details, 'causes');
-  const fields = Array.isArray(causes)
-    ? causes
-        .sort(byJson)
-        .flatMap((cause: JsonRecord) => cause.field ?? [])
-        .map(String)
-    : [];
+  const causes = distinct(valueAt(details, 'causes'));
+  if (isRecord(details) && causes.length > 0) details.causes = causes;
+  const fields = causes.flatMap((cause) => valueAt(cause, 'field') ?? []).map(String);
   const message = stableText(String(body.message ?? ''));
   return {
     code,
@@ -75,6 +71,12 @@ function stableText(text: string): string {
     .replace(goPointers, '<pointer>')
     .replace(credentialIds, '<credential>')
     .replace(loopbackPorts, '127.0.0.1:<port>');
+}
+
+function distinct(items: unknown): unknown[] {
+  return Array.isArray(items)
+    ? [...new Map(items.map((item) => [JSON.stringify(item), item])).values()].sort(byJson)
+    : [];
 }
 
 function byManager(a: unknown, b: unknown): number {
