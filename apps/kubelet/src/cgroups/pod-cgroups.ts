@@ -65,7 +65,7 @@ export class PodCgroups {
   async remove(pod: Pod): Promise<void> {
     const { tree, root, durations } = this.options;
     if (!tree) return;
-    for (const quality of pod.status.qosClass ? [pod.status.qosClass] : ['Guaranteed', 'Burstable', 'BestEffort']) {
+    for (const quality of pod.status.qosClass ? [qosClass(pod)] : ['Guaranteed', 'Burstable', 'BestEffort']) {
       const path = this.named(cgroupParent({ ...pod, status: { qosClass: quality } }, root));
       await durations.time(() => tree.remove(path), 'destroy');
     }

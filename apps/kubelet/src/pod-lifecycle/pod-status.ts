@@ -71,7 +71,7 @@ export function podStatus(input: PodStatusInput): PodStatus {
     ...(initContainersOf(pod).length > 0 && !neverRan ? { initContainerStatuses: init } : {}),
     ...(neverRan ? {} : { containerStatuses: main }),
     ...(ephemeral.length > 0 && !neverRan ? { ephemeralContainerStatuses: ephemeral } : {}),
-    qosClass: qosClass(pod),
+    qosClass: pod.status.qosClass || qosClass(pod),
     ...(neverRan ? {} : podSize(pod, isResizing)),
   };
 }

@@ -1,11 +1,15 @@
 import type { Pod } from '@orrery/api/objects';
 import { plannedContainersOf } from './pod-shape.ts';
 
-export type QosClass = 'Guaranteed' | 'Burstable' | 'BestEffort';
+const qosClasses = ['BestEffort', 'Burstable', 'Guaranteed'] as const;
+
+export type QosClass = (typeof qosClasses)[number];
 
 /** The pod's quality of service: as the API server has fixed it, else from cpu and memory of all its containers. */
 export function qosClass(pod: Pod): QosClass {
-  if (pod.status.qosClass) return pod.status.qosClass as QosClass;
+  // A pod can be created with any text there, and the class is part of its cgroup's path.
+  const stored = qosClasses.find((name) => name === pod.status.qosClass);
+  if (stored) return stored;
   const containers = plannedContainersOf(pod);
   const isSet = (quantity: string | undefined) => quantity !== undefined && quantity !== '0';
   const resources = ['cpu', 'memory'] as const;
@@ -24,5 +28,5 @@ export function qosClass(pod: Pod): QosClass {
 
 /** Higher for the class that is served first and given up last. */
 export function qosRank(pod: Pod): number {
-  return ['BestEffort', 'Burstable', 'Guaranteed'].indexOf(qosClass(pod));
+  return qosClasses.indexOf(qosClass(pod));
 }
