@@ -7,4 +7,11 @@ interface UpstreamBug {
   explains(comparison: Comparison): boolean;
 }
 
-export const upstreamBugs: readonly UpstreamBug[] = [];
+export const upstreamBugs: readonly UpstreamBug[] = [
+  {
+    // Validation dereferences a nil pointer, and the connection is closed. Orrery responds with 422.
+    name: 'panic on a success policy without completions',
+    explains: ({ upstream, ours }) =>
+      upstream?.code === 0 && /completions: Required value: when completion mode is Indexed/.test(ours?.message ?? ''),
+  },
+];

@@ -1,7 +1,12 @@
 import type { DaemonSet } from '../generated/kinds.ts';
 import { defaultPodTemplate } from './pod-template-defaults.ts';
 
-export function defaultDaemonSet({ spec }: DaemonSet): void {
+/** Counts changes of the template; what was a field in older versions is an annotation in apps/v1. */
+export const templateGenerationAnnotation = 'deprecated.daemonset.template.generation';
+
+export function defaultDaemonSet({ metadata, spec }: DaemonSet): void {
+  // Upstream's conversion always writes it, so a field manager that leaves it out owns it.
+  metadata.annotations = { [templateGenerationAnnotation]: '0', ...metadata.annotations };
   spec.template = defaultPodTemplate(spec.template);
   spec.updateStrategy ??= {};
   spec.updateStrategy.type ||= 'RollingUpdate';

@@ -23,12 +23,13 @@ const anyStep = '*';
 const specialFields: Readonly<Record<string, SettableFields>> = {
   '/pods/status': without('spec', 'metadata.deletionTimestamp', 'metadata.ownerReferences'),
   '/pods/ephemeralcontainers': only([['spec', 'ephemeralContainers']]),
-  '/pods/resize': only(
-    ['containers', 'initContainers'].flatMap((list) => [
+  '/pods/resize': only([
+    ['spec', 'resources'],
+    ...['containers', 'initContainers'].flatMap((list) => [
       ['spec', list, anyStep, 'resources'],
       ['spec', list, anyStep, 'resizePolicy'],
     ]),
-  ),
+  ]),
   'apps/deployments/status': without('spec', 'metadata.labels'),
   'apiextensions.k8s.io/customresourcedefinitions/status': without('spec', 'metadata'),
   'certificates.k8s.io/certificatesigningrequests/': without('status'),

@@ -16,7 +16,7 @@ interface Outcome {
   stored?: Record<string, unknown>;
 }
 
-interface Case extends Partial<Record<'metadata' | 'spec' | 'status' | 'update' | 'resize', object>> {
+interface Case extends Partial<Record<'metadata' | 'spec' | 'status' | 'update' | 'report' | 'resize', object>> {
   name: string;
   gates?: Record<string, boolean>;
   /** The first and the last version to try. */
@@ -61,6 +61,11 @@ function update(row: ResourceInfo, old: ApiObject, spec: object) {
 function submit(row: ResourceInfo, base: object, one: Case) {
   const created = create(row, base, one);
   const old = { ...created.object, ...(one.status && { status: one.status }) };
+  if (one.report)
+    return {
+      object: old,
+      errors: strategyOf(row).validateStatusUpdate(patched(row, old, { status: one.report }), old),
+    };
   if (!one.resize) return one.update ? update(row, old, one.update) : created;
   const object = patched(row, old, { spec: one.resize });
   strategyOf(row).prepareForSubresourceUpdate?.('resize', object, old, context);
@@ -88,6 +93,27 @@ describe.each(kinds)('$kind by Kubernetes version', ({ kind, base = {}, cases })
       ).toEqual([]);
     }
   });
+});
+
+const containers = [{ name: 'c', image: 'i' }];
+const template = { metadata: { labels: { app: 'a' } }, spec: { containers } };
+const workload = { selector: { matchLabels: { app: 'a' } }, template };
+const claimSpec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+
+it.each([
+  ['v1/ReplicationController', { spec: { selector: { 'my app': 'a' }, template } }],
+  ['apps/v1/StatefulSet', { spec: { ...workload, volumeClaimTemplates: [{ spec: claimSpec }] } }],
+  [
+    'apps/v1/Deployment',
+    { spec: { ...workload, template: { ...template, spec: { containers, runtimeClassName: '' } } } },
+  ],
+  ['apps/v1/ControllerRevision', { data: 'text' }],
+])('a %s that only an earlier Orrery accepted stays updatable', (kind, base) => {
+  const row = rowOf(kind, '1.36');
+  const { object, errors } = create(row, base, {});
+
+  expect(errors).not.toEqual([]);
+  expect(update(row, object, { replicas: 2 }).errors).toEqual([]);
 });
 
 it('after an upgrade, an irregular address may move in its list, but no other may be added', () => {

@@ -1,4 +1,4 @@
-import { Pod, parseAmounts, RuntimeClass, sameAmounts } from '@orrery/api';
+import { Pod, parseAmounts, RuntimeClass, sameAmounts, unknownFailure } from '@orrery/api';
 import { awaited, type Task } from '@orrery/runtime';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
@@ -6,6 +6,7 @@ import { admissionForbidden } from '../admission-forbidden.ts';
 import type { AdmissionReader } from '../admission-reader.ts';
 import { newObjectOf } from '../admission-subject.ts';
 import { mergeTolerations } from '../tolerations/merge-tolerations.ts';
+import { unusableName } from '../unusable-name.ts';
 
 /** Gives pods the overhead and the nodes of their runtime class. */
 export class RuntimeClassAdmission implements AdmissionPlugin {
@@ -59,6 +60,8 @@ export class RuntimeClassAdmission implements AdmissionPlugin {
 
   private *classOf(attributes: AdmissionAttributes, { spec }: Pod): Task<RuntimeClass | undefined> {
     if (spec.runtimeClassName === undefined) return undefined;
+    const problem = unusableName(spec.runtimeClassName);
+    if (problem) throw unknownFailure(problem);
     const found = yield* awaited(this.reader.find(RuntimeClass, '', spec.runtimeClassName));
     if (found !== undefined) return found;
     const detail = `pod rejected: RuntimeClass ${JSON.stringify(spec.runtimeClassName)} not found`;

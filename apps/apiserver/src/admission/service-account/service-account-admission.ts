@@ -5,6 +5,7 @@ import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
 import type { AdmissionReader } from '../admission-reader.ts';
 import { isAbout, newObjectOf } from '../admission-subject.ts';
+import { unusableName } from '../unusable-name.ts';
 import { unlistedSecret, unlistedSecretOfEphemeral } from './secret-references.ts';
 import { mountToken } from './service-account-token-volume.ts';
 
@@ -77,10 +78,8 @@ export class ServiceAccountAdmission implements AdmissionPlugin {
       if (found !== undefined) return found;
       if (attempt < attempts) yield* awaited(this.host.timers.sleep(pauseMs));
     }
-    throw admissionForbidden(
-      attributes,
-      `error looking up service account ${namespace}/${name}: serviceaccount ${JSON.stringify(name)} not found`,
-    );
+    const cause = unusableName(name) ?? `serviceaccount ${JSON.stringify(name)} not found`;
+    throw admissionForbidden(attributes, `error looking up service account ${namespace}/${name}: ${cause}`);
   }
 }
 

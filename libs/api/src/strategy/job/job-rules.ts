@@ -13,6 +13,7 @@ import {
   validateSelected,
   validateSelectorUnchanged,
 } from '../pod-template/pod-template-validation.ts';
+import { inheritTemplateLabels } from '../pod-template/template-labels.ts';
 import { isIndexed, jobSpecWarnings, validateJobSpec } from './job-spec-validation.ts';
 import { holds, validateJobStatusUpdate } from './job-status-validation.ts';
 import { podNameWarnings } from './pod-name-warnings.ts';
@@ -27,7 +28,9 @@ export const jobRules: KindRules<Job> = {
   countsGenerations: true,
   prepareForCreate: (job) => {
     if (!job.spec.manualSelector) selectOwnPods(job);
+    inheritTemplateLabels(job);
   },
+  prepareForStatusUpdate: inheritTemplateLabels,
   validate: (job, old) => {
     const ofSpec = [...validateJobSpec(job.spec, 'spec'), ...validateSelector(job.spec)];
     // Upstream reports the spec's errors twice in an update.
@@ -47,15 +50,13 @@ export const jobRules: KindRules<Job> = {
 };
 
 /**
- * A job finds its pods by a label with its own uid, so that two jobs never share pods. Labels that the user has set stay; a job without labels
- * has those of its pods.
+ * A job finds its pods by a label with its own uid, so that two jobs never share pods. Labels that the user has set stay.
  */
 function selectOwnPods({ metadata, spec }: Job): void {
   spec.template.metadata ??= {} as NonNullable<JobSpec['template']['metadata']>;
-  const sharesLabels = metadata.labels === spec.template.metadata.labels;
+  const sharesLabels = metadata.labels !== undefined && metadata.labels === spec.template.metadata.labels;
   spec.template.metadata.labels = { ...ownLabels({ metadata }), ...spec.template.metadata.labels };
-  if (sharesLabels || Object.keys(metadata.labels ?? {}).length === 0)
-    metadata.labels = { ...spec.template.metadata.labels };
+  if (sharesLabels) metadata.labels = { ...spec.template.metadata.labels };
   const [uidLabel] = uidLabels;
   spec.selector = {
     ...spec.selector,

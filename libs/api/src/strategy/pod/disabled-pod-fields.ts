@@ -20,7 +20,8 @@ export function dropDisabledPodFields(info: ResourceInfo, object: object, old: o
   if (!release.has('ContainerStopSignals') && withStopSignal(before).length === 0) dropSignalOnlyLifecycles(spec);
   if (release.has('ContainerRestartRules') || !release.has('containerRestartPolicyIsDroppedWhenDisabled')) return;
   if (withGatedRestartPolicy(before).length > 0) return;
-  for (const container of withGatedRestartPolicy(spec)) delete container.restartPolicy;
+  for (const container of [...withGatedRestartPolicy(spec), ...(spec.ephemeralContainers ?? [])])
+    delete container.restartPolicy;
 }
 
 function podSpecOf({ kind }: ResourceInfo, object: object): PodSpec | undefined {
@@ -57,7 +58,7 @@ function dropSignalOnlyLifecycles(spec: PodSpec): void {
   }
 }
 
-function withGatedRestartPolicy({ containers = [], initContainers = [] }: Partial<PodSpec> = {}): Container[] {
-  const others = [...containers, ...initContainers.filter((container) => !isRestartable(container))];
+function withGatedRestartPolicy({ containers, initContainers = [] }: Partial<PodSpec> = {}): Container[] {
+  const others = [...(containers ?? []), ...initContainers.filter((container) => !isRestartable(container))];
   return others.filter(({ restartPolicy }) => restartPolicy !== undefined);
 }

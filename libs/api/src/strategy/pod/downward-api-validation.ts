@@ -82,7 +82,7 @@ function validateDivisor(resource: string, divisor: string | undefined, field: s
   const amount = Quantity.tryParse(divisor ?? '');
   if (amount === undefined || amount.isZero) return [];
   if (!resourceFields.includes(resource) && !hugePages.test(resource)) return [];
-  const text = amount.toString();
+  const text = String(divisor);
   const refuse = (values: string, noun: string) => [
     invalidValue(field, resource, `only divisor's values ${values} are supported with the ${noun} resource`),
   ];

@@ -1,7 +1,6 @@
 import { duplicateValue, type FieldError, invalidTexts, invalidValue, required } from '../../errors/field-error.ts';
 import { findingsOfEach } from '../../errors/findings.ts';
 import type { Pod } from '../../generated/kinds.ts';
-import { isEnabled } from '../../release/current-release.ts';
 import { dnsLabelErrors, dnsSubdomainErrors } from '../../selectors/label-format.ts';
 import { validateRequiredFormat } from '../field-validation.ts';
 import { ratcheting } from '../ratcheting.ts';
@@ -25,11 +24,8 @@ export function validateExtendedClaimStatus({
       resources?.requests ?? {},
     ]),
   );
-  const keys = (['containerName', 'resourceName', 'requestName'] as const).slice(
-    0,
-    isEnabled('requestMappingsMayShareAResource') ? 3 : 2,
-  );
-  const repeats = repeatsIn(mappings, (mapping) => JSON.stringify(mapping, keys));
+  const keys = ['containerName', 'resourceName', 'requestName'] as const;
+  const repeats = repeatsIn(mappings, (mapping) => JSON.stringify(mapping, [...keys]));
   return ratcheting([
     ...(mappings.length === 0 ? [required(`${path}.requestMappings`, 'at least one request mapping is required')] : []),
     ...findingsOfEach(mappings, (mapping, i) => {

@@ -20,7 +20,7 @@ export const podResizeRules: SubresourceRules<Pod> = {
     keepMetadata(pod, old);
     const containers = withResources(pod.spec.containers, old.spec.containers);
     const initContainers = withResources(pod.spec.initContainers, old.spec.initContainers);
-    const { resources: _, ...unchanged } = old.spec;
+    const { resources: _, initContainers: __, ...unchanged } = old.spec;
     const { resources } = (isEnabled('InPlacePodLevelResourcesVerticalScaling') ? pod : old).spec;
     pod.spec = {
       ...unchanged,
@@ -175,5 +175,6 @@ function differsInSizeOnly(now: Sized, before: Sized): boolean {
       requests: rest(container.resources?.requests),
     },
   });
-  return semanticEqual(part(now), part(before));
+  // Upstream's comparison loses the new claims, so a container with claims prevents every resize.
+  return !before.resources?.claims && semanticEqual(part(now), part(before));
 }

@@ -2,6 +2,7 @@ import { type FieldError, forbiddenField } from '../../errors/field-error.ts';
 import type { Pod } from '../../generated/kinds.ts';
 import { dnsLabelErrors } from '../../selectors/label-format.ts';
 import type { KindRules } from '../kind-rules.ts';
+import { ipWarnings } from '../service/legacy-ip-fields.ts';
 import { validateTrimmedImage } from './image-validation.ts';
 import { validatePodAnnotations } from './pod-annotations-validation.ts';
 import { podEphemeralContainersRules } from './pod-ephemeral-containers.ts';
@@ -25,6 +26,10 @@ export const podRules: KindRules<Pod> = {
   subresources: { resize: podResizeRules, ephemeralcontainers: podEphemeralContainersRules },
   // People do not write to pods that exist: only new ones are worth a warning.
   warnings: (pod, old) => (old ? [] : [...warningsOfName(pod.metadata.name), ...warningsOfPod(pod)]),
+  statusWarnings: ({ status }) =>
+    (['podIPs', 'hostIPs'] as const).flatMap((list) =>
+      (status[list] ?? []).flatMap(({ ip }, i) => ipWarnings(ip, `status.${list}[${i}].ip`)),
+    ),
   gracePeriodSeconds: (pod, asked) => {
     const { phase } = pod.status ?? {};
     if (!pod.spec.nodeName || phase === 'Failed' || phase === 'Succeeded') return 0;

@@ -5,12 +5,14 @@ import type { KindRules } from '../kind-rules.ts';
 import { validateNonNegative } from '../object-meta/object-meta-validation.ts';
 import { changedTemplateWarnings } from '../pod-template/changed-template-warnings.ts';
 import { notSelected, validateRunningPodTemplate } from '../pod-template/pod-template-validation.ts';
+import { inheritTemplateLabels } from '../pod-template/template-labels.ts';
 import { ratcheting } from '../ratcheting.ts';
 import { validateReplicaSetStatus } from '../workload/replica-set-rules.ts';
 
 export const replicationControllerRules: KindRules<ReplicationController> = {
   garbageCollection: 'OrphanByDefault',
   countsGenerations: true,
+  prepareForStatusUpdate: inheritTemplateLabels,
   validate: ({ spec }, old) => {
     const findings = validateSpec(spec);
     // Upstream reports each error of an update twice.

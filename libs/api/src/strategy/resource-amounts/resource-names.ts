@@ -81,5 +81,7 @@ export function isIntegerResource(name: string): boolean {
 export function isMultipleOfPageSize(name: string, amount: Quantity): boolean {
   const pageSize = Quantity.tryParse(name.slice(hugePagesPrefix.length));
   if (pageSize === undefined || pageSize.sign() <= 0 || !pageSize.isWhole) return false;
-  return BigInt(amount.toNumber()) % BigInt(pageSize.toNumber()) === 0n;
+  // A double would round the largest int64 up to a power of two.
+  const bytes = /^\d+$/.test(amount.toString()) ? amount.toString() : amount.toNumber();
+  return BigInt(bytes) % BigInt(pageSize.toNumber()) === 0n;
 }

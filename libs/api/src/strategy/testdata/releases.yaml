@@ -2,6 +2,13 @@
 - kind: v1/Pod
   base: {metadata: {labels: {app: a}}, spec: {containers: [{name: c, image: i}]}}
   cases:
+    - {name: nominating a bound pod, spec: {nodeName: a}, report: {nominatedNodeName: b}, since: '1.35', after: {errors: [already bound]}}
+    - {name: a stored negative generation, status: {observedGeneration: -1}, report: {phase: Running}, since: '1.33'}
+    - name: a claim for an extended resource that is not requested
+      report: {extendedResourceClaimStatus: {resourceClaimName: a, requestMappings: [{containerName: c, resourceName: a.org/gpu, requestName: a}]}}
+      from: '1.36'
+      since: '1.36'
+      after: {errors: ['requestMappings[0].resourceName']}
     - name: a container's restart policy is forbidden
       spec: {containers: [{name: c, image: i, restartPolicy: Never}]}
       since: '1.34'
@@ -172,6 +179,16 @@
 - kind: batch/v1/Job
   base: {spec: {suspend: true, template: &template {spec: {restartPolicy: Never, containers: [{name: c, image: i}]}}}}
   cases:
+    - name: image while suspended
+      update: {template: {spec: {containers: [{name: c, image: j}]}}}
+      since: '1.36'
+      before: {errors: ['spec.template: Invalid']}
+      after: {errors: ['spec.template.spec: Invalid']}
+    - name: resources while pods are still active
+      status: {active: 1}
+      update: {template: {spec: {containers: [{name: c, image: i, resources: {requests: {cpu: '1'}}}]}}}
+      since: '1.33'
+      after: {errors: [immutable]}
     - name: resources while suspended
       update: {template: {spec: {containers: [{name: c, image: i, resources: {requests: {cpu: '1'}}}]}}}
       since: '1.36'

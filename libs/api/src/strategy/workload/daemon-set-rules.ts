@@ -1,6 +1,7 @@
+import { templateGenerationAnnotation } from '../../defaulting/daemon-set-defaults.ts';
 import { type FieldError, invalidValue, notSupported, required } from '../../errors/field-error.ts';
 import type { DaemonSet, DaemonSetUpdateStrategy } from '../../generated/kinds.ts';
-import { deepEqual } from '../../object/deep-equal.ts';
+import { semanticEqual } from '../../object/semantic-equal.ts';
 import { validateNonNegatives } from '../field-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { changedTemplateWarnings } from '../pod-template/changed-template-warnings.ts';
@@ -12,14 +13,11 @@ import {
 import { magnitudeOf, shownStrategy, validateAtMostWhole, validateIntOrPercent } from './int-or-percent.ts';
 import { validateCollisionCount } from './replicas-status-validation.ts';
 
-/** Counts changes of the template; what was a field in older versions is an annotation in apps/v1. */
-const templateGenerationAnnotation = 'deprecated.daemonset.template.generation';
-
 export const daemonSetRules: KindRules<DaemonSet> = {
   countsGenerations: true,
   prepareForCreate: (daemonSet) => setTemplateGeneration(daemonSet, Math.max(templateGenerationOf(daemonSet), 1)),
   prepareForUpdate: (daemonSet, old) => {
-    const changed = !deepEqual(daemonSet.spec.template, old.spec.template);
+    const changed = !semanticEqual(daemonSet.spec.template, old.spec.template);
     setTemplateGeneration(daemonSet, templateGenerationOf(old) + (changed ? 1 : 0));
   },
   validate: ({ spec }, old) => [

@@ -16,6 +16,11 @@ steps:
       best effort: {metadata: {name: b}, spec: {containers: &app [{name: app, image: a}]}}
       pod-level: {metadata: {name: c}, spec: {containers: *app, resources: {limits: {cpu: '1'}}}}
       windows: {metadata: {name: d}, spec: {containers: *app, os: {name: windows}}}
+      claims:
+        metadata: {name: e}
+        spec:
+          containers: [{name: app, image: a, resources: {requests: {cpu: 100m}, claims: [{name: gpu}]}}]
+          resourceClaims: [{name: gpu, resourceClaimName: gpu}]
   - path: pods/a/resize
     verb: strategic
     bodies:
@@ -38,6 +43,7 @@ steps:
   - {path: pods/b/resize, verb: strategic, bodies: {other QoS class: *more}}
   - {path: pods/c/resize, verb: strategic, bodies: {with pod-level resources: *more}}
   - {path: pods/d/resize, verb: strategic, bodies: {on windows: *more}}
+  - {path: pods/e/resize, verb: strategic, bodies: {with claims: *more}}
   - path: pods/a/status
     verb: merge
     store: true
