@@ -152,7 +152,7 @@ describe('the status of a pod', () => {
       hostIPs: [{ ip: '10.0.0.9' }],
     });
     expect(texts).toEqual([
-      'status.podIPs: Invalid value: [{"ip":"10.0.0.1"},{"ip":"10.0.0.2"}]: may specify no more than one IP for each IP family',
+      'status.podIPs: Invalid value: [{"IP":"10.0.0.1"},{"IP":"10.0.0.2"}]: may specify no more than one IP for each IP family',
       'status.hostIPs[0].ip: Invalid value: "10.0.0.9": must be equal to `hostIP`',
     ]);
   });

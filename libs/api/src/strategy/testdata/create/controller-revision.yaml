@@ -11,5 +11,5 @@ cases:
   - name: state is needed
     patch: { data: null, revision: -1 }
     errors:
-      - 'data: Required value: data is mandatory'
       - 'revision: Invalid value: -1: must be greater than or equal to 0'
+      - 'data: Required value: data is mandatory'

@@ -44,4 +44,4 @@ cases:
     patch: { spec: { completionMode: NonIndexed, backoffLimitPerIndex: 1, successPolicy: { rules: [] } } }
     errors:
       - 'spec.backoffLimitPerIndex: Invalid value: 1: requires indexed completion mode'
-      - 'spec.successPolicy: Invalid value: {"rules":[]}: requires indexed completion mode'
+      - 'spec.successPolicy: Invalid value: {"Rules":[]}: requires indexed completion mode'

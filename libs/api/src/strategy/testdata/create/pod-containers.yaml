@@ -62,7 +62,7 @@ cases:
             env:
               - { name: a=b }
               - { name: a, value: x, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
-              - { name: b, valueFrom: { fieldRef: { fieldPath: spec.host } } }
+              - { name: b, valueFrom: { fieldRef: { fieldPath: spec.node } } }
               - { name: c, valueFrom: { fieldRef: { fieldPath: status.phase } } }
               - { name: d, valueFrom: { fieldRef: { fieldPath: "metadata.labels['-a']" } } }
               - { name: e, valueFrom: { resourceFieldRef: { resource: limits.disk } } }
@@ -73,15 +73,15 @@ cases:
     errors:
       - "spec.containers[0].env[0].name: Invalid value: \"a=b\": a valid environment variable name must consist only of printable ASCII characters other than '='"
       - 'spec.containers[0].env[1].valueFrom: Invalid value: "": may not be specified when `value` is not empty'
-      - 'spec.containers[0].env[2].valueFrom.fieldRef.fieldPath: Invalid value: "spec.host": error converting fieldPath: field label not supported: spec.host'
+      - 'spec.containers[0].env[2].valueFrom.fieldRef.fieldPath: Invalid value: "spec.node": error converting fieldPath: field label not supported: spec.node'
       - 'spec.containers[0].env[3].valueFrom.fieldRef.fieldPath: Unsupported value: "status.phase": supported values: "metadata.name", "metadata.namespace", "metadata.uid", "spec.nodeName", "spec.serviceAccountName", "status.hostIP", "status.hostIPs", "status.podIP", "status.podIPs"'
       - "spec.containers[0].env[4].valueFrom.fieldRef: Invalid value: \"-a\": name part must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used for validation is '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]')"
       - 'spec.containers[0].env[5].valueFrom.resourceFieldRef.resource: Unsupported value: "limits.disk": supported values: "limits.cpu", "limits.ephemeral-storage", "limits.memory", "requests.cpu", "requests.ephemeral-storage", "requests.memory"'
       - "spec.containers[0].env[6].valueFrom.resourceFieldRef.divisor: Invalid value: \"limits.cpu\": only divisor's values 1m and 1 are supported with the cpu resource"
       - "spec.containers[0].env[7].valueFrom.configMapKeyRef.key: Invalid value: \"..\": must not be '..'"
-      - 'spec.containers[0].env[8].valueFrom.fileKeyRef.volumeName: Not found: "v"'
       - "spec.containers[0].env[8].valueFrom.fileKeyRef.path: Invalid value: \"../f\": must not contain '..'"
       - 'spec.containers[0].envFrom: Invalid value: "": must specify one of: `configMapRef` or `secretRef`'
+      - 'spec.containers[0].env[8].valueFrom.fileKeyRef.volumeName: Not found: "v"'
   - name: mounts
     patch:
       spec:
@@ -135,11 +135,11 @@ cases:
           - { name: a, image: x, resources: { requests: { cpu: '1' }, limits: { cpu: '2' } } }
           - { name: b, image: x, resources: { requests: { cpu: '1' } } }
     errors:
-      - 'spec.resources.limits[example.com/gpu]: Unsupported value: "example.com/gpu": supported values: "cpu", "memory"'
+      - 'spec.resources.limits[example.com/gpu]: Unsupported value: "example.com/gpu": supported values: "cpu", "hugepages-", "memory"'
       - 'spec.resources.requests[cpu]: Invalid value: "1": must be greater than or equal to aggregate container requests of 2'
       - 'spec.resources.containers[0][cpu].limits: Invalid value: "2": must be less than or equal to pod limits of 1'
   - name: resize policies
     patch: { spec: { restartPolicy: Never, containers: [{ name: web, image: x, resizePolicy: [{ resourceName: cpu, restartPolicy: RestartContainer }, { resourceName: disk, restartPolicy: NotRequired }] }] } }
     errors:
-      - "spec.containers[0].resizePolicy: Invalid value: \"RestartContainer\": must be 'NotRequired' when `restartPolicy` is 'Never'"
+      - "spec.containers[0].resizePolicy: Invalid value: \"RestartContainer\": must be 'NotRequired' when pod `restartPolicy` is 'Never'"
       - 'spec.containers[0].resizePolicy: Unsupported value: "disk": supported values: "cpu", "memory"'

@@ -90,8 +90,8 @@ cases:
   - name: a Windows pod has nothing of Linux
     patch: { spec: { os: { name: windows }, hostPID: true, securityContext: { runAsUser: 1 }, containers: [{ name: web, image: x, securityContext: { privileged: false } }] } }
     errors:
-      - 'spec.securityContext.runAsUser: Forbidden: cannot be set for a windows pod'
       - 'spec.hostPID: Forbidden: cannot be set for a windows pod'
+      - 'spec.securityContext.runAsUser: Forbidden: cannot be set for a windows pod'
       - 'spec.containers[0].securityContext.privileged: Forbidden: cannot be set for a windows pod'
   - name: users of its own
     patch: { spec: { hostUsers: false, hostNetwork: true, hostIPC: true } }
@@ -101,7 +101,7 @@ cases:
   - name: claims
     patch: { spec: { resourceClaims: [{ name: a }, { name: a, resourceClaimName: b }] } }
     errors:
-      - 'spec.resourceClaims[0]: Invalid value: {"name":"a"}: must specify one of: `resourceClaimName`, `resourceClaimTemplateName`'
+      - 'spec.resourceClaims[0]: Invalid value: {"Name":"a","ResourceClaimName":null,"ResourceClaimTemplateName":null}: must specify one of: `resourceClaimName`, `resourceClaimTemplateName`'
       - 'spec.resourceClaims[1].name: Duplicate value: "a"'
   - name: odds and ends
     patch: { spec: { preemptionPolicy: Sometimes, activeDeadlineSeconds: 0, hostname: A_, overhead: { cpu: '-1' } } }

@@ -14,7 +14,7 @@ cases:
   - name: on deletion nothing rolls
     patch: { spec: { updateStrategy: { type: OnDelete, rollingUpdate: { partition: 1 } } } }
     errors:
-      - "spec.updateStrategy.rollingUpdate: Invalid value: {\"partition\":1}: only allowed for updateStrategy 'RollingUpdate'"
+      - "spec.updateStrategy.rollingUpdate: Invalid value: {\"Partition\":1,\"MaxUnavailable\":null}: only allowed for updateStrategy 'RollingUpdate'"
   - name: none unavailable
     patch: { spec: { updateStrategy: { rollingUpdate: { maxUnavailable: 0 } } } }
     errors:

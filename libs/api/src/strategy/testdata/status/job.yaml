@@ -20,8 +20,8 @@ cases:
   - name: complete without reason
     patch: { status: { conditions: [{ type: Complete, status: 'True' }] } }
     errors:
-      - 'status.conditions: Invalid value: cannot set Complete=True condition without the SuccessCriteriaMet=true condition'
       - 'status.completionTime: Required value: completionTime is required for Complete jobs'
+      - 'status.conditions: Invalid value: cannot set Complete=True condition without the SuccessCriteriaMet=true condition'
       - 'status.active: Invalid value: 1: active>0 is invalid for finished job'
   - name: failed without reason
     patch: { status: { active: 0, conditions: [{ type: Failed, status: 'True' }] } }
@@ -42,5 +42,5 @@ cases:
     patch: { status: { startTime: '2026-01-01T00:00:09Z', completionTime: '2026-01-01T00:00:01Z' } }
     errors:
       - 'status.completionTime: Invalid value: "2026-01-01T00:00:01Z": cannot set completionTime when there is no Complete=True condition'
-      - 'status.completionTime: Invalid value: "2026-01-01T00:00:01Z": completionTime cannot be set before startTime'
-      - 'status.startTime: Required value: startTime cannot be removed for unsuspended job'
+      - 'status.completionTime: Invalid value: "2026-01-01T00:00:01Z": must be equal to or after `startTime`'
+      - 'status.startTime: Invalid value: "2026-01-01T00:00:09Z": field is immutable for unsuspended job once set'
