@@ -1,7 +1,10 @@
+import type { CheckedExpression } from './checker/checked-expression.ts';
 import { check } from './checker/checker.ts';
+import { checkFormats } from './checker/format-checks.ts';
 import { FunctionTable } from './checker/function-table.ts';
 import { checkLiterals } from './checker/literal-checks.ts';
 import { CompiledExpression } from './compiled-expression.ts';
+import { checkConstants } from './evaluator/constant-checks.ts';
 import type { CelLibrary } from './library/cel-function.ts';
 import { kubernetesLibraries, unavailableLibraries } from './library/kubernetes-libraries.ts';
 import { CelCompileError } from './syntax/cel-issue.ts';
@@ -97,7 +100,7 @@ export class CelEnvironment {
 
   /**
    * For validating a write `inRelease`: only the libraries of that release, and those in `granted`. The `stored` expressions, which the old object
-   * has already (trimmed), keep all libraries.
+   * has already (trimmed), keep all libraries, and are spared the checks that earlier releases of Orrery lacked.
    */
   forNewExpressions(stored: ReadonlySet<string>, granted: readonly CelLibrary[] = []): CelEnvironment {
     const unavailable = unavailableLibraries().filter((library) => !granted.includes(library));
@@ -108,30 +111,36 @@ export class CelEnvironment {
     return this.declared.variables.get(name);
   }
 
-  /** Throws `CelCompileError`, or `CelResultTypeError` where only the type of the result is wrong. */
+  /** Throws `CelCompileError`, `CelResultTypeError` where only the type of the result is wrong, and for a new expression `CelProgramError`. */
   compile(expression: string, { results }: CompileOptions = {}): CompiledExpression {
-    const { variables, structs, hasBindings = false } = this.declared;
-    const functions = this.functionsFor(expression);
-    const root = parse(expression, { sortBy: functions.has('@sortByAssociatedKeys'), bind: hasBindings });
+    const { variables, stored } = this.declared;
+    const isNew = stored !== undefined && !stored.has(expression.trim());
+    const checked = this.check(expression, isNew);
+    const compiled = new CompiledExpression(expression, checked, typeConstants, variables.get('self') ?? types.dyn);
+    const { resultType } = compiled;
+    const isTolerated = !isNew && checked.isWidened && resultType.kind === 'dyn';
+    if (results !== undefined && !isTolerated && !results.some((type) => typeText(type) === typeText(resultType))) {
+      throw new CelResultTypeError(expression, results, resultType);
+    }
+    if (isNew) checkConstants(checked);
+    return compiled;
+  }
+
+  private check(expression: string, isNew: boolean): CheckedExpression {
+    const { variables, structs, hasBindings: bind = false, unavailable = [] } = this.declared;
+    const functions = (isNew ? unavailable : []).reduce(
+      (table, library) => table.without(library),
+      this.declared.functions,
+    );
+    const root = parse(expression, { sortBy: functions.has('@sortByAssociatedKeys'), bind, quotedFields: !isNew });
     const checked = check(expression, root, {
       functions,
       variable: (name) => variables.get(name) ?? typeVariables.get(name),
       structType: (name) => structs.get(name) ?? openStruct(name, structs),
     });
-    const issues = checkLiterals(root);
+    const issues = [...checkLiterals(checked, isNew), ...(isNew ? checkFormats(checked) : [])];
     if (issues.length > 0) throw new CelCompileError(expression, issues);
-    const compiled = new CompiledExpression(expression, checked, typeConstants, variables.get('self') ?? types.dyn);
-    const { resultType } = compiled;
-    if (results !== undefined && !results.some((type) => typeText(type) === typeText(resultType))) {
-      throw new CelResultTypeError(expression, results, resultType);
-    }
-    return compiled;
-  }
-
-  private functionsFor(expression: string): FunctionTable {
-    const { functions, unavailable = [], stored } = this.declared;
-    if (stored?.has(expression.trim())) return functions;
-    return unavailable.reduce((table, library) => table.without(library), functions);
+    return checked;
   }
 }
 

@@ -29,9 +29,7 @@ export class MatchConditions {
     environment: CelEnvironment,
     private readonly options: MatchConditionsOptions = {},
   ) {
-    this.conditions = conditions.map(({ expression }) =>
-      compileExpression(environment, expression.trim(), [types.bool]),
-    );
+    this.conditions = conditions.map(({ expression }) => compileExpression(environment, expression, [types.bool]));
   }
 
   /** Do all hold? One that does not outweighs others that fail. Throws `MatchConditionsError`. */

@@ -12,4 +12,6 @@ export interface CheckedExpression {
   readonly variables: ReadonlyMap<number, string>;
   /** Calls whose target is part of the function's name: `sets.contains(…)`. */
   readonly namespaced: ReadonlySet<number>;
+  /** A known type has become `dyn` beside a dynamic one, as in `a ? true : object.b`. */
+  readonly isWidened: boolean;
 }

@@ -12,7 +12,7 @@ import type {
   StructExpression,
 } from '../syntax/expression.ts';
 import { type CelType, fieldType, types, typeText } from '../types/cel-type.ts';
-import { isDynamic, TypeBindings } from '../types/type-bindings.ts';
+import { isDynamic, moreGeneral, TypeBindings } from '../types/type-bindings.ts';
 import type { CheckedExpression } from './checked-expression.ts';
 import type { FunctionTable } from './function-table.ts';
 
@@ -38,7 +38,6 @@ class Checker {
   private readonly namespaced = new Set<number>();
   private readonly bindings = new TypeBindings();
   private readonly locals: Map<string, CelType>[] = [];
-  private mixesTypes = false;
 
   constructor(
     private readonly source: string,
@@ -50,7 +49,7 @@ class Checker {
     if (this.issues.length > 0) throw new CelCompileError(this.source, this.issues);
     const resolved = new Map([...this.types].map(([id, type]) => [id, this.bindings.resolve(type, true)]));
     const { overloads, variables, namespaced } = this;
-    return { root, types: resolved, overloads, variables, namespaced };
+    return { root, types: resolved, overloads, variables, namespaced, isWidened: this.bindings.isWidened };
   }
 
   /** A macro may use a part of its call twice: checked once, or nested macros would take time without end. */
@@ -89,7 +88,7 @@ class Checker {
     const global = node.name.startsWith('.');
     const name = global ? node.name.slice(1) : node.name;
     const type = (global ? undefined : this.local(name)) ?? this.scope.variable(name);
-    if (type === undefined) return this.undeclared(node.offset, name);
+    if (type === undefined) return this.undeclared(node.offset, node.name);
     this.variables.set(node.id, name);
     return type;
   }
@@ -120,7 +119,8 @@ class Checker {
         return this.issue(node.offset, `undefined field '${node.field}'`);
       }
       default:
-        return this.issue(node.offset, `type '${typeText(operand)}' does not support field selection`);
+        this.issue(node.offset, `type '${typeText(operand)}' does not support field selection`);
+        return types.dyn;
     }
   }
 
@@ -136,8 +136,7 @@ class Checker {
     const { name, target, args } = node;
     if (name === '_?._') return this.optionalSelect(node);
     if (name === '_&&_' || name === '_||_') {
-      for (const arg of args) this.expectType(arg, types.bool);
-      return types.bool;
+      return args.map((arg) => this.expectType(arg, types.bool)).includes(false) ? types.error : types.bool;
     }
     if (target === undefined) return this.callOf(node, name, args, false);
     const prefix = qualifiedName(target);
@@ -149,7 +148,7 @@ class Checker {
   }
 
   private callOf(node: CallExpression, name: string, args: readonly Expression[], member: boolean): CelType {
-    const argTypes = this.argTypes(name, args);
+    const argTypes = args.map((arg) => this.typeOf(arg));
     if (!this.scope.functions.has(name)) return this.undeclared(node.offset, name);
     const fitting: CelOverload[] = [];
     let result: CelType | undefined;
@@ -164,15 +163,6 @@ class Checker {
     if (result === undefined) return this.issue(node.offset, this.noOverload(name, argTypes, member));
     this.overloads.set(node.id, fitting);
     return result;
-  }
-
-  /** What is formatted may be of any type, without `dyn()` around it. */
-  private argTypes(name: string, args: readonly Expression[]): CelType[] {
-    const before = this.mixesTypes;
-    this.mixesTypes ||= name === 'format';
-    const found = args.map((arg) => this.typeOf(arg));
-    this.mixesTypes = before;
-    return found;
   }
 
   /** The overload with parameters of its own. */
@@ -221,7 +211,7 @@ class Checker {
     let element: CelType | undefined;
     for (const [index, item] of node.elements.entries()) {
       const type = this.unwrapped(item, this.typeOf(item), node.optional.has(index));
-      element = this.joined(item, element, type);
+      element = this.joined(element, type);
     }
     return types.list(element ?? this.bindings.fresh());
   }
@@ -230,29 +220,22 @@ class Checker {
     let key: CelType | undefined;
     let value: CelType | undefined;
     for (const entry of node.entries) {
-      key = this.joined(entry.key, key, this.keyType(entry.key));
-      value = this.joined(entry.value, value, this.unwrapped(entry.value, this.typeOf(entry.value), entry.optional));
+      key = this.joined(key, this.keyType(entry.key));
+      value = this.joined(value, this.unwrapped(entry.value, this.typeOf(entry.value), entry.optional));
     }
     return types.map(key ?? this.bindings.fresh(), value ?? this.bindings.fresh());
   }
 
-  /** Containers cannot be keys: said here, so that types do not grow with each nesting. */
+  /** Containers as keys fail at evaluation. They are `dyn` here, so that types do not grow with each nesting. */
   private keyType(node: Expression): CelType {
     const type = this.bindings.resolve(this.typeOf(node));
-    if (!['list', 'map', 'optional', 'type', 'object'].includes(type.kind)) return type;
-    return this.issue(node.offset, `unsupported key type: ${typeText(type)}`);
+    return ['list', 'map', 'optional', 'type', 'object'].includes(type.kind) ? types.dyn : type;
   }
 
-  /** Elements of one literal have one type: `dyn` frees from it. */
-  private joined(item: Expression, previous: CelType | undefined, current: CelType): CelType {
+  /** `checkLiterals` reports elements of several types. */
+  private joined(previous: CelType | undefined, current: CelType): CelType {
     if (previous === undefined) return current;
-    if (!this.bindings.assign(previous, current)) {
-      if (this.mixesTypes) return types.dyn;
-      const [wanted, found] = [previous, current].map((type) => typeText(this.bindings.resolve(type, true)));
-      this.issue(item.offset, `expected type '${wanted}' but found '${found}'`);
-      return previous;
-    }
-    return isDynamic(this.bindings.resolve(current)) ? current : previous;
+    return this.bindings.assign(current, previous) ? moreGeneral(previous, current) : types.dyn;
   }
 
   /** The type of what an entry written with `?` adds. */
@@ -269,10 +252,7 @@ class Checker {
 
   private struct(node: StructExpression): CelType {
     const type = this.scope.structType(node.typeName);
-    if (type === undefined) {
-      for (const { value } of node.fields) this.typeOf(value);
-      return this.undeclared(node.offset, node.typeName);
-    }
+    if (type === undefined) return this.undeclared(node.offset, node.typeName);
     for (const { name, offset, value, optional } of node.fields) {
       const found = this.unwrapped(value, this.typeOf(value), optional);
       const wanted = type.kind === 'object' ? fieldType(type, name) : types.dyn;
@@ -329,11 +309,12 @@ class Checker {
     }
   }
 
-  private expectType(node: Expression, wanted: CelType): void {
+  private expectType(node: Expression, wanted: CelType): boolean {
     const found = this.typeOf(node);
-    if (this.bindings.assign(wanted, found)) return;
+    if (this.bindings.assign(wanted, found)) return true;
     const texts = [wanted, found].map((type) => typeText(this.bindings.resolve(type, true)));
     this.issue(node.offset, `expected type '${texts[0]}' but found '${texts[1]}'`);
+    return false;
   }
 
   private local(name: string): CelType | undefined {

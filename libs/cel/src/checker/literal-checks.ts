@@ -1,55 +1,65 @@
+import { timestampOf } from '../library/conversions.ts';
 import { regexProblem } from '../library/regex-functions.ts';
+import { allNodes } from '../syntax/all-nodes.ts';
 import type { CelIssue } from '../syntax/cel-issue.ts';
 import type { CallExpression, Expression } from '../syntax/expression.ts';
+import { type CelType, types, typeText } from '../types/cel-type.ts';
+import { TypeBindings } from '../types/type-bindings.ts';
 import { DurationValue } from '../values/duration-value.ts';
 import { TimestampValue } from '../values/timestamp-value.ts';
+import type { CheckedExpression } from './checked-expression.ts';
 
-/** Constants that a function can only refuse: durations, timestamps and patterns that are none. */
-export function checkLiterals(root: Expression): CelIssue[] {
-  const issues: CelIssue[] = [];
-  for (const node of allNodes(root)) if (node.kind === 'call') issues.push(...callIssues(node));
+/** Literals that a function can only reject, and those with elements of several types. `isStrict`: `dyn` counts as a type of its own. */
+export function checkLiterals({ root, types: found }: CheckedExpression, isStrict: boolean): CelIssue[] {
+  const typeOf = (node: Expression, optional = false) => {
+    const type = found.get(node.id) ?? types.dyn;
+    return { offset: node.offset, type: optional && type.kind === 'optional' ? type.element : type };
+  };
+  const issues = [...allNodes(root)].flatMap((node) => (node.kind === 'call' ? callIssues(node, isStrict) : []));
+  for (const node of allNodes(root, (one) => one.kind === 'call' && one.name === 'format')) {
+    if (node.kind === 'list') {
+      issues.push(
+        ...mixedTypes(
+          node.elements.map((item, i) => typeOf(item, node.optional.has(i))),
+          isStrict,
+        ).slice(0, 1),
+      );
+    } else if (node.kind === 'map') {
+      issues.push(
+        ...mixedTypes(
+          node.entries.map(({ key }) => typeOf(key)),
+          isStrict,
+        ),
+      );
+      issues.push(
+        ...mixedTypes(
+          node.entries.map(({ value, optional }) => typeOf(value, optional)),
+          isStrict,
+        ),
+      );
+    }
+  }
   return issues;
 }
 
-function callIssues({ name, target, args }: CallExpression): CelIssue[] {
-  const last = args[args.length - 1];
-  if (last?.kind !== 'literal' || last.literal.type !== 'string') return [];
-  const { value } = last.literal;
-  const invalid = (what: string): CelIssue[] => [{ offset: last.offset, message: `invalid ${what} argument` }];
-  if (name === 'duration' && target === undefined && args.length === 1) {
-    return DurationValue.parse(value) === undefined ? invalid('duration') : [];
-  }
-  if (name === 'timestamp' && target === undefined && args.length === 1) {
-    return TimestampValue.parse(value) === undefined ? invalid('timestamp') : [];
-  }
-  return name === 'matches' && regexProblem(value) !== undefined ? invalid('matches') : [];
+function mixedTypes(items: readonly { offset: number; type: CelType }[], isStrict: boolean): CelIssue[] {
+  if (items.length < 2 || (!isStrict && items.some(({ type }) => type.kind === 'dyn'))) return [];
+  const first = items[0]?.type ?? types.dyn;
+  return items
+    .filter(({ type }) => (isStrict ? typeText(type) !== typeText(first) : !new TypeBindings().assign(first, type)))
+    .map(({ offset, type }) => ({
+      offset,
+      message: `expected type '${typeText(first)}' but found '${typeText(type)}'`,
+    }));
 }
 
-/** Each node once: a macro may use a part of its call twice. */
-function allNodes(root: Expression): Set<Expression> {
-  const found = new Set([root]);
-  for (const node of found) for (const child of childrenOf(node)) found.add(child);
-  return found;
-}
-
-function childrenOf(node: Expression): readonly Expression[] {
-  switch (node.kind) {
-    case 'literal':
-    case 'ident':
-      return [];
-    case 'select':
-      return [node.operand];
-    case 'call':
-      return node.target === undefined ? node.args : [node.target, ...node.args];
-    case 'list':
-      return node.elements;
-    case 'map':
-      return node.entries.flatMap(({ key, value }) => [key, value]);
-    case 'struct':
-      return node.fields.map(({ value }) => value);
-    case 'comprehension':
-      return [node.range, node.init, node.condition, node.step, node.result];
-    default:
-      return node satisfies never;
-  }
+function callIssues({ name, args }: CallExpression, isStrict: boolean): CelIssue[] {
+  const [argument] = args;
+  if (args.length > 1 || argument?.kind !== 'literal' || argument.literal.type !== 'string') return [];
+  const { value } = argument.literal;
+  const isInvalid =
+    (name === 'duration' && DurationValue.parse(value) === undefined) ||
+    (name === 'timestamp' && (isStrict ? timestampOf : TimestampValue.parse)(value) === undefined) ||
+    (name === 'matches' && regexProblem(value) !== undefined);
+  return isInvalid ? [{ offset: argument.offset, message: `invalid ${name} argument` }] : [];
 }

@@ -1,3 +1,4 @@
+import { isEnabled } from '@orrery/api/objects';
 import type { CelOverload } from '../library/cel-function.ts';
 import type { Expression } from '../syntax/expression.ts';
 import type { CelType } from '../types/cel-type.ts';
@@ -59,6 +60,12 @@ const byName: Readonly<Record<string, EstimateRule>> = {
   lastIndexOf: listTraversal,
   includes: (operands) => (operands[0]?.type.kind === 'list' ? listTraversal(operands) : { cost: sizeOf(operands[0]) }),
   url: traversedInPlace,
+  getScheme: urlPart(1),
+  getHost: urlPart(1),
+  getHostname: urlPart(1),
+  getPort: urlPart(1),
+  getQuery: urlPart(1),
+  getEscapedPath: urlPart(3),
   'jsonpatch.escapeKey': traversedInPlace,
   cidr: traversed,
   isIP: traversed,
@@ -153,6 +160,14 @@ function traversed([text]: readonly Operand[]): CallEstimate {
 
 function traversedInPlace([text]: readonly Operand[]): CallEstimate {
   return { cost: scale(sizeOf(text), stringTraversalFactor), size: sizeOf(text) };
+}
+
+/** A part is no longer than its URL, unless escaping makes it grow. */
+function urlPart(growth: number): EstimateRule {
+  return ([url]) => ({
+    cost: one,
+    ...(isEnabled('celCostBoundsUrlParts') && { size: { min: 0, max: sizeOf(url).max * growth } }),
+  });
 }
 
 /** A requirement has at least two characters, and is a struct with a list. */

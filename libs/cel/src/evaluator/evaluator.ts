@@ -2,7 +2,7 @@ import type { CheckedExpression } from '../checker/checked-expression.ts';
 import { CostBudget } from '../cost/cost-budget.ts';
 import { callCost, constructionCost, failureCost, meteredStepCost } from '../cost/runtime-cost.ts';
 import type { CelOverload } from '../library/cel-function.ts';
-import { optionalEntry } from '../library/optional-functions.ts';
+import { entryOf, keyText, optionalEntry, requiredEntry } from '../library/entries.ts';
 import type {
   CallExpression,
   ComprehensionExpression,
@@ -13,9 +13,9 @@ import type {
   SelectExpression,
   StructExpression,
 } from '../syntax/expression.ts';
-import { type CelValue, isOfType, OptionalValue, typeNameOf, UintValue } from '../values/cel-value.ts';
+import { type CelValue, isOfType, OptionalValue, runtimeKind, typeNameOf, UintValue } from '../values/cel-value.ts';
 import { ListValue } from '../values/list-value.ts';
-import { BuiltMap, isKey, isPlain, keyId, MapValue } from '../values/map-value.ts';
+import { BuiltMap, isPlain, keyId, MapValue } from '../values/map-value.ts';
 import { ObjectValue } from '../values/object-value.ts';
 import { CelRuntimeError, CostExceededError, noSuchOverload } from '../values/runtime-errors.ts';
 import type { ConstantFolding } from './constant-folding.ts';
@@ -118,9 +118,9 @@ export class Evaluator {
   private select(node: SelectExpression, scope: Scope | undefined): CelValue {
     if (this.checked.variables.has(node.id)) return this.variable(node, scope);
     const operand = this.evaluate(node.operand, scope);
-    if (node.testOnly) return isSet(operand, node.field);
+    if (node.testOnly) return entryOf(operand, node.field) !== undefined;
     this.budget.spend(1);
-    return fieldOf(operand, node.field);
+    return requiredEntry(operand, node.field);
   }
 
   private call(node: CallExpression, scope: Scope | undefined): CelValue {
@@ -131,6 +131,9 @@ export class Evaluator {
         return this.logical(node, true, scope);
       case '_?_:_':
         return this.conditional(node, scope);
+      case '_[_]':
+      case '_[?_]':
+        return this.index(node, scope);
       case '@in':
         return this.membership(node, scope);
       case '@not_strictly_false':
@@ -143,11 +146,19 @@ export class Evaluator {
     }
   }
 
+  private index({ name, args }: CallExpression, scope: Scope | undefined): CelValue {
+    const container = this.evaluate(args[0] as Expression, scope);
+    const key = this.evaluate(args[1] as Expression, scope);
+    this.budget.spend(1);
+    return name === '_[_]' ? requiredEntry(container, key) : optionalEntry(container, key);
+  }
+
   /** Looking for a plain value in a constant list costs nothing: the list is a set. */
   private membership(node: CallExpression, scope: Scope | undefined): CelValue {
     const [item, list] = node.args as readonly [Expression, Expression];
     const set = this.folding.isConstant(list) ? this.folding.setOf(list, () => this.evaluate(list, scope)) : undefined;
     if (set === undefined) return this.strictCall(node, scope);
+    if (set.size === 0) return false;
     const value = this.evaluate(item, scope);
     return isPlain(value) && !Number.isNaN(value) && set.has(keyId(value));
   }
@@ -162,7 +173,7 @@ export class Evaluator {
 
   private invoke(node: CallExpression, values: readonly CelValue[]): CelValue {
     const overload = this.overloadFor(node, values);
-    if (overload === undefined) throw overloadError(this.checked.overloads.get(node.id) ?? [], values);
+    if (overload === undefined) throw overloadError(node, this.checked.overloads.get(node.id) ?? [], values);
     this.budget.spend(callCost(overload, values));
     return overload.call(values, this.meter);
   }
@@ -179,7 +190,7 @@ export class Evaluator {
     const second = this.attempt(node.args[1] as Expression, scope);
     if (second === deciding) return deciding;
     if (first instanceof Failure) throw first.error;
-    if (second instanceof Failure) throw second.error;
+    if (second instanceof Failure && typeof first === 'boolean') throw second.error;
     if (typeof first !== 'boolean' || typeof second !== 'boolean') throw noSuchOverload();
     return !deciding;
   }
@@ -221,16 +232,12 @@ export class Evaluator {
   private map(node: MapExpression, scope: Scope | undefined): CelValue {
     this.budget.spend(constructionCost.map);
     const entries: [CelValue, CelValue][] = [];
-    const seen = new Set<string>();
     for (const entry of node.entries) {
       const key = this.evaluate(entry.key, scope);
-      if (!isKey(key)) throw new CelRuntimeError(`unsupported key type: ${typeNameOf(key)}`);
+      if (!isPlain(key)) throw new CelRuntimeError(`unsupported key type: ${typeNameOf(key)}`);
       const value = this.evaluate(entry.value, scope);
-      const present = entry.optional ? presentValue(value) : value;
-      if (present === undefined) continue;
-      if (seen.has(keyId(key))) throw new CelRuntimeError(`Failed with repeated key`);
-      seen.add(keyId(key));
-      entries.push([key, present]);
+      const present = entry.optional ? presentValue(value, `entry '${keyText(key)}'`) : value;
+      if (present !== undefined) entries.push([key, present]);
     }
     return new BuiltMap(entries);
   }
@@ -240,7 +247,7 @@ export class Evaluator {
     const fields = new Map<string, CelValue>();
     for (const { name, value, optional } of node.fields) {
       const evaluated = this.evaluate(value, scope);
-      const present = optional ? presentValue(evaluated) : evaluated;
+      const present = optional ? presentValue(evaluated, `entry '${name}'`) : evaluated;
       if (present !== undefined) fields.set(name, present);
     }
     return new ObjectValue(
@@ -289,26 +296,11 @@ function literalValue(literal: Literal): CelValue {
   return literal.type === 'uint' ? new UintValue(literal.value) : literal.value;
 }
 
-/** What `has()` says. */
-function isSet(operand: CelValue, field: string): boolean {
-  if (operand instanceof MapValue) return operand.has(field);
-  if (operand instanceof ObjectValue) return operand.get(field) !== undefined;
-  if (operand instanceof OptionalValue) return operand.value !== undefined && isSet(operand.value, field);
-  throw noSuchOverload();
-}
-
-function fieldOf(operand: CelValue, field: string): CelValue {
-  if (operand instanceof OptionalValue) return optionalEntry(operand, field);
-  if (!(operand instanceof MapValue) && !(operand instanceof ObjectValue)) throw noSuchOverload();
-  const value = operand.get(field);
-  if (value === undefined) throw new CelRuntimeError(`no such key: ${field}`);
-  return value;
-}
-
-function presentValue(value: CelValue): CelValue | undefined {
-  if (!(value instanceof OptionalValue))
-    throw new CelRuntimeError(`cannot initialize optional list element from non-optional value ${typeNameOf(value)}`);
-  return value.value;
+function presentValue(value: CelValue, place = 'list element'): CelValue | undefined {
+  if (value instanceof OptionalValue) return value.value;
+  throw new CelRuntimeError(
+    `cannot initialize optional ${place} from non-optional value ${isPlain(value) ? keyText(value) : typeNameOf(value)}`,
+  );
 }
 
 /** Visits the elements of a list or the keys of a map until `visit` returns false; with `pairs` also what belongs to the index or the key. */
@@ -321,6 +313,14 @@ function iterate(range: CelValue, pairs: boolean, visit: (key: CelValue, value: 
   } else if (range instanceof MapValue) {
     for (const key of range.keys()) if (!visit(key, pairs ? (range.get(key) as CelValue) : key)) return;
   } else {
-    throw noSuchOverload();
+    throw new CelRuntimeError(
+      pairs
+        ? `unsupported comprehension range type: ${goTypeOf(range)}`
+        : `got '${goTypeOf(range)}', expected iterable type`,
+    );
   }
+}
+
+function goTypeOf(value: CelValue): string {
+  return `types.${runtimeKind(value).replace(/^./, (first) => first.toUpperCase())}`;
 }

@@ -1,4 +1,6 @@
 import type { CelOverload } from '../library/cel-function.ts';
+import { patternOf } from '../library/regex-functions.ts';
+import type { CallExpression } from '../syntax/expression.ts';
 import { type CelValue, runtimeKind, typeNameOf } from '../values/cel-value.ts';
 import { CelRuntimeError, noSuchOverload } from '../values/runtime-errors.ts';
 
@@ -16,17 +18,27 @@ const firstKinds: Readonly<Record<string, readonly string[]>> = {
   '_<=_': comparable,
   '_>_': comparable,
   '_>=_': comparable,
-  '-_': ['int', 'double', 'duration'],
+  '-_': ['int', 'double', 'bool'],
+  matches: [],
   size: ['string', 'bytes', 'list', 'map'],
   sort: ['list'],
 };
 
+/** Values with methods of their own in cel-go, whose errors name nothing. */
+const receivers = ['string', 'duration', 'timestamp'];
+
 /** No function with that name takes the arguments. */
-export function overloadError(candidates: readonly CelOverload[], values: readonly CelValue[]): CelRuntimeError {
+export function overloadError(
+  call: CallExpression,
+  candidates: readonly CelOverload[],
+  values: readonly CelValue[],
+): CelRuntimeError {
   const [{ name } = { name: '' }] = candidates;
   const [first = null] = values;
   const kinds = firstKinds[name];
-  if (kinds !== undefined && !kinds.includes(runtimeKind(first))) {
+  if (patternOf(call)?.kind === 'literal' || ['contains', 'startsWith', 'endsWith'].includes(name))
+    return noSuchOverload();
+  if (kinds !== undefined && ![...kinds, ...receivers].includes(runtimeKind(first))) {
     return new CelRuntimeError(`no such overload: ${name}`);
   }
   if (kinds !== undefined || name === '' || /^[_!@]/.test(name)) return noSuchOverload();

@@ -112,6 +112,11 @@ function textOf(value: Uint8Array): string {
   }
 }
 
+/** Unlike a schema's `date-time`, only with `T` and `Z` in capitals. */
+export function timestampOf(text: string): TimestampValue | undefined {
+  return /[tz]/.test(text) ? undefined : TimestampValue.parse(text);
+}
+
 function toTime(): CelLibrary {
   return [
     fn('timestamp', 'timestamp_to_timestamp', [timestamp], timestamp, (value: TimestampValue) => value),
@@ -123,7 +128,7 @@ function toTime(): CelLibrary {
       (seconds: bigint) => new TimestampValue(seconds * nanosPerSecond),
     ),
     fn('timestamp', 'string_to_timestamp', [string], timestamp, (text: string) => {
-      const time = TimestampValue.parse(text);
+      const time = timestampOf(text);
       if (time === undefined) throw notConvertible('google.protobuf.Timestamp');
       return time;
     }),

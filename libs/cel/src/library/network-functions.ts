@@ -1,7 +1,8 @@
 import { bitLength, type IpAddress, ipAddressText, isMappedIpv4, parseIpAddress } from '@orrery/api/objects';
 import { types } from '../types/cel-type.ts';
 import { type CelValue, OpaqueValue } from '../values/cel-value.ts';
-import { CelRuntimeError } from '../values/runtime-errors.ts';
+import { CelRuntimeError, noSuchOverload } from '../values/runtime-errors.ts';
+import { addressProblem, cidrProblem } from './address-problem.ts';
 import { type CelLibrary, fn, method } from './cel-function.ts';
 
 const { bool, int, string } = types;
@@ -86,9 +87,10 @@ export const networkFunctions: CelLibrary = [
   method('containsIP', 'cidr_contains_ip', [cidrType, ipType], bool, (network: CidrValue, { address }: IpValue) =>
     network.contains(address),
   ),
-  method('containsIP', 'cidr_contains_ip_string', [cidrType, string], bool, (network: CidrValue, text: string) =>
-    network.contains(parseIp(text)),
-  ),
+  method('containsIP', 'cidr_contains_ip_string', [cidrType, string], bool, (network: CidrValue, text: string) => {
+    if (!succeeds(() => parseIp(text))) throw noSuchOverload();
+    return network.contains(parseIp(text));
+  }),
   method('containsCIDR', 'cidr_contains_cidr', [cidrType, cidrType], bool, containsCidr),
   method('containsCIDR', 'cidr_contains_cidr_string', [cidrType, string], bool, (network: CidrValue, text: string) =>
     containsCidr(network, parseCidr(text)),
@@ -117,7 +119,7 @@ function parseIp(text: string): IpAddress {
   const [plain = ''] = text.split('%');
   const address = parseIpAddress(plain);
   if (address === undefined) {
-    const detail = `ParseAddr(${JSON.stringify(text)}): unable to parse IP`;
+    const detail = addressProblem(text);
     throw new CelRuntimeError(
       `IP Address ${JSON.stringify(text)} parse error during conversion from string: ${detail}`,
     );
@@ -131,11 +133,10 @@ function parseIp(text: string): IpAddress {
 function parseCidr(text: string): CidrValue {
   const match = /^([^/]+)\/(0|[1-9]\d{0,2})$/.exec(text);
   const address = parseIpAddress(match?.[1] ?? '');
+  const heading = 'network address parse error during conversion from string';
   const prefix = Number(match?.[2]);
   if (address === undefined || prefix > bitLength(address)) {
-    throw new CelRuntimeError(
-      `network address parse error during conversion from string: netip.ParsePrefix(${JSON.stringify(text)})`,
-    );
+    throw new CelRuntimeError(`${heading}: ${heading}: ${cidrProblem(text)}`);
   }
   if (isMappedIpv4(address))
     throw new CelRuntimeError(`IPv4-mapped IPv6 address ${JSON.stringify(text)} is not allowed`);

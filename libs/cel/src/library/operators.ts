@@ -1,5 +1,5 @@
 import { type CelType, types } from '../types/cel-type.ts';
-import { type CelValue, UintValue } from '../values/cel-value.ts';
+import type { CelValue, UintValue } from '../values/cel-value.ts';
 import { DurationValue } from '../values/duration-value.ts';
 import { celEquals, compareBytes, compareNumbers, compareStrings, isNumeric } from '../values/equality.ts';
 import type { ListValue } from '../values/list-value.ts';
@@ -8,6 +8,7 @@ import type { Meter } from '../values/meter.ts';
 import { CelRuntimeError } from '../values/runtime-errors.ts';
 import { TimestampValue } from '../values/timestamp-value.ts';
 import { type CelLibrary, type CelOverload, fn } from './cel-function.ts';
+import { keyText, requiredEntry } from './entries.ts';
 import { int, uint } from './int-range.ts';
 import { joinLists } from './join-lists.ts';
 
@@ -48,8 +49,8 @@ export const operators: CelLibrary = [
     return false;
   }),
   fn('@in', 'in_map', [a, mapOfAB], bool, (key: CelValue, map: MapValue) => map.has(key)),
-  fn('_[_]', 'index_list', [listOfA, intType], a, indexList),
-  fn('_[_]', 'index_map', [mapOfAB, a], b, indexMap),
+  fn('_[_]', 'index_list', [listOfA, intType], a, requiredEntry),
+  fn('_[_]', 'index_map', [mapOfAB, a], b, requiredEntry),
   fn('cel.@mapInsert', '@mapInsert_map_map', [mapOfAB, mapOfAB], mapOfAB, (map: MapValue, more: MapValue) =>
     insertAll(map, more.entries()),
   ),
@@ -61,24 +62,6 @@ export const operators: CelLibrary = [
     (map: MapValue, key: CelValue, value: CelValue) => insertAll(map, [[key, value]]),
   ),
 ];
-
-/** An element by its index. Throws `CelRuntimeError`. */
-export function indexList(list: ListValue, index: bigint): CelValue {
-  const value = list.at(Number(index));
-  if (value === undefined) throw new CelRuntimeError(`index out of bounds: ${index}`);
-  return value;
-}
-
-/** A value by its key. Throws `CelRuntimeError`. */
-export function indexMap(map: MapValue, key: CelValue): CelValue {
-  const value = map.get(key);
-  if (value === undefined) throw new CelRuntimeError(`no such key: ${keyText(key)}`);
-  return value;
-}
-
-function keyText(key: CelValue): string {
-  return key instanceof UintValue ? String(key.value) : String(key);
-}
 
 function ownWork(): never {
   throw new Error('the evaluator does this itself');
@@ -93,7 +76,7 @@ function comparison(name: string, id: string, holds: (order: number) => boolean)
   const numeric = numbers.flatMap(([leftName, left]) =>
     numbers.map(([rightName, right]) => {
       const overload = leftName === rightName ? `${id}_${leftName}` : `${id}_${leftName}_${rightName}`;
-      return fn(name, overload, [left, right], bool, (x: bigint, y: bigint) => holds(compareNumbers(x, y)));
+      return fn(name, overload, [left, right], bool, (x: bigint, y: bigint) => holds(ordered(compareNumbers(x, y))));
     }),
   );
   const same = (suffix: string, type: CelType, compare: (x: never, y: never) => number): CelOverload =>
@@ -110,8 +93,14 @@ function comparison(name: string, id: string, holds: (order: number) => boolean)
   ];
 }
 
+function ordered(order: number): number {
+  if (Number.isNaN(order)) throw new CelRuntimeError('NaN values cannot be ordered');
+  return order;
+}
+
 function additions(): CelOverload[] {
-  const shift = (time: TimestampValue, span: DurationValue): CelValue => new TimestampValue(time.nanos + span.nanos);
+  const shift = (time: TimestampValue, span: DurationValue): CelValue =>
+    new TimestampValue(time.nanos + span.nanos, time.offsetSeconds);
   return [
     fn(
       '_+_',
@@ -155,7 +144,7 @@ function subtractions(): CelOverload[] {
       'subtract_timestamp_duration',
       [timestamp, duration],
       timestamp,
-      (x: TimestampValue, y: DurationValue) => new TimestampValue(x.nanos - y.nanos),
+      (x: TimestampValue, y: DurationValue) => new TimestampValue(x.nanos - y.nanos, x.offsetSeconds),
     ),
     fn(
       '_-_',

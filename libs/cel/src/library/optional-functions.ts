@@ -5,6 +5,7 @@ import { MapValue } from '../values/map-value.ts';
 import { ObjectValue } from '../values/object-value.ts';
 import { CelRuntimeError } from '../values/runtime-errors.ts';
 import { type CelLibrary, fn, method } from './cel-function.ts';
+import { optionalEntry } from './entries.ts';
 
 const { bool, dyn, int } = types;
 const v = types.parameter('V');
@@ -49,22 +50,6 @@ export const optionalFunctions: CelLibrary = [
   ),
   method('unwrapOpt', 'optional_unwrapOpt', [types.list(optional)], list, unwrap),
 ];
-
-/** An entry of a container, or of the container in an optional. Throws `CelRuntimeError` where it is no container. */
-export function optionalEntry(container: CelValue, key: CelValue): OptionalValue {
-  if (container instanceof OptionalValue) {
-    return container.value === undefined ? OptionalValue.none : optionalEntry(container.value, key);
-  }
-  const found = entryOf(container, key);
-  return found === undefined ? OptionalValue.none : OptionalValue.of(found);
-}
-
-function entryOf(container: CelValue, key: CelValue): CelValue | undefined {
-  if (container instanceof MapValue) return container.get(key);
-  if (container instanceof ObjectValue) return typeof key === 'string' ? container.get(key) : undefined;
-  if (container instanceof ListValue && typeof key === 'bigint') return container.at(Number(key));
-  throw new CelRuntimeError('no such overload');
-}
 
 function unwrap(values: ListValue): ListValue {
   const found = [...values].map((item) => (item as OptionalValue).value);

@@ -6,7 +6,7 @@ import { int as checkedInt } from './int-range.ts';
 
 const { bool, int, string } = types;
 const semverType = types.opaque('kubernetes.Semver');
-const shape = /^(0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\d*)(?:-([0-9A-Za-z.-]+))?(?:\+([0-9A-Za-z.-]+))?$/;
+const shape = /^([^.]*)\.([^.]*)\.([^+-]*)(?:-([^+]*))?(?:\+(.*))?$/s;
 
 class SemverValue extends OpaqueValue {
   override readonly typeName = 'kubernetes.Semver';
@@ -35,9 +35,9 @@ export function semverValue(text: string): CelValue {
 
 /** Semantic versions, as semver.org orders them. */
 export const semverFunctions: CelLibrary = [
-  fn('semver', 'string_to_semver', [string], semverType, parse),
+  fn('semver', 'string_to_semver', [string], semverType, semverValue),
   fn('semver', 'string_bool_to_semver', [string, bool], semverType, (text: string, normal: boolean) =>
-    parse(normal ? normalized(text) : text),
+    parse(text, normal),
   ),
   fn('isSemver', 'is_semver_string', [string], bool, (text: string) => typeof attempt(text) !== 'string'),
   fn(
@@ -45,7 +45,7 @@ export const semverFunctions: CelLibrary = [
     'is_semver_string_bool',
     [string, bool],
     bool,
-    (text: string, normal: boolean) => typeof attempt(normal ? normalized(text) : text) !== 'string',
+    (text: string, normal: boolean) => typeof attempt(text, normal) !== 'string',
   ),
   method('major', 'semver_major', [semverType], int, ({ numbers }: SemverValue) => checkedInt(numbers[0])),
   method('minor', 'semver_minor', [semverType], int, ({ numbers }: SemverValue) => checkedInt(numbers[1])),
@@ -69,31 +69,51 @@ export const semverFunctions: CelLibrary = [
   ),
 ];
 
-function parse(text: string): SemverValue {
-  const version = attempt(text);
+function parse(text: string, normalizes = false): SemverValue {
+  const version = attempt(text, normalizes);
   if (typeof version === 'string') throw new CelRuntimeError(version);
   return version;
 }
 
-function attempt(text: string): SemverValue | string {
+function attempt(given: string, normalizes = false): SemverValue | string {
+  if (normalizes && /^([^.]*\.)?[^.+-]*[+-][^.]*$/.test(given))
+    return 'short version cannot contain PreRelease/Build meta data';
+  const text = normalizes ? normalized(given) : given;
   if (text === '') return 'Version string empty';
-  if (text.split('.').length < 3) return 'No Major.Minor.Patch elements found';
-  const [found, major, minor, patch, preRelease] = shape.exec(text) ?? [];
-  if (found === undefined) return `Invalid character(s) found in version ${JSON.stringify(text)}`;
-  const labels = preRelease === undefined ? [] : preRelease.split('.');
-  if (labels.includes('')) return 'Prerelease is empty';
-  if (labels.some((label) => /^0\d+$/.test(label))) return 'Numeric PreRelease version must not contain leading zeroes';
-  return new SemverValue([BigInt(major ?? 0), BigInt(minor ?? 0), BigInt(patch ?? 0)], labels);
+  const [found, major = '', minor = '', patch = '', preRelease, build] = shape.exec(text) ?? [];
+  if (found === undefined) return 'No Major.Minor.Patch elements found';
+  const labels = preRelease?.split('.') ?? [];
+  const problem = [
+    numberProblem('Major', major),
+    numberProblem('Minor', minor),
+    numberProblem('Patch', patch),
+    ...labels.map((label) =>
+      /^0\d+$/.test(label)
+        ? `Numeric PreRelease version must not contain leading zeroes "${label}"`
+        : labelProblem('Prerelease', label),
+    ),
+    ...(build?.split('.') ?? []).map((label) => labelProblem('Build meta data', label)),
+  ].find(Boolean);
+  return problem ?? new SemverValue([BigInt(major), BigInt(minor), BigInt(patch)], labels);
+}
+
+function numberProblem(name: string, text: string): string | undefined {
+  if (/\D/.test(text)) return `Invalid character(s) found in ${name.toLowerCase()} number ${JSON.stringify(text)}`;
+  if (/^0./.test(text)) return `${name} number must not contain leading zeroes "${text}"`;
+  return text === '' ? 'strconv.ParseUint: parsing "": invalid syntax' : undefined;
+}
+
+function labelProblem(name: string, text: string): string | undefined {
+  if (/[^0-9A-Za-z-]/.test(text)) return `Invalid character(s) found in ${name.toLowerCase()} ${JSON.stringify(text)}`;
+  return text === '' ? `${name} is empty` : undefined;
 }
 
 /** Without a leading `v` and leading zeros, and with all three numbers. */
 function normalized(text: string): string {
-  const [major = '', minor, ...rest] = text.replace(/^v/, '').split('.');
-  const parts = minor === undefined ? [major] : rest.length === 0 ? [major, minor] : [major, minor, rest.join('.')];
-  const plain = parts.map((part) => part.replace(/^0+(?=\d)/, ''));
-  if (plain.length < 3 && /[+-]/.test(plain[plain.length - 1] ?? '')) return text;
-  while (plain.length < 3) plain.push('0');
-  return plain.join('.');
+  const [major = '', minor = '0', ...rest] = text.replace(/^v/, '').split('.');
+  return [major, minor, rest.length === 0 ? '0' : rest.join('.')]
+    .map((part) => (part.length > 1 ? part.replace(/^0+/, '').replace(/^(?!\d)/, '0') : part))
+    .join('.');
 }
 
 function compare(left: SemverValue, right: SemverValue): number {

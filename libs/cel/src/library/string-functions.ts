@@ -1,10 +1,12 @@
 import { types } from '../types/cel-type.ts';
-import type { CelValue } from '../values/cel-value.ts';
+import { type CelValue, typeNameOf } from '../values/cel-value.ts';
 import { ListValue } from '../values/list-value.ts';
+import { isPlain } from '../values/map-value.ts';
 import type { Meter } from '../values/meter.ts';
 import { CelRuntimeError } from '../values/runtime-errors.ts';
 import { type CelLibrary, fn, method } from './cel-function.ts';
 import { lengthOf } from './conversions.ts';
+import { keyText } from './entries.ts';
 import { formatText } from './format-text.ts';
 
 const { bool, int, string } = types;
@@ -45,13 +47,13 @@ export const stringFunctions: CelLibrary = [
   ),
   method('split', 'string_split_string_int', [string, string, int], strings, split),
   method('substring', 'string_substring_int', [string, int], string, (text: string, start: bigint) =>
-    substring(text, start, BigInt(lengthOf(text))),
+    substring(text, start),
   ),
   method('substring', 'string_substring_int_int', [string, int, int], string, substring),
   method('trim', 'string_trim', [string], string, (text: string) =>
     text.replace(/^\p{White_Space}+|(?<!\p{White_Space})\p{White_Space}+$/gu, ''),
   ),
-  method('join', 'list_join', [strings], string, (list: ListValue) => join(list, '')),
+  method('join', 'list_join', [strings], string, (list: ListValue) => join(list)),
   method('join', 'list_join_string', [strings, string], string, join),
   method('format', 'string_format', [string, types.list(types.dyn)], string, formatText),
   fn('strings.quote', 'strings_quote', [string], string, quote),
@@ -65,12 +67,9 @@ function charAt(text: string, index: bigint, meter: Meter): string {
 }
 
 function indexOf(text: string, part: string, from: bigint): bigint {
-  const characters = [...text];
-  if (from < 0n || from > BigInt(characters.length)) {
-    if (part === '' && from >= 0n) return from;
-    throw new CelRuntimeError(`index out of range: ${from}`);
-  }
   if (part === '') return from;
+  if (from < 0n) throw new CelRuntimeError(`index out of range: ${from}`);
+  const characters = [...text];
   const before = characters.slice(0, Number(from)).join('');
   const found = text.indexOf(part, before.length);
   return found === -1 ? -1n : BigInt([...text.slice(0, found)].length);
@@ -78,9 +77,9 @@ function indexOf(text: string, part: string, from: bigint): bigint {
 
 function lastIndexUpTo(text: string, part: string, from: bigint): bigint {
   const characters = [...text];
-  if (part !== '' && (from < 0n || from >= BigInt(characters.length)))
-    throw new CelRuntimeError(`index out of range: ${from}`);
-  return from < 0n ? -1n : lastIndexOf(text, part, characters.slice(0, Number(from)).join('').length);
+  if (part === '') return from;
+  if (from < 0n) throw new CelRuntimeError(`index out of range: ${from}`);
+  return from >= characters.length ? -1n : lastIndexOf(text, part, characters.slice(0, Number(from)).join('').length);
 }
 
 /** `from` counts UTF-16 units. Searches the reversed text, since JavaScript's own `lastIndexOf` may take quadratic time. */
@@ -120,22 +119,27 @@ function split(text: string, separator: string, count: bigint): ListValue {
   return ListValue.of([...kept, parts.slice(Number(count) - 1).join(separator)]);
 }
 
-function substring(text: string, start: bigint, end: bigint): string {
+function substring(text: string, start: bigint, given?: bigint): string {
   const characters = [...text];
   const length = BigInt(characters.length);
-  if (start > end) throw new CelRuntimeError(`invalid substring range. start: ${start}, end: ${end}`);
+  const end = given ?? length;
+  if (given !== undefined && start > end)
+    throw new CelRuntimeError(`invalid substring range. start: ${start}, end: ${end}`);
   if (start < 0n || start > length) throw new CelRuntimeError(`index out of range: ${start}`);
   if (end < 0n || end > length) throw new CelRuntimeError(`index out of range: ${end}`);
   return characters.slice(Number(start), Number(end)).join('');
 }
 
-function join(list: ListValue, separator: string): string {
+function join(list: ListValue, separator?: string): string {
+  if (list.length > 0 && typeof list.at(0) !== 'string')
+    throw new CelRuntimeError(`no such overload: join(list${separator === undefined ? '' : ', string'})`);
   return [...list]
     .map((item: CelValue) => {
-      if (typeof item !== 'string') throw new CelRuntimeError('no such overload');
+      if (typeof item !== 'string')
+        throw new CelRuntimeError(`join: invalid input: ${isPlain(item) ? keyText(item) : typeNameOf(item)}`);
       return item;
     })
-    .join(separator);
+    .join(separator ?? '');
 }
 
 const quoteEscapes: Readonly<Record<string, string>> = {

@@ -20,7 +20,7 @@ export const timeFunctions: CelLibrary = [
   span('getHours', 'duration_to_hours', (nanos) => nanos / 3_600_000_000_000n),
   span('getMinutes', 'duration_to_minutes', (nanos) => nanos / 60_000_000_000n),
   span('getSeconds', 'duration_to_seconds', (nanos) => nanos / 1_000_000_000n),
-  span('getMilliseconds', 'duration_to_milliseconds', (nanos) => (nanos / 1_000_000n) % 1_000n),
+  span('getMilliseconds', 'duration_to_milliseconds', (nanos) => nanos / 1_000_000n),
 ];
 
 function part(name: string, id: string, of: (parts: CalendarParts, time: TimestampValue) => number): CelLibrary {

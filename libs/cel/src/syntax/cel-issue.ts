@@ -17,6 +17,14 @@ export class CelCompileError extends Error {
   }
 }
 
+/** The expression is well typed, but a constant in it can only fail: `int('x')`. Upstream reports that when it builds the program. */
+export class CelProgramError extends Error {
+  override readonly name = 'CelProgramError';
+}
+
+/** A longer line is not quoted. */
+const lineLengthMax = 16_384;
+
 function issuesText(expression: string, issues: readonly CelIssue[]): string {
   const characters = [...expression];
   const sorted = [...issues].sort((a, b) => a.offset - b.offset);
@@ -30,9 +38,11 @@ function issueText(characters: readonly string[], { offset, message }: CelIssue)
   const rest = characters.indexOf('\n', lineStart);
   const line = characters.slice(lineStart, rest === -1 ? undefined : rest);
   const column = offset - lineStart;
+  const heading = `ERROR: <input>:${lineNumber}:${column + 1}: ${message}`;
+  if (characters.length === 0 || line.length > lineLengthMax) return heading;
   const dots = line.slice(0, column).map((character) => (isWide(character) ? '．' : '.'));
   const mark = isWide(line[column] ?? ' ') ? '＾' : '^';
-  return `ERROR: <input>:${lineNumber}:${column + 1}: ${message}\n | ${line.join('').replaceAll('\t', ' ')}\n | ${dots.join('')}${mark}`;
+  return `${heading}\n | ${line.join('').replaceAll('\t', ' ')}\n | ${dots.join('')}${mark}`;
 }
 
 /** cel-go marks a character of more than one byte with a wide mark, so that columns line up. */

@@ -1,95 +1,68 @@
-import { CelCompileError } from './cel-issue.ts';
-import type { Literal } from './expression.ts';
-import { bytesLiteral, numberLiteral, stringLiteral } from './literals.ts';
+import type { CelIssue } from './cel-issue.ts';
+import { keywords } from './reserved-words.ts';
 
-export type Token =
-  | { readonly kind: 'ident'; readonly text: string; readonly quoted: boolean; readonly offset: number }
-  | { readonly kind: 'literal'; readonly literal: Literal; readonly text: string; readonly offset: number }
-  | { readonly kind: 'symbol'; readonly text: string; readonly offset: number }
-  | { readonly kind: 'end'; readonly text: '<EOF>'; readonly offset: number };
+export interface Token {
+  /** The text of a symbol or a keyword; otherwise the name in cel-go's grammar, such as `IDENTIFIER` or `<EOF>`. */
+  readonly kind: string;
+  readonly text: string;
+  /** In code points. */
+  readonly offset: number;
+  /** The blanks and comments before it. */
+  readonly spacing: string;
+}
 
-const blank = /[ \t\r\n\f]+|\/\/[^\n]*/uy;
-const word = /[_a-zA-Z][_a-zA-Z0-9]*/uy;
-const quotedWord = /`[a-zA-Z0-9_.\-/ ]+`/uy;
-const number =
-  /0x[0-9a-fA-F]+[uU]?|(?:[0-9]+\.[0-9]+|\.[0-9]+)(?:[eE][+-]?[0-9]+)?|[0-9]+[eE][+-]?[0-9]+|[0-9]+[uU]?/uy;
-const text =
-  /(?:[bB][rR]?|[rR][bB]?)?(?:"""(?:[^\\]|\\[\s\S])*?"""|'''(?:[^\\]|\\[\s\S])*?'''|"(?:[^"\\\r\n]|\\[\s\S])*"|'(?:[^'\\\r\n]|\\[\s\S])*')/uy;
-const rawText = /(?:[rR][bB]?|[bB][rR])(?:"""[\s\S]*?"""|'''[\s\S]*?'''|"[^"\r\n]*"|'[^'\r\n]*')/uy;
-const symbol = /==|!=|<=|>=|&&|\|\||\.\?|\[\?|[-+*/%<>=!?:.,()[\]{}]/uy;
+const escaped = /\\(?:[abfnrtv"'\\?`]|[0-3][0-7]{2}|[xX]\p{AHex}{2}|u\p{AHex}{4}|U\p{AHex}{8})/u.source;
+const unfinishedEscape = /\\(?:[0-3][0-7]?|[xX]\p{AHex}?|u\p{AHex}{0,3}|U\p{AHex}{0,7})?/u.source;
+const opened = (quote: string) => String.raw`${quote}(?:[^${quote}\\\r\n]|${escaped})*`;
+const quoted = String.raw`("""|''')(?:[^\\]|${escaped})*?\1|${opened('"')}"|${opened("'")}'`;
+const raw = /(?:""".*?"""|'''.*?'''|"[^"\r\n]*"|'[^'\r\n]*')/.source;
 
-/** Splits an expression into tokens. Throws `CelCompileError` at the first character that begins none. */
-export function tokenize(expression: string): Token[] {
+/** The first that matches decides. `''`: the text is the kind. */
+const patterns: readonly (readonly [string, RegExp])[] = [
+  ['blank', /[ \t\r\n\f]+|\/\/[^\n]*/uy],
+  ['STRING', new RegExp(`[rR]${raw}|${quoted}`, 'suy')],
+  ['BYTES', new RegExp(`(?:[bB][rR]|[rR][bB])${raw}|[bB](?:${quoted})`, 'suy')],
+  ['IDENTIFIER', /[_a-zA-Z]\w*/uy],
+  ['NUM_FLOAT', /\d*\.\d+(?:[eE][+-]?\d+)?|\d+[eE][+-]?\d+/uy],
+  ['NUM_UINT', /(?:0x\p{AHex}+|\d+)[uU]/uy],
+  ['NUM_INT', /0x\p{AHex}+|\d+/uy],
+  ['ESC_IDENTIFIER', /`[\w.\-/ ]+`/uy],
+  ['', /[=!<>]=|&&|\|\||[-+*/%<>!?:.,()[\]{}]/uy],
+];
+/** The beginning of a token, with the character at which it fails. */
+const unrecognized = new RegExp(
+  `(?:(?:${opened('"')}|${opened("'")})(?:${unfinishedEscape})?|\`[\\w.\\-/ ]*|[=&|])?.?`,
+  'suy',
+);
+
+/** Splits an expression into tokens, and reports the text that is none. */
+export function tokenize(expression: string, report: (issue: CelIssue) => void): Token[] {
   const tokens: Token[] = [];
-  const offsets = new CodePointOffsets(expression);
-  let position = 0;
+  let [position, offset, spacing] = [0, 0, ''];
   while (position < expression.length) {
-    const skipped = matchAt(blank, expression, position);
-    if (skipped !== undefined) {
-      position += skipped.length;
-      continue;
+    const { kind, text } = tokenAt(expression, position);
+    if (kind === undefined) report({ offset, message: `Syntax error: token recognition error at: '${text}'` });
+    else if (kind === 'blank') spacing += text;
+    else {
+      tokens.push({ kind, text, offset, spacing });
+      spacing = '';
     }
-    const token = readToken(expression, position, offsets.at(position));
-    tokens.push(token.token);
-    position += token.length;
+    position += text.length;
+    offset += [...text].length;
   }
-  tokens.push({ kind: 'end', text: '<EOF>', offset: offsets.at(expression.length) });
+  tokens.push({ kind: '<EOF>', text: '', offset, spacing });
   return tokens;
 }
 
-function readToken(expression: string, position: number, offset: number): { token: Token; length: number } {
-  const string = matchAt(rawText, expression, position) ?? matchAt(text, expression, position);
-  if (string !== undefined) {
-    const literal = stringOrBytes(expression, string, offset);
-    return { token: { kind: 'literal', literal, text: string, offset }, length: string.length };
+function tokenAt(expression: string, position: number): { kind?: string; text: string } {
+  for (const [kind, pattern] of patterns) {
+    const text = matchAt(pattern, expression, position);
+    if (text !== '') return { kind: kind === '' || keywords.has(text) ? text : kind, text };
   }
-  const digits = matchAt(number, expression, position);
-  if (digits !== undefined) {
-    const literal = numberLiteral(digits);
-    if (typeof literal === 'string') throw new CelCompileError(expression, [{ offset, message: literal }]);
-    return { token: { kind: 'literal', literal, text: digits, offset }, length: digits.length };
-  }
-  const name = matchAt(word, expression, position);
-  if (name !== undefined) return { token: { kind: 'ident', text: name, quoted: false, offset }, length: name.length };
-  const quoted = matchAt(quotedWord, expression, position);
-  if (quoted !== undefined) {
-    return { token: { kind: 'ident', text: quoted.slice(1, -1), quoted: true, offset }, length: quoted.length };
-  }
-  const sign = matchAt(symbol, expression, position);
-  if (sign !== undefined) return { token: { kind: 'symbol', text: sign, offset }, length: sign.length };
-  const wrong = String.fromCodePoint(expression.codePointAt(position) ?? 0);
-  const shown = /["']/.test(wrong) ? expression.slice(position) : wrong;
-  throw new CelCompileError(expression, [
-    { offset, message: `Syntax error: token recognition error at: '${shown.replaceAll('\n', '\\n')}'` },
-  ]);
+  return { text: matchAt(unrecognized, expression, position) };
 }
 
-function stringOrBytes(expression: string, source: string, offset: number): Literal {
-  const prefix = /^[a-zA-Z]*/.exec(source)?.[0].toLowerCase() ?? '';
-  const body = source.slice(prefix.length);
-  const raw = prefix.includes('r');
-  const literal = prefix.includes('b') ? bytesLiteral(body, raw) : stringLiteral(body, raw);
-  if (typeof literal === 'string') throw new CelCompileError(expression, [{ offset, message: literal }]);
-  return literal;
-}
-
-function matchAt(pattern: RegExp, expression: string, position: number): string | undefined {
+function matchAt(pattern: RegExp, expression: string, position: number): string {
   pattern.lastIndex = position;
-  return pattern.exec(expression)?.[0];
-}
-
-/** Counts code points up to growing positions, in one pass. */
-class CodePointOffsets {
-  private position = 0;
-  private offset = 0;
-
-  constructor(private readonly text: string) {}
-
-  at(position: number): number {
-    while (this.position < position) {
-      this.position += (this.text.codePointAt(this.position) ?? 0) > 0xffff ? 2 : 1;
-      this.offset += 1;
-    }
-    return this.offset;
-  }
+  return pattern.exec(expression)?.[0] ?? '';
 }

@@ -135,7 +135,7 @@ function collect(call: MacroCall, target: Expression, build: NodeBuilder): Expre
   return comprehension(
     call,
     target,
-    variablesOf([variable]),
+    variablesOf([variable], 'argument is not an identifier'),
     {
       init: build.list(offset, []),
       condition: build.literal(offset, { type: 'bool', value: true }),
@@ -192,7 +192,7 @@ function bind({ offset, args }: MacroCall, build: NodeBuilder): Expression {
 /** `target.optMap(v, expr)`. */
 function mapOptional(call: MacroCall, target: Expression, build: NodeBuilder): Expression {
   const { offset, name, args } = call;
-  const [variable = ''] = variablesOf(args.slice(0, 1));
+  const [variable = ''] = variablesOf(args.slice(0, 1), `${name}() variable name must be a simple identifier`);
   const bound = binding(offset, variable, build.method(offset, target, 'value'), args[1] as Expression, build);
   const some = name === 'optMap' ? build.call(offset, 'optional.of', bound) : bound;
   return build.call(
@@ -243,9 +243,9 @@ function comprehension(
   );
 }
 
-function variablesOf(args: readonly Expression[]): string[] {
+function variablesOf(args: readonly Expression[], problem = 'argument must be a simple name'): string[] {
   const names = args.map((arg) => {
-    if (arg.kind !== 'ident') throw new MacroError(arg.offset, 'argument must be a simple name');
+    if (arg.kind !== 'ident') throw new MacroError(arg.offset, problem);
     if (arg.name === accumulatorName)
       throw new MacroError(arg.offset, 'iteration variable overwrites accumulator variable');
     return arg.name;

@@ -1,4 +1,4 @@
-import { CelCompileError } from './cel-issue.ts';
+import { CelCompileError, type CelIssue } from './cel-issue.ts';
 import type {
   Expression,
   MapEntry,
@@ -7,72 +7,110 @@ import type {
   StructExpression,
   StructField,
 } from './expression.ts';
-import { type Token, tokenize } from './lexer.ts';
+import { tokenize } from './lexer.ts';
+import { literalOf } from './literals.ts';
 import { expandMacro, MacroError, type OptionalMacros } from './macros.ts';
 import { NodeBuilder, nestingMax, tooDeep } from './node-builder.ts';
-import { keywords, reserved } from './reserved-words.ts';
+import { reserved } from './reserved-words.ts';
+import { type Kinds, orOuter, TokenCursor } from './token-cursor.ts';
 
 /** Longest expression that is read, in code points: cel-go's limit. */
 const lengthMax = 100_000;
+/** Parsing stops at this many errors. */
+const issueCountMax = 30;
 
-const relations: ReadonlySet<string> = new Set(['<', '<=', '>', '>=', '==', '!=']);
-const expressionStart =
-  "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
+/** Binary operators, from the loosest. */
+const precedence: readonly Kinds[] = [
+  ['||'],
+  ['&&'],
+  ['<', '<=', '>', '>=', '==', '!=', 'in'],
+  ['+', '-'],
+  ['*', '/', '%'],
+];
+const afterOperand = [...precedence.flat(), orOuter];
+const afterPrimary = ['.', '[', orOuter];
+const afterItem = [',', orOuter];
+const signedNumbers = ['NUM_FLOAT', 'NUM_INT'];
+const literals = ['true', 'false', 'null', ...signedNumbers, 'NUM_UINT', 'STRING', 'BYTES'];
+const primaryStart = ['[', '{', '(', '.', '-', ...literals, 'IDENTIFIER'];
+const expressionStart = [...primaryStart, '!'];
+const fieldNames = ['IDENTIFIER', 'ESC_IDENTIFIER'];
+
+export interface Dialect extends OptionalMacros {
+  /** Field names in backticks. */
+  readonly quotedFields: boolean;
+}
 
 /** Parses an expression, macros expanded. Throws `CelCompileError`. */
-export function parse(source: string, macros: OptionalMacros): Expression {
+export function parse(source: string, dialect: Dialect): Expression {
   const length = [...source].length;
   if (length > lengthMax) {
     const message = `expression code point size exceeds limit: size: ${length}, limit ${lengthMax}`;
     throw new CelCompileError(source, [{ offset: 0, message }]);
   }
-  return new Parser(source, macros).parse();
+  return new Parser(source, dialect).parse();
 }
 
 class Parser {
-  private readonly tokens: readonly Token[];
+  private readonly issues: CelIssue[] = [];
+  private readonly cursor: TokenCursor;
   private readonly build: NodeBuilder;
-  private position = 0;
   private nesting = 0;
 
   constructor(
     private readonly source: string,
-    private readonly macros: OptionalMacros,
+    private readonly dialect: Dialect,
   ) {
-    this.tokens = tokenize(source);
     this.build = new NodeBuilder(source);
+    const report = ({ offset, message }: CelIssue) => this.issue(offset, message);
+    this.cursor = new TokenCursor(tokenize(source, report), report);
   }
 
   parse(): Expression {
-    const expression = this.expression();
-    if (this.token.kind !== 'end') throw this.unexpected('<EOF>');
+    const expression = this.expression(['<EOF>']);
+    this.cursor.rule([], () => this.cursor.expect('<EOF>'));
+    if (this.issues.length > 0) throw new CelCompileError(this.source, this.issues);
     return expression;
   }
 
-  private expression(): Expression {
-    return this.nested(() => {
-      const condition = this.logical('||');
-      const { offset } = this.token;
-      if (!this.accept('?')) return condition;
-      const whenTrue = this.logical('||');
-      this.expect(':');
-      return this.build.call(offset, '_?_:_', condition, whenTrue, this.expression());
+  private expression(followers: Kinds): Expression {
+    const { cursor } = this;
+    const start = cursor.peek().offset;
+    this.nesting += 1;
+    if (this.nesting > nestingMax) throw tooDeep(this.source, start);
+    const expression = cursor.rule(followers, () => {
+      const condition = cursor.rule(['?', orOuter], () => this.binary(0));
+      const { offset } = cursor.peek();
+      if (!cursor.accept('?')) return condition;
+      const whenTrue = cursor.rule([':'], () => this.binary(0));
+      cursor.expect(':', expressionStart);
+      return condition && whenTrue && this.build.call(offset, '_?_:_', condition, whenTrue, this.expression([orOuter]));
     });
+    this.nesting -= 1;
+    return expression ?? this.placeholder(start);
+  }
+
+  private binary(level: number): Expression {
+    const { cursor, build } = this;
+    const operators = precedence[level];
+    const start = cursor.peek().offset;
+    if (operators === undefined) return cursor.rule(afterOperand, () => this.unary()) ?? this.placeholder(start);
+    let last = this.binary(level + 1);
+    const terms: Expression[] = [];
+    const offsets: number[] = [];
+    while (cursor.isAt(operators)) {
+      const { kind, offset } = cursor.take();
+      const next = this.binary(level + 1);
+      if (kind === '||' || kind === '&&') {
+        terms.push(last);
+        offsets.push(offset);
+        last = next;
+      } else last = build.call(offset, kind === 'in' ? '@in' : `_${kind}_`, last, next);
+    }
+    return this.balanced(`_${operators[0]}_`, [...terms, last], offsets, 0, terms.length);
   }
 
   /** Chains of `||` and `&&` become balanced trees, so that long ones stay flat. */
-  private logical(operator: '||' | '&&'): Expression {
-    const next = (): Expression => (operator === '||' ? this.logical('&&') : this.relation());
-    const terms = [next()];
-    const offsets: number[] = [];
-    for (;;) {
-      const { offset } = this.token;
-      if (!this.accept(operator)) return this.balanced(`_${operator}_`, terms, offsets, 0, terms.length - 1);
-      offsets.push(offset);
-      terms.push(next());
-    }
-  }
-
   private balanced(
     name: string,
     terms: readonly Expression[],
@@ -87,280 +125,181 @@ class Parser {
     return this.build.call(offsets[middle] ?? 0, name, left, right);
   }
 
-  private relation(): Expression {
-    let left = this.sum();
-    for (;;) {
-      const { text, offset } = this.token;
-      if (this.isSymbol() && relations.has(text)) {
-        this.advance();
-        left = this.build.call(offset, `_${text}_`, left, this.sum());
-      } else if (this.isWord('in')) {
-        this.advance();
-        left = this.build.call(offset, '@in', left, this.sum());
-      } else return left;
-    }
-  }
-
-  private sum(): Expression {
-    return this.leftChain(['+', '-'], () => this.product());
-  }
-
-  private product(): Expression {
-    return this.leftChain(['*', '/', '%'], () => this.unary());
-  }
-
-  private leftChain(operators: readonly string[], operand: () => Expression): Expression {
-    let left = operand();
-    while (this.isSymbol() && operators.includes(this.token.text)) {
-      const { text, offset } = this.token;
-      this.advance();
-      left = this.build.call(offset, `_${text}_`, left, operand());
-    }
-    return left;
-  }
-
   private unary(): Expression {
-    const { text, offset } = this.token;
-    if (!this.isSymbol() || (text !== '!' && text !== '-')) return this.member();
+    const { cursor } = this;
+    cursor.anticipate(expressionStart);
+    if (!cursor.isAt(expressionStart)) throw cursor.mismatch(expressionStart);
+    const { kind, offset } = cursor.peek();
+    if (kind !== '!' && (kind !== '-' || cursor.isAt(signedNumbers, 1))) return this.member();
+    if (kind === '-' && !cursor.isAt(primaryStart, 1)) throw cursor.deadEnd();
     let count = 0;
-    while (this.accept(text)) count += 1;
-    const literal = text === '-' && count % 2 === 1 ? this.negativeLiteral(offset) : undefined;
-    const operand = literal === undefined ? this.member() : this.memberOf(literal);
-    if (literal !== undefined || count % 2 === 0) return operand;
-    return this.build.call(offset, text === '!' ? '!_' : '-_', operand);
-  }
-
-  private negativeLiteral(offset: number): Expression | undefined {
-    const { token } = this;
-    if (token.kind !== 'literal') return undefined;
-    const { literal } = token;
-    if (literal.type === 'int') {
-      this.advance();
-      return this.build.literal(offset, { type: 'int', value: -literal.value });
-    }
-    if (literal.type !== 'double') return undefined;
-    this.advance();
-    return this.build.literal(offset, { type: 'double', value: -literal.value });
+    for (; cursor.accept(kind); count += 1) cursor.anticipateAgain([...primaryStart, kind]);
+    const operand = this.member();
+    return count % 2 === 0 ? operand : this.build.call(offset, `${kind}_`, operand);
   }
 
   private member(): Expression {
-    return this.memberOf(this.primary());
+    const { cursor } = this;
+    const start = cursor.peek().offset;
+    let operand = cursor.rule(afterPrimary, () => this.primary()) ?? this.placeholder(start);
+    cursor.rule([orOuter], () => {
+      while (cursor.isAt(afterPrimary)) operand = cursor.isAt(['.']) ? this.selection(operand) : this.index(operand);
+    });
+    return operand;
   }
 
-  private memberOf(start: Expression): Expression {
-    let operand = start;
-    for (;;) {
-      const { offset } = this.token;
-      if (this.accept('.')) operand = this.selection(operand, offset);
-      else if (this.accept('.?')) operand = this.optionalSelection(operand, offset);
-      else if (this.accept('[')) operand = this.index(operand, offset, '_[_]');
-      else if (this.accept('[?')) operand = this.index(operand, offset, '_[?_]');
-      else return operand;
-    }
+  private selection(operand: Expression): Expression {
+    const { cursor, build } = this;
+    if (!cursor.isAt(['?', ...fieldNames], 1)) throw cursor.deadEnd();
+    const { offset } = cursor.take();
+    if (cursor.isAt(['IDENTIFIER']) && cursor.isAt(['('], 1)) return this.call(cursor.take().text, operand);
+    const isOptional = cursor.accept('?');
+    const nameOffset = cursor.peek().offset;
+    const field = this.fieldName(afterPrimary);
+    if (isOptional)
+      return build.call(offset, '_?._', operand, build.literal(nameOffset, { type: 'string', value: field }));
+    return build.node<SelectExpression>({ kind: 'select', offset, operand, field, testOnly: false }, [operand]);
   }
 
-  private selection(operand: Expression, offset: number): Expression {
-    const { offset: nameOffset } = this.token;
-    const quoted = this.token.kind === 'ident' && this.token.quoted;
-    const field = this.fieldName();
-    const { offset: open } = this.token;
-    if (!quoted && this.accept('(')) return this.callOf(open, field, operand, nameOffset);
-    return this.build.node<SelectExpression>({ kind: 'select', offset, operand, field, testOnly: false }, [operand]);
-  }
-
-  private optionalSelection(operand: Expression, offset: number): Expression {
-    const { offset: nameOffset } = this.token;
-    const field = this.build.literal(nameOffset, { type: 'string', value: this.fieldName() });
-    return this.build.call(offset, '_?._', operand, field);
-  }
-
-  private index(operand: Expression, offset: number, name: '_[_]' | '_[?_]'): Expression {
-    const key = this.expression();
-    this.expect(']');
+  private index(operand: Expression): Expression {
+    const { cursor } = this;
+    const { offset } = cursor.take();
+    cursor.anticipate([...expressionStart, '?']);
+    const name = cursor.accept('?') ? '_[?_]' : '_[_]';
+    const key = this.expression([']']);
+    cursor.expect(']', afterPrimary);
     return this.build.call(offset, name, operand, key);
   }
 
   private primary(): Expression {
-    const { token } = this;
-    const { offset } = token;
-    if (token.kind === 'literal') {
-      this.advance();
-      if (token.literal.type === 'int' && token.literal.value === 2n ** 63n)
-        throw this.issue(offset, 'invalid int literal');
-      return this.build.literal(offset, token.literal);
-    }
-    if (token.kind === 'ident') return this.named();
-    if (this.accept('(')) {
-      const expression = this.expression();
-      this.expect(')');
-      return expression;
-    }
-    if (this.accept('[')) return this.listLiteral(offset);
-    if (this.accept('[?')) return this.listLiteral(offset, true);
-    if (this.accept('{')) return this.mapLiteral(offset);
-    if (token.text === '.') return this.named();
-    throw this.unexpected(expressionStart);
+    const { cursor } = this;
+    if (cursor.isAt(['IDENTIFIER', '.'])) return this.named();
+    if (cursor.isAt(['['])) return this.listLiteral();
+    if (cursor.isAt(['{'])) return this.mapLiteral();
+    if (!cursor.accept('(')) return this.literal();
+    const expression = this.expression([')']);
+    cursor.expect(')');
+    return expression;
   }
 
-  /** A constant, a variable, a call, or a struct: `Object.spec{…}`. */
+  private literal(): Expression {
+    const { cursor } = this;
+    const { kind, offset } = cursor.peek();
+    if (kind === '-' && !cursor.isAt(signedNumbers, 1)) throw cursor.deadEnd();
+    if (!cursor.accept('-') && !cursor.isAt(literals)) throw cursor.mismatch(primaryStart);
+    const literal = literalOf(cursor.take(), kind === '-');
+    return typeof literal === 'string' ? this.issue(offset, literal) : this.build.literal(offset, literal);
+  }
+
+  /** A variable, a call, or a struct: `Object.spec{…}`. */
   private named(): Expression {
-    const { offset, text, kind } = this.token;
-    if (kind === 'ident' && keywords.has(text)) return this.keyword();
-    const leading = this.accept('.');
-    const name = this.identifier();
-    const typeName = this.structTypeName(name);
-    if (typeName !== undefined) return this.structLiteral(typeName);
-    const { offset: open } = this.token;
-    if (this.accept('(')) return this.callOf(open, name, undefined, offset);
-    if (reserved.has(name)) throw this.issue(offset, `reserved identifier: ${name}`);
-    return this.build.ident(offset, leading ? `.${name}` : name);
+    const { cursor } = this;
+    const start = cursor.peek().offset;
+    if (cursor.isAt(['.']) && !cursor.isAt(['IDENTIFIER'], 1)) throw cursor.deadEnd();
+    const prefix = cursor.accept('.') ? '.' : '';
+    let length = 1;
+    while (cursor.isAt(['.'], length) && cursor.isAt(['IDENTIFIER'], length + 1)) length += 2;
+    if (cursor.isAt(['{'], length))
+      return this.structLiteral(Array.from({ length }, () => cursor.take().text).join(''));
+    const { text: name, offset } = cursor.take();
+    if (reserved.has(name)) this.issue(start, `reserved identifier: ${name}`);
+    return cursor.isAt(['(']) ? this.call(name, undefined) : this.build.ident(offset, prefix + name);
   }
 
-  private keyword(): Expression {
-    const { offset, text } = this.token;
-    if (text === 'in') throw this.unexpected(expressionStart);
-    this.advance();
-    return this.build.literal(
+  private call(name: string, target: Expression | undefined): Expression {
+    const { cursor, build } = this;
+    const { offset } = cursor.take();
+    const args: Expression[] = [];
+    cursor.anticipate([...expressionStart, ')']);
+    if (cursor.isAt(expressionStart)) {
+      do args.push(this.expression([',', ')']));
+      while (cursor.accept(','));
+    }
+    let expanded: Expression | undefined;
+    try {
+      expanded = expandMacro({ offset, name, target, args }, build, this.dialect);
+    } catch (error) {
+      if (!(error instanceof MacroError)) throw error;
+      this.issue(error.offset, error.message);
+    }
+    cursor.expect(')', afterPrimary);
+    return expanded ?? (target ? build.method(offset, target, name, ...args) : build.call(offset, name, ...args));
+  }
+
+  private listLiteral(): Expression {
+    const { offset } = this.cursor.take();
+    const items = this.items(expressionStart, ']', (optional) => ({ optional, value: this.expression(afterItem) }));
+    const optionals = new Set(items.flatMap(({ optional }, index) => (optional ? [index] : [])));
+    return this.build.list(
       offset,
-      text === 'null' ? { type: 'null', value: null } : { type: 'bool', value: text === 'true' },
+      items.map(({ value }) => value),
+      optionals,
     );
   }
 
-  /** Looks ahead for `.a.b{`, and moves there where it is found. */
-  private structTypeName(first: string): string | undefined {
-    let ahead = this.position;
-    const parts = [first];
-    for (;;) {
-      const token = this.tokens[ahead];
-      if (token?.kind === 'symbol' && token.text === '{') break;
-      const name = this.tokens[ahead + 1];
-      if (token?.kind !== 'symbol' || token.text !== '.' || name?.kind !== 'ident') return undefined;
-      parts.push(name.text);
-      ahead += 2;
-    }
-    this.position = ahead;
-    return parts.join('.');
-  }
-
-  private callOf(open: number, name: string, target: Expression | undefined, nameOffset: number): Expression {
-    const args = this.list(')', () => this.expression());
-    try {
-      const expanded = expandMacro({ offset: open, name, target, args }, this.build, this.macros);
-      if (expanded !== undefined) return expanded;
-    } catch (error) {
-      if (error instanceof MacroError) throw this.issue(error.offset, error.message);
-      throw error;
-    }
-    if (target === undefined && reserved.has(name)) throw this.issue(nameOffset, `reserved identifier: ${name}`);
-    return target === undefined ? this.build.call(open, name, ...args) : this.build.method(open, target, name, ...args);
-  }
-
-  private listLiteral(offset: number, firstIsOptional = false): Expression {
-    const optional = new Set<number>();
-    let count = 0;
-    const elements = this.list(']', () => {
-      if ((count === 0 && firstIsOptional) || this.accept('?')) optional.add(count);
-      count += 1;
-      return this.expression();
-    });
-    return this.build.list(offset, elements, optional);
-  }
-
-  private mapLiteral(offset: number): Expression {
-    const entries = this.list('}', (): MapEntry => {
-      const optional = this.accept('?');
-      const key = this.expression();
-      this.expect(':');
-      return { key, value: this.expression(), optional };
+  private mapLiteral(): Expression {
+    const { offset } = this.cursor.take();
+    const entries = this.items(expressionStart, '}', (optional): MapEntry => {
+      const key = this.expression([':']);
+      this.cursor.expect(':', expressionStart);
+      return { key, value: this.expression(afterItem), optional };
     });
     const children = entries.flatMap(({ key, value }) => [key, value]);
     return this.build.node<MapExpression>({ kind: 'map', offset, entries }, children);
   }
 
   private structLiteral(typeName: string): Expression {
-    const { offset } = this.token;
-    this.expect('{');
-    const fields = this.list('}', (): StructField => {
-      const optional = this.accept('?');
-      const name = this.fieldName();
-      const { offset: colon } = this.token;
-      this.expect(':');
-      return { name, offset: colon, value: this.expression(), optional };
+    const { offset } = this.cursor.take();
+    const fields = this.items(fieldNames, '}', (optional): StructField => {
+      const name = this.fieldName([':']);
+      const colon = this.cursor.peek().offset;
+      this.cursor.expect(':', expressionStart);
+      return { name, offset: colon, value: this.expression(afterItem), optional };
     });
     return this.build.node<StructExpression>(
       { kind: 'struct', offset, typeName, fields },
-      fields.map((field) => field.value),
+      fields.map(({ value }) => value),
     );
   }
 
-  /** Items up to `close`, with commas between them and maybe one behind the last. */
-  private list<T>(close: ')' | ']' | '}', item: () => T): T[] {
+  /** Items up to `close`, each maybe with `?` before it, with commas between them and maybe one behind the last. */
+  private items<T>(start: Kinds, close: string, item: (optional: boolean) => T): T[] {
+    const { cursor } = this;
+    const [itemStart, end] = [
+      [...start, '?'],
+      [',', close],
+    ];
     const items: T[] = [];
-    while (!this.accept(close)) {
-      items.push(item());
-      if (this.accept(',')) {
-        if (close === ')' && this.isSymbol() && this.token.text === ')') throw this.unexpected(expressionStart);
-        continue;
-      }
-      this.expect(close);
-      break;
-    }
+    cursor.anticipate([...itemStart, ...end]);
+    cursor.rule(end, () => {
+      if (!cursor.isAt(itemStart)) return;
+      do items.push(item(cursor.accept('?')));
+      while (cursor.isAt(itemStart, 1) && cursor.accept(','));
+    });
+    cursor.anticipate(end);
+    cursor.accept(',');
+    cursor.expect(close);
     return items;
   }
 
-  private nested<T>(parse: () => T): T {
-    this.nesting += 1;
-    if (this.nesting > nestingMax) throw tooDeep(this.source, this.token.offset);
-    const result = parse();
-    this.nesting -= 1;
-    return result;
+  private fieldName(followers: Kinds): string {
+    const { cursor } = this;
+    const token = cursor.rule(followers, () => {
+      cursor.anticipate(fieldNames);
+      return cursor.take();
+    });
+    if (token?.kind !== 'ESC_IDENTIFIER') return token?.text ?? '';
+    if (!this.dialect.quotedFields) this.issue(token.offset, "unsupported syntax: '`'");
+    return token.text.slice(1, -1);
   }
 
-  private get token(): Token {
-    return this.tokens[this.position] as Token;
+  private issue(offset: number, message: string): Expression {
+    if (this.issues.push({ offset, message }) >= issueCountMax) throw new CelCompileError(this.source, this.issues);
+    return this.placeholder(offset);
   }
 
-  private advance(): void {
-    this.position += 1;
-  }
-
-  private isSymbol(): boolean {
-    return this.token.kind === 'symbol';
-  }
-
-  private isWord(word: string): boolean {
-    return this.token.kind === 'ident' && !this.token.quoted && this.token.text === word;
-  }
-
-  private accept(symbol: string): boolean {
-    if (!this.isSymbol() || this.token.text !== symbol) return false;
-    this.advance();
-    return true;
-  }
-
-  private expect(symbol: string): void {
-    if (!this.accept(symbol)) throw this.unexpected(`'${symbol}'`);
-  }
-
-  private identifier(): string {
-    const { token } = this;
-    if (token.kind !== 'ident' || token.quoted) throw this.unexpected('IDENTIFIER');
-    this.advance();
-    return token.text;
-  }
-
-  private fieldName(): string {
-    const { token } = this;
-    if (token.kind !== 'ident' || (!token.quoted && keywords.has(token.text))) throw this.unexpected('IDENTIFIER');
-    this.advance();
-    return token.text;
-  }
-
-  private unexpected(expected: string): CelCompileError {
-    return this.issue(this.token.offset, `Syntax error: mismatched input '${this.token.text}' expecting ${expected}`);
-  }
-
-  private issue(offset: number, message: string): CelCompileError {
-    return new CelCompileError(this.source, [{ offset, message }]);
+  /** In the place of what has an error. */
+  private placeholder(offset: number): Expression {
+    return this.build.literal(offset, { type: 'null', value: null });
   }
 }

@@ -2,6 +2,8 @@ import { type CelType, types } from './cel-type.ts';
 
 /** What the parameters of signatures stand for, as far as the checker knows by now. */
 export class TypeBindings {
+  /** Has a parameter that stood for a known type become `dyn`? */
+  isWidened = false;
   private bound = new Map<string, CelType>();
   private created = 0;
 
@@ -47,10 +49,8 @@ export class TypeBindings {
     }
   }
 
-  private unify(left: CelType, right: CelType): boolean {
-    const wanted = this.shallow(left);
-    const found = this.shallow(right);
-    if (wanted === found) return true;
+  private unify(wanted: CelType, found: CelType): boolean {
+    if (this.shallow(wanted) === this.shallow(found)) return true;
     if (wanted.kind === 'parameter') return this.bind(wanted.name, found);
     if (found.kind === 'parameter') return this.bind(found.name, wanted);
     if (isLoose(wanted) || isLoose(found)) return true;
@@ -79,18 +79,21 @@ export class TypeBindings {
     return current;
   }
 
+  /** A parameter that is bound already takes the more general of the two types. */
   private bind(name: string, type: CelType): boolean {
-    if (type.kind === 'parameter' && type.name === name) return true;
-    if (this.contains(type, name)) return false;
-    this.bound.set(name, type);
+    const known = this.bound.get(name);
+    if (known !== undefined && !this.unify(known, type)) return false;
+    const general = known === undefined ? type : moreGeneral(type, known);
+    if (this.contains(general, name)) return known !== undefined;
+    this.isWidened ||= known !== undefined && !covers(known, general);
+    this.bound.set(name, general);
     return true;
   }
 
-  private contains(type: CelType, name: string): boolean {
-    const current = this.shallow(type);
+  private contains(current: CelType, name: string): boolean {
     switch (current.kind) {
       case 'parameter':
-        return current.name === name;
+        return current.name === name || this.contains(this.bound.get(current.name) ?? types.dyn, name);
       case 'list':
       case 'optional':
         return this.contains(current.element, name);
@@ -102,6 +105,18 @@ export class TypeBindings {
         return false;
     }
   }
+}
+
+/** Of two types that can be assigned to each other. */
+export function moreGeneral(first: CelType, second: CelType): CelType {
+  return covers(first, second) ? first : second;
+}
+
+function covers(type: CelType, other: CelType): boolean {
+  if (type.kind === 'dyn' || type.kind === 'parameter') return true;
+  if (type.kind !== other.kind) return false;
+  if ('element' in type && 'element' in other) return covers(type.element, other.element);
+  return !('key' in type && 'key' in other) || (covers(type.key, other.key) && covers(type.value, other.value));
 }
 
 function isLoose(type: CelType): boolean {

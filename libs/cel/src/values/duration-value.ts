@@ -9,7 +9,7 @@ export class DurationValue {
 
   /** Throws `CelRuntimeError` for more than 2^63 nanoseconds. */
   constructor(readonly nanos: bigint) {
-    if (nanos > nanosMax || nanos < -nanosMax - 1n) throw new CelRuntimeError('duration out of range');
+    if (nanos > nanosMax || nanos < -nanosMax - 1n) throw new CelRuntimeError('integer overflow');
   }
 
   /** `undefined` for a text that Go's `time.ParseDuration` refuses. */

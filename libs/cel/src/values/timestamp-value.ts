@@ -22,9 +22,13 @@ export class TimestampValue {
   readonly kind = 'timestamp';
 
   /** Throws `CelRuntimeError` outside of the years 1 to 9999. */
-  constructor(readonly nanos: bigint) {
-    const seconds = nanos / nanosPerSecond;
-    if (seconds < secondsMin || seconds > secondsMax) throw new CelRuntimeError('timestamp out of range');
+  constructor(
+    readonly nanos: bigint,
+    /** East of UTC, as it was written. It only shows in `toString`. */
+    readonly offsetSeconds = 0,
+  ) {
+    const seconds = floorDivide(nanos, nanosPerSecond);
+    if (seconds < secondsMin || seconds > secondsMax) throw new CelRuntimeError('timestamp overflow');
   }
 
   /** RFC 3339; `undefined` for other texts. */
@@ -39,7 +43,7 @@ export class TimestampValue {
     if (offset === undefined) return undefined;
     const total = BigInt(days * 86_400 + clock - offset);
     if (total < secondsMin || total > secondsMax) return undefined;
-    return new TimestampValue(total * nanosPerSecond + BigInt(fraction.padEnd(9, '0')));
+    return new TimestampValue(total * nanosPerSecond + BigInt(fraction.padEnd(9, '0')), offset);
   }
 
   get seconds(): bigint {
@@ -58,12 +62,17 @@ export class TimestampValue {
     return partsOf(seconds);
   }
 
-  /** RFC 3339 in UTC. */
+  /** RFC 3339. */
   toString(): string {
-    const { year, month, day, hours, minutes, seconds } = this.parts('UTC');
+    const { year, month, day, hours, minutes, seconds } = partsOf(Number(this.seconds) + this.offsetSeconds);
+    const offset = partsOf(Math.abs(this.offsetSeconds));
+    const zone =
+      this.offsetSeconds === 0
+        ? 'Z'
+        : `${this.offsetSeconds < 0 ? '-' : '+'}${two(offset.hours)}:${two(offset.minutes)}`;
     const fraction = String(this.nanosOfSecond).padStart(9, '0').replace(/0+$/, '');
     const date = `${String(year).padStart(4, '0')}-${two(month + 1)}-${two(day)}`;
-    return `${date}T${two(hours)}:${two(minutes)}:${two(seconds)}${fraction === '' ? '' : `.${fraction}`}Z`;
+    return `${date}T${two(hours)}:${two(minutes)}:${two(seconds)}${fraction === '' ? '' : `.${fraction}`}${zone}`;
   }
 }
 

@@ -2,6 +2,7 @@ import type { ValidationRule } from '@orrery/api';
 import {
   CelCompileError,
   CelEnvironment,
+  CelProgramError,
   CelResultTypeError,
   type CompiledExpression,
   typeOfSchema,
@@ -55,6 +56,11 @@ function tryCompile(
         result === 'bool' ? 'cel expression must evaluate to a bool' : 'messageExpression must evaluate to a string';
       return { program: undefined, problem };
     }
+    if (error instanceof CelProgramError)
+      return {
+        program: undefined,
+        problem: `${result === 'bool' ? 'program' : 'messageExpression'} instantiation failed: ${error.message}`,
+      };
     if (!(error instanceof CelCompileError)) throw error;
     const subject = result === 'bool' ? '' : 'messageExpression ';
     return { program: undefined, problem: `${subject}compilation failed: ${error.message}` };
