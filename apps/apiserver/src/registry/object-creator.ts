@@ -12,6 +12,7 @@ import {
 } from '@orrery/api';
 import { awaited, type Host, type Task } from '@orrery/runtime';
 import { type AdmissionChain, attributesOf } from '../admission/admission.ts';
+import { withExpressionErrors } from '../admission/policy/expression-validation.ts';
 import type { CachedObject } from '../cache/cached-object.ts';
 import type { FieldTracker } from './field-tracker.ts';
 import { adoptNamespace } from './object-metadata.ts';
@@ -79,6 +80,7 @@ export class ObjectCreator {
     yield* awaited(context.notes.yieldIfBusy());
     yield* this.fields.guard(object, () => this.admission.admit(attributes), attributes.warn);
     yield* awaited(context.notes.yieldIfBusy());
+    adoptNamespace(object, context);
     dedupOwnerReferences(object, context.notes, 'afterAdmission');
     strategy.prepareForCreate(object, {
       ...strategyContext(this.host, attributes.namespace, context.user),
@@ -88,9 +90,10 @@ export class ObjectCreator {
     try {
       for (const hook of this.hooks) undo.push(...(yield* awaited(hook.beforeCreate(stored, object, options.dryRun))));
       yield* awaited(context.notes.yieldIfBusy());
-      const errors = strategy.sliced
+      const found = strategy.sliced
         ? yield* runInSlices(strategy.sliced.validate(object), context.notes.yieldIfBusy)
         : strategy.validate(object, context.info);
+      const errors = withExpressionErrors(found, stored, object);
       if (errors.length > 0) throw invalid(stored, object.metadata.name ?? '', errors);
       yield* awaited(context.notes.yieldIfBusy());
       yield* this.admission.validate(attributes);

@@ -13,6 +13,7 @@ import {
 } from '@orrery/api';
 import { awaited, type Host, type Task, type Work } from '@orrery/runtime';
 import { type AdmissionChain, attributesOf } from '../admission/admission.ts';
+import { withExpressionErrors } from '../admission/policy/expression-validation.ts';
 import { CachedObject } from '../cache/cached-object.ts';
 import { isReleased } from './deletion.ts';
 import { type FieldTracker, isUnchanged } from './field-tracker.ts';
@@ -194,7 +195,7 @@ export class ObjectUpdater {
     for (const hook of this.hooks) undo.push(...(yield* awaited(hook.beforeUpdate(stored, object, old, dryRun))));
     yield* awaited(notes.yieldIfBusy());
     if (sliced) return yield* runInSlices(sliced.validateUpdate(object, old), notes.yieldIfBusy);
-    return strategy.validateUpdate(object, old, info);
+    return withExpressionErrors(strategy.validateUpdate(object, old, info), stored, object, old);
   }
 
   private *afterwards(

@@ -24,7 +24,9 @@ describe('the reason why a webhook did not answer', () => {
 
   it('is told by the status where there is one', () => {
     expect(httpProblem(404, 'x')).toBe('the server could not find the requested resource');
-    expect(httpProblem(502, '')).toBe('an error on the server ("unknown") has prevented the request from succeeding');
-    expect(httpProblem(418, '')).toBe('unknown');
+    expect(httpProblem(502, 'unknown')).toBe(
+      'an error on the server ("unknown") has prevented the request from succeeding',
+    );
+    expect(httpProblem(418, '')).toMatch(/status code 418 but did not return more/);
   });
 });

@@ -1,5 +1,5 @@
 import type { ClientRequest } from 'node:http';
-import { ApiError, isRecord, type Status } from '@orrery/api';
+import { ApiError, isRecord, jsonSyntaxFault, type Status } from '@orrery/api';
 import { accessOptions } from '@orrery/client';
 import { DeadlineExceededError, type Milliseconds, type Timers, withDeadline } from '@orrery/runtime';
 import {
@@ -14,6 +14,7 @@ import { httpProblem } from './http-problem.ts';
 import { openRequest } from './open-request.driver.ts';
 import type { ServiceResolver } from './service-resolver.ts';
 import { trustedBundle } from './trusted-bundle.ts';
+import { typeMetaPrefix, typeMetaProblem } from './type-meta.ts';
 import {
   type ClientCredentials,
   type WebhookCall,
@@ -142,17 +143,20 @@ async function requestOptions(
 
 function reviewOf({ status: statusCode, headers, text }: BoundedResponse): Record<string, unknown> {
   const value = parsedJson(text);
-  if (statusCode < 200 || statusCode > 206) throw failureOf(statusCode, text, value);
-  if (text === '') {
-    const type = headers['content-type'] ?? '';
-    throw new WebhookCallError(`0-length response with status code: ${statusCode} and content type: ${type}`);
-  }
-  if (isRecord(value)) return value;
-  throw new WebhookCallError(`couldn't get version/kind; json parse error: ${text.slice(0, 64)}`, statusCode);
+  const type = headers['content-type'];
+  if (statusCode < 200 || statusCode > 206)
+    throw failureOf(statusCode, !type || type.startsWith('text/') ? text : 'unknown', value);
+  if (text === '')
+    throw new WebhookCallError(
+      `0-length response with status code: ${statusCode} and content type: ${type || 'application/json'}`,
+    );
+  const problem = value === undefined ? typeMetaPrefix + jsonSyntaxFault(text) : typeMetaProblem(value);
+  if (problem !== undefined) throw new WebhookCallError(problem, statusCode);
+  return isRecord(value) ? value : {};
 }
 
 function failureOf(statusCode: number, text: string, value: unknown): WebhookCallError {
-  if (isRecord(value) && value.kind === 'Status' && typeof value.message === 'string') {
+  if (isRecord(value) && value.kind === 'Status' && value.status === 'Failure' && typeof value.message === 'string') {
     return new WebhookCallError(value.message, statusCode, { cause: new ApiError(value as unknown as Status) });
   }
   return new WebhookCallError(httpProblem(statusCode, text), statusCode);

@@ -10,9 +10,11 @@ import {
   type ResourceInfo,
   resolveSchema,
 } from '@orrery/api';
-import { type CelValue, ObjectValue } from '@orrery/cel';
+import { BuiltMap, type CelValue, ListValue, ObjectValue } from '@orrery/cel';
 import { jsonOfConstructed } from './constructed-object.ts';
 import { MutationError } from './mutation-error.ts';
+
+const conversionFailure = 'error applying patch: failed to convert patch object to typed object: ';
 
 /** Merges the object that an `applyConfiguration` expression gives into `object`, as server-side apply does, without owners. */
 export function mergeAppliedValue(row: ResourceInfo, object: ApiObject, value: CelValue): ApiObject {
@@ -24,12 +26,12 @@ export function mergeAppliedValue(row: ResourceInfo, object: ApiObject, value: C
     kind: row.kind,
     apiVersion: apiVersionOf(row),
   };
+  checkConvertible(schema, value, '', false);
   try {
     checkAppliedValue(schema, applied);
   } catch (error) {
     if (!(error instanceof ManagedFieldsError)) throw error;
-    const text = `error applying patch: failed to convert patch object to typed object: ${error.message}`;
-    throw new MutationError(text, { cause: error });
+    throw new MutationError(conversionFailure + error.message, { cause: error });
   }
   const atomics = atomicPaths(schema, applied, '');
   if (atomics.length > 0) {
@@ -39,6 +41,34 @@ export function mergeAppliedValue(row: ResourceInfo, object: ApiObject, value: C
     );
   }
   return structuredClone(mergeValues(schema, object, applied)) as ApiObject;
+}
+
+/** Upstream can convert neither `null`, nor a map literal inside a list or map literal: that one must be written as `Object.a{…}`. */
+function checkConvertible(schema: MergeSchema | undefined, value: CelValue, path: string, isInLiteral: boolean): void {
+  if (schema === undefined) return;
+  if (value === null || (isInLiteral && value instanceof BuiltMap))
+    throw new MutationError(`${conversionFailure}${path}: ${unconvertedText(schema, value)}`);
+  if (schema.kind === 'list' && value instanceof ListValue) {
+    for (const item of value) checkConvertible(schema.items, item, path, true);
+  } else if (schema.kind === 'map' && (value instanceof ObjectValue || value instanceof BuiltMap)) {
+    for (const name of value instanceof BuiltMap ? [...value.keys()].map(String) : value.names())
+      checkConvertible(
+        schema.field(name) ?? schema.values,
+        value.get(name) ?? null,
+        `${path}.${name}`,
+        value instanceof BuiltMap,
+      );
+  }
+}
+
+function unconvertedText(schema: MergeSchema, value: BuiltMap | null): string {
+  const wanted = schema.kind === 'scalar' ? schema.scalar : schema.kind;
+  if (value === null)
+    return `expected ${wanted}, got ${wanted === 'string' ? '&value.valueUnstructured{Value:0}' : '&{NULL_VALUE}'}`;
+  return `expected ${wanted}, got &{map[${[...value.entries()]
+    .map((entry) => entry.join(':'))
+    .sort()
+    .join(' ')}]}`;
 }
 
 /** Parts that a merge would replace as a whole: whoever writes an expression rarely means that. */

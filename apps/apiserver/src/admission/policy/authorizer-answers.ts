@@ -49,6 +49,6 @@ export class AuthorizerAnswers {
 function serviceAccountUser({ namespace, name }: { readonly namespace: string; readonly name: string }): UserInfo {
   return {
     name: `system:serviceaccount:${namespace}:${name}`,
-    groups: ['system:serviceaccounts', `system:serviceaccounts:${namespace}`, 'system:authenticated'],
+    groups: ['system:serviceaccounts', `system:serviceaccounts:${namespace}`],
   };
 }

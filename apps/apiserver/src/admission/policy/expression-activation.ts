@@ -14,8 +14,11 @@ export interface ExpressionContext {
   readonly versions: Pick<ObjectVersions, 'convert'>;
 }
 
+/** Match conditions get no `namespaceObject`, and `request.resource` in the version of the request. */
+type Evaluation<T> = (activation: Activation, forConditions: Activation) => Sliced<T>;
+
 /** Evaluates something for one request. */
-export type Evaluate = <T>(evaluate: (activation: Activation) => Sliced<T>) => Promise<T>;
+export type Evaluate = <T>(evaluate: Evaluation<T>) => Promise<T>;
 
 /**
  * Evaluates with the values of `expressionEnvironment`'s variables for one request; the object is the one of now. `evaluate` is called again where it has
@@ -26,7 +29,7 @@ export async function evaluateFor<T>(
   namespace: Namespace | undefined,
   { authorizer, versions }: ExpressionContext,
   params: ApiObject | undefined,
-  evaluate: (activation: Activation) => Sliced<T>,
+  evaluate: Evaluation<T>,
 ): Promise<T> {
   const { attributes } = invocation;
   const { object, old } = await reviewedObjects(invocation, versions);
@@ -43,9 +46,14 @@ export async function evaluateFor<T>(
     authorizer: asking,
     'authorizer.requestResource': () => asking.resource({ group, resource, subresource, namespace: inNamespace, name }),
   };
+  const forConditions = {
+    ...activation,
+    namespaceObject: null,
+    request: () => valueOfJson(requestOf({ ...invocation, row: requested })),
+  };
   for (;;) {
     try {
-      const value = await runTask(runInSlices(evaluate(activation), attributes.yieldIfBusy ?? noPause));
+      const value = await runTask(runInSlices(evaluate(activation, forConditions), attributes.yieldIfBusy ?? noPause));
       if (!(await answers.settle())) return value;
     } catch (error) {
       if (!(await answers.settle())) throw error;
@@ -56,9 +64,7 @@ export async function evaluateFor<T>(
 /** The request as webhooks get it, without the objects, which are variables of their own. */
 function requestOf(invocation: Invocation): object {
   const review = admissionReview('v1', '', invocation, { object: undefined, old: undefined });
-  const { request } = review as { request: Record<string, unknown> };
-  const { uid: _uid, object: _object, oldObject: _oldObject, ...visible } = request;
-  return visible;
+  return (review as { request: object }).request;
 }
 
 function visibleNamespace({ metadata, spec, status }: Namespace): object {

@@ -1,18 +1,20 @@
 import {
+  type ApiObject,
   type FieldError,
   inRelease,
-  invalid,
+  internalField,
   invalidValue,
   type MutatingAdmissionPolicy,
   type MutatingWebhookConfiguration,
+  type ResourceInfo,
+  ratcheting,
   releaseOf,
   type ValidatingAdmissionPolicy,
   type ValidatingWebhookConfiguration,
+  withoutRatcheted,
 } from '@orrery/api';
 import { type CelEnvironment, expressionsIn, types } from '@orrery/cel';
 import { type Compilation, compileExpression } from '../../expressions/compilation.ts';
-import type { AdmissionPlugin } from '../admission.ts';
-import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { deviceSelectorChecks } from './device-selector-validation.ts';
 import {
   appliedObjectType,
@@ -20,24 +22,27 @@ import {
   jsonPatchesType,
   mutationEnvironment,
 } from './expression-environment.ts';
-import type { MatchCondition, Variable } from './policy-spec.ts';
+import type { MatchCondition } from './policy-spec.ts';
 import { PolicyVariables } from './policy-variables.ts';
 
 /**
- * Rejects policies, webhooks and device selectors with expressions that do not compile. Part of the validation of these kinds, which cannot do it itself
- * because it knows nothing of CEL.
+ * The `errors` of a kind's strategy, which knows nothing of CEL, and those of its expressions: in policies, webhooks and device selectors. What does not
+ * compile in the `old` object either is tolerated.
  */
-export class ExpressionValidation implements AdmissionPlugin {
-  readonly name = 'ExpressionValidation';
-
-  validate({ info, operation, subresource, object, old }: AdmissionAttributes): void {
-    if (subresource !== '' || object === undefined) return;
-    if (operation !== 'CREATE' && operation !== 'UPDATE') return;
-    const check = checks.get(info.group)?.[info.resource];
-    if (check === undefined || info.custom) return;
-    const findings = inRelease(releaseOf(info), () => check(object as never, expressionsIn(old)));
-    if (findings.length > 0) throw invalid(info, object.metadata.name, findings);
-  }
+export function withExpressionErrors(
+  errors: FieldError[],
+  info: ResourceInfo,
+  object: ApiObject,
+  old?: ApiObject,
+): FieldError[] {
+  const check = checks.get(info.group)?.[info.resource];
+  if (check === undefined || info.custom) return errors;
+  const stored = expressionsIn(old);
+  const errorsOf = (one: ApiObject | undefined) =>
+    one ? inRelease(releaseOf(info), () => check(one as never, stored)) : [];
+  const reported = new Set(errors.flatMap(({ field }) => [field, `${field}.expression`, `${field}.cel.expression`]));
+  const found = errorsOf(object).filter(({ field }) => !reported.has(field));
+  return [...errors, ...withoutRatcheted(ratcheting(found), () => errorsOf(old))];
 }
 
 /** By resource. `stored`: the expressions of the old object. */
@@ -61,25 +66,29 @@ function validatingPolicyFindings({ spec }: ValidatingAdmissionPolicy, stored: R
     stored,
   );
   const composed = new PolicyVariables(variables, base);
-  const { environment } = composed;
+  const extended = (one: CelEnvironment) => (variables.length === 0 ? one : composed.extended(one));
+  const environment = extended(base);
+  const forMessages = extended(
+    expressionEnvironment({ hasParams: paramKind !== undefined, hasAuthorizer: false }).forNewExpressions(stored),
+  );
   return [
-    ...variableFindings(variables, composed),
     ...conditionFindings(matchConditions, 'spec.matchConditions', base),
+    ...variableFindings(composed),
     ...validations.flatMap(({ expression, messageExpression = '' }, index) => [
-      ...findings(
-        compileExpression(environment, expression.trim(), [types.bool]),
-        `spec.validations[${index}].expression`,
-      ),
+      ...findings(compileExpression(environment, expression, [types.bool]), `spec.validations[${index}].expression`),
       ...(messageExpression.trim() === ''
         ? []
         : findings(
-            compileExpression(environment, messageExpression.trim(), [types.string]),
+            compileExpression(forMessages, messageExpression, [types.string]),
             `spec.validations[${index}].messageExpression`,
           )),
     ]),
     ...auditAnnotations.flatMap(({ valueExpression }, index) =>
       findings(
-        compileExpression(environment, valueExpression.trim(), [types.string, types.null]),
+        {
+          ...compileExpression(environment, valueExpression.trim(), [types.string, types.null]),
+          source: valueExpression,
+        },
         `spec.auditAnnotations[${index}].valueExpression`,
       ),
     ),
@@ -94,10 +103,11 @@ function mutatingPolicyFindings({ spec }: MutatingAdmissionPolicy, stored: Reado
   const composed = new PolicyVariables(variables, base);
   const environment = mutationEnvironment(composed.environment);
   return [
-    ...variableFindings(variables, composed),
     ...conditionFindings(matchConditions, 'spec.matchConditions', base),
+    ...variableFindings(composed),
     ...mutations.flatMap(({ patchType, applyConfiguration, jsonPatch }, index) => {
       const at = `spec.mutations[${index}]`;
+      if (patchType !== 'JSONPatch' && patchType !== 'ApplyConfiguration') return [];
       return patchType === 'JSONPatch'
         ? findings(
             compileExpression(environment, jsonPatch?.expression?.trim() ?? '', [jsonPatchesType]),
@@ -121,12 +131,8 @@ function webhookFindings(
   );
 }
 
-function variableFindings(variables: readonly Variable[], composed: PolicyVariables): FieldError[] {
-  const problems = composed.problems();
-  return variables.flatMap(({ name }, index) => {
-    const problem = problems.get(name);
-    return problem === undefined ? [] : findings(problem, `spec.variables[${index}].expression`);
-  });
+function variableFindings({ inOrder }: PolicyVariables): FieldError[] {
+  return inOrder.flatMap((compilation, index) => findings(compilation, `spec.variables[${index}].expression`));
 }
 
 function conditionFindings(
@@ -139,6 +145,6 @@ function conditionFindings(
   );
 }
 
-function findings({ source, problem }: Compilation, path: string): FieldError[] {
-  return problem === '' ? [] : [invalidValue(path, source, problem)];
+function findings({ source, problem, isInternal }: Compilation, path: string): FieldError[] {
+  return problem === '' ? [] : [isInternal ? internalField(path, problem) : invalidValue(path, source, problem)];
 }

@@ -13,7 +13,7 @@ export function applyPatchValue(object: ApiObject, value: CelValue): ApiObject {
     return structuredClone(applyJsonPatch(object, [...value].map(operationOf)));
   } catch (error) {
     if (error instanceof PatchTestFailedError) return structuredClone(object);
-    if (error instanceof PatchError) throw new MutationError(`JSONPath: ${error.message}`, { cause: error });
+    if (error instanceof PatchError) throw new MutationError(`JSON Patch: ${error.message}`, { cause: error });
     throw error;
   }
 }

@@ -4,7 +4,7 @@ import { MatchConditionsError } from '../../expressions/match-conditions.ts';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
-import type { RequestMatcher } from '../matching/request-matcher.ts';
+import { namespaceOf, type RequestMatcher } from '../matching/request-matcher.ts';
 import type { Reinvocation } from '../reinvocation.ts';
 import type { Invocation } from '../webhook/webhook.ts';
 import { type Evaluate, type ExpressionContext, evaluateFor } from './expression-activation.ts';
@@ -65,11 +65,16 @@ export class MutatingPolicyAdmission implements AdmissionPlugin {
       const { spec } = policy.policy;
       const invocation = yield* awaited(policyInvocation(this.matcher, attributes, spec.matchConstraints));
       if (invocation === undefined) continue;
+      const problem = this.params.kindProblem(spec.paramKind);
+      if (problem !== undefined) {
+        fail(failures, policy, undefined, problem, '');
+        continue;
+      }
       for (const binding of bindings) {
         try {
           if (!(yield* awaited(bindingMatches(this.matcher, attributes, binding.spec.matchResources)))) continue;
           const params = yield* awaited(
-            this.params.collect(spec.paramKind, binding.spec.paramRef, attributes.namespace),
+            this.params.collect(spec.paramKind, binding.spec.paramRef, namespaceOf(attributes)),
           );
           found.push(...params.map((param) => ({ policy, binding, param, invocation })));
         } catch (error) {
@@ -91,39 +96,35 @@ export class MutatingPolicyAdmission implements AdmissionPlugin {
     const memory = reinvocation.memoryOf(this, freshRound);
     // Somebody else has changed the object since: all that want to see it again have to.
     if (reinvocation.isReinvoke && !deepEqual(memory.output, attributes.object)) requireCalled(memory);
+    const { object } = attributes;
+    let hasApplied = false;
     for (const mutator of mutators) {
+      const { policy, binding, param, invocation } = mutator;
+      const evaluate: Evaluate = (expression) => evaluateFor(invocation, namespace, this.context, param, expression);
       const key = keyOf(mutator);
+      if (!(await conditionsHold(mutator, evaluate, failures)) || object === undefined) continue;
       if (reinvocation.isReinvoke && !memory.required.has(key)) continue;
-      const before = structuredClone(attributes.object);
-      if (!(await this.mutate(mutator, namespace, failures))) continue;
-      if (!deepEqual(before, attributes.object)) {
-        requireCalled(memory);
-        reinvocation.require();
-      }
-      if (mutator.policy.reinvokes) memory.called.add(key);
+      const texts = await policy.mutate(invocation, object, this.context.versions, evaluate);
+      for (const text of texts) fail(failures, policy, binding, text, 'Invalid');
+      hasApplied ||= texts.length < (policy.policy.spec.mutations?.length ?? 0);
+      if (policy.reinvokes) memory.called.add(key);
     }
-    memory.output = structuredClone(attributes.object);
+    // Unlike a webhook, a policy is reinvoked after its own mutation, even one that changed nothing.
+    if (hasApplied) {
+      requireCalled(memory);
+      reinvocation.require();
+    }
+    memory.output = structuredClone(object);
   }
+}
 
-  /** False where the policy's conditions do not hold. */
-  private async mutate(
-    { policy, binding, param, invocation }: Mutator,
-    namespace: Namespace | undefined,
-    failures: Failure[],
-  ): Promise<boolean> {
-    const evaluate: Evaluate = (expression) => evaluateFor(invocation, namespace, this.context, param, expression);
-    try {
-      if (!(await evaluate((activation) => policy.conditions.match(activation)))) return false;
-    } catch (error) {
-      if (!(error instanceof MatchConditionsError)) throw error;
-      fail(failures, policy, binding, error.message, 'Invalid');
-      return false;
-    }
-    const { object } = invocation.attributes;
-    if (object === undefined) return true;
-    const texts = await policy.mutate(invocation, object, this.context.versions, evaluate);
-    for (const text of texts) fail(failures, policy, binding, text, 'Invalid');
-    return true;
+async function conditionsHold({ policy, binding }: Mutator, evaluate: Evaluate, failures: Failure[]): Promise<boolean> {
+  try {
+    return await evaluate((_, forConditions) => policy.conditions.match(forConditions));
+  } catch (error) {
+    if (!(error instanceof MatchConditionsError)) throw error;
+    fail(failures, policy, binding, error.message, 'Invalid');
+    return false;
   }
 }
 
@@ -141,9 +142,17 @@ function keyOf({ policy, binding, param }: Mutator): string {
   return [policy.policy.metadata.name, binding.metadata.name, namespace, name].join('/');
 }
 
-function fail(failures: Failure[], policy: MutatingPolicy, binding: Binding, message: string, reason: string): void {
+function fail(
+  failures: Failure[],
+  policy: MutatingPolicy,
+  binding: Binding | undefined,
+  message: string,
+  reason: string,
+): void {
   if (policy.failsOpen) return;
-  const text = `policy '${policy.policy.metadata.name}' with binding '${binding.metadata.name}' denied request: ${message}`;
+  const { name } = policy.policy.metadata;
+  const who = binding ? `'${name}' with binding '${binding.metadata.name}'` : `"${name}"`;
+  const text = `policy ${who} denied request: ${message}`;
   failures.push({ text, reason });
 }
 

@@ -9,23 +9,19 @@ import {
   policyCostMax,
 } from '../../expressions/evaluation-budget.ts';
 import { MatchConditions } from '../../expressions/match-conditions.ts';
-import { changeObject } from '../webhook/patched-object.ts';
+import { changeObject, type Decoding } from '../webhook/patched-object.ts';
 import type { Invocation } from '../webhook/webhook.ts';
 import { mergeAppliedValue } from './apply-configuration-mutation.ts';
 import { ConstructedTypeError } from './constructed-object.ts';
 import type { Evaluate } from './expression-activation.ts';
-import {
-  appliedObjectType,
-  expressionEnvironment,
-  jsonPatchesType,
-  mutationEnvironment,
-} from './expression-environment.ts';
+import { expressionEnvironment, mutationEnvironment } from './expression-environment.ts';
 import { applyPatchValue } from './json-patch-mutation.ts';
 import { MutationError } from './mutation-error.ts';
 import { PolicyVariables } from './policy-variables.ts';
 
 interface CompiledMutation {
   readonly compilation: Compilation;
+  readonly decoding: Decoding;
   apply(invocation: Invocation, object: ApiObject, value: CelValue): ApiObject;
 }
 
@@ -44,11 +40,13 @@ export class MutatingPolicy {
     this.mutations = mutations.map(({ patchType, applyConfiguration, jsonPatch }) =>
       patchType === 'JSONPatch'
         ? {
-            compilation: compileExpression(environment, jsonPatch?.expression ?? '', [jsonPatchesType]),
+            compilation: compileExpression(environment, jsonPatch?.expression ?? ''),
+            decoding: 'strict',
             apply: (_invocation, object, value) => applyPatchValue(object, value),
           }
         : {
-            compilation: compileExpression(environment, applyConfiguration?.expression ?? '', [appliedObjectType]),
+            compilation: compileExpression(environment, applyConfiguration?.expression ?? ''),
+            decoding: 'unstructured',
             apply: ({ row }, object, value) => mergeAppliedValue(row, object, value),
           },
     );
@@ -76,7 +74,13 @@ export class MutatingPolicy {
     for (const mutation of this.mutations) {
       try {
         const value = await evaluate((activation) => this.valueOf(mutation, activation));
-        await changeObject(invocation, object, versions, (before) => mutation.apply(invocation, before, value));
+        await changeObject(
+          invocation,
+          object,
+          versions,
+          (before) => mutation.apply(invocation, before, value),
+          mutation.decoding,
+        );
       } catch (error) {
         if (!isMutationFailure(error)) throw error;
         failures.push(error.message);

@@ -28,6 +28,13 @@ export class PolicyParams {
     private readonly versions: Pick<ObjectVersions, 'convert'>,
   ) {}
 
+  /** Why a policy with this `paramKind` cannot be used, with any binding. */
+  kindProblem(paramKind: ParamKind | undefined): string | undefined {
+    if (paramKind === undefined || this.rowOf(paramKind) !== undefined) return undefined;
+    const { group, version } = parseApiVersion(paramKind.apiVersion ?? '') ?? {};
+    return `failed to configure policy: failed to find resource referenced by paramKind: '${group}/${version}, Kind=${paramKind.kind}'`;
+  }
+
   /**
    * One entry for each time that the policy is to be evaluated, in the version of `paramKind`; `undefined`: without parameters. Throws
    * `PolicyConfigurationError`.
@@ -39,8 +46,7 @@ export class PolicyParams {
   ): Promise<(ApiObject | undefined)[]> {
     if (paramKind === undefined || paramRef === undefined) return [undefined];
     const { apiVersion = '', kind = '' } = paramKind;
-    const parsed = parseApiVersion(apiVersion);
-    const row = parsed && this.table.byKind(parsed.group, parsed.version, kind);
+    const row = this.rowOf(paramKind);
     if (row === undefined) {
       throw new PolicyConfigurationError(`paramKind kind \`${apiVersion}, Kind=${kind}\` not known`);
     }
@@ -49,6 +55,11 @@ export class PolicyParams {
       throw new PolicyConfigurationError('no params found for policy binding with `Deny` parameterNotFoundAction');
     }
     return found;
+  }
+
+  private rowOf({ apiVersion = '', kind = '' }: ParamKind): ResourceInfo | undefined {
+    const parsed = parseApiVersion(apiVersion);
+    return parsed && this.table.byKind(parsed.group, parsed.version, kind);
   }
 
   private async find(row: ResourceInfo, { name = '', selector }: ParamRef, namespace: string): Promise<ApiObject[]> {

@@ -16,6 +16,7 @@ const variablesTypeName = 'kubernetes.variables';
 
 /** The variables of a policy: each may use those before it, and is evaluated when it is first used. */
 export class PolicyVariables {
+  readonly inOrder: Compilation[] = [];
   private readonly compilations = new Map<string, Compilation>();
   private readonly fieldTypes: Record<string, CelType> = {};
   /** With `variables` declared. */
@@ -25,14 +26,10 @@ export class PolicyVariables {
     for (const { name, expression } of variables) {
       const compilation = compileExpression(this.extended(base), expression);
       this.compilations.set(name, compilation);
-      this.fieldTypes[name] = compilation.expression?.resultType ?? types.dyn;
+      this.inOrder.push(compilation);
+      this.fieldTypes[name] = declaredType(compilation.expression?.resultType ?? types.dyn);
     }
     this.environment = this.extended(base);
-  }
-
-  /** What is wrong with each variable that does not compile, by name. */
-  problems(): ReadonlyMap<string, Compilation> {
-    return new Map([...this.compilations].filter(([, { expression }]) => expression === undefined));
   }
 
   /** The activation with `variables`; what they cost is paid from `budget`. */
@@ -50,10 +47,18 @@ export class PolicyVariables {
     return bound;
   }
 
-  private extended(base: CelEnvironment): CelEnvironment {
+  /** `base` with the variables so far. */
+  extended(base: CelEnvironment): CelEnvironment {
     const fields = { ...this.fieldTypes };
     return base.with({ variables: objectType(variablesTypeName, () => fields) });
   }
+}
+
+/** Upstream keeps the types of scalars, lists and maps only. */
+function declaredType(type: CelType): CelType {
+  if (type.kind === 'list') return types.list(declaredType(type.element));
+  if (type.kind === 'map') return types.map(declaredType(type.key), declaredType(type.value));
+  return ['object', 'opaque', 'optional', 'type'].includes(type.kind) ? types.dyn : type;
 }
 
 function evaluate(name: string, compilation: Compilation, activation: Activation, budget: EvaluationBudget): CelValue {

@@ -4,7 +4,7 @@ import type { AdmissionMetrics, PolicyCheck } from '../../metrics/admission-metr
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
-import type { RequestMatcher } from '../matching/request-matcher.ts';
+import { namespaceOf, type RequestMatcher } from '../matching/request-matcher.ts';
 import type { Invocation } from '../webhook/webhook.ts';
 import { type ExpressionContext, evaluateFor } from './expression-activation.ts';
 import { bindingMatches, policyInvocation } from './policy-match.ts';
@@ -60,6 +60,8 @@ export class ValidatingPolicyAdmission implements AdmissionPlugin {
   ): Promise<Denial[]> {
     const invocation = await policyInvocation(this.matcher, attributes, policy.policy.spec.matchConstraints);
     if (invocation === undefined) return [];
+    const problem = this.params.kindProblem(policy.policy.spec.paramKind);
+    if (problem !== undefined) return policy.failsOpen ? [] : [denial(policy, undefined, problem)];
     const denials: Denial[] = [];
     const annotations = new AuditAnnotations();
     for (const binding of bindings) {
@@ -92,13 +94,19 @@ export class ValidatingPolicyAdmission implements AdmissionPlugin {
   private async verdicts(invocation: Invocation, policy: ValidatingPolicy, binding: Binding): Promise<Verdict[]> {
     const { attributes } = invocation;
     if (!(await bindingMatches(this.matcher, attributes, binding.spec.matchResources))) return [];
-    const params = await this.params.collect(policy.policy.spec.paramKind, binding.spec.paramRef, attributes.namespace);
+    const params = await this.params.collect(
+      policy.policy.spec.paramKind,
+      binding.spec.paramRef,
+      namespaceOf(attributes),
+    );
     if (params.length === 0) return [];
     const namespace = attributes.info.namespaced ? await this.matcher.namespace(attributes) : undefined;
     const verdicts: Verdict[] = [];
     for (const param of params) {
       verdicts.push(
-        await evaluateFor(invocation, namespace, this.context, param, (activation) => policy.evaluate(activation)),
+        await evaluateFor(invocation, namespace, this.context, param, (...activations) =>
+          policy.evaluate(...activations),
+        ),
       );
     }
     return verdicts;
@@ -129,8 +137,8 @@ function enforce(
   return [...denials, ...verdict.annotationErrors.map((message) => denial(policy, binding, message))];
 }
 
-function denial({ policy }: ValidatingPolicy, binding: Binding, message: string, reason = ''): Denial {
-  return { policy: policy.metadata.name, binding: binding.metadata.name, message, reason };
+function denial({ policy }: ValidatingPolicy, binding: Binding | undefined, message: string, reason = ''): Denial {
+  return { policy: policy.metadata.name, binding: binding?.metadata.name, message, reason };
 }
 
 function failureOf({ metadata, spec }: Binding, { message, index }: Refusal): object {

@@ -1,5 +1,5 @@
 import type { Sliced, ValidatingAdmissionPolicy } from '@orrery/api';
-import { type Activation, type CelEnvironment, type CelValue, typeNameOf, types } from '@orrery/cel';
+import { type Activation, type CelEnvironment, type CelValue, typeNameOf } from '@orrery/cel';
 import { type Compilation, compileExpression } from '../../expressions/compilation.ts';
 import {
   EvaluationBudget,
@@ -43,7 +43,7 @@ interface CompiledValidation {
 
 const nothing: Verdict = { refusals: [], annotations: [], annotationErrors: [] };
 
-/** A ValidatingAdmissionPolicy with its expressions compiled. */
+/** A ValidatingAdmissionPolicy with its expressions compiled. The types of their results were checked when it was stored. */
 export class ValidatingPolicy {
   private readonly variables: PolicyVariables;
   private readonly conditions: MatchConditions;
@@ -59,7 +59,7 @@ export class ValidatingPolicy {
     this.validations = validations.map((validation) => compiledValidation(validation, environment));
     this.annotations = auditAnnotations.map((annotation) => ({
       annotation,
-      value: compileExpression(environment, annotation.valueExpression.trim(), [types.string, types.null]),
+      value: compileExpression(environment, annotation.valueExpression),
     }));
   }
 
@@ -67,26 +67,31 @@ export class ValidatingPolicy {
     return this.policy.spec.failurePolicy === 'Ignore';
   }
 
-  *evaluate(activation: Activation): Sliced<Verdict> {
+  *evaluate(activation: Activation, forConditions: Activation): Sliced<Verdict> {
     try {
-      if (!(yield* this.conditions.match(activation))) return nothing;
+      if (!(yield* this.conditions.match(forConditions))) return nothing;
       const budget = new EvaluationBudget(policyCostMax);
-      const refusals = yield* this.refusals(this.variables.bind(activation, budget), budget);
-      return { refusals, ...(yield* this.audit(activation)) };
+      const { authorizer: _, 'authorizer.requestResource': __, ...forTexts } = activation;
+      const refusals = yield* this.refusals(
+        this.variables.bind(activation, budget),
+        this.variables.bind(forTexts, budget),
+        budget,
+      );
+      return { refusals, ...(yield* this.audit(forTexts)) };
     } catch (error) {
       if (!(error instanceof MatchConditionsError) && !(error instanceof OutOfBudgetError)) throw error;
       return { ...nothing, refusals: this.failed(0, error.message) };
     }
   }
 
-  private *refusals(activation: Activation, budget: EvaluationBudget): Sliced<Refusal[]> {
+  private *refusals(activation: Activation, forMessages: Activation, budget: EvaluationBudget): Sliced<Refusal[]> {
     const refusals: Refusal[] = [];
     for (const [index, validation] of this.validations.entries()) {
       yield;
       try {
         if (budget.evaluate(validation.expression, activation) === true) continue;
         const { reason = '' } = validation.validation;
-        refusals.push({ index, message: messageOf(validation, activation, budget), reason });
+        refusals.push({ index, message: messageOf(validation, forMessages, budget), reason });
       } catch (error) {
         if (!(error instanceof ExpressionError)) throw error;
         refusals.push(...this.failed(index, error.message));
@@ -122,9 +127,8 @@ function compiledValidation(validation: Validation, environment: CelEnvironment)
   const { expression, messageExpression = '' } = validation;
   return {
     validation,
-    expression: compileExpression(environment, expression.trim(), [types.bool]),
-    message:
-      messageExpression.trim() === '' ? undefined : compileExpression(environment, messageExpression, [types.string]),
+    expression: compileExpression(environment, expression),
+    message: messageExpression.trim() === '' ? undefined : compileExpression(environment, messageExpression),
   };
 }
 

@@ -12,8 +12,7 @@ import {
 import { readYamlDocuments, type YamlDocument } from '@orrery/api/yaml';
 import { errorMessage } from '@orrery/runtime';
 import { ConfigurationFault } from '../../config/decode-configuration.ts';
-import type { AdmissionAttributes } from '../admission-attributes.ts';
-import { ExpressionValidation } from '../policy/expression-validation.ts';
+import { withExpressionErrors } from '../policy/expression-validation.ts';
 
 const staticSuffix = '.static.k8s.io';
 
@@ -61,9 +60,12 @@ function decode(value: unknown, rows: readonly ResourceInfo[]): Manifest {
   applyDefaults(info, object);
   // Validated without the suffix, which the API rejects.
   const name = (object.metadata.name ?? '').replaceAll(staticSuffix, '');
-  const findings = strategyOf(info).validate({ ...object, metadata: { ...object.metadata, name } });
+  const findings = withExpressionErrors(
+    strategyOf(info).validate({ ...object, metadata: { ...object.metadata, name } }),
+    info,
+    object,
+  );
   if (findings.length > 0) throw invalid(info, object.metadata.name, findings);
-  new ExpressionValidation().validate({ info, operation: 'CREATE', subresource: '', object } as AdmissionAttributes);
   return object;
 }
 

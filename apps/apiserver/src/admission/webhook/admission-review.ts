@@ -1,9 +1,9 @@
 import type { ApiObject, Status } from '@orrery/api';
-import { isRecord } from '@orrery/api';
 import type { UserInfo } from '../../authentication/user-info.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { namespaceOf } from '../matching/request-matcher.ts';
 import type { GroupVersionKind } from './admission-kind.ts';
+import type { DecodedReview } from './review-decoding.ts';
 import type { Invocation } from './webhook.ts';
 
 export type ReviewVersion = 'v1' | 'v1beta1';
@@ -91,36 +91,37 @@ export class InvalidAnswerError extends Error {
 
 /** Reads the review that a webhook has sent back. Throws `InvalidAnswerError`. */
 export function readAnswer(
-  review: Readonly<Record<string, unknown>>,
+  review: DecodedReview,
   version: ReviewVersion,
   uid: string,
   mutating: boolean,
 ): AdmissionAnswer {
   const { response } = review;
-  if (!isRecord(response)) throw new InvalidAnswerError('webhook response was absent');
-  if (version === 'v1') checkIdentity(review, response, uid);
-  const patch = typeof response.patch === 'string' && response.patch !== '' ? response.patch : undefined;
-  const patchType = typeof response.patchType === 'string' ? response.patchType : undefined;
-  if (version === 'v1') checkPatch(patch, patchType, mutating);
+  if (response === undefined) throw new InvalidAnswerError('webhook response was absent');
+  const { allowed = false, status, patch, patchType, warnings = [], auditAnnotations = {} } = response;
+  if (version === 'v1') {
+    checkIdentity(review, uid);
+    checkPatch(patch, patchType, mutating);
+  }
   return {
-    allowed: response.allowed === true,
-    result: isRecord(response.status) ? (response.status as Partial<Status>) : undefined,
+    allowed,
+    result: status,
     patch: mutating && patch !== undefined ? Buffer.from(patch, 'base64').toString('utf8') : undefined,
-    patchType: patchType ?? 'JSONPatch',
-    warnings: Array.isArray(response.warnings) ? response.warnings.map(String) : [],
-    auditAnnotations: isRecord(response.auditAnnotations) ? stringsOf(response.auditAnnotations) : {},
+    patchType: (version === 'v1' && patchType) || 'JSONPatch',
+    warnings,
+    auditAnnotations,
   };
 }
 
-function checkIdentity(review: Readonly<Record<string, unknown>>, response: Record<string, unknown>, uid: string) {
-  const got = String(response.uid ?? '');
+function checkIdentity(review: DecodedReview, uid: string): void {
+  const got = review.response?.uid ?? '';
   if (got !== uid) {
     throw new InvalidAnswerError(`expected response.uid=${JSON.stringify(uid)}, got ${JSON.stringify(got)}`);
   }
   const { apiVersion = '', kind = '' } = review;
   if (apiVersion === `${reviewGroup}/v1` && kind === 'AdmissionReview') return;
   const expected = `${reviewGroup}/v1, Kind=AdmissionReview`;
-  const said = String(apiVersion).includes('/') ? String(apiVersion) : `/${apiVersion}`;
+  const said = apiVersion || '/';
   throw new InvalidAnswerError(`expected webhook response of ${expected}, got ${said}, Kind=${kind}`);
 }
 
@@ -137,14 +138,4 @@ function checkPatch(patch: string | undefined, patchType: string | undefined, mu
     throw new InvalidAnswerError('webhook returned response.patchType but not response.patch');
   }
   if (patchType === '') throw new InvalidAnswerError('webhook returned invalid response.patchType of ""');
-}
-
-function stringsOf(record: Record<string, unknown>): Record<string, string> {
-  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, String(value)]));
-}
-
-/** The operations of a patch; empty where there is nothing to do. Throws a `SyntaxError` where it is no JSON. */
-export function patchOperations(patch: string): readonly unknown[] {
-  const operations: unknown = JSON.parse(patch);
-  return Array.isArray(operations) ? operations : [operations];
 }

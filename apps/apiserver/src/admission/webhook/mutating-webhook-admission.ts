@@ -5,8 +5,9 @@ import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import type { ConfigurablePlugin, PluginConfigurations } from '../plugin-configurations.ts';
 import type { Reinvocation } from '../reinvocation.ts';
-import { type AdmissionAnswer, patchOperations } from './admission-review.ts';
+import type { AdmissionAnswer } from './admission-review.ts';
 import { patchObject } from './patched-object.ts';
+import { decodePatch } from './review-decoding.ts';
 import type { ConfiguredWebhook, Invocation } from './webhook.ts';
 import { refusalOf, type WebhookCaller } from './webhook-caller.ts';
 import { CallingWebhookError, denied } from './webhook-errors.ts';
@@ -128,7 +129,7 @@ async function applyPatch(
 
 function decodedPatch(webhook: string, patch: string): readonly unknown[] {
   try {
-    return patchOperations(patch);
+    return decodePatch(patch);
   } catch (cause) {
     const reason = `received undecodable patch in webhook response: ${(cause as Error).message}`;
     throw new CallingWebhookError(webhook, reason, { cause });

@@ -5,6 +5,7 @@ import {
   applyJsonPatch,
   checkShape,
   deepEqual,
+  goJson,
   internal,
   PatchError,
   requestSizeMax,
@@ -12,6 +13,8 @@ import {
   TypeSchemas,
 } from '@orrery/api';
 import type { ObjectVersions } from '../../custom-resources/object-versions.ts';
+import { claimedType, typeMetaProblem, unregisteredKind } from '../../webhooks/type-meta.ts';
+import { MutationError } from '../policy/mutation-error.ts';
 import { carriesResource, type GroupVersionKind } from './admission-kind.ts';
 import type { Invocation } from './webhook.ts';
 
@@ -28,18 +31,22 @@ export function patchObject(
   return changeObject(invocation, object, versions, (before) => patched(before, operations));
 }
 
+/** How a changed object is read: a webhook's unknown fields are dropped, a policy's JSON patch fails for them, and a merge is converted without JSON. */
+export type Decoding = 'lenient' | 'strict' | 'unstructured';
+
 /** Changes `object` in place; `change` gets it in the version that the invocation is about, and leaves it as it is. Was anything changed? */
 export async function changeObject(
   invocation: Invocation,
   object: ApiObject,
   versions: Pick<ObjectVersions, 'convert'>,
   change: (before: ApiObject) => ApiObject,
+  decoding: Decoding = 'lenient',
 ): Promise<boolean> {
   const { row, attributes } = invocation;
   const { info, subresource } = attributes;
   const ownKind = carriesResource(row, subresource);
   const before = ownKind ? await versions.convert(object, info, row) : object;
-  const { after, changed } = completed(invocation, before, change(before));
+  const { after, changed } = completed(invocation, before, change(before), decoding);
   replaceFields(object, ownKind ? await versions.convert(after, row, info) : after);
   return changed;
 }
@@ -48,11 +55,11 @@ export async function changeObject(
 const admittedSizeMax = { values: 4 * requestSizeMax.values, bytes: 4 * requestSizeMax.bytes };
 
 /** What a changed object becomes: what its kind does not know is dropped, and defaults are filled in again. */
-function completed({ attributes, row, kind }: Invocation, before: ApiObject, result: ApiObject) {
+function completed({ attributes, row, kind }: Invocation, before: ApiObject, result: ApiObject, decoding: Decoding) {
   const excess = sizeExcess(result, admittedSizeMax);
   if (excess !== undefined) throw internal(new Error(`the mutated object has ${excess}`));
   // A result shares what it leaves alone with the object, which is about to change.
-  const after = structuredClone(decoded(result, kind, row.release?.types));
+  const after = structuredClone(decoded(result, kind, decoding, row.release?.types));
   const changed = !deepEqual(before, after);
   if (carriesResource(row, attributes.subresource)) {
     applyDefaults(row, after);
@@ -72,13 +79,47 @@ function patched(object: ApiObject, operations: readonly unknown[]): ApiObject {
 let typeNames: ReadonlyMap<string, string> | undefined;
 
 /** As upstream's types would hold it. Kinds without facts (custom resources) are taken as they are. */
-function decoded(object: ApiObject, { group, version, kind }: GroupVersionKind, types?: TypeSchemas): ApiObject {
+function decoded(
+  object: ApiObject,
+  { group, version, kind }: GroupVersionKind,
+  decoding: Decoding,
+  types?: TypeSchemas,
+): ApiObject {
   typeNames ??= TypeSchemas.builtIn().namesByKind();
   const typeName = typeNames.get(`${group}/${version}/${kind}`);
+  const expected = { apiVersion: apiVersionOf({ group, version }), kind };
+  const problem =
+    typeMetaProblem(object) ??
+    (typeName === undefined ? customKindProblem : builtInKindProblem)(object ?? {}, expected);
+  if (problem !== undefined) throw internal(new Error(problem));
   if (typeName === undefined) return object;
-  const { pruned, typeErrors } = checkShape(typeName, object, '', types);
-  if (typeErrors[0] !== undefined) throw internal(new Error(typeErrors[0]));
-  return { ...(pruned as ApiObject), kind, apiVersion: apiVersionOf({ group, version }) };
+  const isUnstructured = decoding === 'unstructured';
+  const { pruned, typeErrors, unknownFields } = checkShape(typeName, object, '', types, { isUnstructured });
+  if (typeErrors[0] !== undefined) {
+    if (!isUnstructured) throw internal(new Error(typeErrors[0]));
+    throw new MutationError(
+      `unable to convert unstructured object to ${group}/${version}, Kind=${kind}: ${typeErrors[0]}`,
+    );
+  }
+  if (decoding === 'strict' && unknownFields.length > 0)
+    throw internal(
+      new Error(
+        `strict decoding error: ${unknownFields.map((path) => `unknown field ${JSON.stringify(path)}`).join(', ')}`,
+      ),
+    );
+  return { ...(pruned as ApiObject), ...expected };
+}
+
+type TypeMeta = ReturnType<typeof claimedType>;
+
+function builtInKindProblem(object: ApiObject, expected: TypeMeta): string | undefined {
+  const claimed = claimedType(object, expected);
+  if (deepEqual(claimed, expected)) return undefined;
+  return unregisteredKind(claimed.apiVersion, claimed.kind, 'pkg/api/legacyscheme/scheme.go:30');
+}
+
+function customKindProblem(object: ApiObject): string | undefined {
+  return object.kind ? undefined : `Object 'Kind' is missing in '${goJson(object)}'`;
 }
 
 function replaceFields(object: ApiObject, by: ApiObject): void {

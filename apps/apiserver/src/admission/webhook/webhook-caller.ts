@@ -21,6 +21,7 @@ import {
   readAnswer,
   reviewVersionOf,
 } from './admission-review.ts';
+import { decodeReview } from './review-decoding.ts';
 import type { AnyWebhook, Invocation } from './webhook.ts';
 import type { WebhookConditions } from './webhook-conditions.ts';
 import { credentialsFor } from './webhook-credentials.ts';
@@ -118,7 +119,7 @@ export class WebhookCaller {
         timeout: timeoutSeconds * 1_000,
         signal: invocation.attributes.signal,
       };
-      const review = await this.client.call(call);
+      const review = decodeReview(await this.client.call(call), version);
       answered = true;
       return readAnswer(review, version, uid, mutating);
     } catch (error) {

@@ -1,5 +1,5 @@
-import { forbidden } from '@orrery/api';
 import { MatchConditions, MatchConditionsError } from '../../expressions/match-conditions.ts';
+import { admissionForbidden } from '../admission-forbidden.ts';
 import { type ExpressionContext, evaluateFor } from '../policy/expression-activation.ts';
 import { expressionEnvironment } from '../policy/expression-environment.ts';
 import type { AnyWebhook, Invocation } from './webhook.ts';
@@ -18,14 +18,13 @@ export class WebhookConditions {
     const conditions = this.compiled.get(webhook) ?? new MatchConditions(matchConditions, this.environment);
     this.compiled.set(webhook, conditions);
     try {
-      return await evaluateFor(invocation, undefined, this.context, undefined, (activation) =>
-        conditions.match(activation),
+      return await evaluateFor(invocation, undefined, this.context, undefined, (_, forConditions) =>
+        conditions.match(forConditions),
       );
     } catch (error) {
       if (!(error instanceof MatchConditionsError)) throw error;
       if (failurePolicy === 'Ignore') return false;
-      const { requested, name } = invocation.attributes;
-      throw forbidden(requested, name, error.message);
+      throw admissionForbidden(invocation.attributes, error.message);
     }
   }
 }

@@ -8,7 +8,7 @@ import { dnsSubdomainErrors } from '../../selectors/label-format.ts';
 import { validateRequiredFormat } from '../field-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { repeatsIn } from '../repeats.ts';
-import { validateMatchResources } from './match-resources-validation.ts';
+import { validateMatchResources, validateMutatingOperations } from './match-resources-validation.ts';
 import { validateParamRef } from './param-validation.ts';
 
 const actions = ['Audit', 'Deny', 'Warn'];
@@ -17,7 +17,7 @@ export const validatingAdmissionPolicyBindingRules: KindRules<ValidatingAdmissio
   countsGenerations: true,
   allowsUnconditionalUpdate: false,
   validate: ({ spec }) => [
-    ...validateBinding(spec, 'matchResources'),
+    ...validateBinding(spec),
     ...validateActions(spec.validationActions ?? [], 'spec.validationActions'),
   ],
 };
@@ -25,18 +25,19 @@ export const validatingAdmissionPolicyBindingRules: KindRules<ValidatingAdmissio
 export const mutatingAdmissionPolicyBindingRules: KindRules<MutatingAdmissionPolicyBinding> = {
   countsGenerations: true,
   allowsUnconditionalUpdate: false,
-  // Upstream's path of this field lacks a letter.
-  validate: ({ spec }) => validateBinding(spec, 'matchResouces'),
+  validate: ({ spec }) => [
+    ...validateBinding(spec),
+    ...validateMutatingOperations(spec.matchResources, 'spec.matchResources'),
+  ],
 };
 
 function validateBinding(
   spec: ValidatingAdmissionPolicyBindingSpec | MutatingAdmissionPolicyBindingSpec,
-  resourcesName: string,
 ): FieldError[] {
   return [
     ...validateRequiredFormat(spec.policyName, dnsSubdomainErrors, 'spec.policyName'),
     ...(spec.paramRef ? validateParamRef(spec.paramRef, 'spec.paramRef') : []),
-    ...(spec.matchResources ? validateMatchResources(spec.matchResources, `spec.${resourcesName}`) : []),
+    ...(spec.matchResources ? validateMatchResources(spec.matchResources, 'spec.matchResources') : []),
   ];
 }
 

@@ -1,11 +1,4 @@
-import {
-  duplicateValue,
-  type FieldError,
-  invalidTexts,
-  invalidValue,
-  notSupported,
-  required,
-} from '../../errors/field-error.ts';
+import { duplicateValue, type FieldError, invalidTexts, invalidValue, required } from '../../errors/field-error.ts';
 import type {
   AuditAnnotation,
   MutatingAdmissionPolicySpec,
@@ -20,9 +13,10 @@ import { qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { validateChoice, validateGivenChoice } from '../choice-validation.ts';
 import { validateConditions } from '../condition/condition-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
+import { ratcheting } from '../ratcheting.ts';
 import { repeatsIn } from '../repeats.ts';
 import { validateMatchConditions } from './match-condition-validation.ts';
-import { validateMatchResources } from './match-resources-validation.ts';
+import { validateMatchResources, validateMutatingOperations } from './match-resources-validation.ts';
 import { validateParamKind } from './param-validation.ts';
 
 type PolicySpec = ValidatingAdmissionPolicySpec | MutatingAdmissionPolicySpec;
@@ -66,6 +60,7 @@ export const mutatingAdmissionPolicyRules: KindRules<MutatingAdmissionPolicy> = 
   allowsUnconditionalUpdate: false,
   validate: ({ spec }, old) => [
     ...validatePolicy(spec, old?.spec),
+    ...validateMutatingOperations(spec.matchConstraints, 'spec.matchConstraints'),
     ...validateMutations(spec.mutations ?? []),
     ...validateChoice(spec.reinvocationPolicy, reinvocationPolicies, 'spec.reinvocationPolicy'),
   ],
@@ -77,7 +72,7 @@ function validatePolicy(spec: PolicySpec, old: PolicySpec | undefined): FieldErr
     deepEqual(spec.paramKind, old.paramKind) &&
     deepEqual(spec.matchConditions, old.matchConditions);
   return [
-    ...validateChoice(spec.failurePolicy, failurePolicies, 'spec.failurePolicy'),
+    ...validateGivenChoice(spec.failurePolicy, failurePolicies, 'spec.failurePolicy'),
     ...(spec.paramKind ? validateParamKind(spec.paramKind, 'spec.paramKind') : []),
     ...validateConstraints(spec),
     ...(sameConditions ? [] : validateMatchConditions(spec.matchConditions ?? [], 'spec.matchConditions')),
@@ -99,7 +94,7 @@ function validateVariable({ name = '', expression = '' }: Partial<Variable>, at:
   const findings: FieldError[] = [];
   if (name.trim() === '') findings.push(required(`${at}.name`, 'name is not specified'));
   else if (!identifier.test(name) || reservedWords.has(name)) {
-    findings.push(invalidValue(`${at}.name`, name, 'name is not a valid CEL identifier'));
+    findings.push(invalidValue(`${at}.name`, name, 'must be a valid CEL identifier'));
   }
   if (expression.trim() === '') findings.push(required(`${at}.expression`, 'expression is not specified'));
   return findings;
@@ -121,9 +116,9 @@ function validateValidation(validation: Validation, at: string): FieldError[] {
     findings.push(invalidValue(`${at}.messageExpression`, messageExpression, 'must be non-empty if specified'));
   }
   if (message !== '' && message.trim() === '') {
-    findings.push(invalidValue(`${at}.message`, message, 'message must be non-empty if specified'));
+    findings.push(invalidValue(`${at}.message`, message, 'must be non-empty if specified'));
   } else if (/[\n\r]/.test(message.trim())) {
-    findings.push(invalidValue(`${at}.message`, message, 'message must not contain line breaks'));
+    findings.push(invalidValue(`${at}.message`, message, 'must not contain line breaks'));
   }
   return [...findings, ...validateGivenChoice(reason, reasons, `${at}.reason`)];
 }
@@ -140,7 +135,7 @@ function validateAuditAnnotations(policy: string, annotations: readonly AuditAnn
     const at = `${path}[${i}]`;
     const name = `${policy}/${key}`;
     findings.push(
-      ...(policy === ''
+      ...(!policy
         ? [invalidValue(`${at}.key`, key, 'requires metadata.name be non-empty')]
         : invalidTexts(`${at}.key`, name, qualifiedNameErrors(name))),
     );
@@ -157,15 +152,18 @@ function validateAuditAnnotations(policy: string, annotations: readonly AuditAnn
 function validateMutations(mutations: readonly Mutation[]): FieldError[] {
   const path = 'spec.mutations';
   if (mutations.length === 0) return [required(path, 'mutations must contain at least one item')];
-  return mutations.flatMap(({ patchType = '', applyConfiguration, jsonPatch }, i) => {
-    const at = `${path}[${i}]`;
-    const [field, source] =
-      patchType === 'JSONPatch'
-        ? (['jsonPatch', jsonPatch] as const)
-        : (['applyConfiguration', applyConfiguration] as const);
-    if (patchType === '') return [required(`${at}.patchType`)];
-    if (!patchTypes.includes(patchType)) return [notSupported(`${at}.patchType`, patchType, patchTypes)];
-    if (!source) return [required(`${at}.${field}`, `must be specified when patchType is ${patchType}`)];
-    return source.expression?.trim() ? [] : [required(`${at}.${field}.expression`, 'expression is not specified')];
-  });
+  return mutations.flatMap((mutation, i) => validateMutation(mutation, `${path}[${i}]`));
+}
+
+function validateMutation(mutation: Mutation, at: string): FieldError[] {
+  const { patchType } = mutation;
+  const findings = validateChoice(patchType, patchTypes, `${at}.patchType`);
+  if (findings.length > 0) return findings;
+  const field = patchType === 'JSONPatch' ? 'jsonPatch' : 'applyConfiguration';
+  const other = patchType === 'JSONPatch' ? 'applyConfiguration' : 'jsonPatch';
+  const when = `be specified when patchType is ${patchType}`;
+  if (!mutation[field]) findings.push(required(`${at}.${field}`, `must ${when}`));
+  else if (!mutation[field].expression?.trim()) findings.push(required(`${at}.${field}.expression`));
+  if (mutation[other]) findings.push(...ratcheting([invalidValue(`${at}.${other}`, `{${other}}`, `must not ${when}`)]));
+  return findings;
 }

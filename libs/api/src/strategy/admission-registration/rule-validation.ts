@@ -75,8 +75,9 @@ function validateResources(resources: readonly string[], path: string): FieldErr
   if (resources.length > 1 && resources.includes('*/*')) {
     findings.push(invalidValue(path, resources, "if '*/*' is present, must not specify other resources"));
   }
-  const plain = resources.some((resource) => resource !== '*' && !resource.includes('/'));
-  if (resources.includes('*') && plain) {
+  // Upstream looks only at the last one.
+  const plain = resources.findLast((resource) => resource !== '' && !resource.includes('/'));
+  if (resources.includes('*') && plain !== '*') {
     const text = "if '*' is present, must not specify other resources without subresources";
     findings.push(invalidValue(path, resources, text));
   }

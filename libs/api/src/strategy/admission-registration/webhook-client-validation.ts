@@ -44,8 +44,9 @@ function validateService(
   at: string,
 ): FieldError[] {
   return [
-    ...(name ? [] : [required(`${at}.name`, 'service name is required')]),
-    ...(namespace ? [] : [required(`${at}.namespace`, 'service namespace is required')]),
+    // Upstream swaps the two.
+    ...(namespace ? [] : [required(`${at}.name`)]),
+    ...(name ? [] : [required(`${at}.namespace`)]),
     ...(port >= 1 && port <= 65_535
       ? []
       : [invalidValue(`${at}.port`, port, 'port is not valid: must be between 1 and 65535, inclusive')]),
