@@ -169,6 +169,7 @@ export class ObjectUpdater {
     yield* awaited(context.notes.yieldIfBusy());
     yield* this.admission.validate(attributes);
     if (target.subresource === '') strategyOf(stored).warnings?.(object, old).forEach(attributes.warn);
+    if (target.subresource === 'status') strategyOf(stored).statusWarnings?.(object).forEach(attributes.warn);
     yield* awaited(context.notes.yieldIfBusy());
     if (isReleased(stored, object)) return { kind: 'delete' };
     return { kind: 'put', object: isUnchanged(object, old) ? old : object };

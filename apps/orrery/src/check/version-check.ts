@@ -87,7 +87,7 @@ class VersionCheck {
       ...service,
       metadata: { ...service.metadata, name, finalizers: undefined, resourceVersion: undefined },
     });
-    await this.cluster.raw.delete(`${path}/${name}`);
+    await this.cluster.raw.request('DELETE', `${path}/${name}`);
     return findings;
   }
 

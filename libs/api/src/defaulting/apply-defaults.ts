@@ -25,7 +25,11 @@ import { defaultLimitRange } from './limit-range-defaults.ts';
 import { defaultNamespace } from './namespace-defaults.ts';
 import { defaultNetworkPolicy } from './network-policy-defaults.ts';
 import { defaultNode } from './node-defaults.ts';
-import { defaultPersistentVolume, defaultPersistentVolumeClaim } from './persistent-volume-defaults.ts';
+import {
+  defaultPersistentVolume,
+  defaultPersistentVolumeClaim,
+  defaultVolumeAttachment,
+} from './persistent-volume-defaults.ts';
 import { defaultPod } from './pod-defaults.ts';
 import { defaultPodTemplate } from './pod-template-defaults.ts';
 import { defaultClusterRoleBinding } from './rbac-defaults.ts';
@@ -101,6 +105,7 @@ export const defaulters: Readonly<Record<string, Defaulter>> = {
   },
   'storage.k8s.io/v1/CSIDriver': defaultCsiDriver,
   'storage.k8s.io/v1/StorageClass': defaultStorageClass,
+  'storage.k8s.io/v1/VolumeAttachment': defaultVolumeAttachment,
 };
 
 /**

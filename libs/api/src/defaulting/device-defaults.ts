@@ -1,7 +1,11 @@
 import type { ResourceClaim, ResourceClaimTemplate, ResourceSlice } from '../generated/kinds.ts';
 import type { ResourceClaimSpec } from '../generated/resource-v1.ts';
 
-interface Counted {
+interface Tolerating {
+  tolerations?: { operator?: string }[];
+}
+
+interface Counted extends Tolerating {
   allocationMode?: string;
   count?: number;
 }
@@ -11,8 +15,9 @@ interface NestedRequest extends Counted {
   deviceClassName?: string;
 }
 
-export function defaultResourceClaim({ spec }: ResourceClaim): void {
+export function defaultResourceClaim({ spec, status }: ResourceClaim): void {
   defaultClaimSpec(spec);
+  status?.allocation?.devices?.results?.forEach(defaultTolerations);
 }
 
 export function defaultResourceClaimTemplate({ spec }: ResourceClaimTemplate): void {
@@ -38,4 +43,9 @@ function defaultClaimSpec({ devices }: ResourceClaimSpec): void {
 function defaultCount(request: Counted): void {
   request.allocationMode ||= 'ExactCount';
   if (request.allocationMode === 'ExactCount') request.count ||= 1;
+  defaultTolerations(request);
+}
+
+function defaultTolerations({ tolerations = [] }: Tolerating): void {
+  for (const toleration of tolerations) toleration.operator ||= 'Equal';
 }

@@ -1,4 +1,9 @@
-import type { PersistentVolume, PersistentVolumeClaim, PersistentVolumeClaimSpec } from '../generated/kinds.ts';
+import type {
+  PersistentVolume,
+  PersistentVolumeClaim,
+  PersistentVolumeClaimSpec,
+  VolumeAttachment,
+} from '../generated/kinds.ts';
 import type { Embedded } from '../resource/resource-type.ts';
 import { defaultNetworkDisks } from './network-disk-defaults.ts';
 
@@ -6,6 +11,14 @@ export function defaultPersistentVolume({ spec, status }: PersistentVolume): voi
   status.phase ||= 'Pending';
   spec.persistentVolumeReclaimPolicy ||= 'Retain';
   spec.volumeMode ??= 'Filesystem';
+  defaultSource(spec);
+}
+
+export function defaultVolumeAttachment({ spec }: VolumeAttachment): void {
+  if (spec.source?.inlineVolumeSpec) defaultSource(spec.source.inlineVolumeSpec);
+}
+
+function defaultSource(spec: PersistentVolume['spec']): void {
   if (spec.hostPath) spec.hostPath.type ??= '';
   defaultNetworkDisks(spec);
 }

@@ -72,6 +72,7 @@ class DisabledFieldFinder {
 /** Upstream stores these, and all below them, even with the gate off. */
 function isOverlooked(field: string, release: KubernetesRelease): boolean {
   if (/^api\.resource\..*\.tolerations$/.test(field)) return !release.has('claimsDropDisabledTolerations');
+  if (field.endsWith('.distinctAttribute')) return !release.has('claimsDropDisabledTolerations');
   return /\.(volumeClaimTemplates?|ContainerStatus\.stopSignal)$/.test(field);
 }
 

@@ -15,8 +15,8 @@ export function validateList<T>(
   return [...items.flatMap((item, i) => validate(item, `${path}[${i}]`)), ...excess];
 }
 
-/** The field that identifies an item, or a computed key with the name that errors give it. */
-type SetKey<T> = (keyof T & string) | { readonly name?: string; of(item: T): unknown };
+/** The field that identifies an item, or a computed key with the name and value that errors give it. */
+type SetKey<T> = (keyof T & string) | { readonly name?: string; readonly shown?: object; of(item: T): unknown };
 
 /** The key of a set of scalars. */
 export const itself = { of: (item: unknown) => item };
@@ -31,11 +31,12 @@ export function validateSet<T>(
 ): FieldError[] {
   const findings = validateList(items, countMax, path, validate);
   if (skipsItems(items.length, countMax)) return findings;
-  const { name, of } = typeof key === 'string' ? { name: key, of: (item: T) => item[key] ?? '' } : key;
+  const { name, shown, of } =
+    typeof key === 'string' ? { name: key, shown: undefined, of: (item: T) => item[key] ?? '' } : key;
   const keys = items.map((item) => of(item));
   const suffix = name === undefined || isEnabled('deviceErrorsAreDeclarative') ? '' : `.${name}`;
   const repeats = [...repeatsIn(keys, (one) => JSON.stringify(one))];
-  return [...findings, ...repeats.map((i) => duplicateValue(`${path}[${i}]${suffix}`, keys[i]))];
+  return [...findings, ...repeats.map((i) => duplicateValue(`${path}[${i}]${suffix}`, shown ?? keys[i]))];
 }
 
 /** The keys and values of a map. Paths abbreviate keys longer than `keyLengthMax`. */

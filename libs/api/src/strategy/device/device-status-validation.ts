@@ -21,6 +21,8 @@ import { itself, validateList, validateSet } from './bounded-list-validation.ts'
 import { validateRawObject } from './device-claim-validation.ts';
 import { validateDriverName, validatePoolName } from './device-format.ts';
 
+/** Upstream's identity consists of interned strings, whose JSON is empty. */
+const shownIdentity = { Driver: {}, Pool: {}, Device: {}, ShareID: {} };
 const conditionCountMax = 8;
 const dataLengthMax = 10 * 1024;
 const interfaceNameLengthMax = 256;
@@ -45,12 +47,12 @@ export function validateDeviceStatuses(
     statuses,
     Number.POSITIVE_INFINITY,
     path,
-    { name: 'deviceID', of: shownIdentity },
+    { name: 'deviceID', of: deviceIdentity, shown: shownIdentity },
     (status, at) => [
       ...validateIdentity(status, at),
       ...(allocated.has(deviceIdentity(status))
         ? []
-        : [invalidValue(at, shownIdentity(status), 'must be an allocated device in the claim')]),
+        : [invalidValue(at, shownIdentity, 'must be an allocated device in the claim')]),
       ...validateStatusConditions(status, `${at}.conditions`),
       ...(status.data === undefined ? [] : validateRawObject(status.data, dataLengthMax, `${at}.data`)),
       ...validateNetworkData(status.networkData, `${at}.networkData`),
@@ -108,10 +110,6 @@ function validateNames(names: readonly string[], path: string): FieldError[] {
 export function deviceIdentity({ driver, pool, device, shareID }: DeviceIdentity): string {
   const id = `${driver}/${pool}/${device}`;
   return shareID === undefined ? id : `${id}/${shareID}`;
-}
-
-function shownIdentity({ driver = '', pool = '', device = '', shareID = '' }: DeviceIdentity) {
-  return { Driver: driver, Pool: pool, Device: device, ShareID: shareID };
 }
 
 function validateStatusConditions(status: AllocatedDeviceStatus, path: string): FieldError[] {

@@ -43,6 +43,7 @@ const semanticVersion =
 
 export const resourceSliceRules: KindRules<ResourceSlice> = {
   countsGenerations: true,
+  countsDroppedFields: true,
   prepareForCreate: ({ spec }, { now }) => {
     for (const { taints } of spec.devices ?? []) dateTaints(taints, now);
   },

@@ -75,14 +75,13 @@ function validateVolumeSpec(spec: PersistentVolumeSpec, name: string): FieldErro
     ...validateCapacity(capacity),
     ...(reclaim ? validateGivenChoice(reclaim, reclaimPolicies, 'spec.persistentVolumeReclaimPolicy') : []),
     ...validateVolumeAffinity(nodeAffinity),
-    ...validateSources(spec, persistentVolumeSources, 'spec'),
+    ...validateSource(spec, 'spec'),
   ];
   const { iscsi, hostPath } = spec;
-  const source = Object.keys(persistentVolumeSources).find((one) => one in spec);
-  if (iscsi && source === 'iscsi')
+
+  if (iscsi && firstSource(spec) === 'iscsi')
     findings.push(...validateTargetPortal(iscsi, name, 'spec.iscsi.targetportal', iscsi.targetPortal));
-  if (source === 'local' && !nodeAffinity)
-    findings.push(required('spec.nodeAffinity', 'Local volume requires node affinity'));
+
   if (hostPath && /^\/+$/.test(hostPath.path) && reclaim === 'Recycle') {
     const text = "may not be 'recycle' for a hostPath mount of '/'";
     findings.push(forbiddenField('spec.persistentVolumeReclaimPolicy', text));
@@ -111,12 +110,29 @@ export function validateInlineVolume(spec: PersistentVolumeSpec, path: string): 
       ? []
       : forbid('persistentVolumeReclaimPolicy', 'may only be Retain')),
     ...forbid('nodeAffinity'),
-    ...validateSources(spec, persistentVolumeSources, path),
+    ...validateSource({ ...spec, nodeAffinity: undefined }, path),
     ...forbid('storageClassName'),
     ...(spec.volumeMode === 'Filesystem'
       ? []
       : forbid('volumeMode', 'may not specify volumeMode other than Filesystem')),
   ];
+}
+
+function validateSource(spec: PersistentVolumeSpec, path: string): FieldError[] {
+  const { flexVolume } = spec;
+  // Upstream allows flexVolume beside a source that it looks at earlier.
+  const errors = validateSources(spec, persistentVolumeSources, path).flatMap((error) =>
+    flexVolume && error.field === `${path}.flexVolume`
+      ? volumeSourceValidators.flexVolume(flexVolume, error.field)
+      : [error],
+  );
+  if (firstSource(spec) !== 'local' || spec.nodeAffinity) return errors;
+  const { own = [], surplus = [] } = Object.groupBy(errors, ({ type }) => (type === 'forbidden' ? 'surplus' : 'own'));
+  return [...own, required(`${path}.nodeAffinity`, 'Local volume requires node affinity'), ...surplus];
+}
+
+function firstSource(spec: PersistentVolumeSpec): string | undefined {
+  return Object.keys(persistentVolumeSources).find((name) => name in spec);
 }
 
 function validateMountAnnotation({ metadata, spec }: PersistentVolume): FieldError[] {
@@ -285,7 +301,7 @@ function withGaKeys(old: NodeAffinity, now: PersistentVolumeSpec['nodeAffinity']
   for (const [i, term] of (renamed.required?.nodeSelectorTerms ?? []).entries()) {
     for (const [j, requirement] of (term.matchExpressions ?? []).entries()) {
       const key = now?.required?.nodeSelectorTerms?.[i]?.matchExpressions?.[j]?.key;
-      if (key !== undefined && gaLabels[requirement.key] === key) requirement.key = key;
+      if (key !== undefined && (gaLabels[requirement.key] ?? '') === key) requirement.key = key;
     }
   }
   return renamed;

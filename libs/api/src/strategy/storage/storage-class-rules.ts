@@ -58,7 +58,8 @@ function validateTopologies(terms: readonly TopologySelectorTerm[], path: string
   const repeats = repeatsIn(terms, (term) => canonicalJson(valuesByKey(term)));
   return terms.flatMap((term, i) => {
     const at = `${path}[${i}].matchLabelExpressions`;
-    const repeated = repeats.has(i);
+    // Upstream takes an empty term for a duplicate.
+    const repeated = repeats.has(i) || !term.matchLabelExpressions?.length;
     return [...validateTopology(term, at), ...(repeated ? [duplicateValue(at, '')] : [])];
   });
 }

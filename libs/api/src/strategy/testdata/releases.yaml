@@ -242,3 +242,51 @@
 - kind: admissionregistration.k8s.io/v1/ValidatingWebhookConfiguration
   cases:
     - {name: a static name, metadata: {name: a.static.k8s.io}, from: '1.36', since: '1.37', before: {warnings: [reserved]}, after: {errors: [reserved]}}
+- kind: v1/Node
+  cases:
+    - name: clearing podCIDRs
+      spec: {podCIDR: 10.1.0.0/24}
+      update: {podCIDR: null, podCIDRs: null}
+      since: '1.38'
+      before: {errors: ['node updates may not change podCIDR']}
+      after: {errors: ['Invalid value: null: field cannot be cleared once set']}
+    - name: a pod CIDR with leading zeros
+      spec: {podCIDR: 10.01.0.0/24}
+      since: '1.36'
+      before: {warnings: [non-standard CIDR value]}
+      after: {errors: [must not have leading 0s]}
+- kind: resource.k8s.io/v1/ResourceSlice
+  base: {spec: {driver: fpga.example.org, allNodes: true, pool: {name: a, resourceSliceCount: 1}}}
+  cases:
+    - name: counter sets beside devices
+      gates: {DRAPartitionableDevices: true}
+      spec:
+        sharedCounters: [{name: board, counters: &cells {cells: {value: '4'}}}]
+        devices: [{name: a, consumesCounters: [{counterSet: board, counters: *cells}]}]
+      from: '1.34'
+      since: '1.35'
+      after: {errors: ['only one of `sharedCounters` or `devices`']}
+    - name: counters of another slice
+      gates: {DRAPartitionableDevices: true}
+      spec: {devices: [{name: a, consumesCounters: [{counterSet: board, counters: *cells}]}]}
+      from: '1.34'
+      since: '1.35'
+      before: {errors: [must reference a counterSet]}
+    - name: request policies and a device's own node
+      spec:
+        devices:
+          - name: a
+            nodeName: rack-1
+            allowMultipleAllocations: true
+            capacity:
+              cells: {value: '8', requestPolicy: {default: '3', validRange: {min: '2', max: '10', step: '2'}}}
+              lanes: {value: '4', requestPolicy: {default: '3', validValues: ['2', '1']}}
+      from: '1.34'
+      since: '1.36'
+      after:
+        errors:
+          - 'max is larger than capacity value: 8'
+          - '"3": value is not a multiple of a given step (2) from (2)'
+          - 'validValues[1]: Invalid value: "1": values must be sorted'
+          - default value is not valid
+          - can only be set if `perDeviceNodeSelection`
