@@ -31,11 +31,12 @@ export const jobRules: KindRules<Job> = {
     inheritTemplateLabels(job);
   },
   prepareForStatusUpdate: inheritTemplateLabels,
-  validate: (job, old) => {
-    const ofSpec = [...validateJobSpec(job.spec, 'spec'), ...validateSelector(job.spec)];
-    // Upstream reports the spec's errors twice in an update.
-    return [...validateGeneratedSelector(job, old), ...ofSpec, ...validatePodHostname(job), ...(old ? ofSpec : [])];
-  },
+  validate: (job, old) => [
+    ...validateGeneratedSelector(job, old),
+    ...validateJobSpec(job.spec, 'spec'),
+    ...validateSelector(job.spec),
+    ...validatePodHostname(job),
+  ],
   validateUpdate: (job, old) => [
     ...validateCompletions(job.spec, old.spec),
     ...validateSelectorUnchanged(job.spec.selector, old.spec.selector),

@@ -1,15 +1,12 @@
-import { type FieldError, forbiddenField, invalidValue, required } from '../../errors/field-error.ts';
-import { findingsOfEach } from '../../errors/findings.ts';
+import { type FieldError, forbiddenField, invalidValue } from '../../errors/field-error.ts';
 import type { Container, NodeAffinity, NodeSelectorTerm, Pod, PodSpec, Toleration } from '../../generated/kinds.ts';
 import { canonicalJson } from '../../object/canonical-json.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
 import { semanticEqual } from '../../object/semantic-equal.ts';
 import { differenceText } from '../difference-text.ts';
 import { internalValue, sortedMap } from '../internal-value/internal-value.ts';
-import { validateTrimmedImage } from './image-validation.ts';
-import { validatePodAnnotations, validatePodAnnotationsUpdate } from './pod-annotations-validation.ts';
+import { validatePodAnnotationsUpdate } from './pod-annotations-validation.ts';
 import { deadlineSecondsMax } from './pod-spec-validation.ts';
-import { validateTolerations } from './toleration-validation.ts';
 
 const otherFieldsText =
   'pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)';
@@ -19,14 +16,8 @@ const termsPath = 'spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDur
 /** A pod's spec is fixed but for a few fields. */
 export function validatePodUpdate(pod: Pod, old: Pod): FieldError[] {
   const findings = validatePodAnnotationsUpdate(pod.metadata.annotations, old.metadata.annotations);
-  // Upstream reports errors in annotations, images and tolerations a second time.
-  findings.push(...validatePodAnnotations(pod.metadata.annotations, pod.spec, 'metadata.annotations'));
-  for (const list of ['containers', 'initContainers'] as const) {
-    const containers = pod.spec[list] ?? [];
-    if (containers.length !== (old.spec[list]?.length ?? 0))
-      return [...findings, forbiddenField(`spec.${list}`, 'pod updates may not add or remove containers')];
-    findings.push(...validateImages(containers, `spec.${list}`));
-  }
+  const count = validateContainerCount(pod.spec, old.spec);
+  if (count) return [...findings, count];
   const deadline = validateDeadlineChange(pod.spec.activeDeadlineSeconds, old.spec.activeDeadlineSeconds);
   findings.push(...deadline);
   if (deadline.length > 0 && pod.spec.activeDeadlineSeconds !== undefined) return findings;
@@ -44,10 +35,11 @@ function isGated({ schedulingGates = [] }: PodSpec): boolean {
   return schedulingGates.length > 0;
 }
 
-function validateImages(containers: readonly Container[], path: string): FieldError[] {
-  return findingsOfEach(containers, ({ image }, i) =>
-    image ? validateTrimmedImage(image, `${path}[${i}].image`) : [required(`${path}[${i}].image`)],
+function validateContainerCount(spec: PodSpec, old: PodSpec): FieldError | undefined {
+  const list = (['containers', 'initContainers'] as const).find(
+    (name) => (spec[name]?.length ?? 0) !== (old[name]?.length ?? 0),
   );
+  return list && forbiddenField(`spec.${list}`, 'pod updates may not add or remove containers');
 }
 
 function validateDeadlineChange(seconds: number | undefined, old: number | undefined): FieldError[] {
@@ -66,7 +58,7 @@ function validateTolerationChange(tolerations: readonly Toleration[], old: reado
   const now = new Set(tolerations.map(withoutSeconds));
   const kept = old.every((before) => now.has(withoutSeconds(before)));
   return kept
-    ? validateTolerations(tolerations, 'spec.tolerations')
+    ? []
     : [forbiddenField('spec.tolerations', 'existing toleration can not be modified except its tolerationSeconds')];
 }
 

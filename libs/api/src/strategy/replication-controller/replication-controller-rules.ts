@@ -13,11 +13,7 @@ export const replicationControllerRules: KindRules<ReplicationController> = {
   garbageCollection: 'OrphanByDefault',
   countsGenerations: true,
   prepareForStatusUpdate: inheritTemplateLabels,
-  validate: ({ spec }, old) => {
-    const findings = validateSpec(spec);
-    // Upstream reports each error of an update twice.
-    return old ? [...findings, ...findings] : findings;
-  },
+  validate: ({ spec }) => validateSpec(spec),
   validateStatusUpdate: ({ status }) => validateReplicaSetStatus(status),
   warnings: (controller, old) => [
     ...(old ? [] : podNameWarnings(controller.metadata.name)),

@@ -86,8 +86,7 @@ function validateTemplate(template: PodTemplateSpec, old: StatefulSetSpec | unde
   if (!isEnabled('statefulSetTemplatesAreValidated')) return validateTemplateMetadata(template, path);
   const findings = validatePodTemplate(template, path);
   const wasInvalid = findings.length > 0 && old && validatePodTemplate(templateOfPods(old), path).length > 0;
-  // Upstream reports errors in the metadata twice.
-  return [...(wasInvalid ? [] : findings), ...validateTemplateMetadata(template, path)];
+  return wasInvalid ? validateTemplateMetadata(template, path) : findings;
 }
 
 function validatePodManagementPolicy(policy: string | undefined): FieldError[] {
