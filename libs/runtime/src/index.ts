@@ -60,6 +60,7 @@ export * from './time/backoff.ts';
 export * from './time/clock.ts';
 export * from './time/deadline.ts';
 export * from './time/duration.ts';
+export * from './time/duration-problem.ts';
 export * from './time/event-loop.ts';
 export { sleepOrStop } from './time/sleep.ts';
 export * from './time/system-clock.ts';

@@ -1,3 +1,5 @@
+import { durationProblem } from '@orrery/runtime';
+
 /** A text that is no schedule. The message is that of upstream's cron library. */
 export class CronScheduleError extends Error {
   override readonly name = 'CronScheduleError';
@@ -121,7 +123,7 @@ function parseField(text: string, bounds: Bounds): Field {
 function parseEvery(text: string): number {
   const every = text.slice(everyPrefix.length);
   if (!duration.test(every)) {
-    throw new CronScheduleError(`failed to parse duration ${text}: time: invalid duration ${JSON.stringify(every)}`);
+    throw new CronScheduleError(`failed to parse duration ${text}: ${durationProblem(every)}`);
   }
   let total = 0;
   for (const [, amount, unit = ''] of every.matchAll(/(\d+\.?\d*|\.\d+)([a-zµμ]+)/g)) {

@@ -1,12 +1,11 @@
 import { fieldErrorsText, TypeSchemas } from '@orrery/api';
-import { type Milliseconds, parseDuration } from '@orrery/runtime';
+import { durationProblem, type Milliseconds, parseDuration } from '@orrery/runtime';
 import {
   ConfigurationFault,
   type ConfigurationKind,
   decodeConfiguration,
   parseConfiguration,
 } from '../../config/decode-configuration.ts';
-import { durationProblem } from '../../config/duration-problem.ts';
 import type { NamedFiles } from '../../config/read-file.driver.ts';
 import {
   type AuthorizationConfiguration,

@@ -1,7 +1,6 @@
 import { checkShape, fieldErrorsText, isRecord, TypeSchemas } from '@orrery/api';
 import { type RepeatedKey, readYaml, type YamlDocument } from '@orrery/api/yaml';
-import { type Milliseconds, parseDuration } from '@orrery/runtime';
-import { durationProblem } from '../../config/duration-problem.ts';
+import { durationProblem, type Milliseconds, parseDuration } from '@orrery/runtime';
 import {
   type EncryptionConfiguration,
   EncryptionConfigurationError,

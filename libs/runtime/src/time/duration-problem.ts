@@ -1,7 +1,7 @@
 const number = String.raw`(?:\d+\.?\d*|\.\d+)`;
 const lastPart = new RegExp(`^[+-]?(?:${number}(?:ns|us|µs|ms|s|m|h)(?=[\\d.]))*${number}([^\\d.]*)`);
 
-/** Why a text of a configuration is no duration, in Go's words. */
+/** Why a text is no duration, in Go's words. */
 export function durationProblem(text: string): string {
   const unit = lastPart.exec(text)?.[1];
   const shown = JSON.stringify(text);
