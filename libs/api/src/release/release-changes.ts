@@ -57,7 +57,6 @@ export const releaseChanges = {
   preemptionHonoursEmptyBudgetSelectors: { since: '1.38' },
   preferCloseIsDeprecated: { since: '1.35' },
   quotasWarnOfRequestsAboveLimits: { since: '1.35' },
-  requestMappingsMayShareAResource: { since: '1.35' },
   resizeErrorsNameTheirCause: { since: '1.36' },
   resizePolicyErrorsNameThePod: { since: '1.36' },
   runtimeClassErrorsAreDeclarative: { since: '1.36' },
