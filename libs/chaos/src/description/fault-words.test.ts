@@ -38,6 +38,7 @@ describe('a fault in words', () => {
     ['conflict user=a verb=update,get', 'conflict strikes the verbs update, patch, not "get"'],
     ['api-error user=a verb=PUT', 'strikes the verbs get, list,'],
     ['stale-cache user=a verb=get', 'stale-cache takes no verb'],
+    ['stale-cache user=a resource=po/status', 'stale-cache takes no subresource'],
     ['api-error user=a resource=/status', 'resource must be NAME[.GROUP][/SUBRESOURCE]'],
     ['api-error user=a resource=po/status subresource=log', 'the subresource is given twice'],
     ['partition service=a namespace=b', 'namespace needs pod or podLabels'],

@@ -220,7 +220,8 @@ function checkPodFault(fault: Fault): void {
 
 function checkRequests(fault: Fault): void {
   const { kind, resource, subresource } = fault;
-  const { verbs = allVerbs }: FaultKind = faultKinds[kindOf(fault)];
+  const { takes, verbs = allVerbs }: FaultKind = faultKinds[kindOf(fault)];
+  if (subresourceOf(fault) && !takes.includes('subresource')) throw new ChaosError(`${kind} takes no subresource`);
   const other = verbsOf(fault).find((verb) => !verbs.includes(verb));
   if (other !== undefined) throw new ChaosError(`${kind} strikes the verbs ${verbs.join(', ')}, not "${other}"`);
   if (resource === undefined) return;
