@@ -54,6 +54,11 @@ it('warns of a fault in failOn that never strikes, unless the test skips it', as
   expect(printed).toEqual(['the fault "lost-node" in failOn never struck, or was left out']);
 });
 
+it('takes null for a list of faults', async () => {
+  const lists: object = { without: null, failOn: null };
+  expect((await testReconciler(MetadataCopier, { ...copying, ...lists, replay: 'calm' })).trials).toEqual(['calm']);
+});
+
 it.each<Partial<ReconcilerTest>>([
   { replay: 'delete-owned' },
   { replay: 'drift', without: ['edit-owned'] },

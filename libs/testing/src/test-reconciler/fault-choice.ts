@@ -2,8 +2,8 @@ import { faultIds, faultName, faultNames } from '@orrery/chaos';
 import type { Chance } from '../trials/fault-plan.ts';
 
 /** The catalogue's names for the names and aliases in an option. */
-export function namesIn(spellings: readonly string[] = []): string[] {
-  return spellings.flatMap((spelling) => faultNames('testReconciler', spelling));
+export function namesIn(spellings: readonly string[] | null | undefined): string[] {
+  return (spellings ?? []).flatMap((spelling) => faultNames('testReconciler', spelling));
 }
 
 /** Two faults have the id `drift`, and differ in their targets. */

@@ -1,7 +1,7 @@
 import { faultName, faultSpellings } from '@orrery/chaos';
 import { checkOptionNames, DeclarationError } from '@orrery/controller';
 import { defineOperator, type Operator, type ReconcilerSource } from '@orrery/operator';
-import { checkOptions, errorMessage, type OptionRules, rule } from '@orrery/runtime';
+import { checkOptions, errorMessage, type OptionRule, type OptionRules, rule } from '@orrery/runtime';
 import { keepMode, keepOpen } from '../cluster-keeper.driver.ts';
 import { attachRecording, recordingDirectory } from '../failure-recordings.driver.ts';
 import type { TestCluster } from '../test-cluster.ts';
@@ -139,7 +139,8 @@ function bugOf(
 }
 
 function checkTest(test: ReconcilerTest): void {
-  const faults = rule.array(rule.oneOf(faultSpellings('testReconciler')));
+  const list = rule.array(rule.oneOf(faultSpellings('testReconciler')));
+  const faults: OptionRule = (value, path) => list(value ?? [], path);
   const rules: OptionRules<ReconcilerTest> = {
     steps: rule.any,
     always: rule.warn(rule.function),
