@@ -39,7 +39,7 @@ it("the guide's line for kubebuilder's Makefile makes setup-envtest choose Orrer
   const chosen = (script: string) =>
     project.run('env', [`HOME=${folder}`, 'npm_config_update_notifier=false', 'sh', '-c', script]);
   expect(readFileSync(join(await chosen(line), 'kube-apiserver'), 'utf8')).toContain('orrery');
-  await expect(chosen(line.replace('ENVTEST_USE_ENV=1', ''))).rejects.toThrow('no such version');
+  await expect(chosen(line.replace('ENVTEST_USE_ENV=1', ''))).rejects.toThrow('no applicable on-disk versions');
 });
 
 it('the test of examples/fabric8 passes [needs mvn]', async () => {
