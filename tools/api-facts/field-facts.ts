@@ -3,6 +3,7 @@ import { factName, type GoApi, type GoField, type GoType, markerValues, splitGoN
 /** See `FieldSchema` in `libs/api`. */
 export interface FieldFact {
   readonly t: string;
+  readonly go?: string;
   readonly req?: 1;
   readonly zero?: string;
   readonly def?: unknown;
@@ -42,6 +43,7 @@ export function fieldFact(api: GoApi, field: GoField): FieldFact {
   const keys = markerValues(field, 'listMapKey');
   const fact = {
     t: factName(resolvedType(api, field.type)),
+    go: definedTypeOf(api, field.type),
     req: isOptional ? undefined : 1,
     zero: zeroFormOf(api, field, omitsEmpty),
     def: defaultOf(api, field) || undefined,
@@ -65,6 +67,15 @@ export function resolvedType(api: GoApi, type: string): string {
   const declared = api.types[type];
   if (declared === undefined) throw new Error(`${type} is in no package that go-api.ts lists`);
   return structOf(api, type) && !declared.isAlias ? type : resolvedType(api, declared.type);
+}
+
+/** As Go prints it (`[]v1.Capability`), for a type that has a name which `resolvedType` loses. */
+function definedTypeOf(api: GoApi, type: string): string | undefined {
+  const [goName = ''] = /k8s\.io[^>]*/.exec(type) ?? [];
+  const declared = api.types[goName];
+  if (declared === undefined || structOf(api, goName)) return undefined;
+  if (declared.isAlias) return definedTypeOf(api, type.replace(goName, declared.type));
+  return type.replace(/\*|k8s\.io.*\/|>/g, '').replace('map<', 'map[string]');
 }
 
 function structOf(api: GoApi, goName: string): GoType | undefined {

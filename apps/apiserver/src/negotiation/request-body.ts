@@ -24,6 +24,8 @@ export function mediaTypeOf(contentType: string | undefined): string {
 export interface DecodedBody {
   readonly value: unknown;
   readonly duplicateFields: readonly string[];
+  /** See `StrictJson`. */
+  readonly floatLiterals?: ReadonlyMap<string, string> | undefined;
 }
 
 /**
@@ -86,8 +88,8 @@ function recognized(parse: () => DecodedBody, prefix: string, body: Uint8Array, 
 export function parseJson(body: Uint8Array): DecodedBody {
   const text = Buffer.from(body.buffer, body.byteOffset, body.byteLength).toString('utf8');
   checkJsonValueCount(text);
-  const { value, duplicateFields, inexactIntegers } = parseJsonStrict(text);
-  return { value: inexactIntegers.length === 0 ? value : parseExactJson(text), duplicateFields };
+  const { value, duplicateFields, inexactIntegers, floatLiterals } = parseJsonStrict(text);
+  return { value: inexactIntegers.length === 0 ? value : parseExactJson(text), duplicateFields, floatLiterals };
 }
 
 /** Throws `SyntaxError`. */

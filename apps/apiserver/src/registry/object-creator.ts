@@ -15,7 +15,7 @@ import { type AdmissionChain, attributesOf } from '../admission/admission.ts';
 import { withExpressionErrors } from '../admission/policy/expression-validation.ts';
 import type { CachedObject } from '../cache/cached-object.ts';
 import type { FieldTracker } from './field-tracker.ts';
-import { adoptNamespace } from './object-metadata.ts';
+import { adoptNamespace, dropSystemFields, keptSystemFields, revisionOf } from './object-metadata.ts';
 import type { ObjectStore } from './object-store.ts';
 import { dedupOwnerReferences } from './owner-references.ts';
 import { createOptionsOf, type ResourceContext, writeOptionsOf } from './resource-context.ts';
@@ -37,6 +37,7 @@ export class ObjectCreator {
 
   *create(context: ResourceContext, object: ApiObject): Task<CachedObject> {
     yield* awaited(context.notes.yieldIfBusy());
+    dropSystemFields(object);
     yield* this.fields.track(context, undefined, object);
     return yield* this.createTracked(context, object);
   }
@@ -82,10 +83,13 @@ export class ObjectCreator {
     yield* awaited(context.notes.yieldIfBusy());
     adoptNamespace(object, context);
     dedupOwnerReferences(object, context.notes, 'afterAdmission');
+    if (context.target.verb === 'patch') revisionOf(object);
+    const kept = keptSystemFields(object, options.dryRun);
     strategy.prepareForCreate(object, {
       ...strategyContext(this.host, attributes.namespace, context.user),
       warn: attributes.warn,
     });
+    Object.assign(object.metadata, kept);
     const undo: Undo[] = [];
     try {
       for (const hook of this.hooks) undo.push(...(yield* awaited(hook.beforeCreate(stored, object, options.dryRun))));

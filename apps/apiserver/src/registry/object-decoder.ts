@@ -11,15 +11,16 @@ import {
   invalidValue,
   isBadRequest,
   isRecord,
-  parseApiVersion,
   protobufMediaType,
   type ResourceInfo,
   type ResourceLookup,
+  type ShapeOptions,
   strictDecoding,
   unsupportedMediaType,
 } from '@orrery/api';
 import { awaited, type Task } from '@orrery/runtime';
 import { type DecodedBody, decodeBody, mediaTypeOf, unrecognized } from '../negotiation/request-body.ts';
+import { type ExpectedKind, kindProblem } from './built-in-kind-check.ts';
 import { checkCustomKind, checkPatchedCustomKind, MissingKindError } from './custom-kind-check.ts';
 import { type FieldValidation, fieldValidationOf, type ResourceContext } from './resource-context.ts';
 
@@ -33,14 +34,9 @@ export interface PatchedValue {
   readonly value: unknown;
   /** What strict decoding found in the patch itself. */
   readonly findings: readonly string[];
+  readonly decoding?: ShapeOptions;
   /** The value as errors show it. */
   text(): string;
-}
-
-interface ExpectedKind {
-  readonly group: string;
-  readonly version: string;
-  readonly kind: string;
 }
 
 /** Turns what clients send into objects of the stored version, with defaults: checks kind and shape, and notes what is to be warned of. */
@@ -56,11 +52,16 @@ export class ObjectDecoder {
     }
     const body = decodeBody(request.body, contentType, info.kind);
     yield* awaited(context.notes.yieldIfBusy());
-    const fields = info.custom === undefined ? this.fieldsOf(body.value, info) : customFields(body.value, context);
+    const fields =
+      info.custom === undefined ? this.fieldsOf(body.value, info, request.body) : customFields(body.value, context);
     const requested = fieldValidationOf(request.query);
     // A newer client's fields: upstream skips unknown field numbers silently.
     const validation = mediaTypeOf(contentType) === protobufMediaType ? 'Ignore' : requested;
-    const judged = this.judged(info, inspect(fields, info), body.duplicateFields, validation);
+    const inspected = inspect(fields, info, {
+      floatLiterals: body.floatLiterals,
+      warn: (text) => context.notes.warn(text),
+    });
+    const judged = this.judged(info, inspected, body.duplicateFields, validation);
     for (const warning of judged.warnings) context.notes.warn(warning);
     yield* awaited(context.notes.yieldIfBusy());
     const object = completed(judged.fields, context);
@@ -72,7 +73,10 @@ export class ObjectDecoder {
   decodePatched(patched: PatchedValue, context: ResourceContext): ApiObject {
     const { info, request, notes } = context;
     const validation = fieldValidationOf(request.query);
-    const inspected = inspect(this.patchedFields(patched, info), info);
+    const inspected = inspect(this.patchedFields(patched, info), info, {
+      ...patched.decoding,
+      warn: (text) => notes.warn(text),
+    });
     const [typeError] = inspected.typeErrors;
     if (typeError !== undefined) throw invalidPatch(patched, typeError);
     const findings = [...patched.findings, ...inspected.unknownFields.map(unknownField)].slice(0, findingsMax);
@@ -91,13 +95,16 @@ export class ObjectDecoder {
       custom.pruneMetadata(value);
       return { object: completed(value as unknown as Record<string, unknown>, context), typeErrors: [] };
     }
-    const { fields, typeErrors } = inspect(value as unknown as Record<string, unknown>, context.info);
-    return { object: completed(fields, context), typeErrors };
+    const { fields, typeErrors } = inspect(value as unknown as Record<string, unknown>, context.info, {
+      isUnstructured: true,
+      warn: (text) => context.notes.warn(text),
+    });
+    return { object: typeErrors.length > 0 ? value : completed(fields, context), typeErrors };
   }
 
   /** Checks a body against a kind that need not be the resource's own (scale, binding, options of a deletion). */
   shape(
-    { value, duplicateFields }: DecodedBody,
+    { value, duplicateFields, floatLiterals }: DecodedBody,
     expected: ExpectedKind,
     typeName: string,
     validation: FieldValidation,
@@ -105,19 +112,19 @@ export class ObjectDecoder {
     const fields = this.fieldsOf(value, expected);
     const { fields: judged, warnings } = this.judged(
       expected,
-      inspect(fields, { typeName, release: this.resources.all()[0]?.release }),
+      inspect(fields, { typeName, release: this.resources.all()[0]?.release }, { floatLiterals }),
       duplicateFields,
       validation,
     );
     return { value: judged, warnings };
   }
 
-  private fieldsOf(value: unknown, expected: ExpectedKind): Record<string, unknown> {
-    if (!isRecord(value)) {
-      throw badRequest(`${unreadableKind}json: cannot unmarshal the body into an object`);
-    }
-    this.checkKind(value, expected);
-    return value;
+  private fieldsOf(value: unknown, expected: ExpectedKind, body?: Uint8Array): Record<string, unknown> {
+    const problem = kindProblem(value, expected, this.resources);
+    if (problem === undefined) return value as Record<string, unknown>;
+    if (problem.type === 'otherKind') throw cannotBeHandled(problem.got, expected.kind, problem.detail);
+    if (problem.type === 'otherVersion') throw badRequest(problem.detail);
+    throw unrecognized(body ?? Buffer.from(JSON.stringify(value) ?? ''), expected.kind, problem.detail);
   }
 
   private patchedFields(patched: PatchedValue, info: ResourceInfo): Record<string, unknown> {
@@ -150,35 +157,6 @@ export class ObjectDecoder {
       warnings: validation === 'Warn' ? findings : [],
     };
   }
-
-  /** A body may leave out kind and version; what it says must be what the path takes. */
-  private checkKind(value: Record<string, unknown>, expected: ExpectedKind): void {
-    const apiVersion = apiVersionOf(expected);
-    const { kind = expected.kind, apiVersion: version = apiVersion } = value;
-    if (typeof kind !== 'string' || typeof version !== 'string') {
-      throw badRequest(`${unreadableKind}kind and apiVersion must be strings`);
-    }
-    const sameKind = kind === expected.kind || kind === '';
-    const sameVersion = version === apiVersion || version === '';
-    if (sameKind && sameVersion) return;
-    const parsed = parseApiVersion(version);
-    const known = parsed !== undefined && this.resources.byKind(parsed.group, parsed.version, kind) !== undefined;
-    const got = { version: parsed?.version ?? version, kind };
-    if (!known) {
-      const cause = `no kind ${JSON.stringify(kind)} is registered for version ${JSON.stringify(version)} in scheme "pkg/api/legacyscheme/scheme.go:30"`;
-      throw cannotBeHandled(got, expected.kind, cause);
-    }
-    if (!sameVersion) {
-      throw badRequest(
-        `the API version in the data (${version}) does not match the expected API version (${apiVersion})`,
-      );
-    }
-    throw cannotBeHandled(
-      got,
-      expected.kind,
-      `converting (${goName(parsed, kind)}) to (${internalName(expected)}): unknown conversion`,
-    );
-  }
 }
 
 interface Inspected {
@@ -203,13 +181,14 @@ function customFields(value: unknown, { request, info }: ResourceContext): Recor
 function inspect(
   fields: Record<string, unknown>,
   { custom, typeName, release }: Pick<ResourceInfo, 'custom' | 'typeName' | 'release'>,
+  options: ShapeOptions,
 ): Inspected {
   if (custom !== undefined) {
     const { value, unknownFields, typeErrors } = custom.decode(fields);
     return { fields: value, unknownFields, typeErrors };
   }
   if (typeName === '') return { fields, unknownFields: [], typeErrors: [] };
-  const { pruned, unknownFields, typeErrors } = checkShape(typeName, fields, '', release?.types);
+  const { pruned, unknownFields, typeErrors } = checkShape(typeName, fields, '', release?.types, options);
   return { fields: pruned as Record<string, unknown>, unknownFields, typeErrors };
 }
 
@@ -232,13 +211,4 @@ function unknownField(path: string): string {
 
 function duplicateField(path: string): string {
   return `duplicate field ${JSON.stringify(path)}`;
-}
-
-function goName(version: { readonly version: string }, kind: string): string {
-  return `${version.version}.${kind}`;
-}
-
-function internalName({ group, kind }: { readonly group: string; readonly kind: string }): string {
-  const goPackage = group === '' ? 'core' : (group.split('.')[0] ?? group);
-  return `${goPackage}.${kind}`;
 }

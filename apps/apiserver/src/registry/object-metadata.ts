@@ -1,5 +1,5 @@
-import { type ApiObject, badRequest, conflict, invalid, invalidValue } from '@orrery/api';
-import type { ResourceContext } from './resource-context.ts';
+import { type ApiObject, badRequest, conflict, invalid, invalidValue, unknownFailure } from '@orrery/api';
+import { type ResourceContext, writeOptionsOf } from './resource-context.ts';
 
 /** The namespace of the body must be that of the path; a body without one takes it over. */
 export function adoptNamespace(object: ApiObject, context: ResourceContext): void {
@@ -36,25 +36,72 @@ export function checkResourceVersion(
   unconditional: boolean,
 ): void {
   const { info, target } = context;
-  const given = object.metadata.resourceVersion ?? '';
-  if (given === '' || given === '0') {
+  const given = revisionOf(object);
+  if (given === 0) {
     if (unconditional) return;
     const error = invalidValue('metadata.resourceVersion', 0, 'must be specified for an update');
-    throw invalid(info, target.name, [error]);
+    throw invalid({ group: info.group, kind: info.resource }, target.name, [error]);
   }
-  if (!/^\d+$/.test(given)) {
-    const error = invalidValue('metadata.resourceVersion', given, 'must be an integer');
-    throw invalid(info, target.name, [error]);
-  }
-  if (given !== String(revision)) throw conflict(info, target.name);
+  if (given !== revision) throw conflict(info, target.name);
 }
 
-/** Throws `Conflict` when the object is another one of the same name. */
+/** 0 where there is none. Throws for a malformed one, with upstream's 500. */
+export function revisionOf({ metadata: { resourceVersion = '' } }: ApiObject): number {
+  if (/^\d*$/.test(resourceVersion)) return Number(resourceVersion);
+  throw unknownFailure(`strconv.ParseUint: parsing ${JSON.stringify(resourceVersion)}: invalid syntax`);
+}
+
+/** Throws `Conflict` when the object is another one of the same name. In a patch the uid is no precondition, but an immutable field. */
 export function checkUid(object: ApiObject, old: ApiObject, context: ResourceContext): void {
   const given = object.metadata.uid ?? '';
-  if (given === '' || given === old.metadata.uid) return;
+  if (given === '' || given === old.metadata.uid || context.target.verb === 'patch') return;
   const detail = `Precondition failed: UID in precondition: ${given}, UID in object meta: ${old.metadata.uid}`;
-  throw conflict(context.info, context.target.name, detail);
+  const error = `StorageError: invalid object, Code: 4, Key: ${upstreamKey(context)}, ResourceVersion: 0`;
+  throw conflict(context.info, context.target.name, `${error}, AdditionalErrorMsg: ${detail}`);
+}
+
+const upstreamPrefixes: Readonly<Record<string, string>> = {
+  apiservices: 'apiregistration.k8s.io/apiservices',
+  customresourcedefinitions: 'apiextensions.k8s.io/customresourcedefinitions',
+  endpoints: 'services/endpoints',
+  ingresses: 'ingress',
+  nodes: 'minions',
+  replicationcontrollers: 'controllers',
+  services: 'services/specs',
+};
+
+/** The etcd key that upstream's error names. */
+function upstreamKey(context: ResourceContext): string {
+  const {
+    info: { custom, group, resource, namespaced },
+    target,
+  } = context;
+  const prefix = custom ? `${group}/${resource}` : (upstreamPrefixes[resource] ?? resource);
+  const root = writeOptionsOf(context).dryRun ? '' : '/registry';
+  return [root, prefix, ...(namespaced ? [target.namespace] : []), target.name].join('/');
+}
+
+/** What a POST may not set, and so neither its field manager nor admission sees. */
+export function dropSystemFields({ metadata }: { readonly metadata: Partial<ApiObject['metadata']> }): void {
+  for (const field of [
+    'uid',
+    'creationTimestamp',
+    'deletionTimestamp',
+    'deletionGracePeriodSeconds',
+    'selfLink',
+  ] as const)
+    if (field in metadata) delete metadata[field];
+}
+
+/** What strategies drop from a new object, and upstream does not. Only its storage clears `selfLink` and `resourceVersion`. */
+export function keptSystemFields({ metadata }: ApiObject, isDryRun: boolean): Partial<ApiObject['metadata']> {
+  const { deletionTimestamp, deletionGracePeriodSeconds, selfLink, resourceVersion } = metadata;
+  return {
+    ...(deletionTimestamp && { deletionTimestamp }),
+    ...(deletionGracePeriodSeconds !== undefined && { deletionGracePeriodSeconds }),
+    ...(isDryRun && selfLink && { selfLink }),
+    ...(isDryRun && resourceVersion && { resourceVersion }),
+  };
 }
 
 /** Throws `Conflict` where an object that does not exist is to be a certain one. */

@@ -13,6 +13,7 @@ import {
   resourceVersionSplice,
   spliceResourceVersion,
   storageKey,
+  storedForm,
 } from '@orrery/api';
 import { awaited, type Task, taskPromise, type Work } from '@orrery/runtime';
 import { CachedObject } from '../cache/cached-object.ts';
@@ -81,7 +82,11 @@ export class ObjectStore {
     if (options.dryRun) {
       const { stored: existing } = yield* awaited(this.store.get(key));
       if (existing !== undefined) throw alreadyExists(stored, name);
-      return yield* awaited(this.versions.serveOne(stored, new CachedObject(key, 0, value)));
+      const { metadata } = converted;
+      const echoed = metadata.resourceVersion
+        ? Buffer.from(JSON.stringify({ ...storedForm(converted), metadata }))
+        : value;
+      return yield* awaited(this.versions.serveOne(stored, new CachedObject(key, 0, echoed)));
     }
     if (this.sharesObjects) noteWrite(key, converted, value);
     const writing = this.withLease(options, (lease) =>

@@ -6,10 +6,13 @@ import {
   applyMergePatch,
   applyStrategicMergePatch,
   badRequest,
+  floatPathLengthMax,
+  jsonKind,
   jsonPatchFindings,
   PatchError,
   patchText,
   rejectedRequest,
+  type ShapeOptions,
   type TypeSchemas,
   tooLarge,
   unsupportedMediaType,
@@ -66,11 +69,32 @@ export function applyPatch(
   try {
     const value = patched(patch, document, typeName, context.info.release?.types);
     const findings = fieldValidationOf(context.request.query) === 'Ignore' ? [] : findingsOf(patch);
-    return { value, findings, text: () => (form === 'strategic' ? patchText(patch.value) : JSON.stringify(value)) };
+    return {
+      value,
+      findings,
+      decoding: decodingOf(patch),
+      text: () => (form === 'strategic' ? patchText(patch.value) : JSON.stringify(value)),
+    };
   } catch (error) {
     if (error instanceof PatchError) throw patchFailure(error);
     throw error;
   }
+}
+
+/** JSON patches and merge patches carry their numbers into the object as they are written. */
+function decodingOf({ form, value, floatLiterals }: PatchRequest): ShapeOptions {
+  if (form === 'strategic') return { isUnstructured: true };
+  if (form !== 'json' || !floatLiterals) return { floatLiterals };
+  const targetOf = (_: string, index: string) =>
+    String((value as { path?: unknown }[])[Number(index)]?.path)
+      .slice(1, floatPathLengthMax)
+      .replace(/\/(\d+)(?=\/|$)/g, '[$1]')
+      .replaceAll('/', '.');
+  return {
+    floatLiterals: new Map(
+      [...floatLiterals].map(([path, text]) => [path.replace(/^\[(\d+)\]\.value/, targetOf), text]),
+    ),
+  };
 }
 
 function patched({ form, value }: PatchRequest, document: ApiObject, typeName: string, types?: TypeSchemas): unknown {
@@ -114,11 +138,6 @@ function readJson(body: Uint8Array, prefix: string): DecodedBody {
     if (cause instanceof ApiError) throw cause;
     throw badRequest(`${prefix}${cause instanceof Error ? cause.message : ''}`);
   }
-}
-
-function jsonKind(value: unknown): string {
-  if (Array.isArray(value)) return 'array';
-  return typeof value === 'boolean' ? 'bool' : typeof value;
 }
 
 /** An applied object is YAML, and clients mostly send the JSON that YAML contains. */

@@ -1,6 +1,6 @@
 import {
-  isConflict,
   isNotFound,
+  isStaleWrite,
   Job,
   type JobStatus,
   keyOf,
@@ -315,7 +315,7 @@ async function release(pod: Pod, { api }: ReconcileContext): Promise<void> {
     await api.patch(Pod, keyOf(pod), { type: 'strategic', body });
   } catch (error) {
     if (isNotFound(error)) return;
-    const isReplaced = isConflict(error) && (await api.get(Pod, keyOf(pod)))?.metadata.uid !== uid;
+    const isReplaced = isStaleWrite(error) && (await api.get(Pod, keyOf(pod)))?.metadata.uid !== uid;
     if (!isReplaced) throw error;
   }
 }

@@ -1,4 +1,4 @@
-import { isConflict, isNotFound, type KubernetesRelease, keyOf, Pod, PodDisruptionBudget } from '@orrery/api/objects';
+import { isNotFound, isStaleWrite, type KubernetesRelease, keyOf, Pod, PodDisruptionBudget } from '@orrery/api/objects';
 import { formatTime } from '@orrery/runtime';
 import type { PodInfo } from '../cluster-cache/node-info.ts';
 import type { FailedAttempt, Plugin, PluginContext, PostFilterResult, Victims } from '../framework/plugin.ts';
@@ -90,7 +90,7 @@ export class DefaultPreemption implements Plugin {
       await api.delete(Pod, keyOf(victim), { preconditions: { uid: victim.metadata.uid } });
     } catch (error) {
       // Another pod of its name has taken its place, or none.
-      if (isNotFound(error) || isConflict(error)) return false;
+      if (isNotFound(error) || isStaleWrite(error)) return false;
       throw error;
     }
     return true;

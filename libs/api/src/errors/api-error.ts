@@ -34,6 +34,12 @@ export function isConflict(error: unknown): boolean {
   return reasonOf(error) === 'Conflict';
 }
 
+/** A conflict, or the response to a patch that names the uid of an object which another one has replaced. */
+export function isStaleWrite(error: unknown): boolean {
+  const causes = error instanceof ApiError ? error.status.details?.causes : undefined;
+  return isConflict(error) || (causes ?? []).some(({ field }) => field === 'metadata.uid');
+}
+
 export function isInvalid(error: unknown): boolean {
   return reasonOf(error) === 'Invalid';
 }

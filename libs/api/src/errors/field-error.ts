@@ -87,7 +87,7 @@ export function forbiddenField(field: string, detail: string): FieldError {
 }
 
 export function tooLong(field: string, lengthMax: number): FieldError {
-  return { type: 'tooLong', field, detail: `may not be more than ${lengthMax} bytes` };
+  return { type: 'tooLong', field, detail: `may not be more than ${lengthMax} ${lengthMax === 1 ? 'byte' : 'bytes'}` };
 }
 
 export function tooMany(field: string, actual: number, countMax: number): FieldError {

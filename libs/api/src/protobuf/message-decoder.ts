@@ -152,15 +152,13 @@ function readScalar(reader: BinaryReader, wireType: WireType, field: WireField):
 function readPlain(reader: BinaryReader, wireType: WireType, field: WireField): unknown {
   const scalar = field.value.kind === 'scalar' ? field.value.scalar : 'bytes';
   if (wireTypes[scalar] !== wireType) throw wrongWireType(wireType, field);
-  if (scalar === 'int64') return exactNumber(BigInt(reader.int64()), field);
+  if (scalar === 'int64') return exactNumber(BigInt(reader.int64()));
   return reader[scalar]();
 }
 
-/** Rather an error than another number. */
-function exactNumber(value: bigint, { name }: WireField): number {
-  const number = Number(value);
-  if (Number.isSafeInteger(number)) return number;
-  throw new RangeError(`proto: cannot keep number ${value} of ${name} exactly: integers may have at most 53 bits here`);
+/** A bigint where a number would round, as from JSON. */
+function exactNumber(value: bigint): number | bigint {
+  return Number.isSafeInteger(Number(value)) ? Number(value) : value;
 }
 
 function bytesOf(reader: BinaryReader, wireType: WireType, field: WireField): Uint8Array {

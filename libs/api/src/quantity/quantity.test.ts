@@ -28,7 +28,10 @@ describe('a quantity', () => {
     ['0.0001u', '1n'],
     ['-1.5', '-1500m'],
     ['+5', '5'],
-    ['1e60', '9223372036854775807'],
+    ['9Ei', '9223372036854775807'],
+    ['1000E', '1e21'],
+    ['1e999999999', '1e90'],
+    ['Mi', '0'],
   ])('%s is written as %s', (text, canonical) => {
     expect(canonicalQuantity(text)).toBe(canonical);
   });
@@ -39,7 +42,7 @@ describe('a quantity', () => {
     }
   });
 
-  it.each(['', '.', 'abc', '1.2.3', '1 k', '--1'])('refuses %j by its form', (text) => {
+  it.each(['', 'abc', '1.2.3', '1 k', '--1'])('refuses %j by its form', (text) => {
     expect(() => Quantity.parse(text)).toThrow(
       "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'",
     );

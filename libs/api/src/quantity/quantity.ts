@@ -28,10 +28,12 @@ const binarySuffixes = ['', 'Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'];
 
 /** Smallest step: a quantity counts whole nanos, finer values round away from zero. */
 const nanosPerUnit = 1_000_000_000n;
-/** Largest quantity; larger ones become it, as upstream does. */
-const nanosMax = (2n ** 63n - 1n) * nanosPerUnit;
+/** Larger quantities with a binary suffix become this one, as upstream does. */
+const binaryNanosMax = (2n ** 63n - 1n) * nanosPerUnit;
+/** Upstream has no limit for the others. */
+const decimalNanosMax = 10n ** 99n;
 /** An exponent beyond this can only give zero steps or the maximum; keeps a hostile `1e999999999` cheap. */
-const exponentMax = 60;
+const exponentMax = 99;
 
 /** The pattern above and big integers take more than linear time. */
 const textLengthMax = 256;
@@ -81,12 +83,15 @@ export class Quantity {
     const match = shape.exec(text);
     if (!match) return shapeText;
     const [, sign, whole = '', fraction = '', suffix = ''] = match;
-    if (whole === '' && fraction === '') return shapeText;
+    if (text === '') return shapeText;
     const scale = scaleOf(suffix);
     if (scale === undefined) return suffixText;
     const digits = BigInt(whole + fraction);
     const nanos = scale.nanosOf(digits, fraction.length);
-    return new Quantity(clamp(sign === '-' ? -nanos : nanos), scale.format);
+    return new Quantity(
+      clamp(sign === '-' ? -nanos : nanos, scale.format === 'binarySI' ? binaryNanosMax : decimalNanosMax),
+      scale.format,
+    );
   }
 
   /** A whole number of units. */
@@ -129,14 +134,19 @@ export class Quantity {
     return new Quantity(-this.nanos, this.format);
   }
 
+  /** Away from zero. This quantity itself where nothing changes. */
+  roundedUpToMilli(): Quantity {
+    return this.nanos % 1_000_000n === 0n ? this : Quantity.ofMilli(divideAway(this.nanos, 1_000_000n), this.format);
+  }
+
   /** Whole units, rounded up (away from zero). Exact up to 2^53. */
   toNumber(): number {
-    return Number(divideAway(this.nanos, nanosPerUnit));
+    return Number(divideAway(clamp(this.nanos, binaryNanosMax), nanosPerUnit));
   }
 
   /** Thousandths, rounded up (away from zero): CPU as the scheduler counts it. */
   milliValue(): number {
-    return Number(divideAway(this.nanos, 1_000_000n));
+    return Number(divideAway(clamp(this.nanos, binaryNanosMax), 1_000_000n));
   }
 
   /** The value as a float, for ratios and metrics. */
@@ -175,11 +185,11 @@ export class Quantity {
   private decimalText(asExponent: boolean): string {
     let mantissa = this.nanos;
     let exponent = -9;
-    while (mantissa % 1000n === 0n && exponent < 18) {
+    while (mantissa % 1000n === 0n) {
       mantissa /= 1000n;
       exponent += 3;
     }
-    const suffix = asExponent ? (exponent === 0 ? '' : `e${exponent}`) : decimalNames.get(exponent);
+    const suffix = asExponent || exponent > 18 ? (exponent === 0 ? '' : `e${exponent}`) : decimalNames.get(exponent);
     return `${mantissa}${suffix}`;
   }
 }
@@ -231,7 +241,7 @@ function divideAway(value: bigint, divisor: bigint): bigint {
   return value < 0n ? quotient - 1n : quotient + 1n;
 }
 
-function clamp(nanos: bigint): bigint {
+function clamp(nanos: bigint, nanosMax = decimalNanosMax): bigint {
   if (nanos > nanosMax) return nanosMax;
   return nanos < -nanosMax ? -nanosMax : nanos;
 }

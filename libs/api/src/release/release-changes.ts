@@ -45,6 +45,7 @@ export const releaseChanges = {
   incompletePoolFailsOnlyItsNodes: { since: '1.38' },
   initContainersCannotRestartOnResize: { since: '1.36' },
   jobStartTimeErrorsSayImmutable: { since: '1.36' },
+  labelErrorsCountBytes: { since: '1.35' },
   memoryLimitsShrinkInPlace: { since: '1.34' },
   metricsApiIsStable: { since: '1.37' },
   missingCsiDriversPreventScheduling: { onlyIfChosen: true },

@@ -1,8 +1,12 @@
-import { formatTime, parseTime } from '@orrery/runtime';
 import { Findings } from '../errors/findings.ts';
-import { Quantity, QuantityError } from '../quantity/quantity.ts';
+import { QuantityError } from '../quantity/quantity.ts';
+import { decodeBytes } from './decode-bytes.ts';
+import { decodeQuantity, withRoundedAmounts } from './decode-quantity.ts';
+import { decodeTime } from './decode-time.ts';
 import { isRecord } from './json-object.ts';
-import type { FieldSchema, FieldType, ScalarType } from './type-schemas.ts';
+import { floatPathLengthMax } from './parse-json-strict.ts';
+import { conversionError, goTypeAt, jsonKind, type Place, pathTo, unmarshalError } from './type-error.ts';
+import type { FieldType } from './type-schemas.ts';
 import { TypeSchemas } from './type-schemas.ts';
 import { absentValue, isSameAsNone, zeroValue } from './zero-value.ts';
 
@@ -19,49 +23,52 @@ export interface ShapeReport {
   readonly pruned: unknown;
 }
 
+export interface ShapeOptions {
+  /** The value comes from an apply or a strategic merge patch. Upstream converts those without JSON: its errors differ, and integers overflow. */
+  readonly isUnstructured?: boolean | undefined;
+  /** See `StrictJson`. */
+  readonly floatLiterals?: ReadonlyMap<string, string> | undefined;
+  /** With it, most integers beyond 53 bits are capped instead of rejected. */
+  readonly warn?: ((text: string) => void) | undefined;
+}
+
 /** Compares a value with a type of the API. Never changes it. `path` stands before all reported paths. */
 export function checkShape(
   typeName: string,
   value: unknown,
   path = '',
   schemas: TypeSchemas = TypeSchemas.builtIn(),
+  options: ShapeOptions = {},
 ): ShapeReport {
-  const check = new ShapeCheck(schemas);
+  const check = new ShapeCheck(schemas, options);
   const pruned = check.value(schemas.typeOf(typeName), value, { parent: undefined, step: path, struct: undefined });
-  return { unknownFields: check.unknownFields.items, typeErrors: check.typeErrors.items, pruned };
+  return { unknownFields: check.unknownFields.items, typeErrors: check.errors(), pruned };
 }
 
-/** Where a value stands. Only messages need paths as text, and most values give no reason for one. */
-interface Place {
-  /** `undefined` at the top, where `step` is the path that stands before all others. */
-  readonly parent: Place | undefined;
-  /** Name of a field, key of a map or index of a list. */
-  readonly step: string | number;
-  /** Type that the step is a field of; `undefined` for keys and indexes. */
-  readonly struct: string | undefined;
-}
+type Scalar = FieldType & { kind: 'scalar' };
 
-const goScalars: Record<ScalarType, string> = {
-  string: 'string',
-  bytes: '[]uint8',
-  int32: 'int32',
-  int64: 'int64',
-  double: 'float64',
-  boolean: 'bool',
-};
+/** Integers that identify or order something, unlike durations, counts and limits: a capped one would be wrong. */
+const exactIntegers = /\.(?:DeviceAttribute|ControllerRevision|ResourcePool)$/;
 
 const integerRanges = { int32: 2 ** 31, int64: 2 ** 63 } as const;
 
 const schemaType = 'apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps';
-const nestedSchemaTypes: ReadonlySet<string> = new Set([`${schemaType}OrArray`, `${schemaType}OrBool`]);
+const nestedSchemaType: FieldType = { kind: 'object', typeName: schemaType };
 
 class ShapeCheck {
   readonly unknownFields = new Findings();
+  private readonly typeErrors = new Findings();
+  /** Of types that decode themselves. Go stops there, and forgets the errors before. */
+  private readonly fatalErrors = new Findings();
 
   constructor(
     private readonly schemas: TypeSchemas,
-    readonly typeErrors = new Findings(),
+    private readonly options: ShapeOptions,
   ) {}
+
+  errors(): string[] {
+    return [...this.fatalErrors.items, ...this.typeErrors.items];
+  }
 
   value(type: FieldType, value: unknown, place: Place): unknown {
     switch (type.kind) {
@@ -72,15 +79,15 @@ class ShapeCheck {
       case 'map':
         return this.map(type, value, place);
       case 'scalar':
-        return this.scalar(type.scalar, value, place);
+        return this.scalar(type, value, place);
       case 'intOrString':
-        return this.intOrString(value);
+        return this.intOrString(value, place);
       case 'quantity':
-        return this.quantity(value);
+        return this.quantity(value, place);
       case 'time':
-        return this.time(value, type.micro);
+        return this.time(value, type.micro, place);
       case 'any':
-        return nestedSchemaTypes.has(type.typeName) ? this.nestedSchema(value, place) : value;
+        return type.typeName.startsWith(schemaType) ? this.nestedSchema(type.typeName, value, place) : value;
       default:
         return type satisfies never;
     }
@@ -88,13 +95,13 @@ class ShapeCheck {
 
   private object(typeName: string, value: unknown, place: Place): unknown {
     if (value === null) return zeroValue({ kind: 'object', typeName }, this.schemas);
-    if (!isRecord(value)) return this.wrongType(value, goName(typeName), place);
+    if (!isRecord(value)) return this.wrongType(value, { kind: 'object', typeName }, place);
     const { fields, alwaysPresent } = this.schemas.get(typeName);
     const held: Record<string, unknown> = { ...value };
     let isComplete = true;
     for (const name in held) {
       const given = held[name];
-      const fieldValue = this.field(fields.get(name), given, { parent: place, step: name, struct: typeName });
+      const fieldValue = this.field(given, { parent: place, step: name, struct: typeName, field: fields.get(name) });
       if (fieldValue === undefined) isComplete = false;
       if (fieldValue !== given) held[name] = fieldValue;
     }
@@ -104,20 +111,29 @@ class ShapeCheck {
   }
 
   /** A CRD's `items` or `additionalProperties`. Upstream decodes them separately, and so drops their unknown fields without a warning. */
-  private nestedSchema(value: unknown, place: Place): unknown {
-    return isRecord(value) ? new ShapeCheck(this.schemas, this.typeErrors).object(schemaType, value, place) : value;
+  private nestedSchema(typeName: string, value: unknown, place: Place): unknown {
+    if (!isRecord(value)) {
+      if (!typeName.endsWith('OrBool') || typeof value === 'boolean') return value;
+      return this.abort('boolean or JSON schema expected', value);
+    }
+    const nested = new ShapeCheck(this.schemas, { warn: this.options.warn });
+    const schema = this.fatalErrors.isFull ? value : nested.value(nestedSchemaType, value, place);
+    const [error] = nested.errors();
+    return error === undefined ? schema : this.abort(error, schema);
   }
 
   /** `undefined` where the object is to have no such field. */
-  private field(field: FieldSchema | undefined, value: unknown, place: Place): unknown {
+  private field(value: unknown, place: Place): unknown {
+    const { field } = place;
     if (!field && !this.unknownFields.isFull) this.unknownFields.add(pathTo(place));
     if (!field || value === null) return undefined;
     const held = this.value(field.type, value, place);
-    return isSameAsNone(field, held) ? undefined : held;
+    if (held === null || isSameAsNone(field, held)) return undefined;
+    return held === value || this.fatalErrors.items.length > 0 ? held : withRoundedAmounts(field, held);
   }
 
   private list(type: FieldType & { kind: 'list' }, value: unknown, place: Place): unknown {
-    if (!Array.isArray(value)) return this.wrongType(value, goType(type), place);
+    if (!Array.isArray(value)) return this.wrongType(value, type, place);
     return value.map((item: unknown, i) => {
       if (item === null) return zeroValue(type.items, this.schemas);
       return this.value(type.items, item, { parent: place, step: i, struct: undefined });
@@ -125,7 +141,7 @@ class ShapeCheck {
   }
 
   private map(type: FieldType & { kind: 'map' }, value: unknown, place: Place): unknown {
-    if (!isRecord(value)) return this.wrongType(value, goType(type), place);
+    if (!isRecord(value)) return this.wrongType(value, type, place);
     // Spreading a large map is slow, but it defines a key `__proto__`, so that the assignment below does not change the prototype.
     const pruned: Record<string, unknown> = Object.hasOwn(value, '__proto__') ? { ...value } : {};
     for (const key of Object.keys(value)) {
@@ -139,181 +155,130 @@ class ShapeCheck {
     return pruned;
   }
 
-  private scalar(scalar: ScalarType, value: unknown, place: Place): unknown {
-    switch (scalar) {
+  private scalar(type: Scalar, value: unknown, place: Place): unknown {
+    switch (type.scalar) {
       case 'string':
-        return typeof value === 'string' ? value : this.wrongType(value, 'string', place);
+        return typeof value === 'string' ? value : this.wrongType(value, type, place);
       case 'boolean':
-        return typeof value === 'boolean' ? value : this.wrongType(value, 'bool', place);
+        return typeof value === 'boolean' ? value : this.wrongType(value, type, place);
       case 'double':
-        return typeof value === 'number' || typeof value === 'bigint'
-          ? Number(value)
-          : this.wrongType(value, 'float64', place);
+        return isNumeric(value) ? Number(value) : this.wrongType(value, type, place);
       case 'bytes':
-        return this.bytes(value, place);
+        return this.bytes(type, value, place);
       case 'int32':
       case 'int64':
-        return this.integer(scalar, value, place);
+        return this.isInteger(type.scalar, value, place) ? value : this.oddInteger(type, value, place);
       default:
-        return scalar satisfies never;
+        return type.scalar satisfies never;
     }
   }
 
-  private integer(scalar: 'int32' | 'int64', value: unknown, place: Place): unknown {
-    if (typeof value === 'bigint' && scalar === 'int64') return this.tooManyBits(value, place);
-    if (typeof value !== 'number') return this.wrongType(value, scalar, place);
+  private isInteger(scalar: 'int32' | 'int64', value: unknown, place: Place): boolean {
     const range = integerRanges[scalar];
-    if (Number.isInteger(value) && value >= -range && value < range) return value;
-    return this.wrongType(value, scalar, place, `number ${value}`);
+    const fits = typeof value === 'number' && Number.isInteger(value) && value >= -range && value < range;
+    return fits && this.floatLiteralAt(place) === undefined;
+  }
+
+  private oddInteger(type: Scalar, value: unknown, place: Place): unknown {
+    if (!isNumeric(value)) return this.wrongType(value, type, place);
+    const overflows = this.options.isUnstructured && (typeof value === 'bigint' || Number.isInteger(value));
+    if (type.scalar === 'int32' && overflows) return Number(BigInt.asIntN(32, BigInt(value)));
+    if (type.scalar === 'int64' && typeof value === 'bigint') return this.capped(value, place);
+    if (overflows) return this.capped(-(2n ** 63n), place);
+    return this.wrongType(value, type, place, this.describeNumber(value, place));
   }
 
   /** Fields of built-in kinds are numbers to everybody who reads them. */
-  private tooManyBits(value: bigint, place: Place): unknown {
+  private capped(value: bigint, place: Place): unknown {
     if (this.typeErrors.isFull) return value;
-    this.typeErrors.add(
-      `json: cannot keep number ${value} of ${pathTo(place)} exactly: integers may have at most 53 bits here`,
-    );
-    return value;
+    const { warn } = this.options;
+    const problem = `cannot keep number ${value} of ${pathTo(place)} exactly: integers may have at most 53 bits here`;
+    if (!warn || exactIntegers.test(place.struct ?? place.parent?.struct ?? ''))
+      return this.reject(`json: ${problem}`, value);
+    const kept = value < 0 ? Number.MIN_SAFE_INTEGER : Number.MAX_SAFE_INTEGER;
+    warn(`${problem}; using ${kept}`);
+    return kept;
   }
 
-  private bytes(value: unknown, place: Place): unknown {
-    if (typeof value !== 'string') return this.wrongType(value, goScalars.bytes, place);
-    const compact = value.replace(/[\r\n]/g, '');
-    const at = illegalBase64At(compact);
-    if (at >= 0) this.typeErrors.add(`illegal base64 data at input byte ${at}`);
-    return compact;
+  private bytes(type: Scalar, value: unknown, place: Place): unknown {
+    if (Array.isArray(value)) return this.byteList(value, place);
+    if (typeof value !== 'string') return this.wrongType(value, type, place);
+    const decoded = decodeBytes(value);
+    if (typeof decoded === 'string') return decoded;
+    return this.reject(`${this.options.isUnstructured ? 'error decoding from json: ' : ''}${decoded.error}`, value);
   }
 
-  private intOrString(value: unknown): unknown {
-    if (typeof value === 'string') return value;
-    if (typeof value === 'number' && Number.isInteger(value)) return value;
-    const got = typeof value === 'number' ? `number ${value}` : jsonKind(value);
-    this.typeErrors.add(`json: cannot unmarshal ${got} into Go value of type int32`);
-    return value;
+  /** Go also reads bytes from a list of numbers. */
+  private byteList(items: readonly unknown[], place: Place): unknown {
+    const wrong = items.find((item) => item !== null && (typeof item !== 'number' || item !== (item & 0xff)));
+    if (wrong === undefined) return Buffer.from(items as number[]).toString('base64');
+    if (this.options.isUnstructured) return this.reject('unrecognized type: uint8', items);
+    return this.reject(unmarshalError(this.describeNumber(wrong, place), 'uint8', place), items);
   }
 
-  private quantity(value: unknown): unknown {
-    if (this.typeErrors.isFull) return value;
+  private intOrString(value: unknown, place: Place): unknown {
+    if (typeof value === 'string' || this.isInteger('int32', value, place)) return value;
+    return this.abortWithType(this.describeNumber(value, place), 'int32', value, place);
+  }
+
+  private quantity(value: unknown, place: Place): unknown {
+    if (this.fatalErrors.isFull) return value;
     try {
-      return Quantity.parse(
-        typeof value === 'number'
-          ? value
-          : typeof value === 'bigint' || typeof value === 'string'
-            ? String(value).trim()
-            : '',
-      ).toString();
+      if (typeof value === 'string') return decodeQuantity(/[\t\r\n]/.test(value) ? value : value.trim());
+      return decodeQuantity(isNumeric(value) ? (this.floatLiteralAt(place) ?? String(value)) : '');
     } catch (error) {
       if (!(error instanceof QuantityError)) throw error;
-      this.typeErrors.add(error.message);
-      return value;
+      return this.abort(error.message, value);
     }
   }
 
-  private time(value: unknown, micro: boolean): unknown {
-    if (typeof value !== 'string') return this.wrongType(value, 'string');
-    const canonical = canonicalTime(value, micro);
-    if (typeof canonical === 'string') return canonical;
-    const layout = micro ? '2006-01-02T15:04:05.000000Z07:00' : '2006-01-02T15:04:05Z07:00';
-    const { unread, as } = canonical;
-    this.typeErrors.add(
-      `parsing time ${JSON.stringify(value)} as "${layout}": cannot parse ${JSON.stringify(unread)} as "${as}"`,
-    );
-    return value;
+  private time(value: unknown, micro: boolean, place: Place): unknown {
+    if (typeof value !== 'string') return this.abortWithType(jsonKind(value), 'string', value, place);
+    const decoded = decodeTime(value, micro);
+    return decoded === null || typeof decoded === 'string' ? decoded : this.abort(decoded.error, value);
   }
 
-  /** Without a place for types that decode themselves: they do not know where they stand. */
-  private wrongType(value: unknown, wanted: string, place?: Place, got: string = jsonKind(value)): unknown {
+  private floatLiteralAt(place: Place): string | undefined {
+    const { floatLiterals } = this.options;
+    const path = floatLiterals && pathTo(place);
+    return path && path.length <= floatPathLengthMax ? floatLiterals?.get(path) : undefined;
+  }
+
+  private describeNumber(value: unknown, place: Place): string {
+    return isNumeric(value) ? `number ${this.floatLiteralAt(place) ?? value}` : jsonKind(value);
+  }
+
+  private wrongType(value: unknown, type: FieldType, place: Place, got = jsonKind(value)): unknown {
     if (this.typeErrors.isFull) return value;
-    this.typeErrors.add(`json: cannot unmarshal ${got} into ${goPlace(place)} of type ${wanted}`);
+    const { isUnstructured } = this.options;
+    return this.reject(
+      isUnstructured ? conversionError(value, type, place) : unmarshalError(got, goTypeAt(type, place), place),
+      value,
+    );
+  }
+
+  private abortWithType(got: string, wanted: string, value: unknown, place: Place): unknown {
+    if (this.fatalErrors.isFull) return value;
+    return this.abort(unmarshalError(got, wanted, this.options.isUnstructured ? undefined : place), value);
+  }
+
+  private reject(error: string, value: unknown): unknown {
+    this.typeErrors.add(error);
+    return value;
+  }
+
+  private abort(error: string, value: unknown): unknown {
+    this.fatalErrors.add(error);
     return value;
   }
 }
 
-/** Most times come in canonical form. Days after the 28th are not in every month, and so left to the calendar. */
-const utcSeconds = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\dZ$/;
-
-/** In UTC; with six digits of a second or none. Otherwise what is left of the text, and the part of the layout that it does not fit. */
-function canonicalTime(text: string, micro: boolean): string | { readonly unread: string; readonly as: string } {
-  if (!micro && utcSeconds.test(text)) return text;
-  const [, seconds, rest = ''] = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(.*)$/.exec(text) ?? [];
-  if (seconds === undefined) return { unread: text, as: '2006' };
-  const [, fraction = '', zone] = (micro ? /^\.(\d{6})(.*)$/ : /^(?:[.,](\d+))?(.*)$/).exec(rest) ?? [];
-  if (zone === undefined) return { unread: rest, as: '.000000' };
-  const at = /^(Z|[+-]\d\d:\d\d)$/.test(zone) ? parseTime(seconds + zone) : undefined;
-  if (at === undefined) return { unread: zone, as: 'Z07:00' };
-  return micro ? `${formatTime(at).slice(0, -1)}.${fraction}Z` : formatTime(at);
-}
-
-/** Position of the first byte that is not base64, as Go counts it; -1 where all is well. */
-function illegalBase64At(text: string): number {
-  const bad = text.search(/[^A-Za-z0-9+/=]/);
-  if (bad >= 0) return bad;
-  const padding = text.indexOf('=');
-  const body = padding < 0 ? text : text.slice(0, padding);
-  if (padding >= 0 && (text.length % 4 !== 0 || !/^={1,2}$/.test(text.slice(padding)))) return padding;
-  return text.length % 4 === 0 ? -1 : body.length - (body.length % 4);
-}
-
-function jsonKind(value: unknown): string {
-  if (Array.isArray(value)) return 'array';
-  if (typeof value === 'boolean') return 'bool';
-  return typeof value === 'bigint' ? 'number' : typeof value;
-}
-
-function goType(type: FieldType): string {
-  switch (type.kind) {
-    case 'list':
-      return `[]${goType(type.items)}`;
-    case 'map':
-      return `map[string]${goType(type.values)}`;
-    case 'scalar':
-      return goScalars[type.scalar];
-    case 'object':
-    case 'any':
-      return goName(type.typeName);
-    case 'quantity':
-      return 'resource.Quantity';
-    case 'intOrString':
-      return 'intstr.IntOrString';
-    case 'time':
-      return type.micro ? 'v1.MicroTime' : 'v1.Time';
-    default:
-      return type satisfies never;
-  }
-}
-
-/** `api.core.v1.PodSpec` → `v1.PodSpec`. */
-function goName(typeName: string): string {
-  return typeName.split('.').slice(-2).join('.');
+function isNumeric(value: unknown): value is number | bigint {
+  return typeof value === 'number' || typeof value === 'bigint';
 }
 
 function withoutUndefined(fields: Readonly<Record<string, unknown>>): Record<string, unknown> {
   const kept: Record<string, unknown> = {};
   for (const name in fields) if (fields[name] !== undefined) kept[name] = fields[name];
   return kept;
-}
-
-function pathTo({ parent, step }: Place): string {
-  if (parent === undefined) return String(step);
-  const above = pathTo(parent);
-  return typeof step === 'number' ? `${above}[${step}]` : join(above, step);
-}
-
-/** The innermost field that a value is or stands below: `Go struct field PodSpec.spec.containers`. */
-function goPlace(place: Place | undefined): string {
-  let field = place;
-  while (field !== undefined && field.struct === undefined) field = field.parent;
-  if (field?.struct === undefined) return 'Go value';
-  return `Go struct field ${field.struct.slice(field.struct.lastIndexOf('.') + 1)}.${goPathTo(field)}`;
-}
-
-/** Go's paths have neither indexes nor keys of maps. */
-function goPathTo({ parent, step, struct }: Place): string {
-  if (parent === undefined) return String(step);
-  const above = goPathTo(parent);
-  return struct === undefined ? above : join(above, String(step));
-}
-
-function join(path: string, name: string): string {
-  return path === '' ? name : `${path}.${name}`;
 }

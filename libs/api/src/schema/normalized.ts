@@ -1,3 +1,5 @@
+import { withoutSpareBits } from './decode-bytes.ts';
+import { withRoundedAmounts } from './decode-quantity.ts';
 import { type FieldSchema, type FieldType, type ObjectSchema, TypeSchemas } from './type-schemas.ts';
 import { absentValue, isSameAsNone } from './zero-value.ts';
 
@@ -12,6 +14,7 @@ export function normalized<T>(typeName: string, value: T, schemas = TypeSchemas.
 }
 
 function normalizedValue(schemas: TypeSchemas, type: FieldType, value: unknown): unknown {
+  if (typeof value === 'string' && isBytes(type)) return withoutSpareBits(value);
   if (typeof value !== 'object' || value === null) return value;
   switch (type.kind) {
     case 'object':
@@ -19,7 +22,9 @@ function normalizedValue(schemas: TypeSchemas, type: FieldType, value: unknown):
     case 'list':
       return hasObjects(type.items) ? normalizedItems(schemas, type.items, value as unknown[]) : value;
     case 'map':
-      return hasObjects(type.values) ? normalizedEntries(schemas, type.values, value as Fields) : value;
+      return hasObjects(type.values) || isBytes(type.values)
+        ? normalizedEntries(schemas, type.values, value as Fields)
+        : value;
     default:
       return value;
   }
@@ -52,7 +57,7 @@ function normalizedFields(
 /** `undefined` for a field that should not be there. */
 function normalizedField(schemas: TypeSchemas, field: FieldSchema, value: unknown): unknown {
   const next = normalizedValue(schemas, field.type, value);
-  if (next !== null && !isSameAsNone(field, next)) return next;
+  if (next !== null && !isSameAsNone(field, next)) return withRoundedAmounts(field, next);
   return field.alwaysPresent ? absentValue(field, schemas) : undefined;
 }
 
@@ -68,4 +73,8 @@ function normalizedEntries(schemas: TypeSchemas, type: FieldType, value: Fields)
 
 function hasObjects(type: FieldType): boolean {
   return type.kind === 'object' || type.kind === 'list' || type.kind === 'map';
+}
+
+function isBytes(type: FieldType): boolean {
+  return type.kind === 'scalar' && type.scalar === 'bytes';
 }

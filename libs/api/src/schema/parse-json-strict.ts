@@ -1,7 +1,7 @@
 import { Findings } from '../errors/findings.ts';
 import { requestSizeMax } from '../limits/json-size.ts';
 import { closingQuote } from '../limits/too-many-values.ts';
-import { type InexactInteger, isInexactInteger, mayHoldInexactIntegers } from './inexact-integers.ts';
+import { type InexactInteger, isInexactInteger } from './inexact-integers.ts';
 import { jsonSyntaxFault } from './json-syntax-fault.ts';
 
 /** Objects and lists inside of each other. */
@@ -14,12 +14,20 @@ export interface StrictJson {
   readonly duplicateFields: readonly string[];
   /** Integers that `value` does not hold as the text gives them. */
   readonly inexactIntegers: readonly InexactInteger[];
+  /** By path, the whole numbers that Go does not read as integers: `2.0`, `1e2`, and those beyond 64 bits. */
+  readonly floatLiterals?: ReadonlyMap<string, string> | undefined;
 }
+
+/** Longer paths are left out of `floatLiterals`: comparing them would cost more than the request. */
+export const floatPathLengthMax = 512;
+
+/** May match inside a string too. */
+const unusualNumber = /(?:^|[\s:,[])-?(?:\d{16}|\d+(?:\.0+|(?:\.\d+)?[eE][-+]?\d+)[\s,}\]])/;
 
 /** Parses JSON and finds repeated fields, of which `JSON.parse` silently takes the last. Throws `SyntaxError` in Go's words. */
 export function parseJsonStrict(text: string): StrictJson {
   const value = parsed(text);
-  const plain = keysOfText(text) === keysOf(value) && !mayHoldInexactIntegers(text);
+  const plain = keysOfText(text) === keysOf(value) && !unusualNumber.test(text);
   return { value, ...(plain ? { duplicateFields: [], inexactIntegers: [] } : findingsIn(text)) };
 }
 
@@ -72,6 +80,7 @@ interface Frame {
 function findingsIn(text: string): Omit<StrictJson, 'value'> {
   const duplicates = new Findings();
   const inexactIntegers: InexactInteger[] = [];
+  const floats = new Findings<[path: string, literal: string]>();
   const frames: Frame[] = [];
   let awaitsKey = false;
   for (const token of tokensOf(text)) {
@@ -88,6 +97,8 @@ function findingsIn(text: string): Omit<StrictJson, 'value'> {
       awaitsKey = frame?.keys !== undefined;
     } else if (isInexactInteger(token)) {
       inexactIntegers.push({ path: frame ? placeOf(frame) : '', text: token });
+    } else if (frame && isWholeFloat(token)) {
+      floats.add([placeOf(frame), token]);
     } else if (awaitsKey && frame?.keys) {
       frame.key = JSON.parse(token) as string;
       const before = frame.keys.get(frame.key) ?? 0;
@@ -96,7 +107,17 @@ function findingsIn(text: string): Omit<StrictJson, 'value'> {
       awaitsKey = false;
     }
   }
-  return { duplicateFields: [...new Set(duplicates.items)], inexactIntegers };
+  const floatLiterals = new Map(floats.items.filter(([path]) => path.length <= floatPathLengthMax));
+  return {
+    duplicateFields: [...new Set(duplicates.items)],
+    inexactIntegers,
+    ...(floatLiterals.size > 0 && { floatLiterals }),
+  };
+}
+
+function isWholeFloat(token: string): boolean {
+  const number = Number(token);
+  return Number.isInteger(number) && (/[.eE]/.test(token) || Math.abs(number) >= 2 ** 63);
 }
 
 /** Strings, numbers, brackets and commas. A pattern for whole strings would overflow the stack on a long one. */

@@ -40,6 +40,8 @@ export type ZeroForm = 'omitted' | 'kept' | 'null' | 'written';
 export interface FieldSchema {
   readonly name: string;
   readonly type: FieldType;
+  /** Where upstream's type is a named string, list or map, or holds one: `[]v1.Capability`. */
+  readonly goType?: string | undefined;
   /** As in the default version: upstream often corrects the marker without changing what it accepts. */
   readonly required: boolean;
   /** As the OpenAPI document of this version says. */
@@ -83,6 +85,7 @@ export interface ObjectSchema {
 
 interface FieldFact {
   t: string;
+  go?: string;
   req?: 1;
   zero?: Exclude<ZeroForm, 'omitted'>;
   def?: unknown;
@@ -126,6 +129,14 @@ const freeTypes: ReadonlySet<string> = new Set([
   'apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaPropsOrArray',
   'apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaPropsOrBool',
   'apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaPropsOrStringArray',
+]);
+
+/** Required lists and pointers that validation does not require. */
+const validWhenNull: ReadonlySet<string> = new Set([
+  'api.core.v1.LimitRangeSpec.limits',
+  'api.core.v1.ScaleIOPersistentVolumeSource.secretRef',
+  'api.core.v1.ScaleIOVolumeSource.secretRef',
+  'api.storage.v1.CSINodeSpec.drivers',
 ]);
 
 /** All types of the API by name (`api.core.v1.Pod`). A type is read on first use. */
@@ -176,7 +187,7 @@ export class TypeSchemas {
     const version = nearestIn(fact, this.version);
     const fields = Object.entries(fact.fields ?? {})
       .filter(([, field]) => existsIn(field, version))
-      .map(([name, field]) => fieldSchema(name, field, version));
+      .map(([name, field]) => fieldSchema(typeName, name, field, version));
     const schema: ObjectSchema = {
       typeName,
       fields: new Map(fields.map((field) => [field.name, field])),
@@ -211,7 +222,12 @@ export class TypeSchemas {
   }
 }
 
-function fieldSchema(name: string, history: Versioned<FieldFact>, version: KubernetesVersion): FieldSchema {
+function fieldSchema(
+  typeName: string,
+  name: string,
+  history: Versioned<FieldFact>,
+  version: KubernetesVersion,
+): FieldSchema {
   const fact = factIn(history, version);
   const type = parseType(fact.t);
   const required = factIn(history, defaultKubernetesVersion).req === 1;
@@ -219,11 +235,12 @@ function fieldSchema(name: string, history: Versioned<FieldFact>, version: Kuber
   return {
     name,
     type,
+    goType: fact.go,
     required,
     listedAsRequired: fact.req === 1,
     gate: fact.gate,
     zero,
-    alwaysPresent: isAlwaysPresent(type, required, zero),
+    alwaysPresent: isAlwaysPresent(type, required, zero) || validWhenNull.has(`${typeName}.${name}`),
     defaultValue: fact.def,
     listType: fact.list,
     listMapKeys: fact.keys ?? [],

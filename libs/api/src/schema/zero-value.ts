@@ -29,10 +29,14 @@ export function absentValue({ zero, type }: FieldSchema, schemas?: TypeSchemas):
   return zero === 'null' ? null : zeroValue(type, schemas);
 }
 
-/** Is the value the same as none to upstream? An empty list of managed fields is a wish to clear them. */
-export function isSameAsNone({ name, type, required, zero }: FieldSchema, value: unknown): boolean {
+/** Empty managed fields are a request to clear them, and an autoscaler's empty policies are not defaulted. */
+const keptWhenEmpty: ReadonlySet<string> = new Set(['managedFields', 'policies']);
+
+/** Is the value the same as none to upstream? */
+export function isSameAsNone({ name, type, required, zero, alwaysPresent }: FieldSchema, value: unknown): boolean {
   const isPointer = zero === 'kept' || zero === 'null';
-  return !required && !isPointer && isEmptyValue(type, value) && name !== 'managedFields';
+  const mayBeNone = !required || (alwaysPresent && type.kind === 'list');
+  return mayBeNone && !isPointer && isEmptyValue(type, value) && !keptWhenEmpty.has(name);
 }
 
 /** Would Go's encoder take the value for empty? Objects, quantities and the like never are. */

@@ -1,6 +1,5 @@
 import type { FieldError } from '../errors/field-error.ts';
 import { shownErrors } from '../errors/field-error.ts';
-import { findingsOfEach } from '../errors/findings.ts';
 import { canonicalJson } from '../object/canonical-json.ts';
 import { deepEqual } from '../object/deep-equal.ts';
 import { inRelease } from '../release/current-release.ts';
@@ -13,8 +12,8 @@ import { type FieldType, TypeSchemas } from '../schema/type-schemas.ts';
 import { zeroValue } from '../schema/zero-value.ts';
 import { dnsSubdomainErrors } from '../selectors/label-format.ts';
 import type { KindRules } from './kind-rules.ts';
+import { validateCreatedMeta, validateUpdatedMeta } from './object-meta/built-in-meta-validation.ts';
 import { prepareMetaForCreate, prepareMetaForUpdate } from './object-meta/object-meta-preparation.ts';
-import { validateMeta, validateMetaUpdate, validateStandardFinalizer } from './object-meta/object-meta-validation.ts';
 import { dropDisabledPodFields } from './pod/disabled-pod-fields.ts';
 import { withoutRatcheted } from './ratcheting.ts';
 import { repeatsIn } from './repeats.ts';
@@ -103,7 +102,6 @@ export class GenericStrategy implements Strategy {
 
   validateUpdate(object: ApiObject, old: ApiObject, requested?: GroupVersion): FieldError[] {
     const findings = [
-      ...validateMetaUpdate(object.metadata, old.metadata),
       ...this.findings(object, old, requested),
       ...(this.rules.validateUpdate?.(object, old, requested) ?? []),
     ];
@@ -112,15 +110,13 @@ export class GenericStrategy implements Strategy {
 
   validateStatusUpdate(object: ApiObject, old: ApiObject): FieldError[] {
     return withoutRepeats([
-      ...validateMetaUpdate(object.metadata, old.metadata),
-      ...this.validateOwnMeta(object),
+      ...inRelease(releaseOf(this.info), () => validateUpdatedMeta(this.info, object.metadata, old.metadata)),
       ...(this.rules.validateStatusUpdate?.(object, old) ?? []),
     ]);
   }
 
   validateSubresourceUpdate(subresource: string, object: ApiObject, old: ApiObject): FieldError[] {
     return withoutRepeats([
-      ...validateMetaUpdate(object.metadata, old.metadata),
       ...this.findings(object, old),
       ...(this.rules.subresources?.[subresource]?.validate(object, old) ?? []),
     ]);
@@ -151,22 +147,21 @@ export class GenericStrategy implements Strategy {
   private findings(object: ApiObject, old: ApiObject | undefined, requested?: GroupVersion): FieldError[] {
     const validate = (one: ApiObject | undefined) => (one && this.rules.validate?.(one, old, requested)) ?? [];
     return [
-      ...this.validateOwnMeta(object),
+      ...this.validateOwnMeta(object, old, requested),
       ...this.validateRequired(object),
       ...withoutRatcheted(validate(object), () => validate(old)),
     ];
   }
 
-  private validateOwnMeta(object: ApiObject): FieldError[] {
+  private validateOwnMeta({ metadata }: ApiObject, old: ApiObject | undefined, requested?: GroupVersion): FieldError[] {
     const nameErrors = (name: string) => this.rules.nameErrors?.(name) ?? dnsSubdomainErrors(name);
-    const { metadata } = object;
-    const findings = inRelease(releaseOf(this.info), () => validateMeta(metadata, this.info.namespaced, nameErrors));
-    if (this.rules.allowsBareFinalizers) return findings;
-    const { finalizers = [] } = metadata;
-    return [
-      ...findings,
-      ...findingsOfEach(finalizers, (name, i) => validateStandardFinalizer(name, `metadata.finalizers[${i}]`)),
-    ];
+    const info =
+      requested && requested.group !== this.info.group ? { ...this.info, group: requested.group } : this.info;
+    return inRelease(releaseOf(info), () =>
+      old
+        ? validateUpdatedMeta(info, metadata, old.metadata, nameErrors)
+        : validateCreatedMeta(info, metadata, nameErrors),
+    );
   }
 
   /** Kinds without rules of their own still get their top-level required fields checked. */

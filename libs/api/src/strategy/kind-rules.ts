@@ -31,8 +31,6 @@ export interface KindRules<T extends ApiObject = ApiObject> {
   readonly allowsCreateOnUpdate?: boolean;
   readonly garbageCollection?: Strategy['garbageCollection'];
   readonly defaultPropagationWarning?: string;
-  /** Finalizers need not say whose they are: most kinds demand a domain in front. */
-  readonly allowsBareFinalizers?: boolean;
   /** What a disabled feature gate removes beyond its own fields, which are still there. Changes `object`. */
   dropDisabled?(object: T, old: T | undefined): void;
   prepareForCreate?(object: T, context: StrategyContext): void;

@@ -1,4 +1,4 @@
-import { type ApiObject, isConflict, keyOf, keyText } from '@orrery/api/objects';
+import { type ApiObject, isStaleWrite, keyOf, keyText } from '@orrery/api/objects';
 import { formatDuration, type LogFields, type Logger } from '@orrery/runtime';
 import { advice, type ControllerProblem, problemOf } from './problem.ts';
 import { stuckAfter } from './stuck-runs.ts';
@@ -24,7 +24,7 @@ export class ProblemLog {
     if (problem.kind === 'terminal') {
       this.failures.delete(key);
       this.tell('reconcile failed for good', problem, { ...fields, error });
-    } else if (isConflict(error) || this.failures.get(key) === problem.detail) {
+    } else if (isStaleWrite(error) || this.failures.get(key) === problem.detail) {
       this.logger.debug('reconcile failed', { key, ...fields, error });
     } else {
       this.failures.set(key, problem.detail);

@@ -21,7 +21,6 @@ export const cleanupFinalizer = 'customresourcecleanup.apiextensions.k8s.io';
 export const definitionRules: KindRules<CustomResourceDefinition> = {
   countsGenerations: true,
   allowsUnconditionalUpdate: false,
-  allowsBareFinalizers: true,
   prepareForCreate: addStoredVersion,
   prepareForUpdate: addStoredVersion,
   prepareForDelete: beginCleanup,

@@ -2,12 +2,18 @@ import { invariant } from '@orrery/runtime';
 import { rawJson } from '../../run/api-connection.ts';
 import type { Dice } from '../../run/dice.ts';
 import { interfere, type Mistake, mistakeAt } from './mistakes.ts';
-import type { Sample } from './samples.ts';
+import type { PickedCase, Sample } from './samples.ts';
 import { type Site, sitesOf } from './sites.ts';
 import { ValidValues } from './valid-values.ts';
 
-const casesPerSample = 50;
-const casesPerValue = 3;
+const casesPerSample = 70;
+const casesPerValue = 6;
+
+/** Kinds differ in what they check of their metadata. */
+const casesOfEachKind: readonly PickedCase[] = [
+  { path: 'metadata.finalizers', value: ['bare'] },
+  { path: 'metadata.generateName', value: 'My_Name' },
+];
 
 /** Decides which mistakes are made in which sample. */
 export class Plan {
@@ -26,7 +32,8 @@ export class Plan {
   }
 
   picked(sample: Sample): Mistake[] {
-    return sample.cases.map(({ path, value, json }) => {
+    const isFirstOfKind = [...this.sites.keys()].find(({ resource }) => resource === sample.resource) === sample;
+    return [...sample.cases, ...(isFirstOfKind ? casesOfEachKind : [])].map(({ path, value, json }) => {
       const site = this.sites.get(sample)?.find((one) => one.absentSteps <= 1 && one.path.join('.') === path);
       invariant(site, `${sample.title} has no place for ${path}`);
       return { label: `${path} picked`, site, value: json === undefined ? value : rawJson(json) };

@@ -6,7 +6,7 @@ type List = Readonly<Record<string, string>>;
 
 /** Fills in what containers do not state, and says so in an annotation. */
 export function setDefaultResources(pod: Pod, { spec }: LimitRange): void {
-  const items = spec.limits.filter(({ type }) => type === 'Container');
+  const items = (spec.limits ?? []).filter(({ type }) => type === 'Container');
   const requests: List = Object.assign({}, ...items.map(({ defaultRequest }) => defaultRequest));
   const limits: List = Object.assign({}, ...items.map((item) => item.default));
   const notes = [

@@ -27,7 +27,7 @@ interface Bound {
 
 /** How the pod and its containers violate the bounds; texts are upstream's. */
 export function podLimitErrors(range: LimitRange, pod: Pod): string[] {
-  return range.spec.limits.flatMap((item) => {
+  return (range.spec.limits ?? []).flatMap((item) => {
     if (item.type === 'Pod') {
       return amountErrors(item, { requests: podSpecRequests(pod), limits: podSpecLimits(pod) });
     }
@@ -42,7 +42,7 @@ export function podLimitErrors(range: LimitRange, pod: Pod): string[] {
 /** A claim has requests only. */
 export function claimLimitErrors(range: LimitRange, { spec }: PersistentVolumeClaim): string[] {
   const stated = { requests: parseAmounts(spec.resources?.requests), limits: new Map() };
-  return range.spec.limits
+  return (range.spec.limits ?? [])
     .filter(({ type }) => type === 'PersistentVolumeClaim')
     .flatMap((item) => [
       ...each(item, item.min, (bound) => minError(bound, stated)),

@@ -37,8 +37,8 @@ function validateCondition(condition: Condition, at: string): FieldError[] {
     const text = 'must be greater than or equal to zero';
     findings.push(invalidValue(`${at}.observedGeneration`, observedGeneration, text));
   }
-  if (!condition.lastTransitionTime) findings.push(required(`${at}.lastTransitionTime`, 'must be set'));
-  if (reason === '') findings.push(required(`${at}.reason`, 'must be set'));
+  if (!condition.lastTransitionTime) findings.push(required(`${at}.lastTransitionTime`));
+  if (reason === '') findings.push(required(`${at}.reason`));
   else if (!new RegExp(`^${reasonPattern}$`).test(reason)) {
     findings.push(invalidValue(`${at}.reason`, reason, reasonText));
   }

@@ -10,12 +10,13 @@ export const configSizeMaxBytes = 1024 * 1024;
 const frozenText = 'field is immutable when `immutable` is set';
 
 export const configMapRules: KindRules<ConfigMap> = {
-  validate: ({ data = {}, binaryData = {} }) => {
-    const findings: FieldError[] = [];
+  validate: (configMap, old) => {
+    const { data = {}, binaryData = {} } = configMap;
+    const findings = old ? validateFrozen(configMap, old, ['data', 'binaryData']) : [];
     let sizeBytes = 0;
     for (const [key, value] of Object.entries(data)) {
       findings.push(...configKeyErrors(key).map((text) => invalidValue(`data[${key}]`, key, text)));
-      if (key in binaryData) {
+      if (Object.hasOwn(binaryData, key)) {
         findings.push(invalidValue(`data[${key}]`, key, 'duplicate of key present in binaryData'));
       }
       sizeBytes += Buffer.byteLength(value);
@@ -27,7 +28,6 @@ export const configMapRules: KindRules<ConfigMap> = {
     if (sizeBytes > configSizeMaxBytes) findings.push(tooLong('[]', configSizeMaxBytes));
     return findings;
   },
-  validateUpdate: (configMap, old) => validateFrozen(configMap, old, ['data', 'binaryData']),
 };
 
 interface MayBeFrozen {

@@ -1,5 +1,6 @@
 import { type FieldError, invalidValue, required, tooLong } from '../../errors/field-error.ts';
 import type { Secret } from '../../generated/kinds.ts';
+import { jsonSyntaxFault } from '../../schema/json-syntax-fault.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateImmutable } from '../object-meta/object-meta-validation.ts';
 import { configKeyErrors } from './config-key.ts';
@@ -17,9 +18,11 @@ const privateKey = 'ssh-privatekey';
 const serviceAccountAnnotation = 'kubernetes.io/service-account.name';
 
 export const secretRules: KindRules<Secret> = {
-  validate: (secret) => {
+  validate: (secret, old) => {
     const { data = {} } = secret;
-    const findings: FieldError[] = [];
+    const findings = old
+      ? [...validateImmutable(secret.type, old.type, 'type'), ...validateFrozen(secret, old, ['data'])]
+      : [];
     let sizeBytes = 0;
     for (const [key, value] of Object.entries(data)) {
       findings.push(...configKeyErrors(key).map((text) => invalidValue(`data[${key}]`, key, text)));
@@ -29,10 +32,6 @@ export const secretRules: KindRules<Secret> = {
     return [...findings, ...validateType(secret)];
   },
   warnings: tlsSecretWarnings,
-  validateUpdate: (secret, old) => [
-    ...validateImmutable(secret.type, old.type, 'type'),
-    ...validateFrozen(secret, old, ['data']),
-  ],
 };
 
 function validateType({ type = '', data = {}, metadata }: Secret): FieldError[] {
@@ -57,7 +56,7 @@ function validateJson(base64: string, field: string): FieldError[] {
   return problem === undefined ? [] : [invalidValue(field, '<secret contents redacted>', problem)];
 }
 
-/** In the words of Go's decoder, as far as they do not depend on the place of the mistake. */
+/** In the words of Go's decoder. */
 function jsonObjectProblem(text: string): string | undefined {
   if (text.trim() === '') return 'unexpected end of JSON input';
   try {
@@ -66,15 +65,7 @@ function jsonObjectProblem(text: string): string | undefined {
     const kind = Array.isArray(value) ? 'array' : typeof value === 'boolean' ? 'bool' : typeof value;
     return `json: cannot unmarshal ${kind} into Go value of type map[string]interface {}`;
   } catch (error) {
-    if (error instanceof SyntaxError) return goSyntaxText(text, error);
+    if (error instanceof SyntaxError) return jsonSyntaxFault(text);
     throw error;
   }
-}
-
-function goSyntaxText(text: string, error: SyntaxError): string {
-  const position = /position (\d+)/.exec(error.message)?.[1];
-  const character = position === undefined ? undefined : text[Number(position)];
-  if (character === undefined) return 'unexpected end of JSON input';
-  const place = position === '0' ? 'looking for beginning of value' : 'in JSON input';
-  return `invalid character '${character}' ${place}`;
 }

@@ -37,7 +37,7 @@ export function generatedName(base: string, context: Pick<StrategyContext, 'name
 export function prepareMetaForUpdate(object: ApiObject, old: ApiObject): void {
   const metadata = object.metadata;
   metadata.uid ||= old.metadata.uid;
-  metadata.creationTimestamp ||= old.metadata.creationTimestamp;
+  metadata.creationTimestamp = old.metadata.creationTimestamp || metadata.creationTimestamp;
   delete metadata.selfLink;
   keep(metadata, old.metadata, 'generation');
   if (old.metadata.deletionTimestamp) metadata.deletionTimestamp = old.metadata.deletionTimestamp;

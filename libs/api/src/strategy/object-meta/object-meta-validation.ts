@@ -9,7 +9,9 @@ import {
 import { findingsOfEach } from '../../errors/findings.ts';
 import type { ObjectMeta, OwnerReference } from '../../generated/kinds.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
+import { parseApiVersion } from '../../resource/group-version.ts';
 import { dnsLabelErrors, labelValueErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
+import { ratcheting } from '../ratcheting.ts';
 
 /** Upstream's limit for all keys and values of an object's annotations together. */
 const annotationsSizeMaxBytes = 256 * 1024;
@@ -19,7 +21,7 @@ const standardFinalizers: ReadonlySet<string> = new Set(['kubernetes', 'orphan',
 /** Detail of a change to a field that never changes. */
 export const immutableText = 'field is immutable';
 
-type NameErrors = (name: string) => string[];
+export type NameErrors = (name: string) => string[];
 
 /** The metadata of an object of its own. `path` for metadata inside another object. */
 export function validateMeta(
@@ -94,19 +96,26 @@ export function validateAnnotations(
 }
 
 function validateName(metadata: ObjectMeta, nameErrors: NameErrors, path: string): FieldError[] {
-  const findings: FieldError[] = [];
-  if (metadata.generateName) {
-    const texts = nameErrors(maskTrailingDash(metadata.generateName));
-    findings.push(...texts.map((text) => invalidValue(`${path}.generateName`, metadata.generateName, text)));
-  }
+  const findings = validateGenerateName(metadata, nameErrors, path);
   if (!metadata.name) findings.push(required(`${path}.name`, 'name or generateName is required'));
   else findings.push(...nameErrors(metadata.name).map((text) => invalidValue(`${path}.name`, metadata.name, text)));
   return findings;
 }
 
-/** A base for generated names may end in a dash: something follows. */
+export function validateGenerateName(
+  { generateName }: ObjectMeta,
+  nameErrors: NameErrors,
+  path = 'metadata',
+): FieldError[] {
+  if (!generateName) return [];
+  // With its suffix, even `..` is a valid path segment.
+  const texts = nameErrors(maskTrailingDash(generateName)).filter((text) => !text.startsWith("may not be '."));
+  return invalidTexts(`${path}.generateName`, generateName, texts);
+}
+
+/** A base for generated names may end in a dash: something follows. Upstream masks the character before it too. */
 function maskTrailingDash(base: string): string {
-  return base.length > 1 && base.endsWith('-') ? `${base.slice(0, -1)}a` : base;
+  return base.length > 1 && base.endsWith('-') ? `${base.slice(0, -2)}a` : base;
 }
 
 function validateNamespace(metadata: ObjectMeta, namespaced: boolean, path: string): FieldError[] {
@@ -117,31 +126,34 @@ function validateNamespace(metadata: ObjectMeta, namespaced: boolean, path: stri
 }
 
 function validateOwnerReferences(owners: readonly OwnerReference[], path: string): FieldError[] {
-  const findings = findingsOfEach(owners, (owner) => validateOwnerReference(owner, path));
-  const controllers = owners.filter((owner) => owner.controller === true);
-  if (controllers.length > 1) {
-    const [first, second] = controllers;
-    findings.push(
-      invalidValue(
-        path,
-        owners,
-        `Only one reference can have Controller set to true. Found "true" in references for ${first?.kind}/${first?.name} and ${second?.kind}/${second?.name}`,
-      ),
-    );
-  }
-  return findings;
+  const first = owners.findIndex((owner) => owner.controller);
+  let all: OwnerReference[] | undefined;
+  return findingsOfEach(owners, (owner, index) => {
+    const findings = validateOwnerReference(owner, path);
+    if (!owner.controller || index === first) return findings;
+    all ??= owners.map(inGoOrder);
+    const names = [owners[first], owner].map((one) => `${one?.kind}/${one?.name}`).join(' and ');
+    const text = `Only one reference can have Controller set to true. Found "true" in references for ${names}`;
+    return [...findings, invalidValue(path, all, text)];
+  });
+}
+
+function inGoOrder({ apiVersion, kind, name, uid, controller, blockOwnerDeletion }: OwnerReference): OwnerReference {
+  return { apiVersion, kind, name, uid, controller, blockOwnerDeletion };
 }
 
 function validateOwnerReference(owner: OwnerReference, path: string): FieldError[] {
   const findings: FieldError[] = [];
-  if (!owner.apiVersion || owner.apiVersion.endsWith('/')) {
-    findings.push(invalidValue(`${path}.apiVersion`, owner.apiVersion ?? '', 'version must not be empty'));
+  if (!parseApiVersion(owner.apiVersion ?? '')?.version) {
+    findings.push(
+      ...ratcheting([invalidValue(`${path}.apiVersion`, owner.apiVersion ?? '', 'version must not be empty')]),
+    );
   }
   for (const field of ['kind', 'name', 'uid'] as const) {
     if (!owner[field]) findings.push(invalidValue(`${path}.${field}`, owner[field] ?? '', 'must not be empty'));
   }
   if (owner.apiVersion === 'v1' && owner.kind === 'Event') {
-    findings.push(invalidValue(path, owner, '/v1, Kind=Event is disallowed from being an owner'));
+    findings.push(invalidValue(path, inGoOrder(owner), '/v1, Kind=Event is disallowed from being an owner'));
   }
   return findings;
 }

@@ -13,7 +13,6 @@ const evictionPolicies = ['AlwaysAllow', 'IfHealthyBudget'];
 
 export const podDisruptionBudgetRules: KindRules<PodDisruptionBudget> = {
   nameErrors: pathSegmentErrors,
-  allowsBareFinalizers: true,
   countsGenerations: true,
   allowsUnconditionalUpdate: false,
   validate: ({ spec }) => {

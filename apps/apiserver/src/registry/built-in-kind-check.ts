@@ -1,0 +1,57 @@
+import { apiVersionOf, type GroupVersion, isRecord, jsonKind, parseApiVersion, type ResourceLookup } from '@orrery/api';
+
+export interface ExpectedKind extends GroupVersion {
+  readonly kind: string;
+}
+
+/** Why a body is not of the kind that its path takes. */
+export type KindProblem =
+  | { readonly type: 'unreadable' | 'otherVersion'; readonly detail: string }
+  | { readonly type: 'otherKind'; readonly detail: string; readonly got: ExpectedKind };
+
+const typeMeta =
+  'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
+/** The groups that upstream serves with a scheme of their own, which knows no other group. */
+const ownSchemeGroups: ReadonlySet<string> = new Set(['apiextensions.k8s.io', 'apiregistration.k8s.io']);
+
+/** A body may leave out kind and version. */
+export function kindProblem(
+  value: unknown,
+  expected: ExpectedKind,
+  resources: ResourceLookup,
+): KindProblem | undefined {
+  const got = claimedKind(value, expected);
+  if (typeof got === 'string') return { type: 'unreadable', detail: got };
+  const { group, version, kind } = got;
+  if (group === expected.group && version === expected.version && kind === expected.kind) return undefined;
+  const row = resources.byKind(group, version, kind);
+  const isInScheme = group === expected.group || !(ownSchemeGroups.has(group) || ownSchemeGroups.has(expected.group));
+  if (!row || row.custom || !isInScheme) {
+    const scheme = ownSchemeGroups.has(expected.group)
+      ? 'pkg/runtime/scheme.go:110'
+      : 'pkg/api/legacyscheme/scheme.go:30';
+    const detail = `no kind ${JSON.stringify(kind)} is registered for version ${JSON.stringify(apiVersionOf(got))} in scheme "${scheme}"`;
+    return { type: 'otherKind', detail, got };
+  }
+  if (kind === expected.kind) {
+    const detail = `the API version in the data (${apiVersionOf(got)}) does not match the expected API version (${apiVersionOf(expected)})`;
+    return { type: 'otherVersion', detail };
+  }
+  const internal = `${expected.group.split('.')[0] || 'core'}.${expected.kind}`;
+  return { type: 'otherKind', detail: `converting (${version}.${kind}) to (${internal}): unknown conversion`, got };
+}
+
+/** Or why it cannot be read. */
+function claimedKind(value: unknown, expected: ExpectedKind): ExpectedKind | string {
+  const unreadable = (given: unknown, wanted: string) =>
+    `couldn't get version/kind; json parse error: json: cannot unmarshal ${jsonKind(given)} into Go ${wanted}`;
+  if (!isRecord(value)) return unreadable(value, `value of type ${typeMeta}`);
+  const [apiVersion, kind] = [value.apiVersion ?? '', value.kind ?? ''];
+  if (typeof apiVersion !== 'string') return unreadable(apiVersion, 'struct field .apiVersion of type string');
+  if (typeof kind !== 'string') return unreadable(kind, 'struct field .kind of type string');
+  const parsed = parseApiVersion(apiVersion);
+  if (!parsed) return `unexpected GroupVersion string: ${apiVersion}`;
+  const isImplied = parsed.version === '' && (parsed.group === '' || parsed.group === expected.group);
+  const { group, version } = isImplied ? expected : parsed;
+  return { group, version, kind: kind || expected.kind };
+}

@@ -1,0 +1,37 @@
+import { Quantity } from '../quantity/quantity.ts';
+import type { FieldSchema } from './type-schemas.ts';
+
+/** The canonical text, unless upstream takes the given one for canonical (`+1`, `1.250`). Throws `QuantityError`. */
+export function decodeQuantity(text: string): string {
+  const canonical = Quantity.parse(text).toString();
+  return canonical === text || passesForCanonical(text) ? text : canonical;
+}
+
+function passesForCanonical(text: string): boolean {
+  const [, whole, fraction = '', suffix = ''] = /^[+-]?0*([1-9]\d*)(?:\.(\d*))?(.*)$/.exec(text) ?? [];
+  if (whole === undefined) return false;
+  const digits = whole + fraction;
+  if (suffix.endsWith('i')) {
+    const digitsMax = 11 - 3 * 'KMGTPE'.indexOf(suffix.charAt(0));
+    return fraction === '' && digits.length <= digitsMax && Number(digits) % 8 !== 0;
+  }
+  const exponent = suffix.length > 1 ? Number(suffix.slice(1)) : 3 * 'num kMGTPE'.indexOf(suffix || ' ') - 9;
+  const scale = exponent - fraction.length;
+  return digits.length <= 18 && scale >= -9 && scale % 3 === 0 && !digits.endsWith('000');
+}
+
+/** Defaulting rounds the amounts of resource lists up to thousandths, except in a RuntimeClass. Any other value is returned as it is. */
+export function withRoundedAmounts({ goType, name }: FieldSchema, value: unknown): unknown {
+  if (goType !== 'v1.ResourceList' || name === 'podFixed') return value;
+  const amounts = value as Readonly<Record<string, string>>;
+  let rounded: Record<string, string> | undefined;
+  for (const resource in amounts) {
+    const text = amounts[resource] ?? '';
+    const amount = /[nu.-]/.test(text) ? Quantity.tryParse(text) : undefined;
+    const next = amount?.roundedUpToMilli();
+    if (next === amount) continue;
+    rounded ??= { ...amounts };
+    rounded[resource] = String(next);
+  }
+  return rounded ?? value;
+}
