@@ -9,6 +9,11 @@ interface UpstreamBug {
 
 export const upstreamBugs: readonly UpstreamBug[] = [
   {
+    // There is no suffix above E, so `1000E` is written as `1`. Upstream writes `1e21` since 1.38, and Orrery always.
+    name: 'a quantity of 1000E loses its exponent',
+    explains: ({ upstream, ours }) => JSON.stringify(ours)?.replaceAll('1e21', '1') === JSON.stringify(upstream),
+  },
+  {
     // Validation dereferences a nil pointer, and the connection is closed. Orrery responds with 422.
     name: 'panic on a success policy without completions',
     explains: ({ upstream, ours }) =>

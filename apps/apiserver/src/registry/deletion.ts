@@ -167,6 +167,7 @@ function markDeleted(object: ApiObject, nowMs: number, graceSeconds: number): bo
   metadata.deletionGracePeriodSeconds = graceSeconds;
   if (metadata.generation !== undefined && metadata.generation > 0) metadata.generation += 1;
   if (object.kind === 'Namespace') {
+    delete metadata.deletionGracePeriodSeconds;
     const namespace = object as JsonObject;
     namespace.status = { ...namespace.status, phase: 'Terminating' };
   }

@@ -65,8 +65,9 @@ function beginCleanup(definition: CustomResourceDefinition, { now }: StrategyCon
 
 function validateName({ metadata, spec }: CustomResourceDefinition): FieldError[] {
   const { plural } = spec.names ?? {};
-  if (!metadata.name || metadata.name === `${plural}.${spec.group}`) return [];
-  return [invalidValue('metadata.name', metadata.name, 'must be spec.names.plural+"."+spec.group')];
+  return (['generateName', 'name'] as const)
+    .filter((field) => metadata[field] && metadata[field] !== `${plural}.${spec.group}`)
+    .map((field) => invalidValue(`metadata.${field}`, metadata[field], 'must be spec.names.plural+"."+spec.group'));
 }
 
 function validateAll(definition: CustomResourceDefinition, old: CustomResourceDefinition | undefined): FieldError[] {

@@ -3,6 +3,7 @@ import type { APIService } from '../../generated/kinds.ts';
 import { dns1035LabelErrors, dnsSubdomainErrors, pathSegmentErrors } from '../../selectors/label-format.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { keepMetadata } from '../object-meta/status-metadata.ts';
+import { ratcheting } from '../ratcheting.ts';
 
 const groupPriorityMax = 20_000;
 const versionPriorityMax = 1000;
@@ -37,11 +38,13 @@ export const apiServiceRules: KindRules<APIService> = {
     ),
 };
 
-function validateName({ metadata: { name }, spec: { group = '', version = '' } }: APIService): FieldError[] {
+function validateName({ metadata, spec: { group = '', version = '' } }: APIService): FieldError[] {
   const expected = `${version}.${group}`;
-  if (name === expected || !name || pathSegmentErrors(name).length > 0) return [];
   const text = `must be \`spec.version+"."+spec.group\`: ${JSON.stringify(expected)}`;
-  return [invalidValue('metadata.name', name, text)];
+  const isWrong = (name = '') => name !== '' && name !== expected && pathSegmentErrors(name).length === 0;
+  const check = (field: 'name' | 'generateName') =>
+    isWrong(metadata[field]) ? [invalidValue(`metadata.${field}`, metadata[field], text)] : [];
+  return [...ratcheting(check('generateName')), ...check('name')];
 }
 
 function validateGroupVersion({ group = '', version = '' }: APIService['spec']): FieldError[] {

@@ -15,7 +15,7 @@ import type {
 import type { FlowSchema } from '../../generated/kinds.ts';
 import { dnsLabelErrors, dnsSubdomainErrors } from '../../selectors/label-format.ts';
 import type { KindRules } from '../kind-rules.ts';
-import { keepMetadata } from '../object-meta/status-metadata.ts';
+import { keepAllMetadata } from '../object-meta/status-metadata.ts';
 import { mandatoryFlowSchemas, validateMandatory } from './mandatory-configuration.ts';
 import { validateUniqueConditions } from './unique-condition-validation.ts';
 
@@ -26,7 +26,7 @@ const verbs = ['create', 'delete', 'deletecollection', 'get', 'list', 'patch', '
 
 export const flowSchemaRules: KindRules<FlowSchema> = {
   countsGenerations: true,
-  prepareForStatusUpdate: keepMetadata,
+  prepareForStatusUpdate: keepAllMetadata,
   validate: ({ metadata, spec, status }) => [
     ...validateSpec(metadata.name, spec),
     ...validateMandatory(mandatoryFlowSchemas, metadata.name, spec),

@@ -8,7 +8,7 @@ import type {
 } from '../../generated/flowcontrol-v1.ts';
 import type { PriorityLevelConfiguration } from '../../generated/kinds.ts';
 import type { KindRules } from '../kind-rules.ts';
-import { keepMetadata } from '../object-meta/status-metadata.ts';
+import { keepAllMetadata } from '../object-meta/status-metadata.ts';
 import { mandatoryPriorityLevels, validateMandatory } from './mandatory-configuration.ts';
 import { validateUniqueConditions } from './unique-condition-validation.ts';
 
@@ -20,7 +20,7 @@ const responseTypes = ['Queue', 'Reject'];
 
 export const priorityLevelConfigurationRules: KindRules<PriorityLevelConfiguration> = {
   countsGenerations: true,
-  prepareForStatusUpdate: keepMetadata,
+  prepareForStatusUpdate: keepAllMetadata,
   validate: ({ metadata, spec, status }) => [
     ...validateSpec(metadata.name, spec),
     ...validateMandatory(mandatoryPriorityLevels, metadata.name, spec),

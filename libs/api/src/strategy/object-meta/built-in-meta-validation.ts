@@ -26,7 +26,7 @@ const groupsWithBareFinalizers: ReadonlySet<string> = new Set([
 const kindsNamedOnce: ReadonlySet<string> = new Set(
   `CronJob CSIDriver CustomResourceDefinition DaemonSet Deployment DeviceTaintRule Event HorizontalPodAutoscaler Lease
   LeaseCandidate PodCertificateRequest PodTemplate PriorityClass ReplicaSet ResourceQuota ResourceSlice Service
-  ServiceCIDR`.split(/\s+/),
+  ServiceCIDR StatefulSet`.split(/\s+/),
 );
 
 export function validateCreatedMeta(info: ResourceInfo, metadata: ObjectMeta, nameErrors: NameErrors): FieldError[] {
@@ -42,7 +42,7 @@ export function validateUpdatedMeta(
 ): FieldError[] {
   const common = (one: ObjectMeta) => validateMeta(one, info.namespaced, pathSegmentErrors);
   const checksName = nameErrors && metadata.generateName !== old.generateName && !kindsNamedOnce.has(info.kind);
-  const checksFinalizers = nameErrors || info.group !== 'flowcontrol.apiserver.k8s.io';
+  const checksFinalizers = nameErrors || info.kind !== 'CronJob';
   return [
     ...withoutRatcheted(common(metadata), () => common(old)),
     ...validateMetaUpdate(metadata, old),
