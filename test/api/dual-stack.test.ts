@@ -39,7 +39,7 @@ describe('a cluster with two ranges of cluster IPs', () => {
     expect(again).toMatchObject({ status: 422 });
     expect(again.body.message).toContain('provided IP is already allocated');
     const outside = await create('outside', { clusterIP: 'fd01::1' });
-    expect(outside.body.message).toContain('The range of valid IPs is fd00::/108');
+    expect(outside.body.message).toContain('does not match the current range');
   });
 
   it('gives the second address back when the Service lets it go', async () => {

@@ -42,6 +42,12 @@ it('applies --runtime-config to the versions that have the API', async () => {
   expect(stdout).toMatch(/deprecated +rejected\n.*is not served after 1.36; use networking.k8s.io\/v1 /s);
 });
 
+it('rejects a node port out of range, which a dry run accepts', async () => {
+  const spec = { type: 'NodePort', ports: [{ port: 80, nodePort: 8080 }] };
+  write('port.json', { apiVersion: 'v1', kind: 'Service', metadata: { name: 'shop' }, spec });
+  expect((await check('port.json --kubernetes-version 1.35')).stdout).toContain('not in the valid range');
+});
+
 it('prints no control character of the input', async () => {
   write('odd.json', { apiVersion: 'v1', kind: 'Pod\u001b[2J', metadata: { name: 'a\u001b[2J' } });
   const { stdout } = await check('odd.json --kubernetes-version 1.35');

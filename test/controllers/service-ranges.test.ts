@@ -23,7 +23,7 @@ describe('ranges of service addresses', () => {
     );
 
   it('are added by a ServiceCIDR', async () => {
-    await expect(service('early', { clusterIP: address })).rejects.toThrow('is not in the valid range');
+    await expect(service('early', { clusterIP: address })).rejects.toThrow('does not match the current range');
     await cluster.api.create(ServiceCIDR, { metadata: { name: range.name }, spec: { cidrs: ['203.0.113.0/28'] } });
     await becomes('True');
     expect((await service('asks', { clusterIP: address })).spec.clusterIP).toBe(address);
@@ -34,9 +34,17 @@ describe('ranges of service addresses', () => {
   it('stay until no service has an address of them', async () => {
     await cluster.api.delete(ServiceCIDR, range);
     await becomes('False');
-    await expect(service('late', { clusterIP: '203.0.113.9' })).rejects.toThrow('is not in the valid range');
+    await expect(service('late', { clusterIP: '203.0.113.9' })).rejects.toThrow('does not match the current range');
     for (const name of ['asks', 'overflows']) await cluster.api.delete(Service, { namespace: 'default', name });
     await cluster.time.advance('11s');
     expect(await cluster.api.get(ServiceCIDR, range)).toBeUndefined();
+  });
+
+  it('exclude the default one while it is terminating', async () => {
+    await cluster.api.delete(Service, { namespace: 'default', name: 'takes-the-last-one' });
+    await cluster.api.delete(ServiceCIDR, { namespace: '', name: 'kubernetes' });
+    await cluster.api.create(ServiceCIDR, { metadata: { name: range.name }, spec: { cidrs: ['203.0.113.0/28'] } });
+    await becomes('True');
+    expect((await service('migrated')).spec.clusterIP).toMatch(/^203\.0\.113\./);
   });
 });

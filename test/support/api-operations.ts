@@ -89,13 +89,13 @@ export async function expectDiscovered(
 export async function exerciseStatus(
   requests: ResourceRequests,
   name: string,
-  { patched, updated }: { patched: object; updated: object },
+  { patched, updated, keepsMetadata }: { patched: object; updated: object; keepsMetadata?: true },
 ): Promise<void> {
   const { uid } = (await requests.get(name)).metadata;
   expect((await requests.get(`${name}/status`)).metadata.uid).toBe(uid);
   const annotated = { metadata: { annotations: { observed: 'true' } }, status: patched };
   const afterPatch = await requests.patch(`${name}/status`, annotated);
-  expect(afterPatch.metadata.annotations.observed).toBe('true');
+  expect(afterPatch.metadata.annotations?.observed).toBe(keepsMetadata ? undefined : 'true');
   expect(afterPatch.status).toMatchObject(patched);
   const afterUpdate = await requests.update(`${name}/status`, (object) => {
     object.status = { ...object.status, ...updated };

@@ -65,6 +65,7 @@ describe('the API of devices', () => {
         const consumer = { resource: 'pods', name: 'pod', uid: 'some-uid' };
         await exerciseStatus(claims, claim.metadata.name, {
           patched: { allocation },
+          keepsMetadata: true,
           updated: { allocation, reservedFor: [consumer] },
         });
       },

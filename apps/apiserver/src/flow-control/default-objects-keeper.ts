@@ -5,12 +5,14 @@ import {
   deepEqual,
   type FlowSchema,
   type FlowSchemaCondition,
+  isNotFound,
   type PriorityLevelConfiguration,
   type ResourceInfo,
   type ResourceTable,
   storagePrefix,
 } from '@orrery/api';
-import { formatTime, type Host } from '@orrery/runtime';
+import { formatTime, type Host, WorkLoop } from '@orrery/runtime';
+import { CacheFollower } from '../aggregation/cache-follower.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { SystemWriter } from '../registry/system-writer.ts';
 import { type DefaultObject, defaultFlowSchemas, defaultPriorityLevels } from './default-objects.ts';
@@ -19,6 +21,7 @@ import { type DefaultObject, defaultFlowSchemas, defaultPriorityLevels } from '.
 const periodMs = 10_000;
 /** Not at once: a server that starts has more pressing things to write. */
 const firstConditionsMs = 1_000;
+const conditionManager = 'api-priority-and-fairness-config-consumer-v1';
 const autoUpdate = 'apf.kubernetes.io/autoupdate-spec';
 const group = 'flowcontrol.apiserver.k8s.io';
 
@@ -31,13 +34,20 @@ type FlowObject = FlowSchema | PriorityLevelConfiguration;
 export class DefaultObjectsKeeper {
   private stopping = new AbortController();
   private running: Promise<void> | undefined;
+  private readonly conditions: WorkLoop;
+  private readonly follower: CacheFollower;
 
   constructor(
     private readonly table: ResourceTable,
     private readonly cache: ObjectCache,
     private readonly writer: SystemWriter,
     private readonly host: Pick<Host, 'clock' | 'timers' | 'logger'>,
-  ) {}
+  ) {
+    const pace = { name: 'flow schema conditions', retryDelay: periodMs };
+    this.conditions = new WorkLoop(() => this.keepConditions(this.stopping.signal), pace, host.timers, host.logger);
+    const followed = ['flowschemas', 'prioritylevelconfigurations'].map((resource) => ({ group, resource }));
+    this.follower = new CacheFollower(cache, followed, () => this.conditions.wake());
+  }
 
   /** True when all objects have been there once. */
   ready = false;
@@ -48,15 +58,19 @@ export class DefaultObjectsKeeper {
 
   async stop(): Promise<void> {
     this.stopping.abort();
-    await this.running;
+    this.follower.stop();
+    await Promise.all([this.running, this.conditions.stop()]);
   }
 
   private async run(signal: AbortSignal): Promise<void> {
     for (let round = 0; !signal.aborted; round += 1) {
+      if (round === 1) {
+        this.follower.start();
+        this.conditions.start();
+      }
       try {
         await this.keepDefaults(signal);
         this.ready = true;
-        if (round > 0) await this.keepConditions(signal);
       } catch (error) {
         if (signal.aborted) return;
         this.host.logger.warn('flow control objects could not be kept', { error });
@@ -98,19 +112,21 @@ export class DefaultObjectsKeeper {
     this.host.logger.info('flow control object restored', { kind: info.kind, name: wanted.name });
   }
 
-  private async keepConditions(signal: AbortSignal): Promise<void> {
+  private async keepConditions(signal: AbortSignal): Promise<boolean> {
     const levels = new Set(this.objects(this.row('prioritylevelconfigurations')).map(({ metadata }) => metadata.name));
     const info = this.row('flowschemas');
     for (const object of this.objects(info)) {
-      if (signal.aborted) return;
+      if (signal.aborted) break;
       const schema = object as unknown as FlowSchema;
       const wanted = danglingCondition(schema, levels);
       if (hasCondition(schema, wanted)) continue;
       const lastTransitionTime = formatTime(this.host.clock.now());
-      await this.writer.modify(info, '', schema.metadata.name, 'status', ({ object: current }) =>
-        withCondition(current, { ...wanted, lastTransitionTime }),
-      );
+      const status = { conditions: [{ ...wanted, lastTransitionTime }] };
+      await this.writer.applyStatus(info, schema.metadata.name, status, conditionManager).catch((error: unknown) => {
+        if (!isNotFound(error)) throw error;
+      });
     }
+    return true;
   }
 
   private objects(info: ResourceInfo): ApiObject[] {
@@ -145,10 +161,4 @@ function danglingCondition({ spec }: FlowSchema, levels: ReadonlySet<string>): F
 function hasCondition({ status }: FlowSchema, wanted: FlowSchemaCondition): boolean {
   const found = status?.conditions?.find(({ type }) => type === wanted.type);
   return found?.status === wanted.status && found?.reason === wanted.reason && found?.message === wanted.message;
-}
-
-function withCondition(object: ApiObject, condition: FlowSchemaCondition): ApiObject {
-  const { status } = object as unknown as FlowSchema;
-  const others = (status?.conditions ?? []).filter(({ type }) => type !== condition.type);
-  return { ...object, status: { ...status, conditions: [...others, condition] } } as ApiObject;
 }

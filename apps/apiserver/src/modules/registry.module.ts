@@ -66,7 +66,7 @@ const WRITE_HOOKS = token<readonly WriteHook[]>('WRITE_HOOKS');
     provideClass(ObjectUpdater, [ObjectStore, ObjectCreator, AdmissionChain, WRITE_HOOKS, FieldTracker, HOST]),
     provideClass(ObjectDeleter, [ObjectStore, AdmissionChain, WRITE_HOOKS, HOST]),
     provideClass(UnreadableObjectDeleter, [STORE, RAW_STORE, Authorizer]),
-    provideClass(SystemWriter, [ObjectLookup, ObjectCreator, ObjectUpdater, ObjectDeleter]),
+    provideClass(SystemWriter, [ObjectLookup, ObjectCreator, ObjectUpdater, ObjectDeleter, FieldTracker]),
     provide(
       ResourceHandler,
       {

@@ -2,6 +2,7 @@ import { type ApiObject, apiVersionOf, applyDefaults, copyJson, isAlreadyExists,
 import { runTask } from '@orrery/runtime';
 import { apiServerUser } from '../authentication/user-info.ts';
 import { ownCause } from '../storage/stored-cause.ts';
+import type { FieldTracker } from './field-tracker.ts';
 import type { ObjectCreator } from './object-creator.ts';
 import type { ObjectDeleter } from './object-deleter.ts';
 import type { ObjectLookup } from './object-lookup.ts';
@@ -21,6 +22,7 @@ export class SystemWriter {
     private readonly creator: ObjectCreator,
     private readonly updater: ObjectUpdater,
     private readonly deleter: ObjectDeleter,
+    private readonly fields: FieldTracker,
   ) {}
 
   /** Makes the object unless one of that name exists. True where it was made. */
@@ -53,6 +55,24 @@ export class SystemWriter {
     const context = systemContext(info, namespace, name, 'update');
     const cause = ownCause('update', subresource, this.lookup.cached(info, namespace, name)?.revision);
     await runTask(this.updater.modify({ ...context, cause, target: { ...context.target, subresource } }, desired));
+  }
+
+  /** A forced server-side apply to the status of a cluster-scoped object. */
+  async applyStatus(info: ResourceInfo, name: string, status: object, manager: string): Promise<void> {
+    const base = systemContext(info, '', name, 'patch');
+    const cause = ownCause('patch', 'status', this.lookup.cached(info, '', name)?.revision);
+    const context = { ...base, cause, target: { ...base.target, subresource: 'status' } };
+    const config = {
+      kind: info.kind,
+      apiVersion: apiVersionOf(info),
+      metadata: { name },
+      status,
+    } as unknown as ApiObject;
+    await runTask(
+      this.updater.apply(context, async (current) =>
+        copyJson(await this.fields.apply(context, current?.object, config, { manager, force: true })),
+      ),
+    );
   }
 
   /** Throws `NotFound` where there is no such object. */

@@ -58,11 +58,12 @@ export class GenericStrategy implements Strategy {
   }
 
   prepareForUpdate(object: SpecAndStatus, old: SpecAndStatus, context: StrategyContext): void {
+    const changedAsSent = this.rules.countsDroppedFields && !deepEqual(object.spec, old.spec);
     this.dropDisabledFields(object, old);
     prepareMetaForUpdate(object, old);
     if (this.protectsStatus) setStatus(object, old.status ?? emptyStatus(this.info));
     this.rules.prepareForUpdate?.(object, old, context);
-    if (this.countsGenerations && !deepEqual(desiredState(object), desiredState(old))) {
+    if (changedAsSent || (this.countsGenerations && !deepEqual(desiredState(object), desiredState(old)))) {
       object.metadata.generation = (old.metadata.generation ?? 0) + 1;
     }
   }

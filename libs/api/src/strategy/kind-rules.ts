@@ -22,6 +22,8 @@ export interface KindRules<T extends ApiObject = ApiObject> {
   nameErrors?(name: string): string[];
   /** Changes of `spec` (of all fields but metadata and status, where there is none) are counted in `metadata.generation`: always, or with a feature. */
   readonly countsGenerations?: boolean | Feature;
+  /** A change counts as a generation even if a disabled feature gate then drops it. */
+  readonly countsDroppedFields?: boolean;
   /** A client may create the object with a status: nodes register themselves with theirs. */
   readonly keepsStatusOnCreate?: boolean;
   /** Without this feature, creates and updates of the object itself write its status too. */

@@ -108,6 +108,12 @@ it.each([
     { spec: { ...workload, template: { ...template, spec: { containers, runtimeClassName: '' } } } },
   ],
   ['apps/v1/ControllerRevision', { data: 'text' }],
+  ['v1/ResourceQuota', { spec: { hard: { 'requests.ephemeral-storage': '1Gi' }, scopes: ['PriorityClass'] } }],
+  ['v1/Node', { spec: { podCIDR: '10.1.0.1/24' }, status: { nodeInfo: { swap: { capacity: 0 } } } }],
+  ['storage.k8s.io/v1/StorageClass', { provisioner: 'disks', allowedTopologies: [{}] }],
+  ['storage.k8s.io/v1/CSIStorageCapacity', { storageClassName: 'fast', capacity: '-1' }],
+  ['node.k8s.io/v1/RuntimeClass', { handler: 'vm', overhead: { podFixed: { cpu: '-1' } } }],
+  ['discovery.k8s.io/v1/EndpointSlice', { addressType: 'IPv6', endpoints: [{ addresses: ['2001:DB8::1'] }] }],
 ])('a %s that only an earlier Orrery accepted stays updatable', (kind, base) => {
   const row = rowOf(kind, '1.36');
   const { object, errors } = create(row, base, {});

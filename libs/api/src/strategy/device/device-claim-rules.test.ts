@@ -19,7 +19,7 @@ describe('the status of a resource claim', () => {
   it('tells of devices that the claim has', () => {
     expect(findings({ ...allocated(), devices: [device] })).toEqual([]);
     expect(findings({ ...allocated(), devices: [{ ...device, device: 'gpu-1' }] })).toEqual([
-      'status.devices[0]: Invalid value: "gpu.example.com/node-1/gpu-1": must be an allocated device in the claim',
+      'status.devices[0]: Invalid value: {"Driver":{},"Pool":{},"Device":{},"ShareID":{}}: must be an allocated device in the claim',
     ]);
     expect(findings({ ...allocated(), devices: [device, device] })).toHaveLength(1);
   });

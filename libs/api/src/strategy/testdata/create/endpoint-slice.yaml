@@ -13,5 +13,5 @@ cases:
   - name: addresses fit their type
     patch: { endpoints: [{ addresses: ['2001:db8::1'] }, { addresses: [] }] }
     errors:
-      - 'endpoints[0].addresses[0]: Invalid value: "2001:db8::1": must be a valid IPv4 address'
+      - 'endpoints[0].addresses: Invalid value: "2001:db8::1": must be an IPv4 address'
       - 'endpoints[1].addresses: Required value: must contain at least 1 address'

@@ -44,7 +44,7 @@ cases:
     patch: { spec: { defaultBackend: { resource: { apiGroup: Example.com, kind: '', name: a/b } } } }
     errors:
       - "spec.defaultBackend.resource.apiGroup: Invalid value: \"Example.com\": a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character (e.g. 'example.com', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*')"
-      - 'spec.defaultBackend.resource.kind: Required value: kind is required'
+      - 'spec.defaultBackend.resource.kind: Required value'
       - "spec.defaultBackend.resource.name: Invalid value: \"a/b\": may not contain '/'"
   - name: TLS hosts and secrets
     patch: { spec: { tls: [{ hosts: ['*', ok.example.com], secretName: Bad_Name }] } }

@@ -12,7 +12,7 @@ cases:
     errors:
       - 'spec.accessModes: Unsupported value: "Write": supported values: "ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod"'
       - 'spec.accessModes: Forbidden: may not use ReadWriteOncePod with other access modes'
-      - 'spec.capacity: Unsupported value: {"storage":"1Gi","cpu":"0"}: supported values: "storage"'
+      - 'spec.capacity: Unsupported value: {"cpu":"0","storage":"1Gi"}: supported values: "storage"'
       - 'spec.capacity[cpu]: Invalid value: "0": must be greater than zero'
   - name: one source
     patch: { spec: { hostPath: null } }

@@ -10,7 +10,7 @@ cases:
   - name: only one is exempt
     patch: { spec: { type: Exempt } }
     errors:
-      - "spec.type: Invalid value: \"Exempt\": type must be 'Exempt' if and only if name is 'exempt'"
+      - "spec.type: Invalid value: \"Exempt\": must be 'Exempt' if and only if `name` is 'exempt'"
       - 'spec.limited: Forbidden: must be nil if the type is not Limited'
   - name: queues
     patch: { spec: { limited: { limitResponse: { queuing: { queues: -1, handSize: -1, queueLengthLimit: -1 } } } } }

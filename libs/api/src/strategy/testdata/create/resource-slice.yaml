@@ -25,8 +25,8 @@ cases:
     patch: { spec: { devices: [{ name: A }, { name: b, attributes: { x y: { bool: true, int: 1 }, ok: {}, v: { version: one } }, taints: [{ key: '', effect: Far }] }, { name: b }] } }
     errors:
       - "spec.devices[0].name: Invalid value: \"A\": a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?')"
-      - "spec.devices[1].attributes[x y]: Invalid value: \"x y\": a valid C identifier must start with alphabetic character or '_', followed by a string of alphanumeric characters or '_' (e.g. 'my_name',  or 'MY_NAME',  or 'MyName', regex used for validation is '[A-Za-z_][A-Za-z0-9_]*')"
-      - 'spec.devices[1].attributes[x y]: Invalid value: {"bool":true,"int":1}: exactly one value must be specified'
+      - "spec.devices[1].attributes: Invalid value: \"x y\": a valid C identifier must start with alphabetic character or '_', followed by a string of alphanumeric characters or '_' (e.g. 'my_name',  or 'MY_NAME',  or 'MyName', regex used for validation is '[A-Za-z_][A-Za-z0-9_]*')"
+      - 'spec.devices[1].attributes[x y]: Invalid value: {"IntValue":1,"BoolValue":true,"StringValue":null,"VersionValue":null,"IntValues":null,"BoolValues":null,"StringValues":null,"VersionValues":null}: exactly one value must be specified'
       - 'spec.devices[1].attributes[ok]: Invalid value: "": exactly one value must be specified'
       - 'spec.devices[1].attributes[v].version: Invalid value: "one": must be a string compatible with semver.org spec 2.0.0'
       - 'spec.devices[1].taints[0].key: Invalid value: "": name part must be non-empty'

@@ -15,4 +15,4 @@ cases:
     patch: { scheduling: { tolerations: [{ operator: Exists }, { operator: Exists }], nodeSelector: { a b: c } } }
     errors:
       - "scheduling.nodeSelector: Invalid value: \"a b\": name part must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used for validation is '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]')"
-      - 'scheduling.tolerations[1]: Duplicate value: {"operator":"Exists"}'
+      - 'scheduling.tolerations[1]: Duplicate value: {"Key":"","Operator":"Exists","Value":"","Effect":"","TolerationSeconds":null}'

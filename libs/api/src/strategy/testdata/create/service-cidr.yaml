@@ -17,7 +17,7 @@ cases:
   - name: of one family twice
     patch: { spec: { cidrs: ['10.100.0.0/16', '10.101.0.0/16'] } }
     errors:
-      - 'spec.cidrs: Invalid value: {"CIDRs":["10.100.0.0/16","10.101.0.0/16"]}: may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64'
+      - 'spec.cidrs: Invalid value: ["10.100.0.0/16","10.101.0.0/16"]: may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64'
   - name: three
     patch: { spec: { cidrs: ['10.100.0.0/16', '10.101.0.0/16', '10.102.0.0/16'] } }
     errors:

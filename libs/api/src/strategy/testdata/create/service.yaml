@@ -17,7 +17,7 @@ cases:
     patch: { spec: { ports: [{ port: 80, name: a }, { port: 80 }] } }
     errors:
       - 'spec.ports[1].name: Required value'
-      - 'spec.ports[1]: Duplicate value: {"protocol":"TCP","port":80}'
+      - 'spec.ports[1]: Duplicate value: {"Name":"","Protocol":"TCP","AppProtocol":null,"Port":80,"TargetPort":0,"NodePort":0}'
   - name: node ports need the type
     patch: { spec: { ports: [{ port: 80, nodePort: 30080 }] } }
     errors: ["spec.ports[0].nodePort: Forbidden: may not be used when `type` is 'ClusterIP'"]

@@ -4,10 +4,10 @@ base:
   metadata: { name: high }
   value: 1000
 cases:
-  - name: a description counts
+  - name: a description is no new generation
     patch: { description: more }
     errors: []
-    generation: 2
+    generation: 1
   - name: values stay
     patch: { value: 1001, preemptionPolicy: Never }
     errors:

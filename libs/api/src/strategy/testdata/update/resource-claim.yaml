@@ -10,4 +10,4 @@ cases:
   - name: the claim stays
     patch: { spec: { devices: { requests: [] } } }
     errors:
-      - 'spec: Invalid value: {"devices":{"requests":[]}}: field is immutable'
+      - 'spec: Invalid value: {"Devices":{"Requests":[],"Constraints":null,"Config":null}}: field is immutable'
