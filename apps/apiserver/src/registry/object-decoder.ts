@@ -7,6 +7,7 @@ import {
   cannotBeHandled,
   checkShape,
   convertVersion,
+  goQuote,
   invalid,
   invalidValue,
   isBadRequest,
@@ -206,9 +207,9 @@ function invalidPatch(patched: PatchedValue, detail: string): ApiError {
 }
 
 function unknownField(path: string): string {
-  return `unknown field ${JSON.stringify(path)}`;
+  return `unknown field ${goQuote(path)}`;
 }
 
 function duplicateField(path: string): string {
-  return `duplicate field ${JSON.stringify(path)}`;
+  return `duplicate field ${goQuote(path)}`;
 }

@@ -33,10 +33,15 @@ export function parseJsonStrict(text: string): StrictJson {
 
 function parsed(text: string): unknown {
   try {
-    return JSON.parse(text);
+    return JSON.parse(/\\u[dD]/.test(text) ? withoutLoneSurrogates(text) : text);
   } catch (cause) {
     throw new SyntaxError(jsonSyntaxFault(text), { cause });
   }
+}
+
+/** Go reads half of a character, as from a string that was cut, as U+FFFD. */
+function withoutLoneSurrogates(text: string): string {
+  return text.replace(/\\\\|\\ud[89ab]..\\ud[c-f]|\\(u)d[89a-f][\da-f]{2}/gi, (found, u) => (u ? `\\${u}fffd` : found));
 }
 
 /** Keys of all objects in a value: as many as in its text, unless some stand there twice. Throws `SyntaxError` for what is too deep. */

@@ -165,13 +165,13 @@ export class TypeSchemas {
     return schemas;
   }
 
-  /** Types of other groups: their fields with the type as the facts write it; `*` before it: held by a pointer. */
+  /** Types of other groups: their fields with the type as the facts write it; `*` before it: held by a pointer; ` as ` and Go's name may follow. */
   static of(types: Readonly<Record<string, Readonly<Record<string, string>>>>): TypeSchemas {
     const texts = Object.entries(types).map(([typeName, fields]): [string, string] => {
-      const read = Object.entries(fields).map(([name, t]): [string, FieldFact] => [
-        name,
-        t.startsWith('*') ? { t: t.slice(1), zero: 'kept' } : { t },
-      ]);
+      const read = Object.entries(fields).map(([name, text]): [string, FieldFact] => {
+        const [t = '', go] = text.split(' as ');
+        return [name, t.startsWith('*') ? { t: t.slice(1), go, zero: 'kept' } : { t, go }];
+      });
       return [typeName, JSON.stringify({ fields: Object.fromEntries(read) })];
     });
     return new TypeSchemas(Object.fromEntries(texts));
