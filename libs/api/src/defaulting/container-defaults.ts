@@ -20,16 +20,20 @@ const hostPart = '[A-Za-z0-9](?:[A-Za-z0-9-]*[A-Za-z0-9])?';
 const host = `(?:${hostPart}(?:\\.${hostPart})*|\\[[0-9A-Fa-f:]+\\])(?::\\d+)?`;
 const pathPart = '[a-z0-9]+(?:(?:\\.|__?|-+)[a-z0-9]+)*';
 const imageForm = new RegExp(
-  `^(?:${host}/)?${pathPart}(?:/${pathPart})*(?::([\\w][\\w.-]{0,127}))?(@[\\w+.-]+:[0-9a-fA-F]{32,})?$`,
+  `^(?:${host}/)?(${pathPart}(?:/${pathPart})*)(?::([\\w][\\w.-]{0,127}))?(@[\\w+.-]+:[0-9a-fA-F]{32,})?$`,
 );
 /** A name of 255, a tag of 128, and a digest. */
 const imageLengthMax = 1024;
+const repositoryLengthMax = 255;
+const imageId = /^[0-9a-f]{64}$/;
 
 /** An image that is named by `latest`, or by no tag and no digest, is pulled anew each time; not so a name that is none. */
 export function pullPolicyOf(image: string): 'Always' | 'IfNotPresent' {
   const named = image.length > imageLengthMax ? null : imageForm.exec(image);
   if (named === null) return 'IfNotPresent';
-  const [, tag, digest] = named;
+  const [, path = '', tag, digest] = named;
+  const repository = image.includes('/') ? path : `library/${path}`;
+  if (repository.length > repositoryLengthMax || imageId.test(image)) return 'IfNotPresent';
   return tag === 'latest' || (tag === undefined && digest === undefined) ? 'Always' : 'IfNotPresent';
 }
 

@@ -22,14 +22,8 @@ const anyStep = '*';
 
 const specialFields: Readonly<Record<string, SettableFields>> = {
   '/pods/status': without('spec', 'metadata.deletionTimestamp', 'metadata.ownerReferences'),
-  '/pods/ephemeralcontainers': only([['spec', 'ephemeralContainers']]),
-  '/pods/resize': only([
-    ['spec', 'resources'],
-    ...['containers', 'initContainers'].flatMap((list) => [
-      ['spec', list, anyStep, 'resources'],
-      ['spec', list, anyStep, 'resizePolicy'],
-    ]),
-  ]),
+  '/pods/ephemeralcontainers': everything,
+  '/pods/resize': everything,
   'apps/deployments/status': without('spec', 'metadata.labels'),
   'apiextensions.k8s.io/customresourcedefinitions/status': without('spec', 'metadata'),
   'certificates.k8s.io/certificatesigningrequests/': without('status'),

@@ -64,7 +64,8 @@ function validateTolerationChange(tolerations: readonly Toleration[], old: reado
 
 function validateGateChange(spec: PodSpec, old: PodSpec): FieldError[] {
   const before = new Set((old.schedulingGates ?? []).map(({ name }) => name));
-  return (spec.schedulingGates ?? []).flatMap(({ name }, i) => {
+  const lastIndexes = new Map(spec.schedulingGates?.map(({ name }, i) => [name, i]));
+  return [...lastIndexes].flatMap(([name, i]) => {
     const text = `only deletion is allowed, but found new scheduling gate '${name}'`;
     return before.has(name) ? [] : [forbiddenField(`spec.schedulingGates[${i}].name`, text)];
   });

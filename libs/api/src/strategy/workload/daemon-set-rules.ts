@@ -20,6 +20,7 @@ export const daemonSetRules: KindRules<DaemonSet> = {
     const changed = !semanticEqual(daemonSet.spec.template, old.spec.template);
     setTemplateGeneration(daemonSet, templateGenerationOf(old) + (changed ? 1 : 0));
   },
+  prepareForStatusUpdate: (daemonSet, old) => setTemplateGeneration(daemonSet, templateGenerationOf(old)),
   validate: ({ spec }, old) => [
     ...(old ? validateSelectorUnchanged(spec.selector, old.spec.selector) : []),
     // A missing selector is reported as one that does not match the template.
