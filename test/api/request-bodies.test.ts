@@ -137,11 +137,19 @@ spec:
     expect((await cluster.raw.get('/openapi/v2')).text).toContain(`"default":${big}`);
   });
 
-  it('is refused by a number of a built-in kind', async () => {
-    const body = `{"metadata":{"name":"late"},"spec":{"activeDeadlineSeconds":${big},"containers":[]}}`;
-    const answer = await cluster.raw.post('/api/v1/namespaces/default/pods', body);
+  it('is capped with a warning in a duration of a built-in kind', async () => {
+    const spec = `{"terminationGracePeriodSeconds":${big},"containers":[{"name":"a","image":"a"}]}`;
+    const body = `{"metadata":{"name":"slow"},"template":{"spec":${spec}}}`;
+    const answer = await cluster.raw.post('/api/v1/namespaces/default/podtemplates', body);
+    expect(answer.body.template.spec.terminationGracePeriodSeconds).toBe(Number.MAX_SAFE_INTEGER);
+    expect(String(answer.headers.warning)).toContain(`cannot keep number ${big} of template.spec.termination`);
+  });
+
+  it('is rejected where it identifies something', async () => {
+    const body = `{"metadata":{"name":"late"},"data":{},"revision":${big}}`;
+    const answer = await cluster.raw.post('/apis/apps/v1/namespaces/default/controllerrevisions', body);
     expect(answer).toMatchObject({ status: 400 });
-    expect(answer.body.message).toContain(`cannot keep number ${big} of spec.activeDeadlineSeconds exactly`);
+    expect(answer.body.message).toContain(`cannot keep number ${big} of revision exactly`);
   });
 
   it('is no integer where upstream holds a float', async () => {

@@ -1,5 +1,14 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { type ApiObject, Deployment, decodeObject, encodeObject, type PodSpec, ReplicaSet } from '@orrery/api/objects';
+import {
+  type ApiObject,
+  Deployment,
+  decodeObject,
+  encodeObject,
+  type Job,
+  type PodSpec,
+  ReplicaSet,
+  type Secret,
+} from '@orrery/api/objects';
 import { MetricsRegistry } from '@orrery/service';
 import { startCluster, type TestCluster, testStorage } from '@orrery/testing';
 import { StorageMetrics } from '../../apps/apiserver/src/metrics/storage-metrics.ts';
@@ -95,16 +104,46 @@ describe('zero values that are the same as none', () => {
     expect((await replicaSetsOf(name)).map(({ metadata: { uid } }) => uid)).toEqual([replicaSet?.metadata.uid]);
   });
 
-  /** Adds fields to a stored pod template behind the API's back. */
-  async function rewrite(path: string, fields: Partial<PodSpec>): Promise<void> {
+  onOwnStorage('leave objects updatable that were stored with values which are now rounded or invalid', async () => {
+    const containers = [{ name: 'web', image: 'example.com/web:1', resources: { requests: { cpu: '100u' } } }];
+    const spec = { managedBy: 'example.com/none', template: { spec: { containers, restartPolicy: 'Never' } } };
+    const [jobs, secrets] = ['/apis/batch/v1/namespaces/default/jobs', '/api/v1/namespaces/default/secrets'];
+    await cluster.raw.post(jobs, { metadata: { name: 'fine' }, spec });
+    await cluster.raw.post(secrets, { metadata: { name: 'fine' }, immutable: true, data: { a: 'YQ==' } });
+    await rewriteStored<Job>('batch/jobs/default/fine', (job) =>
+      Object.assign(job.spec.template.spec?.containers[0] ?? {}, containers[0]),
+    );
+    await rewriteStored<Secret>('core/secrets/default/fine', (secret) => {
+      secret.data = { a: 'YR==' };
+      secret.metadata.ownerReferences = [{ apiVersion: 'a/b/c', kind: 'Shelf', name: 'a', uid: 'a' }];
+    });
+
+    const label = (path: string) =>
+      cluster.raw.request(
+        'PATCH',
+        `${path}/fine`,
+        { metadata: { labels: { a: 'b' } } },
+        { contentType: 'application/merge-patch+json' },
+      );
+    expect(await label(jobs)).toMatchObject({ status: 200, text: expect.stringContaining('"cpu":"1m"') });
+    expect(await label(secrets)).toMatchObject({ status: 200, text: expect.stringContaining('a/b/c') });
+  });
+
+  /** Adds fields to a stored pod template. */
+  function rewrite(path: string, fields: Partial<PodSpec>): Promise<void> {
+    return rewriteStored<Deployment>(`apps/${path}`, ({ spec }) => Object.assign(spec.template.spec ?? {}, fields));
+  }
+
+  /** Changes a stored object behind the API's back. */
+  async function rewriteStored<T extends ApiObject>(path: string, change: (object: T) => void): Promise<void> {
     const { bus, subjects, host } = await cluster.connect('older-release');
     const metrics = new StorageMetrics(new MetricsRegistry(), host.clock);
     const store = new BusKeyValueStore(new StorageConnection(bus, subjects, host), metrics);
-    const key = `/registry/apps/${path}`;
+    const key = `/registry/${path}`;
     const { stored } = await store.get(key);
     if (stored === undefined) throw new Error(`nothing at ${key}`);
-    const object = decodeObject<Deployment>(stored.value);
-    object.spec.template.spec = { ...(object.spec.template.spec as PodSpec), ...fields };
+    const object = decodeObject<T>(stored.value);
+    change(object);
     await store.update(key, encodeObject(object), stored.modRevision, '0');
   }
 });

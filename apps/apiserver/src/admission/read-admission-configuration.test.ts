@@ -115,7 +115,7 @@ describe('what a plugin is told', () => {
     [
       'PodSecurity',
       `{${podSecurity}, exemptions: {usernames: [a, a], namespaces: [a.b]}}`,
-      '[exemptions.namespaces[0]: Invalid value: "a.b": a lowercase RFC 1123 label must',
+      '[exemptions.namespaces[0]: Invalid value: "a.b": must not contain dots',
     ],
     ['PodSecurity', `{${podSecurity}, exemption: {}}`, 'strict decoding error: unknown field "exemption"'],
     ['ResourceQuota', `{${quota}, limitedResources: [{matchContains: [x]}]}`, 'limitedResources[0].resource: Required'],

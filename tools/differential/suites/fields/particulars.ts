@@ -23,8 +23,14 @@ function hasCondition(type: string, status?: string): Particulars['isSettled'] {
     );
 }
 
+function createUnboundPod(session: Session): Promise<unknown> {
+  const body = { metadata: { name: 'unbound' }, spec: { containers: [{ name: 'app', image: 'example.com/app:1' }] } };
+  return session.prepare({ method: 'POST', path: `/api/v1/namespaces/${session.namespace}/pods`, body });
+}
+
 export const particulars: Readonly<Record<string, Particulars>> = {
   APIService: { isSettled: hasCondition('Available') },
+  Binding: { prepare: createUnboundPod },
   CustomResourceDefinition: { isSettled: hasCondition('Established', 'True') },
   FlowSchema: { isSettled: hasCondition('Dangling') },
   LocalSubjectAccessReview: { isNameless: true },

@@ -76,3 +76,24 @@ status:
     - {type: Archived, status: 'False', reason: InUse, message: in use, lastTransitionTime: '2020-05-01T10:00:00Z'}
 cases:
   - {path: metadata.name, value: a.b}
+---
+apiVersion: v1
+kind: PodTemplate
+metadata: {name: numbers}
+template:
+  spec:
+    containers:
+      - name: app
+        image: example.com/app:1
+        resources: {requests: {cpu: 100m}}
+        readinessProbe: {tcpSocket: {port: 80}}
+cases:
+  - {path: template.spec.containers.0.resources.requests.cpu, value: 0.0001}
+  - {path: template.spec.containers.0.resources.requests.cpu, value: '1.250'}
+  - {path: template.spec.containers.0.readinessProbe.tcpSocket.port, value: 2147483648}
+  - {path: template.spec.containers.0.readinessProbe.periodSeconds, value: 4294967297}
+---
+apiVersion: v1
+kind: LimitRange
+metadata: {name: empty}
+spec: {limits: []}

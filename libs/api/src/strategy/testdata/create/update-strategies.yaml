@@ -26,4 +26,4 @@ cases:
   - name: its service has a name
     patch: { spec: { serviceName: a.b } }
     errors:
-      - "spec.serviceName: Invalid value: \"a.b\": a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?')"
+      - "spec.serviceName: Invalid value: \"a.b\": must not contain dots"
