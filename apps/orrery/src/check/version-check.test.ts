@@ -53,6 +53,13 @@ it('checks custom resources against the CRDs of the input, in any order', async 
   ]);
 });
 
+it('warns of a null that only server-side apply rejects', async () => {
+  expect(await check(crd({}, 'true'), disk('v2', { size: null }))).toEqual([
+    '',
+    like(/^warning: server-side apply rejects size: [^;]*"null"$/),
+  ]);
+});
+
 it.each([crd({}, 'self.missing'), crd({ versions: 7 })])('rejects the objects of a rejected CRD', async (broken) => {
   expect(await check(broken, disk('v2', {}))).toEqual([like(/^rejected: /), 'rejected: its CRD is not accepted']);
 });

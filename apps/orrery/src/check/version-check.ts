@@ -64,18 +64,43 @@ class VersionCheck {
     const { versions, names, scope } = crd.spec;
     if (!versions.some(({ name, served }) => served && name === version))
       return [{ verdict: 'rejected', message: `its CRD does not serve ${object.apiVersion}` }];
-    return this.dryRun({ group, version, resource: names.plural, namespaced: scope === 'Namespaced' }, object);
+    const endpoint = { group, version, resource: names.plural, namespaced: scope === 'Namespaced' };
+    const findings = await this.dryRun(endpoint, object);
+    if (findings.some(({ verdict }) => verdict === 'rejected')) return findings;
+    return [...findings, ...(await this.appliedNulls(endpoint, object))];
   }
 
-  private async dryRun({ group, version, resource, namespaced }: Endpoint, object: Manifest): Promise<Finding[]> {
-    const namespace = namespaced ? object.metadata.namespace || 'default' : undefined;
+  /** A create drops a custom resource's nulls, and server-side apply rejects them. */
+  private async appliedNulls(endpoint: Endpoint, object: Manifest): Promise<Finding[]> {
+    const {
+      metadata: { name },
+      ...fields
+    } = object;
+    if (!name || !hasNull(fields)) return [];
+    const path = `${collectionPath(endpoint, object)}/${name}?dryRun=All&fieldManager=orrery-check`;
+    const response = await this.cluster.raw.request(
+      'PATCH',
+      path,
+      { ...fields, metadata: { name } },
+      { contentType: 'application/apply-patch+yaml' },
+    );
+    return responseFindings(response)
+      .filter(({ message }) => message.endsWith(': "null"'))
+      .map(({ message }) => ({ verdict: 'warning', message: `server-side apply rejects ${message}` }));
+  }
+
+  private async dryRun(endpoint: Endpoint, object: Manifest): Promise<Finding[]> {
+    const namespace = endpoint.namespaced ? object.metadata.namespace || 'default' : undefined;
     const problems = namespace === undefined ? [] : await this.createNamespace(namespace);
     if (problems.length > 0) return problems;
-    const root = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
-    const path = `${root}${namespace === undefined ? '' : `/namespaces/${namespace}`}/${resource}`;
+    const path = collectionPath(endpoint, object);
     const placed = { ...object, metadata: { ...object.metadata, namespace } };
     const findings = await this.create(`${path}?dryRun=All`, placed);
-    if (group !== '' || resource !== 'services' || findings.some(({ verdict }) => verdict === 'rejected'))
+    if (
+      endpoint.group !== '' ||
+      endpoint.resource !== 'services' ||
+      findings.some(({ verdict }) => verdict === 'rejected')
+    )
       return findings;
     return this.allocate(path, placed);
   }
@@ -141,4 +166,13 @@ class VersionCheck {
     );
     return has(judged, 'Established', 'True');
   }
+}
+
+function collectionPath({ group, version, resource, namespaced }: Endpoint, { metadata }: Manifest): string {
+  const root = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
+  return `${root}${namespaced ? `/namespaces/${metadata.namespace || 'default'}` : ''}/${resource}`;
+}
+
+function hasNull(value: unknown): boolean {
+  return value === null || (typeof value === 'object' && Object.values(value).some(hasNull));
 }
