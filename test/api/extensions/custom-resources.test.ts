@@ -157,7 +157,9 @@ describe('a custom resource', () => {
     );
     expect(terminating?.metadata.finalizers).toEqual(['customresourcecleanup.apiextensions.k8s.io']);
     const refused = await cluster.raw.post(things, { ...thing, metadata: { name: 'late' } });
-    expect(refused.body.message).toBe('create not allowed while custom resource definition is terminating');
+    expect(refused.body.message).toContain(
+      'is forbidden: create not allowed while custom resource definition is terminating',
+    );
     await cluster.raw.request('PATCH', `${things}/held`, { metadata: { finalizers: null } }, merge);
     await cluster.waitFor(CustomResourceDefinition, { namespace: '', name }, (definition) => definition === undefined);
   });

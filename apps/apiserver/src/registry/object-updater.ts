@@ -183,7 +183,11 @@ export class ObjectUpdater {
     yield* awaited(notes.yieldIfBusy());
     if (target.subresource === 'status') {
       strategy.prepareForStatusUpdate(object, old, strategyContext(this.host, target.namespace));
-      if (sliced) return yield* runInSlices(sliced.validateStatusUpdate(object, old), notes.yieldIfBusy);
+      if (sliced)
+        return yield* runInSlices(
+          sliced.validateStatusUpdate(object, old, (text) => notes.warn(text)),
+          notes.yieldIfBusy,
+        );
       return strategy.validateStatusUpdate(object, old);
     }
     if (overlayOf(stored, target.subresource) !== undefined) {
@@ -195,7 +199,11 @@ export class ObjectUpdater {
     const { dryRun } = writeOptionsOf(context);
     for (const hook of this.hooks) undo.push(...(yield* awaited(hook.beforeUpdate(stored, object, old, dryRun))));
     yield* awaited(notes.yieldIfBusy());
-    if (sliced) return yield* runInSlices(sliced.validateUpdate(object, old), notes.yieldIfBusy);
+    if (sliced)
+      return yield* runInSlices(
+        sliced.validateUpdate(object, old, (text) => notes.warn(text)),
+        notes.yieldIfBusy,
+      );
     return withExpressionErrors(strategy.validateUpdate(object, old, info), stored, object, old);
   }
 

@@ -26,11 +26,11 @@ export interface StrategyContext {
   readonly warn?: (text: string) => void;
 }
 
-/** See the methods of `Strategy` with the same names. */
+/** See the methods of `Strategy` with the same names. `warn` gets the failed CEL rules that are ratcheted. */
 export interface SlicedValidation {
   validate(object: ApiObject): Sliced<FieldError[]>;
-  validateUpdate(object: ApiObject, old: ApiObject): Sliced<FieldError[]>;
-  validateStatusUpdate(object: ApiObject, old: ApiObject): Sliced<FieldError[]>;
+  validateUpdate(object: ApiObject, old: ApiObject, warn?: (text: string) => void): Sliced<FieldError[]>;
+  validateStatusUpdate(object: ApiObject, old: ApiObject, warn?: (text: string) => void): Sliced<FieldError[]>;
 }
 
 /** How the life of a resource's objects is ruled. All calls expect objects that `applyDefaults` has seen. */

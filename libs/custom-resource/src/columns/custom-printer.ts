@@ -3,6 +3,7 @@ import {
   ageOf,
   type Column,
   type CustomResourceColumnDefinition,
+  canonicalJson,
   columnPrinter,
   nameColumn,
   type Printer,
@@ -74,7 +75,7 @@ function cellOf(type: string, value: unknown, nowMs: number): unknown {
     case 'date':
       return typeof value === 'string' ? dateCell(value, nowMs) : null;
     default:
-      return typeof value === 'string' ? value : JSON.stringify(value);
+      return typeof value === 'string' ? value : canonicalJson(value);
   }
 }
 

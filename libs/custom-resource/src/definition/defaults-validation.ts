@@ -11,7 +11,7 @@ import {
   keyPath,
   type Schema,
 } from '../schema/schema-node.ts';
-import { validateValue } from '../validation/validate-value.ts';
+import { validateDefaultValue } from '../validation/validate-value.ts';
 import { ValidationBudget } from '../validation/validation-budget.ts';
 import { errorsUnder } from '../validation/value-errors.ts';
 
@@ -19,7 +19,7 @@ import { errorsUnder } from '../validation/value-errors.ts';
 export function validateDefaults(root: Schema, path: string, budget = new ValidationBudget()): FieldError[] {
   const rules = new DefaultRules(currentRelease());
   return validateNode({ ...root, 'x-kubernetes-embedded-resource': true }, path, undefined, (schema, at) => {
-    const errors = errorsUnder(at, validateValue(schema.default, schema, '', undefined, budget));
+    const errors = errorsUnder(at, validateDefaultValue(schema, budget));
     return errors.length > 0 ? errors : rules.validate(schema, at);
   });
 }

@@ -67,9 +67,9 @@ const schemas: [string, JSONSchemaProps, string[]][] = [
     [`${specAt}.anyOf[0].properties[a].type: Forbidden: must be empty to be structural`],
   ],
   [
-    'a junctor about what is not specified',
-    spec({ type: 'object', anyOf: [{ properties: { a: { minLength: 1 } } }] }),
-    [`${specAt}.properties[a]: Required value: because it is defined in ${specAt}.anyOf[0].properties[a]`],
+    'a junctor at the root about what is not specified',
+    { type: 'object', anyOf: [{ properties: { a: { minimum: 1 } } }] },
+    [`${at}.properties[a]: Required value: because it is defined in ${at}.anyOf[0].properties[a]`],
   ],
   [
     'rules for metadata',
@@ -81,9 +81,7 @@ const schemas: [string, JSONSchemaProps, string[]][] = [
   [
     'a default that is wrong',
     spec({ type: 'object', properties: { a: { type: 'integer', default: 'x' } } }),
-    [
-      `${specAt}.properties[a].default: Invalid value: "string": ${specAt}.properties[a].default in body must be of type integer: "string"`,
-    ],
+    [`${specAt}.properties[a].default: Invalid value: "string":  in body must be of type integer: "string"`],
   ],
   [
     'a default with unknown fields',
@@ -227,4 +225,27 @@ describe('a definition', () => {
       'spec.conversion.conversionReviewVersions: Invalid value: ["v9"]: must include at least one of v1, v1beta1',
     ]);
   });
+});
+
+it.each<[string, JSONSchemaProps]>([
+  ['$schema', { type: 'string', $schema: 'draft-07' }],
+  [
+    'a default that fails its rule',
+    { type: 'integer', default: 0, 'x-kubernetes-validations': [{ rule: 'self > 0' }] },
+  ],
+  ['a default without a time zone', { type: 'string', format: 'date-time', default: '2020-01-01T00:00:00' }],
+  [
+    'a rule without a type',
+    { 'x-kubernetes-preserve-unknown-fields': true, 'x-kubernetes-validations': [{ rule: 'true' }] },
+  ],
+])('lets a stored CRD keep %s, and get no new error', (_, property) => {
+  const stored = (properties: JSONSchemaProps['properties']) => {
+    const crd = definitionWith({ type: 'object', properties });
+    crd.metadata.resourceVersion = '1';
+    return crd;
+  };
+  const old = stored({ property });
+  expect(strategy.validateUpdate(old, stored({}))).toHaveLength(1);
+  expect(strategy.validateUpdate(stored({ property, added: { type: 'string' } }), old)).toEqual([]);
+  expect(strategy.validateUpdate(stored({ property, added: {} }), old)).toHaveLength(1);
 });

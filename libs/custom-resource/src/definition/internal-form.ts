@@ -16,14 +16,16 @@ const listOf =
   (value) =>
     Array.isArray(value) ? value.map(form) : null;
 const node: Form = (value) => schemaForm(value);
-const nodeMap: Form = (value) =>
-  isJsonObject(value)
-    ? Object.fromEntries(
-        Object.keys(value)
-          .sort()
-          .map((key) => [key, node(value[key])]),
-      )
-    : null;
+const mapOf =
+  (form: Form): Form =>
+  (value) =>
+    isJsonObject(value)
+      ? Object.fromEntries(
+          Object.keys(value)
+            .sort()
+            .map((key) => [key, form(value[key])]),
+        )
+      : null;
 const nodeOrFlag: Form = (value) => (value === undefined ? null : { Allows: value !== false, Schema: node(value) });
 
 /** Go's names are those of JSON, but for case, punctuation and the word `kubernetes`. */
@@ -70,17 +72,17 @@ const schemaForm = struct({
   MaxProperties: plain,
   MinProperties: plain,
   Required: plain,
-  Items: (value) => (value === undefined ? null : { Schema: node(value), JSONSchemas: listOf(node)(value) }),
+  Items: internalItems,
   AllOf: listOf(node),
   OneOf: listOf(node),
   AnyOf: listOf(node),
   Not: node,
-  Properties: nodeMap,
+  Properties: mapOf(node),
   AdditionalProperties: nodeOrFlag,
-  PatternProperties: nodeMap,
-  Dependencies: plain,
+  PatternProperties: mapOf(node),
+  Dependencies: mapOf((value) => (Array.isArray(value) ? { Schema: null, Property: value } : value)),
   AdditionalItems: nodeOrFlag,
-  Definitions: nodeMap,
+  Definitions: mapOf(node),
   ExternalDocs: struct({ Description: text, URL: text }),
   Example: plain,
   XPreserveUnknownFields: plain,
@@ -128,4 +130,9 @@ export function internalVersions(versions: readonly CustomResourceDefinitionVers
   return nodesOf(versions.map(({ schema }) => schema?.openAPIV3Schema ?? {})).length > nodesMax
     ? versions
     : versions.map(versionForm);
+}
+
+export function internalItems(items: unknown): unknown {
+  if (Array.isArray(items) && nodesOf(items).length > nodesMax) return items;
+  return items === undefined ? null : { Schema: node(items), JSONSchemas: listOf(node)(items) };
 }

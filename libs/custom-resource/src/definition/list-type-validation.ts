@@ -1,5 +1,6 @@
 import { type FieldError, forbiddenField, invalidValue, notSupported, repeatsIn, required } from '@orrery/api';
 import { childPath, itemsOf, keyPath, propertyOf, type Schema } from '../schema/schema-node.ts';
+import { internalItems } from './internal-form.ts';
 
 const listTypes = ['atomic', 'set', 'map'];
 
@@ -51,7 +52,7 @@ function validateMapKeys(schema: Schema, path: string): FieldError[] {
     findings.push(required(itemsPath, 'must have a schema if x-kubernetes-list-type is map'));
   } else if (!items) {
     const detail = 'must only have a single schema if x-kubernetes-list-type is map';
-    findings.push(invalidValue(itemsPath, schema.items, detail));
+    findings.push(invalidValue(itemsPath, internalItems(schema.items), detail));
   }
   if (!items) return findings;
   if (items.type !== 'object') {

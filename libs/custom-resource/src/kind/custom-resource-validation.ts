@@ -2,6 +2,7 @@ import {
   type ApiObject,
   dnsSubdomainErrors,
   type FieldError,
+  inRelease,
   invalidValue,
   pathSegmentErrors,
   type ResourceInfo,
@@ -11,6 +12,7 @@ import {
   type SlicedValidation,
   validateMeta,
   validateMetaUpdate,
+  withoutRatcheted,
 } from '@orrery/api';
 import { validateEmbedded } from '../metadata/embedded-metadata.ts';
 import type { SchemaRules } from '../rules/schema-rules.ts';
@@ -38,11 +40,11 @@ export class CustomResourceValidation implements SlicedValidation {
     const typeErrors = validateTypeMeta(object, info);
     if (typeErrors.length > 0) return typeErrors;
     const findings = [
-      ...validateMeta(object.metadata, info.namespaced, dnsSubdomainErrors),
+      ...this.inRelease(() => validateMeta(object.metadata, info.namespaced, dnsSubdomainErrors)),
       ...(yield* validateValueSliced(object, schema, '', undefined, info.release)),
       ...validateScaleSpec(object, scale),
       ...validateScaleStatus(object, scale),
-      ...validateEmbedded(object, schema),
+      ...this.inRelease(() => validateEmbedded(object, schema)),
       ...validateListUniqueness(object, schema),
     ];
     return [...findings, ...(yield* ruleFindings(this.source, findings, object, undefined))];
@@ -52,16 +54,16 @@ export class CustomResourceValidation implements SlicedValidation {
     const { info, schema, scale } = this.source;
     const typeErrors = validateTypeMeta(object, info);
     if (typeErrors.length > 0) return typeErrors;
-    const metadataErrors = validateMetaUpdate(object.metadata, old.metadata);
+    const metadataErrors = this.newErrors(object, old, ({ metadata }) => validateMetaUpdate(metadata, old.metadata));
     const findings = [
-      ...validateMeta(object.metadata, info.namespaced, pathSegmentErrors),
+      ...this.newErrors(object, old, ({ metadata }) => validateMeta(metadata, info.namespaced, pathSegmentErrors)),
       // Upstream's generic update and its validator of custom resources both report these.
       ...metadataErrors,
       ...metadataErrors,
       ...(yield* validateValueSliced(object, schema, '', { value: old, schema }, info.release)),
       ...validateScaleSpec(object, scale),
       ...validateScaleStatus(object, scale),
-      ...validateEmbedded(object, schema),
+      ...this.newErrors(object, old, (one) => validateEmbedded(one, schema)),
       ...newListErrors(object, old, schema),
     ];
     return [...findings, ...(yield* ruleFindings(this.source, findings, object, old, warn))];
@@ -72,12 +74,20 @@ export class CustomResourceValidation implements SlicedValidation {
     const typeErrors = validateTypeMeta(object, info);
     if (typeErrors.length > 0) return typeErrors;
     const findings = [
-      ...validateMetaUpdate(object.metadata, old.metadata),
+      ...this.newErrors(object, old, ({ metadata }) => validateMetaUpdate(metadata, old.metadata)),
       ...(yield* validateStatus(object, old, this.source)),
       ...validateScaleStatus(object, scale),
       ...newListErrors(object, old, schema),
     ];
     return [...findings, ...(yield* ruleFindings(this.source, findings, object, old, warn))];
+  }
+
+  private newErrors(object: ApiObject, old: ApiObject, validate: (one: ApiObject) => FieldError[]): FieldError[] {
+    return this.inRelease(() => withoutRatcheted(validate(object), () => validate(old)));
+  }
+
+  private inRelease(validate: () => FieldError[]): FieldError[] {
+    return inRelease(releaseOf(this.source.info), validate);
   }
 }
 

@@ -24,7 +24,7 @@ export interface CompiledRule {
 export function compileRules(schema: Schema, isRoot: boolean, base = CelEnvironment.kubernetes): CompiledRule[] {
   const rules = schema['x-kubernetes-validations'] ?? [];
   if (rules.length === 0) return [];
-  const self = typeOfSchema(celSchemaOf(schema), { isRoot: isRoot || isEmbedded(schema) });
+  const self = typeOfSchema(celSchemaOf(schema), { isRoot: isRoot || isEmbedded(schema), name: 'selfType' });
   if (self === undefined) return [];
   return rules.map((rule) => {
     const oldSelf = rule.optionalOldSelf ? types.optional(self) : self;

@@ -40,34 +40,20 @@ import {
   wrongType,
 } from './value-errors.ts';
 
-/** What a schema finds wrong with a value, in upstream's order and words. `path` is where the value stands in its object; `old`: before an update. */
-export function validateValue(
-  value: unknown,
-  schema: Schema,
-  path = '',
-  old?: OldValue,
-  budget = new ValidationBudget(),
-): FieldError[] {
-  return runAtOnce(validateValueSliced(value, schema, path, old, currentRelease(), budget));
+/** What a schema finds wrong with its own default. Upstream ignores `x-kubernetes-int-or-string` here. */
+export function validateDefaultValue(schema: Schema, budget: ValidationBudget): FieldError[] {
+  return runAtOnce(new ValueValidation(budget, currentRelease(), false).errors(schema.default, schema, ''));
 }
 
-/** `validateValue` for a caller that can pause. */
-export function* validateValueSliced(
+/** What a schema finds wrong with a value, in upstream's order and words. `path` is where the value stands in its object; `old`: before an update. */
+export function validateValueSliced(
   value: unknown,
   schema: Schema,
   path = '',
   old?: OldValue,
   release = defaultRelease,
-  budget = new ValidationBudget(),
 ): Sliced<FieldError[]> {
-  try {
-    const { errors } = yield* new ValueValidation(budget, release).node(value, schema, path, old);
-    const byText = new Map(shownErrors(errors).map((error) => [fieldErrorText(error), error]));
-    return [...byText.values()];
-  } catch (error) {
-    if (error instanceof ValidationTooCostlyError) return [forbiddenField(path || '<nil>', error.message)];
-    throw error;
-  }
+  return new ValueValidation(new ValidationBudget(), release, true).errors(value, schema, path, old);
 }
 
 /** `matched` counts the checks that held, as upstream does: of several schemas that failed, the one that came closest is shown. */
@@ -92,14 +78,26 @@ class ValueValidation {
   constructor(
     private readonly budget: ValidationBudget,
     private readonly release: KubernetesRelease,
+    private readonly knowsIntOrString: boolean,
   ) {}
+
+  *errors(value: unknown, schema: Schema, path: string, old?: OldValue): Sliced<FieldError[]> {
+    try {
+      const { errors } = yield* this.node(value, schema, path, old);
+      const byText = new Map(shownErrors(errors).map((error) => [fieldErrorText(error), error]));
+      return [...byText.values()];
+    } catch (error) {
+      if (error instanceof ValidationTooCostlyError) return [forbiddenField(path || '<nil>', error.message)];
+      throw error;
+    }
+  }
 
   /** An unchanged value has no errors. The schemas in `allOf` and its like see no old value. */
   *node(value: unknown, schema: Schema, path: string, old?: OldValue): Sliced<Verdict> {
     this.budget.spend(stepsOf(value, schema));
     if (this.budget.endsSlice()) yield;
     const verdict = new Verdict();
-    const wrongTypes = typeErrors(value, schema, path);
+    const wrongTypes = typeErrors(value, schema, path, this.knowsIntOrString);
     verdict.add(wrongTypes, wrongTypes.length === 0 ? 1 : 0);
     if (value !== null) {
       const isTyped = schema.type !== undefined || schema.format !== undefined || isIntOrString(schema);
@@ -246,8 +244,8 @@ function typeNameOf(value: unknown): string {
 }
 
 /** A format stands for the type in the text, and frees texts and lists from being of it. */
-function typeErrors(value: unknown, schema: Schema, path: string): FieldError[] {
-  const wanted = isIntOrString(schema) ? ['integer', 'string'] : schema.type ? [schema.type] : [];
+function typeErrors(value: unknown, schema: Schema, path: string, knowsIntOrString: boolean): FieldError[] {
+  const wanted = knowsIntOrString && isIntOrString(schema) ? ['integer', 'string'] : schema.type ? [schema.type] : [];
   const { format = '' } = schema;
   if (wanted.length === 0 && format === '') return [];
   const found = typeNameOf(value);
