@@ -2,6 +2,7 @@ import type { Session } from '../../run/session.ts';
 import type { Script, Suite } from '../../run/suite.ts';
 import { compileExpressions } from './cel-compilation.ts';
 import { evaluateExpressions } from './cel-evaluation.ts';
+import { misconfigure } from './configurations.ts';
 import { sendHeaderTexts } from './header-texts.ts';
 import { matchRequests } from './matching.ts';
 import { runMutatingPolicies } from './mutating-policies.ts';
@@ -19,6 +20,7 @@ const topics: Record<string, readonly [number, (stage: Stage, isFirst: boolean) 
   responses: [4, sendResponses],
   matching: [4, matchRequests],
   reinvocation: [2, reinvokeMutators],
+  configurations: [1, misconfigure],
   headers: [2, sendHeaderTexts],
   compilation: [4, compileExpressions],
   evaluation: [8, evaluateExpressions],
