@@ -22,6 +22,7 @@ import {
   ServiceAccount,
   ServiceCIDR,
   StatefulSet,
+  ValidatingAdmissionPolicy,
 } from '@orrery/api';
 import type { ApiClient } from '@orrery/client';
 import type { TestClusterOptions } from '@orrery/testing';
@@ -394,6 +395,21 @@ export const scenarios: Readonly<Record<string, ControllerScenario>> = {
         }),
       ),
       [[moonRule], [moonRule], [moonRule]],
+    ],
+  },
+  'validatingadmissionpolicy-status-controller': {
+    given: (api) => {
+      const resourceRules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] }];
+      return api.create(ValidatingAdmissionPolicy, {
+        metadata: { name: shop.name },
+        spec: { matchConstraints: { resourceRules }, validations: [{ expression: 'object.spec.replicas > 1' }] },
+      });
+    },
+    outcome: async (api) => [
+      (await api.get(ValidatingAdmissionPolicy, shop))?.status.typeChecking?.expressionWarnings?.map(
+        ({ fieldRef }) => fieldRef,
+      ),
+      ['spec.validations[0].expression'],
     ],
   },
   'node-ipam-controller': {

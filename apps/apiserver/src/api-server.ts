@@ -50,7 +50,7 @@ export class ApiServer
 /** The HTTPS port and the cache first, then what the cluster needs to exist, then the controllers, and the bus when all of it is there. */
 function partsInOrder(parts: ApiServerParts, logger: Logger): Part[] {
   const { etcd, cache, rbac, nodeReferences, bootstrap, roles, addressRepair, definitions } = parts;
-  const { policyStatus, webhooks, audit, encryption, authentication, authorization } = parts;
+  const { webhooks, audit, encryption, authentication, authorization } = parts;
   const { busFace, https, flowController, keeper, phase, aggregation, podRules } = parts;
   const all: (Part | undefined)[] = [
     audit,
@@ -80,7 +80,6 @@ function partsInOrder(parts: ApiServerParts, logger: Logger): Part[] {
     keeper,
     addressRepair,
     definitions,
-    policyStatus,
     podRules,
     aggregation,
     // Nobody is served any more when the parts behind begin to stop.

@@ -14,7 +14,7 @@ import { AdmissionModule, STATIC_MANIFESTS } from './modules/admission.module.ts
 import { AUTHENTICATION, AuthenticationModule } from './modules/authentication.module.ts';
 import { AuthorizationModule, CONFIGURED_AUTHORIZATION } from './modules/authorization.module.ts';
 import { ControlModule, STATE_SERVER } from './modules/control.module.ts';
-import { ControllersModule, CRD_CONTROLLER, POD_RULE_KEEPER, POLICY_STATUS } from './modules/controllers.module.ts';
+import { ControllersModule, CRD_CONTROLLER, POD_RULE_KEEPER } from './modules/controllers.module.ts';
 import { AUDIT, HTTPS, PipelineModule } from './modules/pipeline.module.ts';
 import { RegistryModule } from './modules/registry.module.ts';
 import { KUBELETS, RoutesModule } from './modules/routes.module.ts';
@@ -63,7 +63,6 @@ import { HttpsWebhookClient } from './webhooks/https-webhook-client.driver.ts';
         keeper: DefaultObjectsKeeper,
         addressRepair: AddressRepair,
         definitions: CRD_CONTROLLER,
-        policyStatus: POLICY_STATUS,
         podRules: POD_RULE_KEEPER,
       },
       (parts) => ({ ...parts, phase: { started: new Set<Part>(), stopping: false } }),

@@ -1,5 +1,4 @@
 import { token } from '@orrery/service';
-import type { PolicyStatusController } from './admission/policy/policy-status-controller.ts';
 import type { StaticManifests } from './admission/static-manifests/static-manifests.ts';
 import type { ApiAggregation } from './aggregation/api-aggregation.ts';
 import type { AuditBackends } from './audit/audit-backends.ts';
@@ -42,7 +41,6 @@ export interface ApiServerParts {
   readonly roles: PolicyKeeper;
   readonly addressRepair: AddressRepair;
   readonly definitions: DefinitionController | undefined;
-  readonly policyStatus: PolicyStatusController | undefined;
   /** Where pods are simulated. */
   readonly podRules: PodRuleKeeper | undefined;
   readonly webhooks: HttpsWebhookClient;

@@ -65,6 +65,23 @@ describe('an expression', () => {
     expect(jsonOfValue(evaluate(expression))).toEqual(wanted);
   });
 
+  it.each([
+    "isImage('a')",
+    "quantity('1').sign() == 1",
+    '[1].existsOne(x, x == 1)',
+    'any.`a` == 1',
+    '1 in [1, any.a]',
+    'n > 1 ? true : any.flag',
+    "n > 1 || int('x') == 1",
+    "n > 1 || '%d'.format([s]) == s",
+  ])('is rejected when new, and still holds when stored: %s', (expression) => {
+    const compile = (...stored: string[]) =>
+      environment.forNewExpressions(new Set(stored)).compile(expression, { results: [types.bool] });
+
+    expect(() => compile()).toThrow(/ERROR|must evaluate|conversion error/);
+    expect(compile(expression).evaluate(activation, new CostBudget(1_000))).toBe(true);
+  });
+
   it.each(read('runtime-errors'))('that fails with %s: %s', (_topic, expression, wanted) => {
     expect(failureOf(expression)).toEqual({ type: CelRuntimeError, message: wanted });
   });

@@ -132,7 +132,7 @@ export class CelEnvironment {
       (table, library) => table.without(library),
       this.declared.functions,
     );
-    const root = parse(expression, { sortBy: functions.has('@sortByAssociatedKeys'), bind, quotedFields: !isNew });
+    const root = parse(expression, { sortBy: functions.has('@sortByAssociatedKeys'), bind, isStored: !isNew });
     const checked = check(expression, root, {
       functions,
       variable: (name) => variables.get(name) ?? typeVariables.get(name),

@@ -22,6 +22,14 @@ export {
   /** @deprecated Import it from `@orrery/api/objects`. */
   parseIpAddress,
 } from '@orrery/api/objects';
+export {
+  admissionEnvironment,
+  appliedObjectType,
+  jsonPatchesType,
+  mutationEnvironment,
+  variablesTypeName,
+  withPolicyVariables,
+} from './admission-environment.ts';
 export type { CompiledExpression } from './compiled-expression.ts';
 export { CostBudget } from './cost/cost-budget.ts';
 export type { CostEstimate } from './cost/cost-estimate.ts';
@@ -39,15 +47,13 @@ export {
   type AuthorizationAnswer,
   type AuthorizationQuestion,
   AuthorizerValue,
-  authorizerType,
   type ResourceQuestion,
-  resourceCheckType,
 } from './library/authorizer-functions.ts';
 export { boundedRegex, regexSizeOf } from './library/bounded-regex.ts';
 export type { CelLibrary } from './library/cel-function.ts';
-export { jsonPatchLibrary } from './library/json-patch-functions.ts';
 export { quantityValue } from './library/quantity-functions.ts';
 export { semverValue } from './library/semver-functions.ts';
+export { trimSpace } from './library/string-functions.ts';
 export type { CelSchema } from './schema/cel-schema.ts';
 export { escapeFieldName } from './schema/escape-name.ts';
 export { typeOfKind } from './schema/kind-type.ts';
@@ -55,7 +61,7 @@ export { schemaDurationNanos } from './schema/schema-duration.ts';
 export { type SchemaTypeOptions, typeOfSchema, valueCountMax } from './schema/schema-type.ts';
 export { goTypeName, valueOfSchema } from './schema/schema-value.ts';
 export { CelCompileError, type CelIssue, CelProgramError } from './syntax/cel-issue.ts';
-export { type CelType, type ObjectType, objectType, openObjectType, types, typeText } from './types/cel-type.ts';
+export { type CelType, type ObjectType, objectType, types, typeText } from './types/cel-type.ts';
 export { type CelValue, OpaqueValue, OptionalValue, typeNameOf, UintValue } from './values/cel-value.ts';
 export { DurationValue } from './values/duration-value.ts';
 export { jsonOfValue, valueOfJson } from './values/json-value.ts';

@@ -23,7 +23,10 @@ function configMap(topic: string, name: string, data: Record<string, string> = {
 describe('admission policies', () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await startCluster({ services: ['storage', 'apiserver'] });
+    cluster = await startCluster({
+      services: ['storage', 'apiserver', 'controller-manager'],
+      controllers: ['validatingadmissionpolicy-status-controller'],
+    });
   });
   afterAll(() => cluster.close());
 
@@ -208,6 +211,22 @@ describe('admission policies', () => {
           ],
         },
       });
+    });
+
+    it('are type-checked against a CRD', async () => {
+      const schema = { openAPIV3Schema: { type: 'object', properties: { size: { type: 'integer' } } } };
+      const versions = [{ name: 'v1', served: true, storage: true, schema }];
+      await cluster.raw.post('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
+        metadata: { name: 'limits.example.com' },
+        spec: { group: 'example.com', scope: 'Cluster', names: { plural: 'limits', kind: 'Limit' }, versions },
+      });
+      await validate('custom', {
+        paramKind: { apiVersion: 'example.com/v1', kind: 'Limit' },
+        validations: [{ expression: "params.size > '1'" }],
+      });
+      const key = { namespace: '', name: 'custom' };
+      const checked = await cluster.waitFor(ValidatingAdmissionPolicy, key, (policy) => !!policy?.status?.typeChecking);
+      expect(checked?.status.typeChecking?.expressionWarnings?.[0]?.warning).toContain("applied to '(int, string)'");
     });
 
     it('cannot run for ever', async () => {

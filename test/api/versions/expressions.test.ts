@@ -54,7 +54,12 @@ describe.each([...kubernetesVersions])('Kubernetes %s', (version) => {
     isBefore(version, since) ? before : after;
 
   beforeAll(async () => {
-    cluster = await startCluster({ ...apiOnly, version });
+    cluster = await startCluster({
+      services: ['storage', 'apiserver', 'controller-manager'],
+      controllers: ['validatingadmissionpolicy-status-controller'],
+      nodes: 0,
+      version,
+    });
   });
   afterAll(() => cluster.close());
 
@@ -118,6 +123,13 @@ describe.each([...kubernetesVersions])('Kubernetes %s', (version) => {
     expect(await thing({ never: 'x' })).toMatch(changes('1.35', /Invalid value: "string"/, /Invalid value: "x"/));
   });
 
+  it("bounds the cost of a URL's part by the URL from 1.38", async () => {
+    const link = { type: 'string', maxLength: 200, ...ruled("url(self).getHostname().matches('^[a-z.]+$')") };
+    const { spec } = crd({ properties: { link } });
+    const links = { metadata: { name: 'things.example.org' }, spec: { ...spec, group: 'example.org' } };
+    expect(await dryRun(crds, links)).toMatch(changes('1.38', /exceeds budget/));
+  });
+
   it('type-checks policies against its own fields', async () => {
     await send(cluster, policies, policy('has(object.spec.hostnameOverride)'));
     const checked = await cluster.waitFor(
@@ -150,10 +162,10 @@ describe.each([...kubernetesVersions])('Kubernetes %s', (version) => {
 
 it('a stored expression stays updatable where a new one does not compile', async () => {
   const objects = [
-    [crds, crd(ruled("isImage('a')"))],
-    [policies, policy("isImage('a')")],
+    [crds, crd(ruled('[1].includes(1)'))],
+    [policies, policy('[1].includes(1)')],
   ] as const;
-  const old = await startCluster(apiOnly);
+  const old = await startCluster({ ...apiOnly, version: '1.38' });
   for (const [path, object] of objects) await send(old, path, object);
   await old.close();
 
@@ -162,7 +174,7 @@ it('a stored expression stays updatable where a new one does not compile', async
     for (const [path, object] of objects) {
       const labelled = { metadata: { labels: { a: 'b' } } };
       expect(await send(cluster, `${path}/${object.metadata.name}`, labelled, 'PATCH')).toBe('accepted');
-      expect(await send(cluster, path, object)).toContain("undeclared reference to 'isImage'");
+      expect(await send(cluster, path, object)).toContain("undeclared reference to 'includes'");
     }
   } finally {
     await cluster.close();

@@ -1,7 +1,6 @@
 import { Module } from '@nestjs/common';
 import { parseCidrs, ResourceTable } from '@orrery/api';
 import { HOST, provide, token } from '@orrery/service';
-import { PolicyStatusController } from '../admission/policy/policy-status-controller.ts';
 import { extensionAuthenticationConfig } from '../aggregation/extension-authentication.ts';
 import { PolicyKeeper } from '../authorization/rbac/policy-keeper.ts';
 import { ClusterBootstrap } from '../bootstrap/cluster-bootstrap.ts';
@@ -19,7 +18,6 @@ import { StorageModule } from './storage.module.ts';
 
 /** `undefined` where the resource is not served. */
 export const CRD_CONTROLLER = token<DefinitionController | undefined>('CRD_CONTROLLER');
-export const POLICY_STATUS = token<PolicyStatusController | undefined>('POLICY_STATUS');
 /** Where pods are simulated. */
 export const POD_RULE_KEEPER = token<PodRuleKeeper | undefined>('POD_RULE_KEEPER');
 
@@ -55,10 +53,6 @@ export const POD_RULE_KEEPER = token<PodRuleKeeper | undefined>('POD_RULE_KEEPER
       [DefinitionCatalog, ObjectCache, SystemWriter, HOST],
       ({ definitions }, ...parts) => definitions && new DefinitionController(definitions, ...parts),
     ),
-    provide(POLICY_STATUS, [ResourceTable, DefinitionCatalog, ObjectCache, SystemWriter, HOST], (table, ...parts) => {
-      const policies = table.find('admissionregistration.k8s.io', 'v1', 'validatingadmissionpolicies');
-      return policies && new PolicyStatusController(policies, ...parts);
-    }),
     provide(
       POD_RULE_KEEPER,
       {
@@ -73,6 +67,6 @@ export const POD_RULE_KEEPER = token<PodRuleKeeper | undefined>('POD_RULE_KEEPER
         rules && new PodRuleKeeper({ ...others, rules, installsDefinition: config.installsPodRules === true }),
     ),
   ],
-  exports: [ClusterBootstrap, PolicyKeeper, DefaultObjectsKeeper, CRD_CONTROLLER, POLICY_STATUS, POD_RULE_KEEPER],
+  exports: [ClusterBootstrap, PolicyKeeper, DefaultObjectsKeeper, CRD_CONTROLLER, POD_RULE_KEEPER],
 })
 export class ControllersModule {}

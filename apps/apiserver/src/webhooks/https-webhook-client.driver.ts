@@ -1,5 +1,6 @@
 import type { ClientRequest } from 'node:http';
 import { ApiError, isRecord, jsonSyntaxFault, type Status } from '@orrery/api';
+import { readYamlBody } from '@orrery/api/yaml';
 import { accessOptions } from '@orrery/client';
 import { DeadlineExceededError, type Milliseconds, type Timers, withDeadline } from '@orrery/runtime';
 import {
@@ -142,7 +143,7 @@ async function requestOptions(
 }
 
 function reviewOf({ status: statusCode, headers, text }: BoundedResponse): Record<string, unknown> {
-  const value = parsedJson(text);
+  const value = parsedBody(text);
   const type = headers['content-type'];
   if (statusCode < 200 || statusCode > 206)
     throw failureOf(statusCode, !type || type.startsWith('text/') ? text : 'unknown', value);
@@ -162,9 +163,10 @@ function failureOf(statusCode: number, text: string, value: unknown): WebhookCal
   return new WebhookCallError(httpProblem(statusCode, text), statusCode);
 }
 
-function parsedJson(text: string): unknown {
+/** Whatever the content type says, upstream reads as YAML what does not begin like a JSON object. */
+function parsedBody(text: string): unknown {
   try {
-    return JSON.parse(text) as unknown;
+    return text.trimStart().startsWith('{') ? JSON.parse(text) : readYamlBody(Buffer.from(text)).value;
   } catch {
     return undefined;
   }

@@ -1,4 +1,4 @@
-import { isRecord, parseApiVersion } from '@orrery/api';
+import { isRecord, jsonKind, parseApiVersion } from '@orrery/api';
 
 const typeMetaStruct = String.raw`struct { APIVersion string "json:\"apiVersion,omitempty\""; Kind string "json:\"kind,omitempty\"" }`;
 
@@ -28,8 +28,4 @@ export function claimedType(
   expected: { apiVersion: string; kind: string },
 ): typeof expected {
   return { apiVersion: String(value.apiVersion || expected.apiVersion), kind: String(value.kind || expected.kind) };
-}
-
-export function jsonKind(value: unknown): string {
-  return Array.isArray(value) ? 'array' : typeof value === 'boolean' ? 'bool' : typeof value;
 }

@@ -21,8 +21,7 @@ export const controllerGates: ReadonlyMap<string, Feature> = new Map([
 ]);
 
 /**
- * Upstream's names for which nothing starts here, so that its settings can be taken over: their features are off in 1.36, a cloud provider has them, or
- * the API servers do their work (`validatingadmissionpolicy-status-controller`).
+ * Upstream's names for which nothing starts here, so that its settings can be taken over: their features are off in 1.36, or a cloud provider has them.
  */
 export const idleControllers: readonly string[] = [
   'cloud-node-lifecycle-controller',
@@ -30,7 +29,6 @@ export const idleControllers: readonly string[] = [
   'resourcepoolstatusrequest-controller',
   'selinux-warning-controller',
   'service-lb-controller',
-  'validatingadmissionpolicy-status-controller',
 ];
 
 /** Names of older releases, which installers still write. */

@@ -4,6 +4,7 @@ import { ApiEventRecorder, type DynamicClient, type EventRecorder, type Informer
 import type { ReconcilerInstance } from '@orrery/controller';
 import type { Host } from '@orrery/runtime';
 import type { MetricsRegistry } from '@orrery/service';
+import { AdmissionPolicyStatusReconciler } from '../admission-policy-status/admission-policy-status.reconciler.ts';
 import { BootstrapSignerReconciler } from '../bootstrap-tokens/bootstrap-signer.reconciler.ts';
 import { TokenCleanerReconciler } from '../bootstrap-tokens/token-cleaner.reconciler.ts';
 import { CertificateApprovingReconciler } from '../certificate-approving/certificate-approving.reconciler.ts';
@@ -133,6 +134,8 @@ export const controllers: Readonly<Record<string, (from: ControllerDependencies)
   'certificatesigningrequest-cleaner-controller': ({ informers, host }) =>
     new CertificateCleanerReconciler(informers, host),
   'clusterrole-aggregation-controller': ({ informers }) => new ClusterRoleAggregationReconciler(informers),
+  'validatingadmissionpolicy-status-controller': (from) =>
+    new AdmissionPolicyStatusReconciler(from.informers, from.graph, release(from)),
   'ttl-controller': ({ informers }) => new TtlReconciler(informers),
   'node-ipam-controller': (from) =>
     new NodeIpamReconciler(from.informers, events(from, 'cidrAllocator'), from.config.clusterCidr),

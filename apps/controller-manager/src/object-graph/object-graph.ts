@@ -159,6 +159,11 @@ export class ObjectGraph {
     await this.running;
   }
 
+  /** From the API, as the graph keeps no schemas; for controllers whose own account may not read them. */
+  async readCrds(): Promise<readonly CustomResourceDefinition[]> {
+    return (await this.context.api.list(CustomResourceDefinition)).items;
+  }
+
   private async followLog(place: LogPlace): Promise<void> {
     const { signal } = this.stopping;
     const { timers, logger } = this.context.host;

@@ -256,9 +256,8 @@ class Checker {
     for (const { name, offset, value, optional } of node.fields) {
       const found = this.unwrapped(value, this.typeOf(value), optional);
       const wanted = type.kind === 'object' ? fieldType(type, name) : types.dyn;
-      if (wanted === undefined) this.issue(offset, `undefined field '${name}'`);
-      else if (!this.bindings.assign(wanted, found)) {
-        const texts = [wanted, found].map((shown) => typeText(this.bindings.resolve(shown, true)));
+      if (wanted === undefined || !this.bindings.assign(wanted, found)) {
+        const texts = [wanted, found].map((shown) => (shown ? typeText(this.bindings.resolve(shown, true)) : ''));
         this.issue(offset, `expected type of field '${name}' is '${texts[0]}' but provided type is '${texts[1]}'`);
       }
     }

@@ -25,7 +25,7 @@ export function groupedText(value: number, precision: number): string {
   return fixedText(value, precision).replace(/\d+/, (whole) => whole.replace(/\B(?=(\d{3})+$)/g, ','));
 }
 
-/** Go's `%e` for that locale: `1.500000 × 10⁰³`, with narrow spaces. */
+/** Go's `%e` for that locale: `1.500000×10⁰³`. */
 export function scientificText(value: number): string {
   if (!Number.isFinite(value)) return groupedText(value, 0);
   const [mantissa = '', exponent = ''] = value.toExponential(6).split('e');
@@ -33,5 +33,5 @@ export function scientificText(value: number): string {
     .slice(1)
     .padStart(2, '0')
     .replace(/\d/g, (digit) => '⁰¹²³⁴⁵⁶⁷⁸⁹'.charAt(Number(digit)));
-  return `${mantissa}\u202f×\u202f10${exponent.startsWith('-') ? '⁻' : ''}${power}`;
+  return `${mantissa}×10${exponent.startsWith('-') ? '⁻' : ''}${power}`;
 }

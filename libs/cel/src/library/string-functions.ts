@@ -50,14 +50,17 @@ export const stringFunctions: CelLibrary = [
     substring(text, start),
   ),
   method('substring', 'string_substring_int_int', [string, int, int], string, substring),
-  method('trim', 'string_trim', [string], string, (text: string) =>
-    text.replace(/^\p{White_Space}+|(?<!\p{White_Space})\p{White_Space}+$/gu, ''),
-  ),
+  method('trim', 'string_trim', [string], string, trimSpace),
   method('join', 'list_join', [strings], string, (list: ListValue) => join(list)),
   method('join', 'list_join_string', [strings, string], string, join),
   method('format', 'string_format', [string, types.list(types.dyn)], string, formatText),
   fn('strings.quote', 'strings_quote', [string], string, quote),
 ];
+
+/** As Go trims: with U+0085, and without U+FEFF. */
+export function trimSpace(text: string): string {
+  return text.replace(/^\p{White_Space}+|(?<!\p{White_Space})\p{White_Space}+$/gu, '');
+}
 
 function charAt(text: string, index: bigint, meter: Meter): string {
   const characters = lengthOf(text) === text.length ? text : [...text];

@@ -29,6 +29,8 @@ export interface OptionalMacros {
   readonly sortBy: boolean;
   /** `cel.bind(name, value, expression)`. */
   readonly bind: boolean;
+  /** Earlier releases of Orrery took `existsOne` with one variable, and field names in backticks. */
+  readonly isStored: boolean;
 }
 
 /** What the call stands for, or `undefined` where it is no macro. Throws `MacroError`. */
@@ -41,10 +43,11 @@ export function expandMacro(call: MacroCall, build: NodeBuilder, macros: Optiona
     case 'exists/2':
     case 'exists/3':
     case 'exists_one/2':
-    case 'existsOne/2':
     case 'exists_one/3':
     case 'existsOne/3':
       return quantifier(call, target, build);
+    case 'existsOne/2':
+      return macros.isStored ? quantifier(call, target, build) : undefined;
     case 'map/2':
     case 'map/3':
     case 'filter/2':

@@ -36,13 +36,8 @@ const primaryStart = ['[', '{', '(', '.', '-', ...literals, 'IDENTIFIER'];
 const expressionStart = [...primaryStart, '!'];
 const fieldNames = ['IDENTIFIER', 'ESC_IDENTIFIER'];
 
-export interface Dialect extends OptionalMacros {
-  /** Field names in backticks. */
-  readonly quotedFields: boolean;
-}
-
 /** Parses an expression, macros expanded. Throws `CelCompileError`. */
-export function parse(source: string, dialect: Dialect): Expression {
+export function parse(source: string, dialect: OptionalMacros): Expression {
   const length = [...source].length;
   if (length > lengthMax) {
     const message = `expression code point size exceeds limit: size: ${length}, limit ${lengthMax}`;
@@ -59,7 +54,7 @@ class Parser {
 
   constructor(
     private readonly source: string,
-    private readonly dialect: Dialect,
+    private readonly dialect: OptionalMacros,
   ) {
     this.build = new NodeBuilder(source);
     const report = ({ offset, message }: CelIssue) => this.issue(offset, message);
@@ -143,7 +138,12 @@ class Parser {
     const start = cursor.peek().offset;
     let operand = cursor.rule(afterPrimary, () => this.primary()) ?? this.placeholder(start);
     cursor.rule([orOuter], () => {
-      while (cursor.isAt(afterPrimary)) operand = cursor.isAt(['.']) ? this.selection(operand) : this.index(operand);
+      while (cursor.isAt(afterPrimary)) {
+        const isIndex = cursor.isAt(['[']);
+        operand = isIndex ? this.index(operand) : this.selection(operand);
+        // Last, so that `has` sees the index even without its bracket.
+        if (isIndex) cursor.expect(']', afterPrimary);
+      }
     });
     return operand;
   }
@@ -167,7 +167,6 @@ class Parser {
     cursor.anticipate([...expressionStart, '?']);
     const name = cursor.accept('?') ? '_[?_]' : '_[_]';
     const key = this.expression([']']);
-    cursor.expect(']', afterPrimary);
     return this.build.call(offset, name, operand, key);
   }
 
@@ -289,7 +288,7 @@ class Parser {
       return cursor.take();
     });
     if (token?.kind !== 'ESC_IDENTIFIER') return token?.text ?? '';
-    if (!this.dialect.quotedFields) this.issue(token.offset, "unsupported syntax: '`'");
+    if (!this.dialect.isStored) this.issue(token.offset, "unsupported syntax: '`'");
     return token.text.slice(1, -1);
   }
 

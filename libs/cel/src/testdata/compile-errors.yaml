@@ -21,5 +21,5 @@ constants:
 syntax:
   - ['has(s)', "ERROR: <input>:1:5: invalid argument to has() macro\n | has(s)\n | ....^"]
   - ['names.all(1, true)', "ERROR: <input>:1:11: argument must be a simple name\n | names.all(1, true)\n | ..........^"]
-  - ['n == 1)', "ERROR: <input>:1:7: Syntax error: mismatched input ')' expecting <EOF>\n | n == 1)\n | ......^"]
+  - ['n == 1)', "ERROR: <input>:1:7: Syntax error: extraneous input ')' expecting <EOF>\n | n == 1)\n | ......^"]
   - ['n # 1', "ERROR: <input>:1:3: Syntax error: token recognition error at: '#'\n | n # 1\n | ..^"]

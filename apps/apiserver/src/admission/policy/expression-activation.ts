@@ -21,7 +21,7 @@ type Evaluation<T> = (activation: Activation, forConditions: Activation) => Slic
 export type Evaluate = <T>(evaluate: Evaluation<T>) => Promise<T>;
 
 /**
- * Evaluates with the values of `expressionEnvironment`'s variables for one request; the object is the one of now. `evaluate` is called again where it has
+ * Evaluates with the values of `admissionEnvironment`'s variables for one request; the object is the one of now. `evaluate` is called again where it has
  * asked the authorizer something that could not be answered at once.
  */
 export async function evaluateFor<T>(

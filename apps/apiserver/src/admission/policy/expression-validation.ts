@@ -13,15 +13,17 @@ import {
   type ValidatingWebhookConfiguration,
   withoutRatcheted,
 } from '@orrery/api';
-import { type CelEnvironment, expressionsIn, types } from '@orrery/cel';
-import { type Compilation, compileExpression } from '../../expressions/compilation.ts';
-import { deviceSelectorChecks } from './device-selector-validation.ts';
 import {
+  admissionEnvironment,
   appliedObjectType,
-  expressionEnvironment,
+  type CelEnvironment,
+  expressionsIn,
   jsonPatchesType,
   mutationEnvironment,
-} from './expression-environment.ts';
+  types,
+} from '@orrery/cel';
+import { type Compilation, compileExpression } from '../../expressions/compilation.ts';
+import { deviceSelectorChecks } from './device-selector-validation.ts';
 import type { MatchCondition } from './policy-spec.ts';
 import { PolicyVariables } from './policy-variables.ts';
 
@@ -62,14 +64,14 @@ const checks = new Map<string, Checks>([
 
 function validatingPolicyFindings({ spec }: ValidatingAdmissionPolicy, stored: ReadonlySet<string>): FieldError[] {
   const { variables = [], matchConditions = [], validations = [], auditAnnotations = [], paramKind } = spec;
-  const base = expressionEnvironment({ hasParams: paramKind !== undefined, hasAuthorizer: true }).forNewExpressions(
+  const base = admissionEnvironment({ hasParams: paramKind !== undefined, hasAuthorizer: true }).forNewExpressions(
     stored,
   );
   const composed = new PolicyVariables(variables, base);
   const extended = (one: CelEnvironment) => (variables.length === 0 ? one : composed.extended(one));
   const environment = extended(base);
   const forMessages = extended(
-    expressionEnvironment({ hasParams: paramKind !== undefined, hasAuthorizer: false }).forNewExpressions(stored),
+    admissionEnvironment({ hasParams: paramKind !== undefined, hasAuthorizer: false }).forNewExpressions(stored),
   );
   return [
     ...conditionFindings(matchConditions, 'spec.matchConditions', base),
@@ -97,7 +99,7 @@ function validatingPolicyFindings({ spec }: ValidatingAdmissionPolicy, stored: R
 
 function mutatingPolicyFindings({ spec }: MutatingAdmissionPolicy, stored: ReadonlySet<string>): FieldError[] {
   const { variables = [], matchConditions = [], mutations = [], paramKind } = spec;
-  const base = expressionEnvironment({ hasParams: paramKind !== undefined, hasAuthorizer: true }).forNewExpressions(
+  const base = admissionEnvironment({ hasParams: paramKind !== undefined, hasAuthorizer: true }).forNewExpressions(
     stored,
   );
   const composed = new PolicyVariables(variables, base);
@@ -125,7 +127,7 @@ function webhookFindings(
   { webhooks = [] }: ValidatingWebhookConfiguration | MutatingWebhookConfiguration,
   stored: ReadonlySet<string>,
 ): FieldError[] {
-  const environment = expressionEnvironment({ hasParams: false, hasAuthorizer: true }).forNewExpressions(stored);
+  const environment = admissionEnvironment({ hasParams: false, hasAuthorizer: true }).forNewExpressions(stored);
   return webhooks.flatMap(({ matchConditions = [] }, index) =>
     conditionFindings(matchConditions, `webhooks[${index}].matchConditions`, environment),
   );

@@ -1,5 +1,6 @@
 import type { ApiObject, MutatingAdmissionPolicy, Sliced } from '@orrery/api';
 import type { Activation, CelValue } from '@orrery/cel';
+import { admissionEnvironment, mutationEnvironment } from '@orrery/cel';
 import type { ObjectVersions } from '../../custom-resources/object-versions.ts';
 import { type Compilation, compileExpression } from '../../expressions/compilation.ts';
 import {
@@ -14,7 +15,6 @@ import type { Invocation } from '../webhook/webhook.ts';
 import { mergeAppliedValue } from './apply-configuration-mutation.ts';
 import { ConstructedTypeError } from './constructed-object.ts';
 import type { Evaluate } from './expression-activation.ts';
-import { expressionEnvironment, mutationEnvironment } from './expression-environment.ts';
 import { applyPatchValue } from './json-patch-mutation.ts';
 import { MutationError } from './mutation-error.ts';
 import { PolicyVariables } from './policy-variables.ts';
@@ -33,7 +33,7 @@ export class MutatingPolicy {
 
   constructor(readonly policy: MutatingAdmissionPolicy) {
     const { variables = [], matchConditions = [], mutations = [], paramKind } = policy.spec;
-    const base = expressionEnvironment({ hasParams: paramKind !== undefined, hasAuthorizer: true });
+    const base = admissionEnvironment({ hasParams: paramKind !== undefined, hasAuthorizer: true });
     this.variables = new PolicyVariables(variables, base);
     this.conditions = new MatchConditions(matchConditions, base);
     const environment = mutationEnvironment(this.variables.environment);

@@ -5,14 +5,13 @@ import {
   type CelType,
   type CelValue,
   ObjectValue,
-  objectType,
   types,
+  variablesTypeName,
+  withPolicyVariables,
 } from '@orrery/cel';
 import { type Compilation, compileExpression } from '../../expressions/compilation.ts';
 import { type EvaluationBudget, ExpressionError } from '../../expressions/evaluation-budget.ts';
 import type { Variable } from './policy-spec.ts';
-
-const variablesTypeName = 'kubernetes.variables';
 
 /** The variables of a policy: each may use those before it, and is evaluated when it is first used. */
 export class PolicyVariables {
@@ -27,7 +26,8 @@ export class PolicyVariables {
       const compilation = compileExpression(this.extended(base), expression);
       this.compilations.set(name, compilation);
       this.inOrder.push(compilation);
-      this.fieldTypes[name] = declaredType(compilation.expression?.resultType ?? types.dyn);
+      if (expression.trim() === '') continue;
+      this.fieldTypes[name] = compilation.expression?.resultType ?? types.dyn;
     }
     this.environment = this.extended(base);
   }
@@ -49,16 +49,8 @@ export class PolicyVariables {
 
   /** `base` with the variables so far. */
   extended(base: CelEnvironment): CelEnvironment {
-    const fields = { ...this.fieldTypes };
-    return base.with({ variables: objectType(variablesTypeName, () => fields) });
+    return withPolicyVariables(base, this.fieldTypes);
   }
-}
-
-/** Upstream keeps the types of scalars, lists and maps only. */
-function declaredType(type: CelType): CelType {
-  if (type.kind === 'list') return types.list(declaredType(type.element));
-  if (type.kind === 'map') return types.map(declaredType(type.key), declaredType(type.value));
-  return ['object', 'opaque', 'optional', 'type'].includes(type.kind) ? types.dyn : type;
 }
 
 function evaluate(name: string, compilation: Compilation, activation: Activation, budget: EvaluationBudget): CelValue {

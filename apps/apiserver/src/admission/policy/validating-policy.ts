@@ -1,5 +1,12 @@
 import type { Sliced, ValidatingAdmissionPolicy } from '@orrery/api';
-import { type Activation, type CelEnvironment, type CelValue, typeNameOf } from '@orrery/cel';
+import {
+  type Activation,
+  admissionEnvironment,
+  type CelEnvironment,
+  type CelValue,
+  trimSpace,
+  typeNameOf,
+} from '@orrery/cel';
 import { type Compilation, compileExpression } from '../../expressions/compilation.ts';
 import {
   EvaluationBudget,
@@ -8,7 +15,6 @@ import {
   policyCostMax,
 } from '../../expressions/evaluation-budget.ts';
 import { MatchConditions, MatchConditionsError } from '../../expressions/match-conditions.ts';
-import { expressionEnvironment } from './expression-environment.ts';
 import type { AuditAnnotation, Validation } from './policy-spec.ts';
 import { PolicyVariables } from './policy-variables.ts';
 
@@ -53,9 +59,9 @@ export class ValidatingPolicy {
   constructor(readonly policy: ValidatingAdmissionPolicy) {
     const { variables = [], matchConditions = [], validations = [], auditAnnotations = [], paramKind } = policy.spec;
     const hasParams = paramKind !== undefined;
-    this.variables = new PolicyVariables(variables, expressionEnvironment({ hasParams, hasAuthorizer: true }));
+    this.variables = new PolicyVariables(variables, admissionEnvironment({ hasParams, hasAuthorizer: true }));
     const { environment } = this.variables;
-    this.conditions = new MatchConditions(matchConditions, expressionEnvironment({ hasParams, hasAuthorizer: true }));
+    this.conditions = new MatchConditions(matchConditions, admissionEnvironment({ hasParams, hasAuthorizer: true }));
     this.validations = validations.map((validation) => compiledValidation(validation, environment));
     this.annotations = auditAnnotations.map((annotation) => ({
       annotation,
@@ -146,7 +152,7 @@ function messageOf(
 function madeMessage(compilation: Compilation, activation: Activation, budget: EvaluationBudget): string {
   try {
     const value = budget.evaluate(compilation, activation);
-    const text = typeof value === 'string' ? value.trim() : '';
+    const text = typeof value === 'string' ? trimSpace(value) : '';
     return Buffer.byteLength(text) > messageBytesMax || text.includes('\n') ? '' : text;
   } catch (error) {
     if (error instanceof OutOfBudgetError)

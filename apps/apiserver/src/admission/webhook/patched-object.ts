@@ -6,8 +6,10 @@ import {
   checkShape,
   deepEqual,
   goJson,
+  goQuote,
   internal,
   PatchError,
+  parseApiVersion,
   requestSizeMax,
   sizeExcess,
   TypeSchemas,
@@ -103,9 +105,7 @@ function decoded(
   }
   if (decoding === 'strict' && unknownFields.length > 0)
     throw internal(
-      new Error(
-        `strict decoding error: ${unknownFields.map((path) => `unknown field ${JSON.stringify(path)}`).join(', ')}`,
-      ),
+      new Error(`strict decoding error: ${unknownFields.map((path) => `unknown field ${goQuote(path)}`).join(', ')}`),
     );
   return { ...(pruned as ApiObject), ...expected };
 }
@@ -118,8 +118,11 @@ function builtInKindProblem(object: ApiObject, expected: TypeMeta): string | und
   return unregisteredKind(claimed.apiVersion, claimed.kind, 'pkg/api/legacyscheme/scheme.go:30');
 }
 
-function customKindProblem(object: ApiObject): string | undefined {
-  return object.kind ? undefined : `Object 'Kind' is missing in '${goJson(object)}'`;
+function customKindProblem(object: ApiObject, { apiVersion }: TypeMeta): string | undefined {
+  if (!object.kind) return `Object 'Kind' is missing in '${goJson(object)}'`;
+  const [claimed, wanted] = [parseApiVersion(object.apiVersion ?? ''), parseApiVersion(apiVersion)];
+  if (claimed?.group === wanted?.group) return undefined;
+  return `${claimed?.group ?? ''}/${claimed?.version ?? ''}, Kind=${object.kind} is unstructured and is not suitable for converting to "${apiVersion}"`;
 }
 
 function replaceFields(object: ApiObject, by: ApiObject): void {

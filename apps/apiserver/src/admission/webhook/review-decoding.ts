@@ -1,5 +1,5 @@
-import { checkShape, isRecord, jsonSyntaxFault, type Status, TypeSchemas } from '@orrery/api';
-import { claimedType, jsonKind, unregisteredKind } from '../../webhooks/type-meta.ts';
+import { checkShape, isRecord, jsonKind, jsonSyntaxFault, type Status, TypeSchemas } from '@orrery/api';
+import { claimedType, unregisteredKind } from '../../webhooks/type-meta.ts';
 
 /** A webhook's `AdmissionReview`, without unknown fields and zero values. */
 export interface DecodedReview {
@@ -17,7 +17,7 @@ export interface DecodedReview {
   };
 }
 
-const [string, int32] = ['string', 'integer:int32'];
+const [string, int32, uid] = ['string', 'integer:int32', 'string as types.UID'];
 
 const reviewTypes = (version: string) => ({
   [`${version}.AdmissionReview`]: {
@@ -28,11 +28,11 @@ const reviewTypes = (version: string) => ({
   },
   [`${version}.AdmissionRequest`]: {},
   [`${version}.AdmissionResponse`]: {
-    uid: string,
+    uid,
     allowed: 'boolean',
     status: '*v1.Status',
     patch: 'string:byte',
-    patchType: '*string',
+    patchType: `*string as ${version}.PatchType`,
     auditAnnotations: 'map<string>',
     warnings: '[]string',
   },
@@ -45,7 +45,7 @@ const schemas = TypeSchemas.of({
     metadata: 'v1.ListMeta',
     status: string,
     message: string,
-    reason: string,
+    reason: 'string as v1.StatusReason',
     details: '*v1.StatusDetails',
     code: int32,
   },
@@ -54,11 +54,11 @@ const schemas = TypeSchemas.of({
     name: string,
     group: string,
     kind: string,
-    uid: string,
+    uid,
     causes: '[]v1.StatusCause',
     retryAfterSeconds: int32,
   },
-  'v1.StatusCause': { reason: string, message: string, field: string },
+  'v1.StatusCause': { reason: 'string as v1.CauseType', message: string, field: string },
 });
 
 const knownKinds = new Map([

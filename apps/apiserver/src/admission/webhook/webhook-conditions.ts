@@ -1,13 +1,13 @@
+import { admissionEnvironment } from '@orrery/cel';
 import { MatchConditions, MatchConditionsError } from '../../expressions/match-conditions.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
 import { type ExpressionContext, evaluateFor } from '../policy/expression-activation.ts';
-import { expressionEnvironment } from '../policy/expression-environment.ts';
 import type { AnyWebhook, Invocation } from './webhook.ts';
 
 /** The match conditions of webhooks, which are compiled once for as long as their configuration does not change. */
 export class WebhookConditions {
   private readonly compiled = new WeakMap<object, MatchConditions>();
-  private readonly environment = expressionEnvironment({ hasParams: false, hasAuthorizer: true });
+  private readonly environment = admissionEnvironment({ hasParams: false, hasAuthorizer: true });
 
   constructor(private readonly context: ExpressionContext) {}
 

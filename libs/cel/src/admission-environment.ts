@@ -1,13 +1,7 @@
-import {
-  authorizerType,
-  CelEnvironment,
-  type CelType,
-  jsonPatchLibrary,
-  objectType,
-  openObjectType,
-  resourceCheckType,
-  types,
-} from '@orrery/cel';
+import { CelEnvironment } from './environment.ts';
+import { authorizerType, resourceCheckType } from './library/authorizer-functions.ts';
+import { jsonPatchLibrary } from './library/json-patch-functions.ts';
+import { type CelType, objectType, openObjectType, types } from './types/cel-type.ts';
 
 const { bool, dyn, int, string, timestamp } = types;
 const strings = types.list(string);
@@ -81,7 +75,7 @@ export interface ExpressionScope {
 }
 
 /** What the expressions of webhooks and policies may name. */
-export function expressionEnvironment({
+export function admissionEnvironment({
   hasParams,
   hasAuthorizer,
   object = dyn,
@@ -95,6 +89,22 @@ export function expressionEnvironment({
     ...(hasParams && { params }),
     ...(hasAuthorizer && { authorizer: authorizerType, 'authorizer.requestResource': resourceCheckType }),
   });
+}
+
+export const variablesTypeName = 'kubernetes.variables';
+
+/** With a policy's `variables`, given the types of their expressions by name. */
+export function withPolicyVariables(base: CelEnvironment, results: Readonly<Record<string, CelType>>): CelEnvironment {
+  const entries = Object.entries(results);
+  const fields = () => Object.fromEntries(entries.map(([name, type]) => [name, declaredType(type)]));
+  return base.with({ variables: objectType(variablesTypeName, fields) });
+}
+
+/** Upstream keeps the types of scalars, lists and maps only. */
+function declaredType(type: CelType): CelType {
+  if (type.kind === 'list') return types.list(declaredType(type.element));
+  if (type.kind === 'map') return types.map(declaredType(type.key), declaredType(type.value));
+  return ['object', 'opaque', 'optional', 'type'].includes(type.kind) ? types.dyn : type;
 }
 
 /** What an `applyConfiguration` expression makes. */
