@@ -165,7 +165,8 @@ function markDeleted(object: ApiObject, nowMs: number, graceSeconds: number): bo
   }
   metadata.deletionTimestamp = formatTime(nowMs + graceSeconds * 1000);
   metadata.deletionGracePeriodSeconds = graceSeconds;
-  if (metadata.generation !== undefined && metadata.generation > 0) metadata.generation += 1;
+  if (object.apiVersion === 'apiextensions.k8s.io/v1') delete metadata.deletionGracePeriodSeconds;
+  else if (metadata.generation !== undefined && metadata.generation > 0) metadata.generation += 1;
   if (object.kind === 'Namespace') {
     delete metadata.deletionGracePeriodSeconds;
     const namespace = object as JsonObject;

@@ -74,7 +74,7 @@ export class ObjectDecoder {
   decodePatched(patched: PatchedValue, context: ResourceContext): ApiObject {
     const { info, request, notes } = context;
     const validation = fieldValidationOf(request.query);
-    const inspected = inspect(this.patchedFields(patched, info), info, {
+    const inspected = inspect(this.patchedFields(patched, context), info, {
       ...patched.decoding,
       warn: (text) => notes.warn(text),
     });
@@ -128,11 +128,12 @@ export class ObjectDecoder {
     throw unrecognized(body ?? Buffer.from(JSON.stringify(value) ?? ''), expected.kind, problem.detail);
   }
 
-  private patchedFields(patched: PatchedValue, info: ResourceInfo): Record<string, unknown> {
+  private patchedFields(patched: PatchedValue, context: ResourceContext): Record<string, unknown> {
+    const { info } = context;
     const { value } = patched;
     try {
       if (info.custom === undefined || !isRecord(value)) return this.fieldsOf(value, info);
-      checkPatchedCustomKind(value, info, () => patched.text());
+      checkPatchedCustomKind(value, context, () => patched.text());
       return value;
     } catch (error) {
       if ((error instanceof ApiError && isBadRequest(error)) || error instanceof MissingKindError)
@@ -167,10 +168,11 @@ interface Inspected {
   readonly typeErrors: readonly string[];
 }
 
-function customFields(value: unknown, { request, info }: ResourceContext): Record<string, unknown> {
+function customFields(value: unknown, context: ResourceContext): Record<string, unknown> {
+  const { request, info } = context;
   if (!isRecord(value)) throw unrecognized(request.body, info.kind, `${unreadableKind}json: cannot unmarshal the body`);
   try {
-    checkCustomKind(value, info, () => Buffer.from(request.body).toString('utf8'));
+    checkCustomKind(value, context, () => Buffer.from(request.body).toString('utf8'));
   } catch (error) {
     if (error instanceof MissingKindError) throw unrecognized(request.body, info.kind, error.message);
     throw error;

@@ -5,7 +5,7 @@ import { decodeQuantity, withRoundedAmounts } from './decode-quantity.ts';
 import { decodeTime } from './decode-time.ts';
 import { isRecord } from './json-object.ts';
 import { floatPathLengthMax } from './parse-json-strict.ts';
-import { conversionError, goTypeAt, jsonKind, type Place, pathTo, unmarshalError } from './type-error.ts';
+import { conversionError, goPlace, goTypeAt, jsonKind, type Place, pathTo, unmarshalError } from './type-error.ts';
 import type { FieldType } from './type-schemas.ts';
 import { TypeSchemas } from './type-schemas.ts';
 import { absentValue, isSameAsNone, zeroValue } from './zero-value.ts';
@@ -113,13 +113,21 @@ class ShapeCheck {
   /** A CRD's `items` or `additionalProperties`. Upstream decodes them separately, and so drops their unknown fields without a warning. */
   private nestedSchema(typeName: string, value: unknown, place: Place): unknown {
     if (!isRecord(value)) {
+      if (typeName.endsWith('OrArray')) return Array.isArray(value) && value.length > 0 ? value : undefined;
       if (!typeName.endsWith('OrBool') || typeof value === 'boolean') return value;
       return this.abort('boolean or JSON schema expected', value);
     }
     const nested = new ShapeCheck(this.schemas, { warn: this.options.warn });
-    const schema = this.fatalErrors.isFull ? value : nested.value(nestedSchemaType, value, place);
+    const schema = this.fatalErrors.isFull
+      ? value
+      : nested.value(nestedSchemaType, value, { parent: undefined, step: '', struct: undefined });
     const [error] = nested.errors();
-    return error === undefined ? schema : this.abort(error, schema);
+    if (error === undefined) return schema;
+    // Go's outer JSON decoder replaces the path with its own.
+    return this.abort(
+      this.options.isUnstructured ? error : error.replace(/Go struct field \S+/, () => goPlace(place)),
+      schema,
+    );
   }
 
   /** `undefined` where the object is to have no such field. */

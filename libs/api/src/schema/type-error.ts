@@ -86,7 +86,7 @@ export function pathTo({ parent, step }: Place): string {
 }
 
 /** The innermost field that a value is or stands below: `Go struct field PodSpec.spec.containers`. */
-function goPlace(place: Place | undefined): string {
+export function goPlace(place: Place | undefined): string {
   let field = place;
   while (field !== undefined && field.struct === undefined) field = field.parent;
   if (field?.struct === undefined) return 'Go value';

@@ -23,6 +23,9 @@ export const definitionRules: KindRules<CustomResourceDefinition> = {
   allowsUnconditionalUpdate: false,
   prepareForCreate: addStoredVersion,
   prepareForUpdate: addStoredVersion,
+  prepareForStatusUpdate: (definition) => {
+    if (!definition.status.storedVersions?.length) addStoredVersion(definition);
+  },
   prepareForDelete: beginCleanup,
   validate: (definition, old) => [
     ...(old ? [] : validateName(definition)),

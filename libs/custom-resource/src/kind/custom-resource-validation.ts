@@ -54,12 +54,9 @@ export class CustomResourceValidation implements SlicedValidation {
     const { info, schema, scale } = this.source;
     const typeErrors = validateTypeMeta(object, info);
     if (typeErrors.length > 0) return typeErrors;
-    const metadataErrors = this.newErrors(object, old, ({ metadata }) => validateMetaUpdate(metadata, old.metadata));
     const findings = [
       ...this.newErrors(object, old, ({ metadata }) => validateMeta(metadata, info.namespaced, pathSegmentErrors)),
-      // Upstream's generic update and its validator of custom resources both report these.
-      ...metadataErrors,
-      ...metadataErrors,
+      ...this.newErrors(object, old, ({ metadata }) => validateMetaUpdate(metadata, old.metadata)),
       ...(yield* validateValueSliced(object, schema, '', { value: old, schema }, info.release)),
       ...validateScaleSpec(object, scale),
       ...validateScaleStatus(object, scale),
