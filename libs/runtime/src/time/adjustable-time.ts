@@ -31,6 +31,8 @@ export class AdjustableTime implements Clock, Timers {
   /** The one real timer, for the earliest entry. */
   private alarm: { readonly at: Milliseconds; readonly timer: Timer } | undefined;
   private isAdvancing = false;
+  /** An advance is going from timer to timer, so no alarm is needed until it has to wait for held work. */
+  private isSkipping = false;
   private isMoved = false;
   /** Ends an advance's wait for held work. */
   private wake: (() => void) | undefined;
@@ -155,12 +157,14 @@ export class AdjustableTime implements Clock, Timers {
         const next = this.pending.peek()?.at ?? Number.POSITIVE_INFINITY;
         this.skipTo(Math.min(next, end.monotonic));
         if (next > end.monotonic) return;
+        this.isSkipping = true;
         this.fireDue();
         onStep?.();
       }
     } finally {
       signal?.removeEventListener('abort', wake);
       this.isAdvancing = false;
+      this.isSkipping = false;
       if (isPaused) this.stop = { monotonic: this.monotonic(), now: this.now() };
       this.arm();
     }
@@ -178,6 +182,8 @@ export class AdjustableTime implements Clock, Timers {
       await new Promise<void>((resolve) => eventLoop.setImmediate(resolve));
       quietTurns = this.held.size === 0 ? quietTurns + 1 : 0;
       if (quietTurns > 0 || signal?.aborted) continue;
+      this.isSkipping = false;
+      if (this.alarm === undefined) this.arm();
       await new Promise<void>((resolve) => {
         this.wake = resolve;
       });
@@ -198,6 +204,7 @@ export class AdjustableTime implements Clock, Timers {
 
   private arm(): void {
     this.disarm();
+    if (this.isSkipping) return;
     const at = this.pending.peek()?.at;
     if (at === undefined || at > (this.stop?.monotonic ?? at)) return;
     // Node warns of a negative delay.
