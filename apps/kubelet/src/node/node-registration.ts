@@ -10,7 +10,7 @@ import type { ApiClient, EventRecorder, EventType, Lister } from '@orrery/client
 import type { Cri } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import { formatTime, type Host, type Milliseconds, type Timer } from '@orrery/runtime';
-import { canonicalJson } from '../pod-lifecycle/canonical-json.ts';
+import { meansTheSame } from '../pod-lifecycle/canonical-json.ts';
 import type { MachineFacts } from './machine.ts';
 import type { NodeState } from './node-state.ts';
 import { allocatableOf, nodeStatus, nodeStatusPatch, runtimeProblem } from './node-status.ts';
@@ -44,7 +44,7 @@ const notReadyInterval: Milliseconds = 100;
 export class NodeRegistration {
   private current: Node | undefined;
   private reportedAt: Milliseconds = 0;
-  private reportedText = '';
+  private reportedStatus: NodeStatus | undefined;
   private timer: Timer | undefined;
   private running: Promise<void> | undefined;
   private stopped = false;
@@ -123,10 +123,9 @@ export class NodeRegistration {
     const before = this.current?.status.conditions ?? [];
     const allocatable = allocatableOf(options.allocatable, this.current?.status);
     const status = nodeStatus({ ...options, allocatable, runtime, images: images.images, before, now });
-    const text = canonicalJson(withoutHeartbeats(status));
     if (!this.current) {
       await this.register(status);
-      this.reported(text);
+      this.reported(status);
       return;
     }
     const isDue = this.host.clock.now() - this.reportedAt >= reportInterval;
@@ -134,7 +133,7 @@ export class NodeRegistration {
     const changed = (status.conditions ?? []).filter(
       (own) => before.find(({ type }) => type === own.type)?.status !== own.status,
     );
-    if (text === this.reportedText && !isDue && changed.length === 0) {
+    if (!isDue && changed.length === 0 && meansTheSame(withoutHeartbeats(status), this.reportedStatus)) {
       await this.recreateIfDeleted();
       return;
     }
@@ -147,7 +146,7 @@ export class NodeRegistration {
       await this.report(runtime);
       return;
     }
-    this.reported(text);
+    this.reported(status);
     for (const { reason = '' } of changed) this.tell(reason.replace('Kubelet', 'Node'));
   }
 
@@ -207,8 +206,8 @@ export class NodeRegistration {
     }
   }
 
-  private reported(text: string): void {
-    this.reportedText = text;
+  private reported(status: NodeStatus): void {
+    this.reportedStatus = withoutHeartbeats(status);
     this.reportedAt = this.host.clock.now();
   }
 

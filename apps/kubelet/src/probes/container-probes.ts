@@ -1,4 +1,5 @@
 import type { Container, Pod, Probe } from '@orrery/api/objects';
+import type { ContainerScript } from '@orrery/api/simulation';
 import type { Timer } from '@orrery/runtime';
 import type { ProbeVerdicts } from '../pod-lifecycle/plan-pod.ts';
 import type { RuntimeContainer } from '../pod-lifecycle/runtime-pod.ts';
@@ -25,6 +26,8 @@ export class ContainerProbes {
   private readonly spec: Container;
   private readonly container: RuntimeContainer;
   private podIp: string;
+  /** Parsed from the pod's annotations by the first probe after an update. */
+  private script: ContainerScript | undefined;
   private readonly stopped = new Set<ProbeKind>();
 
   constructor(
@@ -46,6 +49,7 @@ export class ContainerProbes {
 
   update(pod: Pod, podIp: string): void {
     this.pod = pod;
+    this.script = undefined;
     this.podIp = podIp;
   }
 
@@ -77,9 +81,9 @@ export class ContainerProbes {
 
   private async run(kind: ProbeKind, probe: Probe): Promise<void> {
     const startedAt = this.context.clock.monotonic();
-    const script = this.context.isSimulated ? scriptOf(this.pod, this.spec.name) : undefined;
+    if (this.context.isSimulated) this.script ??= scriptOf(this.pod, this.spec.name);
     const scripted =
-      script && scriptedFailure(script, kind, probe, this.context.clock.now() - this.container.startedAt);
+      this.script && scriptedFailure(this.script, kind, probe, this.context.clock.now() - this.container.startedAt);
     const result =
       scripted ??
       (await runProbe(this.context, probe, {
