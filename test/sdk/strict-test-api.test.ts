@@ -33,6 +33,7 @@ describe('options', () => {
     [{ settings: { apiServer: {} } }, /settings has no service "apiServer".*did you mean "apiserver"\?/],
     [{ settings: { apiserver: { serviceCIDR: '' } } }, /no setting "serviceCIDR".*did you mean "serviceCidr"\?/],
     [{ settings: { scheduler: {} } }, /settings.scheduler has no effect/],
+    [{ featureGates: [] }, /featureGates must be like/],
   ])('warn of %j, and the cluster starts', async (options: object, warning) => {
     await (await startCluster({ ...small, ...options })).close();
     expect(warnings).toEqual([expect.stringMatching(warning)]);

@@ -69,10 +69,12 @@ function clusterRules({
       (time) => parseStartTime(time as string) !== undefined,
     ),
     version: stringOrNull('a string such as "1.35"'),
-    featureGates: rule.record('like { ImageVolume: true }', rule.boolean),
+    featureGates: (gates, path) =>
+      (Array.isArray(gates) && gates.length === 0 ? warn(gateValues) : gateValues)(gates, path),
   };
 }
 
+const gateValues = rule.record('like { ImageVolume: true }', rule.boolean);
 const aSnapshot = rule.that('the result of cluster.snapshot()', (value) => value instanceof ClusterSnapshot);
 
 function stringOrNull(expected: string): OptionRule {
