@@ -26,6 +26,7 @@ import { RequestMetrics } from '../metrics/request-metrics.ts';
 import { WatchMetrics } from '../metrics/watch-metrics.ts';
 import { RequestDeadline } from '../pipeline/request-deadline.ts';
 import { type PipelineSteps, RequestPipeline, type RequestRoutes } from '../pipeline/request-pipeline.ts';
+import { FieldTracker } from '../registry/field-tracker.ts';
 import { ObjectDecoder } from '../registry/object-decoder.ts';
 import { ObjectReader } from '../registry/object-reader.ts';
 import { HealthRoutes } from '../server-info/health-routes.ts';
@@ -85,7 +86,13 @@ function routesOf(
     cache,
     reader,
     watches: new WatchHandler(reader, cache, versions, new WatchMetrics(metrics), host),
-    reviews: new ReviewHandler(authorizer, authenticator, new ObjectDecoder(catalog)),
+    reviews: new ReviewHandler(
+      authorizer,
+      authenticator,
+      new ObjectDecoder(catalog),
+      new FieldTracker(catalog, versions, host.clock),
+      host.clock,
+    ),
     clock: { now: () => timeMs, monotonic: () => host.clock.monotonic() },
   });
   const openApi = new OpenApiEndpoints(catalog, host.clock);

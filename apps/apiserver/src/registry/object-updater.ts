@@ -164,7 +164,10 @@ export class ObjectUpdater {
     yield* this.fields.guard(object, () => this.admission.admit(attributes), attributes.warn);
     adoptNamespace(object, context);
     dedupOwnerReferences(object, context.notes, 'afterAdmission');
+    const { selfLink } = object.metadata;
     const errors = yield* this.checked(context, object, old, undo);
+    // Upstream clears it only in storage.
+    if (selfLink && options.dryRun) object.metadata.selfLink = selfLink;
     if (errors.length > 0) throw invalid(stored, target.name, errors);
     yield* awaited(context.notes.yieldIfBusy());
     yield* this.admission.validate(attributes);

@@ -64,7 +64,10 @@ export function builtInRoutes(inputs: RouteInputs): ResourceRoutes {
   const connections = new ConnectAdmission(admission);
   const connect = new PodConnectHandler(table, lookup, kubelets, connections, simulatedAddresses);
   const proxy = new HttpProxyHandler(reader, services, simulatedAddresses, connections);
-  const review = new AdmittedCreation(new ReviewHandler(authorizer, authentication.requests, decoder), admission);
+  const review = new AdmittedCreation(
+    new ReviewHandler(authorizer, authentication.requests, decoder, fields, host.clock),
+    admission,
+  );
   const token = new AdmittedCreation(new TokenRequestHandler(reader, cache, table, decoder, tokens, host), admission);
   const findLease = (name: string) =>
     lookup.cached(table.mustFind(Lease), 'kube-system', name)?.object as Lease | undefined;

@@ -2,25 +2,25 @@ import {
   type AccessReview,
   type ApiObject,
   badRequest,
+  inRelease,
   invalid,
-  labelSelectorMatcher,
-  type NonResourceAttributes,
-  type ResourceAttributes,
-  SelectorError,
+  type KubernetesRelease,
+  releaseOf,
   type SubjectAccessReviewSpec,
   type TokenReviewSpec,
   validateAccessReview,
 } from '@orrery/api';
-import { runTask } from '@orrery/runtime';
+import { type Clock, formatTime, runTask } from '@orrery/runtime';
 import type { RequestAuthenticator } from '../authentication/request/request-authenticator.ts';
 import type { UserInfo } from '../authentication/user-info.ts';
 import type { Authorizer } from '../authorization/authorizer.ts';
 import { type ApiResponse, jsonResponse } from '../http/api-response.ts';
+import type { FieldTracker } from '../registry/field-tracker.ts';
 import type { ObjectDecoder } from '../registry/object-decoder.ts';
-import { adoptNamespace } from '../registry/object-metadata.ts';
+import { adoptNamespace, dropSystemFields } from '../registry/object-metadata.ts';
+import { dedupOwnerReferences } from '../registry/owner-references.ts';
 import type { ResourceContext } from '../registry/resource-context.ts';
-import type { RequestInfo } from '../request-info/request-info.ts';
-import { resourceAttributes } from '../request-info/resource-attributes.ts';
+import { reviewedRequest } from './reviewed-request.ts';
 
 /** Questions that are asked by creating an object which is never stored: who am I, may I, whose token is this. */
 export class ReviewHandler {
@@ -28,43 +28,53 @@ export class ReviewHandler {
     private readonly authorizer: Authorizer,
     private readonly authenticator: RequestAuthenticator,
     private readonly decoder: ObjectDecoder,
+    private readonly fields: FieldTracker,
+    private readonly clock: Clock,
   ) {}
 
   async handle(context: ResourceContext): Promise<ApiResponse> {
-    const { user } = context;
     const object = await runTask(this.decoder.decode(context));
     adoptNamespace(object, context);
-    return jsonResponse({ ...object, status: await this.status(object as Review, user) }, 201);
+    dropSystemFields(object);
+    dedupOwnerReferences(object, context.notes, 'asSent');
+    await runTask(this.fields.track(context, undefined, object));
+    return jsonResponse({ ...object, ...(await this.outcome(object as Review, context)) }, 201);
   }
 
-  private status(review: Review, user: UserInfo): unknown {
+  /** The fields that the response has in place of the request's. */
+  private async outcome(review: Review, { user, info }: ResourceContext): Promise<object> {
     switch (review.kind) {
       case 'SelfSubjectReview':
-        return { userInfo: userFields(user) };
+        return {
+          metadata: { creationTimestamp: formatTime(this.clock.now()) },
+          status: { userInfo: userFields(user) },
+        };
       case 'SelfSubjectAccessReview':
-        return this.access(review, user);
+        return { status: await this.access(review, user, releaseOf(info)) };
       case 'SubjectAccessReview':
       case 'LocalSubjectAccessReview':
-        return this.access(review, subjectOf(review.spec));
+        return { status: await this.access(review, subjectOf(review.spec), releaseOf(info)) };
       case 'SelfSubjectRulesReview':
         if (!review.spec?.namespace) throw badRequest('no namespace on request');
-        return this.rules(user, review.spec.namespace);
+        return { metadata: {}, spec: {}, status: this.rules(user, review.spec.namespace) };
       case 'TokenReview':
-        return this.tokenStatus(review.spec);
+        return { status: { user: {}, ...review.status, ...(await this.tokenStatus(review.spec)) } };
       default:
         return review satisfies never;
     }
   }
 
-  private async access(review: AccessReview, user: UserInfo): Promise<unknown> {
-    const findings = validateAccessReview(review);
-    if (findings.length > 0) throw invalid({ group: 'authorization.k8s.io', kind: review.kind }, '', findings);
-    const { verdict, reason, error } = await this.authorizer.decide(user, askedFor(review.spec));
+  private async access(review: AccessReview, user: UserInfo, release: KubernetesRelease): Promise<unknown> {
+    const findings = inRelease(release, () => validateAccessReview(review));
+    if (findings.length > 0) throw invalid({ group: 'authorization.k8s.io', kind: '' }, '', findings);
+    const { request, problems } = reviewedRequest(review.spec);
+    const { verdict, reason, error } = await this.authorizer.decide(user, request);
+    const evaluationError = [error, ...problems].filter(Boolean).join('; ');
     return {
       allowed: verdict === 'allow',
       ...(verdict === 'deny' && { denied: true }),
       ...(reason && { reason }),
-      ...(error && { evaluationError: error }),
+      ...(evaluationError && { evaluationError }),
     };
   }
 
@@ -82,10 +92,10 @@ export class ReviewHandler {
     };
   }
 
-  private async tokenStatus({ token = '', audiences = [] }: Partial<TokenReviewSpec> = {}): Promise<unknown> {
+  private async tokenStatus({ token = '', audiences = [] }: Partial<TokenReviewSpec> = {}): Promise<object> {
     if (token === '') throw badRequest('token is required for TokenReview in authentication');
     const answer = await this.authenticator.review(token, audiences);
-    if (answer.user === undefined) return { user: {}, error: answer.error };
+    if (answer.user === undefined) return { authenticated: undefined, error: answer.error };
     return { authenticated: true, user: userFields(answer.user), audiences: answer.audiences };
   }
 }
@@ -94,7 +104,7 @@ type Review =
   | AccessReview
   | (ApiObject & { readonly kind: 'SelfSubjectReview' })
   | (ApiObject & { readonly kind: 'SelfSubjectRulesReview'; readonly spec?: { readonly namespace?: string } })
-  | (ApiObject & { readonly kind: 'TokenReview'; readonly spec?: TokenReviewSpec });
+  | (ApiObject & { readonly kind: 'TokenReview'; readonly spec?: TokenReviewSpec; readonly status?: object });
 
 function userFields({ name, uid, groups, extra }: UserInfo): Record<string, unknown> {
   return { username: name, ...(uid && { uid }), groups, ...(extra && { extra }) };
@@ -102,51 +112,4 @@ function userFields({ name, uid, groups, extra }: UserInfo): Record<string, unkn
 
 function subjectOf({ user = '', groups = [], uid, extra }: SubjectAccessReviewSpec = {}): UserInfo {
   return { name: user, groups, ...(uid && { uid }), ...(extra && { extra }) };
-}
-
-function askedFor(spec: Attributes = {}): RequestInfo {
-  const { nonResourceAttributes: path, resourceAttributes: asked = {} } = spec;
-  if (path !== undefined) return { kind: 'path', verb: path.verb ?? '', path: path.path ?? '' };
-  const { fieldSelector, labelSelector, version, ...attributes } = asked;
-  const fields = fieldSelector && fieldSelectorText(fieldSelector);
-  const labels = labelSelector && labelSelectorText(labelSelector);
-  return resourceAttributes({
-    ...attributes,
-    version: version || '*',
-    ...(fields && { fieldSelector: fields }),
-    ...(labels && { labelSelector: labels }),
-  });
-}
-
-const fieldSigns: ReadonlyMap<string, string> = new Map([
-  ['In', '='],
-  ['NotIn', '!='],
-]);
-
-/** Conditions that cannot be written as a selector are left out: without them the question is a wider one. */
-function fieldSelectorText({ rawSelector, requirements = [] }: Selector<'fieldSelector'>): string {
-  const conditions = requirements.flatMap(({ key, operator, values = [] }) => {
-    const sign = fieldSigns.get(operator);
-    return sign === undefined || values.length !== 1 ? [] : [`${key}${sign}${values[0]?.replace(/[\\,=]/g, '\\$&')}`];
-  });
-  return rawSelector ?? conditions.join(',');
-}
-
-function labelSelectorText({ rawSelector, requirements = [] }: Selector<'labelSelector'>): string {
-  const conditions = requirements.flatMap((requirement) => {
-    try {
-      return [labelSelectorMatcher({ matchExpressions: [requirement] }).toString()];
-    } catch (error) {
-      if (!(error instanceof SelectorError)) throw error;
-      return [];
-    }
-  });
-  return rawSelector ?? conditions.join(',');
-}
-
-type Selector<Name extends 'fieldSelector' | 'labelSelector'> = NonNullable<ResourceAttributes[Name]>;
-
-interface Attributes {
-  readonly resourceAttributes?: ResourceAttributes;
-  readonly nonResourceAttributes?: NonResourceAttributes;
 }

@@ -1,3 +1,4 @@
+import { parsedJson } from '../../run/api-connection.ts';
 import { valueAt } from '../../run/json-path.ts';
 import type { Session } from '../../run/session.ts';
 import { maskAllocated } from './service-allocation.ts';
@@ -28,6 +29,13 @@ function createUnboundPod(session: Session): Promise<unknown> {
   return session.prepare({ method: 'POST', path: `/api/v1/namespaces/${session.namespace}/pods`, body });
 }
 
+/** Upstream lists them in the order of a Go map. */
+function sortRules(text: string): string {
+  const sorted = (key: string, value: unknown) =>
+    key.endsWith('esourceRules') && Array.isArray(value) ? value.map((rule) => JSON.stringify(rule)).sort() : value;
+  return JSON.stringify(parsedJson(text), sorted) ?? text;
+}
+
 export const particulars: Readonly<Record<string, Particulars>> = {
   APIService: { isSettled: hasCondition('Available') },
   Binding: { prepare: createUnboundPod },
@@ -36,6 +44,7 @@ export const particulars: Readonly<Record<string, Particulars>> = {
   LocalSubjectAccessReview: { isNameless: true },
   Pod: { mask: (text) => text.replace(/kube-api-access-\w{5}/g, 'kube-api-access-<random>') },
   SelfSubjectAccessReview: { isNameless: true },
+  SelfSubjectRulesReview: { mask: sortRules },
   Service: { mask: maskAllocated },
   SubjectAccessReview: { isNameless: true },
 };

@@ -1,6 +1,10 @@
-import { type FieldError, invalidValue } from '../../errors/field-error.ts';
+import { type FieldError, invalidValue, required } from '../../errors/field-error.ts';
+import { findingsOfEach } from '../../errors/findings.ts';
 import type { SelfSubjectAccessReviewSpec, SubjectAccessReviewSpec } from '../../generated/authorization-v1.ts';
+import type { LabelSelectorRequirement } from '../../generated/kinds.ts';
 import type { ApiObject } from '../../resource/resource-type.ts';
+import { internalValue } from '../internal-value/internal-value.ts';
+import { validateLabelRequirement, validateSetOperator } from '../object-meta/label-selector-validation.ts';
 
 /** A question whether somebody may do something. It is never stored, so it has no name. */
 export interface AccessReview extends ApiObject {
@@ -14,6 +18,8 @@ export function validateAccessReview({ kind, metadata, spec = {} }: AccessReview
   return [
     ...validateAttributes(spec),
     ...(kind === 'SelfSubjectAccessReview' ? [] : validateSubject(spec)),
+    ...validateSelector(spec, 'fieldSelector', validateFieldRequirement),
+    ...validateSelector(spec, 'labelSelector', validateLabelRequirement),
     ...validateEmpty(metadata, isLocal),
     ...(isLocal ? validateLocal(spec, metadata.namespace ?? '') : []),
   ];
@@ -22,7 +28,13 @@ export function validateAccessReview({ kind, metadata, spec = {} }: AccessReview
 function validateAttributes({ resourceAttributes, nonResourceAttributes }: SelfSubjectAccessReviewSpec): FieldError[] {
   if (resourceAttributes && nonResourceAttributes) {
     const detail = 'cannot be specified in combination with resourceAttributes';
-    return [invalidValue('spec.nonResourceAttributes', nonResourceAttributes, detail)];
+    return [
+      invalidValue(
+        'spec.nonResourceAttributes',
+        internalValue('authorization.v1.NonResourceAttributes', nonResourceAttributes),
+        detail,
+      ),
+    ];
   }
   if (resourceAttributes || nonResourceAttributes) return [];
   const detail = 'exactly one of nonResourceAttributes or resourceAttributes must be specified';
@@ -34,11 +46,51 @@ function validateSubject({ user = '', groups = [] }: SubjectAccessReviewSpec): F
   return [invalidValue('spec.user', user, 'at least one of user or group must be specified')];
 }
 
+/** Unknown operators pass: they may come from a newer client. */
+function validateSelector(
+  { resourceAttributes }: SubjectAccessReviewSpec,
+  name: 'fieldSelector' | 'labelSelector',
+  validateRequirement: typeof validateLabelRequirement,
+): FieldError[] {
+  const selector = resourceAttributes?.[name];
+  if (!selector) return [];
+  const { rawSelector, requirements = [] } = selector;
+  const path = `spec.resourceAttributes.${name}`;
+  if (requirements.length === 0)
+    return rawSelector
+      ? []
+      : [required(`${path}.requirements`, `when ${path} is specified, requirements or rawSelector is required`)];
+  return [
+    ...(rawSelector
+      ? [invalidValue(`${path}.rawSelector`, rawSelector, 'may not specified at the same time as requirements')]
+      : []),
+    ...findingsOfEach(requirements, (one, i) =>
+      validateRequirement(one, `${path}.requirements[${i}]`).filter(({ field }) => !field.endsWith('.operator')),
+    ),
+  ];
+}
+
+function validateFieldRequirement(
+  { key, operator, values = [] }: LabelSelectorRequirement,
+  path: string,
+): FieldError[] {
+  return [
+    ...(key ? [] : [required(`${path}.key`, 'must be specified')]),
+    ...validateSetOperator(operator, values, path),
+  ];
+}
+
 function validateEmpty(metadata: ApiObject['metadata'], isLocal: boolean): FieldError[] {
   const { managedFields, namespace, ...rest } = metadata;
   const told = Object.values(isLocal ? rest : { ...rest, namespace });
   if (told.every((value) => value === undefined || value === null || value === '')) return [];
-  return [invalidValue('metadata', metadata, isLocal ? 'must be empty except for namespace' : 'must be empty')];
+  return [
+    invalidValue(
+      'metadata',
+      internalValue('meta.v1.ObjectMeta', metadata),
+      isLocal ? 'must be empty except for namespace' : 'must be empty',
+    ),
+  ];
 }
 
 function validateLocal(spec: SubjectAccessReviewSpec, namespace: string): FieldError[] {
@@ -50,7 +102,13 @@ function validateLocal(spec: SubjectAccessReviewSpec, namespace: string): FieldE
   }
   if (nonResourceAttributes) {
     const detail = 'disallowed on this kind of request';
-    findings.push(invalidValue('spec.nonResourceAttributes', nonResourceAttributes, detail));
+    findings.push(
+      invalidValue(
+        'spec.nonResourceAttributes',
+        internalValue('authorization.v1.NonResourceAttributes', nonResourceAttributes),
+        detail,
+      ),
+    );
   }
   return findings;
 }

@@ -1,21 +1,29 @@
-import { type FieldError, forbiddenField, invalidValue, required } from '../../errors/field-error.ts';
-import type { LabelSelector } from '../../generated/kinds.ts';
+import { type FieldError, forbiddenField, invalidTexts, invalidValue, required } from '../../errors/field-error.ts';
+import { findingsOfEach } from '../../errors/findings.ts';
+import type { LabelSelector, LabelSelectorRequirement } from '../../generated/kinds.ts';
 import { labelValueErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { validateLabels } from './object-meta-validation.ts';
 
 /** A selector in an object's spec. */
 export function validateLabelSelector(selector: LabelSelector | undefined, path: string): FieldError[] {
   if (!selector) return [];
-  const findings = validateLabels(selector.matchLabels, `${path}.matchLabels`);
-  for (const [i, { key, operator, values = [] }] of (selector.matchExpressions ?? []).entries()) {
-    const at = `${path}.matchExpressions[${i}]`;
-    findings.push(...validateSetOperator(operator, values, at));
-    findings.push(...qualifiedNameErrors(key ?? '').map((text) => invalidValue(`${at}.key`, key ?? '', text)));
-    for (const [j, value] of values.entries()) {
-      findings.push(...labelValueErrors(value).map((text) => invalidValue(`${at}.values[${j}]`, value, text)));
-    }
-  }
-  return findings;
+  return [
+    ...validateLabels(selector.matchLabels, `${path}.matchLabels`),
+    ...findingsOfEach(selector.matchExpressions ?? [], (one, i) =>
+      validateLabelRequirement(one, `${path}.matchExpressions[${i}]`),
+    ),
+  ];
+}
+
+export function validateLabelRequirement(
+  { key = '', operator, values = [] }: LabelSelectorRequirement,
+  path: string,
+): FieldError[] {
+  return [
+    ...validateSetOperator(operator, values, path),
+    ...invalidTexts(`${path}.key`, key, qualifiedNameErrors(key)),
+    ...findingsOfEach(values, (value, i) => invalidTexts(`${path}.values[${i}]`, value, labelValueErrors(value))),
+  ];
 }
 
 /** The operators that label selectors and node selectors share: some need values, some take none. */
