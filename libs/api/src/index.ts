@@ -16,6 +16,7 @@ export * from './errors/api-errors.ts';
 export * from './errors/field-error.ts';
 export * from './errors/findings.ts';
 export { goJson } from './errors/go-json.ts';
+export { goFloat } from './errors/go-number.ts';
 export { goQuote } from './errors/go-quote.ts';
 export * from './generated/kinds.ts';
 export * from './limits/json-size.ts';

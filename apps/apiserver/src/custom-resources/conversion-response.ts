@@ -36,7 +36,7 @@ export function convertedObjects(answer: Record<string, unknown>, question: Ques
 
 function successfulObjects(answer: Record<string, unknown>, { version, uid }: Question): unknown[] {
   const { kind, apiVersion, response } = answer;
-  const mistyped = typeProblem(response);
+  const mistyped = typeProblem(response, version);
   if (mistyped !== undefined) throw new ConversionFailure(`failed: ${mistyped}`);
   const expected = `apiextensions.k8s.io/${version}`;
   if (version === 'v1' && (kind !== 'ConversionReview' || apiVersion !== expected)) {
@@ -56,10 +56,11 @@ function successfulObjects(answer: Record<string, unknown>, { version, uid }: Qu
 }
 
 /** Why Go could not decode the review's `response`. */
-function typeProblem(response: unknown): string | undefined {
+function typeProblem(response: unknown, version: string): string | undefined {
   const mistyped = (value: unknown, field: string, type: string) =>
     `json: cannot unmarshal ${Array.isArray(value) ? 'array' : typeof value} into Go struct field ${field} of type ${type}`;
-  if (!isRecord(response ?? {})) return mistyped(response, 'ConversionReview.response', 'v1.ConversionResponse');
+  if (!isRecord(response ?? {}))
+    return mistyped(response, 'ConversionReview.response', `${version}.ConversionResponse`);
   const { convertedObjects: objects, result } = isRecord(response) ? response : {};
   if (!Array.isArray(objects ?? []))
     return mistyped(objects, 'ConversionResponse.response.convertedObjects', '[]runtime.RawExtension');

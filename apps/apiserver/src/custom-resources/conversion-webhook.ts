@@ -3,6 +3,7 @@ import {
   type CustomConversion,
   type CustomKind,
   CustomResourceDefinition,
+  inRelease,
   unknownFailure,
 } from '@orrery/api';
 import type { Host, Milliseconds } from '@orrery/runtime';
@@ -24,23 +25,18 @@ export class ConversionWebhook {
   ) {}
 
   /** In the order of `objects`, in the version asked for. The objects themselves stay as they are. */
-  async convert(
-    { conversion, definition }: Pick<CustomKind, 'conversion' | 'definition'>,
-    objects: readonly ApiObject[],
-    apiVersion: string,
-  ): Promise<ApiObject[]> {
+  async convert(custom: CustomKind, objects: readonly ApiObject[], apiVersion: string): Promise<ApiObject[]> {
+    const { conversion } = custom;
     if (conversion.strategy !== 'Webhook') return objects.map((object) => ({ ...object, apiVersion }));
     const converted: ApiObject[] = [];
     for (let at = 0; at < objects.length; at += reviewObjectsMax) {
-      converted.push(
-        ...(await this.review(definition, conversion, objects.slice(at, at + reviewObjectsMax), apiVersion)),
-      );
+      converted.push(...(await this.review(custom, conversion, objects.slice(at, at + reviewObjectsMax), apiVersion)));
     }
     return converted;
   }
 
   private async review(
-    definition: string,
+    { definition, release }: CustomKind,
     conversion: WebhookConversion,
     objects: readonly ApiObject[],
     desiredAPIVersion: string,
@@ -59,7 +55,7 @@ export class ConversionWebhook {
       const { clientConfig } = conversion;
       const owner = { type: CustomResourceDefinition, name: definition };
       const answer = await this.client.call({ owner, clientConfig, review, timeout: callTimeout });
-      return convertedObjects(answer, { version, uid, desiredAPIVersion, objects });
+      return inRelease(release, () => convertedObjects(answer, { version, uid, desiredAPIVersion, objects }));
     } catch (error) {
       if (error instanceof ConversionFailure || error instanceof WebhookCallError) {
         throw unknownFailure(`conversion webhook for ${kindText(first)} ${failureText(error)}`);

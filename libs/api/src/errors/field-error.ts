@@ -1,5 +1,7 @@
 import { Findings } from './findings.ts';
 import { goJson } from './go-json.ts';
+import { goFloat } from './go-number.ts';
+import { goQuote } from './go-quote.ts';
 
 /** What is wrong with a field's value. */
 export type FieldErrorType =
@@ -149,5 +151,7 @@ export function causeReason(error: FieldError): string {
 
 function valueText(value: unknown): string {
   if (typeof value === 'object') return goJson(value);
+  if (typeof value === 'string') return goQuote(value);
+  if (typeof value === 'number' && !(Number.isInteger(value) && Math.abs(value) < 2 ** 63)) return goFloat(value);
   return JSON.stringify(value) ?? 'null';
 }

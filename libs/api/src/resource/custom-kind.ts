@@ -1,5 +1,6 @@
 import type { MergeSchema } from '../managed-fields/merge-schema.ts';
 import type { JsonSchema } from '../openapi/json-schema.ts';
+import type { KubernetesRelease } from '../release/kubernetes-release.ts';
 import type { Printer } from '../table/printer.ts';
 import type { ApiObject } from './resource-type.ts';
 
@@ -46,6 +47,7 @@ export type CustomConversion =
 export interface CustomKind {
   /** Name of the definition: `<plural>.<group>`. */
   readonly definition: string;
+  readonly release: KubernetesRelease;
   readonly printer: Printer;
   /** Values of the selectable fields by their name in a field selector (`spec.color`). */
   readonly selectableFields: ReadonlyMap<string, (object: ApiObject) => string>;

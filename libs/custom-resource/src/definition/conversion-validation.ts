@@ -40,21 +40,10 @@ function validateWebhook(webhook: WebhookConversion | undefined, path: string): 
   const at = `${path}.webhookClientConfig`;
   return [
     ...(clientConfig
-      ? validateClientConfig(clientConfig, at)
+      ? validateWebhookClient(clientConfig, at)
       : [required(at, 'required when strategy is set to Webhook')]),
     ...validateReviewVersions(conversionReviewVersions ?? [], `${path}.conversionReviewVersions`),
   ];
-}
-
-/** Upstream passes the Service's name as its namespace, and the reverse. */
-function validateClientConfig(
-  { url, service }: NonNullable<WebhookConversion['clientConfig']>,
-  path: string,
-): FieldError[] {
-  return validateWebhookClient(
-    { url, service: service && { port: 443, ...service, name: service.namespace, namespace: service.name } },
-    path,
-  );
 }
 
 function validateReviewVersions(versions: readonly string[], path: string): FieldError[] {

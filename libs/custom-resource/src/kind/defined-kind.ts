@@ -44,7 +44,7 @@ export class DefinedKind implements CustomKind {
   constructor(
     private readonly source: CustomResourceDefinition,
     version: CustomResourceDefinitionVersion,
-    private readonly release: KubernetesRelease,
+    readonly release: KubernetesRelease,
   ) {
     const { metadata, spec } = source;
     const schema = version.schema?.openAPIV3Schema;

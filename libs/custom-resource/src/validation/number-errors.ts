@@ -1,4 +1,4 @@
-import { type FieldError, invalidValue, type KubernetesRelease } from '@orrery/api';
+import { type FieldError, goFloat, invalidValue, type KubernetesRelease } from '@orrery/api';
 import { goTypeName } from '@orrery/cel';
 import { isIntOrString, type Schema } from '../schema/schema-node.ts';
 import { notInRange, outOfBounds } from './value-errors.ts';
@@ -62,19 +62,19 @@ function factorErrors(value: JsonNumber, factor: JsonNumber, path: string): Fiel
   return isMultiple(value, factor) ? [] : [outOfBounds(path, value, `should be a multiple of ${boundText(factor)}`)];
 }
 
-/** Upstream forgives a rounding error only above a positive whole number. */
 function isMultiple(value: JsonNumber, factor: JsonNumber): boolean {
   if (typeof factor === 'bigint') return BigInt(value) % factor === 0n;
-  const times = factor < 1 ? Number(value) * (1 / factor) : Number(value) / factor;
-  const whole = Math.trunc(times);
-  return Number.isSafeInteger(whole) && (times === whole || (whole > 0 && (times - whole) / (times + whole) < 1e-9));
+  return isNearlyWhole(factor < 1 ? Number(value) * (1 / factor) : Number(value) / factor);
 }
 
-/** Go's `%v`. */
+/** Upstream forgives a rounding error only above a positive whole number. */
+export function isNearlyWhole(value: number): boolean {
+  const whole = Math.trunc(value);
+  return Number.isSafeInteger(whole) && (value === whole || (whole > 0 && (value - whole) / (value + whole) < 1e-9));
+}
+
 function boundText(bound: JsonNumber): string {
-  if (typeof bound === 'bigint' || bound === 0 || (Math.abs(bound) >= 1e-4 && Math.abs(bound) < 1e6))
-    return String(bound);
-  return bound.toExponential().replace(/(?<=e.)\d$/, '0$&');
+  return typeof bound === 'bigint' ? String(bound) : goFloat(bound);
 }
 
 /** Does a number fit into the type and format? Upstream asks that of the bounds as well, whenever there is a number to check. */

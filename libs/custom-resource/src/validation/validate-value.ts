@@ -24,7 +24,7 @@ import {
   valuesOf,
 } from '../schema/schema-node.ts';
 import { formatCheck } from './formats.ts';
-import { numberErrors } from './number-errors.ts';
+import { isNearlyWhole, numberErrors } from './number-errors.ts';
 import { matchesPattern } from './pattern-match.ts';
 import { type OldValue, oldField, oldItems, UnchangedValues } from './unchanged-values.ts';
 import { smallStepsPerStep, ValidationBudget, ValidationTooCostlyError } from './validation-budget.ts';
@@ -250,6 +250,7 @@ function typeErrors(value: unknown, schema: Schema, path: string, knowsIntOrStri
   if (wanted.length === 0 && format === '') return [];
   const found = typeNameOf(value);
   if (wanted.includes(found) || (found === 'integer' && wanted.includes('number'))) return [];
+  if (typeof value === 'number' && wanted.includes('integer') && isNearlyWhole(value)) return [];
   const wrong = [wrongType(path, wanted.join(','), found)];
   if (found === 'null') return wanted.length === 0 || schema.nullable === true ? [] : wrong;
   if (format === '') return wrong;

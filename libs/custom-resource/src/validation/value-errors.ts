@@ -1,5 +1,6 @@
 import {
   type FieldError,
+  goQuote,
   invalidValue,
   type KubernetesRelease,
   notSupported,
@@ -17,7 +18,7 @@ import {
 const noField = '<nil>';
 
 export function wrongType(path: string, wanted: string, found: unknown): FieldError {
-  const shown = typeof found === 'string' ? `: ${JSON.stringify(found)}` : '';
+  const shown = typeof found === 'string' ? `: ${goQuote(found)}` : '';
   return typeInvalid(fieldOf(path), found, `${path} in body must be of type ${wanted}${shown}`);
 }
 
