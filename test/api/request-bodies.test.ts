@@ -142,7 +142,7 @@ spec:
     const body = `{"metadata":{"name":"slow"},"template":{"spec":${spec}}}`;
     const answer = await cluster.raw.post('/api/v1/namespaces/default/podtemplates', body);
     expect(answer.body.template.spec.terminationGracePeriodSeconds).toBe(Number.MAX_SAFE_INTEGER);
-    expect(String(answer.headers.warning)).toContain(`cannot keep number ${big} of template.spec.termination`);
+    expect(String(answer.warnings)).toContain(`cannot keep number ${big} of template.spec.termination`);
   });
 
   it('is rejected where it identifies something', async () => {

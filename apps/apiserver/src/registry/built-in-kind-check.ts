@@ -12,7 +12,10 @@ export type KindProblem =
 const typeMeta =
   'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
 /** The groups that upstream serves with a scheme of their own, which knows no other group. */
-const ownSchemeGroups: ReadonlySet<string> = new Set(['apiextensions.k8s.io', 'apiregistration.k8s.io']);
+const ownSchemes: ReadonlyMap<string, string> = new Map([
+  ['apiextensions.k8s.io', 'pkg/apiserver/apiserver.go:55'],
+  ['apiregistration.k8s.io', 'pkg/apiserver/scheme/scheme.go:28'],
+]);
 
 /** A body may leave out kind and version. */
 export function kindProblem(
@@ -25,11 +28,9 @@ export function kindProblem(
   const { group, version, kind } = got;
   if (group === expected.group && version === expected.version && kind === expected.kind) return undefined;
   const row = resources.byKind(group, version, kind);
-  const isInScheme = group === expected.group || !(ownSchemeGroups.has(group) || ownSchemeGroups.has(expected.group));
+  const isInScheme = group === expected.group || !(ownSchemes.has(group) || ownSchemes.has(expected.group));
   if (!row || row.custom || !isInScheme) {
-    const scheme = ownSchemeGroups.has(expected.group)
-      ? 'pkg/runtime/scheme.go:110'
-      : 'pkg/api/legacyscheme/scheme.go:30';
+    const scheme = ownSchemes.get(expected.group) ?? 'pkg/api/legacyscheme/scheme.go:30';
     const detail = `no kind ${JSON.stringify(kind)} is registered for version ${JSON.stringify(apiVersionOf(got))} in scheme "${scheme}"`;
     return { type: 'otherKind', detail, got };
   }

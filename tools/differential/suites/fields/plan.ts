@@ -6,8 +6,8 @@ import type { PickedCase, Sample } from './samples.ts';
 import { type Site, sitesOf } from './sites.ts';
 import { ValidValues } from './valid-values.ts';
 
-const casesPerSample = 70;
-const casesPerValue = 6;
+const casesPerSample = 75;
+const casesPerValue = 8;
 
 /** Kinds differ in what they check of their metadata. */
 const casesOfEachKind: readonly PickedCase[] = [
