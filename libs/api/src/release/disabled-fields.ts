@@ -16,6 +16,8 @@ export function dropDisabledFields(release: KubernetesRelease, typeName: string,
   const found = disabledFields(release, typeName, object);
   if (found.length === 0) return;
   const inUse = new Set(disabledFields(release, typeName, old).map(({ gate }) => gate));
+  // The rules of claims drop the whole reference, or nothing.
+  inUse.add('CrossNamespaceVolumeDataSource');
   for (const { owner, name, gate } of found) if (!inUse.has(gate)) delete owner[name];
 }
 

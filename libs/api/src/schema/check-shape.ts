@@ -5,8 +5,9 @@ import { decodeQuantity, withRoundedAmounts } from './decode-quantity.ts';
 import { decodeTime } from './decode-time.ts';
 import { isRecord } from './json-object.ts';
 import { floatPathLengthMax } from './parse-json-strict.ts';
+import { noteSentEmpty } from './sent-empty.ts';
 import { conversionError, goPlace, goTypeAt, jsonKind, type Place, pathTo, unmarshalError } from './type-error.ts';
-import type { FieldType } from './type-schemas.ts';
+import type { FieldType, ObjectSchema } from './type-schemas.ts';
 import { TypeSchemas } from './type-schemas.ts';
 import { absentValue, isSameAsNone, zeroValue } from './zero-value.ts';
 
@@ -106,6 +107,7 @@ class ShapeCheck {
       if (fieldValue !== given) held[name] = fieldValue;
     }
     const pruned = isComplete ? held : withoutUndefined(held);
+    if (!isComplete) noteEmptyCollections(value, pruned, fields);
     for (const field of alwaysPresent) pruned[field.name] ??= absentValue(field, this.schemas);
     return pruned;
   }
@@ -289,4 +291,12 @@ function withoutUndefined(fields: Readonly<Record<string, unknown>>): Record<str
   const kept: Record<string, unknown> = {};
   for (const name in fields) if (fields[name] !== undefined) kept[name] = fields[name];
   return kept;
+}
+
+function noteEmptyCollections(given: Record<string, unknown>, decoded: object, fields: ObjectSchema['fields']): void {
+  for (const name in given) {
+    if (name in decoded || !given[name]) continue;
+    const kind = fields.get(name)?.type.kind;
+    if (kind === 'list' || kind === 'map') noteSentEmpty(decoded, name, kind === 'list' ? [] : {});
+  }
 }

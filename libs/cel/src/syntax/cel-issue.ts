@@ -38,7 +38,7 @@ function issueText(characters: readonly string[], { offset, message }: CelIssue)
   const rest = characters.indexOf('\n', lineStart);
   const line = characters.slice(lineStart, rest === -1 ? undefined : rest);
   const column = offset - lineStart;
-  const heading = `ERROR: <input>:${lineNumber}:${column + 1}: ${message}`;
+  const heading = `ERROR: <input>:${lineNumber}:${characters.length === 0 ? 0 : column + 1}: ${message}`;
   if (characters.length === 0 || line.length > lineLengthMax) return heading;
   const dots = line.slice(0, column).map((character) => (isWide(character) ? '．' : '.'));
   const mark = isWide(line[column] ?? ' ') ? '＾' : '^';

@@ -6,7 +6,7 @@ import type { GroupVersion } from '../../resource/group-version.ts';
 import { dnsSubdomainErrors, pathSegmentErrors, qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { internalValue } from '../internal-value/internal-value.ts';
 import type { KindRules } from '../kind-rules.ts';
-import { immutableText } from '../object-meta/object-meta-validation.ts';
+import { immutableText, validateGenerateName } from '../object-meta/object-meta-validation.ts';
 
 /** Where events about cluster-scoped objects live. */
 const clusterEventNamespaces: ReadonlySet<string> = new Set(['default', 'kube-system']);
@@ -87,6 +87,7 @@ function validateStrictly(event: Event): FieldError[] {
     ...(isSourced ? ['source'] : []),
   ];
   return [
+    ...validateGenerateName(event.metadata, dnsSubdomainErrors),
     ...(name ? invalidTexts('metadata.name', name, dnsSubdomainErrors(name)) : []),
     ...validateSeries(event),
     ...(eventTime ? [] : [required('eventTime')]),

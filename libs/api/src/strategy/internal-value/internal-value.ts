@@ -2,6 +2,7 @@ import { type FieldError, invalidValue } from '../../errors/field-error.ts';
 import { semanticEqual } from '../../object/semantic-equal.ts';
 import { currentTypes } from '../../release/current-release.ts';
 import { isRecord } from '../../schema/json-object.ts';
+import { asSent } from '../../schema/sent-empty.ts';
 import type { FieldSchema, FieldType, ObjectSchema } from '../../schema/type-schemas.ts';
 import { zeroValue } from '../../schema/zero-value.ts';
 import { internalLayouts } from './internal-layouts.ts';
@@ -46,10 +47,12 @@ class Conversion {
   private ofObject(schema: ObjectSchema, value: Fields): Fields {
     this.objectsLeft -= 1;
     const result: Record<string, unknown> = {};
+    const sent = asSent(value);
     for (const [name, field] of layoutOf(schema)) {
       const given = value[field.name] ?? undefined;
       if (name.startsWith('...')) Object.assign(result, this.of(field.type, given));
-      else if (given !== undefined || /^[A-Z]/.test(name)) result[name] = this.of(field.type, given ?? unset(field));
+      else if (given !== undefined || /^[A-Z]/.test(name))
+        result[name] = this.of(field.type, given ?? sent[field.name] ?? unset(field));
     }
     if (schema.typeName === 'api.core.v1.PodSpec')
       result.SecurityContext = Object.assign(hostNamespacesOf(value), result.SecurityContext);

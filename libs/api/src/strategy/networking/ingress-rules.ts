@@ -8,6 +8,7 @@ import type {
   IngressSpec,
   IngressTLS,
 } from '../../generated/kinds.ts';
+import { asSent } from '../../schema/sent-empty.ts';
 import { dnsSubdomainErrors } from '../../selectors/label-format.ts';
 import { wildcardSubdomainErrors } from '../domain-name/domain-name-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
@@ -60,7 +61,7 @@ function validateSpec(spec: IngressSpec, old: IngressSpec | undefined, path: str
   const findings: FieldError[] = [];
   if (rules.length === 0 && !defaultBackend) {
     const text = 'either `defaultBackend` or `rules` must be specified';
-    findings.push(invalidValue(path, spec.rules ?? null, text));
+    findings.push(invalidValue(path, asSent(spec).rules ?? null, text));
   }
   if (defaultBackend) findings.push(...validateBackend(defaultBackend, `${path}.defaultBackend`));
   const oldWildcardRules = (old?.rules ?? []).filter(({ host }) => host?.includes('*'));

@@ -8,6 +8,7 @@ import {
   required,
 } from '../../errors/field-error.ts';
 import type { IPBlock, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../generated/kinds.ts';
+import { hasSentEmpty } from '../../schema/sent-empty.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateLabelSelector } from '../object-meta/label-selector-validation.ts';
@@ -20,6 +21,10 @@ const protocols = ['TCP', 'UDP', 'SCTP'];
 
 export const networkPolicyRules: KindRules<NetworkPolicy> = {
   countsGenerations: true,
+  // Upstream's comparison tells an empty list from the absent one that is stored.
+  prepareForUpdate: ({ metadata, spec }, old) => {
+    if (hasSentEmpty(spec)) metadata.generation = (old.metadata.generation ?? 0) + 1;
+  },
   validate: ({ spec }) => [
     ...validateLabelSelector(spec.podSelector, 'spec.podSelector'),
     ...(spec.ingress ?? []).flatMap(({ ports, from }, i) => validateRule(ports, from, `spec.ingress[${i}]`, 'from')),

@@ -1,6 +1,7 @@
 import { type FieldError, invalidValue, required } from '../../errors/field-error.ts';
 import type { ServiceCIDR } from '../../generated/kinds.ts';
 import type { ServiceCIDRSpec } from '../../generated/networking-v1.ts';
+import { asSent } from '../../schema/sent-empty.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { validateImmutable } from '../object-meta/object-meta-validation.ts';
 import { keepMetadata } from '../object-meta/status-metadata.ts';
@@ -21,7 +22,7 @@ export const serviceCidrRules: KindRules<ServiceCIDR> = {
 function validateCidrsUpdate(spec: ServiceCIDRSpec, old: readonly string[], path: string): FieldError[] {
   const { cidrs = [] } = spec;
   const grows = old.length === 1 && cidrs.length === cidrCountMax;
-  if (!grows && cidrs.length !== old.length) return validateImmutable(spec.cidrs, old, path);
+  if (!grows && cidrs.length !== old.length) return validateImmutable(asSent(spec).cidrs, old, path);
   const changes = old.flatMap((cidr, i) => validateImmutable(cidrs[i], cidr, `${path}[${i}]`));
   return grows ? [...changes, ...validateCidrs(spec, path)] : changes;
 }

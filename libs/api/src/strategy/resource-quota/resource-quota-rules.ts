@@ -2,6 +2,7 @@ import { type FieldError, invalidValue, required } from '../../errors/field-erro
 import type { ResourceQuota, ResourceQuotaSpec } from '../../generated/kinds.ts';
 import { Quantity } from '../../quantity/quantity.ts';
 import { isEnabled } from '../../release/current-release.ts';
+import { asSent } from '../../schema/sent-empty.ts';
 import { internalValue } from '../internal-value/internal-value.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { immutableText } from '../object-meta/object-meta-validation.ts';
@@ -48,7 +49,7 @@ export const resourceQuotaRules: KindRules<ResourceQuota> = {
   validateUpdate: ({ spec }, { spec: old }) => {
     const sorted = (list: readonly string[] = []) => JSON.stringify([...new Set(list)].sort());
     if (sorted(spec.scopes) === sorted(old.scopes)) return [];
-    return [invalidValue('spec.scopes', spec.scopes ?? null, immutableText)];
+    return [invalidValue('spec.scopes', asSent(spec).scopes ?? null, immutableText)];
   },
   validateStatusUpdate: ({ metadata, status }) => [
     ...(metadata.resourceVersion ? [] : [required('resourceVersion')]),

@@ -10,6 +10,7 @@ import type { PersistentVolumeClaim, PersistentVolumeClaimSpec } from '../../gen
 import { semanticEqual } from '../../object/semantic-equal.ts';
 import { Quantity } from '../../quantity/quantity.ts';
 import { isEnabled } from '../../release/current-release.ts';
+import { asSent } from '../../schema/sent-empty.ts';
 import { qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { differenceText } from '../difference-text.ts';
 import { internalValue } from '../internal-value/internal-value.ts';
@@ -105,15 +106,17 @@ function comparableSpecs(
   claim: PersistentVolumeClaim,
   old: PersistentVolumeClaim,
 ): [PersistentVolumeClaimSpec, PersistentVolumeClaimSpec] {
-  const before = structuredClone(old.spec);
-  const after = structuredClone(claim.spec);
+  const before = { ...old.spec };
+  const after = { ...asSent(claim.spec) };
   if (!before.volumeName && after.volumeName) before.volumeName = after.volumeName;
   const annotated = old.metadata.annotations?.[betaStorageClassAnnotation];
   const classGiven = before.storageClassName === undefined && after.storageClassName !== undefined;
   if (classGiven && (annotated === undefined || annotated === after.storageClassName)) delete after.storageClassName;
   if (claim.status?.phase === 'Bound') {
     const storage = before.resources?.requests?.storage;
-    if (after.resources?.requests && storage !== undefined) after.resources.requests.storage = storage;
+    const resources = asSent(after.resources ?? {});
+    if (resources.requests && storage !== undefined)
+      after.resources = { ...resources, requests: { ...resources.requests, storage } };
     if (after.volumeAttributesClassName !== undefined || isEnabled('volumeAttributesClassCanBeUnset')) {
       const className = before.volumeAttributesClassName;
       if (className === undefined) delete after.volumeAttributesClassName;

@@ -8,6 +8,7 @@ import {
 } from '../../errors/field-error.ts';
 import type { PersistentVolume, PersistentVolumeSpec } from '../../generated/kinds.ts';
 import { semanticEqual } from '../../object/semantic-equal.ts';
+import { asSent } from '../../schema/sent-empty.ts';
 import { dnsLabelErrors, dnsSubdomainErrors } from '../../selectors/label-format.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
 import { differenceText } from '../difference-text.ts';
@@ -68,11 +69,11 @@ export const persistentVolumeRules: KindRules<PersistentVolume> = {
 };
 
 function validateVolumeSpec(spec: PersistentVolumeSpec, name: string): FieldError[] {
-  const { accessModes = [], capacity = {}, persistentVolumeReclaimPolicy: reclaim, nodeAffinity } = spec;
+  const { accessModes = [], persistentVolumeReclaimPolicy: reclaim, nodeAffinity } = spec;
   const findings = [
     ...(accessModes.length > 0 ? [] : [required('spec.accessModes')]),
     ...validateAccessModes(accessModes, 'spec.accessModes'),
-    ...validateCapacity(capacity),
+    ...validateCapacity(asSent(spec).capacity),
     ...(reclaim ? validateGivenChoice(reclaim, reclaimPolicies, 'spec.persistentVolumeReclaimPolicy') : []),
     ...validateVolumeAffinity(nodeAffinity),
     ...validateSource(spec, 'spec'),
@@ -142,12 +143,12 @@ function validateMountAnnotation({ metadata, spec }: PersistentVolume): FieldErr
   return ratcheting([forbiddenField(`metadata.annotations.${mountOptionsAnnotation}`, text)]);
 }
 
-function validateCapacity(capacity: Readonly<Record<string, string>>): FieldError[] {
-  const names = Object.keys(capacity);
+function validateCapacity(capacity: PersistentVolumeSpec['capacity']): FieldError[] {
+  const names = Object.keys(capacity ?? {});
   const findings = names.length > 0 ? [] : [required('spec.capacity')];
   if (names.length !== 1 || names[0] !== 'storage')
-    findings.push(notSupported('spec.capacity', names.length > 0 ? sortedMap(capacity) : null, ['storage']));
-  for (const [name, text] of Object.entries(capacity)) {
+    findings.push(notSupported('spec.capacity', sortedMap(capacity), ['storage']));
+  for (const [name, text] of Object.entries(capacity ?? {})) {
     findings.push(...validateBasicAmount(text, `spec.capacity[${name}]`));
     findings.push(...validatePositiveAmount(text, `spec.capacity[${name}]`));
   }
@@ -250,8 +251,8 @@ function validateCsi(source: Csi, path: string): FieldError[] {
 function validateVolumeUpdate({ spec }: PersistentVolume, { spec: old }: PersistentVolume): FieldError[] {
   const before = sourceOf(old);
   const after = sourceOf(spec);
-  const secretAdded = old.csi && !old.csi.controllerExpandSecretRef && after.csi;
-  if (secretAdded && after.csi) delete after.csi.controllerExpandSecretRef;
+  if (old.csi && !old.csi.controllerExpandSecretRef && after.csi?.controllerExpandSecretRef)
+    after.csi = { ...after.csi, controllerExpandSecretRef: undefined };
   const findings: FieldError[] = [];
   if (!semanticEqual(after, before)) {
     const text = 'spec.persistentvolumesource is immutable after creation';
@@ -280,9 +281,7 @@ function shownSource(source: Partial<PersistentVolumeSpec>): unknown {
 }
 
 function sourceOf(spec: PersistentVolumeSpec): Partial<PersistentVolumeSpec> {
-  return structuredClone(
-    Object.fromEntries(Object.entries(spec).filter(([name]) => name in persistentVolumeSources)),
-  ) as Partial<PersistentVolumeSpec>;
+  return Object.fromEntries(Object.entries(spec).filter(([name]) => name in persistentVolumeSources));
 }
 
 const gaLabels: Readonly<Record<string, string>> = {

@@ -11,6 +11,7 @@ import type { VolumeAttachmentSource, VolumeAttachmentStatus, VolumeError } from
 import { dnsSubdomainErrors } from '../../selectors/label-format.ts';
 import { validateImmutableObject } from '../internal-value/internal-value.ts';
 import type { KindRules } from '../kind-rules.ts';
+import { validateGenerateName } from '../object-meta/object-meta-validation.ts';
 import { keepMetadata } from '../object-meta/status-metadata.ts';
 import { ratcheting } from '../ratcheting.ts';
 import { validateInlineVolume } from './persistent-volume-rules.ts';
@@ -34,7 +35,10 @@ export const volumeAttachmentRules: KindRules<VolumeAttachment> = {
     ...(old ? [] : validateNames(spec)),
   ],
   validateUpdate: ({ spec }, old) => validateImmutableObject('storage.v1.VolumeAttachmentSpec', spec, old.spec, 'spec'),
-  validateStatusUpdate: ({ status }) => validateStatus(status),
+  validateStatusUpdate: ({ metadata, status }) => [
+    ...validateGenerateName(metadata, dnsSubdomainErrors),
+    ...validateStatus(status),
+  ],
 };
 
 function validateSource(

@@ -1,0 +1,21 @@
+const emptyFields = new WeakMap<object, Record<string, object>>();
+
+/** Decoding drops empty lists and maps, which Go tells from absent ones until the object is stored. */
+export function noteSentEmpty(decoded: object, name: string, empty: object): void {
+  emptyFields.set(decoded, { ...emptyFields.get(decoded), [name]: empty });
+}
+
+/** An object of the request with its own empty lists and maps. Copies of the object have lost them. */
+export function asSent<T extends object>(decoded: T): T {
+  const empty = emptyFields.get(decoded);
+  return empty ? { ...empty, ...decoded } : decoded;
+}
+
+/** At any depth, unless a default has filled it. */
+export function hasSentEmpty(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  return (
+    Object.keys(emptyFields.get(value) ?? {}).some((name) => !(name in value)) ||
+    Object.values(value).some(hasSentEmpty)
+  );
+}
