@@ -424,7 +424,10 @@ export const scenarios: Readonly<Record<string, ControllerScenario>> = {
   'node-lifecycle-controller': {
     lifetime: '70s',
     given: async (api) => {
-      await api.create(Node, { metadata: { name: 'silent' }, spec: {} });
+      // Otherwise the failure of the only node would be a full outage.
+      const labels = { 'node.kubernetes.io/exclude-disruption': '' };
+      const node = await api.create(Node, { metadata: { name: 'silent', labels }, spec: {} });
+      await api.updateStatus(Node, { ...node, status: { conditions: [{ type: 'Ready', status: 'True' }] } });
       await runningPod(api, { nodeName: 'silent', tolerations: [{ operator: 'Exists' }] });
     },
     outcome: async (api) => {

@@ -180,7 +180,7 @@ describe('workloads', () => {
     expect(await list(Pod, { namespace })).toEqual([]);
   });
 
-  it('gives nodes their pod range, and notices that one falls silent', async () => {
+  it('gives nodes their pod range, and notices that the only one falls silent, without evicting its pods', async () => {
     const node1 = { namespace: '', name: 'node-1' };
     await cluster.waitFor(Node, node1, (node) => node?.spec.podCIDR === '10.244.0.0/24');
     await cluster.time.advance(60_000);
@@ -191,7 +191,6 @@ describe('workloads', () => {
     expect(node?.status.conditions?.find(({ type }) => type === 'Ready')?.status).toBe('Unknown');
     expect(node?.spec.taints?.map(({ key: name, effect }) => `${name}:${effect}`)).toEqual([
       'node.kubernetes.io/unreachable:NoSchedule',
-      'node.kubernetes.io/unreachable:NoExecute',
     ]);
   });
 });

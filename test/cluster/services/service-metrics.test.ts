@@ -118,8 +118,9 @@ describe('the metrics of the controller manager', () => {
   it('count nodes whose pods have to go', async () => {
     const evictions = () => valuesOf('controller-manager-1').get('node_collector_evictions_total{zone=""}') ?? 0;
     const before = evictions();
-    await cluster.stop('kubelet-node-1');
-    await cluster.waitFor(Node, { namespace: '', name: 'node-1' }, (node) =>
+    // Not the only node, whose failure would be a full outage.
+    await cluster.settle(cluster.api.create(Node, { metadata: { name: 'silent' }, spec: {} }));
+    await cluster.waitFor(Node, { namespace: '', name: 'silent' }, (node) =>
       (node?.spec.taints ?? []).some(({ effect }) => effect === 'NoExecute'),
     );
     expect(evictions() - before).toBe(1);

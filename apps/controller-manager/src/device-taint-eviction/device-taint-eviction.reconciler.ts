@@ -3,10 +3,10 @@ import type { EventRecorder, Informers, Lister } from '@orrery/client';
 import { done, type Outcome, type ReconcileContext, Reconciler, requeueAfter, watch } from '@orrery/controller';
 import type { Clock, Milliseconds } from '@orrery/runtime';
 import { evictPod } from '../taint-eviction/evict-pod.ts';
-import type { EvictionPlan } from '../taint-eviction/plan-eviction.ts';
 import {
   devicesOfClaim,
   devicesOfPod,
+  type EvictionPlan,
   type GivenDevice,
   planDeviceEviction,
   podsOfClaim,

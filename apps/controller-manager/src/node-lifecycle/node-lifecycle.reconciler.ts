@@ -22,17 +22,13 @@ import {
   watch,
 } from '@orrery/controller';
 import { type Clock, formatTime, type Milliseconds } from '@orrery/runtime';
-import { MetricsRegistry, type Series, type Value } from '@orrery/service';
-import {
-  desiredTaints,
-  gracePeriod,
-  notReadyTaint,
-  silentConditions,
-  startupGracePeriod,
-  unreachableTaint,
-} from './plan-node.ts';
+import { MetricsRegistry } from '@orrery/service';
+import { patchTaints } from './patch-taints.ts';
+import { desiredTaints, gracePeriod, outdatedLabels, silentConditions, startupGracePeriod } from './plan-node.ts';
+import { ZoneEvictions } from './zone-evictions.ts';
 
-const evictingTaints = new Set([notReadyTaint, unreachableTaint]);
+/** The work that concerns all nodes. No node has a namespace. */
+const zonesKey: ObjectKey = { namespace: 'cluster', name: 'zones' };
 const leaseNamespace = 'kube-node-lease';
 /** A controller that notices the end of a grace period later than this has not been running itself. */
 const latenessMax: Milliseconds = 1_000;
@@ -57,8 +53,12 @@ export class NodeLifecycleReconciler {
   private readonly nodes: Lister<Node>;
   private readonly leases: Lister<Lease>;
   private readonly pods: PodsOfNodes;
-  private readonly evictions: Series<Value>;
+  private readonly zones: ZoneEvictions;
   private readonly heard = new Map<string, Heard>();
+  private readonly registered = new Map<string, Node>();
+  /** Nodes whose pods have yet to be marked. A kubelet that reports NotReady still speaks for its pods. */
+  private readonly newlySilent = new Set<string>();
+  private enqueue: ((key: ObjectKey) => void) | undefined;
 
   constructor(
     informers: Informers,
@@ -67,22 +67,25 @@ export class NodeLifecycleReconciler {
     private readonly release: KubernetesRelease,
     registry = new MetricsRegistry(),
   ) {
-    this.evictions = registry.counter({
-      name: 'node_collector_evictions_total',
-      help: 'Number of Node evictions that happened since current instance of NodeController started.',
-      labels: ['zone'],
-    });
     this.nodes = informers.for(Node).lister;
     this.leases = informers.for(Lease).lister;
     this.pods = new PodsOfNodes(informers);
+    this.zones = new ZoneEvictions(this.nodes, clock, registry);
+  }
+
+  start(enqueue: (key: ObjectKey) => void): void {
+    this.enqueue = enqueue;
   }
 
   async reconcile(key: ObjectKey, context: ReconcileContext): Promise<Outcome> {
+    if (key.namespace === zonesKey.namespace) return this.zones.reconcile(context);
     const node = this.nodes.get(key);
+    if (this.zones.note(key.name, node)) this.enqueue?.(zonesKey);
     if (node === undefined) {
-      this.heard.delete(key.name);
+      this.forget(key.name);
       return done();
     }
+    this.register(node);
     const wait = this.listen(node);
     const checksLease = wait === 0 && this.release.has('NodeControllerLeaseCircuitBreaker');
     if (checksLease && (await this.hasRenewedLease(node, context))) return requeueAfter(gracePeriod);
@@ -91,13 +94,12 @@ export class NodeLifecycleReconciler {
     if (context.signal.aborted) return done();
 
     const taints = desiredTaints(current, now);
-    if (!semanticEqual(taints, current.spec.taints ?? [])) {
-      const { resourceVersion } = current.metadata;
-      const body = { metadata: { resourceVersion }, spec: { taints: taints.length > 0 ? taints : null } };
-      await context.api.patch(Node, key, { type: 'merge', body });
-      if (isEvicted(taints) && !isEvicted(current.spec.taints)) this.evictions.of(zoneOf(node)).add();
-    }
-    if (!isConditionTrue(current.status.conditions, 'Ready')) await this.markPodsNotReady(current, context);
+    if (!semanticEqual(taints, current.spec.taints ?? [])) await patchTaints(context.api, current, taints);
+    const labels = outdatedLabels(current);
+    if (labels.length > 0)
+      await context.api.patch(Node, key, { type: 'merge', body: { metadata: { labels: Object.fromEntries(labels) } } });
+    if (this.newlySilent.has(key.name) && isUnreachable(current)) await this.markPodsNotReady(current, context);
+    this.newlySilent.delete(key.name);
     return wait > 0 ? requeueAfter(wait) : done();
   }
 
@@ -109,7 +111,6 @@ export class NodeLifecycleReconciler {
     const sign = `${lease?.spec.renewTime ?? ''} ${heartbeat}`;
     const now = this.clock.monotonic();
     const before = this.heard.get(node.metadata.name);
-    if (before === undefined) this.registered(node);
     const isNews = before === undefined || (before.sign !== sign && sign.trim() !== '');
     const grace = ready === undefined ? startupGracePeriod : gracePeriod;
     const heard = isNews ? { sign, at: now } : afterSuspension(before, grace, now);
@@ -129,16 +130,31 @@ export class NodeLifecycleReconciler {
     return true;
   }
 
-  private registered(node: Node): void {
+  private register(node: Node): void {
     const { name } = node.metadata;
+    const isKnown = this.registered.has(name);
+    this.registered.set(name, node);
+    if (isKnown) return;
+    // The previous leader may have stopped before it had marked all pods.
+    if (isUnreachable(node)) this.newlySilent.add(name);
     this.events.event(node, 'Normal', 'RegisteredNode', `Node ${name} event: Registered Node ${name} in Controller`);
+  }
+
+  private forget(name: string): void {
+    const node = this.registered.get(name);
+    if (node)
+      this.events.event(node, 'Normal', 'RemovingNode', `Node ${name} event: Removing Node ${name} from Controller`);
+    for (const known of [this.registered, this.heard, this.newlySilent]) known.delete(name);
   }
 
   private async markSilent(node: Node, now: Milliseconds, { api }: ReconcileContext): Promise<Node> {
     const conditions = silentConditions(node, now);
     if (semanticEqual(conditions, node.status.conditions)) return node;
     const { name } = node.metadata;
-    this.events.event(node, 'Normal', 'NodeNotReady', `Node ${name} status is now: NodeNotReady`);
+    if (isConditionTrue(node.status.conditions, 'Ready')) {
+      this.events.event(node, 'Normal', 'NodeNotReady', `Node ${name} status is now: NodeNotReady`);
+      this.newlySilent.add(name);
+    }
     return api.updateStatus(Node, { ...node, status: { ...node.status, conditions } });
   }
 
@@ -163,15 +179,8 @@ function afterSuspension(heard: Heard, grace: Milliseconds, now: Milliseconds): 
   return { ...heard, wasOverdue: true, at: lateness > latenessMax ? Math.min(now, now - grace + lateness) : heard.at };
 }
 
-/** Its pods have to go, because it does not work. */
-function isEvicted(taints: Node['spec']['taints'] = []): boolean {
-  return taints.some(({ key, effect }) => effect === 'NoExecute' && evictingTaints.has(key));
-}
-
-/** As upstream writes region and zone into one label. */
-function zoneOf({ metadata: { labels = {} } }: Node): string {
-  const [region = '', zone = ''] = [labels['topology.kubernetes.io/region'], labels['topology.kubernetes.io/zone']];
-  return region === '' && zone === '' ? '' : `${region}:\0:${zone}`;
+function isUnreachable({ status }: Node): boolean {
+  return conditionOf(status.conditions, 'Ready')?.status === 'Unknown';
 }
 
 function nodeOfLease({ namespace, name }: Lease['metadata']): ObjectKey[] {

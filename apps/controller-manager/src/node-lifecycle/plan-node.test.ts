@@ -22,7 +22,7 @@ describe('the taints of a node', () => {
     [{ Ready: 'True', MemoryPressure: 'True', DiskPressure: 'Unknown' }, {}, ['memory-pressure:NoSchedule']],
     [{ Ready: 'True' }, { unschedulable: true }, ['unschedulable:NoSchedule']],
   ])('with %j and %j are %j', (conditions, spec, expected) => {
-    expect(told(desiredTaints(node(conditions, spec), now))).toEqual(expected);
+    expect(told(desiredTaints(node(conditions, spec), now, true))).toEqual(expected);
   });
 
   it('stay as they are where they are right, and those of others always', () => {

@@ -2,8 +2,8 @@ import type { Node, NodeCondition, Taint } from '@orrery/api/objects';
 import { conditionOf } from '@orrery/controller';
 import { formatTime, type Milliseconds } from '@orrery/runtime';
 
-export const notReadyTaint = 'node.kubernetes.io/not-ready';
-export const unreachableTaint = 'node.kubernetes.io/unreachable';
+const notReadyTaint = 'node.kubernetes.io/not-ready';
+const unreachableTaint = 'node.kubernetes.io/unreachable';
 
 /** A node that has been silent for this long is unknown. */
 export const gracePeriod: Milliseconds = 50_000;
@@ -43,8 +43,27 @@ export function silentConditions(node: Node, now: Milliseconds): NodeCondition[]
   return [...before.map((condition) => conditionOf(silent, condition.type) ?? condition), ...added];
 }
 
-/** The taints that follow from the node's conditions, with all those that are not ours. */
-export function desiredTaints(node: Node, now: Milliseconds): Taint[] {
+/** Not ready or unreachable; a node that has yet to report is neither. */
+export function hasFailed({ status }: Node): boolean {
+  const ready = conditionOf(status.conditions, 'Ready')?.status;
+  return ready === 'False' || ready === 'Unknown';
+}
+
+/** It has the NoExecute taint of a failed node. */
+export function isEvicted({ spec: { taints = [] } }: Node): boolean {
+  return taints.some((taint) => taint.effect === 'NoExecute' && isManaged(taint));
+}
+
+/** The deprecated labels for OS and architecture that differ from the stable ones, with their right values. */
+export function outdatedLabels({ metadata: { labels = {} } }: Node): [string, string][] {
+  return ['kubernetes.io/os', 'kubernetes.io/arch'].flatMap((key): [string, string][] => {
+    const value = labels[key];
+    return value === undefined || labels[`beta.${key}`] === value ? [] : [[`beta.${key}`, value]];
+  });
+}
+
+/** The taints that follow from the node's conditions, with all those that are not ours. A failed node has a NoExecute taint only with `evicts`. */
+export function desiredTaints(node: Node, now: Milliseconds, evicts = isEvicted(node)): Taint[] {
   const current = node.spec.taints ?? [];
   const wanted: Taint[] = [];
   for (const { type, status, key } of conditionTaints) {
@@ -52,8 +71,8 @@ export function desiredTaints(node: Node, now: Milliseconds): Taint[] {
   }
   if (node.spec.unschedulable === true) wanted.push({ key: unschedulableTaint, effect: 'NoSchedule' });
   const ready = conditionOf(node.status.conditions, 'Ready')?.status;
-  if (ready === 'False') wanted.push({ key: notReadyTaint, effect: 'NoExecute' });
-  if (ready === 'Unknown') wanted.push({ key: unreachableTaint, effect: 'NoExecute' });
+  if (evicts && ready === 'False') wanted.push({ key: notReadyTaint, effect: 'NoExecute' });
+  if (evicts && ready === 'Unknown') wanted.push({ key: unreachableTaint, effect: 'NoExecute' });
 
   const kept = current.filter((taint) => !isManaged(taint) || wanted.some((other) => sameTaint(other, taint)));
   const added = wanted

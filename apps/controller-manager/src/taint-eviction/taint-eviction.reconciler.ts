@@ -1,6 +1,7 @@
 import { keyOf, keyText, Node, type ObjectKey, Pod } from '@orrery/api/objects';
 import type { EventRecorder, Informers, Lister } from '@orrery/client';
 import {
+  conditionOf,
   done,
   type Outcome,
   PodsOfNodes,
@@ -11,7 +12,7 @@ import {
 } from '@orrery/controller';
 import type { Clock, Milliseconds } from '@orrery/runtime';
 import { evictPod } from './evict-pod.ts';
-import { type EvictionPlan, planEviction } from './plan-eviction.ts';
+import { toleratedTime } from './plan-eviction.ts';
 
 const disruption = {
   reason: 'DeletionByTaintManager',
@@ -23,8 +24,8 @@ const disruption = {
 export class TaintEvictionReconciler {
   private readonly pods: Lister<Pod>;
   private readonly nodes: Lister<Node>;
-  /** When each pod on a node with a taint was first seen to tolerate it; kept while it does. */
-  private readonly toleratingSince = new Map<string, { readonly uid: string; readonly since: Milliseconds }>();
+  /** As upstream, a toleration counts from when this controller sees the taint, and its end does not move when one tolerated taint replaces another. */
+  private readonly pending = new Map<string, { readonly pod: Pod; readonly deadline: Milliseconds }>();
 
   constructor(
     informers: Informers,
@@ -37,45 +38,36 @@ export class TaintEvictionReconciler {
 
   async reconcile(key: ObjectKey, context: ReconcileContext): Promise<Outcome> {
     const pod = this.pods.get(key);
-    const plan = this.plan(pod, keyText(key));
-    if (pod === undefined) return done();
-    switch (plan.kind) {
-      case 'stay':
-        return done();
-      case 'evict-in':
-        return requeueAfter(plan.delay);
-      case 'evict':
-        this.events.event(pod, 'Normal', 'TaintManagerEviction', `Marking for deletion Pod ${keyText(key)}`);
-        await evictPod(pod, disruption, this.clock.now(), context);
-        return done();
-      default:
-        return plan satisfies never;
-    }
-  }
+    const id = keyText(key);
+    const tolerated = pod && this.toleratedTimeOf(pod);
+    const stays = tolerated === Number.POSITIVE_INFINITY;
+    if (tolerated === undefined || stays || this.pending.get(id)?.pod.metadata.uid !== pod?.metadata.uid)
+      this.cancel(id);
+    if (pod === undefined || stays) return done();
 
-  private plan(pod: Pod | undefined, key: string): EvictionPlan {
     const now = this.clock.now();
-    const known = this.toleratingSince.get(key);
-    const uid = pod?.metadata.uid ?? '';
-    const since = known?.uid === uid ? known.since : now;
-    const plan = pod === undefined ? ({ kind: 'stay' } as const) : this.planFor(pod, now, since);
-    if (plan.kind === 'stay' && pod !== undefined && known?.uid === uid && !pod.metadata.deletionTimestamp) {
-      this.events.event(pod, 'Normal', 'TaintManagerEviction', `Cancelling deletion of Pod ${key}`);
+    const deadline = this.pending.get(id)?.deadline ?? now + (tolerated ?? 0);
+    if (deadline > now) {
+      this.pending.set(id, { pod, deadline });
+      return requeueAfter(deadline - now);
     }
-    if (plan.kind === 'stay') this.toleratingSince.delete(key);
-    else this.toleratingSince.set(key, { uid, since });
-    return plan;
+    this.events.event(pod, 'Normal', 'TaintManagerEviction', `Marking for deletion Pod ${id}`);
+    await evictPod(pod, disruption, now, context);
+    this.pending.delete(id);
+    return done();
   }
 
-  private planFor({ metadata, spec }: Pod, now: Milliseconds, since: Milliseconds): EvictionPlan {
-    if (metadata.deletionTimestamp !== undefined) return { kind: 'stay' };
-    const node = this.nodes.get({ namespace: '', name: spec.nodeName ?? '' });
-    // A pod that is younger than the taint has its whole time too.
-    const born = metadata.creationTimestamp;
-    const taints = (node?.spec.taints ?? []).map((taint) =>
-      taint.timeAdded && taint.timeAdded < born ? { ...taint, timeAdded: born } : taint,
-    );
-    return planEviction(taints, spec.tolerations ?? [], now, since);
+  private toleratedTimeOf({ metadata, spec, status }: Pod): Milliseconds | undefined {
+    const isEvicted =
+      metadata.deletionTimestamp !== undefined && conditionOf(status.conditions, 'DisruptionTarget') !== undefined;
+    const node = isEvicted ? undefined : this.nodes.get({ namespace: '', name: spec.nodeName ?? '' });
+    return toleratedTime(node?.spec.taints ?? [], spec.tolerations ?? []);
+  }
+
+  private cancel(id: string): void {
+    const pod = this.pending.get(id)?.pod;
+    this.pending.delete(id);
+    if (pod) this.events.event(pod, 'Normal', 'TaintManagerEviction', `Cancelling deletion of Pod ${id}`);
   }
 }
 
