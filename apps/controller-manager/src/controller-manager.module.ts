@@ -14,6 +14,7 @@ const MANAGER_CONFIG: Token<ControllerManagerConfig> = CONFIG;
   providers: [
     provideManager(MANAGER_CONFIG, ({ kubeconfig, monitoring }) => ({
       user: managerUser,
+      fieldManager: 'kube-controller-manager',
       kubeconfig,
       monitoring,
     })),

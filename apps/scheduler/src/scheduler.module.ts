@@ -31,6 +31,7 @@ const PROFILES = token<Profile[]>('PROFILES');
       const sharesObjects = Object.keys(plugins).length === 0;
       return new Manager(context, {
         user: 'system:kube-scheduler',
+        fieldManager: 'kube-scheduler',
         kubeconfig,
         monitoring,
         skipsUnserved: true,

@@ -63,7 +63,9 @@ export class Manager implements Measured, CertificateHolder<Pick<ManagerOptions,
   /** A client that acts as one of the users in `Service.actsAs`. With a kubeconfig there is only that file's user. */
   apiAs(user: string): DynamicClient {
     if (this.options.kubeconfig !== undefined) return this.cluster.api;
-    return clusterSource(this.context, user, undefined, this.observer).api;
+    const { fieldManager } = this.options;
+    return clusterSource({ ...this.context, ...(fieldManager && { fieldManager }) }, user, undefined, this.observer)
+      .api;
   }
 
   /** This instance as a candidate. Provide it, so that status and `orrery step-down` find it. */
