@@ -86,7 +86,7 @@ export class BindingHandler {
     if (pod.spec.nodeName) throw refuse(`pod ${name} is already assigned to node ${JSON.stringify(pod.spec.nodeName)}`);
     if (pod.spec.schedulingGates?.length) throw refuse(`pod ${name} has non-empty .spec.schedulingGates`);
     pod.spec.nodeName = binding.target.name ?? '';
-    delete pod.status.nominatedNodeName;
+    if (this.pods.release.has('ClearingNominatedNodeNameAfterBinding')) delete pod.status.nominatedNodeName;
     pod.metadata.annotations = merged(pod.metadata.annotations, binding.metadata?.annotations);
     pod.metadata.labels = merged(pod.metadata.labels, binding.metadata?.labels);
     pod.status.conditions = scheduled(pod, formatTime(this.host.clock.now()));
@@ -103,7 +103,6 @@ function merged(
 
 function scheduled(pod: Pod, now: string): NonNullable<Pod['status']['conditions']> {
   const others = (pod.status.conditions ?? []).filter((condition) => condition.type !== 'PodScheduled');
-  const { generation } = pod.metadata;
-  const observedGeneration = generation === undefined ? {} : { observedGeneration: generation };
-  return [...others, { type: 'PodScheduled', status: 'True', lastTransitionTime: now, ...observedGeneration }];
+  const condition = { type: 'PodScheduled', status: 'True', lastProbeTime: null as never, lastTransitionTime: now };
+  return [...others, condition];
 }

@@ -134,7 +134,7 @@ export class EvictionHandler {
     // The pod's owner can then tell the disruption from a failure of the pod's own.
     return this.parts.deleter.delete(context, options, ({ status }: Pod) => {
       const others = (status.conditions ?? []).filter(({ type }) => type !== evicted.type);
-      status.conditions = [...others, { ...evicted, lastTransitionTime }];
+      status.conditions = [...others, { ...evicted, lastProbeTime: null as never, lastTransitionTime }];
     });
   }
 
@@ -143,10 +143,9 @@ export class EvictionHandler {
     const { namespace = '' } = pod.metadata;
     const now = formatTime(host.clock.now());
     await writer.modify(budgets, namespace, name, 'status', ({ object }) => {
-      const budget = object as PodDisruptionBudget;
-      if (!dryRun) spendDisruption(budget, pod.metadata.name, now);
-      else spendDisruption(copyJson(budget), pod.metadata.name, now);
-      return budget;
+      const budget = copyJson(object as PodDisruptionBudget);
+      spendDisruption(budget, pod.metadata.name, now);
+      return dryRun ? object : budget;
     });
   }
 

@@ -5,7 +5,6 @@ import {
   chargeQuota,
   DeviceClass,
   excessOf,
-  formatAmounts,
   Pod,
   parseAmounts,
   type QuotaEvaluator,
@@ -24,6 +23,7 @@ import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { admissionForbidden } from '../admission-forbidden.ts';
 import type { AdmissionReader } from '../admission-reader.ts';
 import type { ConfigurablePlugin, PluginConfigurations } from '../plugin-configurations.ts';
+import { chargedQuota } from './charged-quota.ts';
 import { scopesText, uncoveredResources, uncoveredScopes } from './limited-resources.ts';
 import { NamespaceTurns } from './namespace-turns.ts';
 import type { LimitedResource } from './resource-quota-configuration.ts';
@@ -135,11 +135,11 @@ export class ResourceQuotaAdmission implements ConfigurablePlugin {
   ): Promise<void> {
     const address = { stored: this.reader.rowOf(ResourceQuota), namespace, name };
     await runTask(
-      this.objects.change(address, { dryRun }, (current) => {
+      this.objects.change(address, { dryRun }, async (current) => {
         const quota = current?.object as ResourceQuota | undefined;
         const used = quota && usedAfter(quota);
         if (quota === undefined || used === undefined) return { kind: 'keep' };
-        return { kind: 'put', object: { ...quota, status: { ...quota.status, used: formatAmounts(used) } } };
+        return { kind: 'put', object: await chargedQuota(address.stored, quota, used, this.clock.now()) };
       }),
     );
   }
