@@ -49,7 +49,9 @@ const PROFILES = token<Profile[]>('PROFILES');
       const leaderElect = config.leaderElect && leaderElection.leaderElect;
       return manager.leadership({ lease: { namespace, name }, leaderElect, leaseDuration, renewDeadline, retryPeriod });
     }),
-    provide(EVENTS, [Manager], ({ cluster }) => eventRecorders(cluster.api, cluster.host)),
+    provide(EVENTS, [Manager, CONTEXT], ({ cluster }, { instance }) =>
+      eventRecorders(cluster.api, cluster.host, instance),
+    ),
     provide(
       PROFILES,
       [SCHEDULER_CONFIG, CONFIGURATION, Manager, EVENTS],
@@ -74,6 +76,7 @@ const PROFILES = token<Profile[]>('PROFILES');
     provide(
       Scheduler,
       {
+        config: SCHEDULER_CONFIG,
         configuration: CONFIGURATION,
         manager: Manager,
         host: HOST,
@@ -82,9 +85,10 @@ const PROFILES = token<Profile[]>('PROFILES');
         extenders: Extenders,
         metrics: SchedulerMetrics,
       },
-      ({ configuration, manager, ...parts }) =>
+      ({ config, configuration, manager, ...parts }) =>
         new Scheduler({
           ...parts,
+          release: KubernetesRelease.of(config),
           api: manager.cluster.api,
           informers: manager.informers,
           backOffMin: configuration.podInitialBackoffSeconds * 1_000,

@@ -18,6 +18,7 @@ import { amountOf } from '../cluster-cache/resource-amount.ts';
 import {
   accepted,
   type Change,
+  type FailedAttempt,
   forGood,
   normalizeByMax,
   type Plugin,
@@ -69,6 +70,8 @@ export class DynamicResources implements Plugin {
     wakeUp(ResourceSlice, undefined, exists),
     wakeUp(DeviceClass, undefined, exists),
   ];
+  /** Without its gate, upstream's scheduler lacks this plugin and its messages. */
+  private readonly isEnabled: boolean;
   private readonly informers: Informers;
   private readonly slices: Lister<ResourceSlice>;
   private readonly rules: Lister<DeviceTaintRule> | undefined;
@@ -84,6 +87,7 @@ export class DynamicResources implements Plugin {
     const { bindingTimeout = '10m' } = args as DynamicResourcesArgs;
     const slices = informers.for(ResourceSlice);
     const classes = informers.for(DeviceClass).lister;
+    this.isEnabled = release.has('DynamicResourceAllocation');
     this.informers = informers;
     this.slices = slices.lister;
     this.claims = claimsInQuestion(informers);
@@ -133,18 +137,21 @@ export class DynamicResources implements Plugin {
   }
 
   /** Devices that a claim has where its pod cannot run are given back, one claim at a time. */
-  async postFilter({ pod }: PodInfo, { nodes }: { readonly nodes: readonly NodeInfo[] }): Promise<PostFilterResult> {
+  async postFilter({ pod }: PodInfo, { nodes, refusedBy = this.name }: FailedAttempt): Promise<PostFilterResult> {
+    // Upstream's plugin fails to find its state then, and the error ends up in the pod's condition.
+    if (refusedBy !== this.name && this.isEnabled) return { message: 'not found', isFinal: true };
     const leftOver = this.claims.leftOver(pod);
     if (leftOver !== undefined) {
       await this.writer.discard(leftOver, pod);
       return { message: 'deletion of ResourceClaim completed' };
     }
     const claims = resourceClaimsOfPod(pod).length === 0 ? [] : this.claims.of(pod);
-    if (typeof claims === 'string') return {};
+    if (typeof claims === 'string' || claims.length === 0)
+      return this.isEnabled ? { message: 'no new claims to deallocate' } : {};
     const claim = claims.find(
       (one) => one.status.allocation && isIdle(one, pod) && !nodes.every(({ node }) => isUsableOn(one, node)),
     );
-    if (claim === undefined) return {};
+    if (claim === undefined) return { message: 'still not schedulable' };
     await this.writer.deallocate(claim, pod);
     return { message: 'deallocation of ResourceClaim completed' };
   }

@@ -100,6 +100,8 @@ export interface Victims {
 /** A pod that no node has taken. */
 export interface FailedAttempt {
   readonly nodes: readonly NodeInfo[];
+  /** Name of the plugin that rejected the pod before any node was looked at; later ones have not seen it. */
+  readonly refusedBy?: string | undefined;
   /** Why the node was out of question. */
   rejectionsOf(node: NodeInfo): readonly Rejection[];
   /** The node as a copy on which pods can be added and removed, to see whether it would take the pod. One at a time. */
@@ -125,6 +127,8 @@ export interface PostFilterResult {
   readonly message?: string;
   /** Where the pod is expected to fit soon: `status.nominatedNodeName`. Empty: nowhere. Left out: as before. */
   readonly nominatedNode?: string;
+  /** No further plugin's `postFilter` is called. */
+  readonly isFinal?: boolean;
   /** Of plugins that evict pods: how many are to leave, 0 where that would not help. */
   readonly victims?: number;
   /** What makes the room, such as deleting pods. Other pods are scheduled meanwhile. */

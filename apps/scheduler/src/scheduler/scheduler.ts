@@ -1,4 +1,4 @@
-import { type ApiObject, isNotFound, keyOf, Pod, type ResourceType } from '@orrery/api/objects';
+import { type ApiObject, isNotFound, type KubernetesRelease, keyOf, Pod, type ResourceType } from '@orrery/api/objects';
 import type { ApiClient, EventRecorder, Informer, Informers } from '@orrery/client';
 import { errorMessage, type Host, type Logger, type Milliseconds } from '@orrery/runtime';
 import { type Refusal, Reservation } from '../binding-cycle/reservation.ts';
@@ -33,6 +33,7 @@ export interface SchedulerParts {
   /** Tells what happened to pods of a scheduler name. */
   readonly events: (schedulerName: string) => EventRecorder;
   readonly host: Host;
+  readonly release: KubernetesRelease;
   readonly extenders: Extenders;
   readonly metrics: SchedulerMetrics;
   /** How long a pod waits after its first failed attempt, and at most. Default 1 s and 10 s. */
@@ -255,6 +256,7 @@ export class Scheduler {
       }
       nominatedNode = result.nominatedNode ?? nominatedNode;
       if (result.message) messages.push(result.message);
+      if (result.isFinal) break;
     }
     lap('PostFilter', 'Unschedulable');
     if (nominatedNode === '') this.nominated.delete(attempt.pod.uid);
@@ -315,7 +317,8 @@ export class Scheduler {
     let refusal: Refusal | undefined;
     try {
       if (!reservation.isIdle) {
-        if (wasNominatedTo !== node) await this.reports.expected(pod, node);
+        if (wasNominatedTo !== node && this.parts.release.has('NominatedNodeNameForExpectation'))
+          await this.reports.expected(pod, node);
         refusal = await this.waitForPlugins(pod, reservation);
       }
       if (!refusal) reservation.complete();

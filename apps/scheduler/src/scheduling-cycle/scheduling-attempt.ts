@@ -37,6 +37,7 @@ export class SchedulingAttempt implements FailedAttempt {
   readonly opinions: readonly NamedOpinion[];
   /** How many nodes were looked at. */
   examined = 0;
+  readonly refusedBy: string | undefined;
   /** Names of the plugins that have turned the pod down on any node. */
   readonly rejectedBy = new Set<string>();
   private readonly filters: readonly NamedOpinion[];
@@ -62,6 +63,7 @@ export class SchedulingAttempt implements FailedAttempt {
       opinions.push({ name: plugin.name, weight, opinion, points });
       if (opinion.rejection === undefined || !points.has('preFilter')) continue;
       this.refusal = opinion.rejection;
+      this.refusedBy = plugin.name;
       this.rejectedBy.add(plugin.name);
       break;
     }

@@ -89,6 +89,7 @@ export const featureGates = {
   NetworkIsolatedPods: { since: '1.38', isStoredOnly: true },
   NodeControllerLeaseCircuitBreaker: { since: '1.37', on: '1.37' },
   NodeDeclaredFeatures: { since: '1.35', on: '1.36', locked: '1.37' },
+  NominatedNodeNameForExpectation: { since: '1.34', on: '1.35' },
   PersistentVolumeClaimUnusedSinceTime: { since: '1.36', on: '1.37' },
   PodCertificateRequest: { since: '1.34', on: '1.37', onUnlessChosen: true },
   PodFailurePolicyName: { since: '1.38', isStoredOnly: true },

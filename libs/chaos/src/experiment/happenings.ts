@@ -82,6 +82,8 @@ export class Happenings {
 }
 
 /** Most Events give their time in whole seconds. The end of that second never puts one before its cause. */
-function latestTimeOf({ lastTimestamp, eventTime }: Event): Milliseconds {
-  return lastTimestamp ? (parseTime(lastTimestamp) ?? 0) + 999 : (parseTime(eventTime ?? '') ?? 0);
+function latestTimeOf({ lastTimestamp, eventTime, series }: Event): Milliseconds {
+  return lastTimestamp
+    ? (parseTime(lastTimestamp) ?? 0) + 999
+    : (parseTime(series?.lastObservedTime ?? eventTime ?? '') ?? 0);
 }

@@ -15,6 +15,7 @@ import { revisionOf } from '../cause/write-cause.ts';
 import { CoalescedSync } from '../coalesced-sync/coalesced-sync.ts';
 import { EventCorrelator, type EventWrite } from './event-correlator.ts';
 import type { EventRecorder, EventType } from './event-recorder.ts';
+import { asSeriesWrite, type SeriesReporter } from './series-event.ts';
 
 /** Writes that wait. New events beyond are dropped. */
 const queueMax = 1000;
@@ -29,6 +30,8 @@ export interface EventRecorderOptions {
   readonly component: string;
   /** The node, for reporters on nodes. */
   readonly hostName?: string;
+  /** Gives the events the fields of `events.k8s.io`, as the scheduler's have. Default: those of the core group. */
+  readonly series?: SeriesReporter;
 }
 
 /**
@@ -63,8 +66,10 @@ export class ApiEventRecorder implements EventRecorder {
 
   /** Like `event`, for a part of an object: a container's `fieldPath`. */
   eventFor(object: ObjectReference, type: EventType, reason: string, message: string): void {
-    const write = this.correlator.correlate({ object, type, reason, message, at: this.host.clock.now() });
-    if (write === undefined) return;
+    const at = this.host.clock.now();
+    const correlated = this.correlator.correlate({ object, type, reason, message, at });
+    if (correlated === undefined) return;
+    const write = this.options.series ? asSeriesWrite(correlated, this.options.series, at) : correlated;
     const waiting = this.queue.get(write.id);
     if (waiting === undefined && this.queue.size >= queueMax) {
       this.drop(write);
