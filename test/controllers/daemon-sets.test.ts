@@ -72,6 +72,8 @@ describe('daemon sets', () => {
     await settled(2);
     expect(await nodes()).toEqual(['node-2', 'node-3']);
     await taint('node-3', { taints });
+    // The taint alone starts no sync.
+    await patch({ revisionHistoryLimit: 5 });
     await cluster.waitFor(DaemonSet, key, (set) => set?.status.numberMisscheduled === 1);
     expect(await nodes()).toEqual(['node-2', 'node-3']);
   });

@@ -27,3 +27,6 @@ collects through roles that collect, and gives up a rule also where they select 
   - delete ClusterRole/b:
   - expect ClusterRole/all: {rules: [*moons]}
   - expect ClusterRole/a: {rules: [*moons]}
+removes the last rules, also where another field manager wrote them:
+  - create ClusterRole/stale: {aggregationRule: {clusterRoleSelectors: [{matchLabels: {part: none}}]}, rules: [{apiGroups: [''], resources: [pods], verbs: [get]}]}
+  - expect ClusterRole/stale: {rules: null}

@@ -12,13 +12,17 @@ follows the labels of nodes:
   - patch Node/n1: {metadata: {labels: {disk: fast}}}
   - expect Pod: 1
   - patch Node/n1: {metadata: {labels: null}}
+  # A change of the node alone does not concern an unscheduled pod.
+  - patch DaemonSet/a: {metadata: {labels: {sync: first}}}
   - expect Pod: 0
 tolerates a cordon, keeps its pod under NoSchedule and gives it up under NoExecute:
   - create Node/n1: {spec: {taints: [{key: node.kubernetes.io/unschedulable, effect: NoSchedule}]}}
   - create DaemonSet/a:
   - patch Node/n1: {spec: {taints: [{key: mine, effect: NoSchedule}]}}
+  - patch DaemonSet/a: {metadata: {labels: {sync: first}}}
   - expect DaemonSet/a: {status: {desiredNumberScheduled: 0, numberMisscheduled: 1}}
   - patch Node/n1: {spec: {taints: [{key: mine, effect: NoExecute}]}}
+  - patch DaemonSet/a: {metadata: {labels: {sync: second}}}
   - expect Pod: 0
 updates one node at a time:
   - create Node/n1:

@@ -19,3 +19,6 @@ makes a deleted slice again:
 makes none for a Service without a selector:
   - create Service/a:
   - expect EndpointSlice: 0
+annotates a new slice with the time of its cause:
+  - create Service/a: {spec: {selector: {app: a}}}
+  - expect EndpointSlice: [{metadata: {annotations: {endpoints.kubernetes.io/last-change-trigger-time: /Z$/}}}]

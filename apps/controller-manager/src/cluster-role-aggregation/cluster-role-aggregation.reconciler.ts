@@ -23,7 +23,16 @@ export class ClusterRoleAggregationReconciler {
     const role = this.roles.get(key);
     const rules = role && collectedRules(role, this.roles.list());
     if (role === undefined || rules === undefined || semanticEqual(rules, role.rules)) return done();
-    await api.update(ClusterRole, { ...role, rules });
+    // With the uid, the apply cannot create a role again that has just been deleted.
+    const body = { metadata: { uid: role.metadata.uid }, ...(rules.length > 0 && { rules }) };
+    const applied = await api.patch(
+      ClusterRole,
+      key,
+      { type: 'apply', body, force: true },
+      { fieldManager: 'clusterrole-aggregation-controller' },
+    );
+    // An apply without rules leaves those of another manager, such as an older release's updates.
+    if (!semanticEqual(rules, applied.rules ?? [])) await api.update(ClusterRole, { ...applied, rules });
     return done();
   }
 }

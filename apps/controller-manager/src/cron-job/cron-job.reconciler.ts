@@ -115,6 +115,10 @@ export class CronJobReconciler {
     if (schedule === undefined) return { status };
     const now = this.clock.now();
     const { due, next, hasMissedMany } = dueTime(cronJob, schedule, now);
+    if (due === undefined && next === undefined) {
+      const message = `invalid schedule: ${spec.schedule} : time difference between two schedules is less than 1 second`;
+      this.events.event(cronJob, 'Warning', 'InvalidSchedule', message);
+    }
     const later = next === undefined ? {} : { wait: next + padding - now };
     if (due === undefined) return { status, ...later };
     if (hasMissedMany) {

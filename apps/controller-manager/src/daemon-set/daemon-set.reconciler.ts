@@ -161,18 +161,17 @@ export class DaemonSetReconciler {
 
 /** The sets that have to do something because of the node's present state. A node reports often, and mostly nothing that concerns them. */
 function setsConcernedBy(node: Node, informers: Informers): ObjectKey[] {
-  const isGone = informers.for(Node).lister.get(keyOf(node)) === undefined;
+  const current = informers.for(Node).lister.get(keyOf(node));
   const owners = new Set(new PodsOfNodes(informers).on(node).map((pod) => controllerOf(pod)?.uid));
   return informers
     .for(DaemonSet)
     .lister.list()
     .filter((daemonSet) => {
       const hasPod = owners.has(daemonSet.metadata.uid);
-      const placement = placementOn(node, daemonSet);
-      if (isGone) return hasPod || placement === 'run';
-      // A misplaced pod that still waits for the scheduler is none of the node's pods.
-      if (!hasPod) return placement === 'run' || daemonSet.status.numberMisscheduled > 0;
-      return placement !== 'run';
+      const placement = placementOn(current ?? node, daemonSet);
+      if (current === undefined) return hasPod || placement === 'run';
+      // As upstream, a pod that may stay or is not scheduled yet is noticed only by the set's next run.
+      return hasPod ? placement === 'leave' || daemonSet.status.numberMisscheduled > 0 : placement === 'run';
     })
     .map(keyOf);
 }

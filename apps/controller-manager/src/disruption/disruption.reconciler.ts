@@ -23,6 +23,7 @@ import {
   watch,
 } from '@orrery/controller';
 import { type Clock, errorMessage, type Milliseconds } from '@orrery/runtime';
+import { selectorText } from '../pod-control/selector-text.ts';
 import {
   budgetStatus,
   countsPodsOnly,
@@ -105,7 +106,7 @@ export class DisruptionReconciler {
     if (countsPodsOnly(budget)) return expectationOf(budget, pods, 0);
     const { total, unmanaged } = await this.scale.of(pods);
     if (unmanaged.length > 0) {
-      const selector = labelSelectorMatcher(budget.spec.selector);
+      const selector = selectorText(budget.spec.selector);
       const message = `Pods selected by this PodDisruptionBudget (selector: ${selector}) were found to be unmanaged. As a result, the status of the PDB cannot be calculated correctly, which may result in undefined behavior. To account for these pods please set ".spec.minAvailable" field of the PDB to an integer value.`;
       this.events.event(budget, 'Warning', 'UnmanagedPods', message);
     }

@@ -12,6 +12,7 @@ import {
 import { managedBy, managedByLabel, planEndpointSlices, serviceNameLabel } from './plan-endpoint-slices.ts';
 import { familiesOf, type ServiceEndpoint, serviceEndpoint } from './service-endpoint.ts';
 import { hasEndpoints, podsOfService, servicesOfPod } from './services-of-pod.ts';
+import { TriggerTimes, withTriggerTime } from './trigger-times.ts';
 import { balancesZones, withZoneHints } from './zone-balance.ts';
 
 const serviceIndex = 'service of managed slice';
@@ -30,6 +31,7 @@ export class EndpointSliceReconciler {
   private readonly pods: SelectedPods;
   private readonly nodes: Lister<Node>;
   private readonly slices: Lister<EndpointSlice>;
+  private readonly triggerTimes = new TriggerTimes();
 
   constructor(informers: Informers) {
     this.services = informers.for(Service).lister;
@@ -40,16 +42,19 @@ export class EndpointSliceReconciler {
 
   async reconcile(key: ObjectKey, { api, signal }: ReconcileContext): Promise<Outcome> {
     const service = this.services.get(key);
+    if (service === undefined) this.triggerTimes.forget(key);
     if (service === undefined || service.metadata.deletionTimestamp !== undefined) return done();
     if (!hasEndpoints(service)) return done();
 
     const slices = this.slices.byIndex(serviceIndex, `${key.namespace}/${key.name}`);
-    const plan = planEndpointSlices(service, this.endpointsOf(service), slices);
+    const pods = podsOfService(service, this.pods);
+    const triggerTime = this.triggerTimes.next(service, pods);
+    const plan = planEndpointSlices(service, this.endpointsOf(service, pods), slices);
     for (const slice of plan.create) {
-      if (!signal.aborted) await api.create(EndpointSlice, slice);
+      if (!signal.aborted) await api.create(EndpointSlice, withTriggerTime(slice, triggerTime));
     }
     for (const slice of plan.update) {
-      if (!signal.aborted) await api.update(EndpointSlice, slice);
+      if (!signal.aborted) await api.update(EndpointSlice, withTriggerTime(slice, triggerTime));
     }
     for (const slice of plan.remove) {
       if (!signal.aborted)
@@ -58,8 +63,7 @@ export class EndpointSliceReconciler {
     return balancesZones(service) ? requeueAfter(zoneCheckMs) : done();
   }
 
-  private endpointsOf(service: Service): ServiceEndpoint[] {
-    const pods = podsOfService(service, this.pods);
+  private endpointsOf(service: Service, pods: readonly Pod[]): ServiceEndpoint[] {
     return familiesOf(service).flatMap((family) => {
       const endpoints = pods.flatMap((pod) => {
         const node = this.nodes.get({ namespace: '', name: pod.spec.nodeName ?? '' });

@@ -11,6 +11,7 @@ import {
 import type { Informers, Lister } from '@orrery/client';
 import { done, type Outcome, type ReconcileContext, Reconciler, SelectedPods, watch } from '@orrery/controller';
 import { hasEndpoints, podsOfService, servicesOfPod } from '../endpoint-slice/services-of-pod.ts';
+import { TriggerTimes, withTriggerTime } from '../endpoint-slice/trigger-times.ts';
 import { overCapacityAnnotation, planEndpoints } from './plan-endpoints.ts';
 
 /** Keeps the deprecated Endpoints object beside the slices of each service with a selector. */
@@ -23,6 +24,7 @@ export class EndpointsReconciler {
   private readonly services: Lister<Service>;
   private readonly pods: SelectedPods;
   private readonly endpoints: Lister<Endpoints>;
+  private readonly triggerTimes = new TriggerTimes();
 
   constructor(informers: Informers) {
     this.services = informers.for(Service).lister;
@@ -34,22 +36,25 @@ export class EndpointsReconciler {
     const service = this.services.get(key);
     const current = this.endpoints.get(key);
     if (service === undefined) {
+      this.triggerTimes.forget(key);
       if (current !== undefined && isOurs(current)) await api.delete(Endpoints, key);
       return done();
     }
     if (!hasEndpoints(service) || service.metadata.deletionTimestamp !== undefined) return done();
 
-    const desired = planEndpoints(service, podsOfService(service, this.pods));
+    const pods = podsOfService(service, this.pods);
+    const triggerTime = this.triggerTimes.next(service, pods);
+    const desired = planEndpoints(service, pods);
     if (current !== undefined) {
       const { [overCapacityAnnotation]: _, ...others } = current.metadata.annotations ?? {};
       const annotations = { ...others, ...desired.metadata.annotations };
       const metadata = { ...current.metadata, labels: desired.metadata.labels, annotations };
       const updated = { ...current, metadata, subsets: desired.subsets };
-      if (!isSameEndpoints(updated, current)) await api.update(Endpoints, updated);
+      if (!isSameEndpoints(updated, current)) await api.update(Endpoints, withTriggerTime(updated, triggerTime));
       return done();
     }
     try {
-      await api.create(Endpoints, desired);
+      await api.create(Endpoints, withTriggerTime(desired, triggerTime));
     } catch (error) {
       if (!isAlreadyExists(error) && !isNamespaceTerminating(error)) throw error;
     }

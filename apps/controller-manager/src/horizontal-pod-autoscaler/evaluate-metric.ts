@@ -6,6 +6,7 @@ import {
   type MetricValueStatus,
   Quantity,
 } from '@orrery/api/objects';
+import { selectorText } from '../pod-control/selector-text.ts';
 import { explained, MetricError } from './metric-error.ts';
 import type { MetricsReader } from './metrics-reader.ts';
 import { requestsOfPods } from './pod-requests.ts';
@@ -238,19 +239,6 @@ function resourceText(name: string, { averageValue }: MetricTarget, of: string):
 
 function externalText({ name, selector }: { readonly name: string; readonly selector?: LabelSelector }): string {
   return `external metric ${name}(${selectorText(selector)})`;
-}
-
-/** A selector as Go prints it, which is how upstream's events show one. */
-function selectorText(selector: LabelSelector | undefined): string {
-  if (selector === undefined) return 'nil';
-  const labels = Object.entries(selector.matchLabels ?? {})
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([name, value]) => `${name}: ${value},`);
-  const expressions = (selector.matchExpressions ?? []).map(
-    ({ key, operator, values = [] }) =>
-      `LabelSelectorRequirement{Key:${key},Operator:${operator},Values:[${values.join(' ')}],},`,
-  );
-  return `&LabelSelector{MatchLabels:map[string]string{${labels.join('')}},MatchExpressions:[]LabelSelectorRequirement{${expressions.join('')}},}`;
 }
 
 function milliOf(amount: string | undefined): number {

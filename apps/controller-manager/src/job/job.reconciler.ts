@@ -3,6 +3,7 @@ import {
   isStaleWrite,
   Job,
   type JobStatus,
+  type KubernetesRelease,
   keyOf,
   keyText,
   type ObjectKey,
@@ -84,6 +85,7 @@ export class JobReconciler {
     informers: Informers,
     private readonly events: EventRecorder,
     private readonly clock: Clock,
+    private readonly release: KubernetesRelease,
     registry = new MetricsRegistry(),
   ) {
     this.metrics = new JobMetrics(registry, clock);
@@ -193,6 +195,7 @@ export class JobReconciler {
     const next = withJobCondition(status, condition, now);
     if (next === status) return status;
     this.events.event(job, 'Normal', job.spec.suspend ? 'Suspended' : 'Resumed', condition.message);
+    if (job.spec.suspend && !this.release.has('MutableSchedulingDirectivesForSuspendedJobs')) return next;
     // The time that a Job may be active for begins anew with it.
     return { ...next, startTime: job.spec.suspend ? undefined : formatTime(now) };
   }

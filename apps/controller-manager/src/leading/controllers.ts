@@ -81,7 +81,7 @@ export const controllers: Readonly<Record<string, (from: ControllerDependencies)
   'daemonset-controller': (from) =>
     new DaemonSetReconciler(from.informers, events(from, 'daemonset-controller'), from.host.clock),
   'job-controller': (from) =>
-    new JobReconciler(from.informers, events(from, 'job-controller'), from.host.clock, from.metrics),
+    new JobReconciler(from.informers, events(from, 'job-controller'), from.host.clock, release(from), from.metrics),
   'cronjob-controller': (from) =>
     new CronJobReconciler(from.informers, events(from, 'cronjob-controller'), from.host.clock, from.metrics),
   'ttl-after-finished-controller': ({ informers, host }) => new TtlAfterFinishedReconciler(informers, host.clock),

@@ -40,7 +40,6 @@ export async function deleteNamespaceContent(
 ): Promise<NamespaceContent> {
   const { resources, stale } = await api.discover();
   const deletable = resources.filter(({ namespaced, verbs }) => namespaced && verbs.includes('delete'));
-  const isPods = ({ group, resource }: ServedResource) => group === '' && resource === 'pods';
   const remaining: RemainingObjects[] = [];
   const failures: string[] = [];
   const empty = async (resource: ServedResource) => {
@@ -61,6 +60,10 @@ export async function deleteNamespaceContent(
     );
   }
   return { remaining, failures, stale };
+}
+
+export function isPods({ group, resource }: Pick<ServedResource, 'group' | 'resource'>): boolean {
+  return group === '' && resource === 'pods';
 }
 
 async function emptyResource(

@@ -5,7 +5,7 @@ import { done, type Outcome, type ReconcileContext, Reconciler, requeueAfter } f
 import type { Clock, Milliseconds } from '@orrery/runtime';
 import type { GraphNode } from '../object-graph/graph-node.ts';
 import type { ObjectGraph } from '../object-graph/object-graph.ts';
-import { deleteNamespaceContent, type NamespaceContent } from './namespace-content.ts';
+import { deleteNamespaceContent, isPods, type NamespaceContent } from './namespace-content.ts';
 import { isEmptied, namespaceFinalizer, needsEmptying, terminatingConditions } from './plan-namespace.ts';
 
 /** Content that waits for a finalizer is looked at again after this time, if nothing happens before. */
@@ -54,7 +54,9 @@ export class NamespaceReconciler {
 
     const content = await deleteNamespaceContent(withCause(this.api, cause), key.name, signal);
     if (signal.aborted) return done();
-    const conditions = terminatingConditions(namespace.status.conditions ?? [], content, this.clock.now());
+    // While it waits for pods, upstream reports no remaining content.
+    const reported = content.remaining.some(isPods) ? { ...content, remaining: [] } : content;
+    const conditions = terminatingConditions(namespace.status.conditions ?? [], reported, this.clock.now());
     const status = { ...namespace.status, phase: 'Terminating', conditions };
     const isTold = semanticEqual(status, namespace.status);
     const current = isTold ? namespace : await api.updateStatus(Namespace, { ...namespace, status });

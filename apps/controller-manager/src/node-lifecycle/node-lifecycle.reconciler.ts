@@ -7,7 +7,7 @@ import {
   Pod,
   semanticEqual,
 } from '@orrery/api/objects';
-import type { EventRecorder, Informers, Lister } from '@orrery/client';
+import type { EventRecorder, Informer, Informers, Lister } from '@orrery/client';
 import {
   conditionOf,
   done,
@@ -58,7 +58,7 @@ export class NodeLifecycleReconciler {
   private readonly registered = new Map<string, Node>();
   /** Nodes whose pods have yet to be marked. A kubelet that reports NotReady still speaks for its pods. */
   private readonly newlySilent = new Set<string>();
-  private enqueue: ((key: ObjectKey) => void) | undefined;
+  private readonly nodeInformer: Informer<Node>;
 
   constructor(
     informers: Informers,
@@ -67,20 +67,23 @@ export class NodeLifecycleReconciler {
     private readonly release: KubernetesRelease,
     registry = new MetricsRegistry(),
   ) {
-    this.nodes = informers.for(Node).lister;
+    this.nodeInformer = informers.for(Node);
+    this.nodes = this.nodeInformer.lister;
     this.leases = informers.for(Lease).lister;
     this.pods = new PodsOfNodes(informers);
     this.zones = new ZoneEvictions(this.nodes, clock, registry);
   }
 
-  start(enqueue: (key: ObjectKey) => void): void {
-    this.enqueue = enqueue;
+  start(enqueue: (key: ObjectKey) => void, signal: AbortSignal): void {
+    const subscription = this.nodeInformer.onChange(({ previous, current }) => {
+      if (this.zones.note(previous, current)) enqueue(zonesKey);
+    });
+    signal.addEventListener('abort', () => void subscription.stop(), { once: true });
   }
 
   async reconcile(key: ObjectKey, context: ReconcileContext): Promise<Outcome> {
     if (key.namespace === zonesKey.namespace) return this.zones.reconcile(context);
     const node = this.nodes.get(key);
-    if (this.zones.note(key.name, node)) this.enqueue?.(zonesKey);
     if (node === undefined) {
       this.forget(key.name);
       return done();

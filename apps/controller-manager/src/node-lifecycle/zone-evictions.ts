@@ -15,8 +15,6 @@ const gatheringTime: Milliseconds = 4_000;
 export class ZoneEvictions {
   private readonly evictions: Series<Value>;
   private readonly limiters = new Map<string, EvictionLimiter>();
-  /** By node name: all that the decision depends on. */
-  private readonly states = new Map<string, string>();
   private readonly failed = new Set<string>();
   private dueAt: Milliseconds | undefined;
 
@@ -33,20 +31,10 @@ export class ZoneEvictions {
   }
 
   /** True if `reconcile` has to run, which it never has to in a healthy cluster. */
-  note(name: string, node: Node | undefined): boolean {
-    const state =
-      node &&
-      [
-        zoneOf(node),
-        countsForZoneHealth(node),
-        isEvicted(node),
-        conditionOf(node.status.conditions, 'Ready')?.status,
-      ].join();
-    if (state === this.states.get(name)) return false;
-    if (state === undefined) this.states.delete(name);
-    else this.states.set(name, state);
-    const hadFailed = this.failed.delete(name);
-    if (node && hasFailed(node)) this.failed.add(name);
+  note(previous: Node | undefined, current: Node | undefined): boolean {
+    if (previous && current && stateOf(previous) === stateOf(current)) return false;
+    const hadFailed = previous !== undefined && this.failed.delete(previous.metadata.name);
+    if (current && hasFailed(current)) this.failed.add(current.metadata.name);
     if (!hadFailed && this.failed.size === 0) return false;
     this.dueAt ??= this.clock.monotonic() + gatheringTime;
     return true;
@@ -90,4 +78,10 @@ export class ZoneEvictions {
   private async setEvicted(node: Node, evicts: boolean, { api, signal }: ReconcileContext): Promise<void> {
     if (!signal.aborted) await patchTaints(api, node, desiredTaints(node, this.clock.now(), evicts));
   }
+}
+
+/** All that the decision depends on. */
+function stateOf(node: Node): string {
+  const ready = conditionOf(node.status.conditions, 'Ready')?.status;
+  return [zoneOf(node), countsForZoneHealth(node), isEvicted(node), ready].join();
 }

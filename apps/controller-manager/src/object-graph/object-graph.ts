@@ -101,10 +101,10 @@ export class ObjectGraph {
     return this.index.dependents(uid);
   }
 
-  /** Objects of a resource in a namespace; `undefined` where that is not known now. */
+  /** Objects of a resource in a namespace; `undefined` where that is not known now, or the resource is not served. */
   count(namespace: string, group: string, resource: string): number | undefined {
     const isServed = this.resources.has(resourceKey({ group, resource }));
-    const isKnown = isServed ? this.reader.isKnown({ group, resource }) : this.hasResources;
+    const isKnown = isServed && this.reader.isKnown({ group, resource });
     return isKnown ? this.index.count(namespace, group, resource) : undefined;
   }
 

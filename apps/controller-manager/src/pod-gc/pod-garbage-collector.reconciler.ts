@@ -81,6 +81,7 @@ export class PodGarbageCollectorReconciler {
     const condition = {
       type: 'DisruptionTarget',
       status: 'True',
+      observedGeneration: pod.metadata.generation,
       reason: 'DeletionByPodGC',
       message: 'PodGC: node no longer exists',
     };
@@ -97,7 +98,10 @@ function firstToGo(a: Pod, b: Pod): number {
 }
 
 async function markFailed(pod: Pod, api: ReconcileContext['api'], more: object): Promise<void> {
-  const body = { metadata: { uid: pod.metadata.uid }, status: { phase: 'Failed', ...more } };
+  const body = {
+    metadata: { uid: pod.metadata.uid },
+    status: { phase: 'Failed', observedGeneration: pod.metadata.generation, ...more },
+  };
   await api.patch(Pod, keyOf(pod), { type: 'strategic', body }, { subresource: 'status' });
 }
 

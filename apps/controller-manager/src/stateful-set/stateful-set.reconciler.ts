@@ -28,6 +28,7 @@ import { slowStart } from '../pod-control/pod-control.ts';
 import { RevisionHistory } from '../revision-history/revision-history.ts';
 import { planStatefulSet, type SetRevisions, type StatefulSetPlan } from './plan-stateful-set.ts';
 import { StatefulClaims } from './stateful-claims.ts';
+import { statefulEvents } from './stateful-events.ts';
 import { identityLabels, isSurplus, ordinalOf, revisionLabel } from './stateful-pod.ts';
 import { statefulSetStatus } from './stateful-set-status.ts';
 
@@ -39,6 +40,7 @@ import { statefulSetStatus } from './stateful-set-status.ts';
   name: 'statefulset-controller',
 })
 export class StatefulSetReconciler {
+  private readonly events: EventRecorder;
   private readonly sets: Lister<StatefulSet>;
   private readonly pods: OwnedObjects<Pod>;
   private readonly history: RevisionHistory<StatefulSet>;
@@ -47,14 +49,15 @@ export class StatefulSetReconciler {
 
   constructor(
     informers: Informers,
-    private readonly events: EventRecorder,
+    events: EventRecorder,
     private readonly clock: Clock,
     private readonly release: KubernetesRelease,
   ) {
+    this.events = statefulEvents(events, release);
     this.sets = informers.for(StatefulSet).lister;
     this.pods = new OwnedObjects(informers, Pod, StatefulSet);
     this.history = new RevisionHistory(informers, StatefulSet, 'controller.kubernetes.io/hash');
-    this.claims = new StatefulClaims(informers, events);
+    this.claims = new StatefulClaims(informers, this.events);
     this.failed = new FailedPods(clock);
   }
 

@@ -9,8 +9,8 @@ export async function evictPod(
   now: Milliseconds,
   { api }: ReconcileContext,
 ): Promise<void> {
-  const { uid } = pod.metadata;
-  const condition = { type: 'DisruptionTarget', status: 'True', ...why };
+  const { uid, generation } = pod.metadata;
+  const condition = { type: 'DisruptionTarget', status: 'True', observedGeneration: generation, ...why };
   if (conditionOf(pod.status.conditions, condition.type)?.reason !== condition.reason) {
     const conditions = withCondition(pod.status.conditions, condition, now);
     const body = { metadata: { uid }, status: { conditions } };

@@ -63,6 +63,7 @@ export const releaseChanges = {
   runtimeClassErrorsAreDeclarative: { since: '1.36' },
   sourceRangesMustBeNetworks: { onlyIfChosen: true },
   spreadLabelKeysAreValidatedLikeAffinity: { since: '1.34' },
+  statefulSetEventsAreCapitalized: { since: '1.35' },
   statefulSetsDefaultMaxUnavailable: { onlyIfChosen: true },
   statefulSetTemplatesAreValidated: { since: '1.34' },
   staticAdmissionNamesAreReserved: { since: '1.36' },

@@ -16,6 +16,7 @@ const incidental = new Set([
   'pod-template-generation',
   'controller-revision-hash',
   'deployment.kubernetes.io/revision',
+  'endpoints.kubernetes.io/last-change-trigger-time',
   'deprecated.daemonset.template.generation',
 ]);
 const placeholders: readonly (readonly [RegExp, string])[] = [
