@@ -31,8 +31,13 @@ const resetOnCreate: Readonly<Record<string, readonly string[]>> = {
   // Only some kinds of sources are kept.
   '/persistentvolumeclaims': ['spec.dataSource'],
   '/secrets': ['stringData'],
+  // Only the Secrets' names are kept.
+  '/serviceaccounts': ['apiVersion', 'fieldPath', 'kind', 'namespace', 'resourceVersion', 'uid'].map(
+    (name) => `secrets[].${name}`,
+  ),
   // Without an affinity to clients it means nothing.
   '/services': ['spec.sessionAffinityConfig'],
+  'discovery.k8s.io/endpointslices': ['endpoints[].deprecatedTopology'],
   'certificates.k8s.io/certificatesigningrequests': ['spec.extra', 'spec.groups', 'spec.uid', 'spec.username'],
 };
 
@@ -70,7 +75,18 @@ export function lostFields(info: ResourceInfo, sent: ApiObject, stored: ApiObjec
   ];
   const isReset = (path: string) =>
     reset.some((part) => path === part || (/^[.[]/.test(path.slice(part.length)) && path.startsWith(part)));
-  return lost({ kind: 'object', typeName: info.typeName }, sent, stored, '').filter(({ path }) => !isReset(path));
+  const kept = withoutItemFields(sent, resetOnCreate[`${info.group}/${info.resource}`] ?? []);
+  return lost({ kind: 'object', typeName: info.typeName }, kept, stored, '').filter(({ path }) => !isReset(path));
+}
+
+/** Removes those of `paths` that are like `list[].field`: with them, no stored item would match. */
+function withoutItemFields(sent: object, paths: readonly string[]): object {
+  const copy: Record<string, unknown> = structuredClone({ ...sent });
+  for (const [list = '', field] of paths.map((path) => path.split('[].'))) {
+    const items = copy[list];
+    if (field && Array.isArray(items)) for (const item of items) if (isRecord(item)) delete item[field];
+  }
+  return copy;
 }
 
 function lost(type: FieldType, sent: unknown, stored: unknown, path: string): LostField[] {

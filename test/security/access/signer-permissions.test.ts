@@ -40,11 +40,13 @@ const patch = (path: string, body: object, user: string) =>
   cluster.raw.request('PATCH', path, body, { user, ...mergePatch });
 
 describe('who may write a certificate request', () => {
-  const condition = (type: string) => ({ status: { conditions: [{ type, status: 'True', reason: 'Test' }] } });
+  const condition = (...types: string[]) => ({
+    status: { conditions: types.map((type) => ({ type, status: 'True', reason: 'Test' })) },
+  });
 
   it.each([
     ['approval', 'approve', condition('Approved')],
-    ['status', 'sign', condition('Failed')],
+    ['status', 'sign', condition('Approved', 'Failed')],
   ])('needs leave of its signer for %s', async (subresource, verb, body) => {
     const refused = await patch(`${group}/r/${subresource}`, body, 'writer');
     expect([refused.status, refused.body.message]).toEqual([

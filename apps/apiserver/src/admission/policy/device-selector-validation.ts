@@ -20,6 +20,11 @@ export const deviceSelectorChecks = {
     claimFindings(spec.spec, 'spec.spec', stored),
 };
 
+/** Whether upstream lists the error after those of the selectors. */
+export function followsSelectors({ field }: FieldError): boolean {
+  return /^spec$|\.(config|constraints)\b/.test(field);
+}
+
 function claimFindings(spec: ResourceClaim['spec'] | undefined, path: string, stored: Stored): FieldError[] {
   return (spec?.devices?.requests ?? []).flatMap(({ exactly = {}, firstAvailable = [] }, i) => {
     const at = `${path}.devices.requests[${i}]`;

@@ -23,7 +23,7 @@ import {
   types,
 } from '@orrery/cel';
 import { type Compilation, compileExpression } from '../../expressions/compilation.ts';
-import { deviceSelectorChecks } from './device-selector-validation.ts';
+import { deviceSelectorChecks, followsSelectors } from './device-selector-validation.ts';
 import type { MatchCondition } from './policy-spec.ts';
 import { PolicyVariables } from './policy-variables.ts';
 
@@ -44,7 +44,13 @@ export function withExpressionErrors(
     one ? inRelease(releaseOf(info), () => check(one as never, stored)) : [];
   const reported = new Set(errors.flatMap(({ field }) => [field, `${field}.expression`, `${field}.cel.expression`]));
   const found = errorsOf(object).filter(({ field }) => !reported.has(field));
-  return [...errors, ...withoutRatcheted(ratcheting(found), () => errorsOf(old))];
+  const next = info.group === 'resource.k8s.io' ? errors.findIndex(followsSelectors) : -1;
+  const place = next < 0 ? errors.length : next;
+  return [
+    ...errors.slice(0, place),
+    ...withoutRatcheted(ratcheting(found), () => errorsOf(old)),
+    ...errors.slice(place),
+  ];
 }
 
 /** By resource. `stored`: the expressions of the old object. */

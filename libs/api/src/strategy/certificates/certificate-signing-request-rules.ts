@@ -7,6 +7,7 @@ import {
   required,
 } from '../../errors/field-error.ts';
 import type { CertificateSigningRequest } from '../../generated/kinds.ts';
+import { pathSegmentErrors } from '../../selectors/label-format.ts';
 import { validateSignerName } from '../domain-name/domain-name-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
 import { repeatsIn } from '../repeats.ts';
@@ -48,7 +49,7 @@ const usages = [
 
 /** A request's spec is written once; its approval and its certificate come by subresources. */
 export const certificateSigningRequestRules: KindRules<CertificateSigningRequest> = {
-  nameErrors: () => [],
+  nameErrors: pathSegmentErrors,
   prepareForCreate: (request, { user }) => {
     // Who asks is what authentication says, not what the client writes.
     const { username: _name, uid: _uid, groups: _groups, extra: _extra, ...asked } = request.spec;

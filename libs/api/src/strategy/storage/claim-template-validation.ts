@@ -1,5 +1,6 @@
 import { type FieldError, forbiddenField } from '../../errors/field-error.ts';
 import type { ObjectMeta, PersistentVolumeClaimTemplate } from '../../generated/kinds.ts';
+import { asSent } from '../../schema/sent-empty.ts';
 import { validateAnnotations, validateLabels } from '../object-meta/object-meta-validation.ts';
 import { validateClaimSpec } from './claim-spec-validation.ts';
 
@@ -15,7 +16,9 @@ export function validateClaimTemplate(template: PersistentVolumeClaimTemplate, p
 
 /** Only labels and annotations pass from a template to its claims. */
 export function validateTemplateMeta(metadata: Partial<ObjectMeta> = {}, path: string): FieldError[] {
-  const surplus = Object.entries(metadata).filter(([field, value]) => !templateMetadata.has(field) && isSet(value));
+  const surplus = Object.entries(asSent(metadata)).filter(
+    ([field, value]) => !templateMetadata.has(field) && isSet(value),
+  );
   return [
     ...validateAnnotations(metadata.annotations, `${path}.annotations`),
     ...validateLabels(metadata.labels, `${path}.labels`),
