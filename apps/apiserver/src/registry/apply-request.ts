@@ -5,11 +5,12 @@ import {
   apiVersionOf,
   badRequest,
   booleanParameter,
-  checkAppliedValue,
+  checkShape,
   isRecord,
+  jsonKind,
+  kindText,
   ManagedFieldsError,
-  mergeSchemaOf,
-  parseApiVersion,
+  objectText,
   unknownFailure,
 } from '@orrery/api';
 import { readYamlBody } from '@orrery/api/yaml';
@@ -31,6 +32,7 @@ export class ApplyRequest {
     private readonly decoder: ObjectDecoder,
   ) {
     const { query } = context.request;
+    if (patch.failure) throw patch.failure;
     this.config = configOf(patch.value);
     const force = booleanParameter(query, 'force') ?? false;
     this.options = { manager: query.get('fieldManager') ?? '', force };
@@ -46,11 +48,10 @@ export class ApplyRequest {
     const merged = await this.merged(live);
     await context.notes.yieldIfBusy();
     const { object, typeErrors } = this.decoder.decodeApplied(merged, context);
-    const [typeError] = typeErrors;
+    const [typeError] = [...this.entryErrors(), ...typeErrors];
     if (typeError !== undefined) {
-      const version = apiVersionOf(context.info);
       throw unknownFailure(
-        `failed to convert new object (${describe(config)}) to proper version (${version}): ${typeError}`,
+        `failed to convert new object (${objectText(config)}) to proper version: unable to convert unstructured object to ${kindText(config)}: ${typeError}`,
       );
     }
     this.judgeDuplicates();
@@ -60,15 +61,9 @@ export class ApplyRequest {
   private async merged(live: ApiObject | undefined): Promise<ApiObject> {
     const { context, config, options } = this;
     try {
-      checkAppliedValue(mergeSchemaOf(context.info), config);
-    } catch (error) {
-      throw asApiError(error, `failed to create typed patch object (${describe(config)}): `);
-    }
-    await context.notes.yieldIfBusy();
-    try {
       return await this.fields.apply(context, live, config, options);
     } catch (error) {
-      throw asApiError(error, '');
+      throw asApiError(error);
     }
   }
 
@@ -79,7 +74,16 @@ export class ApplyRequest {
     if (kind !== info.kind || apiVersion !== apiVersionOf(info)) {
       throw badRequest(`invalid object type: ${kindText(this.config)}`);
     }
-    if (Array.isArray(metadata.managedFields)) throw badRequest('metadata.managedFields must be nil');
+    if (areEntries(metadata?.managedFields)) throw badRequest('metadata.managedFields must be nil');
+  }
+
+  /** Merging replaces the request's managed fields, which upstream decodes first. */
+  private entryErrors(): readonly string[] {
+    const managedFields = this.config.metadata?.managedFields;
+    if (!managedFields || this.context.info.custom) return [];
+    return checkShape('apimachinery.pkg.apis.meta.v1.ObjectMeta', { managedFields }, '', undefined, {
+      isUnstructured: true,
+    }).typeErrors;
   }
 
   private judgeDuplicates(): void {
@@ -98,24 +102,20 @@ export class ApplyRequest {
 }
 
 function configOf(value: unknown): ApiObject {
-  if (!isRecord(value)) {
-    throw badRequest('error decoding YAML: json: cannot unmarshal into Go value of type map[string]interface {}');
-  }
-  return { ...value, metadata: isRecord(value.metadata) ? value.metadata : {} } as unknown as ApiObject;
+  if (value === null || value === undefined || isRecord(value)) return (value ?? {}) as unknown as ApiObject;
+  const problem = `json: cannot unmarshal ${jsonKind(value)} into Go value of type map[string]interface {}`;
+  throw badRequest(`error decoding YAML: error unmarshaling JSON: while decoding JSON: ${problem}`);
 }
 
-function asApiError(error: unknown, prefix: string): unknown {
+/** Upstream overlooks managed fields that it cannot decode. */
+function areEntries(value: unknown): boolean {
+  const type = 'apimachinery.pkg.apis.meta.v1.ManagedFieldsEntry';
+  return (
+    Array.isArray(value) && value.every((entry) => isRecord(entry) && checkShape(type, entry).typeErrors.length === 0)
+  );
+}
+
+function asApiError(error: unknown): unknown {
   if (error instanceof ApplyConflictsError) return error.toApiError() satisfies ApiError;
-  return error instanceof ManagedFieldsError ? unknownFailure(`${prefix}${error.message}`) : error;
-}
-
-/** `default/web; apps/v1, Kind=Deployment`. */
-function describe(config: ApiObject): string {
-  const { namespace = '', name = '' } = config.metadata;
-  return `${namespace}/${name}; ${kindText(config)}`;
-}
-
-function kindText({ apiVersion, kind }: Partial<ApiObject>): string {
-  const parsed = parseApiVersion(apiVersion ?? '') ?? { group: '', version: '' };
-  return `${parsed.group}/${parsed.version}, Kind=${kind ?? ''}`;
+  return error instanceof ManagedFieldsError ? unknownFailure(error.message) : error;
 }

@@ -91,6 +91,8 @@ export class FieldTracker {
         (object, from, to) => this.versions.convert(object, from, to),
       ),
       settable: settableFields(info, subresource),
+      release: info.release,
+      isCustom: info.custom !== undefined,
       empty: emptyObjectOf(info, apiVersion),
     });
   }

@@ -7,16 +7,19 @@ import {
   cannotBeHandled,
   checkShape,
   convertVersion,
+  encodeInOrder,
   goQuote,
   invalid,
   invalidValue,
   isBadRequest,
   isRecord,
+  parseExactJson,
   protobufMediaType,
   type ResourceInfo,
   type ResourceLookup,
   type ShapeOptions,
   strictDecoding,
+  structOrders,
   unsupportedMediaType,
 } from '@orrery/api';
 import { awaited, type Task } from '@orrery/runtime';
@@ -74,10 +77,8 @@ export class ObjectDecoder {
   decodePatched(patched: PatchedValue, context: ResourceContext): ApiObject {
     const { info, request, notes } = context;
     const validation = fieldValidationOf(request.query);
-    const inspected = inspect(this.patchedFields(patched, context), info, {
-      ...patched.decoding,
-      warn: (text) => notes.warn(text),
-    });
+    const options = { ...patched.decoding, warn: (text: string) => notes.warn(text) };
+    const inspected = inspectInOrder(this.patchedFields(patched, context), info, options, () => patched.text());
     const [typeError] = inspected.typeErrors;
     if (typeError !== undefined) throw invalidPatch(patched, typeError);
     const findings = [...patched.findings, ...inspected.unknownFields.map(unknownField)].slice(0, findingsMax);
@@ -96,7 +97,7 @@ export class ObjectDecoder {
       custom.pruneMetadata(value);
       return { object: completed(value as unknown as Record<string, unknown>, context), typeErrors: [] };
     }
-    const { fields, typeErrors } = inspect(value as unknown as Record<string, unknown>, context.info, {
+    const { fields, typeErrors } = inspectInOrder(value as unknown as Record<string, unknown>, context.info, {
       isUnstructured: true,
       warn: (text) => context.notes.warn(text),
     });
@@ -131,8 +132,13 @@ export class ObjectDecoder {
   private patchedFields(patched: PatchedValue, context: ResourceContext): Record<string, unknown> {
     const { info } = context;
     const { value } = patched;
+    if (info.custom === undefined || !isRecord(value)) {
+      // A strategic merge patch is converted to the path's type, whatever kind it names.
+      const problem = patched.decoding?.isUnstructured ? undefined : kindProblem(value, info, this.resources);
+      if (problem) throw invalidPatch(patched, problem.detail);
+      return value as Record<string, unknown>;
+    }
     try {
-      if (info.custom === undefined || !isRecord(value)) return this.fieldsOf(value, info);
       checkPatchedCustomKind(value, context, () => patched.text());
       return value;
     } catch (error) {
@@ -193,6 +199,26 @@ function inspect(
   if (typeName === '') return { fields, unknownFields: [], typeErrors: [] };
   const { pruned, unknownFields, typeErrors } = checkShape(typeName, fields, '', release?.types, options);
   return { fields: pruned as Record<string, unknown>, unknownFields, typeErrors };
+}
+
+/** Upstream reports the first error that it meets: in the patched JSON (`text`), or else in the order of its structs. */
+function inspectInOrder(
+  fields: Record<string, unknown>,
+  info: ResourceInfo,
+  options: ShapeOptions,
+  text?: () => string,
+): Inspected {
+  const inspected = inspect(fields, info, options);
+  const { typeErrors, unknownFields } = inspected;
+  if (info.custom || typeErrors.length < 2)
+    return unknownFields.length < 2 || info.custom
+      ? inspected
+      : { ...inspected, unknownFields: unknownFields.toSorted() };
+  const json =
+    text && !options.isUnstructured
+      ? text()
+      : encodeInOrder(fields, structOrders(info.typeName, fields, info.release?.types));
+  return inspect(parseExactJson(json) as Record<string, unknown>, info, options);
 }
 
 /** In the stored version, with defaults. */

@@ -6,15 +6,22 @@ import {
   applyMergePatch,
   applyStrategicMergePatch,
   badRequest,
+  encodeInOrder,
   floatPathLengthMax,
+  isBadRequest,
+  isRecord,
   jsonKind,
   jsonPatchFindings,
+  type KeyOrders,
+  noteJsonPatchOrders,
   PatchError,
-  patchText,
   rejectedRequest,
   type ShapeOptions,
+  spentPatchText,
+  structOrders,
   type TypeSchemas,
   tooLarge,
+  unknownFailure,
   unsupportedMediaType,
 } from '@orrery/api';
 import { type DecodedBody, mediaTypeOf, parseJson, parseYaml } from '../negotiation/request-body.ts';
@@ -31,6 +38,8 @@ const forms: Readonly<Record<string, PatchRequest['form']>> = {
 /** A patch as it came: its form, its value and the fields that it gives twice. */
 export interface PatchRequest extends DecodedBody {
   readonly form: 'json' | 'merge' | 'strategic' | 'apply';
+  /** Why the body cannot be read. Upstream looks for the object first. */
+  readonly failure?: ApiError;
 }
 
 /** Throws `UnsupportedMediaType` for forms that the resource does not take. */
@@ -41,21 +50,56 @@ export function patchFormOf({ request, info }: ResourceContext): PatchRequest['f
   throw unsupportedMediaType(Object.keys(forms).filter((type) => !isCustom || forms[type] !== 'strategic'));
 }
 
-/** Throws `BadRequest` for what cannot be read. */
 export function readPatch(context: ResourceContext): PatchRequest {
   const form = patchFormOf(context);
   const { body } = context.request;
-  const read = form === 'apply' ? readApplied(body) : readJsonPatch(body, form);
-  context.notes.sent(read.value);
-  return { form, ...read };
+  try {
+    const read =
+      form === 'apply'
+        ? readApplied(body)
+        : readJsonPatch(body, form, context.request.query.get('fieldValidation') !== 'Ignore');
+    context.notes.sent(read.value);
+    return { form, ...read };
+  } catch (failure) {
+    if (failure instanceof ApiError && isBadRequest(failure))
+      return { form, value: null, duplicateFields: [], failure };
+    throw failure;
+  }
 }
 
-function readJsonPatch(body: Uint8Array, form: PatchRequest['form']): DecodedBody {
-  const prefix = form === 'strategic' ? '' : 'error decoding patch: ';
-  const read = readJson(body, prefix);
-  const wanted = form === 'json' ? '[]handlers.jsonPatchOp' : 'map[string]interface {}';
-  if (Array.isArray(read.value) === (form === 'json') && typeof read.value === 'object') return read;
-  throw badRequest(`${prefix}json: cannot unmarshal ${jsonKind(read.value)} into Go value of type ${wanted}`);
+/** Without field validation, the errors are those of upstream's patch library. */
+function readJsonPatch(body: Uint8Array, form: PatchRequest['form'], isValidated: boolean): DecodedBody {
+  const explain = (problem: string) => {
+    if (isValidated && form !== 'strategic') return `error decoding patch: ${problem}`;
+    return form === 'merge' ? 'Invalid JSON Patch' : problem;
+  };
+  const read = readJson(body, explain);
+  const { value } = read;
+  if (value === null) return form === 'merge' ? read : { ...read, value: form === 'json' ? [] : {} };
+  if (form === 'merge' && !isValidated) return read;
+  const problem = form === 'json' ? operationsProblem(value, isValidated) : objectProblem(value);
+  if (problem !== undefined) throw badRequest(explain(problem));
+  return read;
+}
+
+function objectProblem(value: unknown): string | undefined {
+  return isRecord(value) ? undefined : wrongType(value, 'map[string]interface {}');
+}
+
+function operationsProblem(operations: unknown, isValidated: boolean): string | undefined {
+  if (!Array.isArray(operations))
+    return wrongType(operations, isValidated ? '[]handlers.jsonPatchOp' : 'jsonpatch.Patch');
+  for (const operation of operations) {
+    if (operation === null) continue;
+    if (!isRecord(operation)) return wrongType(operation, isValidated ? 'handlers.jsonPatchOp' : 'jsonpatch.Operation');
+    const wrong = ['op', 'path', 'from'].find((name) => typeof (operation[name] ?? '') !== 'string');
+    if (wrong && isValidated) return wrongType(operation[wrong], 'string', `struct field jsonPatchOp.${wrong}`);
+  }
+  return undefined;
+}
+
+function wrongType(value: unknown, wanted: string, place = 'value'): string {
+  return `json: cannot unmarshal ${jsonKind(value)} into Go ${place} of type ${wanted}`;
 }
 
 /** The document after the patch; the document itself is not changed. `typeName` tells a strategic patch how lists merge. */
@@ -65,20 +109,31 @@ export function applyPatch(
   context: ResourceContext,
   typeName: string,
 ): PatchedValue {
-  const { form } = patch;
+  if (patch.failure) throw patch.failure;
+  const types = context.info.release?.types;
   try {
-    const value = patched(patch, document, typeName, context.info.release?.types);
+    const value = patched(patch, document, typeName, types);
     const findings = fieldValidationOf(context.request.query) === 'Ignore' ? [] : findingsOf(patch);
     return {
       value,
       findings,
       decoding: decodingOf(patch),
-      text: () => (form === 'strategic' ? patchText(patch.value) : JSON.stringify(value)),
+      text: () =>
+        patch.form === 'strategic'
+          ? spentPatchText(typeName, document, patch.value, types)
+          : patchedJson(patch, document, value, structOrders(typeName, document, types)),
     };
   } catch (error) {
     if (error instanceof PatchError) throw patchFailure(error);
     throw error;
   }
+}
+
+/** Upstream sorts the keys of the objects that a patch touches. The others, which the result shares with the document, keep their order. */
+function patchedJson(patch: PatchRequest, document: ApiObject, value: unknown, orders: KeyOrders): string {
+  if (patch.form === 'json') noteJsonPatchOrders(orders, document, patch.value);
+  orders.delete(value);
+  return encodeInOrder(value, orders, decodingOf(patch).floatLiterals);
 }
 
 /** JSON patches and merge patches carry their numbers into the object as they are written. */
@@ -104,7 +159,7 @@ function patched({ form, value }: PatchRequest, document: ApiObject, typeName: s
     case 'strategic':
       return applyStrategicMergePatch(typeName, document, value, types);
     default:
-      return applyMergePatch(document, value);
+      return Array.isArray(value) ? value : applyMergePatch(document, value);
   }
 }
 
@@ -118,8 +173,9 @@ function findingsOf({ form, value, duplicateFields }: PatchRequest): string[] {
 function patchFailure({ reason, message }: PatchError): Error {
   switch (reason) {
     case 'malformed':
-    case 'unmergeable':
       return badRequest(message);
+    case 'unmergeable':
+      return unknownFailure(message);
     case 'tooLarge':
       return tooLarge(message);
     case 'notApplicable':
@@ -131,12 +187,12 @@ function patchFailure({ reason, message }: PatchError): Error {
   }
 }
 
-function readJson(body: Uint8Array, prefix: string): DecodedBody {
+function readJson(body: Uint8Array, explain: (problem: string) => string): DecodedBody {
   try {
     return parseJson(body);
   } catch (cause) {
     if (cause instanceof ApiError) throw cause;
-    throw badRequest(`${prefix}${cause instanceof Error ? cause.message : ''}`);
+    throw badRequest(explain(cause instanceof Error ? cause.message : ''));
   }
 }
 

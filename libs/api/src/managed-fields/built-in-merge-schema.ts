@@ -1,9 +1,12 @@
 import { type FieldSchema, type FieldType, type ObjectSchema, TypeSchemas } from '../schema/type-schemas.ts';
+import { zeroValue } from '../schema/zero-value.ts';
 import {
   deducedMergeSchema,
   type ListMergeSchema,
   type MapMergeSchema,
   type MergeSchema,
+  opaqueMergeSchema,
+  resolveSchema,
   type ScalarMergeSchema,
 } from './merge-schema.ts';
 
@@ -20,7 +23,7 @@ const schemas = new WeakMap<ObjectSchema, MapMergeSchema>();
 /** Fields are read on first use: types contain each other. */
 class TypeMergeSchema implements MapMergeSchema {
   readonly kind = 'map';
-  readonly values = undefined;
+  readonly values: MergeSchema | undefined;
   readonly atomic: boolean;
   private readonly read = new Map<string, MergeSchema>();
 
@@ -28,6 +31,7 @@ class TypeMergeSchema implements MapMergeSchema {
     private readonly type: ObjectSchema,
     private readonly types: TypeSchemas,
   ) {
+    this.values = type.fields.size === 0 ? deducedMergeSchema : undefined;
     this.atomic = type.mapType === 'atomic';
   }
 
@@ -42,7 +46,8 @@ class TypeMergeSchema implements MapMergeSchema {
   }
 
   defaultOf(name: string): unknown {
-    return this.type.fields.get(name)?.defaultValue;
+    const field = this.type.fields.get(name);
+    return field?.defaultValue ?? (field?.zero === 'written' ? zeroValue(field.type, this.types) : undefined);
   }
 }
 
@@ -75,7 +80,8 @@ function typeMergeSchema(type: FieldType, types: TypeSchemas): MergeSchema {
     case 'time':
       return untyped;
     case 'any':
-      return deducedMergeSchema;
+      if (type.typeName.endsWith('.FieldsV1')) return resolveSchema(deducedMergeSchema, {});
+      return type.typeName.endsWith('.RawExtension') ? opaqueMergeSchema : deducedMergeSchema;
     default:
       return type satisfies never;
   }

@@ -1,10 +1,10 @@
 import { Findings } from '../errors/findings.ts';
-import { goText } from '../patch/go-text.ts';
+import { goSyntax, goText, goTypeOf } from '../patch/go-text.ts';
 import { isJsonArray, isJsonObject, type JsonValue } from '../patch/json-value.ts';
-import { itemElement } from './list-items.ts';
+import { itemElement, itemProblem } from './list-items.ts';
 import { ManagedFieldsError } from './managed-fields-error.ts';
 import {
-  childSchema,
+  deducedMergeSchema,
   type ListMergeSchema,
   type MapMergeSchema,
   type MergeSchema,
@@ -15,22 +15,74 @@ import { elementText, type PathElement } from './path-element.ts';
 
 /** Throws `ManagedFieldsError` with all that keeps a value from being merged by its schema, as upstream words it. */
 export function checkAppliedValue(schema: MergeSchema, value: unknown): void {
-  const findings = new Findings();
-  check(schema, value, '', findings);
-  const [first, ...more] = findings.items;
-  if (first === undefined) return;
-  throw new ManagedFieldsError(more.length === 0 ? first : ['errors:', first, ...more].join('\n  '));
+  const misfit = misfitOf(schema, value, 'rejected');
+  if (misfit !== undefined) throw new ManagedFieldsError(misfit);
 }
 
-function check(schema: MergeSchema, value: unknown, path: string, findings: Findings): void {
-  if (value === null || value === undefined || findings.isFull) return;
-  const resolved = resolveSchema(schema, value);
-  if (resolved.kind === 'scalar') {
-    const finding = scalarFinding(resolved, value);
-    if (finding !== undefined) findings.add(at(path, finding));
-  } else if (resolved.kind === 'list' && isJsonArray(value)) checkList(resolved, value, path, findings);
-  else if (resolved.kind === 'map' && isJsonObject(value)) checkMap(resolved, value, path, findings);
-  else findings.add(at(path, `expected ${resolved.kind}, got &{${goText(value as JsonValue)}}`));
+/** Stored objects may repeat a list's key; applied ones may not. */
+type Duplicates = 'allowed' | 'rejected';
+
+/** The message of `checkAppliedValue`; `undefined` for a value that fits. */
+export function misfitOf(schema: MergeSchema, value: unknown, duplicates: Duplicates): string | undefined {
+  const check = new FitCheck(duplicates);
+  check.value(schema, value);
+  const { items } = check.findings;
+  return items.length <= 1 ? items[0] : ['errors:', ...items].join('\n  ');
+}
+
+class FitCheck {
+  readonly findings = new Findings();
+  /** Field names, and for each list its current item. Only a finding turns them into text. */
+  private readonly path: (string | (() => PathElement))[] = [];
+
+  constructor(private readonly duplicates: Duplicates) {}
+
+  value(schema: MergeSchema, value: unknown): void {
+    if (value === null || value === undefined || schema === deducedMergeSchema || this.findings.isFull) return;
+    const resolved = resolveSchema(schema, value);
+    if (resolved.kind === 'scalar') this.report(scalarFinding(resolved, value));
+    else if (resolved.kind === 'list' && isJsonArray(value)) this.list(resolved, value);
+    else if (resolved.kind === 'map' && isJsonObject(value)) this.map(resolved, value);
+    else this.report(`expected ${resolved.kind}, got &{${goText(value as JsonValue)}}`);
+  }
+
+  /** Ends at an item that nothing tells apart: what is below it has no path. */
+  private list(schema: ListMergeSchema, list: readonly unknown[]): void {
+    const { items, listType } = schema;
+    const seen = listType !== 'atomic' && this.duplicates === 'rejected' ? new Set<PathElement>() : undefined;
+    let index = 0;
+    const element = () => (listType === 'atomic' ? `i:${index}` : itemElement(schema, list[index]));
+    for (; index < list.length && !this.findings.isFull; index += 1) {
+      const problem = listType === 'atomic' ? undefined : itemProblem(schema, list[index]);
+      if (problem !== undefined) {
+        this.report(`element ${index}: ${problem}`);
+        return;
+      }
+      if (seen && seen.size === seen.add(element()).size)
+        this.report(`duplicate entries for key ${elementText(element())}`);
+      this.path.push(element);
+      this.value(items, list[index]);
+      this.path.pop();
+    }
+  }
+
+  /** Ends at a field that is not declared, as upstream does. */
+  private map(schema: MapMergeSchema, map: Readonly<Record<string, unknown>>): void {
+    for (const key of Object.keys(map)) {
+      const child = schema.field(key) ?? schema.values;
+      this.path.push(key);
+      if (child) this.value(child, map[key]);
+      else this.report('field not declared in schema');
+      this.path.pop();
+      if (!child) return;
+    }
+  }
+
+  private report(finding: string | undefined): void {
+    if (finding === undefined || this.findings.isFull) return;
+    const path = this.path.map((step) => (typeof step === 'string' ? `.${step}` : elementText(step()))).join('');
+    this.findings.add(path === '' ? finding : `${path}: ${finding}`);
+  }
 }
 
 function scalarFinding({ scalar }: ScalarMergeSchema, value: unknown): string | undefined {
@@ -41,7 +93,9 @@ function scalarFinding({ scalar }: ScalarMergeSchema, value: unknown): string | 
         ? undefined
         : `expected numeric (int or float), got ${goTypeOf(value)}`;
     case 'string':
-      return typeof value === 'string' ? undefined : `expected string, got &value.valueUnstructured{Value:${shown()}}`;
+      return typeof value === 'string'
+        ? undefined
+        : `expected string, got &value.valueUnstructured{Value:${goSyntax(value)}}`;
     case 'boolean':
       return typeof value === 'boolean' ? undefined : `expected boolean, got &{${shown()}}`;
     case 'untyped':
@@ -49,56 +103,4 @@ function scalarFinding({ scalar }: ScalarMergeSchema, value: unknown): string | 
     default:
       return scalar satisfies never;
   }
-}
-
-/** Ends at an item that nothing tells apart: what is below it has no path. */
-function checkList(schema: ListMergeSchema, list: readonly unknown[], path: string, findings: Findings): void {
-  const seen = new Set<PathElement>();
-  for (const [index, item] of list.entries()) {
-    const { element, problem } = stepTo(schema, item, index);
-    if (problem !== undefined) {
-      findings.add(at(path, `element ${index}: ${problem}`));
-      return;
-    }
-    if (seen.has(element)) findings.add(at(path, `duplicate entries for key ${elementText(element)}`));
-    if (schema.listType !== 'atomic') seen.add(element);
-    check(schema.items, item, path + elementText(element), findings);
-  }
-}
-
-function stepTo(schema: ListMergeSchema, item: unknown, index: number): { element: PathElement; problem?: string } {
-  if (schema.listType === 'atomic') return { element: `i:${index}` };
-  try {
-    return { element: itemElement(schema, item) };
-  } catch (error) {
-    if (error instanceof ManagedFieldsError) return { element: '', problem: error.message };
-    throw error;
-  }
-}
-
-/** Ends at a field that is not declared, as upstream does. */
-function checkMap(
-  schema: MapMergeSchema,
-  map: Readonly<Record<string, unknown>>,
-  path: string,
-  findings: Findings,
-): void {
-  for (const key of Object.keys(map)) {
-    const childPath = `${path}.${key}`;
-    if (schema.field(key) === undefined && schema.values === undefined) {
-      findings.add(at(childPath, 'field not declared in schema'));
-      return;
-    }
-    check(childSchema(schema, key), map[key], childPath, findings);
-  }
-}
-
-function at(path: string, text: string): string {
-  return path === '' ? text : `${path}: ${text}`;
-}
-
-function goTypeOf(value: unknown): string {
-  if (Array.isArray(value)) return '[]interface {}';
-  if (typeof value === 'object') return 'map[string]interface {}';
-  return typeof value === 'boolean' ? 'bool' : typeof value;
 }

@@ -11,9 +11,10 @@ export function emptyObject(typeName: string, types = TypeSchemas.builtIn()): Ap
 
 function emptyStruct(typeName: string, types: TypeSchemas): Readonly<Record<string, unknown>> {
   const struct: Record<string, unknown> = {};
-  for (const { name, type, required, zero } of types.get(typeName).fields.values()) {
+  for (const { name, type, alwaysPresent, zero } of types.get(typeName).fields.values()) {
     if (type.kind === 'object' && zero === 'written') struct[name] = emptyStruct(type.typeName, types);
-    else if (required || zero === 'written') struct[name] = zeroOf(type);
+    else if (zero === 'null') struct[name] = null;
+    else if (alwaysPresent || zero === 'written') struct[name] = zeroOf(type);
   }
   return struct;
 }

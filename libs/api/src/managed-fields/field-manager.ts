@@ -2,9 +2,12 @@ import { awaited, runTask, type Task, taskPromise } from '@orrery/runtime';
 import type { ManagedFieldsEntry } from '../generated/kinds.ts';
 import { noPause, type Pause } from '../limits/sliced.ts';
 import { deepEqual } from '../object/deep-equal.ts';
+import { inRelease } from '../release/current-release.ts';
+import { defaultRelease, type KubernetesRelease } from '../release/kubernetes-release.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
 import { ancientChanges } from './ancient-changes.ts';
 import { ApplyConflictsError } from './apply-conflicts.ts';
+import { misfitOf } from './check-applied-value.ts';
 import { type Comparison, isSame } from './compare-fields.ts';
 import { CreatedFields } from './created-fields.ts';
 import { type Applied, FieldOwnership, type ObjectVersions, writerKey } from './field-ownership.ts';
@@ -19,6 +22,7 @@ import {
   readManagers,
   writeManagers,
 } from './managers.ts';
+import { objectText } from './object-text.ts';
 import { fieldPath } from './path-element.ts';
 import type { SettableFields } from './settable-fields.ts';
 
@@ -32,6 +36,9 @@ export interface FieldManagerTarget {
   readonly settable: SettableFields;
   /** An object that nobody has set a field of. */
   readonly empty: ApiObject;
+  readonly release?: KubernetesRelease | undefined;
+  /** A custom resource, which can be stored with values that its schema cannot merge. */
+  readonly isCustom?: boolean;
 }
 
 /** Manager of what an object held before its first apply, where nobody had kept book. */
@@ -90,6 +97,7 @@ export class FieldManager {
     now: string,
     pause: Pause = noPause,
   ): Task<ManagedFieldsEntry[] | undefined> {
+    if (this.storedMisfit(object) ?? this.storedMisfit(live)) return undefined;
     const given = this.givenEntries(live, object);
     const isPlainCreate = live === undefined && given === undefined;
     const known = isPlainCreate ? this.created.find(manager, object, now) : undefined;
@@ -121,6 +129,8 @@ export class FieldManager {
   ): Promise<ApiObject> {
     let managers: Managers = readManagers(live?.metadata.managedFields);
     const before = bare(live ?? this.target.empty);
+    this.checkMergeable(before, config, managers.size > 0);
+    await pause();
     if (managers.size === 0) {
       const empty = bare(this.target.empty);
       const comparison = this.ownership.compare(empty, before);
@@ -136,6 +146,29 @@ export class FieldManager {
     const object = applied.object ?? before;
     const kept = options.manager === kubectl && hasLastApplied(object) ? withLastApplied(object, config) : object;
     return withManagedFields(kept, writeManagers(owners));
+  }
+
+  private checkMergeable(live: ApiObject, config: ApiObject, isTracked: boolean): void {
+    const stored = this.storedMisfit(live);
+    if (stored && !isTracked) {
+      throw new ManagedFieldsError(
+        `failed to create manager for existing fields: failed to convert new object (${objectText(live)}) to smd typed: ${stored}`,
+      );
+    }
+    const applied = this.misfit(config, 'rejected');
+    if (applied)
+      throw new ManagedFieldsError(`failed to create typed patch object (${objectText(config)}): ${applied}`);
+    if (stored) throw new ManagedFieldsError(`failed to create typed live object (${objectText(live)}): ${stored}`);
+  }
+
+  private storedMisfit(object: ApiObject | undefined): string | undefined {
+    return this.target.isCustom && object ? this.misfit({ ...object, metadata: null }, 'allowed') : undefined;
+  }
+
+  private misfit(object: object, duplicates: 'allowed' | 'rejected'): string | undefined {
+    const { versions, apiVersion, release = defaultRelease } = this.target;
+    const schema = versions.schemaOf(apiVersion);
+    return schema && inRelease(release, () => misfitOf(schema, object, duplicates));
   }
 
   /** Fields that kubectl has put there by client-side apply are its own: they are no conflict. */
@@ -225,6 +258,6 @@ function bare(object: ApiObject): ApiObject {
 }
 
 function withManagedFields(object: ApiObject, entries: ManagedFieldsEntry[] | undefined): ApiObject {
-  const { managedFields: _, ...metadata } = object.metadata;
+  const { managedFields: _, ...metadata } = object.metadata ?? {};
   return { ...object, metadata: entries === undefined ? metadata : { ...metadata, managedFields: entries } };
 }

@@ -1,4 +1,6 @@
+import { encodeInOrder } from '../patch/key-order.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
+import { misfitOf } from './check-applied-value.ts';
 import { compareFields } from './compare-fields.ts';
 import { extractFields } from './extract-fields.ts';
 import type { FieldSet } from './field-set.ts';
@@ -11,7 +13,7 @@ export const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configu
 const annotationsBytesMax = 256 * 1024;
 
 export function hasLastApplied(object: ApiObject): boolean {
-  return (object.metadata.annotations?.[lastAppliedAnnotation] ?? '') !== '';
+  return (object.metadata?.annotations?.[lastAppliedAnnotation] ?? '') !== '';
 }
 
 /**
@@ -21,6 +23,7 @@ export function hasLastApplied(object: ApiObject): boolean {
 export function lastAppliedFields(schema: MergeSchema, live: ApiObject): FieldSet | undefined {
   const applied = parsed(live.metadata.annotations?.[lastAppliedAnnotation]);
   if (applied === undefined || applied.apiVersion !== live.apiVersion) return undefined;
+  if (!applied.kind || [applied, live].some((object) => misfitOf(schema, object, 'rejected'))) return undefined;
   const { added, modified, removed } = compareFields(schema, applied, live);
   return extractFields(schema, applied).difference(modified).difference(added).difference(removed);
 }
@@ -31,21 +34,18 @@ export function withLastApplied(object: ApiObject, config: ApiObject): ApiObject
   const text = textOf(config);
   const bytes = Object.entries({ ...others, [lastAppliedAnnotation]: text })
     .flat()
-    .reduce((sum, part) => sum + Buffer.byteLength(part), 0);
+    .reduce((sum, part) => sum + Buffer.byteLength(part ?? ''), 0);
   const annotations = bytes > annotationsBytesMax ? others : { ...others, [lastAppliedAnnotation]: text };
   return { ...object, metadata: { ...object.metadata, annotations } };
 }
 
 /** Upstream's encoder: keys in order, a newline at the end. */
 function textOf(config: ApiObject): string {
-  const { [lastAppliedAnnotation]: _, ...annotations } = config.metadata.annotations ?? {};
-  const metadata = config.metadata.annotations === undefined ? config.metadata : { ...config.metadata, annotations };
-  return `${JSON.stringify({ ...config, metadata }, sortedKeys)}\n`;
-}
-
-function sortedKeys(_key: string, value: unknown): unknown {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
-  return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
+  const { annotations: given, ...others } = config.metadata ?? {};
+  const { [lastAppliedAnnotation]: _, ...rest } = given ?? {};
+  const annotations = given && Object.fromEntries(Object.entries(rest).map(([key, text]) => [key, text ?? '']));
+  const metadata = config.metadata && { ...others, ...(annotations && { annotations }) };
+  return `${encodeInOrder({ ...config, metadata })}\n`;
 }
 
 function parsed(text: string | undefined): ApiObject | undefined {

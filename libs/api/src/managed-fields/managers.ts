@@ -68,7 +68,7 @@ export function managedFieldsProblem(entries: readonly ManagedFieldsEntry[] | un
 export function writeManagers(managers: Managers): ManagedFieldsEntry[] | undefined {
   if (managers.size === 0) return undefined;
   return [...managers.values()].sort(compareManagers).map(({ fields, ...entry }) => ({
-    manager: entry.manager,
+    ...(entry.manager !== '' && { manager: entry.manager }),
     operation: entry.operation,
     apiVersion: entry.apiVersion,
     ...(entry.time !== undefined && { time: entry.time }),

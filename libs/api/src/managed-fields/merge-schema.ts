@@ -34,6 +34,8 @@ export interface MapMergeSchema {
 /** Free JSON: objects merge key by key, lists are atomic. For `x-kubernetes-preserve-unknown-fields` and for what has no schema. */
 export interface DeducedMergeSchema {
   readonly kind: 'deduced';
+  /** How it merges where it is an object, if not key by key. */
+  readonly map?: MapMergeSchema;
 }
 
 export const deducedMergeSchema: DeducedMergeSchema = { kind: 'deduced' };
@@ -50,11 +52,14 @@ const deducedMap: MapMergeSchema = {
   values: deducedMergeSchema,
 };
 
+/** Free JSON with one owner. */
+export const opaqueMergeSchema: DeducedMergeSchema = { kind: 'deduced', map: { ...deducedMap, atomic: true } };
+
 /** Free JSON takes the form of its value; null counts as an object, which is what it may become. */
 export function resolveSchema(schema: MergeSchema, value: unknown): ResolvedSchema {
   if (schema.kind !== 'deduced') return schema;
   if (Array.isArray(value)) return deducedList;
-  return typeof value === 'object' || value === undefined ? deducedMap : untypedScalar;
+  return typeof value === 'object' || value === undefined ? (schema.map ?? deducedMap) : untypedScalar;
 }
 
 /** The schema of one key; free JSON where the schema knows nothing, which only an object that broke its schema brings about. */

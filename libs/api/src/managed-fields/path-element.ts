@@ -1,4 +1,6 @@
 import { goJson } from '../errors/go-json.ts';
+import { goQuote } from '../errors/go-quote.ts';
+import { isJsonObject } from '../patch/json-value.ts';
 import { ManagedFieldsError } from './managed-fields-error.ts';
 
 /**
@@ -53,8 +55,11 @@ export function parseElement(text: string): PathElement | undefined {
   if (text.length < 2) throw new ManagedFieldsError('key must be 2 characters long:');
   if (text[1] !== ':') throw new ManagedFieldsError(`missing colon: ${text}`);
   switch (text[0]) {
-    case 'k':
-      return keyElement(Object.entries(jsonOf(text) as object));
+    case 'k': {
+      const fields = jsonOf(text) ?? {};
+      if (!isJsonObject(fields)) throw new ManagedFieldsError(`parsing key as path element: ${text}`);
+      return keyElement(Object.entries(fields));
+    }
     case 'v':
       return valueElement(jsonOf(text));
     case 'i':
@@ -104,15 +109,24 @@ export function elementText(element: PathElement): string {
   switch (element[0]) {
     case 'k': {
       const fields = Object.entries(jsonOf(element) as object);
-      return `[${fields.map(([name, value]) => `${name}=${JSON.stringify(value)}`).join(',')}]`;
+      return `[${fields.map(([name, value]) => `${name}=${valueText(value)}`).join(',')}]`;
     }
     case 'v':
-      return `[=${JSON.stringify(jsonOf(element))}]`;
+      return `[=${valueText(jsonOf(element))}]`;
     case 'i':
       return `[${content}]`;
     default:
       return `.${content}`;
   }
+}
+
+function valueText(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(valueText).join(',')}]`;
+  if (typeof value === 'string') return goQuote(value);
+  if (typeof value !== 'object' || value === null) return String(value);
+  return Object.entries(value)
+    .map(([name, field]) => `${name}=${valueText(field)}`)
+    .join('');
 }
 
 const kinds = ['f', 'k', 'v', 'i'];

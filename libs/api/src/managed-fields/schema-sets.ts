@@ -40,6 +40,7 @@ function isDeclared(schema: MergeSchema, element: PathElement): boolean {
 }
 
 function isAtomic(schema: MergeSchema): boolean {
+  if (schema.kind === 'deduced') return schema.map?.atomic ?? false;
   return (schema.kind === 'map' && schema.atomic) || (schema.kind === 'list' && schema.listType === 'atomic');
 }
 

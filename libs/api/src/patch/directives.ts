@@ -1,61 +1,83 @@
-import { goText } from './go-text.ts';
+import { setField } from '../object/set-field.ts';
+import { goText, goTypeOf } from './go-text.ts';
 import { isJsonArray, isJsonObject, type JsonArray, type JsonObject, type JsonValue } from './json-value.ts';
 import { PatchError } from './patch-error.ts';
 
-const patchDirective = '$patch';
-const retainKeysDirective = '$retainKeys';
-const deleteFromPrimitiveListPrefix = '$deleteFromPrimitiveList/';
-const setElementOrderPrefix = '$setElementOrder/';
+const orderPrefix = '$setElementOrder';
+const deletionPrefix = '$deleteFromPrimitiveList';
 
-/** What one object of a patch says besides values. */
-export interface Directives {
-  readonly patch: 'replace' | 'delete' | undefined;
+/** What one object of a patch says besides values and `$patch`. */
+interface Directives {
   /** Keys that survive in the original; the patch may set no others. */
-  readonly retainKeys: ReadonlySet<string> | undefined;
-  /** Items to take out of lists of scalars, by field. Anything but a list is ignored, as upstream does. */
-  readonly deletedPrimitives: ReadonlyMap<string, JsonArray>;
+  readonly retainKeys?: ReadonlySet<unknown> | undefined;
   /** Wanted order of lists, by field. */
-  readonly elementOrders: ReadonlyMap<string, JsonArray>;
-  /** The object without its directives. */
+  readonly elementOrders?: ReadonlyMap<string, JsonArray>;
+  /** The object without these two. */
   readonly rest: JsonObject;
 }
 
 export function readDirectives(object: JsonObject): Directives {
-  if (!hasDirectives(object)) {
-    return {
-      patch: undefined,
-      retainKeys: undefined,
-      deletedPrimitives: noLists,
-      elementOrders: noLists,
-      rest: object,
-    };
-  }
-  const deletedPrimitives = new Map<string, JsonArray>();
+  if (!hasDirectives(object)) return { rest: object };
+  const { $retainKeys, ...fields } = object;
+  const retainKeys = $retainKeys === undefined ? undefined : retainedKeys($retainKeys, fields);
   const elementOrders = new Map<string, JsonArray>();
   const rest: [string, JsonValue | undefined][] = [];
-  for (const [key, value] of Object.entries(object)) {
-    if (key === patchDirective || key === retainKeysDirective) continue;
-    if (key.startsWith(deleteFromPrimitiveListPrefix)) {
-      if (isJsonArray(value)) deletedPrimitives.set(key.slice(deleteFromPrimitiveListPrefix.length), value);
-    } else if (key.startsWith(setElementOrderPrefix)) {
-      elementOrders.set(
-        key.slice(setElementOrderPrefix.length),
-        listOr(value, 'invalid patch format of setElementOrder list'),
-      );
-    } else {
-      rest.push([key, value]);
-    }
+  for (const [key, value] of Object.entries(fields)) {
+    if (key.startsWith(orderPrefix)) {
+      const order = expectList(value);
+      elementOrders.set(fieldAfter(orderPrefix, key, 'setElementOrder list'), order);
+    } else rest.push([key, value]);
   }
-  return {
-    patch: patchOf(object),
-    retainKeys: retainKeysOf(object, rest),
-    deletedPrimitives,
-    elementOrders,
-    rest: Object.fromEntries(rest),
-  };
+  return { retainKeys, elementOrders, rest: Object.fromEntries(rest) };
 }
 
-const noLists: ReadonlyMap<string, JsonArray> = new Map();
+/** The field that a `$deleteFromPrimitiveList/…` key names; `undefined` for other keys. */
+export function deletionTarget(key: string): string | undefined {
+  return key.startsWith(deletionPrefix) ? fieldAfter(deletionPrefix, key, 'primitive list') : undefined;
+}
+
+export function hasPatchDirective(value: JsonValue | undefined): boolean {
+  return isJsonObject(value) && value.$patch !== undefined;
+}
+
+/** Without the nested objects that have a `$patch`, of whatever value. Other directives stay, and become unknown fields. */
+export function withoutPatchDirectives(value: JsonValue, nulls: 'dropped' | 'kept'): JsonValue {
+  if (isJsonArray(value))
+    return value.filter((item) => !hasPatchDirective(item)).map((item) => withoutPatchDirectives(item, nulls));
+  if (!isJsonObject(value)) return value;
+  const kept: Record<string, JsonValue> = {};
+  for (const key of Object.keys(value)) {
+    const child = value[key];
+    if (child === undefined || (child === null && nulls === 'dropped') || hasPatchDirective(child)) continue;
+    setField(kept, key, withoutPatchDirectives(child, nulls));
+  }
+  return kept;
+}
+
+export function unknownPatchType(object: JsonObject): PatchError {
+  return new PatchError('unmergeable', `unknown patch type: ${asGoString(object.$patch)} in map: ${goText(object)}`);
+}
+
+export function expectList(value: JsonValue | undefined): JsonArray {
+  if (isJsonArray(value)) return value;
+  throw unexpectedType([], value);
+}
+
+export function expectObject(value: JsonValue | undefined): JsonObject {
+  if (isJsonObject(value)) return value;
+  throw unexpectedType({}, value);
+}
+
+function unexpectedType(expected: JsonValue, value: JsonValue | undefined): PatchError {
+  const received = value === null ? asGoString(null) : goTypeOf(value);
+  return new PatchError('unmergeable', `expected a ${goTypeOf(expected)}, but received a ${received}`);
+}
+
+/** Go's `%s`. */
+function asGoString(value: JsonValue | undefined): string {
+  if (value === null) return '%!s(<nil>)';
+  return typeof value === 'string' || typeof value === 'object' ? goText(value) : `%!s(${goTypeOf(value)}=${value})`;
+}
 
 /** All directives begin with a dollar; most objects have none. */
 function hasDirectives(object: JsonObject): boolean {
@@ -63,53 +85,15 @@ function hasDirectives(object: JsonObject): boolean {
   return false;
 }
 
-/** Value of the `$patch` directive of a list item. */
-export function itemDirective(item: JsonObject): JsonValue | undefined {
-  return item[patchDirective];
+function fieldAfter(prefix: string, key: string, subject: string): string {
+  if (key[prefix.length] !== '/') throw new PatchError('malformed', `invalid patch format of ${subject}`);
+  return key.slice(prefix.length + 1);
 }
 
-/** A part of the patch that the original lacks: taken as it is, without directives, nulls and items that only delete. */
-export function dropDirectives(value: JsonValue): JsonValue {
-  if (isJsonArray(value)) {
-    return value.filter((item) => !(isJsonObject(item) && patchDirective in item)).map(dropDirectives);
-  }
-  if (!isJsonObject(value)) return value;
-  const { patch, rest } = readDirectives(value);
-  if (patch === 'delete') return {};
-  const kept: Record<string, JsonValue | undefined> = { ...rest };
-  let hasNone = false;
-  for (const key in kept) {
-    const child = kept[key];
-    if (child === null || child === undefined) hasNone = true;
-    else kept[key] = dropDirectives(child);
-  }
-  return hasNone ? Object.fromEntries(Object.entries(kept).filter(([, child]) => child != null)) : kept;
-}
-
-export function unknownPatchType(directive: JsonValue | undefined, object: JsonObject): PatchError {
-  return new PatchError('unmergeable', `unknown patch type: ${goText(directive)} in map: ${goText(object)}`);
-}
-
-function patchOf(object: JsonObject): Directives['patch'] {
-  if (!Object.hasOwn(object, patchDirective)) return undefined;
-  const directive = object[patchDirective];
-  if (directive === 'replace' || directive === 'delete') return directive;
-  throw unknownPatchType(directive, object);
-}
-
-function retainKeysOf(
-  object: JsonObject,
-  rest: readonly (readonly [string, unknown])[],
-): ReadonlySet<string> | undefined {
-  const value = object[retainKeysDirective];
-  if (value === undefined) return undefined;
-  const keys = new Set(listOr(value, 'invalid patch format of retainKeys').map(String));
-  const stray = rest.find(([key, child]) => child !== null && !keys.has(key));
-  if (stray) throw new PatchError('malformed', 'invalid patch format of retainKeys');
-  return keys;
-}
-
-function listOr(value: JsonValue | undefined, message: string): JsonArray {
-  if (!isJsonArray(value)) throw new PatchError('malformed', message);
-  return value;
+function retainedKeys(listed: JsonValue, fields: JsonObject): ReadonlySet<unknown> {
+  const keys = isJsonArray(listed) ? new Set(listed) : undefined;
+  const isSet = (key: string) =>
+    fields[key] !== null && !key.startsWith(orderPrefix) && !key.startsWith(deletionPrefix);
+  if (keys && Object.keys(fields).every((key) => keys.has(key) || !isSet(key))) return keys;
+  throw new PatchError('malformed', 'invalid patch format of retainKeys');
 }

@@ -3,6 +3,7 @@ import { deepEqual } from '../object/deep-equal.ts';
 import { setField } from '../object/set-field.ts';
 import { Draft } from './draft.ts';
 import { isJsonArray, isJsonObject, type JsonArray, type JsonObject, type JsonValue } from './json-value.ts';
+import { type KeyOrders, keepWrittenOrder } from './key-order.ts';
 import { PatchError, PatchTestFailedError } from './patch-error.ts';
 
 /** Upstream refuses longer patches. */
@@ -48,12 +49,37 @@ export function jsonPatchFindings(operations: unknown): string[] {
   );
 }
 
+/** Upstream keeps added values as they are written, and sorts the keys of each object that an operation only reads. */
+export function noteJsonPatchOrders(orders: KeyOrders, document: unknown, operations: unknown): void {
+  const sortAll = (part: JsonValue | undefined): void => {
+    orders.delete(part);
+    if (isContainer(part)) Object.values(part).forEach(sortAll);
+  };
+  const tested = new Set<JsonValue | undefined>();
+  for (const { op, path, from, value } of operations as JsonObject[]) {
+    keepWrittenOrder(orders, value);
+    if (path === '') orders.delete(value);
+    if (op !== 'test' && op !== 'copy') continue;
+    let part = document as JsonValue | undefined;
+    for (const key of String(op === 'test' ? path : from)
+      .split('/')
+      .slice(1)) {
+      orders.delete(part);
+      part = isContainer(part) ? child(part, unescapePart(key)) : undefined;
+    }
+    if (op === 'test') tested.add(part);
+  }
+  tested.forEach(sortAll);
+}
+
 function applyOperation(draft: Draft, operation: JsonValue): void {
+  if (operation === null) throw inapplicable('Unexpected kind: unknown');
   if (!isJsonObject(operation)) throw malformed('json: cannot unmarshal into Go value of type jsonpatch.Operation');
   const path = operation.path;
   if (typeof path !== 'string')
     throw inapplicable(`${operation.op ?? 'unknown'} operation failed to decode path: missing value`);
-  if (path === '' && (operation.op === 'add' || operation.op === 'replace')) draft.root = addedValue(operation);
+  if (path === '' && operation.op === 'replace')
+    draft.root = isContainer(operation.value) ? operation.value : draft.root;
   else if (operation.op === 'add') add(draft, path, addedValue(operation));
   else if (operation.op === 'remove') remove(draft, path);
   else if (operation.op === 'replace') replace(draft, path, addedValue(operation));
@@ -144,12 +170,12 @@ function valueAt({ container, key }: Place, about: string): JsonValue | undefine
   return Object.hasOwn(container, key) ? container[key] : undefined;
 }
 
-/** Walks to the container that holds the last part of the path; `undefined` where there is none. */
+/** Walks to the container that holds the last part of the path; `undefined` where there is none. Upstream ignores what precedes the first slash. */
 function find(document: JsonValue, path: string): Place | undefined {
   const parts = path.split('/', requestSizeMax.depth + 2);
-  const [head, ...parents] = path.includes('~') ? parts.map(unescapePart) : parts;
+  const [, ...parents] = path.includes('~') ? parts.map(unescapePart) : parts;
   const key = parents.pop();
-  if (head !== '' || key === undefined || parents.length >= requestSizeMax.depth) return undefined;
+  if (key === undefined || parents.length >= requestSizeMax.depth) return undefined;
   let container: JsonValue | undefined = document;
   for (const parent of parents) container = isContainer(container) ? child(container, parent) : undefined;
   return isContainer(container) ? { container, parents, key } : undefined;
@@ -160,7 +186,7 @@ function isContainer(value: JsonValue | undefined): value is JsonObject | JsonAr
 }
 
 function child(container: JsonObject | JsonArray, key: string): JsonValue | undefined {
-  if (isJsonArray(container)) return /^-?\d+$/.test(key) ? container.at(Number(key)) : undefined;
+  if (isJsonArray(container)) return /^[+-]?\d+$/.test(key) ? container.at(Number(key)) : undefined;
   return Object.hasOwn(container, key) ? container[key] : undefined;
 }
 

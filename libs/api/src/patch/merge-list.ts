@@ -1,5 +1,5 @@
-import { dropDirectives, itemDirective, unknownPatchType } from './directives.ts';
-import { goText } from './go-text.ts';
+import { expectObject, unknownPatchType } from './directives.ts';
+import { goText, goTypeOf } from './go-text.ts';
 import { isJsonArray, isJsonObject, type JsonArray, type JsonObject, type JsonValue } from './json-value.ts';
 import { itemIdentity, orderItems, placesIn } from './order-items.ts';
 import { PatchError } from './patch-error.ts';
@@ -11,16 +11,23 @@ export type MergeItem = (original: JsonObject, patch: JsonObject, isRepeat: bool
 /** Merges two lists: scalars as a set, objects by the merge key of the field. */
 export function mergeList(original: JsonArray, patch: JsonArray, rule: FieldRule, mergeItem: MergeItem): JsonArray {
   if (original.length === 0 && patch.length === 0) return original;
-  if ([...original, ...patch].some(isJsonArray)) {
-    throw new PatchError('notApplicable', 'lists of lists are not supported');
-  }
-  if ([...original, ...patch].some(isJsonObject)) return mergeObjects(original, patch, rule, mergeItem);
+  if (holdObjects(original, patch)) return mergeObjects(original, patch, rule, mergeItem);
   return orderItems([...new Set([...original, ...patch])], patch, original, undefined);
 }
 
+/** Whether the items of both lists are objects. Throws unless there are some, and all of one type. */
+export function holdObjects(original: JsonArray, patch: JsonArray): boolean {
+  const items = [...original, ...patch];
+  if (items.length === 0) throw new PatchError('unmergeable', 'no elements in any of the given slices');
+  if (isJsonArray(items[0])) throw new PatchError('notApplicable', 'lists of lists are not supported');
+  const type = goTypeOf(items[0]);
+  if (items.every((item) => goTypeOf(item) === type)) return isJsonObject(items[0]);
+  throw new PatchError('unmergeable', `list element types are not identical: ${goText([original, patch])}`);
+}
+
 function mergeObjects(original: JsonArray, patch: JsonArray, rule: FieldRule, mergeItem: MergeItem): JsonArray {
-  const { mergeKey, owner } = rule;
-  if (!mergeKey) throw new PatchError('unmergeable', `cannot merge lists without merge key for ${owner}`);
+  const { mergeKey } = rule;
+  if (!mergeKey) throw new PatchError('unmergeable', 'cannot merge lists without merge key for struct');
   const special = applyItemDirectives(original, patch, mergeKey);
   const merged = [...special.original];
   const places = placesIn(merged, mergeKey);
@@ -28,10 +35,11 @@ function mergeObjects(original: JsonArray, patch: JsonArray, rule: FieldRule, me
   for (const item of special.patch) {
     const identity = identityOf(item, mergeKey);
     const index = places.get(identity);
-    if (index === undefined) places.set(identity, merged.push(dropDirectives(item)) - 1);
+    if (index === undefined) places.set(identity, merged.push(item) - 1);
     else merged[index] = mergeItem(merged[index] as JsonObject, item, named.has(identity));
     named.add(identity);
   }
+  for (const item of merged) mergeKeyOf(item, mergeKey);
   return orderItems(merged, special.patch, special.original, mergeKey);
 }
 
@@ -44,10 +52,8 @@ function applyItemDirectives(
   const plain: JsonObject[] = [];
   const deleted = new Set<string>();
   let replace = false;
-  for (const item of patch) {
-    if (!isJsonObject(item)) throw new PatchError('unmergeable', `expected a map, but received a ${typeName(item)}`);
-    const directive = itemDirective(item);
-    switch (directive) {
+  for (const item of patch.map(expectObject)) {
+    switch (item.$patch) {
       case undefined:
         plain.push(item);
         break;
@@ -60,21 +66,22 @@ function applyItemDirectives(
       case 'merge':
         throw new PatchError('unmergeable', 'merging lists cannot yet be specified in the patch');
       default:
-        throw unknownPatchType(directive, item);
+        throw unknownPatchType(item);
     }
   }
   return replace
-    ? { original: plain.map((item) => dropDirectives(item)), patch: [] }
+    ? { original: plain, patch: [] }
     : { original: original.filter((item) => !deleted.has(itemIdentity(item, mergeKey))), patch: plain };
 }
 
 function identityOf(item: JsonObject, mergeKey: string): string {
-  if (item[mergeKey] === undefined) {
-    throw new PatchError('unmergeable', `map: ${goText(item)} does not contain declared merge key: ${mergeKey}`);
-  }
+  mergeKeyOf(item, mergeKey);
   return itemIdentity(item, mergeKey);
 }
 
-function typeName(value: JsonValue): string {
-  return value === null ? 'nil' : typeof value;
+/** Throws for an item without one. */
+export function mergeKeyOf(item: JsonValue | undefined, mergeKey: string): JsonValue {
+  const value = expectObject(item)[mergeKey];
+  if (value !== undefined) return value;
+  throw new PatchError('unmergeable', `map: ${goText(item)} does not contain declared merge key: ${mergeKey}`);
 }

@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonObject, type JsonValue } from './json-value.ts';
+import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from './json-value.ts';
 import { PatchError } from './patch-error.ts';
 
 /**
@@ -11,6 +11,8 @@ export function applyMergePatch<T>(document: T, patch: unknown): T {
 }
 
 function merge(target: JsonValue | undefined, patch: JsonValue): JsonValue {
+  // Unlike the RFC, upstream also removes null fields from a list's items.
+  if (isJsonArray(patch) && !isJsonObject(target)) return patch.map((item) => merge(undefined, item));
   if (!isJsonObject(patch)) return patch;
   const merged = new Map(Object.entries(isJsonObject(target) ? target : {}));
   for (const [key, value] of Object.entries(patch)) {

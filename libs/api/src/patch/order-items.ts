@@ -17,7 +17,7 @@ export function orderItems(
     return { item, wanted: inWanted.get(identity) ?? -1, live: inLive.get(identity) ?? -1 };
   });
   const named = placed.filter((one) => one.wanted >= 0).sort((a, b) => a.wanted - b.wanted);
-  const others = placed.filter((one) => one.wanted < 0).sort((a, b) => a.live - b.live);
+  const others = inLiveOrder(placed.filter((one) => one.wanted < 0));
   const ordered: JsonValue[] = [];
   let next = 0;
   for (const { item, live: place } of named) {
@@ -27,6 +27,18 @@ export function orderItems(
     ordered.push(item);
   }
   return [...ordered, ...others.slice(next).map(({ item }) => item)];
+}
+
+/** Go sorts up to this many items by insertion. */
+const insertionSortMax = 20;
+
+/** Upstream's comparison puts an item that the live list lacks both before and after any other, so the algorithm decides. */
+function inLiveOrder<T extends { readonly live: number }>(items: T[]): T[] {
+  if (items.length > insertionSortMax) return items.sort((a, b) => a.live - b.live);
+  const sorted: T[] = [];
+  for (const item of items)
+    sorted.splice(sorted.findLastIndex(({ live }) => live >= 0 && live <= item.live) + 1, 0, item);
+  return sorted;
 }
 
 /**

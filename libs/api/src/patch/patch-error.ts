@@ -8,7 +8,7 @@ export type PatchErrorReason =
   | 'tooMuchCopied'
   /** The patch is well formed but does not fit the object: 422. */
   | 'notApplicable'
-  /** A list or map lacks what merging needs: 400. Upstream answers 500, but it is the client's mistake. */
+  /** A list or map lacks what merging needs: 500, as upstream responds. */
   | 'unmergeable';
 
 /** A patch that cannot be applied. The message is upstream's. */

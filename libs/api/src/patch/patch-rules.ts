@@ -1,8 +1,11 @@
-import type { FieldType, ObjectSchema, TypeSchemas } from '../schema/type-schemas.ts';
+import type { FieldType, TypeSchemas } from '../schema/type-schemas.ts';
 import { PatchError } from './patch-error.ts';
 
-/** The type that a part of the document has; `undefined` in free JSON and in the values of maps. */
-export type PatchSchema = { readonly object: ObjectSchema; readonly types: TypeSchemas } | undefined;
+/** The type that a part of the document has. */
+export interface PatchSchema {
+  readonly type: FieldType;
+  readonly types: TypeSchemas;
+}
 
 /** How strategic merge treats one field. */
 export interface FieldRule {
@@ -12,43 +15,33 @@ export interface FieldRule {
   readonly replace: boolean;
   /** Lists of objects: the field that tells the items apart. */
   readonly mergeKey: string | undefined;
-  readonly type: FieldType | undefined;
   /** The type below the field: of the object itself, or of a list's items. */
-  readonly child?: PatchSchema;
-  /** The type that holds the field, for errors. */
-  readonly owner: string;
+  readonly child: PatchSchema;
 }
 
-const free: FieldRule = { merge: false, replace: false, mergeKey: undefined, type: undefined, owner: '' };
-
-/** Fails for a field that the type does not have, as upstream words it. */
-export function fieldRule(schema: PatchSchema, key: string): FieldRule {
-  if (!schema) return free;
-  const owner = schema.object.typeName.split('.').at(-1) ?? '';
-  const field = schema.object.fields.get(key);
+/** Fails for a field that the type does not have, and so for all of maps and free JSON. */
+export function fieldRule({ type, types }: PatchSchema, key: string, form: 'object' | 'list'): FieldRule {
+  if (type.kind !== 'object' && type.kind !== 'any') {
+    throw new PatchError(
+      'unmergeable',
+      `merging an object in json but data type is not struct, instead is: ${type.kind}`,
+    );
+  }
+  const field = type.kind === 'object' ? types.get(type.typeName).fields.get(key) : undefined;
   if (!field) {
+    const owner = type.typeName.split('.').at(-1);
     throw new PatchError(
       'unmergeable',
       `unable to find api field in struct ${owner} for the json field ${JSON.stringify(key)}`,
     );
   }
+  if (form === 'list' && field.type.kind !== 'list' && field.zero !== 'kept') {
+    throw new PatchError('unmergeable', 'expected slice or array type, but got: struct');
+  }
   return {
     merge: field.patchStrategies.includes('merge'),
     replace: field.patchStrategies.includes('replace'),
     mergeKey: field.mergeKey,
-    type: field.type,
-    child: schemaOf(field.type, schema.types),
-    owner,
+    child: { type: field.type.kind === 'list' ? field.type.items : field.type, types },
   };
-}
-
-function schemaOf(type: FieldType, types: TypeSchemas): PatchSchema {
-  switch (type.kind) {
-    case 'object':
-      return { object: types.get(type.typeName), types };
-    case 'list':
-      return schemaOf(type.items, types);
-    default:
-      return undefined;
-  }
 }

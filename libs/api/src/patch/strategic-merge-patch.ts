@@ -1,9 +1,17 @@
 import { JsonTally } from '../limits/json-size.ts';
 import { TypeSchemas } from '../schema/type-schemas.ts';
-import { dropDirectives, itemDirective, readDirectives } from './directives.ts';
-import { goText } from './go-text.ts';
+import {
+  deletionTarget,
+  expectList,
+  hasPatchDirective,
+  readDirectives,
+  unknownPatchType,
+  withoutPatchDirectives,
+} from './directives.ts';
+import { checkOrderable, checkPatchOrder } from './element-order.ts';
+import { goText, goTypeOf } from './go-text.ts';
 import { isJsonArray, isJsonObject, type JsonArray, type JsonObject, type JsonValue } from './json-value.ts';
-import { mergeList } from './merge-list.ts';
+import { holdObjects, mergeKeyOf, mergeList } from './merge-list.ts';
 import { orderItems, placesAfter } from './order-items.ts';
 import { PatchError } from './patch-error.ts';
 import { type FieldRule, fieldRule, type PatchSchema } from './patch-rules.ts';
@@ -20,107 +28,126 @@ export function applyStrategicMergePatch<T>(
   types = TypeSchemas.builtIn(),
 ): T {
   if (!isJsonObject(patch) || !isJsonObject(document)) throw new PatchError('malformed', 'invalid JSON document');
-  const schema = { object: types.get(typeName), types };
-  return mergeObject(document, patch, schema, new JsonTally()) as T;
+  return new StrategicMerge().object(document, patch, { type: types.typeOf(typeName), types }) as T;
 }
 
-/**
- * Merges one object. `schema` is absent below free JSON and maps, where nothing but plain merging is known. `repeats`: the list items that
- * were merged anew because the patch names their key more than once.
- */
-function mergeObject(original: JsonObject, patch: JsonObject, schema: PatchSchema, repeats: JsonTally): JsonObject {
-  const directives = readDirectives(patch);
-  if (directives.patch === 'replace') return dropDirectives(directives.rest) as JsonObject;
-  if (directives.patch === 'delete') return {};
-  const merged = new Map(Object.entries(original));
-  if (directives.retainKeys) {
-    for (const key of merged.keys()) if (!directives.retainKeys.has(key)) merged.delete(key);
-  }
-  const pending = new Map(Object.entries(directives.rest));
-
-  for (const [key, order] of directives.elementOrders) {
-    const list = orderedList(key, merged.get(key), pending.get(key), order, schema, repeats);
-    if (list) merged.set(key, list);
-    if (list || isJsonArray(pending.get(key))) pending.delete(key);
-  }
-  for (const [key, values] of directives.deletedPrimitives) {
-    const list = merged.get(key);
-    const deleted = new Set(values);
-    if (isJsonArray(list))
-      merged.set(
-        key,
-        list.filter((item) => !deleted.has(item)),
-      );
-  }
-  for (const [key, value] of pending) {
-    if (value === null || value === undefined) merged.delete(key);
-    else merged.set(key, mergeValue(key, merged.get(key), value, schema, repeats));
-  }
-  return Object.fromEntries(merged) as JsonObject;
-}
-
-function mergeValue(
-  key: string,
-  original: JsonValue | undefined,
-  patch: JsonValue,
-  schema: PatchSchema,
-  repeats: JsonTally,
-): JsonValue {
-  if (isJsonObject(original) && isJsonObject(patch)) {
-    const rule = fieldRule(schema, key);
-    return rule.replace ? patch : mergeObject(original, patch, rule.child, repeats);
-  }
-  if (isJsonArray(original) && isJsonArray(patch)) {
-    const rule = fieldRule(schema, key);
-    return rule.merge ? mergeLists(original, patch, rule, repeats) : patch;
-  }
-  return dropDirectives(patch);
-}
-
-function mergeLists(original: JsonArray, patch: JsonArray, rule: FieldRule, repeats: JsonTally): JsonArray {
-  return mergeList(original, patch, rule, (item, change, isRepeat) => {
-    if (isRepeat && !repeats.add(item)) {
-      throw new PatchError('tooLarge', `list items whose merge key the patch repeats add up to ${repeats.excess}`);
-    }
-    return mergeObject(item, change, rule.child, repeats);
+/** A patch that applies, as upstream quotes it when the result cannot be decoded: without the parts that merging has used up. */
+export function spentPatchText(
+  typeName: string,
+  document: unknown,
+  patch: unknown,
+  types = TypeSchemas.builtIn(),
+): string {
+  const remains = new Map<JsonValue, JsonValue>();
+  new StrategicMerge(remains).object(document as JsonObject, patch as JsonObject, {
+    type: types.typeOf(typeName),
+    types,
   });
+  const spent = (part: JsonValue = null): JsonValue => {
+    const left = remains.get(part) ?? part;
+    if (!isJsonObject(left)) return isJsonArray(left) ? left.map(spent) : left;
+    return Object.fromEntries(Object.entries(left).map(([key, child]) => [key, spent(child)]));
+  };
+  return goText(spent(patch as JsonValue));
 }
 
-/** The list of a field that the patch gives an order for; `undefined` where neither side has the field. */
-function orderedList(
-  key: string,
-  original: JsonValue | undefined,
-  patch: JsonValue | undefined,
-  order: JsonArray,
-  schema: PatchSchema,
-  repeats: JsonTally,
-): JsonArray | undefined {
-  const originalList = isJsonArray(original) ? original : undefined;
-  const patchList = isJsonArray(patch) ? patch : undefined;
-  if (!originalList && !patchList) return undefined;
-  const rule = fieldRule(schema, key);
-  if (patchList) checkOrder(patchList, order, rule.mergeKey);
-  const merged =
-    originalList && patchList
-      ? mergeLists(originalList, patchList, rule, repeats)
-      : (originalList ?? (dropDirectives(patchList ?? []) as JsonArray));
-  return orderItems(merged, order, placesAfter(originalList ?? [], merged, rule.mergeKey), rule.mergeKey);
-}
+type Field = JsonValue | undefined;
 
-/** The patch's own list must stand in the order that it asks for. */
-function checkOrder(patchList: JsonArray, order: JsonArray, mergeKey: string | undefined): void {
-  const identity = (item: JsonValue) => (mergeKey && isJsonObject(item) ? item[mergeKey] : item);
-  const wanted = order.map(identity);
-  let position = 0;
-  for (const item of patchList) {
-    if (isJsonObject(item) && itemDirective(item) === 'delete') continue;
-    const found = wanted.indexOf(identity(item), position);
-    if (found < 0) {
-      throw new PatchError(
-        'unmergeable',
-        `The order in patch list:\n${goText(patchList)}\n doesn't match $setElementOrder list:\n${goText(order)}\n`,
+class StrategicMerge {
+  /** The list items that were merged anew because the patch names their key more than once. */
+  private readonly repeats = new JsonTally();
+
+  /** `remains` gets what is left of each object of the patch. */
+  constructor(private readonly remains?: Map<JsonValue, JsonValue>) {}
+
+  object(original: JsonObject, patch: JsonObject, schema: PatchSchema): JsonObject {
+    if (hasPatchDirective(patch)) return this.replacement(patch);
+    const { retainKeys, elementOrders = [], rest } = readDirectives(patch);
+    const fields = Object.entries(original);
+    const merged = new Map(retainKeys ? fields.filter(([key]) => retainKeys.has(key)) : fields);
+    const pending = new Map(Object.entries(rest));
+    for (const [key, order] of elementOrders) {
+      const [live, items] = [merged.get(key), pending.get(key)].map((list) =>
+        list === undefined ? list : expectList(list),
       );
+      const rule = fieldRule(schema, key, 'list');
+      if (live || items) merged.set(key, this.ordered(live, items, order, rule));
+      pending.delete(key);
     }
-    position = found + 1;
+    this.remains?.set(patch, Object.fromEntries(pending));
+    for (const [name, value] of pending) {
+      const key = deletionTarget(name) ?? name;
+      const result = this.field(key, merged.get(key), value, schema, key !== name);
+      if (result === undefined) merged.delete(key);
+      else merged.set(key, result);
+    }
+    return Object.fromEntries(merged);
+  }
+
+  private replacement(patch: JsonObject): JsonObject {
+    const { $patch, ...rest } = patch;
+    if ($patch === 'delete') return {};
+    if ($patch !== 'replace') throw unknownPatchType(patch);
+    this.remains?.set(patch, rest);
+    return rest;
+  }
+
+  /** `isDeletion`: from `$deleteFromPrimitiveList`, which merges as usual what is no list of scalars. */
+  private field(key: string, original: Field, patch: Field, schema: PatchSchema, isDeletion: boolean): Field {
+    if (patch === null || patch === undefined) return undefined;
+    if (isJsonObject(original) && isJsonObject(patch)) {
+      const rule = fieldRule(schema, key, 'object');
+      return rule.replace ? patch : this.object(original, patch, rule.child);
+    }
+    if (isJsonArray(original) && isJsonArray(patch)) {
+      const rule = fieldRule(schema, key, 'list');
+      if (isDeletion) return this.deleted(original, patch, rule);
+      return rule.merge ? this.list(original, patch, rule) : patch;
+    }
+    return isDeletion && goTypeOf(original) !== goTypeOf(patch) ? original : this.added(patch);
+  }
+
+  private added(patch: JsonValue): Field {
+    if (this.remains) {
+      for (const part of isJsonArray(patch) ? patch : [patch])
+        this.remains.set(part, withoutPatchDirectives(part, 'dropped'));
+    }
+    return hasPatchDirective(patch) ? undefined : withoutPatchDirectives(patch, 'dropped');
+  }
+
+  private deleted(original: JsonArray, patch: JsonArray, rule: FieldRule): JsonArray {
+    if (original.length === 0) return original;
+    if (holdObjects(original, patch)) return this.list(original, patch, rule);
+    const deleted = new Set(patch);
+    return original.filter((item) => !deleted.has(item));
+  }
+
+  private list(original: JsonArray, patch: JsonArray, rule: FieldRule): JsonArray {
+    return mergeList(original, patch, rule, (item, change, isRepeat) => {
+      if (isRepeat && !this.repeats.add(item)) {
+        throw new PatchError(
+          'tooLarge',
+          `list items whose merge key the patch repeats add up to ${this.repeats.excess}`,
+        );
+      }
+      return this.object(item, change, rule.child);
+    });
+  }
+
+  private ordered(
+    original: JsonArray | undefined,
+    patch: JsonArray | undefined,
+    order: JsonArray,
+    rule: FieldRule,
+  ): JsonArray {
+    const { mergeKey } = rule;
+    const [live, items] = [original ?? [], patch ?? []];
+    checkPatchOrder(items, order, mergeKey);
+    let merged = original ?? expectList(withoutPatchDirectives(items, 'kept'));
+    if (original && patch) merged = rule.merge ? this.list(original, patch, rule) : patch;
+    if (mergeKey) checkOrderable(merged, order, mergeKey);
+    if (holdObjects(live, items) && mergeKey) for (const item of order) mergeKeyOf(item, mergeKey);
+    const isReplaced = !rule.merge || items.some((item) => isJsonObject(item) && item.$patch === 'replace');
+    return orderItems(merged, order, isReplaced ? live : placesAfter(live, merged, mergeKey), mergeKey);
   }
 }

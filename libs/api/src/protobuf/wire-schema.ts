@@ -67,6 +67,11 @@ export class WireSchemas {
     return message;
   }
 
+  /** A type's JSON fields in the order of its Go struct, without `kind` and `apiVersion`. None for a type without a message. */
+  fieldNames(name: string): string[] {
+    return (this.facts[name] ?? []).flatMap(([, field, type]) => (field === '' ? this.fieldNames(type) : field));
+  }
+
   /** The message of a kind; `undefined` for kinds that upstream has no message for either (Table, custom resources). */
   messageOf(apiVersion: string, kind: string): WireMessage | undefined {
     const [group, version] = apiVersion.includes('/') ? apiVersion.split('/') : ['', apiVersion];
