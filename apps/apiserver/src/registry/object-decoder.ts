@@ -85,7 +85,7 @@ export class ObjectDecoder {
     if (findings.length > 0 && validation === 'Strict') {
       throw invalidPatch(patched, `strict decoding error: ${findings.join(', ')}`);
     }
-    const fields = { ...inspected.fields, kind: info.kind, apiVersion: apiVersionOf(info) };
+    const fields = withKind(inspected.fields, info);
     if (validation === 'Warn') for (const finding of findings) notes.warn(finding);
     return completed(fields, context);
   }
@@ -161,7 +161,7 @@ export class ObjectDecoder {
     const findings = [...unknownFields.map(unknownField), ...duplicateFields.map(duplicateField)].slice(0, findingsMax);
     if (findings.length > 0 && validation === 'Strict') throw strictDecoding(got, findings);
     return {
-      fields: { ...fields, kind: expected.kind, apiVersion: apiVersionOf(expected) },
+      fields: withKind(fields, expected),
       warnings: validation === 'Warn' ? findings : [],
     };
   }
@@ -194,9 +194,9 @@ function inspect(
 ): Inspected {
   if (custom !== undefined) {
     const { value, unknownFields, typeErrors } = custom.decode(fields);
-    return { fields: value, unknownFields, typeErrors };
+    return { fields: { ...value }, unknownFields, typeErrors };
   }
-  if (typeName === '') return { fields, unknownFields: [], typeErrors: [] };
+  if (typeName === '') return { fields: { ...fields }, unknownFields: [], typeErrors: [] };
   const { pruned, unknownFields, typeErrors } = checkShape(typeName, fields, '', release?.types, options);
   return { fields: pruned as Record<string, unknown>, unknownFields, typeErrors };
 }
@@ -219,6 +219,11 @@ function inspectInOrder(
       ? text()
       : encodeInOrder(fields, structOrders(info.typeName, fields, info.release?.types));
   return inspect(parseExactJson(json) as Record<string, unknown>, info, options);
+}
+
+/** In place, since a copy would lose the note of lists that were sent empty. */
+function withKind(fields: Record<string, unknown>, expected: ExpectedKind): Record<string, unknown> {
+  return Object.assign(fields, { kind: expected.kind, apiVersion: apiVersionOf(expected) });
 }
 
 /** In the stored version, with defaults. */

@@ -5,6 +5,7 @@ import { deepEqual } from '../object/deep-equal.ts';
 import { inRelease } from '../release/current-release.ts';
 import { defaultRelease, type KubernetesRelease } from '../release/kubernetes-release.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
+import { withEmptyLists } from '../schema/sent-empty.ts';
 import { ancientChanges } from './ancient-changes.ts';
 import { ApplyConflictsError } from './apply-conflicts.ts';
 import { misfitOf } from './check-applied-value.ts';
@@ -92,11 +93,12 @@ export class FieldManager {
   /** As `update`, within a task. */
   *updating(
     live: ApiObject | undefined,
-    object: ApiObject,
+    decoded: ApiObject,
     manager: string,
     now: string,
     pause: Pause = noPause,
   ): Task<ManagedFieldsEntry[] | undefined> {
+    const object = withEmptyLists(decoded);
     if (this.storedMisfit(object) ?? this.storedMisfit(live)) return undefined;
     const given = this.givenEntries(live, object);
     const isPlainCreate = live === undefined && given === undefined;

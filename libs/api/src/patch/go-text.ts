@@ -1,3 +1,4 @@
+import { goFloat } from '../errors/go-number.ts';
 import { goQuote } from '../errors/go-quote.ts';
 import { isJsonArray, isJsonObject, type JsonValue } from './json-value.ts';
 
@@ -40,6 +41,5 @@ function isFloat(value: unknown): value is number {
 }
 
 function scalarText(value: unknown): string {
-  if (!isFloat(value) || (Math.abs(value) >= 1e-4 && Math.abs(value) < 1e6)) return String(value);
-  return value.toExponential().replace(/(?<=e.)\d$/, '0$&');
+  return isFloat(value) ? goFloat(value) : String(value);
 }

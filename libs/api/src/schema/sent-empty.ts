@@ -1,3 +1,5 @@
+import { isRecord } from './json-object.ts';
+
 const emptyFields = new WeakMap<object, Record<string, object>>();
 
 /** Decoding drops empty lists and maps, which Go tells from absent ones until the object is stored. */
@@ -18,4 +20,15 @@ export function hasSentEmpty(value: unknown): boolean {
     Object.keys(emptyFields.get(value) ?? {}).some((name) => !(name in value)) ||
     Object.values(value).some(hasSentEmpty)
   );
+}
+
+/** With `[]` for the lists of an object and its spec that were sent empty and are stored as null. The object itself if there is none. */
+export function withEmptyLists<T extends object>(decoded: T): T {
+  const fields = decoded as Record<string, unknown>;
+  const changed: [string, unknown][] = Object.entries(emptyFields.get(decoded) ?? {}).filter(
+    ([name]) => fields[name] === null,
+  );
+  const spec = isRecord(fields.spec) ? withEmptyLists(fields.spec) : fields.spec;
+  if (spec !== fields.spec) changed.push(['spec', spec]);
+  return changed.length === 0 ? decoded : { ...decoded, ...Object.fromEntries(changed) };
 }
