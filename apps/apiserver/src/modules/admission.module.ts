@@ -10,6 +10,7 @@ import { DeviceGuard } from '../admission/devices/device-guard.ts';
 import { storedConfigurations } from '../admission/matching/configuration-source.ts';
 import { RequestMatcher } from '../admission/matching/request-matcher.ts';
 import { selectPlugins } from '../admission/plugin-selection.ts';
+import { ParamGuard } from '../admission/policy/param-guard.ts';
 import { policyPlugins } from '../admission/policy/policy-plugins.ts';
 import { EscalationGuard } from '../admission/rbac/escalation-guard.ts';
 import { StaticManifests } from '../admission/static-manifests/static-manifests.ts';
@@ -111,6 +112,7 @@ export const STATIC_MANIFESTS = token<StaticManifests | undefined>('STATIC_MANIF
         ];
         return new AdmissionChain([
           new EscalationGuard(rbac, authorizer),
+          new ParamGuard(lookup, catalog, authorizer),
           new DeviceGuard(reader, authorizer),
           ...(release.has('podCertificateRequestsAreStable')
             ? [new PodCertificateGuard(new SignerAuthorization(authorizer), host.clock)]

@@ -6,13 +6,14 @@ import { misconfigure } from './configurations.ts';
 import { sendHeaderTexts } from './header-texts.ts';
 import { matchRequests } from './matching.ts';
 import { runMutatingPolicies } from './mutating-policies.ts';
+import { referToParams } from './param-permissions.ts';
 import { reinvokeMutators } from './reinvocation.ts';
 import { observeReviews } from './reviews.ts';
 import { Stage } from './stage.ts';
 import { runValidatingPolicies } from './validating-policies.ts';
 import { sendResponses } from './webhook-responses.ts';
 
-/** Each topic with its number of scripts at scale 1. The first script of a topic also has its hand-picked cases. */
+/** Each topic with its number of scripts at scale 1. The first script of a topic runs at every scale, and has its hand-picked cases. */
 const topics: Record<string, readonly [number, (stage: Stage, isFirst: boolean) => Promise<void>]> = {
   'mutating-policies': [4, runMutatingPolicies],
   'validating-policies': [4, runValidatingPolicies],
@@ -20,7 +21,8 @@ const topics: Record<string, readonly [number, (stage: Stage, isFirst: boolean) 
   responses: [4, sendResponses],
   matching: [4, matchRequests],
   reinvocation: [2, reinvokeMutators],
-  configurations: [1, misconfigure],
+  configurations: [0, misconfigure],
+  'param-permissions': [0, referToParams],
   headers: [2, sendHeaderTexts],
   compilation: [4, compileExpressions],
   evaluation: [8, evaluateExpressions],
@@ -35,7 +37,7 @@ export const admission: Suite = {
   scripts: (scale) =>
     Object.entries(topics).flatMap(([topic, [count, run]]) =>
       Array.from(
-        { length: Math.ceil(count * scale) },
+        { length: Math.max(1, Math.ceil(count * scale)) },
         (_, index): Script => ({
           name: `${topic}-${index}`,
           run: (session: Session) => Stage.use(session, (stage) => run(stage, index === 0)),
