@@ -156,7 +156,7 @@ describe('admission webhooks', () => {
       expect(server.at('/no')).toHaveLength(1);
       server.on('/no', () => ({ allowed: true }));
       await cluster.raw.request('DELETE', configMaps);
-      const names = server.at('/no').map(({ review }) => review.request.name);
+      const names = server.at('/no').map(({ review }) => review.request.oldObject.metadata.name);
       expect(names.slice(1).sort()).toEqual(['one', 'two']);
     });
 

@@ -20,8 +20,10 @@ export interface AdmissionAttributes {
   readonly object: ApiObject | undefined;
   /** The object as it stands; nothing with CREATE and CONNECT. Never changed. */
   readonly old: ApiObject | undefined;
-  /** `CreateOptions`, `UpdateOptions`, `PatchOptions` or `DeleteOptions` of the request. */
+  /** `CreateOptions`, `UpdateOptions` or `DeleteOptions` of the request. */
   readonly options: Readonly<Record<string, unknown>>;
+  /** The body of a PUT to `scale`, which mutating admission gets as it is. */
+  readonly sentScale?: object | undefined;
   readonly user: UserInfo;
   readonly dryRun: boolean;
   /** Aborts when the client is gone. */

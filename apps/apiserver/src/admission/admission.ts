@@ -4,7 +4,7 @@ import type { ResourceContext } from '../registry/resource-context.ts';
 import type { AdmissionAttributes } from './admission-attributes.ts';
 import { isOf } from './admission-subject.ts';
 import { Reinvocation } from './reinvocation.ts';
-import { admissionView, takeBackView } from './scale-view.ts';
+import { admissionView, mutatingView, takeBackView } from './scale-view.ts';
 
 /** One rule of admission. Both steps refuse by throwing an `ApiError`; an update may be admitted more than once when it is retried. */
 export interface AdmissionPlugin {
@@ -26,7 +26,7 @@ export class AdmissionChain {
 
   *admit(attributes: AdmissionAttributes): Task<void> {
     const reinvocation = new Reinvocation();
-    const view = admissionView(attributes);
+    const view = mutatingView(attributes);
     const { mutating } = this.pluginsFor(attributes.info);
     do {
       for (const plugin of mutating) {
@@ -79,6 +79,7 @@ export function attributesOf(
     namespace: target.namespace,
     name: target.name,
     user,
+    sentScale: context.sentScale,
     dryRun,
     signal: request.signal,
     warn: (text) => notes.warn(text),

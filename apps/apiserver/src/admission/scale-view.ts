@@ -1,6 +1,7 @@
 import { type ApiObject, copyJson, isRecord, type ScalePaths } from '@orrery/api';
+import { readSimplePath } from '@orrery/custom-resource';
 import type { AdmissionAttributes } from './admission-attributes.ts';
-import { scaleOf, withReplicas } from './scale.ts';
+import { type ScaleView, scaleOf, withReplicas } from './scale.ts';
 
 /** The same request as admission is to see it: with `scale` the objects are Scales, as the client sends them. */
 export function admissionView(attributes: AdmissionAttributes): AdmissionAttributes {
@@ -8,6 +9,27 @@ export function admissionView(attributes: AdmissionAttributes): AdmissionAttribu
   if (subresource !== 'scale' || object === undefined || object.kind === 'Scale') return attributes;
   const paths = requested.custom?.scale;
   return { ...attributes, object: asScale(object, paths), old: old && asScale(old, paths) };
+}
+
+/** Before the Scale is merged into its workload, it is what the client sent, and has the managers of the replicas. */
+export function mutatingView(attributes: AdmissionAttributes): AdmissionAttributes {
+  const view = admissionView(attributes);
+  if (view === attributes) return view;
+  const { sentScale, namespace, requested } = attributes;
+  const path = requested.custom?.scale?.specReplicasPath ?? '.spec.replicas';
+  const object = { ...view.object, ...copyJson(sentScale ?? {}) } as ApiObject & Pick<ScaleView, 'spec'>;
+  if (namespace !== '') object.metadata.namespace = namespace;
+  if (object.spec.replicas) addManagers(object, attributes.object, path);
+  if (view.old) addManagers(view.old, attributes.old, path);
+  return { ...view, object };
+}
+
+function addManagers(scale: ApiObject, workload: ApiObject | undefined, replicasPath: string): void {
+  const path = replicasPath.replaceAll('.', '.f:');
+  const entries = (workload?.metadata.managedFields ?? [])
+    .filter(({ fieldsV1 }) => readSimplePath(fieldsV1 ?? {}, path).kind === 'found')
+    .map((entry) => ({ ...entry, apiVersion: scale.apiVersion, fieldsV1: { 'f:spec': { 'f:replicas': {} } } }));
+  if (entries.length > 0) scale.metadata.managedFields = entries;
 }
 
 /** Brings what admission has changed about the view back into the request. */

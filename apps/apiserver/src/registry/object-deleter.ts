@@ -1,6 +1,7 @@
-import { type ApiObject, invalid, isNotFound, notFound, strategyOf } from '@orrery/api';
-import { forEachBounded, type Host, runTask } from '@orrery/runtime';
+import { type ApiObject, invalid, isNotFound, Namespace, notFound, Pod, strategyOf } from '@orrery/api';
+import { forEachBounded, type Host, runTask, type Task } from '@orrery/runtime';
 import { type AdmissionChain, attributesOf } from '../admission/admission.ts';
+import { isOf } from '../admission/admission-subject.ts';
 import type { CachedObject } from '../cache/cached-object.ts';
 import {
   checkPreconditions,
@@ -48,18 +49,7 @@ export class ObjectDeleter {
         if (current === undefined) throw notFound(context.info, target.name);
         const { object } = current;
         checkPreconditions(context.info, object, options);
-        const attributes = {
-          ...attributesOf(context, write.dryRun),
-          operation: 'DELETE' as const,
-          object: undefined,
-          old: object,
-          options: { kind: 'DeleteOptions', apiVersion: 'meta.k8s.io/v1', ...options },
-        };
-        // An eviction has been admitted as such, as upstream does.
-        if (target.subresource === '') {
-          await runTask(this.admission.admit(attributes));
-          await runTask(this.admission.validate(attributes));
-        }
+        await runTask(this.admit(context, options, object));
         if (object.metadata.deletionTimestamp === undefined) {
           strategy.prepareForDelete?.(object, strategyContext(this.host, target.namespace));
           mark?.(object as T);
@@ -73,6 +63,8 @@ export class ObjectDeleter {
       }),
     );
     if (removesNext) {
+      // Upstream admits each of the two writes.
+      if (!write.dryRun) await runTask(this.admit(context, options, result.object.object));
       const deletionRevision = write.dryRun ? undefined : await this.removeMarked(address, write, result.object);
       result = { ...result, outcome: 'deleted', deletionRevision };
       if (deletionRevision === undefined) return result;
@@ -95,6 +87,32 @@ export class ObjectDeleter {
         if (!isNotFound(error)) throw error;
       }
     });
+  }
+
+  /** Admission sees the options as the kind has completed them. */
+  private *admit(context: ResourceContext, options: DeletionOptions, old: ApiObject): Task<void> {
+    const { stored, target } = context;
+    // An eviction has been admitted as such, as upstream does.
+    if (target.subresource !== '') return;
+    const { dryRun } = writeOptionsOf(context);
+    const attributes = {
+      ...attributesOf(context, dryRun),
+      ...(target.verb === 'deletecollection' && { name: '' }),
+      operation: 'DELETE' as const,
+      object: undefined,
+      old,
+      options: {
+        ...options,
+        kind: 'DeleteOptions',
+        apiVersion: 'meta.k8s.io/v1',
+        ...(dryRun && { dryRun: ['All'] }),
+        ...(isOf(stored, Pod) &&
+          target.verb === 'delete' && { gracePeriodSeconds: strategyOf(stored).gracePeriodSeconds(old, options) }),
+        ...(isOf(stored, Namespace) && { preconditions: { ...options.preconditions, uid: old.metadata.uid } }),
+      },
+    };
+    yield* this.admission.admit(attributes);
+    yield* this.admission.validate(attributes);
   }
 
   /** The revision of the removal; `undefined` where another request has removed it in the meantime. */

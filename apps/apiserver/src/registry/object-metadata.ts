@@ -28,7 +28,7 @@ export function adoptName(object: ApiObject, context: ResourceContext): void {
   }
 }
 
-/** Throws `Conflict` or `Invalid` unless the writer knows the state that it replaces. An unconditional update gets the current version. */
+/** Throws `Conflict` or `Invalid` unless the writer knows the state that it replaces. `0` becomes the current version. */
 export function checkResourceVersion(
   object: ApiObject,
   context: ResourceContext,
@@ -38,7 +38,7 @@ export function checkResourceVersion(
   const { info, target } = context;
   const given = revisionOf(object);
   if (given === 0) {
-    object.metadata.resourceVersion = String(revision);
+    if (object.metadata.resourceVersion) object.metadata.resourceVersion = String(revision);
     if (unconditional) return;
     const error = invalidValue('metadata.resourceVersion', 0, 'must be specified for an update');
     throw invalid({ group: info.group, kind: info.resource }, target.name, [error]);

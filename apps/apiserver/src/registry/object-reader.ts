@@ -53,13 +53,14 @@ export class ObjectReader {
   }
 
   /** The newest objects that the request's selectors choose; no more than its `limit`. */
-  async select(context: ResourceContext): Promise<readonly CachedObject[]> {
+  async select(context: ResourceContext): Promise<{ objects: readonly CachedObject[]; revision: number }> {
     const { limit, continue: token } = listOptionsOf(context.request.query, 'list');
     await this.reach({ kind: 'newest' });
     const filter = filterOf(context);
     const from = token === '' ? filter.prefix : decodeContinue(token, filter.prefix).from;
+    const { revision } = this.cache;
     const objects = await this.versions.serve(context.stored, this.resource(context).range(filter.prefix, from));
-    return pageOf(objects, filter, limit).objects;
+    return { objects: pageOf(objects, filter, limit).objects, revision };
   }
 
   async list(context: ResourceContext, representation: Representation): Promise<ApiResponse> {

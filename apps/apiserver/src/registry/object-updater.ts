@@ -163,12 +163,13 @@ export class ObjectUpdater {
     yield* awaited(context.notes.yieldIfBusy());
     yield* this.fields.guard(object, () => this.admission.admit(attributes), attributes.warn);
     adoptNamespace(object, context);
+    object.metadata.resourceVersion ||= old.metadata.resourceVersion;
     dedupOwnerReferences(object, context.notes, 'afterAdmission');
     const { selfLink } = object.metadata;
     const errors = yield* this.checked(context, object, old, undo);
     // Upstream clears it only in storage.
     if (selfLink && options.dryRun) object.metadata.selfLink = selfLink;
-    if (errors.length > 0) throw invalid(stored, target.name, errors);
+    if (errors.length > 0) throw invalid(stored, object.metadata.name ?? '', errors);
     yield* awaited(context.notes.yieldIfBusy());
     yield* this.admission.validate(attributes);
     if (target.subresource === '') strategyOf(stored).warnings?.(object, old).forEach(attributes.warn);

@@ -1,4 +1,4 @@
-import { badRequest, booleanParameter, type ResourceInfo } from '@orrery/api';
+import { badRequest, type ResourceInfo } from '@orrery/api';
 import type { registryv1 } from '@orrery/proto';
 import type { UserInfo } from '../authentication/user-info.ts';
 import type { ApiRequest } from '../http/api-request.ts';
@@ -16,6 +16,8 @@ export interface ResourceContext {
   readonly stored: ResourceInfo;
   readonly user: UserInfo;
   readonly notes: RequestNotes;
+  /** The body of a PUT to `scale`. */
+  readonly sentScale?: object | undefined;
   /** Of a write, unless causes are turned off. */
   readonly cause?: registryv1.Cause | undefined;
   /** Of a watch whose client's causes are inferred: gets the revision of each event that is sent. */
@@ -43,12 +45,9 @@ export function createOptionsOf(context: ResourceContext): Record<string, unknow
   return { kind: 'CreateOptions', apiVersion: 'meta.k8s.io/v1', ...optionsOf(context.request.query) };
 }
 
-/** The `UpdateOptions` of a PUT, the `PatchOptions` of a PATCH. */
-export function updateOptionsOf({ request, target }: ResourceContext): Record<string, unknown> {
-  const kind = target.verb === 'patch' ? 'PatchOptions' : 'UpdateOptions';
-  const force = target.verb === 'patch' ? booleanParameter(request.query, 'force') : undefined;
-  const options = { kind, apiVersion: 'meta.k8s.io/v1', ...optionsOf(request.query) };
-  return force === undefined ? options : { ...options, force };
+/** The same for a PUT, and also for a PATCH. */
+export function updateOptionsOf(context: ResourceContext): Record<string, unknown> {
+  return { ...createOptionsOf(context), kind: 'UpdateOptions' };
 }
 
 function optionsOf(query: URLSearchParams): Record<string, unknown> {

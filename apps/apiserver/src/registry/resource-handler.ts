@@ -181,9 +181,9 @@ export class ResourceHandler {
 
   private async deleteCollection(context: ResourceContext): Promise<ApiResponse> {
     const representation = this.represent(context);
-    const chosen = await this.parts.reader.select(context);
+    const { objects: chosen, revision } = await this.parts.reader.select(context);
     await this.parts.deleter.deleteAll(context, chosen, deletionOptionsOf(context));
-    return representation.list(chosen, { resourceVersion: '' });
+    return representation.list(chosen, { resourceVersion: String(revision) });
   }
 }
 

@@ -4,7 +4,7 @@ import type { ApiObject, JsonObject, ResourceInfo } from '@orrery/api';
 export type SubresourceOverlay = (object: ApiObject, old: ApiObject) => ApiObject;
 
 const overlays: Readonly<Record<string, SubresourceOverlay>> = {
-  'namespaces/finalize': (object, old) => withSpec(object, old, ['finalizers']),
+  'namespaces/finalize': (object, old) => ({ ...withSpec(object, old, ['finalizers']), metadata: object.metadata }),
   'pods/ephemeralcontainers': (object, old) => withSpec(object, old, ['ephemeralContainers']),
   // Which fields of the containers are meant is the kind's own rule.
   'pods/resize': (object, old) => withSpec(object, old, ['containers', 'initContainers', 'resources']),

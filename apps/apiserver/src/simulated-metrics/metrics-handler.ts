@@ -37,7 +37,7 @@ export class MetricsHandler {
     const info = this.catalog.table.mustFind(type);
     const request = { ...context.request, query: new URLSearchParams({ labelSelector, fieldSelector }) };
     const target = { ...context.target, namespace, name: '' };
-    const found = await this.reader.select({ ...context, info, stored: info, request, target });
+    const { objects: found } = await this.reader.select({ ...context, info, stored: info, request, target });
     return found.map(({ object }) => object as T);
   }
 }

@@ -1,15 +1,16 @@
 import { type ApiObject, apiVersionOf, copyJson, deepEqual, isRecord } from '@orrery/api';
 import { awaited, type Task } from '@orrery/runtime';
-import { type AdmissionChain, attributesOf } from '../admission/admission.ts';
+import type { AdmissionChain } from '../admission/admission.ts';
 import { admissionKind } from '../admission/webhook/admission-kind.ts';
 import type { ApiRequest } from '../http/api-request.ts';
 import { type ApiResponse, jsonMediaType } from '../http/api-response.ts';
 import { negotiate } from '../negotiation/accept.ts';
 import { decodeBody } from '../negotiation/request-body.ts';
-import { createOptionsOf, type ResourceContext, writeOptionsOf } from '../registry/resource-context.ts';
+import type { ResourceContext } from '../registry/resource-context.ts';
+import { creationAttributes } from './posted-object.ts';
 import type { SpecialHandler } from './resource-routes.ts';
 
-/** For what is created and never stored (reviews, tokens): asks admission before the handler gets to see it. */
+/** For reviews: asks admission before the handler gets to see it. */
 export class AdmittedCreation implements SpecialHandler {
   constructor(
     private readonly handler: SpecialHandler,
@@ -27,13 +28,7 @@ export class AdmittedCreation implements SpecialHandler {
     const sent = { ...value, kind: kind.kind, apiVersion: apiVersionOf(kind), metadata: value.metadata ?? {} };
     context.notes.sent(sent);
     const object = copyJson(sent) as unknown as ApiObject;
-    const attributes = {
-      ...attributesOf(context, writeOptionsOf(context).dryRun),
-      operation: 'CREATE' as const,
-      object,
-      old: undefined,
-      options: createOptionsOf(context),
-    };
+    const attributes = creationAttributes(context, object);
     yield* this.admission.admit(attributes);
     yield* this.admission.validate(attributes);
     return yield* awaited(

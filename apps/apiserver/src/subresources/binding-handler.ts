@@ -10,20 +10,18 @@ import {
   validateBindingTarget,
 } from '@orrery/api';
 import { formatTime, type Host, type Task } from '@orrery/runtime';
-import { type AdmissionChain, attributesOf } from '../admission/admission.ts';
+import type { AdmissionChain } from '../admission/admission.ts';
 import { type ApiResponse, jsonResponse } from '../http/api-response.ts';
 import { negotiate } from '../negotiation/accept.ts';
 import { decodeBody } from '../negotiation/request-body.ts';
 import type { ObjectDecoder } from '../registry/object-decoder.ts';
+import { dropSystemFields } from '../registry/object-metadata.ts';
 import type { CurrentObject, ObjectStore } from '../registry/object-store.ts';
 import { MissingObject } from '../registry/object-updater.ts';
-import {
-  createOptionsOf,
-  fieldValidationOf,
-  type ResourceContext,
-  writeOptionsOf,
-} from '../registry/resource-context.ts';
+import { fieldValidationOf, type ResourceContext, writeOptionsOf } from '../registry/resource-context.ts';
 import { successStatus } from '../registry/success-status.ts';
+import { checkWriteOptions } from '../registry/write-options.ts';
+import { completePosted, creationAttributes } from './posted-object.ts';
 
 const bindingKind = { group: '', version: 'v1', kind: 'Binding' };
 
@@ -39,19 +37,24 @@ export class BindingHandler {
 
   *handle(context: ResourceContext): Task<ApiResponse> {
     negotiate(context.request.header('accept'), 'plain');
+    checkWriteOptions(context, 'CreateOptions');
     const { request, target } = context;
     const body = decodeBody(request.body, request.header('content-type'), bindingKind.kind);
     const shaped = this.decoder.shape(body, bindingKind, 'api.core.v1.Binding', fieldValidationOf(request.query));
+    for (const warning of shaped.warnings) context.notes.warn(warning);
     context.notes.sent(shaped.value);
     const binding = shaped.value as unknown as Binding;
     const name = binding.metadata?.name ?? '';
     if (target.name !== '' && target.name !== name) {
       throw badRequest('name in URL does not match name in Binding object');
     }
+    // Only the subresource keeps the UID as a precondition.
+    if (target.subresource === '') dropSystemFields(binding as unknown as ApiObject);
     yield* this.admit(context, binding);
     const findings = validateBindingTarget(binding);
     // Upstream does not make a proper status of these.
     if (findings.length > 0) throw unknownFailure(fieldErrorsText(findings));
+    if (name === '') throw badRequest('Name parameter required.');
     const address = { stored: this.pods, namespace: target.namespace, name };
     const result = yield* this.objects.change(address, writeOptionsOf(context), (current) => ({
       kind: 'put',
@@ -61,13 +64,9 @@ export class BindingHandler {
   }
 
   private *admit(context: ResourceContext, binding: Binding): Task<void> {
-    const attributes = {
-      ...attributesOf(context, writeOptionsOf(context).dryRun),
-      operation: 'CREATE' as const,
-      object: binding as unknown as ApiObject,
-      old: undefined,
-      options: createOptionsOf(context),
-    };
+    const object = binding as unknown as ApiObject;
+    completePosted(context, object, this.host.clock);
+    const attributes = creationAttributes(context, object);
     yield* this.admission.admit(attributes);
     yield* this.admission.validate(attributes);
   }

@@ -68,7 +68,7 @@ export function builtInRoutes(inputs: RouteInputs): ResourceRoutes {
     new ReviewHandler(authorizer, authentication.requests, decoder, fields, host.clock),
     admission,
   );
-  const token = new AdmittedCreation(new TokenRequestHandler(reader, cache, table, decoder, tokens, host), admission);
+  const token = new TokenRequestHandler(reader, cache, table, decoder, tokens, admission, host);
   const findLease = (name: string) =>
     lookup.cached(table.mustFind(Lease), 'kube-system', name)?.object as Lease | undefined;
   const settled = new SettledWrites(generic, cache);

@@ -10,7 +10,7 @@ import {
   storageKey,
 } from '@orrery/api';
 import { formatTime, type Host, invariant, runTask } from '@orrery/runtime';
-import { type AdmissionChain, attributesOf } from '../admission/admission.ts';
+import type { AdmissionChain } from '../admission/admission.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import { type ApiResponse, jsonResponse } from '../http/api-response.ts';
 import { negotiate } from '../negotiation/accept.ts';
@@ -20,9 +20,10 @@ import type { ObjectDecoder } from '../registry/object-decoder.ts';
 import type { ObjectDeleter } from '../registry/object-deleter.ts';
 import type { ObjectReader } from '../registry/object-reader.ts';
 import type { ChangeResult } from '../registry/object-store.ts';
-import { createOptionsOf, type ResourceContext, writeOptionsOf } from '../registry/resource-context.ts';
+import { fieldValidationOf, type ResourceContext, writeOptionsOf } from '../registry/resource-context.ts';
 import { successStatus } from '../registry/success-status.ts';
 import type { SystemWriter } from '../registry/system-writer.ts';
+import { checkWriteOptions } from '../registry/write-options.ts';
 import {
   covers,
   goesUncounted,
@@ -32,6 +33,7 @@ import {
   spendDisruption,
   stillProcessed,
 } from './disruption-budget.ts';
+import { completePosted, creationAttributes } from './posted-object.ts';
 
 const evictionKind = { group: 'policy', version: 'v1', kind: 'Eviction' };
 /** Has the same fields. Older clients go on sending it, though the version is no longer served. */
@@ -67,6 +69,7 @@ export class EvictionHandler {
 
   async handle(context: ResourceContext): Promise<ApiResponse> {
     negotiate(context.request.header('accept'), 'plain');
+    checkWriteOptions(context, 'CreateOptions');
     const options = await this.accepted(context);
     const attempt = await this.deleteUncounted(context, options);
     const result = 'pod' in attempt ? await this.deleteCounted(context, options, attempt.pod) : attempt;
@@ -77,20 +80,21 @@ export class EvictionHandler {
   private async accepted(context: ResourceContext): Promise<EvictionOptions> {
     const { request, target } = context;
     const body = inStableVersion(decodeBody(request.body, request.header('content-type'), evictionKind.kind));
-    const { value } = this.parts.decoder.shape(body, evictionKind, 'api.policy.v1.Eviction', 'Ignore');
+    const { value, warnings } = this.parts.decoder.shape(
+      body,
+      evictionKind,
+      'api.policy.v1.Eviction',
+      fieldValidationOf(request.query),
+    );
+    for (const warning of warnings) context.notes.warn(warning);
     context.notes.sent(value);
     const eviction = value as unknown as ApiObject;
     const name = eviction.metadata?.name ?? '';
     if (name !== target.name) throw badRequest('name in URL does not match name in Eviction object');
     const options = (isRecord(value.deleteOptions) ? value.deleteOptions : {}) as EvictionOptions;
     adoptDryRun(request.query, options);
-    const attributes = {
-      ...attributesOf(context, writeOptionsOf(context).dryRun),
-      operation: 'CREATE' as const,
-      object: eviction,
-      old: undefined,
-      options: createOptionsOf(context),
-    };
+    completePosted(context, eviction, this.parts.host.clock);
+    const attributes = creationAttributes(context, eviction);
     await runTask(this.parts.admission.admit(attributes));
     await runTask(this.parts.admission.validate(attributes));
     return options;

@@ -34,7 +34,7 @@ export class ScaleHandler {
         const { request } = context;
         const body = this.shaped(context, decodeBody(request.body, request.header('content-type'), 'Scale'));
         context.notes.sent(body);
-        return this.write(context, () => body);
+        return this.write({ ...context, sentScale: body }, () => body);
       }
       case 'patch':
         return this.patch(context);
@@ -75,7 +75,8 @@ export class ScaleHandler {
       this.updater.modify(context, (current) => {
         const scale = scaleFor(current.object);
         checkVersion(scale, context, current.object);
-        return withReplicas(current.object, replicasOf(scale, context.target.name), context.info.custom?.scale);
+        const workload = { ...current.object, metadata: { ...current.object.metadata } };
+        return withReplicas(workload, replicasOf(scale, context.target.name), context.info.custom?.scale);
       }),
     );
     return scaleResponse(context, object);

@@ -1,4 +1,5 @@
 import {
+  type ApiObject,
   badRequest,
   conflict,
   invalid,
@@ -13,6 +14,7 @@ import {
 } from '@orrery/api';
 import { readObjectFacts } from '@orrery/registry-log';
 import { awaited, formatTime, type Host, type Task } from '@orrery/runtime';
+import type { AdmissionChain } from '../admission/admission.ts';
 import { tokenLife } from '../authentication/service-account/token-life.ts';
 import type {
   BoundReference,
@@ -21,14 +23,19 @@ import type {
 } from '../authentication/service-account-tokens.driver.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import { type ApiResponse, jsonResponse } from '../http/api-response.ts';
+import { negotiate } from '../negotiation/accept.ts';
 import { decodeBody } from '../negotiation/request-body.ts';
 import type { ObjectDecoder } from '../registry/object-decoder.ts';
 import type { ObjectReader } from '../registry/object-reader.ts';
 import { fieldValidationOf, type ResourceContext } from '../registry/resource-context.ts';
+import { checkWriteOptions } from '../registry/write-options.ts';
+import { completePosted, creationAttributes } from './posted-object.ts';
 
 const kind = { group: 'authentication.k8s.io', version: 'v1', kind: 'TokenRequest' };
 const lifeSecondsMin = 600;
 const lifeSecondsDefault = 3_600;
+
+type Asked = ApiObject & { readonly spec: Partial<TokenRequestSpec> };
 
 /** `serviceaccounts/token`: a token for a service account, if wanted bound to a pod, node or secret. */
 export class TokenRequestHandler {
@@ -38,29 +45,28 @@ export class TokenRequestHandler {
     private readonly table: ResourceTable,
     private readonly decoder: ObjectDecoder,
     private readonly tokens: ServiceAccountTokens,
+    private readonly admission: AdmissionChain,
     private readonly host: Pick<Host, 'clock' | 'real'>,
   ) {}
 
   *handle(context: ResourceContext): Task<ApiResponse> {
     const { request, target } = context;
-    const body = decodeBody(request.body, request.header('content-type'), kind.kind);
-    const { value } = this.decoder.shape(
-      body,
-      kind,
-      'api.authentication.v1.TokenRequest',
-      fieldValidationOf(request.query),
-    );
-    const asked = value as { spec?: Partial<TokenRequestSpec> };
+    const asked = this.decode(context);
+    const attributes = creationAttributes(context, asked);
+    yield* this.admission.admit(attributes);
     const account = (yield* awaited(this.reader.get(context))).object;
-    const spec = asked.spec ?? {};
+    const { metadata, spec } = asked;
     const life = spec.expirationSeconds ?? lifeSecondsDefault;
     if (life < lifeSecondsMin) {
       const detail = 'may not specify a duration less than 10 minutes';
       throw invalid(kind, '', [invalidValue('spec.expirationSeconds', life, detail)]);
     }
+    const { name, uid } = account.metadata;
+    Object.assign(metadata, { name, uid, creationTimestamp: formatTime(this.host.clock.now()) });
+    yield* this.admission.validate(attributes);
     const subject: TokenSubject = {
       namespace: target.namespace,
-      serviceAccount: { name: account.metadata.name, uid: account.metadata.uid },
+      serviceAccount: { name, uid },
       ...this.bound(spec.boundObjectRef, target.namespace, account.metadata.name),
     };
     const audiences = spec.audiences?.length ? spec.audiences : [this.tokens.issuer];
@@ -75,12 +81,11 @@ export class TokenRequestHandler {
     // Tokens expire in real time, but a kubelet on the bus plans their renewal by the cluster's clock.
     const readsOwnClock = this.host.real === undefined || request.credentials.busUser === undefined;
     const issuedAtMs = readsOwnClock ? expiresAtMs - lifeSeconds * 1000 : this.host.clock.now();
-    const { name, namespace } = account.metadata;
     return jsonResponse(
       {
         kind: 'TokenRequest',
         apiVersion: 'authentication.k8s.io/v1',
-        metadata: { name, namespace, creationTimestamp: formatTime(issuedAtMs) },
+        metadata: { ...metadata, creationTimestamp: formatTime(issuedAtMs) },
         spec: {
           audiences,
           expirationSeconds: toldSeconds,
@@ -90,6 +95,25 @@ export class TokenRequestHandler {
       },
       201,
     );
+  }
+
+  private decode(context: ResourceContext): Asked {
+    const { request, notes } = context;
+    negotiate(request.header('accept'), 'plain');
+    checkWriteOptions(context, 'CreateOptions');
+    const body = decodeBody(request.body, request.header('content-type'), kind.kind);
+    const { value, warnings } = this.decoder.shape(
+      body,
+      kind,
+      'api.authentication.v1.TokenRequest',
+      fieldValidationOf(request.query),
+    );
+    const asked = { ...value, kind: kind.kind, apiVersion: `${kind.group}/${kind.version}` } as Asked;
+    asked.spec.expirationSeconds ??= lifeSecondsDefault;
+    for (const warning of warnings) notes.warn(warning);
+    notes.sent(asked);
+    completePosted(context, asked, this.host.clock);
+    return asked;
   }
 
   private bound(

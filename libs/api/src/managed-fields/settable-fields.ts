@@ -21,6 +21,7 @@ const specialFields: Readonly<Record<string, SettableFields>> = {
   '/pods/status': without('spec', 'metadata.deletionTimestamp', 'metadata.ownerReferences'),
   '/pods/ephemeralcontainers': everything,
   '/pods/resize': everything,
+  'admissionregistration.k8s.io/validatingadmissionpolicies/status': without('spec', 'metadata'),
   'apps/deployments/status': without('spec', 'metadata.labels'),
   'apiextensions.k8s.io/customresourcedefinitions/status': without('spec', 'metadata'),
   'certificates.k8s.io/certificatesigningrequests/': without('status'),

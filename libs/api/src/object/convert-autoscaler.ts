@@ -69,7 +69,7 @@ export function autoscalerToV2(object: v1.HorizontalPodAutoscaler): v2.Horizonta
     status: {
       ...status,
       ...(currentReplicas && { currentReplicas }),
-      ...(currentMetrics.length > 0 && { currentMetrics }),
+      currentMetrics: currentMetrics.length > 0 ? currentMetrics : null,
       ...(Array.isArray(conditions) && { conditions }),
     },
   } as v2.HorizontalPodAutoscaler;

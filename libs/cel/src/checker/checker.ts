@@ -251,7 +251,7 @@ class Checker {
   }
 
   private struct(node: StructExpression): CelType {
-    const type = this.scope.structType(node.typeName);
+    const type = this.scope.structType(node.typeName.replace(/^\./, ''));
     if (type === undefined) return this.undeclared(node.offset, node.typeName);
     for (const { name, offset, value, optional } of node.fields) {
       const found = this.unwrapped(value, this.typeOf(value), optional);

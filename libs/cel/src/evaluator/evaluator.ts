@@ -251,7 +251,7 @@ export class Evaluator {
       if (present !== undefined) fields.set(name, present);
     }
     return new ObjectValue(
-      node.typeName,
+      node.typeName.replace(/^\./, ''),
       () => fields.keys(),
       (name) => fields.get(name),
     );

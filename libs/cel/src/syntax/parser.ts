@@ -70,19 +70,19 @@ class Parser {
 
   private expression(followers: Kinds): Expression {
     const { cursor } = this;
-    const start = cursor.peek().offset;
+    let offset = cursor.peek().offset;
     this.nesting += 1;
-    if (this.nesting > nestingMax) throw tooDeep(this.source, start);
+    if (this.nesting > nestingMax) throw tooDeep(this.source, offset);
     const expression = cursor.rule(followers, () => {
       const condition = cursor.rule(['?', orOuter], () => this.binary(0));
-      const { offset } = cursor.peek();
+      offset = cursor.peek().offset;
       if (!cursor.accept('?')) return condition;
       const whenTrue = cursor.rule([':'], () => this.binary(0));
       cursor.expect(':', expressionStart);
       return condition && whenTrue && this.build.call(offset, '_?_:_', condition, whenTrue, this.expression([orOuter]));
     });
     this.nesting -= 1;
-    return expression ?? this.placeholder(start);
+    return expression ?? this.placeholder(offset);
   }
 
   private binary(level: number): Expression {
@@ -199,7 +199,7 @@ class Parser {
     let length = 1;
     while (cursor.isAt(['.'], length) && cursor.isAt(['IDENTIFIER'], length + 1)) length += 2;
     if (cursor.isAt(['{'], length))
-      return this.structLiteral(Array.from({ length }, () => cursor.take().text).join(''));
+      return this.structLiteral(prefix + Array.from({ length }, () => cursor.take().text).join(''));
     const { text: name, offset } = cursor.take();
     if (reserved.has(name)) this.issue(start, `reserved identifier: ${name}`);
     return cursor.isAt(['(']) ? this.call(name, undefined) : this.build.ident(offset, prefix + name);

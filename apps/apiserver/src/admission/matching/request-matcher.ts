@@ -42,8 +42,8 @@ export function isAdmissionConfiguration({ group, resource }: ResourceInfo): boo
 }
 
 /** The namespace that a request is about; of a Namespace that is its own name. `''` for all other cluster-scoped objects. */
-export function namespaceOf({ info, namespace, name, object }: AdmissionAttributes): string {
-  return isNamespaces(info) ? name || (object?.metadata.name ?? '') : namespace;
+export function namespaceOf({ info, namespace, name }: AdmissionAttributes): string {
+  return isNamespaces(info) ? name : namespace;
 }
 
 /** Matches requests against criteria, as upstream does. */
@@ -106,7 +106,7 @@ export class RequestMatcher {
     attributes: AdmissionAttributes,
     selector: LabelSelector | undefined,
   ): Promise<boolean> {
-    if (namespaceOf(attributes) === '' || selector === undefined) return true;
+    if ((attributes.namespace === '' && !isNamespaces(attributes.info)) || selector === undefined) return true;
     const matcher = labelSelectorMatcher(selector);
     if (matcher.empty) return true;
     return matcher.matches((await this.namespace(attributes))?.metadata.labels);

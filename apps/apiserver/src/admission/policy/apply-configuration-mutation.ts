@@ -14,8 +14,6 @@ import { BuiltMap, type CelValue, ListValue, ObjectValue } from '@orrery/cel';
 import { jsonOfConstructed } from './constructed-object.ts';
 import { MutationError } from './mutation-error.ts';
 
-const conversionFailure = 'error applying patch: failed to convert patch object to typed object: ';
-
 /** Merges the object that an `applyConfiguration` expression gives into `object`, as server-side apply does, without owners. */
 export function mergeAppliedValue(row: ResourceInfo, object: ApiObject, value: CelValue): ApiObject {
   if (!(value instanceof ObjectValue))
@@ -27,12 +25,7 @@ export function mergeAppliedValue(row: ResourceInfo, object: ApiObject, value: C
     apiVersion: apiVersionOf(row),
   };
   checkConvertible(schema, value, '', false);
-  try {
-    checkAppliedValue(schema, applied);
-  } catch (error) {
-    if (!(error instanceof ManagedFieldsError)) throw error;
-    throw new MutationError(conversionFailure + error.message, { cause: error });
-  }
+  checkTyped(schema, applied, 'patch');
   const atomics = atomicPaths(schema, applied, '');
   if (atomics.length > 0) {
     const paths = atomics.join(', ');
@@ -40,14 +33,29 @@ export function mergeAppliedValue(row: ResourceInfo, object: ApiObject, value: C
       `error applying patch: invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: ${paths}`,
     );
   }
+  // A custom resource has not been validated yet.
+  if (row.custom) checkTyped(schema, object, 'original');
   return structuredClone(mergeValues(schema, object, applied)) as ApiObject;
+}
+
+function checkTyped(schema: MergeSchema, object: object, role: string): void {
+  try {
+    checkAppliedValue(schema, object);
+  } catch (error) {
+    if (!(error instanceof ManagedFieldsError)) throw error;
+    throw new MutationError(conversionFailure(role, error.message), { cause: error });
+  }
+}
+
+function conversionFailure(role: string, problem: string): string {
+  return `error applying patch: failed to convert ${role} object to typed object: ${problem}`;
 }
 
 /** Upstream can convert neither `null`, nor a map literal inside a list or map literal: that one must be written as `Object.a{…}`. */
 function checkConvertible(schema: MergeSchema | undefined, value: CelValue, path: string, isInLiteral: boolean): void {
   if (schema === undefined) return;
   if (value === null || (isInLiteral && value instanceof BuiltMap))
-    throw new MutationError(`${conversionFailure}${path}: ${unconvertedText(schema, value)}`);
+    throw new MutationError(conversionFailure('patch', `${path}: ${unconvertedText(schema, value)}`));
   if (schema.kind === 'list' && value instanceof ListValue) {
     for (const item of value) checkConvertible(schema.items, item, path, true);
   } else if (schema.kind === 'map' && (value instanceof ObjectValue || value instanceof BuiltMap)) {

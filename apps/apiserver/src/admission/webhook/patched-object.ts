@@ -33,6 +33,8 @@ export function patchObject(
   return changeObject(invocation, object, versions, (before) => patched(before, operations));
 }
 
+const rewritten = new WeakSet<ApiObject>();
+
 /** How a changed object is read: a webhook's unknown fields are dropped, a policy's JSON patch fails for them, and a merge is converted without JSON. */
 export type Decoding = 'lenient' | 'strict' | 'unstructured';
 
@@ -50,7 +52,13 @@ export async function changeObject(
   const before = ownKind ? await versions.convert(object, info, row) : object;
   const { after, changed } = completed(invocation, before, change(before), decoding);
   replaceFields(object, ownKind ? await versions.convert(after, row, info) : after);
-  return changed;
+  const isFirst = !rewritten.has(object);
+  rewritten.add(object);
+  // Upstream's first patch of a built-in kind cuts the nanoseconds off a new time in `managedFields`, which it counts as a change.
+  return (
+    changed ||
+    (isFirst && !row.custom && !deepEqual(object.metadata?.managedFields, attributes.old?.metadata.managedFields))
+  );
 }
 
 /** An object with its managed fields. Each of many webhooks and policies could double it. */

@@ -29,6 +29,8 @@ import { CallingWebhookError, denied, dryRunUnsupported } from './webhook-errors
 import type { WebhookKubeconfig } from './webhook-kubeconfig.ts';
 
 const timeoutSecondsDefault = 10;
+const unreadableBundle =
+  'could not get REST client: unable to load root certificates: unable to parse bytes as PEM block';
 const harmless = new Set(['None', 'NoneOnDryRun']);
 
 /** What both sorts of webhooks have in common: whether one is to be called, and the call. */
@@ -124,6 +126,9 @@ export class WebhookCaller {
       return readAnswer(review, version, uid, mutating);
     } catch (error) {
       if (answered && !(error instanceof InvalidAnswerError)) throw error;
+      // Only after a failure: a simulated webhook needs no CA, and charts leave a placeholder there.
+      if (!answered && clientConfig.caBundle && !Buffer.from(clientConfig.caBundle, 'base64').includes('-----BEGIN '))
+        throw new CallingWebhookError(name, unreadableBundle, { cause: error });
       const reason = answered ? 'received invalid webhook response' : 'failed to call webhook';
       throw new CallingWebhookError(name, `${reason}: ${(error as Error).message}`, { cause: error });
     }

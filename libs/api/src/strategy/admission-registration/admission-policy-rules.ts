@@ -13,6 +13,7 @@ import { qualifiedNameErrors } from '../../selectors/label-format.ts';
 import { validateChoice, validateGivenChoice } from '../choice-validation.ts';
 import { validateConditions } from '../condition/condition-validation.ts';
 import type { KindRules } from '../kind-rules.ts';
+import { keepMetadata } from '../object-meta/status-metadata.ts';
 import { ratcheting } from '../ratcheting.ts';
 import { repeatsIn } from '../repeats.ts';
 import { validateMatchConditions } from './match-condition-validation.ts';
@@ -43,6 +44,7 @@ export const validatingAdmissionPolicyRules: KindRules<ValidatingAdmissionPolicy
     ...validateValidations(spec),
     ...validateAuditAnnotations(metadata.name, spec.auditAnnotations ?? []),
   ],
+  prepareForStatusUpdate: keepMetadata,
   validateStatusUpdate: ({ status }) => [
     ...(status.typeChecking?.expressionWarnings ?? []).flatMap(({ warning, fieldRef }, i) => {
       const at = `status.typeChecking.expressionWarnings[${i}]`;

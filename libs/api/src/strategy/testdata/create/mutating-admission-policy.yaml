@@ -12,5 +12,5 @@ cases:
     errors:
       - 'spec.mutations[0].patchType: Unsupported value: "Merge": supported values: "ApplyConfiguration", "JSONPatch"'
       - 'spec.mutations[1].jsonPatch: Required value: must be specified when patchType is JSONPatch'
-      - 'spec.mutations[2].applyConfiguration.expression: Required value: expression is not specified'
+      - 'spec.mutations[2].applyConfiguration.expression: Required value'
       - 'spec.reinvocationPolicy: Required value'

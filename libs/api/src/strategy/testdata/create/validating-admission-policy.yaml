@@ -22,15 +22,15 @@ cases:
   - name: variables
     patch: { spec: { variables: [{ name: in, expression: '1' }, { name: a b, expression: '' }] } }
     errors:
-      - 'spec.variables[0].name: Invalid value: "in": name is not a valid CEL identifier'
-      - 'spec.variables[1].name: Invalid value: "a b": name is not a valid CEL identifier'
+      - 'spec.variables[0].name: Invalid value: "in": must be a valid CEL identifier'
+      - 'spec.variables[1].name: Invalid value: "a b": must be a valid CEL identifier'
       - 'spec.variables[1].expression: Required value: expression is not specified'
   - name: messages
     patch: { spec: { validations: [{ expression: '', message: "a\nb", messageExpression: ' ', reason: Because }] } }
     errors:
       - 'spec.validations[0].expression: Required value: expression is not specified'
       - 'spec.validations[0].messageExpression: Invalid value: " ": must be non-empty if specified'
-      - 'spec.validations[0].message: Invalid value: "a\nb": message must not contain line breaks'
+      - 'spec.validations[0].message: Invalid value: "a\nb": must not contain line breaks'
       - 'spec.validations[0].reason: Unsupported value: "Because": supported values: "Forbidden", "Invalid", "RequestEntityTooLarge"'
   - name: annotations
     patch: { spec: { auditAnnotations: [{ key: a b, valueExpression: '' }, { key: k, valueExpression: "'x'" }, { key: k, valueExpression: "'y'" }] } }
