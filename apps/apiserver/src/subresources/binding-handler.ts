@@ -6,6 +6,7 @@ import {
   fieldErrorsText,
   type Pod,
   type ResourceInfo,
+  releaseOf,
   unknownFailure,
   validateBindingTarget,
 } from '@orrery/api';
@@ -85,7 +86,7 @@ export class BindingHandler {
     if (pod.spec.nodeName) throw refuse(`pod ${name} is already assigned to node ${JSON.stringify(pod.spec.nodeName)}`);
     if (pod.spec.schedulingGates?.length) throw refuse(`pod ${name} has non-empty .spec.schedulingGates`);
     pod.spec.nodeName = binding.target.name ?? '';
-    if (this.pods.release.has('ClearingNominatedNodeNameAfterBinding')) delete pod.status.nominatedNodeName;
+    if (releaseOf(this.pods).has('ClearingNominatedNodeNameAfterBinding')) delete pod.status.nominatedNodeName;
     pod.metadata.annotations = merged(pod.metadata.annotations, binding.metadata?.annotations);
     pod.metadata.labels = merged(pod.metadata.labels, binding.metadata?.labels);
     pod.status.conditions = scheduled(pod, formatTime(this.host.clock.now()));
