@@ -24,7 +24,7 @@ export * from './limits/sliced.ts';
 export { checkJsonValueCount } from './limits/too-many-values.ts';
 export * from './managed-fields/apply-conflicts.ts';
 export { builtInMergeSchema } from './managed-fields/built-in-merge-schema.ts';
-export { checkAppliedValue } from './managed-fields/check-applied-value.ts';
+export { misfitOf } from './managed-fields/check-applied-value.ts';
 export * from './managed-fields/field-manager.ts';
 export { ManagedFieldsError } from './managed-fields/managed-fields-error.ts';
 export { managedFieldsProblem } from './managed-fields/managers.ts';

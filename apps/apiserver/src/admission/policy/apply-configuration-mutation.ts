@@ -1,12 +1,11 @@
 import {
   type ApiObject,
   apiVersionOf,
-  checkAppliedValue,
   childSchema,
-  ManagedFieldsError,
   type MergeSchema,
   mergeSchemaOf,
   mergeValues,
+  misfitOf,
   type ResourceInfo,
   resolveSchema,
 } from '@orrery/api';
@@ -38,13 +37,9 @@ export function mergeAppliedValue(row: ResourceInfo, object: ApiObject, value: C
   return structuredClone(mergeValues(schema, object, applied)) as ApiObject;
 }
 
-function checkTyped(schema: MergeSchema, object: object, role: string): void {
-  try {
-    checkAppliedValue(schema, object);
-  } catch (error) {
-    if (!(error instanceof ManagedFieldsError)) throw error;
-    throw new MutationError(conversionFailure(role, error.message), { cause: error });
-  }
+function checkTyped(schema: MergeSchema, object: object, role: 'patch' | 'original'): void {
+  const misfit = misfitOf(schema, object, role === 'patch' ? 'rejected' : 'allowed');
+  if (misfit !== undefined) throw new MutationError(conversionFailure(role, misfit));
 }
 
 function conversionFailure(role: string, problem: string): string {
