@@ -9,6 +9,12 @@ interface UpstreamBug {
 
 export const upstreamBugs: readonly UpstreamBug[] = [
   {
+    // Go cannot compare maps, as in `$setElementOrder` for a list without a merge key. Orrery responds with 400.
+    name: 'panic on matching list items by an object',
+    explains: ({ upstream, ours }) =>
+      upstream?.code === 0 && /^list items can be matched only/.test(ours?.message ?? ''),
+  },
+  {
     // There is no suffix above E, so `1000E` is written as `1`. Upstream writes `1e21` since 1.38, and Orrery always.
     name: 'a quantity of 1000E loses its exponent',
     explains: ({ upstream, ours }) => JSON.stringify(ours)?.replaceAll('1e21', '1') === JSON.stringify(upstream),

@@ -5,6 +5,7 @@ import {
   deepEqual,
   emptyObjectOf,
   FieldManager,
+  invalid,
   type ManagedFieldsEntry,
   managedFieldsProblem,
   type ResourceInfo,
@@ -16,6 +17,7 @@ import { awaited, type Clock, formatTime, type Task, type Work } from '@orrery/r
 import type { ObjectVersions } from '../custom-resources/object-versions.ts';
 import { fieldManagerOf } from './field-manager-name.ts';
 import type { ResourceContext } from './resource-context.ts';
+import { fieldManagerErrors } from './write-options.ts';
 
 /** Keeps `metadata.managedFields` through all writes of the registry. */
 export class FieldTracker {
@@ -38,6 +40,7 @@ export class FieldTracker {
       this.now(),
       context.notes.yieldIfBusy,
     );
+    if (object.metadata.managedFields) checkNewManagers(context, entries ?? [], live, object);
     setEntries(object, entries);
   }
 
@@ -113,6 +116,24 @@ export function isUnchanged(object: ApiObject, old: ApiObject): boolean {
     deepEqual(others, oldOthers) &&
     (managedFields === oldManagedFields || deepEqual(managedFields.map(withoutTime), oldManagedFields.map(withoutTime)))
   );
+}
+
+/** A request can name managers in `managedFields`. Those that are stored already stay valid. */
+function checkNewManagers(
+  { stored }: ResourceContext,
+  entries: readonly ManagedFieldsEntry[],
+  live: ApiObject | undefined,
+  { metadata }: ApiObject,
+): void {
+  const known = new Set(live?.metadata.managedFields?.map(({ manager }) => manager));
+  for (const [index, { manager = '' }] of entries.entries()) {
+    if (known.has(manager)) continue;
+    const errors = fieldManagerErrors(manager).map((error) => ({
+      ...error,
+      field: `metadata.managedFields[${index}].manager`,
+    }));
+    if (errors.length > 0) throw invalid(stored, metadata.name ?? '', errors);
+  }
 }
 
 function setEntries(object: ApiObject, entries: ManagedFieldsEntry[] | undefined): void {

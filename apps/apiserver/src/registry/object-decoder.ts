@@ -78,7 +78,11 @@ export class ObjectDecoder {
     const { info, request, notes } = context;
     const validation = fieldValidationOf(request.query);
     const options = { ...patched.decoding, warn: (text: string) => notes.warn(text) };
-    const inspected = inspectInOrder(this.patchedFields(patched, context), info, options, () => patched.text());
+    const given = this.patchedFields(patched, context);
+    const isVersionless = !info.custom && !options.isUnstructured && !given.apiVersion;
+    const inspected = isVersionless
+      ? asInternalType(given)
+      : inspectInOrder(given, info, options, () => patched.text());
     const [typeError] = inspected.typeErrors;
     if (typeError !== undefined) throw invalidPatch(patched, typeError);
     const findings = [...patched.findings, ...inspected.unknownFields.map(unknownField)].slice(0, findingsMax);
@@ -87,6 +91,7 @@ export class ObjectDecoder {
     }
     const fields = withKind(inspected.fields, info);
     if (validation === 'Warn') for (const finding of findings) notes.warn(finding);
+    if (isVersionless) return { metadata: {} } as ApiObject;
     return completed(fields, context);
   }
 
@@ -224,6 +229,11 @@ function inspectInOrder(
 /** In place, since a copy would lose the note of lists that were sent empty. */
 function withKind(fields: Record<string, unknown>, expected: ExpectedKind): Record<string, unknown> {
   return Object.assign(fields, { kind: expected.kind, apiVersion: apiVersionOf(expected) });
+}
+
+/** Upstream decodes a patched object without a version into its internal type, which knows none of the fields. */
+function asInternalType({ apiVersion: _, kind: __, ...others }: Record<string, unknown>): Inspected {
+  return { fields: {}, unknownFields: Object.keys(others).sort(), typeErrors: [] };
 }
 
 /** In the stored version, with defaults. */

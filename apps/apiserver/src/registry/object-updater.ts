@@ -1,6 +1,7 @@
 import {
   ApiError,
   type ApiObject,
+  copyAsSent,
   copyJson,
   encodeObject,
   type FieldError,
@@ -60,7 +61,7 @@ export class ObjectUpdater {
     try {
       return yield* this.change(
         context,
-        this.tracked(context, () => copyJson(object)),
+        this.tracked(context, () => copyAsSent(object)),
         isBuiltInStatus(context),
       );
     } catch (error) {

@@ -14,6 +14,7 @@ import {
   jsonPatchFindings,
   type KeyOrders,
   noteJsonPatchOrders,
+  noteMergePatchOrders,
   PatchError,
   rejectedRequest,
   type ShapeOptions,
@@ -132,6 +133,7 @@ export function applyPatch(
 /** Upstream sorts the keys of the objects that a patch touches. The others, which the result shares with the document, keep their order. */
 function patchedJson(patch: PatchRequest, document: ApiObject, value: unknown, orders: KeyOrders): string {
   if (patch.form === 'json') noteJsonPatchOrders(orders, document, patch.value);
+  else if (isRecord(patch.value)) noteMergePatchOrders(orders, document, patch.value);
   orders.delete(value);
   return encodeInOrder(value, orders, decodingOf(patch).floatLiterals);
 }
@@ -212,6 +214,8 @@ function readYaml(body: Uint8Array): DecodedBody {
     return parseYaml(body);
   } catch (cause) {
     if (cause instanceof ApiError) throw cause;
-    throw badRequest(`error decoding YAML: ${cause instanceof Error ? cause.message : ''}`);
+    throw badRequest(
+      `error decoding YAML: error converting YAML to JSON: ${cause instanceof Error ? cause.message : ''}`,
+    );
   }
 }

@@ -24,11 +24,12 @@ export function checkWriteOptions({ request }: ResourceContext, kind: WriteOptio
   throw invalid({ group: 'meta.k8s.io', kind: optionsKind }, '', findings);
 }
 
-function fieldManagerErrors(manager: string): FieldError[] {
+export function fieldManagerErrors(manager: string): FieldError[] {
   const findings: FieldError[] = [];
   if (Buffer.byteLength(manager) > fieldManagerBytesMax) findings.push(tooLong('fieldManager', fieldManagerBytesMax));
   let position = 0;
   for (const character of manager) {
+    if (findings.length > fieldManagerBytesMax) break;
     if (!isPrintable(character)) {
       const detail = `invalid character ${unicodeText(character)} (at position ${position})`;
       findings.push(invalidValue('fieldManager', manager, detail));

@@ -38,7 +38,6 @@ export interface FieldManagerTarget {
   /** An object that nobody has set a field of. */
   readonly empty: ApiObject;
   readonly release?: KubernetesRelease | undefined;
-  /** A custom resource, which can be stored with values that its schema cannot merge. */
   readonly isCustom?: boolean;
 }
 
@@ -72,7 +71,9 @@ export class FieldManager {
   private readonly created: CreatedFields;
 
   constructor(private readonly target: FieldManagerTarget) {
-    this.ownership = new FieldOwnership(target.versions, target.apiVersion, target.settable);
+    const { versions, apiVersion, settable, isCustom } = target;
+    // Upstream knows a custom resource's reset fields only in the version of the request.
+    this.ownership = new FieldOwnership(versions, apiVersion, settable, isCustom ? (set) => set : settable);
     this.created = new CreatedFields(target.empty);
   }
 
@@ -163,8 +164,11 @@ export class FieldManager {
     if (stored) throw new ManagedFieldsError(`failed to create typed live object (${objectText(live)}): ${stored}`);
   }
 
+  /** Of the built-in kinds, only a service account is valid with a list item that has no key. */
   private storedMisfit(object: ApiObject | undefined): string | undefined {
-    return this.target.isCustom && object ? this.misfit({ ...object, metadata: null }, 'allowed') : undefined;
+    return object && (this.target.isCustom || object.kind === 'ServiceAccount')
+      ? this.misfit({ ...object, metadata: null }, 'allowed')
+      : undefined;
   }
 
   private misfit(object: object, duplicates: 'allowed' | 'rejected'): string | undefined {
@@ -220,6 +224,7 @@ export class FieldManager {
     const own = live?.metadata.managedFields;
     const given = metadata.managedFields;
     if (this.target.subresource !== '' || given === undefined || deepEqual(given, own)) return own;
+    if (given.length === 0 && this.target.isCustom) return own;
     return isReset(given) ? [] : given;
   }
 

@@ -37,6 +37,7 @@ export class FieldOwnership {
     private readonly apiVersion: string,
     /** Drops the fields that the resource does not let this writer set. */
     private readonly settable: (set: FieldSet) => FieldSet,
+    private readonly settableInOtherVersions: (set: FieldSet) => FieldSet,
   ) {}
 
   /** What an update changes, but for what it cannot change. */
@@ -131,7 +132,7 @@ export class FieldOwnership {
     const [before, after] = yield* awaited(
       Promise.all([live, object].map((one) => this.versions.convert(one, apiVersion))),
     );
-    const comparison = filterComparison(compareFields(schema, before, after), this.settable);
+    const comparison = filterComparison(compareFields(schema, before, after), this.settableInOtherVersions);
     known.set(apiVersion, comparison);
     return comparison;
   }

@@ -1,3 +1,4 @@
+import { defaultRelease } from '../release/kubernetes-release.ts';
 import type { ResourceInfo } from '../resource/resource-table.ts';
 import { FieldSet } from './field-set.ts';
 import { fieldPath } from './path-element.ts';
@@ -10,21 +11,48 @@ export function settableFields(info: ResourceInfo, subresource: string): Settabl
   const key = `${info.storage.group}/${info.resource}/${subresource}`;
   const special = specialFields[key];
   if (special !== undefined) return special;
-  if (subresource === 'status') return info.custom === undefined ? without('spec') : onlyStatus;
+  const release = info.release ?? defaultRelease;
+  const resource = info.custom ? 'custom' : info.resource;
+  const isRevised = release.has('statusResetFieldsAreRevised');
+  // Upstream listed these fields under a misspelt API group.
+  if (resource === 'servicecidrs' && !(subresource === '' ? release.has('ServiceCIDRStatusFieldWiping') : isRevised))
+    return everything;
+  if (subresource === 'status') {
+    const resetsMetadata = [...metadataReset.always, ...metadataReset[isRevised ? 'revised' : 'earlier']].includes(
+      resource,
+    );
+    return resetsMetadata ? without('spec', 'metadata') : without('spec');
+  }
   const hasStatus = info.subresources.some(({ name }) => name === 'status');
   return hasStatus ? without('status') : everything;
 }
 
 const everything: SettableFields = (set) => set;
 
+/** Resources whose status writers own no metadata. */
+const metadataReset = {
+  always: [
+    'apiservices',
+    'devicetaintrules',
+    'flowschemas',
+    'podgroups',
+    'prioritylevelconfigurations',
+    'resourcepoolstatusrequests',
+    'storageversionmigrations',
+    'storageversions',
+    'validatingadmissionpolicies',
+    'volumeattachments',
+  ],
+  earlier: ['customresourcedefinitions'],
+  revised: ['custom', 'resourceclaims', 'servicecidrs'],
+};
+
 const specialFields: Readonly<Record<string, SettableFields>> = {
   '/pods/status': without('spec', 'metadata.deletionTimestamp', 'metadata.ownerReferences'),
   '/pods/ephemeralcontainers': everything,
   '/pods/resize': everything,
-  'admissionregistration.k8s.io/validatingadmissionpolicies/status': without('spec', 'metadata'),
   'apps/deployments/status': without('spec', 'metadata.labels'),
-  'apiextensions.k8s.io/customresourcedefinitions/status': without('spec', 'metadata'),
-  'certificates.k8s.io/certificatesigningrequests/': without('status'),
+  'certificates.k8s.io/certificatesigningrequests/': without('spec', 'status'),
   'certificates.k8s.io/certificatesigningrequests/status': without('spec', 'status.conditions'),
   'certificates.k8s.io/certificatesigningrequests/approval': without('spec', 'status.certificate'),
 };
@@ -32,8 +60,4 @@ const specialFields: Readonly<Record<string, SettableFields>> = {
 function without(...paths: readonly string[]): SettableFields {
   const reset = FieldSet.of(...paths.map((path) => fieldPath(...path.split('.'))));
   return (set) => set.recursiveDifference(reset);
-}
-
-function onlyStatus(set: FieldSet): FieldSet {
-  return set.difference(without('status')(set));
 }

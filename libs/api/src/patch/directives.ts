@@ -36,19 +36,19 @@ export function deletionTarget(key: string): string | undefined {
   return key.startsWith(deletionPrefix) ? fieldAfter(deletionPrefix, key, 'primitive list') : undefined;
 }
 
-export function hasPatchDirective(value: JsonValue | undefined): boolean {
-  return isJsonObject(value) && value.$patch !== undefined;
+export function hasPatchDirective(value: JsonValue | undefined, nulls: 'dropped' | 'kept' = 'kept'): boolean {
+  return isJsonObject(value) && value.$patch !== undefined && (value.$patch !== null || nulls === 'kept');
 }
 
 /** Without the nested objects that have a `$patch`, of whatever value. Other directives stay, and become unknown fields. */
 export function withoutPatchDirectives(value: JsonValue, nulls: 'dropped' | 'kept'): JsonValue {
   if (isJsonArray(value))
-    return value.filter((item) => !hasPatchDirective(item)).map((item) => withoutPatchDirectives(item, nulls));
+    return value.filter((item) => !hasPatchDirective(item, nulls)).map((item) => withoutPatchDirectives(item, nulls));
   if (!isJsonObject(value)) return value;
   const kept: Record<string, JsonValue> = {};
   for (const key of Object.keys(value)) {
     const child = value[key];
-    if (child === undefined || (child === null && nulls === 'dropped') || hasPatchDirective(child)) continue;
+    if (child === undefined || (child === null && nulls === 'dropped') || hasPatchDirective(child, nulls)) continue;
     setField(kept, key, withoutPatchDirectives(child, nulls));
   }
   return kept;

@@ -1,7 +1,7 @@
 import { expectObject, hasPatchDirective } from './directives.ts';
 import { goText } from './go-text.ts';
 import { isJsonObject, type JsonArray, type JsonValue } from './json-value.ts';
-import { mergeKeyOf } from './merge-list.ts';
+import { checkComparable, mergeKeyOf } from './merge-list.ts';
 import { PatchError } from './patch-error.ts';
 
 /** The patch's own list must be in the order that its `$setElementOrder` asks for. */
@@ -11,6 +11,7 @@ export function checkPatchOrder(patch: JsonArray, order: JsonArray, mergeKey: st
   let position = 0;
   for (const item of mergeKey ? patch.filter((one) => expectObject(one).$patch !== 'delete') : patch) {
     if (position < order.length && hasPatchDirective(item)) continue;
+    if (!mergeKey && isJsonObject(order[position])) checkComparable(item);
     while (position < order.length && identity(item) !== identity(order[position])) position += 1;
     if (position === order.length) {
       throw new PatchError(

@@ -85,7 +85,7 @@ function applyOperation(draft: Draft, operation: JsonValue): void {
   else if (operation.op === 'replace') replace(draft, path, addedValue(operation));
   else if (operation.op === 'move') move(draft, fromOf(operation, 'move'), path);
   else if (operation.op === 'copy') copy(draft, fromOf(operation, 'copy'), path);
-  else if (operation.op === 'test') test(draft.root, path, operation.value ?? null);
+  else if (operation.op === 'test') test(draft.root, path, operation.value);
   else throw inapplicable(`Unexpected kind: ${operation.op ?? 'unknown'}`);
 }
 
@@ -154,13 +154,13 @@ function copy(draft: Draft, from: string, path: string): void {
 }
 
 /** A missing key equals null, as upstream's library has it. */
-function test(document: JsonValue, path: string, expected: JsonValue): void {
+function test(document: JsonValue, path: string, expected: JsonValue | undefined): void {
   const place = path === '' ? undefined : find(document, path);
   if (path !== '' && !place) {
     throw inapplicable(`test operation does not apply: is missing path: ${path}: missing value`);
   }
   const actual = place ? valueAt(place, `error in test for path: '${path}'`) : document;
-  if (!deepEqual(actual ?? null, expected)) {
+  if (expected === undefined || !deepEqual(actual ?? null, expected)) {
     throw new PatchTestFailedError('notApplicable', `testing value ${path} failed: test failed`);
   }
 }

@@ -39,7 +39,7 @@ function mergeObjects(original: JsonArray, patch: JsonArray, rule: FieldRule, me
     else merged[index] = mergeItem(merged[index] as JsonObject, item, named.has(identity));
     named.add(identity);
   }
-  for (const item of merged) mergeKeyOf(item, mergeKey);
+  for (const item of merged) checkComparable(mergeKeyOf(item, mergeKey));
   return orderItems(merged, special.patch, special.original, mergeKey);
 }
 
@@ -84,4 +84,13 @@ export function mergeKeyOf(item: JsonValue | undefined, mergeKey: string): JsonV
   const value = expectObject(item)[mergeKey];
   if (value !== undefined) return value;
   throw new PatchError('unmergeable', `map: ${goText(item)} does not contain declared merge key: ${mergeKey}`);
+}
+
+/** Upstream panics here, and closes the connection. */
+export function checkComparable(identity: JsonValue | undefined): void {
+  if (typeof identity !== 'object' || identity === null) return;
+  throw new PatchError(
+    'malformed',
+    `list items can be matched only by a scalar merge key or value, not by ${goText(identity)}`,
+  );
 }

@@ -1,4 +1,5 @@
 import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from './json-value.ts';
+import { type KeyOrders, keepWrittenOrder } from './key-order.ts';
 import { PatchError } from './patch-error.ts';
 
 /**
@@ -8,6 +9,13 @@ import { PatchError } from './patch-error.ts';
 export function applyMergePatch<T>(document: T, patch: unknown): T {
   if (!isJsonObject(patch)) throw new PatchError('malformed', 'Invalid JSON Patch');
   return merge(document as JsonValue, patch) as T;
+}
+
+/** Upstream sorts the keys of all that a patch adds, except in a list that replaces an object. */
+export function noteMergePatchOrders(orders: KeyOrders, document: unknown, patch: unknown): void {
+  if (!isJsonObject(document)) return;
+  if (!isJsonObject(patch)) keepWrittenOrder(orders, patch);
+  else for (const [key, part] of Object.entries(patch)) noteMergePatchOrders(orders, document[key], part);
 }
 
 function merge(target: JsonValue | undefined, patch: JsonValue): JsonValue {

@@ -11,7 +11,7 @@ import {
 import { checkOrderable, checkPatchOrder } from './element-order.ts';
 import { goText, goTypeOf } from './go-text.ts';
 import { isJsonArray, isJsonObject, type JsonArray, type JsonObject, type JsonValue } from './json-value.ts';
-import { holdObjects, mergeKeyOf, mergeList } from './merge-list.ts';
+import { checkComparable, holdObjects, mergeKeyOf, mergeList } from './merge-list.ts';
 import { orderItems, placesAfter } from './order-items.ts';
 import { PatchError } from './patch-error.ts';
 import { type FieldRule, fieldRule, type PatchSchema } from './patch-rules.ts';
@@ -112,7 +112,7 @@ class StrategicMerge {
       for (const part of isJsonArray(patch) ? patch : [patch])
         this.remains.set(part, withoutPatchDirectives(part, 'dropped'));
     }
-    return hasPatchDirective(patch) ? undefined : withoutPatchDirectives(patch, 'dropped');
+    return hasPatchDirective(patch, 'dropped') ? undefined : withoutPatchDirectives(patch, 'dropped');
   }
 
   private deleted(original: JsonArray, patch: JsonArray, rule: FieldRule): JsonArray {
@@ -146,7 +146,8 @@ class StrategicMerge {
     let merged = original ?? expectList(withoutPatchDirectives(items, 'kept'));
     if (original && patch) merged = rule.merge ? this.list(original, patch, rule) : patch;
     if (mergeKey) checkOrderable(merged, order, mergeKey);
-    if (holdObjects(live, items) && mergeKey) for (const item of order) mergeKeyOf(item, mergeKey);
+    else [...order, ...merged].forEach(checkComparable);
+    if (holdObjects(live, items)) for (const item of order) mergeKeyOf(item, mergeKey ?? '');
     const isReplaced = !rule.merge || items.some((item) => isJsonObject(item) && item.$patch === 'replace');
     return orderItems(merged, order, isReplaced ? live : placesAfter(live, merged, mergeKey), mergeKey);
   }

@@ -1,3 +1,4 @@
+import { copyJson } from '../object/copy-json.ts';
 import { isRecord } from './json-object.ts';
 
 const emptyFields = new WeakMap<object, Record<string, object>>();
@@ -31,4 +32,14 @@ export function withEmptyLists<T extends object>(decoded: T): T {
   const spec = isRecord(fields.spec) ? withEmptyLists(fields.spec) : fields.spec;
   if (spec !== fields.spec) changed.push(['spec', spec]);
   return changed.length === 0 ? decoded : { ...decoded, ...Object.fromEntries(changed) };
+}
+
+/** A deep copy for which `withEmptyLists` still works. */
+export function copyAsSent<T extends object>(decoded: T): T {
+  const copy = copyJson(decoded);
+  for (const partOf of [(object: T) => object, (object: T) => (object as { spec: object }).spec]) {
+    const empty = emptyFields.get(partOf(decoded));
+    if (empty) emptyFields.set(partOf(copy), empty);
+  }
+  return copy;
 }

@@ -5,6 +5,7 @@ import { requestSizeMax, sizeExcess } from '../limits/json-size.ts';
 import { tooManyValues } from '../limits/too-many-values.ts';
 import { nestingMax } from '../schema/parse-json-strict.ts';
 import { readCommonYaml } from './common-yaml.ts';
+import { checkConvertible, goSyntaxError } from './go-yaml-errors.ts';
 import { keyAt, UncommonYaml } from './yaml-cursor.ts';
 import type { LocatedYamlDocument, YamlDocument } from './yaml-document.ts';
 import { asGoReads } from './yaml-schema.ts';
@@ -35,7 +36,7 @@ function firstDocument(text: string, isBody: boolean): YamlDocument {
     const cause = `line ${common.line} has a syntax error, a tag, a directive or a complex key`;
     throw tooLarge(`yaml: ${cause}; limit for such YAML is ${libraryTokensMax} tokens`);
   }
-  const [first] = documentsOf(text);
+  const [first] = documentsOf(text, 0, isBody);
   const excess = isBody ? sizeExcess(first?.value, requestSizeMax) : undefined;
   if (excess !== undefined) throw new SyntaxError(`yaml: document contains excessive aliasing: ${excess}`);
   return { value: first?.value ?? null, repeatedKeys: first?.repeatedKeys ?? [] };
@@ -79,7 +80,7 @@ function* separateDocumentsOf(text: string): Generator<LocatedYamlDocument> {
 
 const withoutContent = /^(?:---(?=\s|$))?\s*(?:#|$)/;
 
-function* documentsOf(text: string, linesBefore = 0): Generator<LocatedYamlDocument> {
+function* documentsOf(text: string, linesBefore = 0, isBody = false): Generator<LocatedYamlDocument> {
   const lines = new LineCounter();
   const lineAt = (at: number): number => linesBefore + lines.linePos(at).line;
   // The library's own search for repeated keys compares each key of a map with all others.
@@ -87,7 +88,10 @@ function* documentsOf(text: string, linesBefore = 0): Generator<LocatedYamlDocum
   for (const document of composer.compose(tokensOf(text, lines), true, text.length)) {
     const [fault] = document.errors;
     if (fault !== undefined)
-      throw new SyntaxError(`yaml: line ${lineAt(fault.pos[0])}: ${fault.message.split('\n')[0]}`);
+      throw new SyntaxError(
+        `yaml: line ${lineAt(fault.pos[0])}: ${(isBody ? goSyntaxError(fault, text) : fault.message).split('\n')[0]}`,
+      );
+    if (isBody) checkConvertible(document);
     yield {
       value: jsonOf(document, text.length),
       repeatedKeys: repetitionsIn(document).map((at) => ({ key: keyAt(text, at), line: lineAt(at) })),

@@ -1,6 +1,7 @@
 import {
   checkShape,
   dns1035LabelErrors,
+  encodeInOrder,
   type FieldError,
   Findings,
   fieldErrorText,
@@ -69,7 +70,9 @@ class Coercion {
       for (const field of unknownFields) this.unknownFields.add(`${at}.${field}`);
     } else if (!this.dropMalformed) {
       const [error = ''] = typeErrors;
-      this.typeErrors.add(path === '' ? error : fieldErrorText(invalidValue(at, metadata, error)));
+      this.typeErrors.add(
+        path === '' ? error : fieldErrorText(invalidValue(at, JSON.parse(encodeInOrder(metadata)), error)),
+      );
     } else if (isJsonObject(metadata)) {
       object.metadata = wellFormed(metadata);
     } else {

@@ -74,8 +74,12 @@ async function edit(stage: Stage, rest: string, fields = change(stage)): Promise
   const path = stage.path + rest;
   if (form !== 'update') await stage.patch(form, rest, fields);
   else {
-    const { body } = await stage.session.connection.send({ path });
-    await stage.check(form, { method: 'PUT', path, body: overlaid(body, fields) });
+    const { code, body } = await stage.session.connection.send({ path });
+    await stage.check(form, {
+      method: 'PUT',
+      path,
+      body: overlaid(code === 200 ? body : { metadata: { name: stage.name } }, fields),
+    });
   }
 }
 

@@ -82,6 +82,16 @@ export class Stage {
   }
 
   check(label: string, request: ApiRequest): Promise<ApiResponse> {
-    return this.crd.check(request.path.includes('dryRun') ? label : `s${this.index} ${label}`, request);
+    const name = request.path.includes('dryRun') ? label : `s${this.index} ${label}`;
+    return this.isCustom
+      ? this.crd.check(name, request)
+      : this.session.check(name, { ...request, mask: withoutChance });
   }
+}
+
+/** Cluster IPs, and the revision of a quoted object. */
+function withoutChance(response: string): string {
+  return response
+    .replace(/\b10\.(?:9[6-9]|1[01]\d)\.\d+\.\d+/g, '<cluster IP>')
+    .replace(/(resourceVersion\\+":\\+")\d+/g, '$1N');
 }
