@@ -36,6 +36,9 @@ const forms: Readonly<Record<string, PatchRequest['form']>> = {
   'application/apply-patch+yaml': 'apply',
 };
 
+/** YAML allows 1,024 characters, with the quotes. */
+const yamlKeyLengthMax = 1_022;
+
 /** A patch as it came: its form, its value and the fields that it gives twice. */
 export interface PatchRequest extends DecodedBody {
   readonly form: 'json' | 'merge' | 'strategic' | 'apply';
@@ -202,11 +205,20 @@ function readJson(body: Uint8Array, explain: (problem: string) => string): Decod
 function readApplied(body: Uint8Array): DecodedBody {
   if (!isUtf8(body) || !/^\s*\{/.test(Buffer.from(body.subarray(0, 64)).toString())) return readYaml(body);
   try {
-    return parseJson(body);
+    const read = parseJson(body);
+    if (body.length <= yamlKeyLengthMax || !hasOverlongKey(read.value)) return read;
+    throw badRequest("error decoding YAML: error converting YAML to JSON: yaml: did not find expected ',' or '}'");
   } catch (cause) {
     if (cause instanceof ApiError) throw cause;
     return readYaml(body);
   }
+}
+
+function hasOverlongKey(value: unknown): boolean {
+  if (Array.isArray(value)) return value.some(hasOverlongKey);
+  if (typeof value !== 'object') return false;
+  for (const key in value) if (key.length > yamlKeyLengthMax || hasOverlongKey(value[key as keyof object])) return true;
+  return false;
 }
 
 function readYaml(body: Uint8Array): DecodedBody {

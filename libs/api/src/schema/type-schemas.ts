@@ -133,6 +133,7 @@ const freeTypes: ReadonlySet<string> = new Set([
 
 /** Required lists and pointers that validation does not require. */
 const validWhenNull: ReadonlySet<string> = new Set([
+  'api.batch.v1.PodFailurePolicy.rules',
   'api.core.v1.LimitRangeSpec.limits',
   'api.core.v1.ScaleIOPersistentVolumeSource.secretRef',
   'api.core.v1.ScaleIOVolumeSource.secretRef',

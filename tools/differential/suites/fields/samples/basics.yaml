@@ -97,3 +97,10 @@ apiVersion: v1
 kind: LimitRange
 metadata: {name: empty}
 spec: {limits: []}
+---
+apiVersion: batch/v1
+kind: Job
+metadata: {name: no-rules}
+spec:
+  podFailurePolicy: {rules: []}
+  template: {spec: {restartPolicy: Never, containers: [{name: app, image: 'example.com/app:1'}]}}
