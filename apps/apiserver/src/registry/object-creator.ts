@@ -98,7 +98,8 @@ export class ObjectCreator {
         ? yield* runInSlices(strategy.sliced.validate(object), context.notes.yieldIfBusy)
         : strategy.validate(object, context.info);
       const errors = withExpressionErrors(found, stored, object);
-      if (errors.length > 0) throw invalid(stored, object.metadata.name ?? '', errors);
+      if (errors.length > 0)
+        throw invalid(stored.custom ? { ...stored, kind: object.kind } : stored, object.metadata.name ?? '', errors);
       yield* awaited(context.notes.yieldIfBusy());
       yield* this.admission.validate(attributes);
       strategy.warnings?.(object, undefined).forEach(attributes.warn);

@@ -311,7 +311,7 @@ class Checker {
   private expectType(node: Expression, wanted: CelType): boolean {
     const found = this.typeOf(node);
     if (this.bindings.assign(wanted, found)) return true;
-    const texts = [wanted, found].map((type) => typeText(this.bindings.resolve(type, true)));
+    const texts = [wanted, found].map(typeText);
     this.issue(node.offset, `expected type '${texts[0]}' but found '${texts[1]}'`);
     return false;
   }

@@ -55,11 +55,13 @@ function mixedTypes(items: readonly { offset: number; type: CelType }[], isStric
 
 function callIssues({ name, args }: CallExpression, isStrict: boolean): CelIssue[] {
   const [argument] = args;
-  if (args.length > 1 || argument?.kind !== 'literal' || argument.literal.type !== 'string') return [];
+  if (args.length > 1 || argument?.kind !== 'literal') return [];
+  const issues = [{ offset: argument.offset, message: `invalid ${name} argument` }];
   const { value } = argument.literal;
+  if (typeof value !== 'string') return isStrict && name === 'duration' ? issues : [];
   const isInvalid =
     (name === 'duration' && DurationValue.parse(value) === undefined) ||
     (name === 'timestamp' && (isStrict ? timestampOf : TimestampValue.parse)(value) === undefined) ||
     (name === 'matches' && regexProblem(value) !== undefined);
-  return isInvalid ? [{ offset: argument.offset, message: `invalid ${name} argument` }] : [];
+  return isInvalid ? issues : [];
 }

@@ -65,8 +65,8 @@ function wholeNumber<T extends CelValue>(text: string, shape: RegExp, type: stri
   }
 }
 
-function notConvertible(type: string): CelRuntimeError {
-  return new CelRuntimeError(`type conversion error from 'string' to '${type}'`);
+function notConvertible(type: string, from = 'string'): CelRuntimeError {
+  return new CelRuntimeError(`type conversion error from '${from}' to '${type}'`);
 }
 
 function toDouble(): CelLibrary {
@@ -133,7 +133,10 @@ function toTime(): CelLibrary {
       return time;
     }),
     fn('duration', 'duration_to_duration', [duration], duration, (value: DurationValue) => value),
-    fn('duration', 'int64_to_duration', [intType], duration, (nanos: bigint) => new DurationValue(nanos)),
+    fn('duration', 'int64_to_duration', [intType], duration, () => {
+      // cel-go declares it, and cannot do it.
+      throw notConvertible('google.protobuf.Duration', 'int');
+    }),
     fn('duration', 'string_to_duration', [string], duration, (text: string) => {
       const span = DurationValue.parse(text);
       if (span === undefined) throw notConvertible('google.protobuf.Duration');

@@ -1,5 +1,5 @@
 import { type CelType, types } from '../types/cel-type.ts';
-import { type CelValue, UintValue } from '../values/cel-value.ts';
+import { type CelValue, runtimeKind, UintValue } from '../values/cel-value.ts';
 import { DurationValue } from '../values/duration-value.ts';
 import { celEquals, compareBytes, compareNumbers, compareStrings, isNumeric } from '../values/equality.ts';
 import { ListValue } from '../values/list-value.ts';
@@ -39,7 +39,7 @@ export const listFunctions: CelLibrary = [
   ]),
   ...summable.map(([name, type, zero]) =>
     method('sum', `list_${name}_sum_${name}`, [types.list(type)], type, (list: ListValue) =>
-      [...list].reduce(plus, zero),
+      [...startingWith(summable, list, 'sum')].reduce(plus, zero),
     ),
   ),
   method('indexOf', 'list_a_index_of_int', [listOfA, a], intType, (list: ListValue, value: CelValue, meter: Meter) =>
@@ -83,14 +83,25 @@ export const listInclusion: CelLibrary = [
   ),
 ];
 
+/** cel-go chooses the overload for a list by its first element. */
+function startingWith(
+  overloads: readonly (readonly [string, ...unknown[]])[],
+  list: ListValue,
+  name: string,
+): ListValue {
+  const first = list.at(0);
+  if (first === undefined || overloads.some(([kind]) => kind === runtimeKind(first))) return list;
+  throw new CelRuntimeError(`no such overload: ${name}(list)`);
+}
+
 function isSorted(list: ListValue): boolean {
-  const values = [...list];
+  const values = [...startingWith(comparableTypes, list, 'isSorted')];
   return values.every((value, index) => index === 0 || compareValues(values[index - 1] as CelValue, value) <= 0);
 }
 
 function extreme(list: ListValue, which: 'min' | 'max'): CelValue {
   let found: CelValue | undefined;
-  for (const value of list) {
+  for (const value of startingWith(comparableTypes, list, which)) {
     if (found === undefined) found = value;
     else if (which === 'min' ? compareValues(value, found) < 0 : compareValues(value, found) > 0) found = value;
   }

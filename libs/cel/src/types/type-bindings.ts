@@ -10,7 +10,7 @@ export class TypeBindings {
   /** A parameter that nothing else uses. */
   fresh(): CelType {
     this.created += 1;
-    return types.parameter(`_var${this.created}`);
+    return types.parameter(`_var${this.created - 1}`);
   }
 
   /** Can a value of `found` be used as `wanted`? Binds parameters of both; leaves no trace where the answer is no. */

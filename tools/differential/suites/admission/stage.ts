@@ -65,16 +65,19 @@ export class Stage {
         ...Object.assign({ objectSelector: this.selector(name) }, fields),
       });
     }
-    await this.register(`${phase}webhookconfigurations`, 'webhooks', { webhooks });
+    // Conditions see other scripts' objects too, and must do so before those scripts' webhooks break them.
+    const order = webhooks.some((webhook) => 'matchConditions' in webhook) ? 'first' : 'last';
+    await this.register(`${phase}webhookconfigurations`, `${order}-${this.session.namespace}`, { webhooks });
     await this.probe('configMap', probe);
   }
 
   /** A policy with its binding, by default for the subjects of its name. It is in force after `awaitPolicies`. */
   async addPolicy(phase: Phase, name: string, spec: JsonRecord, binding: JsonRecord = {}): Promise<void> {
-    await this.register(`${phase}admissionpolicies`, name, { spec: this.policySpec(phase, name, spec) });
-    await this.register(`${phase}admissionpolicybindings`, name, {
+    const policyName = `${this.session.namespace}-${name}`;
+    await this.register(`${phase}admissionpolicies`, policyName, { spec: this.policySpec(phase, name, spec) });
+    await this.register(`${phase}admissionpolicybindings`, policyName, {
       spec: {
-        policyName: `${this.session.namespace}-${name}`,
+        policyName,
         ...(phase === 'validating' && { validationActions: ['Deny'] }),
         ...binding,
       },
@@ -114,8 +117,8 @@ export class Stage {
     await this.session.until(this.subjects.dryRun('create', subject, name), ({ text }) => text.includes('probed'));
   }
 
-  private async register(resource: string, suffix: string, fields: JsonRecord): Promise<void> {
-    const [path, name] = [registrationPath(resource), `${this.session.namespace}-${suffix}`];
+  private async register(resource: string, name: string, fields: JsonRecord): Promise<void> {
+    const path = registrationPath(resource);
     await this.session.prepare({ method: 'POST', path, body: { metadata: { name }, ...fields } });
     this.registered.push(`${path}/${name}`);
   }

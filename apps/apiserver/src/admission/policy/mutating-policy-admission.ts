@@ -49,6 +49,7 @@ export class MutatingPolicyAdmission implements AdmissionPlugin {
   ) {}
 
   *admit(attributes: AdmissionAttributes, reinvocation: Reinvocation): Task<void> {
+    if (attributes.operation === 'DELETE') return;
     const failures: Failure[] = [];
     const mutators = yield* this.mutators(attributes, failures);
     if (mutators.length > 0) {

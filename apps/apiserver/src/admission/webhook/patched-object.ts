@@ -5,6 +5,7 @@ import {
   applyJsonPatch,
   checkShape,
   deepEqual,
+  type GroupVersion,
   goJson,
   goQuote,
   internal,
@@ -13,6 +14,7 @@ import {
   requestSizeMax,
   sizeExcess,
   TypeSchemas,
+  unknownFailure,
 } from '@orrery/api';
 import type { ObjectVersions } from '../../custom-resources/object-versions.ts';
 import { claimedType, typeMetaProblem, unregisteredKind } from '../../webhooks/type-meta.ts';
@@ -102,7 +104,7 @@ function decoded(
     typeMetaProblem(object) ??
     (typeName === undefined ? customKindProblem : builtInKindProblem)(object ?? {}, expected);
   if (problem !== undefined) throw internal(new Error(problem));
-  if (typeName === undefined) return object;
+  if (typeName === undefined) return inGroup(object, { group, version }, decoding);
   const isUnstructured = decoding === 'unstructured';
   const { pruned, typeErrors, unknownFields } = checkShape(typeName, object, '', types, { isUnstructured });
   if (typeErrors[0] !== undefined) {
@@ -126,11 +128,16 @@ function builtInKindProblem(object: ApiObject, expected: TypeMeta): string | und
   return unregisteredKind(claimed.apiVersion, claimed.kind, 'pkg/api/legacyscheme/scheme.go:30');
 }
 
-function customKindProblem(object: ApiObject, { apiVersion }: TypeMeta): string | undefined {
-  if (!object.kind) return `Object 'Kind' is missing in '${goJson(object)}'`;
-  const [claimed, wanted] = [parseApiVersion(object.apiVersion ?? ''), parseApiVersion(apiVersion)];
-  if (claimed?.group === wanted?.group) return undefined;
-  return `${claimed?.group ?? ''}/${claimed?.version ?? ''}, Kind=${object.kind} is unstructured and is not suitable for converting to "${apiVersion}"`;
+function customKindProblem(object: ApiObject): string | undefined {
+  return object.kind ? undefined : `Object 'Kind' is missing in '${goJson(object)}'`;
+}
+
+/** Throws for a custom resource that has left its group. */
+function inGroup(object: ApiObject, wanted: GroupVersion, decoding: Decoding): ApiObject {
+  const { group = '', version = '' } = parseApiVersion(object.apiVersion ?? '') ?? {};
+  if (group === wanted.group) return object;
+  const problem = `${group}/${version}, Kind=${object.kind} is unstructured and is not suitable for converting to "${apiVersionOf(wanted)}"`;
+  throw decoding === 'lenient' ? unknownFailure(problem) : internal(new Error(`failed to convert object: ${problem}`));
 }
 
 function replaceFields(object: ApiObject, by: ApiObject): void {
