@@ -73,6 +73,7 @@ export * from './resource/resource-table.ts';
 export * from './resource/resource-type.ts';
 export * from './resource/runtime-config.ts';
 export * from './schema/check-shape.ts';
+export { decodeTime } from './schema/decode-time.ts';
 export * from './schema/inexact-integers.ts';
 export * from './schema/json-object.ts';
 export { jsonSyntaxFault } from './schema/json-syntax-fault.ts';

@@ -25,4 +25,10 @@ export const upstreamBugs: readonly UpstreamBug[] = [
     explains: ({ upstream, ours }) =>
       upstream?.code === 0 && /completions: Required value: when completion mode is Indexed/.test(ours?.message ?? ''),
   },
+  {
+    // The connection is closed. Orrery responds with 415.
+    name: 'panic on a custom resource sent as protobuf',
+    explains: ({ request, upstream, ours }) =>
+      upstream?.code === 0 && ours?.code === 415 && request.includes('kubernetes.protobuf'),
+  },
 ];

@@ -13,9 +13,10 @@ import type { ServiceContext } from '@orrery/service';
 import { CachedObject } from '../cache/cached-object.ts';
 import type { ApiResponse } from '../http/api-response.ts';
 import { decodeBody } from '../negotiation/request-body.ts';
+import { deletionOptionsOf } from '../registry/deletion-options.ts';
 import { applyPatch, readPatch } from '../registry/patch-request.ts';
-import { dryRunOf, type ResourceContext } from '../registry/resource-context.ts';
-import { deletionOptionsOf, representationFor } from '../registry/resource-handler.ts';
+import type { ResourceContext } from '../registry/resource-context.ts';
+import { representationFor } from '../registry/resource-handler.ts';
 
 /** The launcher may be busy with a large restore. */
 const silenceMaxMs = 60_000;
@@ -27,9 +28,8 @@ export class ControlHandler {
   async handle(context: ResourceContext): Promise<ApiResponse> {
     const { request, target } = context;
     const representation = representationFor(context, this.service.host.clock);
-    // Moves a dryRun of the body into the query.
-    if (target.verb === 'delete') deletionOptionsOf(context);
-    if (dryRunOf(request.query.getAll('dryRun'))) throw badRequest('the control API does not support dryRun');
+    if (request.query.has('dryRun') || (target.verb === 'delete' && deletionOptionsOf(context).dryRun?.length))
+      throw badRequest('the control API does not support dryRun');
     if (request.query.get('labelSelector')) throw badRequest('the control API does not support label selectors');
     const result = await this.send(
       context,

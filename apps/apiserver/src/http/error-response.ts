@@ -1,10 +1,12 @@
 import { ApiError, internal, timeout, tooLarge } from '@orrery/api';
 import { StorageFullError, StorageUnavailableError, ValueTooLargeError } from '../storage/storage-errors.ts';
 import type { ApiResponse } from './api-response.ts';
-import { jsonResponse } from './api-response.ts';
+import { jsonResponse, textResponse } from './api-response.ts';
+import { PageNotFound } from './page-not-found.ts';
 
 /** The one place where failures become answers. */
 export function errorResponse(error: unknown): ApiResponse {
+  if (error instanceof PageNotFound) return textResponse('404 page not found\n', 404);
   const { status } = apiErrorOf(error);
   const retryAfter = status.details?.retryAfterSeconds;
   const response = jsonResponse(status, status.code ?? 500);

@@ -17,7 +17,6 @@ const encodings: Readonly<Record<string, OutputForm['encoding']>> = {
   'application/*': 'json',
   '*/*': 'json',
   'application/yaml': 'yaml',
-  'text/yaml': 'yaml',
   [protobufMediaType]: 'protobuf',
 };
 
@@ -58,7 +57,11 @@ export function parseAccept(accept: string): Clause[] {
     .split(',')
     .map(parseClause)
     .filter((clause) => clause.mediaType !== '' && clause.quality > 0)
-    .sort((a, b) => b.quality - a.quality);
+    .sort((a, b) => b.quality - a.quality || wildcardsOf(a) - wildcardsOf(b));
+}
+
+function wildcardsOf({ mediaType }: Clause): number {
+  return mediaType.split('*').length - 1;
 }
 
 function parseClause(text: string): Clause {
@@ -76,7 +79,7 @@ function formOf({ mediaType, parameters }: Clause, shapes: 'shapes' | 'plain'): 
   const encoding = encodings[mediaType];
   if (encoding === undefined) return undefined;
   const { as, g, v } = parameters;
-  if (as === undefined) return { encoding, as: 'Object', metaVersion: 'v1' };
+  if ((as ?? g ?? v) === undefined) return { encoding, as: 'Object', metaVersion: 'v1' };
   if (shapes === 'plain' || g !== 'meta.k8s.io' || (v !== 'v1' && v !== 'v1beta1')) return undefined;
   if (as !== 'Table' && as !== 'PartialObjectMetadata' && as !== 'PartialObjectMetadataList') return undefined;
   return as === 'Table' && encoding === 'protobuf' ? undefined : { encoding, as, metaVersion: v };

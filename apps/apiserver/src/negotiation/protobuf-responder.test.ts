@@ -5,7 +5,7 @@ import { CachedObject } from '../cache/cached-object.ts';
 import { wholeBody } from '../http/api-response.ts';
 import type { RequestInfo } from '../request-info/request-info.ts';
 import { negotiate } from './accept.ts';
-import { acceptsProtobuf, inPreferredEncoding } from './protobuf-responder.ts';
+import { acceptsOtherEncoding, inPreferredEncoding } from './protobuf-responder.ts';
 import { representationOf } from './representation.ts';
 import { decodeBody } from './request-body.ts';
 
@@ -25,8 +25,8 @@ const namespace = { kind: 'Namespace', apiVersion: 'v1', metadata: { name: 'a' }
 
 describe('responses in protobuf', () => {
   it('leave what comes through a proxy as it is', () => {
-    expect(acceptsProtobuf(protobuf, pods)).toBe(true);
-    expect(acceptsProtobuf(protobuf, { ...pods, subresource: 'proxy' } as RequestInfo)).toBe(false);
+    expect(acceptsOtherEncoding(protobuf, pods)).toBe(true);
+    expect(acceptsOtherEncoding(protobuf, { ...pods, subresource: 'proxy' } as RequestInfo)).toBe(false);
   });
 
   it('encode a large list in slices, and each object only once', async () => {

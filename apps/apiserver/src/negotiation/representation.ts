@@ -1,11 +1,17 @@
 import {
+  ApiError,
   type ApiObject,
   apiVersionOf,
+  badRequest,
   convertVersion,
+  fieldErrorText,
+  invalidValue,
   metadataStart,
+  notAcceptable,
   type ResourceInfo,
   renderTable,
   type Status,
+  unknownFailure,
 } from '@orrery/api';
 import type { Clock } from '@orrery/runtime';
 import type { CachedObject } from '../cache/cached-object.ts';
@@ -39,7 +45,7 @@ export interface RepresentationOptions {
   readonly form: OutputForm;
   readonly clock: Clock;
   /** Query `includeObject`: how much of each object a table row carries. */
-  readonly includeObject: 'None' | 'Metadata' | 'Object';
+  readonly includeObject: string;
   readonly pretty: boolean;
 }
 
@@ -169,12 +175,14 @@ class Rendered implements Representation {
   constructor(private readonly options: RepresentationOptions) {}
 
   object(object: CachedObject, status = 200): ApiResponse {
+    if (this.options.form.as === 'PartialObjectMetadataList') throw wrongShape(this.options);
     return this.respond(this.shaped(this.converted(object)), status);
   }
 
   list(objects: readonly CachedObject[], metadata: ListMetadata): ApiResponse {
     const items = objects.map((object) => this.converted(object));
     const { info, form } = this.options;
+    if (form.as === 'PartialObjectMetadata') throw wrongShape(this.options);
     if (form.as === 'Table') return this.respond(this.table(items, metadata), 200);
     if (form.as !== 'Object') {
       const apiVersion = `meta.k8s.io/${form.metaVersion}`;
@@ -239,9 +247,16 @@ class Rendered implements Representation {
   }
 
   private table(objects: readonly ApiObject[], metadata: ListMetadata): unknown {
-    const { info, form, clock, includeObject } = this.options;
+    const { info, form, clock } = this.options;
+    const includeObject = includeObjectOf(this.options.includeObject);
     const table = renderTable(info, objects, { nowMs: clock.now(), includeObject, listMetadata: metadata });
-    return { ...table, apiVersion: `meta.k8s.io/${form.metaVersion}` };
+    const apiVersion = `meta.k8s.io/${form.metaVersion}`;
+    if (form.metaVersion === 'v1' || includeObject !== 'Metadata') return { ...table, apiVersion };
+    return {
+      ...table,
+      apiVersion,
+      rows: table.rows.map((row) => ({ ...row, object: { ...(row.object as object), apiVersion } })),
+    };
   }
 
   private respond(value: unknown, status: number): ApiResponse {
@@ -257,4 +272,21 @@ class Rendered implements Representation {
 /** Upstream's lists of custom resources are unstructured, and so keep an empty token. */
 function listMetadataOf({ custom }: ResourceInfo, metadata: ListMetadata): ListMetadata {
   return custom === undefined ? metadata : { continue: '', ...metadata };
+}
+
+/** The error for the metadata of a list where there is one object, or the reverse. */
+function wrongShape({ info, form }: RepresentationOptions): ApiError {
+  const isList = form.as === 'PartialObjectMetadata';
+  if (info.custom && !isList) return unknownFailure('content is not a list');
+  const type = info.custom ? 'unstructured.Unstructured' : `${info.group.split('.')[0] || 'core'}.${info.kind}`;
+  const message = `you requested ${form.as}, but the requested object is ${isList ? `a list (*${type}List)` : `not a list (*${type})`}`;
+  return new ApiError({ ...notAcceptable([]).status, message });
+}
+
+/** Throws `BadRequest`. */
+export function includeObjectOf(value: string): 'None' | 'Metadata' | 'Object' {
+  if (value === '') return 'Metadata';
+  if (value === 'None' || value === 'Metadata' || value === 'Object') return value;
+  const error = invalidValue('includeObject', value, "must be 'Metadata', 'Object', 'None', or empty");
+  throw badRequest(`Unable to convert to Table as requested: ${fieldErrorText(error)}`);
 }

@@ -14,6 +14,10 @@ import {
 import { readYamlBody } from '@orrery/api/yaml';
 
 const accepted = ['application/json', 'application/yaml', protobufMediaType];
+const parameterWithoutValue = /;\s*[^\s;=][^;=]*(?:;|$)/;
+
+/** Makes the error for a body that cannot be parsed. */
+type Unreadable = (detail: string) => ApiError;
 
 /** The media type of a `Content-Type` header, in lower case and without parameters. */
 export function mediaTypeOf(contentType: string | undefined): string {
@@ -32,30 +36,34 @@ export interface DecodedBody {
  * Reads a JSON, YAML or protobuf body. No content type counts as JSON, as upstream does.
  * `kind`: what the body must hold, for the error. Throws `BadRequest`, `UnsupportedMediaType`, `RequestEntityTooLarge`.
  */
-export function decodeBody(body: Uint8Array, contentType: string | undefined, kind: string): DecodedBody {
-  const mediaType = mediaTypeOf(contentType);
-  if (mediaType === protobufMediaType) return { value: parseProtobuf(body, kind), duplicateFields: [] };
-  switch (mediaType) {
+export function decodeBody(
+  body: Uint8Array,
+  contentType: string | undefined,
+  kind: string,
+  unreadable: Unreadable = (detail) => unrecognized(body, kind, detail),
+): DecodedBody {
+  if (parameterWithoutValue.test(contentType ?? '')) throw unsupportedMediaType(accepted);
+  switch (mediaTypeOf(contentType)) {
     case '':
     case 'application/json':
-    case '*/*':
-      return recognized(() => parseJson(body), "couldn't get version/kind; json parse error: ", body, kind);
+      return recognized(() => parseJson(body), "couldn't get version/kind; json parse error: ", unreadable);
     case 'application/yaml':
-    case 'text/yaml':
-      return recognized(() => parseYaml(body), '', body, kind);
+      return recognized(() => parseYaml(body), '', unreadable);
+    case protobufMediaType:
+      return { value: parseProtobuf(body, unreadable), duplicateFields: [] };
     default:
       throw unsupportedMediaType(accepted);
   }
 }
 
 /** Objects in protobuf say what they are, so that a failure can name the kind as soon as it is known. */
-function parseProtobuf(body: Uint8Array, kind: string): unknown {
+function parseProtobuf(body: Uint8Array, unreadable: Unreadable): unknown {
   try {
     return decodeProtobuf(body);
   } catch (error) {
     if (!(error instanceof ProtobufError)) throw error;
     const { claimed, message } = error;
-    if (claimed === undefined) throw unrecognized(body, kind, message);
+    if (claimed === undefined) throw unreadable(message);
     const version = parseApiVersion(claimed.apiVersion)?.version ?? claimed.apiVersion;
     throw cannotBeHandled({ version, kind: claimed.kind }, claimed.kind, message);
   }
@@ -75,11 +83,13 @@ function summaryOf(body: Uint8Array): string {
   return body.length > bytesMax ? `${shown} ...` : shown;
 }
 
-function recognized(parse: () => DecodedBody, prefix: string, body: Uint8Array, kind: string): DecodedBody {
+function recognized(parse: () => DecodedBody, prefix: string, unreadable: Unreadable): DecodedBody {
   try {
-    return parse();
+    const decoded = parse();
+    // Go decodes null, as which an empty YAML document counts, to an empty object.
+    return (decoded.value ?? null) === null ? { ...decoded, value: {} } : decoded;
   } catch (cause) {
-    if (cause instanceof SyntaxError) throw unrecognized(body, kind, `${prefix}${cause.message}`);
+    if (cause instanceof SyntaxError) throw unreadable(`${prefix}${cause.message}`);
     throw cause;
   }
 }

@@ -1,4 +1,4 @@
-import { type ApiObject, booleanParameter } from '@orrery/api';
+import { type ApiObject, badRequest, booleanParameter } from '@orrery/api';
 import type { ResourceContext } from '../registry/resource-context.ts';
 
 /** The options of a connection as an object of the API (`PodExecOptions`, `ServiceProxyOptions`, …): what admission decides about. */
@@ -39,13 +39,20 @@ export function connectOptionsOf({ target, request }: ResourceContext): ConnectO
   const options: ConnectOptions = { apiVersion: 'v1', kind: kinds[subresource] ?? '' };
   if (subresource === 'portforward') {
     const ports = query.getAll('ports').flatMap((text) => text.split(','));
-    return ports.length === 0 ? options : { ...options, ports: ports.map(Number) };
+    return ports.length === 0 ? options : { ...options, ports: ports.map(portOf) };
   }
   for (const flag of flags) if (booleanParameter(query, flag)) options[flag] = true;
   const container = query.get('container') ?? '';
   if (container !== '') options.container = container;
   if (subresource === 'exec' && query.has('command')) options.command = query.getAll('command');
   return options;
+}
+
+function portOf(text: string): number {
+  const isNumber = /^\d+$/.test(text);
+  if (isNumber && Number(text) <= 65_535) return Number(text);
+  const problem = isNumber ? 'value out of range' : 'invalid syntax';
+  throw badRequest(`cannot convert to []int32: strconv.ParseUint: parsing ${JSON.stringify(text)}: ${problem}`);
 }
 
 function proxyPath(rest: readonly string[], path: string): string {

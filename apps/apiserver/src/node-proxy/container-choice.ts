@@ -1,4 +1,4 @@
-import { badRequest, type Container, type Pod } from '@orrery/api';
+import { badRequest, type Pod } from '@orrery/api';
 
 const defaultContainerAnnotation = 'kubectl.kubernetes.io/default-container';
 
@@ -14,7 +14,7 @@ export function chooseContainer(pod: Pod, asked: string): string {
   if (marked !== undefined && all.includes(marked)) return marked;
   const [only, ...others] = pod.spec.containers;
   if (only !== undefined && others.length === 0) return only.name;
-  throw badRequest(`a container name must be specified for pod ${name}, choose one of: ${choices(pod)}`);
+  throw badRequest(`a container name must be specified for pod ${name}, choose one of: [${all.join(' ')}]`);
 }
 
 /** Why the container has no log yet, as the kubelet knows it. */
@@ -29,15 +29,5 @@ export function waitingText(pod: Pod, container: string): string | undefined {
 
 function allContainers(pod: Pod): string[] {
   const { containers, initContainers = [], ephemeralContainers = [] } = pod.spec;
-  return [...containers, ...initContainers, ...ephemeralContainers].map(({ name }) => name);
-}
-
-function choices(pod: Pod): string {
-  const names = (containers: readonly Pick<Container, 'name'>[]): string =>
-    `[${containers.map(({ name }) => name).join(' ')}]`;
-  const { containers, initContainers = [], ephemeralContainers = [] } = pod.spec;
-  const parts = [names(containers)];
-  if (initContainers.length > 0) parts.push(`or one of the init containers: ${names(initContainers)}`);
-  if (ephemeralContainers.length > 0) parts.push(`or one of the ephemeral containers: ${names(ephemeralContainers)}`);
-  return parts.join(' ');
+  return [...initContainers, ...containers, ...ephemeralContainers].map(({ name }) => name);
 }

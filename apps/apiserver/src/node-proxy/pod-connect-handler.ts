@@ -17,6 +17,7 @@ import type { SimulatedAddresses } from '../webhooks/simulated-addresses.ts';
 import type { ConnectAdmission } from './connect-admission.ts';
 import type { ConnectOptions } from './connect-options.ts';
 import { chooseContainer, waitingText } from './container-choice.ts';
+import { checkLogOptions } from './log-options.ts';
 import type { KubeletAddress, NodeConnection } from './node-connection.driver.ts';
 import { behindProxy } from './proxied-page.ts';
 import { readDestination } from './proxy-destination.ts';
@@ -59,6 +60,7 @@ export class PodConnectHandler {
   async handle(context: ResourceContext): Promise<ApiResponse> {
     const { target } = context;
     const isLog = target.subresource === 'log';
+    if (isLog) checkLogOptions(context);
     const options = isLog ? undefined : await this.admission.admitted(context);
     if (target.resource === 'nodes') return this.node(context, options?.path ?? '');
     const found = await runTask(this.lookup.find(this.pods, target.namespace, target.name));
@@ -85,7 +87,7 @@ export class PodConnectHandler {
   private async log(context: ResourceContext, pod: Pod, kubelets: NodeConnection): Promise<ApiResponse> {
     const { query, signal } = context.request;
     const container = chooseContainer(pod, query.get('container') ?? '');
-    if (!pod.spec.nodeName) return { status: 200, contentType: 'text/plain', body: new Uint8Array(0) };
+    if (!pod.spec.nodeName) return { status: 204, contentType: 'text/plain', body: new Uint8Array(0) };
     const waiting = waitingText(pod, container);
     if (waiting !== undefined) throw badRequest(waiting);
     const forwarded = new URLSearchParams();
@@ -104,6 +106,7 @@ export class PodConnectHandler {
     options: ConnectOptions,
     kubelets: NodeConnection,
   ): Promise<ApiResponse> {
+    if (target.subresource !== 'portforward') chooseContainer(pod, options.container ?? '');
     if (!pod.spec.nodeName) throw badRequest(`pod ${pod.metadata.name} does not have a host assigned`);
     if (request.upgrade === undefined) throw badRequest('Upgrade request required');
     const path =

@@ -1,5 +1,5 @@
 import { badRequest, timeout } from '@orrery/api';
-import { awaited, driveTask, parseDuration, type Task, type Timers, type Work } from '@orrery/runtime';
+import { awaited, driveTask, durationProblem, parseDuration, type Task, type Timers, type Work } from '@orrery/runtime';
 import type { ApiRequest } from '../http/api-request.ts';
 import { isLongRunning } from '../request-info/long-running.ts';
 import type { RequestInfo } from '../request-info/request-info.ts';
@@ -43,7 +43,7 @@ function timeoutOf(query: URLSearchParams): number {
   if (text === '') return requestTimeoutMs;
   const wanted = parseDuration(text);
   if (wanted === undefined || wanted < 0) {
-    throw badRequest(`invalid timeout specified in the request URL - time: invalid duration ${JSON.stringify(text)}`);
+    throw badRequest(`invalid timeout specified in the request URL - ${durationProblem(text)}`);
   }
   return wanted === 0 ? requestTimeoutMs : Math.min(wanted, requestTimeoutMs);
 }

@@ -1,11 +1,4 @@
-import {
-  forbidden,
-  methodNotAllowed,
-  type ResourceCatalog,
-  type ResourceInfo,
-  storedRowOf,
-  unknownResource,
-} from '@orrery/api';
+import { forbidden, type ResourceCatalog, type ResourceInfo, storedRowOf } from '@orrery/api';
 import { awaited, type Host, type Task, taskPromise, type Work } from '@orrery/runtime';
 import type { AuditRecord, AuditTrail } from '../audit/audit-trail.ts';
 import type { Impersonation } from '../authentication/impersonation.ts';
@@ -20,22 +13,19 @@ import type { FlowGate } from '../flow-control/flow-gate.ts';
 import type { ApiRequest } from '../http/api-request.ts';
 import type { ApiResponse } from '../http/api-response.ts';
 import { errorResponse, isUnexpected } from '../http/error-response.ts';
+import { unknownPath } from '../http/page-not-found.ts';
 import type { ClientCertificateMetrics } from '../metrics/client-certificate-metrics.ts';
 import type { RequestMetrics } from '../metrics/request-metrics.ts';
-import { acceptsProtobuf, inPreferredEncoding } from '../negotiation/protobuf-responder.ts';
+import { acceptsOtherEncoding, inPreferredEncoding } from '../negotiation/protobuf-responder.ts';
 import { RequestNotes } from '../registry/request-notes.ts';
 import { RequestTurn } from '../registry/request-turn.ts';
 import type { ResourceContext } from '../registry/resource-context.ts';
 import { isLongRunning } from '../request-info/long-running.ts';
-import {
-  type PathRequest,
-  type RequestInfo,
-  type ResourceRequest,
-  requestInfoOf,
-} from '../request-info/request-info.ts';
+import { type PathRequest, type RequestInfo, requestInfoOf } from '../request-info/request-info.ts';
 import { requestSubject } from '../request-info/request-subject.ts';
 import type { RequestDeadline } from './request-deadline.ts';
 import { endRequestSpan, startRequestSpan } from './request-spans.ts';
+import { checkRoute } from './route-check.ts';
 import type { WriteCauses } from './write-causes.ts';
 
 /** Answers requests for resources, and for everything else. */
@@ -124,9 +114,9 @@ export class RequestPipeline {
   /** Behind this point only watches are in protobuf. */
   private *negotiated(request: ApiRequest, exchange: Exchange): Task<ApiResponse> {
     const accept = request.header('accept');
-    const mayBeProtobuf = acceptsProtobuf(accept, exchange.target) && !this.routes.isRemote(request.path);
+    const mayBeEncoded = acceptsOtherEncoding(accept, exchange.target) && !this.routes.isRemote(request.path);
     const response = yield* this.answer(request, exchange);
-    if (!mayBeProtobuf) return response;
+    if (!mayBeEncoded) return response;
     try {
       return yield* awaited(inPreferredEncoding(response, accept, this.host.timers));
     } catch (error) {
@@ -221,8 +211,8 @@ export class RequestPipeline {
     if (remote !== undefined) return yield* awaited(remote);
     if (target.kind === 'path') return yield* awaited(this.routes.path(request, target, user));
     const info = yield* this.resources.findNewest(target.group, target.version, target.resource);
-    if (info === undefined) throw unknownResource();
-    checkServed(info, target);
+    if (info === undefined) throw unknownPath(request.path);
+    checkRoute(info, target, request);
     if (info.deprecationWarning !== undefined) notes.warn(info.deprecationWarning);
     for (const warning of info.custom?.warnings ?? []) notes.warn(warning);
     const stored = this.storedForm(info);
@@ -234,22 +224,6 @@ export class RequestPipeline {
   private storedForm(info: ResourceInfo): ResourceInfo {
     return info.custom === undefined ? storedRowOf(this.resources, info) : info;
   }
-}
-
-/** Throws unless the table says that the resource has the scope, the subresource and the verb. */
-function checkServed(info: ResourceInfo, target: ResourceRequest): void {
-  const scoped = info.namespaced ? target.namespace !== '' : target.namespace === '';
-  const allNamespaces = info.namespaced && target.name === '';
-  if (!scoped && !allNamespaces) throw unknownResource();
-  if (target.subresource === '') {
-    if (!info.verbs.includes(target.verb)) throw methodNotAllowed(info, target.verb);
-    return;
-  }
-  const subresource = info.subresources.find(({ name }) => name === target.subresource);
-  if (subresource === undefined) throw unknownResource();
-  // Discovery does not name it, but whatever is behind a proxy may be asked.
-  if (target.subresource === 'proxy' && target.verb === 'options') return;
-  if (!subresource.verbs.includes(target.verb)) throw methodNotAllowed(info, target.verb);
 }
 
 /** Clients are warned whatever the answer is, errors too. */

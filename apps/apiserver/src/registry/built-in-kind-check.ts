@@ -43,7 +43,7 @@ export function kindProblem(
 }
 
 /** Or why it cannot be read. */
-function claimedKind(value: unknown, expected: ExpectedKind): ExpectedKind | string {
+export function claimedKind(value: unknown, expected: ExpectedKind): ExpectedKind | string {
   const unreadable = (given: unknown, wanted: string) =>
     `couldn't get version/kind; json parse error: json: cannot unmarshal ${jsonKind(given)} into Go ${wanted}`;
   if (!isRecord(value)) return unreadable(value, `value of type ${typeMeta}`);

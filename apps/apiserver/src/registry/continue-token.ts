@@ -1,4 +1,4 @@
-import { type ApiError, badRequest } from '@orrery/api';
+import { type ApiError, badRequest, goQuote, parseJsonStrict } from '@orrery/api';
 
 /** Where a list in pages goes on: the state at `revision`, from `from` on. */
 export interface ContinueToken {
@@ -33,9 +33,14 @@ export function decodeContinue(text: string, prefix: string): ContinueToken {
 }
 
 function parsed(text: string): { v?: unknown; rv?: unknown; start?: unknown } {
-  if (!/^[\w-]+$/.test(text)) throw invalidToken(': illegal base64 data');
+  const illegalAt = text.search(text.length % 4 === 1 ? /[^\w-]|.$/ : /[^\w-]/);
+  if (illegalAt >= 0) throw invalidToken(`: illegal base64 data at input byte ${illegalAt}`);
+  const bytes = Buffer.from(text, 'base64url');
+  const first = bytes.toString('latin1', 0, 1);
+  if (first > '\x7f')
+    throw invalidToken(`: invalid character '${goQuote(first).slice(1, -1)}' looking for beginning of value`);
   try {
-    const value: unknown = JSON.parse(Buffer.from(text, 'base64url').toString('utf8'));
+    const { value } = parseJsonStrict(bytes.toString('utf8'));
     return typeof value === 'object' && value !== null ? value : {};
   } catch (cause) {
     throw invalidToken(`: ${cause instanceof Error ? cause.message : ''}`);

@@ -57,7 +57,7 @@ describe('a deletion', () => {
       deletionTimestamp: '2026-01-01T00:00:05Z',
       deletionGracePeriodSeconds: 5,
     });
-    expect(plan(running, { gracePeriodSeconds: 0 }, 0).kind).toBe('remove');
+    expect(plan(running, { gracePeriodSeconds: 0 }, 0).kind).toBe('markAndRemove');
   });
 
   it('ends with the update that removes the last finalizer', () => {

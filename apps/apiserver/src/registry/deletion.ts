@@ -1,9 +1,10 @@
 import type { JsonObject, Strategy } from '@orrery/api';
-import { type ApiObject, conflict, type FieldError, invalidValue, type ResourceInfo } from '@orrery/api';
+import { type ApiError, type ApiObject, conflict, type ResourceInfo } from '@orrery/api';
 import { formatTime, parseTime } from '@orrery/runtime';
 
 /** The options of a deletion, from body and query. */
 export interface DeletionOptions {
+  readonly dryRun?: readonly string[];
   readonly gracePeriodSeconds?: number;
   readonly propagationPolicy?: 'Orphan' | 'Background' | 'Foreground';
   readonly orphanDependents?: boolean;
@@ -23,37 +24,38 @@ export type DeletionStep =
 
 const orphanFinalizer = 'orphan';
 const foregroundFinalizer = 'foregroundDeletion';
+const preconditionFields = [
+  ['uid', 'UID', 'deleted and then recreated'],
+  ['resourceVersion', 'ResourceVersion', 'modified'],
+] as const;
 
-/** Throws `Conflict` unless the object is the one that the client means. */
-export function checkPreconditions(info: ResourceInfo, object: ApiObject, options: DeletionOptions): void {
-  const { uid, resourceVersion } = options.preconditions ?? {};
+/** A `Conflict` unless the object is the one that the client means. */
+export function preconditionError(
+  info: ResourceInfo,
+  object: ApiObject,
+  { preconditions }: DeletionOptions,
+): ApiError | undefined {
   const { metadata } = object;
-  if (uid !== undefined && uid !== metadata.uid) {
-    const detail = `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${metadata.uid}`;
-    throw conflict(info, metadata.name, detail);
+  for (const [field, label, change] of preconditionFields) {
+    const wanted = preconditions?.[field] ?? metadata[field];
+    if (wanted === metadata[field]) continue;
+    if (hasContents(object))
+      return conflict(
+        info,
+        metadata.name,
+        `Precondition failed: ${label} in precondition: ${wanted}, ${label} in object meta: ${metadata[field]}`,
+      );
+    const detail = `the ${label} in the precondition (${wanted}) does not match the ${label} in record (${metadata[field]}). The object might have been ${change}`;
+    return conflict({ group: info.group, resource: info.kind }, metadata.name, detail);
   }
-  if (resourceVersion !== undefined && resourceVersion !== '' && resourceVersion !== metadata.resourceVersion) {
-    const detail = `Precondition failed: ResourceVersion in precondition: ${resourceVersion}, ResourceVersion in object meta: ${metadata.resourceVersion}`;
-    throw conflict(info, metadata.name, detail);
-  }
+  return undefined;
 }
 
-export function deletionOptionErrors(options: DeletionOptions): FieldError[] {
-  const { propagationPolicy, orphanDependents } = options;
-  const errors: FieldError[] = [];
-  if (propagationPolicy !== undefined && orphanDependents !== undefined) {
-    const detail = 'orphanDependents and deletionPropagation cannot be both set';
-    errors.push(invalidValue('propagationPolicy', propagationPolicy, detail));
-  }
-  if (propagationPolicy !== undefined && !['Orphan', 'Background', 'Foreground'].includes(propagationPolicy)) {
-    errors.push({
-      type: 'notSupported',
-      field: 'propagationPolicy',
-      badValue: propagationPolicy,
-      detail: 'supported values: "Background", "Foreground", "Orphan"',
-    });
-  }
-  return errors;
+/** Is the object waiting for something that this request cannot hasten? Then the request changes nothing, and is not admitted. */
+export function isDeletionPending(object: ApiObject, options: DeletionOptions): boolean {
+  const { deletionTimestamp, deletionGracePeriodSeconds: granted = 0 } = object.metadata;
+  if (deletionTimestamp === undefined) return false;
+  return hasSpecFinalizers(object) || (isPod(object) && granted > 0 && (requestedGrace(options) ?? granted) >= granted);
 }
 
 /** The policy that the client chose, in either of the two fields. */
@@ -69,17 +71,21 @@ export function planDeletion(
   nowMs: number,
   garbageCollection?: Strategy['garbageCollection'],
 ): DeletionStep {
+  if (isDeletionPending(object, options)) return { kind: 'pending' };
+  const { metadata } = object;
+  const isFirst = metadata.deletionTimestamp === undefined;
+  if (isFirst && hasContents(object)) return beginEmptying(object, options, nowMs);
   const finalizersChanged = applyPropagation(object, effectivePolicy(object, options, garbageCollection));
-  const grace = graceStep(object, options, graceSeconds, nowMs);
-  if (grace === 'pending') return finalizersChanged ? { kind: 'mark', object } : { kind: 'pending' };
-  if (grace === 'graceful') return { kind: 'mark', object };
-  if (isHeld(object)) {
-    const marked = markDeleted(object, nowMs, 0);
-    return marked || finalizersChanged ? { kind: 'mark', object } : { kind: 'pending' };
+  if (isPod(object) && (isFirst || metadata.deletionGracePeriodSeconds)) {
+    if (isFirst) markDeleted(object, nowMs, graceSeconds);
+    else shortenGrace(object, nowMs, requestedGrace(options) ?? 0);
+    return { kind: metadata.deletionGracePeriodSeconds || isHeld(object) ? 'mark' : 'markAndRemove', object };
   }
-  if (!isPod(object) || object.metadata.deletionTimestamp !== undefined) return { kind: 'remove' };
-  markDeleted(object, nowMs, 0);
-  return { kind: 'markAndRemove', object };
+  if (!isHeld(object)) return { kind: 'remove' };
+  if (isFirst) markDeleted(object, nowMs, 0);
+  else if (metadata.deletionGracePeriodSeconds === 0 && !finalizersChanged) return { kind: 'pending' };
+  metadata.deletionGracePeriodSeconds = 0;
+  return { kind: 'mark', object };
 }
 
 /** Is this the update that removes the last thing which kept a deleted object? */
@@ -90,10 +96,17 @@ export function isReleased(info: ResourceInfo, object: ApiObject): boolean {
 }
 
 function isHeld(object: ApiObject): boolean {
-  if ((object.metadata.finalizers ?? []).length > 0) return true;
-  // A namespace has finalizers of its own, in its spec.
+  return (object.metadata.finalizers ?? []).length > 0 || hasSpecFinalizers(object);
+}
+
+function hasSpecFinalizers(object: ApiObject): boolean {
   const { spec } = object as JsonObject;
-  return object.kind === 'Namespace' && Array.isArray(spec?.finalizers) && spec.finalizers.length > 0;
+  return hasContents(object) && Array.isArray(spec?.finalizers) && spec.finalizers.length > 0;
+}
+
+/** A namespace or a CRD. */
+function hasContents({ apiVersion, kind }: ApiObject): boolean {
+  return apiVersion === 'apiextensions.k8s.io/v1' || (apiVersion === 'v1' && kind === 'Namespace');
 }
 
 function isPod({ apiVersion, kind }: ApiObject): boolean {
@@ -121,9 +134,10 @@ function applyPropagation(object: ApiObject, policy: DeletionOptions['propagatio
   const after = before.filter((finalizer) => finalizer !== orphanFinalizer && finalizer !== foregroundFinalizer);
   if (policy === 'Orphan') after.push(orphanFinalizer);
   if (policy === 'Foreground') after.push(foregroundFinalizer);
+  if (before.toSorted().join() === after.toSorted().join()) return false;
   if (after.length > 0) object.metadata.finalizers = after;
   else delete object.metadata.finalizers;
-  return [...before].sort().join() !== [...after].sort().join();
+  return true;
 }
 
 function policyOfOrphanDependents(orphan: boolean | undefined): DeletionOptions['propagationPolicy'] {
@@ -131,46 +145,31 @@ function policyOfOrphanDependents(orphan: boolean | undefined): DeletionOptions[
   return orphan ? 'Orphan' : 'Background';
 }
 
-function graceStep(
-  object: ApiObject,
-  options: DeletionOptions,
-  graceSeconds: number,
-  nowMs: number,
-): 'pending' | 'graceful' | 'immediate' {
-  const { metadata } = object;
-  if (metadata.deletionTimestamp === undefined) {
-    if (graceSeconds <= 0) return 'immediate';
-    markDeleted(object, nowMs, graceSeconds);
-    return 'graceful';
-  }
-  const granted = metadata.deletionGracePeriodSeconds;
-  if (options.gracePeriodSeconds === undefined && (granted ?? 0) > 0) return 'pending';
-  if (granted === undefined || granted === 0) return 'immediate';
-  if (graceSeconds >= granted) return 'pending';
-  if (graceSeconds <= 0) return 'immediate';
-  // A running grace period may only be shortened.
-  const start = (parseTime(metadata.deletionTimestamp) ?? nowMs) - granted * 1000;
-  metadata.deletionTimestamp = formatTime(start + graceSeconds * 1000);
-  metadata.deletionGracePeriodSeconds = graceSeconds;
-  return 'graceful';
+function requestedGrace({ gracePeriodSeconds }: DeletionOptions): number | undefined {
+  return (gracePeriodSeconds ?? 0) < 0 ? 1 : gracePeriodSeconds;
 }
 
-/** False where deletion had begun before. */
-function markDeleted(object: ApiObject, nowMs: number, graceSeconds: number): boolean {
-  const { metadata } = object as JsonObject;
-  if (metadata.deletionTimestamp !== undefined) {
-    if ((metadata.deletionGracePeriodSeconds ?? 0) === 0) return false;
-    metadata.deletionGracePeriodSeconds = 0;
-    return true;
-  }
-  metadata.deletionTimestamp = formatTime(nowMs + graceSeconds * 1000);
-  metadata.deletionGracePeriodSeconds = graceSeconds;
-  if (object.apiVersion === 'apiextensions.k8s.io/v1') delete metadata.deletionGracePeriodSeconds;
-  else if (metadata.generation !== undefined && metadata.generation > 0) metadata.generation += 1;
+/** The first deletion of a namespace or a CRD only marks it, even without finalizers. */
+function beginEmptying(object: ApiObject, options: DeletionOptions, nowMs: number): DeletionStep {
+  object.metadata.deletionTimestamp = formatTime(nowMs);
   if (object.kind === 'Namespace') {
-    delete metadata.deletionGracePeriodSeconds;
     const namespace = object as JsonObject;
     namespace.status = { ...namespace.status, phase: 'Terminating' };
+    applyPropagation(object, options.orphanDependents === false ? 'Foreground' : requestedPolicy(options));
   }
-  return true;
+  return { kind: 'mark', object };
+}
+
+/** The new period counts from the first deletion. One that has passed leaves a second, so that the kubelet still confirms the pod's end. */
+function shortenGrace({ metadata }: ApiObject, nowMs: number, graceSeconds: number): void {
+  const { deletionTimestamp = '', deletionGracePeriodSeconds: granted = 0 } = metadata;
+  const endMs = (parseTime(deletionTimestamp) ?? nowMs) + (graceSeconds - granted) * 1000;
+  metadata.deletionTimestamp = formatTime(Math.max(endMs, nowMs));
+  metadata.deletionGracePeriodSeconds = endMs < nowMs ? Math.min(graceSeconds, 1) : graceSeconds;
+}
+
+function markDeleted({ metadata }: ApiObject, nowMs: number, graceSeconds: number): void {
+  metadata.deletionTimestamp = formatTime(nowMs + graceSeconds * 1000);
+  metadata.deletionGracePeriodSeconds = graceSeconds;
+  if (metadata.generation !== undefined && metadata.generation > 0) metadata.generation += 1;
 }

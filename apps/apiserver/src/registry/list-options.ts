@@ -4,8 +4,13 @@ import {
   defaultRelease,
   type FieldError,
   forbiddenField,
+  inRelease,
   invalid,
+  type KubernetesRelease,
   notSupported,
+  parseFieldSelector,
+  parseLabelSelector,
+  SelectorError,
 } from '@orrery/api';
 import { type IntegerParameter, integerParameter } from '../http/query-parameters.ts';
 
@@ -35,20 +40,34 @@ export function listOptionsOf(query: URLSearchParams, verb: 'list' | 'watch', re
   const resourceVersionMatch = text(match);
   const options = {
     resourceVersion: text('resourceVersion'),
-    limit: integerParameter(query, 'limit', int64) ?? 0,
     continue: text('continue'),
     timeoutSeconds: integerParameter(query, 'timeoutSeconds', int64),
+    limit: integerParameter(query, 'limit', int64) ?? 0,
     allowWatchBookmarks: booleanParameter(query, 'allowWatchBookmarks') ?? false,
     sendInitialEvents: booleanParameter(query, 'sendInitialEvents'),
   };
   const errors =
-    verb === 'list' ? listErrors(options, resourceVersionMatch) : watchErrors(options, resourceVersionMatch);
-  if (verb === 'watch' && options.sendInitialEvents !== undefined && !release.has('WatchList')) {
-    const detail = 'sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled';
-    errors.push(forbiddenField('sendInitialEvents', detail));
+    verb === 'list'
+      ? listErrors(options, resourceVersionMatch)
+      : watchErrors(options, resourceVersionMatch, release.has('WatchList'));
+  if (errors.length > 0) {
+    // A selector that cannot be parsed is reported first.
+    readingSelectors(release, () => [
+      parseLabelSelector(text('labelSelector')),
+      parseFieldSelector(text('fieldSelector')),
+    ]);
+    throw invalid({ group: 'meta.k8s.io', kind: 'ListOptions' }, '', errors);
   }
-  if (errors.length > 0) throw invalid({ group: 'meta.k8s.io', kind: 'ListOptions' }, '', errors);
   return { ...options, resourceVersionMatch: resourceVersionMatch as ResourceVersionMatch };
+}
+
+/** Turns a `SelectorError` into `BadRequest`, in the words of the release. */
+export function readingSelectors<T>(release: KubernetesRelease, read: () => T): T {
+  try {
+    return inRelease(release, read);
+  } catch (error) {
+    throw error instanceof SelectorError ? badRequest(error.message) : error;
+  }
 }
 
 /** Throws `BadRequest` for a continued list that names a state of its own. */
@@ -79,10 +98,14 @@ function listErrors(options: Options, wanted: string): FieldError[] {
   return errors;
 }
 
-function watchErrors(options: Options, wanted: string): FieldError[] {
+function watchErrors(options: Options, wanted: string, hasWatchList: boolean): FieldError[] {
   const errors: FieldError[] = [];
   if (options.sendInitialEvents !== undefined && wanted !== 'NotOlderThan') {
     errors.push(forbiddenField(match, 'sendInitialEvents requires setting resourceVersionMatch to NotOlderThan'));
+  }
+  if (options.sendInitialEvents !== undefined && !hasWatchList) {
+    const detail = 'sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled';
+    errors.push(forbiddenField('sendInitialEvents', detail));
   }
   if (wanted === '') return errors;
   if (options.sendInitialEvents === undefined) {

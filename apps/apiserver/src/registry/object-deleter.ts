@@ -1,13 +1,14 @@
-import { type ApiObject, invalid, isNotFound, Namespace, notFound, Pod, strategyOf } from '@orrery/api';
+import { type ApiObject, isNotFound, Namespace, notFound, Pod, strategyOf } from '@orrery/api';
 import { forEachBounded, type Host, runTask, type Task } from '@orrery/runtime';
 import { type AdmissionChain, attributesOf } from '../admission/admission.ts';
 import { isOf } from '../admission/admission-subject.ts';
 import type { CachedObject } from '../cache/cached-object.ts';
 import {
-  checkPreconditions,
   type DeletionOptions,
-  deletionOptionErrors,
+  type DeletionStep,
+  isDeletionPending,
   planDeletion,
+  preconditionError,
   requestedPolicy,
 } from './deletion.ts';
 import type { ChangeResult, ObjectAddress, ObjectStore, WriteOptions } from './object-store.ts';
@@ -34,13 +35,8 @@ export class ObjectDeleter {
     mark?: (object: T) => void,
   ): Promise<ChangeResult> {
     const { stored, target } = context;
-    const optionErrors = deletionOptionErrors(options);
-    if (optionErrors.length > 0) {
-      throw invalid({ group: 'meta.k8s.io', kind: 'DeleteOptions' }, '', optionErrors);
-    }
     warnOfDefaultPolicy(context, options);
     const write = writeOptionsOf(context);
-    const strategy = strategyOf(stored);
     const address = { stored, namespace: target.namespace, name: target.name };
     let deleted: ApiObject | undefined;
     let removesNext = false;
@@ -48,14 +44,7 @@ export class ObjectDeleter {
       this.objects.change(address, write, async (current) => {
         if (current === undefined) throw notFound(context.info, target.name);
         const { object } = current;
-        checkPreconditions(context.info, object, options);
-        await runTask(this.admit(context, options, object));
-        if (object.metadata.deletionTimestamp === undefined) {
-          strategy.prepareForDelete?.(object, strategyContext(this.host, target.namespace));
-          mark?.(object as T);
-        }
-        const graceSeconds = strategy.gracePeriodSeconds(object, options);
-        const step = planDeletion(object, options, graceSeconds, this.host.clock.now(), strategy.garbageCollection);
+        const step = await runTask(this.plan(context, options, object as T, mark));
         deleted = object;
         removesNext = step.kind === 'markAndRemove';
         if (step.kind === 'mark' || step.kind === 'markAndRemove') return { kind: 'put', object: step.object };
@@ -78,7 +67,8 @@ export class ObjectDeleter {
   /** Deletes each of `chosen`; what is gone by then is as good as deleted. */
   async deleteAll(context: ResourceContext, chosen: readonly CachedObject[], options: DeletionOptions): Promise<void> {
     warnOfDefaultPolicy(context, options);
-    await forEachBounded(chosen, deletionsMax, async ({ object }) => {
+    // The first failed precondition spares the objects after it.
+    await forEachBounded(chosen, options.preconditions ? 1 : deletionsMax, async ({ object }) => {
       const { name, namespace = '' } = object.metadata;
       const target = { ...context.target, name, namespace };
       try {
@@ -87,6 +77,29 @@ export class ObjectDeleter {
         if (!isNotFound(error)) throw error;
       }
     });
+  }
+
+  private *plan<T extends ApiObject>(
+    context: ResourceContext,
+    options: DeletionOptions,
+    object: T,
+    mark?: (object: T) => void,
+  ): Task<DeletionStep> {
+    const { stored, target, user } = context;
+    const error = preconditionError(stored, object, options);
+    if (error) throw error;
+    mark?.(object);
+    if (isDeletionPending(object, options)) return mark ? { kind: 'mark', object } : { kind: 'pending' };
+    yield* this.admit(context, options, object);
+    const strategy = strategyOf(stored);
+    const isFirst = object.metadata.deletionTimestamp === undefined;
+    if (isFirst) strategy.prepareForDelete?.(object, strategyContext(this.host, target.namespace));
+    const graceSeconds = strategy.gracePeriodSeconds(object, options);
+    const step = planDeletion(object, options, graceSeconds, this.host.clock.now(), strategy.garbageCollection);
+    // Upstream also stores a kubelet's grace period of 0 before the removal, which would cost a write for every pod.
+    return step.kind === 'markAndRemove' && !isFirst && user.groups.includes('system:nodes')
+      ? { kind: 'remove' }
+      : step;
   }
 
   /** Admission sees the options as the kind has completed them. */

@@ -1,4 +1,12 @@
-import { type ApiObject, badRequest, conflict, invalid, invalidValue, unknownFailure } from '@orrery/api';
+import {
+  type ApiError,
+  type ApiObject,
+  badRequest,
+  conflict,
+  invalid,
+  invalidValue,
+  unknownFailure,
+} from '@orrery/api';
 import { type ResourceContext, writeOptionsOf } from './resource-context.ts';
 
 /** The namespace of the body must be that of the path; a body without one takes it over. */
@@ -56,9 +64,19 @@ export function revisionOf({ metadata: { resourceVersion = '' } }: ApiObject): n
 export function checkUid(object: ApiObject, old: ApiObject, context: ResourceContext): void {
   const given = object.metadata.uid ?? '';
   if (given === '' || given === old.metadata.uid || context.target.verb === 'patch') return;
-  const detail = `Precondition failed: UID in precondition: ${given}, UID in object meta: ${old.metadata.uid}`;
+  throw failedPrecondition(context, 'UID', given, old.metadata.uid);
+}
+
+/** The `Conflict` that upstream's storage reports. */
+export function failedPrecondition(
+  context: ResourceContext,
+  field: 'UID' | 'ResourceVersion',
+  wanted: string,
+  actual: string,
+): ApiError {
+  const detail = `Precondition failed: ${field} in precondition: ${wanted}, ${field} in object meta: ${actual}`;
   const error = `StorageError: invalid object, Code: 4, Key: ${upstreamKey(context)}, ResourceVersion: 0`;
-  throw conflict(context.info, context.target.name, `${error}, AdditionalErrorMsg: ${detail}`);
+  return conflict(context.info, context.target.name, `${error}, AdditionalErrorMsg: ${detail}`);
 }
 
 const upstreamPrefixes: Readonly<Record<string, string>> = {

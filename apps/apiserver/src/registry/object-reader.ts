@@ -5,8 +5,8 @@ import {
   notFound,
   parseFieldSelector,
   parseLabelSelector,
+  releaseOf,
   requireSupportedFields,
-  SelectorError,
   storageKey,
   storagePrefix,
   timeout,
@@ -20,7 +20,7 @@ import type { ListMetadata, Representation } from '../negotiation/representation
 import type { KeyValueStore } from '../storage/key-value-store.ts';
 import { RevisionCompactedError } from '../storage/storage-errors.ts';
 import { type ContinueToken, decodeContinue, encodeContinue } from './continue-token.ts';
-import { checkContinued, listOptionsOf } from './list-options.ts';
+import { checkContinued, listOptionsOf, readingSelectors } from './list-options.ts';
 import { ObjectFilter } from './object-filter.ts';
 import { type ObjectPage, PastObjects } from './past-objects.ts';
 import type { ResourceContext } from './resource-context.ts';
@@ -52,19 +52,14 @@ export class ObjectReader {
     return this.versions.serveOne(stored, found);
   }
 
-  /** The newest objects that the request's selectors choose; no more than its `limit`. */
-  async select(context: ResourceContext): Promise<{ objects: readonly CachedObject[]; revision: number }> {
-    const { limit, continue: token } = listOptionsOf(context.request.query, 'list');
-    await this.reach({ kind: 'newest' });
-    const filter = filterOf(context);
-    const from = token === '' ? filter.prefix : decodeContinue(token, filter.prefix).from;
-    const { revision } = this.cache;
-    const objects = await this.versions.serve(context.stored, this.resource(context).range(filter.prefix, from));
-    return { objects: pageOf(objects, filter, limit).objects, revision };
+  async list(context: ResourceContext, representation: Representation): Promise<ApiResponse> {
+    const { objects, metadata } = await this.select(context);
+    return representation.list(objects, metadata);
   }
 
-  async list(context: ResourceContext, representation: Representation): Promise<ApiResponse> {
-    const options = listOptionsOf(context.request.query, 'list');
+  /** The page that the request's list options choose. */
+  async select(context: ResourceContext): Promise<{ objects: readonly CachedObject[]; metadata: ListMetadata }> {
+    const options = listOptionsOf(context.request.query, 'list', releaseOf(context.info));
     const filter = filterOf(context);
     const token = options.continue === '' ? undefined : decodeContinue(options.continue, filter.prefix);
     if (token !== undefined) checkContinued(options);
@@ -84,7 +79,7 @@ export class ObjectReader {
       resource.lastChange <= revision
         ? pageOf(await serve(resource.range(filter.prefix, from)), filter, limit)
         : await unexpired(this.past.page(filter, from, revision, limit, serve), filter, token);
-    return representation.list(page.objects, metadataOf(page, filter, revision));
+    return { objects: page.objects, metadata: metadataOf(page, filter, revision) };
   }
 
   /** Waits until the cache is new enough for `state`. */
@@ -138,17 +133,14 @@ function metadataOf({ objects, more, remaining }: ObjectPage, filter: ObjectFilt
 
 /** The objects that the path and the selectors of a request speak of. Throws `BadRequest` for a selector that is none. */
 export function filterOf({ stored, info, target, request }: ResourceContext): ObjectFilter {
-  try {
+  return readingSelectors(releaseOf(info), () => {
     const labels = parseLabelSelector(request.query.get('labelSelector') ?? '');
     const fields = parseFieldSelector(fieldSelectorOf(request.query, target.name));
     requireSupportedFields(info, fields);
     // The stored object has the fields of both groups of events, each under its own names.
     const named = info.custom ? stored : info;
     return new ObjectFilter(named, storagePrefix(stored, target.namespace), labels, fields);
-  } catch (error) {
-    if (error instanceof SelectorError) throw badRequest(error.message);
-    throw error;
-  }
+  });
 }
 
 /** A watch of one object is a watch of the collection with a selector, which may be given as well. */

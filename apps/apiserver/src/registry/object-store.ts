@@ -81,7 +81,7 @@ export class ObjectStore {
     const value = encodeObject(converted);
     if (options.dryRun) {
       const { stored: existing } = yield* awaited(this.store.get(key));
-      if (existing !== undefined) throw alreadyExists(stored, name);
+      if (existing !== undefined) throw alreadyExists(stored, name, isTerminating(existing));
       const { metadata } = converted;
       const echoed = metadata.resourceVersion
         ? Buffer.from(JSON.stringify({ ...storedForm(converted), metadata }))
@@ -93,7 +93,7 @@ export class ObjectStore {
       causedWrite('create', key, options, (beside) => this.store.create(key, value, lease, beside)),
     );
     const outcome = yield* options.ttlSeconds === undefined ? writing : this.tracked(key, taskPromise(writing));
-    if (!outcome.succeeded) throw alreadyExists(stored, name);
+    if (!outcome.succeeded) throw alreadyExists(stored, name, isTerminating(outcome.current));
     this.cache.noteWritten(outcome.revision);
     const created = CachedObject.written(key, outcome.revision, spliceResourceVersion(value, outcome.revision));
     return yield* awaited(this.versions.serveOne(stored, created));
@@ -247,6 +247,10 @@ function currentOf({ typeName, release }: ResourceInfo, current: CachedObject, t
   const { revision, shared } = current;
   const object = shared === undefined ? decodeObject(current.bytes) : takesFrozen ? shared : copyJson(shared);
   return { object: typeName === '' ? object : normalized(typeName, object, release?.types), revision };
+}
+
+function isTerminating(stored: StoredValue | undefined): boolean {
+  return stored !== undefined && cachedOf(stored).object.metadata.deletionTimestamp !== undefined;
 }
 
 function cachedOf({ key, value, modRevision, stale }: StoredValue): CachedObject {

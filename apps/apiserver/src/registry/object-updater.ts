@@ -19,7 +19,7 @@ import { CachedObject } from '../cache/cached-object.ts';
 import { isReleased } from './deletion.ts';
 import { type FieldTracker, isUnchanged } from './field-tracker.ts';
 import type { ObjectCreator } from './object-creator.ts';
-import { adoptName, adoptNamespace, checkNoUid, checkResourceVersion, checkUid } from './object-metadata.ts';
+import { adoptName, adoptNamespace, checkResourceVersion, checkUid, failedPrecondition } from './object-metadata.ts';
 import type { Change, ChangeResult, CurrentObject, ObjectStore } from './object-store.ts';
 import { dedupOwnerReferences } from './owner-references.ts';
 import { type ResourceContext, updateOptionsOf, writeOptionsOf } from './resource-context.ts';
@@ -56,8 +56,8 @@ export class ObjectUpdater {
 
   /** A PUT: the client's object as it is. */
   *replace(context: ResourceContext, object: ApiObject): Task<ChangeResult> {
-    adoptName(object, context);
     adoptNamespace(object, context);
+    adoptName(object, context);
     try {
       return yield* this.change(
         context,
@@ -91,7 +91,6 @@ export class ObjectUpdater {
       }
       try {
         const object = yield* awaited(applied(undefined));
-        checkNoUid(object, context);
         return { object: yield* this.creator.createTracked(context, object), outcome: 'created' };
       } catch (error) {
         if (!isAlreadyExists(error) || attempt === applyAttemptsMax) throw error;
@@ -226,7 +225,7 @@ export class ObjectUpdater {
   /** Some kinds are made by their first update. */
   private *createInstead(context: ResourceContext, object: ApiObject, missing: MissingObject): Task<ChangeResult> {
     if (!strategyOf(context.stored).allowsCreateOnUpdate || context.target.subresource !== '') throw missing.error;
-    if ((object.metadata.uid ?? '') !== '' || (object.metadata.resourceVersion ?? '') !== '') throw missing.error;
+    if (object.metadata.uid) throw failedPrecondition(context, 'UID', object.metadata.uid, '');
     return { object: yield* this.creator.create(context, object), outcome: 'created' };
   }
 }

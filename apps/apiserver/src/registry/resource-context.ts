@@ -33,7 +33,7 @@ export function writeOptionsOf(context: ResourceContext): WriteOptions {
   const { stored, request, cause, notes } = context;
   const isEvent = stored.group === '' && stored.resource === 'events';
   return {
-    dryRun: dryRunOf(request.query.getAll('dryRun')),
+    dryRun: request.query.has('dryRun'),
     cause,
     span: notes.span,
     ...(isEvent && { ttlSeconds: eventTtlSeconds }),
@@ -51,7 +51,7 @@ export function updateOptionsOf(context: ResourceContext): Record<string, unknow
 }
 
 function optionsOf(query: URLSearchParams): Record<string, unknown> {
-  const dryRun = query.getAll('dryRun').filter((value) => value !== '');
+  const dryRun = query.getAll('dryRun');
   const fieldManager = query.get('fieldManager');
   const fieldValidation = query.get('fieldValidation');
   return {
@@ -59,15 +59,6 @@ function optionsOf(query: URLSearchParams): Record<string, unknown> {
     ...(fieldManager && { fieldManager }),
     ...(fieldValidation && { fieldValidation }),
   };
-}
-
-export function dryRunOf(values: readonly string[]): boolean {
-  for (const value of values) {
-    if (value !== 'All' && value !== '') {
-      throw badRequest(`dryRun: Unsupported value: ${JSON.stringify(value)}: supported values: "All"`);
-    }
-  }
-  return values.includes('All');
 }
 
 export function fieldValidationOf(query: URLSearchParams): FieldValidation {

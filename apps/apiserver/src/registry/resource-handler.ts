@@ -4,7 +4,6 @@ import {
   booleanParameter,
   convertVersion,
   copyJson,
-  isRecord,
   methodNotAllowed,
   type ResourceInfo,
   releaseOf,
@@ -12,18 +11,16 @@ import {
 } from '@orrery/api';
 import { awaited, type Clock, runTask, type Task } from '@orrery/runtime';
 import { type ApiResponse, jsonResponse } from '../http/api-response.ts';
-import { integerParameter } from '../http/query-parameters.ts';
 import { negotiate, negotiateCustom } from '../negotiation/accept.ts';
-import { type Representation, representationOf } from '../negotiation/representation.ts';
-import { decodeBody } from '../negotiation/request-body.ts';
+import { includeObjectOf, type Representation, representationOf } from '../negotiation/representation.ts';
 import type { WatchHandler } from '../watch/watch-handler.ts';
 import { ApplyRequest } from './apply-request.ts';
-import type { DeletionOptions } from './deletion.ts';
+import { deletionOptionsOf } from './deletion-options.ts';
 import type { FieldTracker } from './field-tracker.ts';
 import type { ObjectCreator } from './object-creator.ts';
 import type { ObjectDecoder } from './object-decoder.ts';
 import type { ObjectDeleter } from './object-deleter.ts';
-import { adoptName } from './object-metadata.ts';
+import { adoptName, checkNoUid } from './object-metadata.ts';
 import type { ObjectReader } from './object-reader.ts';
 import type { ChangeResult } from './object-store.ts';
 import type { ObjectUpdater } from './object-updater.ts';
@@ -44,6 +41,18 @@ const deletedObjectResources = new Set([
   'persistentvolumeclaims',
   'podtemplates',
   'resourcequotas',
+  'namespaces',
+  'csidrivers',
+  'csinodes',
+  'storageclasses',
+  'volumeattachments',
+  'volumeattributesclasses',
+  'deviceclasses',
+  'devicetaintrules',
+  'resourceclaims',
+  'resourceclaimtemplates',
+  'resourcepoolstatusrequests',
+  'resourceslices',
 ]);
 
 /** The parts that the generic registry is made of. */
@@ -94,7 +103,6 @@ export class ResourceHandler {
   }
 
   private *create(context: ResourceContext): Task<ApiResponse> {
-    if (context.target.name !== '') throw methodNotAllowed(context.info, 'create');
     checkWriteOptions(context, 'CreateOptions');
     const representation = this.represent(context);
     const object = yield* this.parts.decoder.decode(context);
@@ -149,6 +157,7 @@ export class ResourceHandler {
       updater.apply(context, async (current) => {
         if (current === undefined) await this.parts.mayCreate(context);
         const applied = await request.appliedTo(current?.object);
+        if (current === undefined) checkNoUid(applied, context);
         checkSameAddress(applied, context);
         if (overlay === undefined || current === undefined) return applied;
         const laid = overlay(applied, current.object);
@@ -165,7 +174,7 @@ export class ResourceHandler {
     const result = await this.parts.deleter.delete(context, options);
     const { object, outcome } = result;
     const { stored } = context;
-    const showsObject = stored.group === '' && deletedObjectResources.has(stored.resource);
+    const showsObject = stored.custom === undefined && deletedObjectResources.has(stored.resource);
     if (outcome !== 'deleted' || showsObject) {
       const accepted = outcome !== 'deleted' && options.orphanDependents === false;
       return representation.object(object, accepted ? 202 : 200);
@@ -181,9 +190,9 @@ export class ResourceHandler {
 
   private async deleteCollection(context: ResourceContext): Promise<ApiResponse> {
     const representation = this.represent(context);
-    const { objects: chosen, revision } = await this.parts.reader.select(context);
-    await this.parts.deleter.deleteAll(context, chosen, deletionOptionsOf(context));
-    return representation.list(chosen, { resourceVersion: String(revision) });
+    const { objects, metadata } = await this.parts.reader.select(context);
+    await this.parts.deleter.deleteAll(context, objects, deletionOptionsOf(context));
+    return representation.list(objects, metadata);
   }
 }
 
@@ -191,20 +200,18 @@ export class ResourceHandler {
 export function representationFor({ request, target, info, stored }: ResourceContext, clock: Clock): Representation {
   const { query } = request;
   const accept = request.header('accept');
+  const form = info.custom === undefined ? negotiate(accept) : negotiateCustom(accept, target.verb);
+  const includeObject = query.get('includeObject') ?? '';
+  // A watch cannot fail once it has begun.
+  if (target.verb === 'watch' && form.as === 'Table') includeObjectOf(includeObject);
   return representationOf({
     info,
     stored,
-    form: info.custom === undefined ? negotiate(accept) : negotiateCustom(accept, target.verb),
+    form,
     clock,
-    includeObject: includeObjectOf(query),
+    includeObject,
     pretty: booleanParameter(query, 'pretty') ?? false,
   });
-}
-
-function includeObjectOf(query: URLSearchParams): 'None' | 'Metadata' | 'Object' {
-  const value = query.get('includeObject') ?? 'Metadata';
-  if (value === 'None' || value === 'Metadata' || value === 'Object') return value;
-  throw badRequest(`unrecognized includeObject value: ${JSON.stringify(value)}`);
 }
 
 /** A patch cannot move an object. */
@@ -215,26 +222,6 @@ function checkSameAddress(object: ApiObject, context: ResourceContext): void {
     throw badRequest('the namespace of the provided object does not match the namespace sent on the request');
   }
   adoptName(object, context);
-}
-
-/** Options come in the body, or in the query where there is no body. */
-export function deletionOptionsOf({ request, notes }: ResourceContext): DeletionOptions {
-  const { query } = request;
-  if (request.body.length > 0) {
-    const { value } = decodeBody(request.body, request.header('content-type'), 'DeleteOptions');
-    if (!isRecord(value)) throw badRequest('the options of a deletion must be an object');
-    notes.sent(value);
-    for (const dryRun of Array.isArray(value.dryRun) ? value.dryRun : []) query.append('dryRun', String(dryRun));
-    return value as DeletionOptions;
-  }
-  const grace = integerParameter(query, 'gracePeriodSeconds', { bits: 64 });
-  const orphan = booleanParameter(query, 'orphanDependents');
-  const policy = query.get('propagationPolicy');
-  return {
-    ...(grace !== undefined && { gracePeriodSeconds: grace }),
-    ...(orphan !== undefined && { orphanDependents: orphan }),
-    ...(policy !== null && { propagationPolicy: policy as DeletionOptions['propagationPolicy'] }),
-  };
 }
 
 function deletedStatus(info: ResourceInfo, result: ChangeResult): Status {

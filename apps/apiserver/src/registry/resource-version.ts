@@ -1,4 +1,4 @@
-import { ApiError, badRequest, timeout } from '@orrery/api';
+import { ApiError, badRequest, timeout, unknownFailure } from '@orrery/api';
 import type { ListOptions } from './list-options.ts';
 
 /** Which state a read may see. */
@@ -12,24 +12,21 @@ export type ReadState =
 const revisionMax = 2n ** 64n - 1n;
 const retryAfterSeconds = 1;
 
-/** `undefined` for the empty text. Throws `BadRequest`. */
-export function parseResourceVersion(text: string): number | undefined {
+/** `undefined` for the empty text. Upstream reports a malformed one with 500, except for a list. */
+export function parseResourceVersion(text: string, failure = unknownFailure): number | undefined {
   if (text === '') return undefined;
-  if (!/^\d+$/.test(text)) throw invalidVersion(text, 'invalid syntax');
-  if (BigInt(text) > revisionMax) throw invalidVersion(text, 'value out of range');
-  return Number(text);
-}
-
-function invalidVersion(text: string, problem: string): ApiError {
+  const isNumber = /^\d+$/.test(text);
+  if (isNumber && BigInt(text) <= revisionMax) return Number(text);
   const quoted = JSON.stringify(text);
-  return badRequest(
-    `invalid resource version: resourceVersion: Invalid value: ${quoted}: strconv.ParseUint: parsing ${quoted}: ${problem}`,
-  );
+  const problem = isNumber ? 'value out of range' : 'invalid syntax';
+  throw failure(`resourceVersion: Invalid value: ${quoted}: strconv.ParseUint: parsing ${quoted}: ${problem}`);
 }
 
 /** What `resourceVersion` and `resourceVersionMatch` of a list that is not continued ask for. */
 export function readStateOf(options: ListOptions): ReadState {
-  const revision = parseResourceVersion(options.resourceVersion);
+  const revision = parseResourceVersion(options.resourceVersion, (text) =>
+    badRequest(`invalid resource version: ${text}`),
+  );
   if (revision === undefined) return { kind: 'newest' };
   if (options.resourceVersionMatch === 'Exact') return { kind: 'exactly', revision };
   if (revision === 0) return { kind: 'any' };

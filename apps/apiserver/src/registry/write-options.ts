@@ -39,9 +39,8 @@ export function fieldManagerErrors(manager: string): FieldError[] {
   return findings;
 }
 
-function dryRunErrors(values: readonly string[]): FieldError[] {
-  const given = values.filter((value) => value !== '');
-  return given.every((value) => value === 'All') ? [] : [notSupported('dryRun', given, ['All'])];
+export function dryRunErrors(values: readonly string[]): FieldError[] {
+  return values.every((value) => value === 'All') ? [] : [notSupported('dryRun', values, ['All'])];
 }
 
 function fieldValidationErrors(value: string): FieldError[] {

@@ -15,8 +15,9 @@ import type { AdmissionChain } from '../admission/admission.ts';
 import { type ApiResponse, jsonResponse } from '../http/api-response.ts';
 import { negotiate } from '../negotiation/accept.ts';
 import { decodeBody } from '../negotiation/request-body.ts';
+import { checkNameParameter } from '../registry/name-parameter.ts';
 import type { ObjectDecoder } from '../registry/object-decoder.ts';
-import { dropSystemFields } from '../registry/object-metadata.ts';
+import { dropSystemFields, failedPrecondition } from '../registry/object-metadata.ts';
 import type { CurrentObject, ObjectStore } from '../registry/object-store.ts';
 import { MissingObject } from '../registry/object-updater.ts';
 import { fieldValidationOf, type ResourceContext, writeOptionsOf } from '../registry/resource-context.ts';
@@ -55,7 +56,7 @@ export class BindingHandler {
     const findings = validateBindingTarget(binding);
     // Upstream does not make a proper status of these.
     if (findings.length > 0) throw unknownFailure(fieldErrorsText(findings));
-    if (name === '') throw badRequest('Name parameter required.');
+    checkNameParameter(name);
     const address = { stored: this.pods, namespace: target.namespace, name };
     const result = yield* this.objects.change(address, writeOptionsOf(context), (current) => ({
       kind: 'put',
@@ -77,10 +78,10 @@ export class BindingHandler {
     const pod = current.object as Pod;
     const { name } = pod.metadata;
     const refuse = (detail: string) => conflict({ group: '', resource: 'pods/binding' }, name, detail);
-    if (binding.metadata?.uid && binding.metadata.uid !== pod.metadata.uid) {
-      const detail = `Precondition failed: UID in precondition: ${binding.metadata.uid}, UID in object meta: ${pod.metadata.uid}`;
-      throw refuse(detail);
-    }
+    const { uid, resourceVersion } = binding.metadata ?? {};
+    if (uid && uid !== pod.metadata.uid) throw failedPrecondition(context, 'UID', uid, pod.metadata.uid);
+    if (resourceVersion && resourceVersion !== pod.metadata.resourceVersion)
+      throw failedPrecondition(context, 'ResourceVersion', resourceVersion, pod.metadata.resourceVersion);
     if (pod.metadata.deletionTimestamp !== undefined)
       throw refuse(`pod ${name} is being deleted, cannot be assigned to a host`);
     if (pod.spec.nodeName) throw refuse(`pod ${name} is already assigned to node ${JSON.stringify(pod.spec.nodeName)}`);
@@ -88,7 +89,8 @@ export class BindingHandler {
     pod.spec.nodeName = binding.target.name ?? '';
     if (releaseOf(this.pods).has('ClearingNominatedNodeNameAfterBinding')) delete pod.status.nominatedNodeName;
     pod.metadata.annotations = merged(pod.metadata.annotations, binding.metadata?.annotations);
-    pod.metadata.labels = merged(pod.metadata.labels, binding.metadata?.labels);
+    if (releaseOf(this.pods).has('PodTopologyLabelsAdmission'))
+      pod.metadata.labels = merged(pod.metadata.labels, binding.metadata?.labels);
     pod.status.conditions = scheduled(pod, formatTime(this.host.clock.now()));
     return pod;
   }

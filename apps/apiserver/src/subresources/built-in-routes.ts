@@ -87,7 +87,17 @@ export function builtInRoutes(inputs: RouteInputs): ResourceRoutes {
     '/componentstatuses': new ComponentStatusHandler(cache, findLease, host.clock, (context) =>
       generic.represent(context),
     ),
-    '/pods/eviction': new EvictionHandler({ reader, deleter, decoder, cache, writer, admission, host, budgets }),
+    '/pods/eviction': new EvictionHandler({
+      objects,
+      reader,
+      deleter,
+      decoder,
+      cache,
+      writer,
+      admission,
+      host,
+      budgets,
+    }),
     'authentication.k8s.io/selfsubjectreviews': review,
     'authentication.k8s.io/tokenreviews': review,
     'authorization.k8s.io/localsubjectaccessreviews': review,

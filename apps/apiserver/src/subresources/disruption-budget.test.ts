@@ -62,9 +62,9 @@ describe('a disruption budget', () => {
     });
   });
 
-  it('covers the pods that it selects, and none if it selects all', () => {
+  it('covers the pods that it selects, all with an empty selector, and none without one', () => {
     expect(covers(budgetOf({}), podOf({}))).toBe(true);
-    expect(covers(budgetOf({}, { selector: {} }), podOf({}))).toBe(false);
+    expect(covers(budgetOf({}, { selector: {} }), podOf({}))).toBe(true);
     expect(covers(budgetOf({}, { selector: undefined }), podOf({}))).toBe(false);
   });
 

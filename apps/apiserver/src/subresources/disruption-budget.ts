@@ -1,6 +1,7 @@
 import {
   ApiError,
   forbidden,
+  isEnabled,
   labelSelectorMatcher,
   type Pod,
   type PodDisruptionBudget,
@@ -25,11 +26,10 @@ export function mayBecomeReady({ metadata, status }: Pod): boolean {
   return status.phase !== 'Succeeded' && status.phase !== 'Failed' && metadata.deletionTimestamp === undefined;
 }
 
-/** A selector that selects everything, or is none, covers no pod here. */
+/** An empty selector covers the whole namespace, a missing one no pod. */
 export function covers({ spec }: PodDisruptionBudget, pod: Pod): boolean {
   const { selector } = spec;
-  const conditions = Object.keys(selector?.matchLabels ?? {}).length + (selector?.matchExpressions?.length ?? 0);
-  if (conditions === 0) return false;
+  if (!selector) return false;
   try {
     return labelSelectorMatcher(selector).matches(pod.metadata.labels);
   } catch (error) {
@@ -88,10 +88,11 @@ function refusal(afterSeconds: number, message: string): ApiError {
 function reasonOf({ metadata: { name }, status }: PodDisruptionBudget): string {
   const { currentHealthy = 0, desiredHealthy = 0, conditions = [] } = status;
   const allowed = conditions.find(({ type }) => type === 'DisruptionAllowed');
-  if (allowed?.status === 'False' && allowed.reason === 'SyncFailed') {
+  const namesCause = isEnabled('budgetRefusalsNameTheirCause');
+  if (namesCause && allowed?.status === 'False' && allowed.reason === 'SyncFailed') {
     return `The disruption budget ${name} does not allow evicting pods currently because it failed sync: ${allowed.message}`;
   }
-  if (currentHealthy <= desiredHealthy) {
+  if (!namesCause || currentHealthy <= desiredHealthy) {
     return `The disruption budget ${name} needs ${desiredHealthy} healthy pods and has ${currentHealthy} currently`;
   }
   return `The disruption budget ${name} does not allow evicting pods currently`;

@@ -2,12 +2,16 @@ import {
   type ApiObject,
   badRequest,
   copyJson,
+  inRelease,
   isConflict,
   isRecord,
+  notFound,
   type Pod,
   type PodDisruptionBudget,
   type ResourceInfo,
+  releaseOf,
   storageKey,
+  unknownFailure,
 } from '@orrery/api';
 import { formatTime, type Host, invariant, runTask } from '@orrery/runtime';
 import type { AdmissionChain } from '../admission/admission.ts';
@@ -15,11 +19,12 @@ import type { ObjectCache } from '../cache/object-cache.ts';
 import { type ApiResponse, jsonResponse } from '../http/api-response.ts';
 import { negotiate } from '../negotiation/accept.ts';
 import { type DecodedBody, decodeBody } from '../negotiation/request-body.ts';
-import type { DeletionOptions } from '../registry/deletion.ts';
+import { type DeletionOptions, preconditionError } from '../registry/deletion.ts';
+import { deletionOptionsError } from '../registry/deletion-options.ts';
 import type { ObjectDecoder } from '../registry/object-decoder.ts';
 import type { ObjectDeleter } from '../registry/object-deleter.ts';
 import type { ObjectReader } from '../registry/object-reader.ts';
-import type { ChangeResult } from '../registry/object-store.ts';
+import type { ChangeResult, ObjectStore } from '../registry/object-store.ts';
 import { fieldValidationOf, type ResourceContext, writeOptionsOf } from '../registry/resource-context.ts';
 import { successStatus } from '../registry/success-status.ts';
 import type { SystemWriter } from '../registry/system-writer.ts';
@@ -47,9 +52,8 @@ const evicted = {
 /** Looks at a pod that changes before its deletion is through. */
 const attemptsMax = 20;
 
-type EvictionOptions = DeletionOptions & { readonly dryRun?: readonly string[] };
-
 interface Parts {
+  readonly objects: ObjectStore;
   readonly reader: ObjectReader;
   readonly deleter: ObjectDeleter;
   readonly decoder: ObjectDecoder;
@@ -77,7 +81,7 @@ export class EvictionHandler {
   }
 
   /** The options of the deletion, once admission has let the eviction pass. */
-  private async accepted(context: ResourceContext): Promise<EvictionOptions> {
+  private async accepted(context: ResourceContext): Promise<DeletionOptions> {
     const { request, target } = context;
     const body = inStableVersion(decodeBody(request.body, request.header('content-type'), evictionKind.kind));
     const { value, warnings } = this.parts.decoder.shape(
@@ -91,7 +95,7 @@ export class EvictionHandler {
     const eviction = value as unknown as ApiObject;
     const name = eviction.metadata?.name ?? '';
     if (name !== target.name) throw badRequest('name in URL does not match name in Eviction object');
-    const options = (isRecord(value.deleteOptions) ? value.deleteOptions : {}) as EvictionOptions;
+    const options = (isRecord(value.deleteOptions) ? value.deleteOptions : {}) as DeletionOptions;
     adoptDryRun(request.query, options);
     completePosted(context, eviction, this.parts.host.clock);
     const attributes = creationAttributes(context, eviction);
@@ -103,7 +107,7 @@ export class EvictionHandler {
   /** Deletes a pod that no budget is asked for; gives any other one back. */
   private async deleteUncounted(
     context: ResourceContext,
-    options: EvictionOptions,
+    options: DeletionOptions,
   ): Promise<ChangeResult | { pod: Pod }> {
     for (let attempt = 1; ; attempt += 1) {
       const pod = (await this.parts.reader.get(context)).object as Pod;
@@ -117,7 +121,7 @@ export class EvictionHandler {
     }
   }
 
-  private async deleteCounted(context: ResourceContext, options: EvictionOptions, pod: Pod): Promise<ChangeResult> {
+  private async deleteCounted(context: ResourceContext, options: DeletionOptions, pod: Pod): Promise<ChangeResult> {
     // A budget that was made just before counts already.
     await this.parts.cache.waitUntilFresh();
     const budget = this.budgetOf(pod);
@@ -133,13 +137,29 @@ export class EvictionHandler {
     }
   }
 
-  private evict(context: ResourceContext, options: EvictionOptions): Promise<ChangeResult> {
-    const lastTransitionTime = formatTime(this.parts.host.clock.now());
-    // The pod's owner can then tell the disruption from a failure of the pod's own.
-    return this.parts.deleter.delete(context, options, ({ status }: Pod) => {
-      const others = (status.conditions ?? []).filter(({ type }) => type !== evicted.type);
-      status.conditions = [...others, { ...evicted, lastProbeTime: null as never, lastTransitionTime }];
-    });
+  private async evict(context: ResourceContext, given: DeletionOptions): Promise<ChangeResult> {
+    const { deleter, objects, host } = this.parts;
+    const write = writeOptionsOf(context);
+    const now = formatTime(host.clock.now());
+    const { uid, resourceVersion } = given.preconditions ?? {};
+    const options = resourceVersion === '' && !write.dryRun ? { ...given, preconditions: { uid } } : given;
+    const error = deletionOptionsError(options);
+    if (!write.dryRun && (error || uid === '')) {
+      // Upstream has stored the condition by the time that it rejects these options.
+      const { stored, target } = context;
+      const preconditions = { uid: uid || undefined, resourceVersion: resourceVersion || undefined };
+      await runTask(
+        objects.change({ stored, namespace: target.namespace, name: target.name }, write, (current) => {
+          if (current === undefined) throw notFound(stored, target.name);
+          const conflict = preconditionError(stored, current.object, { preconditions });
+          if (conflict) throw conflict;
+          markEvicted(current.object as Pod, now);
+          return { kind: 'put', object: current.object };
+        }),
+      );
+    }
+    if (error) throw error;
+    return deleter.delete(context, options, (pod: Pod) => markEvicted(pod, now));
   }
 
   private async spend({ metadata: { name } }: PodDisruptionBudget, pod: Pod, dryRun: boolean): Promise<void> {
@@ -148,7 +168,7 @@ export class EvictionHandler {
     const now = formatTime(host.clock.now());
     await writer.modify(budgets, namespace, name, 'status', ({ object }) => {
       const budget = copyJson(object as PodDisruptionBudget);
-      spendDisruption(budget, pod.metadata.name, now);
+      inRelease(releaseOf(budgets), () => spendDisruption(budget, pod.metadata.name, now));
       return dryRun ? object : budget;
     });
   }
@@ -165,6 +185,18 @@ export class EvictionHandler {
   }
 }
 
+/** The pod's owner can then tell the disruption from a failure of the pod's own. */
+function markEvicted({ status }: Pod, now: string): void {
+  const { conditions = [] } = status;
+  const old = conditions.find(({ type }) => type === evicted.type);
+  if (old?.status === 'True' && old.reason === evicted.reason) return;
+  const lastTransitionTime = old?.status === 'True' ? old.lastTransitionTime : now;
+  status.conditions = [
+    ...conditions.filter((one) => one !== old),
+    { ...evicted, lastProbeTime: null as never, lastTransitionTime },
+  ];
+}
+
 function inStableVersion(body: DecodedBody): DecodedBody {
   const { value } = body;
   if (!isRecord(value) || value.apiVersion !== olderVersion) return body;
@@ -172,17 +204,17 @@ function inStableVersion(body: DecodedBody): DecodedBody {
 }
 
 /** A deletion of the pod as it was read, and of no later state. */
-function asSeen(options: EvictionOptions, { metadata: { resourceVersion } }: Pod): EvictionOptions {
+function asSeen(options: DeletionOptions, { metadata: { resourceVersion } }: Pod): DeletionOptions {
   return { ...options, preconditions: { ...options.preconditions, ...(resourceVersion && { resourceVersion }) } };
 }
 
 /** A dry run may be asked for in the query or in the body; if in both, then alike. */
-function adoptDryRun(query: URLSearchParams, { dryRun = [] }: EvictionOptions): void {
+function adoptDryRun(query: URLSearchParams, { dryRun = [] }: DeletionOptions): void {
   const asked = query.getAll('dryRun');
   if (dryRun.length === 0) return;
   if (asked.length === 0) for (const value of dryRun) query.append('dryRun', value);
   else if (asked.join() !== dryRun.join()) {
-    throw badRequest(
+    throw unknownFailure(
       `Non-matching dry-run options in request and content: [${asked.join(' ')}] and [${dryRun.join(' ')}]`,
     );
   }

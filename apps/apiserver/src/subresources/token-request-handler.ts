@@ -7,8 +7,10 @@ import {
   Node,
   notFound,
   Pod,
+  parseApiVersion,
   type ResourceInfo,
   type ResourceTable,
+  releaseOf,
   storageKey,
   type TokenRequestSpec,
 } from '@orrery/api';
@@ -25,6 +27,7 @@ import type { ObjectCache } from '../cache/object-cache.ts';
 import { type ApiResponse, jsonResponse } from '../http/api-response.ts';
 import { negotiate } from '../negotiation/accept.ts';
 import { decodeBody } from '../negotiation/request-body.ts';
+import { checkNameParameter } from '../registry/name-parameter.ts';
 import type { ObjectDecoder } from '../registry/object-decoder.ts';
 import type { ObjectReader } from '../registry/object-reader.ts';
 import { fieldValidationOf, type ResourceContext } from '../registry/resource-context.ts';
@@ -33,6 +36,7 @@ import { completePosted, creationAttributes } from './posted-object.ts';
 
 const kind = { group: 'authentication.k8s.io', version: 'v1', kind: 'TokenRequest' };
 const lifeSecondsMin = 600;
+const lifeSecondsMax = 2 ** 32;
 const lifeSecondsDefault = 3_600;
 
 type Asked = ApiObject & { readonly spec: Partial<TokenRequestSpec> };
@@ -54,13 +58,15 @@ export class TokenRequestHandler {
     const asked = this.decode(context);
     const attributes = creationAttributes(context, asked);
     yield* this.admission.admit(attributes);
+    if (asked.metadata.name && asked.metadata.name !== target.name)
+      throw invalid(kind, target.name, [
+        invalidValue('metadata.name', asked.metadata.name, 'must match the service account name if specified'),
+      ]);
     const account = (yield* awaited(this.reader.get(context))).object;
     const { metadata, spec } = asked;
     const life = spec.expirationSeconds ?? lifeSecondsDefault;
-    if (life < lifeSecondsMin) {
-      const detail = 'may not specify a duration less than 10 minutes';
-      throw invalid(kind, '', [invalidValue('spec.expirationSeconds', life, detail)]);
-    }
+    checkAccountUid(context, metadata.uid, account.metadata.uid);
+    checkLife(life);
     const { name, uid } = account.metadata;
     Object.assign(metadata, { name, uid, creationTimestamp: formatTime(this.host.clock.now()) });
     yield* this.admission.validate(attributes);
@@ -122,7 +128,8 @@ export class TokenRequestHandler {
     account: string,
   ): Pick<TokenSubject, 'pod' | 'node' | 'secret'> {
     if (!reference) return {};
-    switch (reference.kind) {
+    const { group = '', version = '' } = parseApiVersion(reference.apiVersion ?? '') ?? {};
+    switch (group === '' && reference.kind) {
       case 'Pod':
         return this.podBinding(namespace, account, reference);
       case 'Secret':
@@ -130,7 +137,7 @@ export class TokenRequestHandler {
       case 'Node':
         return { node: this.reference('nodes', '', reference) };
       default:
-        throw badRequest(`cannot bind token for serviceaccount to object of type ${reference.kind ?? ''}`);
+        throw badRequest(`cannot bind token to object of type ${group}/${version}, Kind=${reference.kind ?? ''}`);
     }
   }
 
@@ -155,14 +162,27 @@ export class TokenRequestHandler {
   private reference(resource: string, namespace: string, wanted: { name?: string; uid?: string }): BoundReference {
     const info = this.table.find('', 'v1', resource) as ResourceInfo;
     const name = wanted.name ?? '';
+    checkNameParameter(name);
     const found = this.cache.resource('', resource).get(storageKey(info, namespace, name));
     if (found === undefined) throw notFound(info, name);
     // Each pod begins with a request for its token: parsing all of the pod for it took longer than the signature.
     const { uid } = found.shared?.metadata ?? readObjectFacts(found.bytes, false);
     if (wanted.uid && wanted.uid !== uid) {
       const detail = `the UID in the bound object reference (${wanted.uid}) does not match the UID in record. The object might have been deleted and then recreated`;
-      throw conflict(info, name, detail);
+      throw conflict({ group: '', resource: info.kind }, name, detail);
     }
     return { name, uid };
   }
+}
+
+function checkAccountUid({ info, target }: ResourceContext, wanted: string | undefined, actual: string): void {
+  if (!wanted || wanted === actual || !releaseOf(info).has('TokenRequestServiceAccountUIDValidation')) return;
+  const detail = `the UID in the token request (${wanted}) does not match the UID of the service account (${actual})`;
+  throw conflict({ group: kind.group, resource: kind.kind }, target.name, detail);
+}
+
+function checkLife(seconds: number): void {
+  if (seconds >= lifeSecondsMin && seconds <= lifeSecondsMax) return;
+  const detail = `may not specify a duration ${seconds < lifeSecondsMin ? 'less than 10 minutes' : 'larger than 2^32 seconds'}`;
+  throw invalid(kind, '', [invalidValue('spec.expirationSeconds', seconds, detail)]);
 }

@@ -44,11 +44,11 @@ export function unknownResource(): ApiError {
   });
 }
 
-export function alreadyExists(resource: ErrorResource, name: string): ApiError {
+export function alreadyExists(resource: ErrorResource, name: string, isTerminating = false): ApiError {
   return failure({
     code: 409,
     reason: 'AlreadyExists',
-    message: `${qualified(resource)} ${quote(name)} already exists`,
+    message: `${isTerminating ? 'object is being deleted: ' : ''}${qualified(resource)} ${quote(name)} already exists`,
     details: about(resource, name),
   });
 }

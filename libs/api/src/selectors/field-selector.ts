@@ -22,7 +22,7 @@ export interface FieldMatcher {
 /** Parses `metadata.name=x,spec.nodeName!=y`; `\` escapes `,`, `=` and itself. Throws `SelectorError` with upstream's text. */
 export function parseFieldSelector(text: string): FieldMatcher {
   const terms = boundedRequirements(text, () => splitTerms(text).filter((term) => term !== ''));
-  return new FieldRequirements(terms.map((term) => parseTerm(term, text)));
+  return new FieldRequirements(terms.toSorted().map((term) => parseTerm(term, text)));
 }
 
 class FieldRequirements implements FieldMatcher {
@@ -72,7 +72,8 @@ function unescapeValue(text: string): string {
   let value = '';
   for (let at = 0; at < text.length; at++) {
     const c = text.charAt(at);
-    if (c === ',' || c === '=') throw new SelectorError(`invalid field selector: unescaped character in value: ${c}`);
+    if (c === ',' || c === '=')
+      throw new SelectorError(`invalid field selector: unescaped character in value: ${c.charCodeAt(0)}`);
     if (c !== '\\') {
       value += c;
       continue;

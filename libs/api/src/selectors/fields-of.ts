@@ -14,6 +14,7 @@ const readers: Readonly<Record<string, FieldReader>> = {
     const { spec, status } = object as kinds.Pod;
     return {
       'spec.nodeName': spec?.nodeName ?? '',
+      'spec.host': spec?.nodeName ?? '',
       'spec.restartPolicy': spec?.restartPolicy ?? '',
       'spec.schedulerName': spec?.schedulerName ?? '',
       'spec.serviceAccountName': spec?.serviceAccountName ?? '',
@@ -26,7 +27,6 @@ const readers: Readonly<Record<string, FieldReader>> = {
   },
   '/nodes': (object) => ({ 'spec.unschedulable': String((object as kinds.Node).spec?.unschedulable ?? false) }),
   '/namespaces': (object) => ({
-    name: object.metadata.name,
     'status.phase': (object as kinds.Namespace).status?.phase ?? '',
   }),
   '/secrets': (object) => ({ type: (object as kinds.Secret).type ?? '' }),
@@ -34,20 +34,13 @@ const readers: Readonly<Record<string, FieldReader>> = {
     const { spec } = object as kinds.Service;
     return { 'spec.clusterIP': spec?.clusterIP ?? '', 'spec.type': spec?.type ?? '' };
   },
-  '/persistentvolumes': (object) => ({ name: object.metadata.name }),
-  '/persistentvolumeclaims': (object) => ({ name: object.metadata.name }),
   '/replicationcontrollers': (object) => replicas((object as kinds.ReplicationController).status?.replicas),
-  'apps/replicasets': (object) => replicas((object as kinds.ReplicaSet).status?.replicas),
   '/events': (object) => eventFields(object as kinds.Event),
   'events.k8s.io/events': (object) => {
-    const fields = eventFields(object as kinds.Event);
-    for (const [name, value] of Object.entries(fields)) {
-      if (name.startsWith('involvedObject.')) fields[name.replace('involvedObject', 'regarding')] = value;
-    }
-    return { ...fields, reportingController: fields.reportingComponent ?? '' };
+    const { source: _, reportingComponent = '', ...fields } = eventFields(object as kinds.Event);
+    const renamed = Object.entries(fields).map(([name, value]) => [name.replace('involvedObject', 'regarding'), value]);
+    return { ...Object.fromEntries(renamed), reportingController: reportingComponent };
   },
-  // Offered by mistake, as upstream does: the kind has no such field.
-  'apps/statefulsets': () => ({ 'status.successful': '' }),
   'batch/jobs': (object) => ({ 'status.successful': String((object as kinds.Job).status?.succeeded ?? 0) }),
   'certificates.k8s.io/certificatesigningrequests': (object) => ({
     'spec.signerName': (object as kinds.CertificateSigningRequest).spec?.signerName ?? '',
@@ -69,6 +62,15 @@ const readers: Readonly<Record<string, FieldReader>> = {
   },
 };
 
+const withoutNamespaceField: ReadonlySet<string> = new Set([
+  'certificatesigningrequests',
+  'clustertrustbundles',
+  'namespaces',
+  'nodes',
+  'podcertificaterequests',
+  'resourceslices',
+]);
+
 const emptyObject: ApiObject = {
   apiVersion: '',
   kind: '',
@@ -76,7 +78,8 @@ const emptyObject: ApiObject = {
 };
 
 /** What of a resource its selectable fields follow from. */
-type FieldSource = Pick<ResourceInfo, 'group' | 'resource' | 'custom'>;
+type FieldSource = Pick<ResourceInfo, 'group' | 'resource' | 'custom'> &
+  Partial<Pick<ResourceInfo, 'version' | 'namespaced'>>;
 
 /** The selectable fields of an object, in its stored form; of a custom resource in the version of `info`. */
 export function fieldsOf(info: FieldSource, object: ApiObject): Record<string, string> {
@@ -95,15 +98,19 @@ function customFields({ selectableFields }: CustomKind, object: ApiObject): Fiel
 export function requireSupportedFields(info: FieldSource, selector: FieldMatcher): void {
   if (selector.empty) return;
   const supported = fieldsOf(info, emptyObject);
-  for (const { field } of selector.requirements) {
-    if (field in supported) continue;
-    const hasOwnFields = info.custom !== undefined || `${info.group}/${info.resource}` in readers;
-    throw new SelectorError(
-      hasOwnFields
-        ? `field label not supported: ${field}`
-        : `${JSON.stringify(field)} is not a known field selector: only "metadata.name", "metadata.namespace"`,
-    );
-  }
+  if (info.custom ? info.namespaced === false : withoutNamespaceField.has(info.resource))
+    delete supported['metadata.namespace'];
+  for (const { field } of selector.requirements)
+    if (!Object.hasOwn(supported, field)) throw new SelectorError(unsupportedText(info, field));
+}
+
+function unsupportedText({ group, version, resource, custom }: FieldSource, field: string): string {
+  const key = `${group}/${resource}`;
+  if (key === 'batch/jobs') return `field label ${JSON.stringify(field)} not supported for Job`;
+  if (key === 'resource.k8s.io/resourceslices')
+    return `field label not supported for ${group}/${version}, Kind=ResourceSlice: ${field}`;
+  if (custom !== undefined || key in readers) return `field label not supported: ${field}`;
+  return `${JSON.stringify(field)} is not a known field selector: only "metadata.name", "metadata.namespace"`;
 }
 
 function replicas(count: number | undefined): Fields {

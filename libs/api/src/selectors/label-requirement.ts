@@ -1,4 +1,4 @@
-import { fieldErrorText, invalidValue, notSupported } from '../errors/field-error.ts';
+import { type FieldError, fieldErrorsText, fieldErrorText, invalidValue, notSupported } from '../errors/field-error.ts';
 import { labelValueErrors, qualifiedNameErrors } from './label-format.ts';
 import { SelectorError } from './selector-error.ts';
 
@@ -98,18 +98,16 @@ function countProblem(operator: LabelOperator, values: readonly string[]): strin
 }
 
 function valueProblem(operator: LabelOperator, values: readonly string[], key: string): string | undefined {
+  const errors: FieldError[] = [];
   for (const [i, value] of values.entries()) {
-    if ((operator === 'gt' || operator === 'lt') && !isInteger(value)) {
-      return fieldErrorText(
-        invalidValue(`values[${i}]`, value, "for 'Gt', 'Lt' operators, the value must be an integer"),
-      );
-    }
-    const errors = labelValueErrors(value);
-    if (errors.length > 0) return fieldErrorText(invalidValue(`values[${i}][${key}]`, value, errors.join('; ')));
+    if ((operator === 'gt' || operator === 'lt') && !isInteger(value))
+      errors.push(invalidValue(`values[${i}]`, value, "for 'Gt', 'Lt' operators, the value must be an integer"));
+    const details = labelValueErrors(value);
+    if (details.length > 0) errors.push(invalidValue(`values[${i}][${key}]`, value, details.join('; ')));
   }
-  return undefined;
+  return errors.length > 0 ? fieldErrorsText(errors) : undefined;
 }
 
 function isInteger(text: string): boolean {
-  return /^[+-]?\d+$/.test(text);
+  return /^[+-]?\d{1,63}$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text);
 }

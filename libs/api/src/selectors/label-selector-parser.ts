@@ -1,3 +1,6 @@
+import { fieldErrorText, invalidValue } from '../errors/field-error.ts';
+import { isEnabled } from '../release/current-release.ts';
+import { qualifiedNameErrors } from './label-format.ts';
 import { type LabelOperator, LabelRequirement } from './label-requirement.ts';
 import { SelectorError } from './selector-error.ts';
 
@@ -64,6 +67,8 @@ export class LabelSelectorParser {
     if (negated) token = this.nextValue();
     if (token.kind !== 'identifier') throw found(token, 'expected: identifier');
     const key = token.text;
+    const keyErrors = qualifiedNameErrors(key);
+    if (keyErrors.length > 0) throw new SelectorError(fieldErrorText(invalidValue('<nil>', key, keyErrors.join('; '))));
     if (negated) return LabelRequirement.of(key, '!', []);
     const after = this.peekValue();
     if (after.kind === 'end' || after.kind === ',') return LabelRequirement.of(key, 'exists', []);
@@ -81,11 +86,11 @@ export class LabelSelectorParser {
 
   private valueSet(): string[] {
     const opening = this.nextValue();
-    if (opening.kind !== '(') throw found(opening, "expected: '('");
+    if (opening.kind !== '(') throw new SelectorError(`found '${opening.text}' expected: '('`);
     const first = this.peekValue();
     if (first.kind === ')') {
       this.nextValue();
-      return [];
+      return [''];
     }
     if (first.kind !== 'identifier' && first.kind !== ',') throw found(first, "expected: ',', ')' or identifier");
     const values = this.valueList();
@@ -107,7 +112,7 @@ export class LabelSelectorParser {
         if (values.length === 0) values.push('');
         if (next.kind === ')') return [...values, ''];
         if (next.kind === ',') {
-          this.nextValue();
+          if (!isEnabled('selectorSetsTakeRepeatedCommas')) this.nextValue();
           values.push('');
         }
       } else {

@@ -1,4 +1,4 @@
-import { type ApiError, copyJson, fromStatus, type Status } from '@orrery/api/objects';
+import { type ApiError, copyJson, fromStatus, type Status, unknownResource } from '@orrery/api/objects';
 import type { ApiTransportResponse } from './api-transport.ts';
 
 const decoder = new TextDecoder();
@@ -21,6 +21,7 @@ export function failureOf({ status, body }: ApiTransportResponse): ApiError {
 
 /** Answers of proxies and crashed servers are no `Status`; they still become one. */
 function readStatus(code: number, text: string): Status {
+  if (code === 404 && text === '404 page not found\n') return unknownResource().status;
   try {
     const parsed = JSON.parse(text) as Partial<Status>;
     if (parsed.kind === 'Status') return { ...parsed, code: parsed.code ?? code } as Status;

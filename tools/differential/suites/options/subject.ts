@@ -142,7 +142,7 @@ export function check(session: Session, label: string, request: CheckedRequest):
 /** Without revisions, tokens and ages. Of protobuf, only the kind is compared. */
 function masked(text: string): string {
   if (text.startsWith('k8s\0')) return `protobuf ${/[A-Z][a-z]\w+/.exec(text)}`;
-  return (text.startsWith('apiVersion:') ? JSON.stringify({ yaml: parse(text) }) : text)
+  return (/^(apiVersion|kind): /.test(text) ? JSON.stringify({ yaml: parse(text) }) : text)
     .replace(/"(continue|token)": ?"[^"]+"/g, '"$1":"<token>"')
     .replace(/(ResourceVersion in [a-z ]+(?:: |\()|current: )\d+/g, '$1<revision>')
     .replace(/("expirationTimestamp": ?)"[^"]+"/, '$1"<expiry>"')
