@@ -9,6 +9,12 @@ interface UpstreamBug {
 
 export const upstreamBugs: readonly UpstreamBug[] = [
   {
+    // The review falls through to anonymous authentication, and so reports any such token as authenticated.
+    name: 'a reviewed token that begins with a space is anonymous',
+    explains: ({ request, upstream }) =>
+      request.includes('"token":" ') && JSON.stringify(upstream ?? '').includes('"username":"system:anonymous"'),
+  },
+  {
     // Go cannot compare maps, as in `$setElementOrder` for a list without a merge key. Orrery responds with 400.
     name: 'panic on matching list items by an object',
     explains: ({ upstream, ours }) =>
