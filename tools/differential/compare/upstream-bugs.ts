@@ -37,4 +37,14 @@ export const upstreamBugs: readonly UpstreamBug[] = [
     explains: ({ request, upstream, ours }) =>
       upstream?.code === 0 && ours?.code === 415 && request.includes('kubernetes.protobuf'),
   },
+  {
+    // cel-go's check of literals expects an optional type after `?`, and the connection is closed. Orrery compiles the expression.
+    name: 'panic on an optional element of type dyn in a CEL literal',
+    explains: ({ upstream, request }) => upstream?.code === 0 && /admissionpolicies.*[[{]\?/s.test(request),
+  },
+  {
+    // The JSON patch library dereferences the missing value, and the connection is closed. Orrery compares with null.
+    name: "panic on a mutation's test without a value",
+    explains: ({ upstream, name }) => upstream?.code === 0 && /^admission\/.*op\W+test\W+path[^,]*\}/.test(name),
+  },
 ];

@@ -169,7 +169,8 @@ export class ObjectUpdater {
     const errors = yield* this.checked(context, object, old, undo);
     // Upstream clears it only in storage.
     if (selfLink && options.dryRun) object.metadata.selfLink = selfLink;
-    if (errors.length > 0) throw invalid(stored, object.metadata.name ?? '', errors);
+    if (errors.length > 0)
+      throw invalid(stored.custom ? { ...stored, kind: object.kind } : stored, object.metadata.name ?? '', errors);
     yield* awaited(context.notes.yieldIfBusy());
     yield* this.admission.validate(attributes);
     if (target.subresource === '') strategyOf(stored).warnings?.(object, old).forEach(attributes.warn);

@@ -75,6 +75,7 @@ export function noteJsonPatchOrders(orders: KeyOrders, document: unknown, operat
 function applyOperation(draft: Draft, operation: JsonValue): void {
   if (operation === null) throw inapplicable('Unexpected kind: unknown');
   if (!isJsonObject(operation)) throw malformed('json: cannot unmarshal into Go value of type jsonpatch.Operation');
+  if (operation.op === undefined) throw inapplicable('Unexpected kind: unknown');
   const path = operation.path;
   if (typeof path !== 'string')
     throw inapplicable(`${operation.op ?? 'unknown'} operation failed to decode path: missing value`);

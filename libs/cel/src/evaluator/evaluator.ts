@@ -212,7 +212,7 @@ export class Evaluator {
     const { target, args } = node;
     if (target === undefined || args.length !== 1) return this.strictCall(node, scope);
     const left = this.evaluate(target, scope);
-    if (!(left instanceof OptionalValue)) throw noSuchOverload();
+    if (!(left instanceof OptionalValue)) return left;
     this.budget.spend(1);
     if (left.value !== undefined) return node.name === 'or' ? left : left.value;
     return this.evaluate(args[0] as Expression, scope);

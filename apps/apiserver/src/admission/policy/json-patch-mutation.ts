@@ -25,6 +25,10 @@ function operationOf(value: CelValue): object {
   const text = (field: string): unknown => value.get(field) ?? '';
   const from = text('from');
   const operand = value.get('value');
+  if (operand instanceof ObjectValue && operand.names().some((name) => operand.get(name) === null))
+    throw new MutationError(
+      'JSONPath valueExpression evaluated to a type that could not marshal to JSON: proto: invalid type: structpb.NullValue',
+    );
   return {
     op: text('op'),
     path: text('path'),
