@@ -299,7 +299,7 @@ describe('patches', () => {
       'strategic-merge-patch+json',
       '',
       422,
-      ' "" is invalid: patch: Invalid value: "map[spec:map[replicas:x]]": json: cannot unmarshal string into Go struct field DeploymentSpec.spec.replicas of type int32',
+      ' "" is invalid: patch: Invalid value: "map[spec:map[replicas:x]]": unrecognized type: int32',
     ],
     [
       'a stale resource version',
@@ -370,7 +370,7 @@ describe('bodies', () => {
     ],
     [
       'fieldManager=a%07',
-      'CreateOptions.meta.k8s.io "" is invalid: fieldManager: Invalid value: "a\\u0007": invalid character U+0007 (at position 1)',
+      'CreateOptions.meta.k8s.io "" is invalid: fieldManager: Invalid value: "a\\a": invalid character U+0007 (at position 1)',
     ],
   ])('come with options that make sense: %s', async (query, message) => {
     const answer = await cluster.raw.post(`${configMaps}?${query}`, configMap({}));

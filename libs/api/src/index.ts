@@ -79,7 +79,7 @@ export * from './schema/json-object.ts';
 export { jsonSyntaxFault } from './schema/json-syntax-fault.ts';
 export { normalized } from './schema/normalized.ts';
 export * from './schema/parse-json-strict.ts';
-export { copyAsSent } from './schema/sent-empty.ts';
+export { copyAsSent, hasSentEmpty } from './schema/sent-empty.ts';
 export { jsonKind } from './schema/type-error.ts';
 export * from './schema/type-schemas.ts';
 export * from './selectors/field-selector.ts';

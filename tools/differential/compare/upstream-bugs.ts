@@ -9,6 +9,14 @@ interface UpstreamBug {
 
 export const upstreamBugs: readonly UpstreamBug[] = [
   {
+    // A nil pointer: in a path through a null that the patch has set, or in a `test` without a value. Orrery responds with 422.
+    name: 'panic on a JSON patch operation without a value',
+    explains: ({ request, upstream, ours }) =>
+      upstream?.code === 0 &&
+      ours?.code === 422 &&
+      /json-patch\+json .*("value":null\},|"test","path":"[^"]*"\})/.test(request),
+  },
+  {
     // The review falls through to anonymous authentication, and so reports any such token as authenticated.
     name: 'a reviewed token that begins with a space is anonymous',
     explains: ({ request, upstream }) =>

@@ -5,6 +5,7 @@ import {
   copyJson,
   encodeObject,
   type FieldError,
+  hasSentEmpty,
   invalid,
   isAlreadyExists,
   notFound,
@@ -22,6 +23,7 @@ import type { ObjectCreator } from './object-creator.ts';
 import { adoptName, adoptNamespace, checkResourceVersion, checkUid, failedPrecondition } from './object-metadata.ts';
 import type { Change, ChangeResult, CurrentObject, ObjectStore } from './object-store.ts';
 import { dedupOwnerReferences } from './owner-references.ts';
+import { patchFormOf } from './patch-request.ts';
 import { type ResourceContext, updateOptionsOf, writeOptionsOf } from './resource-context.ts';
 import { strategyContext } from './strategy-context.ts';
 import { overlayOf } from './subresource-overlay.ts';
@@ -177,7 +179,7 @@ export class ObjectUpdater {
     if (target.subresource === 'status') strategyOf(stored).statusWarnings?.(object).forEach(attributes.warn);
     yield* awaited(context.notes.yieldIfBusy());
     if (isReleased(stored, object)) return { kind: 'delete' };
-    return { kind: 'put', object: isUnchanged(object, old) ? old : object };
+    return { kind: 'put', object: isUnchanged(object, old) && !appliesEmptyMetadata(context, object) ? old : object };
   }
 
   /** What the kind's strategy makes of the update, and finds wrong with it. */
@@ -229,6 +231,13 @@ export class ObjectUpdater {
     if (object.metadata.uid) throw failedPrecondition(context, 'UID', object.metadata.uid, '');
     return { object: yield* this.creator.create(context, object), outcome: 'created' };
   }
+}
+
+/** Upstream drops a custom resource's `labels: {}` only when it reads it back, so each such apply renews the manager's time. */
+function appliesEmptyMetadata(context: ResourceContext, object: ApiObject): boolean {
+  const { stored, target } = context;
+  if (!stored.custom || target.verb !== 'patch' || target.subresource !== '') return false;
+  return patchFormOf(context) === 'apply' && hasSentEmpty(object);
 }
 
 /** The most frequent write. It takes everything but status and metadata from the old object, which therefore need not be copied, and compares as identical. */

@@ -6,6 +6,7 @@ import {
   applyMergePatch,
   applyStrategicMergePatch,
   badRequest,
+  copyJson,
   encodeInOrder,
   floatPathLengthMax,
   isBadRequest,
@@ -118,14 +119,15 @@ export function applyPatch(
   try {
     const value = patched(patch, document, typeName, types);
     const findings = fieldValidationOf(context.request.query) === 'Ignore' ? [] : findingsOf(patch);
+    // A custom resource is pruned in place, and a JSON patch can move parts of the document to where they are pruned.
     return {
-      value,
+      value: patch.form === 'json' && context.info.custom ? copyJson(value) : value,
       findings,
       decoding: decodingOf(patch),
       text: () =>
         patch.form === 'strategic'
           ? spentPatchText(typeName, document, patch.value, types)
-          : patchedJson(patch, document, value, structOrders(typeName, document, types)),
+          : patchedJson(patch, document, structOrders(typeName, document, types)),
     };
   } catch (error) {
     if (error instanceof PatchError) throw patchFailure(error);
@@ -134,7 +136,8 @@ export function applyPatch(
 }
 
 /** Upstream sorts the keys of the objects that a patch touches. The others, which the result shares with the document, keep their order. */
-function patchedJson(patch: PatchRequest, document: ApiObject, value: unknown, orders: KeyOrders): string {
+function patchedJson(patch: PatchRequest, document: ApiObject, orders: KeyOrders): string {
+  const value = patched(patch, document, '');
   if (patch.form === 'json') noteJsonPatchOrders(orders, document, patch.value);
   else if (isRecord(patch.value)) noteMergePatchOrders(orders, document, patch.value);
   orders.delete(value);

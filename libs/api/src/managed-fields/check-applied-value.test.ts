@@ -1,4 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
+import { inRelease } from '../release/current-release.ts';
+import { KubernetesRelease } from '../release/kubernetes-release.ts';
 import { builtInMergeSchema } from './built-in-merge-schema.ts';
 import { checkAppliedValue } from './check-applied-value.ts';
 
@@ -13,10 +15,6 @@ describe('an applied object', () => {
     [{ spec: { containers: {} } }, '.spec.containers: expected list, got &{map[]}'],
     [{ spec: 1 }, '.spec: expected map, got &{1}'],
     [
-      { spec: { containers: [{ image: 'i' }] } },
-      '.spec.containers: element 0: associative list with keys has an element that omits key field "name" (and doesn\'t have default value)',
-    ],
-    [
       { spec: { containers: [{ name: 'a' }, { name: 'a' }] } },
       '.spec.containers: duplicate entries for key [name="a"]',
     ],
@@ -26,6 +24,14 @@ describe('an applied object', () => {
     ],
   ])('%j does not fit', (object, message) => {
     expect(() => checkAppliedValue(pod, object)).toThrow(new Error(message));
+  });
+
+  it.each([
+    ['1.33', 'omits key field "name"'],
+    ['1.36', 'omits all key fields ["name"]'],
+  ] as const)('needs a key without a default in %s', (kubernetesVersion, message) => {
+    const check = () => checkAppliedValue(builtInMergeSchema('api.core.v1.ServiceAccount'), { secrets: [{}] });
+    expect(() => inRelease(KubernetesRelease.of({ kubernetesVersion }), check)).toThrow(message);
   });
 
   it('may leave out key fields that have defaults, and say null anywhere', () => {

@@ -35,6 +35,8 @@ export async function reapply(stage: Stage): Promise<void> {
   const manifest = stage.manifest(stage.variant(0.7));
   await stage.patch('apply', '?fieldManager=helm', manifest);
   const before = await stage.patch('json', '', [
+    // A write that changes only the time is ignored.
+    { op: 'add', path: '/metadata/generateName', value: 'backdated-' },
     { op: 'add', path: '/metadata/managedFields/0/time', value: '2020-01-01T00:00:00Z' },
   ]);
   const after = await stage.patch('apply', '?fieldManager=helm', manifest);
