@@ -36,6 +36,7 @@ export const releaseChanges = {
   deviceListAttributesAreValidated: { onlyIfChosen: true },
   deviceTaintRulesAreStable: { since: '1.37' },
   deviceTaintsCanHaveNoEffect: { since: '1.35' },
+  disabledShareIdsDeallocateDevices: { until: '1.34' },
   emptyDeviceSelectorsGetAWarning: { since: '1.38' },
   emptyPodResourcesDecideQosClass: { onlyIfChosen: true },
   emptySpreadSelectorMatchesAll: { since: '1.38' },

@@ -35,6 +35,10 @@ export const resourceClaimRules: KindRules<ResourceClaim> = {
   validate: ({ spec }, old) =>
     skipsSpec(spec, old?.spec) ? [] : validateDeviceClaim(spec.devices ?? {}, 'spec.devices'),
   validateUpdate: ({ spec }, old) => validateImmutableObject('resource.v1.ResourceClaimSpec', spec, old.spec, 'spec'),
+  // A shareID makes another device of a result, even if its feature gate then drops it.
+  dropDisabled: (claim, old) => {
+    if (old && isEnabled('disabledShareIdsDeallocateDevices')) dropDeallocatedDevices(claim, old);
+  },
   prepareForStatusUpdate: (claim, old) => {
     keepMetadata(claim, old);
     dropDeallocatedDevices(claim, old);
