@@ -55,4 +55,31 @@ export const upstreamBugs: readonly UpstreamBug[] = [
     name: "panic on a mutation's test without a value",
     explains: ({ upstream, name }) => upstream?.code === 0 && /^admission\/.*op\W+test\W+path[^,]*\}/.test(name),
   },
+  {
+    // Validation looks for the fields in a schema that it could not build, and the connection is closed. Orrery responds with 422.
+    name: 'panic on selectable fields of a CRD with an unsupported keyword',
+    explains: ({ request, upstream, ours }) =>
+      upstream?.code === 0 &&
+      request.includes('/customresourcedefinitions') &&
+      /openAPIV3Schema.*(is not supported|must be true or undefined|and not an array|"Schema":"[^"])/.test(
+        ours?.message ?? '',
+      ),
+  },
+  {
+    // The Scale goes to the converter of custom resources. Orrery responds as for a Deployment.
+    name: "500 on applying a custom resource's scale when nobody owns the replicas",
+    explains: ({ upstream }) =>
+      /request to convert CR to an invalid group.version: autoscaling.v1$/.test(upstream?.message ?? ''),
+  },
+  {
+    // Both respond with 400, but upstream fails to build the message.
+    name: 'a malformed scale of a custom resource is reported as an unregistered kind',
+    explains: ({ upstream, ours }) =>
+      ours?.code === 400 && /^no kind is registered for the type v1.Scale/.test(upstream?.message ?? ''),
+  },
+  {
+    // The recovered panic fails the rule. Orrery compares the sets.
+    name: 'CEL panics on comparing sets of objects',
+    explains: ({ upstream }) => /runtime error: hash of unhashable type/.test(upstream?.message ?? ''),
+  },
 ];

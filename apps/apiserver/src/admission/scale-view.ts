@@ -1,5 +1,4 @@
-import { type ApiObject, copyJson, isRecord, type ScalePaths } from '@orrery/api';
-import { readSimplePath } from '@orrery/custom-resource';
+import { type ApiObject, copyJson, isRecord, type ResourceInfo, ScaleManagers, type ScalePaths } from '@orrery/api';
 import type { AdmissionAttributes } from './admission-attributes.ts';
 import { type ScaleView, scaleOf, withReplicas } from './scale.ts';
 
@@ -16,20 +15,16 @@ export function mutatingView(attributes: AdmissionAttributes): AdmissionAttribut
   const view = admissionView(attributes);
   if (view === attributes) return view;
   const { sentScale, namespace, requested } = attributes;
-  const path = requested.custom?.scale?.specReplicasPath ?? '.spec.replicas';
   const object = { ...view.object, ...copyJson(sentScale ?? {}) } as ApiObject & Pick<ScaleView, 'spec'>;
   if (namespace !== '') object.metadata.namespace = namespace;
-  if (object.spec.replicas) addManagers(object, attributes.object, path);
-  if (view.old) addManagers(view.old, attributes.old, path);
+  if (object.spec.replicas) addManagers(object, attributes.object, requested);
+  if (view.old) addManagers(view.old, attributes.old, requested);
   return { ...view, object };
 }
 
-function addManagers(scale: ApiObject, workload: ApiObject | undefined, replicasPath: string): void {
-  const path = replicasPath.replaceAll('.', '.f:');
-  const entries = (workload?.metadata.managedFields ?? [])
-    .filter(({ fieldsV1 }) => readSimplePath(fieldsV1 ?? {}, path).kind === 'found')
-    .map((entry) => ({ ...entry, apiVersion: scale.apiVersion, fieldsV1: { 'f:spec': { 'f:replicas': {} } } }));
-  if (entries.length > 0) scale.metadata.managedFields = entries;
+function addManagers(scale: ApiObject, workload: ApiObject | undefined, info: ResourceInfo): void {
+  const entries = new ScaleManagers(info, workload?.metadata.managedFields).ofScale();
+  if (entries) scale.metadata.managedFields = entries;
 }
 
 /** Brings what admission has changed about the view back into the request. */

@@ -1,7 +1,6 @@
 import type { JsonObject } from '@orrery/api';
 import {
   type ApiObject,
-  internal,
   type LabelSelector,
   labelSelectorMatcher,
   labelSetMatcher,
@@ -18,10 +17,10 @@ export interface ScaleView {
   readonly status: { readonly replicas: number; readonly selector?: string };
 }
 
-/**
- * The scale of a Deployment, ReplicaSet, StatefulSet or ReplicationController, or of a custom resource with its `paths`. Throws
- * `InternalError` for a custom resource that has no number of replicas.
- */
+/** What upstream's Scale holds during a write, for a custom resource that has no number of replicas. */
+export const unsetReplicas = -(2 ** 31);
+
+/** The scale of a Deployment, ReplicaSet, StatefulSet or ReplicationController, or of a custom resource with its `paths`. */
 export function scaleOf(object: ApiObject, paths?: ScalePaths): ScaleView {
   const { spec = {}, status = {} } = object as JsonObject;
   if (paths !== undefined) return customScale(object, paths);
@@ -39,10 +38,7 @@ function customScale(object: ApiObject, paths: ScalePaths): ScaleView {
     const found = readSimplePath(object, path);
     return found.kind === 'found' ? found.value : undefined;
   };
-  const replicas = at(specReplicasPath);
-  if (replicas === undefined) {
-    throw internal(new Error(`the spec replicas field ${JSON.stringify(specReplicasPath)} does not exist`));
-  }
+  const replicas = at(specReplicasPath) ?? unsetReplicas;
   const selector = labelSelectorPath ? at(labelSelectorPath) : undefined;
   return viewOf(object, Number(replicas), Number(at(statusReplicasPath) ?? 0), String(selector ?? ''));
 }

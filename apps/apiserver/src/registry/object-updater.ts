@@ -82,6 +82,11 @@ export class ObjectUpdater {
     return yield* this.change(context, this.tracked(context, desired));
   }
 
+  /** As `modify`, for a change that sets the managed fields itself. */
+  modifyTracked(context: ResourceContext, desired: Desired): Task<ChangeResult> {
+    return this.change(context, desired);
+  }
+
   /** A server-side apply, which makes the object where there is none. */
   *apply(context: ResourceContext, applied: Applied): Task<ChangeResult> {
     for (let attempt = 1; ; attempt += 1) {

@@ -1,16 +1,31 @@
-import { type ApiObject, apiVersionOf, conflict, invalid, invalidValue, isRecord, methodNotAllowed } from '@orrery/api';
-import { runTask } from '@orrery/runtime';
-import { scaleOf, withReplicas } from '../admission/scale.ts';
+import {
+  type ApiObject,
+  badRequest,
+  conflict,
+  copyJson,
+  dnsSubdomainErrors,
+  inRelease,
+  internal,
+  invalid,
+  invalidValue,
+  methodNotAllowed,
+  type ResourceInfo,
+  releaseOf,
+  ScaleManagers,
+  validateMeta,
+} from '@orrery/api';
+import { awaited, runTask, type Task, type Work } from '@orrery/runtime';
+import { type ScaleView, scaleOf, unsetReplicas, withReplicas } from '../admission/scale.ts';
 import type { CachedObject } from '../cache/cached-object.ts';
 import { type ApiResponse, jsonResponse } from '../http/api-response.ts';
-import { type DecodedBody, decodeBody } from '../negotiation/request-body.ts';
 import { ApplyRequest } from '../registry/apply-request.ts';
 import type { FieldTracker } from '../registry/field-tracker.ts';
 import type { ObjectDecoder } from '../registry/object-decoder.ts';
+import { adoptName, adoptNamespace, checkUid } from '../registry/object-metadata.ts';
 import type { ObjectReader } from '../registry/object-reader.ts';
 import type { ObjectUpdater } from '../registry/object-updater.ts';
-import { applyPatch, type PatchRequest, patchFormOf, readPatch } from '../registry/patch-request.ts';
-import { fieldValidationOf, type ResourceContext } from '../registry/resource-context.ts';
+import { applyPatch, patchFormOf, readPatch } from '../registry/patch-request.ts';
+import type { ResourceContext } from '../registry/resource-context.ts';
 import { checkWriteOptions } from '../registry/write-options.ts';
 
 const scaleKind = { group: 'autoscaling', version: 'v1', kind: 'Scale' };
@@ -31,10 +46,11 @@ export class ScaleHandler {
         return scaleResponse(context, await this.reader.get(context));
       case 'update': {
         checkWriteOptions(context, 'UpdateOptions');
-        const { request } = context;
-        const body = this.shaped(context, decodeBody(request.body, request.header('content-type'), 'Scale'));
-        context.notes.sent(body);
-        return this.write({ ...context, sentScale: body }, () => body);
+        const view = scaleContext(context);
+        const sent = await runTask(this.decoder.decode(view));
+        adoptNamespace(sent, view);
+        adoptName(sent, view);
+        return this.write({ ...context, sentScale: { ...sent } }, (old) => this.tracked(view, old, copyJson(sent)));
       }
       case 'patch':
         return this.patch(context);
@@ -46,71 +62,88 @@ export class ScaleHandler {
   private async patch(context: ResourceContext): Promise<ApiResponse> {
     checkWriteOptions(context, patchFormOf(context) === 'apply' ? 'ApplyOptions' : 'PatchOptions');
     const patch = readPatch(context);
-    if (patch.form === 'apply') return this.apply(context, patch);
-    return this.write(context, (current) => {
-      const scale = scaleOf(current, context.info.custom?.scale) as unknown as ApiObject;
-      const { value, findings } = applyPatch(patch, scale, context, scaleType);
-      return this.shaped(context, { value, duplicateFields: [] }, findings);
-    });
+    const view = scaleContext(context);
+    return this.write(context, (old) =>
+      patch.form === 'apply'
+        ? new ApplyRequest(view, patch, this.fields, this.decoder).appliedTo(old)
+        : this.tracked(view, old, this.decoder.decodePatched(applyPatch(patch, old, view, scaleType), view)),
+    );
   }
 
-  /** A scale is applied as the part of the workload that it is a view of. */
-  private async apply(context: ResourceContext, patch: PatchRequest): Promise<ApiResponse> {
-    const { info, target } = context;
-    const scale = this.shaped(context, patch);
-    const { name, namespace, uid, resourceVersion } = isRecord(scale.metadata) ? scale.metadata : {};
-    const identity = { kind: info.kind, apiVersion: apiVersionOf(info), metadata: { name, namespace } };
-    const config = withReplicas(identity as ApiObject, replicasOf(scale, target.name), info.custom?.scale);
-    Object.assign(config.metadata, uid !== undefined && { uid }, resourceVersion !== undefined && { resourceVersion });
-    const request = new ApplyRequest(context, { ...patch, value: config }, this.fields, this.decoder);
-    const { object } = await runTask(this.updater.apply(context, (current) => request.appliedTo(current?.object)));
-    return scaleResponse(context, object);
+  private *tracked(view: ResourceContext, old: ApiObject, scale: ApiObject): Task<ApiObject> {
+    yield* this.fields.track(view, old, scale);
+    return scale;
   }
 
-  private async write(
-    context: ResourceContext,
-    scaleFor: (current: ApiObject) => Record<string, unknown>,
-  ): Promise<ApiResponse> {
+  /** `changed` gets and returns a Scale with its managed fields. */
+  private async write(context: ResourceContext, changed: (old: ApiObject) => Work<ApiObject>): Promise<ApiResponse> {
+    const paths = context.info.custom?.scale;
     const { object } = await runTask(
-      this.updater.modify(context, (current) => {
-        const scale = scaleFor(current.object);
-        checkVersion(scale, context, current.object);
-        const workload = { ...current.object, metadata: { ...current.object.metadata } };
-        return withReplicas(workload, replicasOf(scale, context.target.name), context.info.custom?.scale);
+      this.updater.modifyTracked(context, function* ({ object: workload }) {
+        const { managedFields: entries, ...metadata } = workload.metadata;
+        const managers = new ScaleManagers(context.info, entries);
+        const old = scaleOf(workload, paths);
+        const scale = yield* awaited(
+          changed(withoutUndefined({ ...old, metadata: { ...old.metadata, managedFields: managers.ofScale() } })),
+        );
+        const replicas = checkedReplicas(scale, workload, context);
+        const managedFields = managers.ofWorkload(scale.metadata.managedFields);
+        const resourceVersion = scale.metadata.resourceVersion || metadata.resourceVersion;
+        return withReplicas(
+          { ...workload, metadata: { ...metadata, resourceVersion, ...(managedFields && { managedFields }) } },
+          replicas,
+          paths,
+        );
       }),
     );
     return scaleResponse(context, object);
   }
-
-  /** `findings`: what the patch that made the body has been found to have. */
-  private shaped(
-    context: ResourceContext,
-    body: DecodedBody,
-    findings: readonly string[] = [],
-  ): Record<string, unknown> {
-    const { request, notes } = context;
-    const { value, warnings } = this.decoder.shape(body, scaleKind, scaleType, fieldValidationOf(request.query));
-    for (const warning of [...findings, ...warnings]) notes.warn(warning);
-    return value;
-  }
 }
 
+/** Throws `InternalError` for a custom resource that has no number of replicas. */
 export function scaleResponse({ info }: ResourceContext, { object }: CachedObject): ApiResponse {
-  return jsonResponse(scaleOf(object, info.custom?.scale));
+  const paths = info.custom?.scale;
+  const scale = scaleOf(object, paths);
+  if (scale.spec.replicas !== unsetReplicas) return jsonResponse(scale);
+  throw internal(new Error(`the spec replicas field ${JSON.stringify(paths?.specReplicasPath)} does not exist`));
 }
 
-function replicasOf(scale: Record<string, unknown>, name: string): number {
-  const spec = isRecord(scale.spec) ? scale.spec : {};
-  const replicas = Number(spec.replicas ?? 0);
-  if (replicas >= 0) return replicas;
-  const error = invalidValue('spec.replicas', replicas, 'must be greater than or equal to 0');
-  throw invalid(scaleKind, name, [error]);
+/** By the workload's row. Field managers are kept for each row. */
+const scaleRows = new WeakMap<ResourceInfo, ResourceInfo>();
+
+/** The request as if Scale were a resource: it is decoded, patched and tracked as any object is. */
+function scaleContext(context: ResourceContext): ResourceContext {
+  const info = scaleRows.get(context.info) ?? {
+    ...context.info,
+    ...scaleKind,
+    typeName: scaleType,
+    custom: undefined,
+    subresources: [],
+  };
+  scaleRows.set(context.info, info);
+  return { ...context, info, stored: info };
 }
 
-function checkVersion(scale: Record<string, unknown>, { info, target }: ResourceContext, current: ApiObject): void {
-  const metadata = isRecord(scale.metadata) ? scale.metadata : {};
-  const given = metadata.resourceVersion;
-  if (typeof given === 'string' && given !== '' && given !== current.metadata.resourceVersion) {
-    throw conflict(info, target.name);
+function withoutUndefined(scale: ScaleView): ApiObject {
+  return JSON.parse(JSON.stringify(scale)) as ApiObject;
+}
+
+/** A custom resource's own validation judges its replicas. */
+function checkedReplicas(scale: ApiObject, workload: ApiObject, context: ResourceContext): number {
+  const { info, target } = context;
+  const { replicas = 0 } = (scale as ApiObject & Pick<ScaleView, 'spec'>).spec;
+  adoptName(scale, context);
+  adoptNamespace(scale, context);
+  if (target.verb === 'update') checkUid(scale, workload, context);
+  if (info.custom) {
+    if (replicas !== unsetReplicas) return replicas;
+    throw badRequest(`the spec replicas field ${JSON.stringify(info.custom.scale?.specReplicasPath)} cannot be empty`);
   }
+  const errors = inRelease(releaseOf(info), () => validateMeta(scale.metadata, true, dnsSubdomainErrors));
+  if (replicas < 0) errors.push(invalidValue('spec.replicas', replicas, 'must be greater than or equal to 0'));
+  if (errors.length > 0) throw invalid(scaleKind, target.name, errors);
+  const { uid } = scale.metadata;
+  if (!uid || uid === workload.metadata.uid) return replicas;
+  const detail = `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${workload.metadata.uid}`;
+  throw conflict({ group: info.group, resource: `${info.resource}/scale` }, target.name, detail);
 }

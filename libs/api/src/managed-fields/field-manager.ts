@@ -73,7 +73,13 @@ export class FieldManager {
   constructor(private readonly target: FieldManagerTarget) {
     const { versions, apiVersion, settable, isCustom } = target;
     // Upstream knows a custom resource's reset fields only in the version of the request.
-    this.ownership = new FieldOwnership(versions, apiVersion, settable, isCustom ? (set) => set : settable);
+    this.ownership = new FieldOwnership(
+      versions,
+      apiVersion,
+      settable,
+      isCustom ? (set) => set : settable,
+      (apiVersion, object) => this.storedMisfit(object, apiVersion),
+    );
     this.created = new CreatedFields(target.empty);
   }
 
@@ -112,7 +118,7 @@ export class FieldManager {
     const managers = maybeManagers(given) ?? maybeManagers(live?.metadata.managedFields) ?? new Map<string, Manager>();
     if (managers.size === 0 && live !== undefined) return undefined;
     yield* awaited(pause());
-    const updated = yield* this.updated(before, after, comparison, managers, manager, now);
+    const updated = yield* unlessMisfit(this.updated(before, after, comparison, managers, manager, now));
     yield* awaited(pause());
     const entries = writeManagers(updated);
     if (isPlainCreate) this.created.remember(manager, object, entries);
@@ -165,14 +171,18 @@ export class FieldManager {
   }
 
   /** Of the built-in kinds, only a service account is valid with a list item that has no key. */
-  private storedMisfit(object: ApiObject | undefined): string | undefined {
+  private storedMisfit(object: ApiObject | undefined, apiVersion?: string): string | undefined {
     return object && (this.target.isCustom || object.kind === 'ServiceAccount')
-      ? this.misfit({ ...object, metadata: null }, 'allowed')
+      ? this.misfit({ ...object, metadata: null }, 'allowed', apiVersion)
       : undefined;
   }
 
-  private misfit(object: object, duplicates: 'allowed' | 'rejected'): string | undefined {
-    const { versions, apiVersion, release = defaultRelease } = this.target;
+  private misfit(
+    object: object,
+    duplicates: 'allowed' | 'rejected',
+    apiVersion = this.target.apiVersion,
+  ): string | undefined {
+    const { versions, release = defaultRelease } = this.target;
     const schema = versions.schemaOf(apiVersion);
     return schema && inRelease(release, () => misfitOf(schema, object, duplicates));
   }
@@ -231,6 +241,16 @@ export class FieldManager {
   private identity(manager: string, operation: ManagerIdentity['operation']): ManagerIdentity {
     const { apiVersion, subresource } = this.target;
     return { manager: manager === '' ? 'unknown' : manager, operation, apiVersion, subresource };
+  }
+}
+
+/** An update that cannot be tracked succeeds, and leaves no managers. */
+function* unlessMisfit(update: Task<Managers>): Task<Managers> {
+  try {
+    return yield* update;
+  } catch (error) {
+    if (error instanceof ManagedFieldsError) return new Map();
+    throw error;
   }
 }
 

@@ -6,6 +6,7 @@ import { ApplyConflictsError, type TakenFields } from './apply-conflicts.ts';
 import { type Comparison, compareFields, filterComparison } from './compare-fields.ts';
 import { extractFields } from './extract-fields.ts';
 import { FieldSet } from './field-set.ts';
+import { ManagedFieldsError } from './managed-fields-error.ts';
 import { type Manager, type ManagerIdentity, type Managers, managerKey } from './managers.ts';
 import type { MergeSchema } from './merge-schema.ts';
 import { mergeValues } from './merge-values.ts';
@@ -38,6 +39,8 @@ export class FieldOwnership {
     /** Drops the fields that the resource does not let this writer set. */
     private readonly settable: (set: FieldSet) => FieldSet,
     private readonly settableInOtherVersions: (set: FieldSet) => FieldSet,
+    /** Why an object does not fit another version. A conversion prunes nothing, so a custom resource may not. */
+    private readonly misfitIn: (apiVersion: string, object: ApiObject | undefined) => string | undefined,
   ) {}
 
   /** What an update changes, but for what it cannot change. */
@@ -132,6 +135,8 @@ export class FieldOwnership {
     const [before, after] = yield* awaited(
       Promise.all([live, object].map((one) => this.versions.convert(one, apiVersion))),
     );
+    const [oldMisfit, newMisfit] = [before, after].map((one) => this.misfitIn(apiVersion, one));
+    if (oldMisfit ?? newMisfit) throw new ManagedFieldsError(oldMisfit ?? `failed to convert new object: ${newMisfit}`);
     const comparison = filterComparison(compareFields(schema, before, after), this.settableInOtherVersions);
     known.set(apiVersion, comparison);
     return comparison;

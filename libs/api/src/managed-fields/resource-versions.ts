@@ -1,4 +1,4 @@
-import { parseApiVersion } from '../resource/group-version.ts';
+import { apiVersionOf, parseApiVersion } from '../resource/group-version.ts';
 import type { ResourceInfo } from '../resource/resource-table.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
 import { builtInMergeSchema } from './built-in-merge-schema.ts';
@@ -33,6 +33,8 @@ export class ResourceVersions implements ObjectVersions {
   }
 
   private rowOf(apiVersion: string): ResourceInfo | undefined {
+    // The table has no row for a Scale.
+    if (this.info.kind === 'Scale' && apiVersion === apiVersionOf(this.info)) return this.info;
     const parsed = parseApiVersion(apiVersion);
     const row = parsed && this.findKind(parsed.group, parsed.version, this.info.kind);
     const { group, resource } = this.info.storage;

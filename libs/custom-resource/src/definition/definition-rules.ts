@@ -3,6 +3,7 @@ import {
   type FieldError,
   invalidValue,
   type KindRules,
+  repeatsIn,
   type StrategyContext,
   validateImmutable,
 } from '@orrery/api';
@@ -23,9 +24,6 @@ export const definitionRules: KindRules<CustomResourceDefinition> = {
   allowsUnconditionalUpdate: false,
   prepareForCreate: addStoredVersion,
   prepareForUpdate: addStoredVersion,
-  prepareForStatusUpdate: (definition) => {
-    if (!definition.status.storedVersions?.length) addStoredVersion(definition);
-  },
   prepareForDelete: beginCleanup,
   validate: (definition, old) => [
     ...(old ? [] : validateName(definition)),
@@ -94,10 +92,11 @@ function validateStoredVersions({ spec, status }: CustomResourceDefinition): Fie
     return [invalidValue(path, status.storedVersions ?? null, 'must have at least one stored version')];
   }
   const versions = spec.versions ?? [];
+  const repeats = repeatsIn(versions.map(({ name }) => name));
   const names = new Set(versions.map(({ name }) => name));
   return [
     ...versions
-      .filter(({ name, storage }) => storage && !stored.includes(name))
+      .filter(({ name, storage }, i) => storage && (!stored.includes(name) || repeats.has(i)))
       .map(({ name }) => invalidValue(path, stored, `must have the storage version ${name}`)),
     ...stored.flatMap((name, i) => {
       if (names.has(name)) return [];

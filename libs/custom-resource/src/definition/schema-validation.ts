@@ -1,9 +1,8 @@
-import { type FieldError, forbiddenField, invalidValue, notSupported, required } from '@orrery/api';
+import { asSent, type FieldError, forbiddenField, invalidValue, notSupported, required } from '@orrery/api';
 import { metaFields } from '../pruning/prune.ts';
 import {
   childPath,
   isEmbedded,
-  isJsonObject,
   itemsOf,
   keyPath,
   type Schema,
@@ -63,8 +62,8 @@ export function hasUnsupportedKeyword(schema: Schema): boolean {
 
 function unsupportedIn(schema: Schema): string[] {
   return unsupported.filter((name) => {
-    const said = schema[name];
-    return isJsonObject(said) ? Object.keys(said).length > 0 : said !== undefined && said !== '';
+    const said = (name === 'dependencies' ? asSent(schema) : schema)[name];
+    return said !== undefined && (said !== '' || name === '$ref');
   });
 }
 

@@ -44,7 +44,6 @@ export function validateSpec(
       schema?.openAPIV3Schema ? [] : [required(`${versionsPath}[${i}].schema.openAPIV3Schema`)],
     ),
     ...validatePruned(spec, path),
-    ...versions.flatMap((version, i) => validateVersion(version, `${versionsPath}[${i}]`)),
     ...parts.validatePerVersion(versionsPath),
     ...(new Set(names).size < names.length
       ? [invalidValue(versionsPath, parts.shownVersions(), 'must contain unique version names')]
@@ -120,6 +119,7 @@ class SharedParts {
 
   validatePerVersion(path: string): FieldError[] {
     return (this.spec.versions ?? []).flatMap((version, i) => [
+      ...validateVersion(version, `${path}[${i}]`),
       ...(this.isShared('schema')
         ? []
         : validateSchemaOf(version, `${path}[${i}].schema`, this.budget, this.environment)),

@@ -1,4 +1,5 @@
 import {
+  asSent,
   type CustomResourceColumnDefinition,
   type CustomResourceDefinitionVersion,
   type CustomResourceSubresourceScale,
@@ -69,7 +70,7 @@ export function validateVersionSchema(
   environment?: CelEnvironment,
 ): FieldError[] {
   const at = `${path}.openAPIV3Schema`;
-  const findings = hasStatus ? validateRoot(schema, at) : [];
+  const findings = hasStatus ? validateRoot(asSent(schema), at) : [];
   if (schema.nullable) findings.push(forbiddenField(`${at}.nullable`, 'nullable cannot be true at the root'));
   const schemaFindings = validateSchema(schema, at);
   const nodes = nodesOf(schema);
