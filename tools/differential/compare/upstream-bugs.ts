@@ -67,7 +67,7 @@ export const upstreamBugs: readonly UpstreamBug[] = [
   },
   {
     // The Scale goes to the converter of custom resources. Orrery responds as for a Deployment.
-    name: "500 on applying a custom resource's scale when nobody owns the replicas",
+    name: "500 on applying a custom resource's scale",
     explains: ({ upstream }) =>
       /request to convert CR to an invalid group.version: autoscaling.v1$/.test(upstream?.message ?? ''),
   },

@@ -30,14 +30,15 @@ export class ScaleManagers {
     for (const [key, manager] of this.managers) {
       if (!this.ownsReplicas(manager)) continue;
       const fields = manager.fields.difference(FieldSet.of(this.pathIn(manager.apiVersion)));
-      if (owners.delete(managerKey(inScale(manager)))) continue;
+      // An updater's key has the version, so upstream does not find it again, and gives it a second entry.
+      if (owners.delete(key)) continue;
       if (fields.isEmpty) result.delete(key);
       else result.set(key, { ...manager, fields });
     }
     const apiVersion = apiVersionOf(this.info);
-    for (const owner of owners.values()) {
+    for (const [key, owner] of owners) {
       const added = { ...owner, apiVersion, time: undefined, fields: FieldSet.of(this.pathIn(apiVersion)) };
-      if (owner.fields.has(specReplicas)) result.set(managerKey(added), added);
+      if (owner.fields.has(specReplicas)) result.set(key, added);
     }
     return writeManagers(result);
   }

@@ -102,6 +102,12 @@ function writeStatus(stage: Stage, query: string): Promise<void> {
 async function scale(stage: Stage, query: string): Promise<void> {
   const spec = { replicas: stage.dice.pick([0, 1, 2, 3, undefined]) };
   if (stage.dice.chance(0.5)) await edit(stage, `/scale${query}`, { spec });
-  else await apply(stage, `/scale${query}`, stage.manifest({ apiVersion: 'autoscaling/v1', kind: 'Scale', spec }));
+  // Upstream fails to apply a custom resource's scale. A dry run keeps that from changing the later steps.
+  else
+    await apply(
+      stage,
+      `/scale${query}${stage.isCustom ? '&dryRun=All' : ''}`,
+      stage.manifest({ apiVersion: 'autoscaling/v1', kind: 'Scale', spec }),
+    );
   await stage.check('scaled', { path: stage.path });
 }
