@@ -1,5 +1,5 @@
+import { encodeHeader } from '../authentication/request/header-text.ts';
 import type { UserInfo } from '../authentication/user-info.ts';
-import { encodeHeader } from '../http/header-text.ts';
 import type { ForwardedHeaders } from '../node-proxy/http-forwarding.driver.ts';
 
 /** How an authenticating proxy names the user, as upstream's servers are told to. */

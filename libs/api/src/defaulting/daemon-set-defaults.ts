@@ -1,8 +1,6 @@
 import type { DaemonSet } from '../generated/kinds.ts';
+import { templateGenerationAnnotation } from '../strategy/workload/daemon-set-rules.ts';
 import { defaultPodTemplate } from './pod-template-defaults.ts';
-
-/** Counts changes of the template; what was a field in older versions is an annotation in apps/v1. */
-export const templateGenerationAnnotation = 'deprecated.daemonset.template.generation';
 
 export function defaultDaemonSet({ metadata, spec }: DaemonSet): void {
   // Upstream's conversion always writes it, so a field manager that leaves it out owns it.

@@ -1,10 +1,10 @@
 import { BoundedMap } from '@orrery/runtime';
 import type { ManagedFieldsEntry } from '../generated/kinds.ts';
-import { copyJson } from '../object/copy-json.ts';
 import { deepEqual } from '../object/deep-equal.ts';
 import { freezeJson } from '../object/frozen-json.ts';
 import { isJsonObject } from '../patch/json-value.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
+import { copyJson } from '../schema/copy-json.ts';
 
 const managersMax = 8;
 /** Larger objects are not worth a copy. */

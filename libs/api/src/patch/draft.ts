@@ -1,6 +1,6 @@
 import { JsonTally, requestSizeMax } from '../limits/json-size.ts';
-import { copyJson } from '../object/copy-json.ts';
 import { setField } from '../object/set-field.ts';
+import { copyJson } from '../schema/copy-json.ts';
 import type { JsonValue } from './json-value.ts';
 import { PatchError } from './patch-error.ts';
 

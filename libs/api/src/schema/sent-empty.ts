@@ -1,4 +1,4 @@
-import { copyJson } from '../object/copy-json.ts';
+import { copyJson } from './copy-json.ts';
 import { isRecord } from './json-object.ts';
 
 const emptyFields = new WeakMap<object, Record<string, object>>();

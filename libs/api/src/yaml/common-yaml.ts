@@ -1,7 +1,7 @@
 import { Findings } from '../errors/findings.ts';
 import { JsonTally, requestSizeMax } from '../limits/json-size.ts';
-import { copyJson } from '../object/copy-json.ts';
 import { setField } from '../object/set-field.ts';
+import { copyJson } from '../schema/copy-json.ts';
 import { isRecord } from '../schema/json-object.ts';
 import { isBlank, keyAt, UncommonYaml, YamlCursor } from './yaml-cursor.ts';
 import type { RepeatedKey, YamlDocument } from './yaml-document.ts';

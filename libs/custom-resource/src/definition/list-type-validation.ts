@@ -1,6 +1,6 @@
 import { type FieldError, forbiddenField, invalidValue, notSupported, repeatsIn, required } from '@orrery/api';
+import { internalItems } from '../schema/internal-form.ts';
 import { childPath, itemsOf, keyPath, propertyOf, type Schema } from '../schema/schema-node.ts';
-import { internalItems } from './internal-form.ts';
 
 const listTypes = ['atomic', 'set', 'map'];
 

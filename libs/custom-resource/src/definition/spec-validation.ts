@@ -11,11 +11,11 @@ import {
   required,
 } from '@orrery/api';
 import type { CelEnvironment } from '@orrery/cel';
+import { internalVersions } from '../schema/internal-form.ts';
 import { nodesOf } from '../schema/schema-node.ts';
 import { ValidationBudget } from '../validation/validation-budget.ts';
 import { validateCompiledSize } from './compiled-size.ts';
 import { validateConversion } from './conversion-validation.ts';
-import { internalVersions } from './internal-form.ts';
 import { validateWantedNames } from './names-validation.ts';
 import {
   validateColumn,

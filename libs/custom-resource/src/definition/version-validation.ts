@@ -13,13 +13,13 @@ import {
 } from '@orrery/api';
 import type { CelEnvironment } from '@orrery/cel';
 import { validateRules } from '../rules/rule-validation.ts';
+import { internalSchema } from '../schema/internal-form.ts';
 import { resolveFieldPath } from '../schema/resolve-field-path.ts';
 import type { Schema } from '../schema/schema-node.ts';
 import { nodesOf } from '../schema/schema-node.ts';
 import { validateStructural } from '../schema/structural-validation.ts';
 import { ValidationBudget } from '../validation/validation-budget.ts';
 import { validateDefaults } from './defaults-validation.ts';
-import { internalSchema } from './internal-form.ts';
 import { hasUnsupportedKeyword, validateSchema } from './schema-validation.ts';
 
 const columnTypes = ['boolean', 'date', 'integer', 'number', 'string'];

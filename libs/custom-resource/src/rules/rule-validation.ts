@@ -1,6 +1,6 @@
 import { type FieldError, forbiddenField, invalidValue } from '@orrery/api';
 import { CelEnvironment, type CompiledExpression, valueCountMax } from '@orrery/cel';
-import { internalRule } from '../definition/internal-form.ts';
+import { internalRule } from '../schema/internal-form.ts';
 import {
   celSchemaOf,
   childPath,

@@ -1,4 +1,4 @@
-import { decodeHeader } from '../../http/header-text.ts';
+import { decodeHeader } from './header-text.ts';
 
 /** Names, in lower case, and values of raw headers, which are names and values in turn. */
 export function headerPairs(rawHeaders: readonly string[]): [name: string, value: string][] {

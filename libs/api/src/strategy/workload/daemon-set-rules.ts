@@ -1,4 +1,3 @@
-import { templateGenerationAnnotation } from '../../defaulting/daemon-set-defaults.ts';
 import { type FieldError, invalidValue, notSupported, required } from '../../errors/field-error.ts';
 import type { DaemonSet, DaemonSetUpdateStrategy } from '../../generated/kinds.ts';
 import { semanticEqual } from '../../object/semantic-equal.ts';
@@ -12,6 +11,9 @@ import {
 } from '../pod-template/pod-template-validation.ts';
 import { magnitudeOf, shownStrategy, validateAtMostWhole, validateIntOrPercent } from './int-or-percent.ts';
 import { validateCollisionCount } from './replicas-status-validation.ts';
+
+/** Counts changes of the template; what was a field in older versions is an annotation in apps/v1. */
+export const templateGenerationAnnotation = 'deprecated.daemonset.template.generation';
 
 export const daemonSetRules: KindRules<DaemonSet> = {
   countsGenerations: true,

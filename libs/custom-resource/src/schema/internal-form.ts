@@ -1,5 +1,5 @@
 import type { CustomResourceDefinitionVersion, ValidationRule } from '@orrery/api';
-import { isJsonObject, type JsonObject, nodesOf, type Schema } from '../schema/schema-node.ts';
+import { isJsonObject, type JsonObject, nodesOf, type Schema } from './schema-node.ts';
 
 /* Upstream's errors show the parts of a CRD as its internal Go types: with their field names, and with zero values. */
 
