@@ -53,15 +53,14 @@ describe('a cluster in a test', () => {
     expect(await cluster.waitForAll(Pod, (all) => all.length === 0)).toEqual([]);
   });
 
-  it('evicts the pods of a node that has fallen silent, once their tolerance is over', async () => {
+  it('keeps the pods of its only node while that is silent', async () => {
     await cluster.api.create(Deployment, deployment('hello', 2));
     await cluster.waitFor(Deployment, key, (object) => object?.status.readyReplicas === 2);
     await cluster.crash('kubelet-node-1');
     await cluster.time.advance('10m');
     const pods = await cluster.waitForAll(Pod, () => true);
-    expect(
-      pods.filter((pod) => pod.spec.nodeName === 'node-1').every((pod) => pod.metadata.deletionTimestamp !== undefined),
-    ).toBe(true);
+    expect(pods.map(({ metadata }) => metadata.deletionTimestamp)).toEqual([undefined, undefined]);
+    await cluster.waitFor(Deployment, key, (object) => !object?.status.readyReplicas);
     await cluster.start('kubelet-node-1');
     await cluster.waitFor(Deployment, key, (object) => object?.status.readyReplicas === 2);
   });

@@ -14,7 +14,9 @@ export function planTrials(
   kinds: readonly TrialKind[],
   seed: number,
 ): { plans: TrialPlan[]; prunedCount: number } {
-  const all = faultTrials(scenario.steps, calm).filter(({ fault }) => kinds.includes(fault));
+  // Nothing is evicted from the only node.
+  const possible = kinds.filter((kind) => kind !== 'lost-node' || scenario.nodes > 1);
+  const all = faultTrials(scenario.steps, calm).filter(({ fault }) => possible.includes(fault));
   const single = all.filter(({ isPruned }) => !isPruned);
   const byKind = kinds.map((kind) => single.filter(({ fault }) => fault === kind));
   const lastTurn = Math.max(...byKind.map(({ length }) => length));
