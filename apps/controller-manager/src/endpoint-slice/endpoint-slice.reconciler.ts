@@ -1,4 +1,4 @@
-import { EndpointSlice, keyOf, Node, type ObjectKey, Pod, Service } from '@orrery/api/objects';
+import { type Draft, EndpointSlice, keyOf, Node, type ObjectKey, Pod, Service } from '@orrery/api/objects';
 import type { Informers, Lister } from '@orrery/client';
 import {
   done,
@@ -51,7 +51,7 @@ export class EndpointSliceReconciler {
     const triggerTime = this.triggerTimes.next(service, pods);
     const plan = planEndpointSlices(service, this.endpointsOf(service, pods), slices);
     for (const slice of plan.create) {
-      if (!signal.aborted) await api.create(EndpointSlice, withTriggerTime(slice, triggerTime));
+      if (!signal.aborted) await api.create(EndpointSlice, withTriggerTime(withoutEmptyLists(slice), triggerTime));
     }
     for (const slice of plan.update) {
       if (!signal.aborted) await api.update(EndpointSlice, withTriggerTime(slice, triggerTime));
@@ -72,6 +72,15 @@ export class EndpointSliceReconciler {
       return balancesZones(service) ? withZoneHints(endpoints, this.nodes.list()) : endpoints;
     });
   }
+}
+
+/** An empty list in JSON would be a managed field. Upstream's controller sends protobuf, which has none. */
+function withoutEmptyLists({ endpoints, ports, ...slice }: Draft<EndpointSlice>): Draft<EndpointSlice> {
+  return {
+    ...slice,
+    ...(endpoints?.length ? { endpoints } : {}),
+    ...(ports?.length ? { ports } : {}),
+  } as Draft<EndpointSlice>;
 }
 
 function serviceOfSlice({ metadata }: EndpointSlice): string[] {
