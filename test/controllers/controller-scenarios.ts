@@ -426,8 +426,9 @@ export const scenarios: Readonly<Record<string, ControllerScenario>> = {
     given: async (api) => {
       // Otherwise the failure of the only node would be a full outage.
       const labels = { 'node.kubernetes.io/exclude-disruption': '' };
-      const node = await api.create(Node, { metadata: { name: 'silent', labels }, spec: {} });
-      await api.updateStatus(Node, { ...node, status: { conditions: [{ type: 'Ready', status: 'True' }] } });
+      await api.create(Node, { metadata: { name: 'silent', labels }, spec: {} });
+      const body = { status: { conditions: [{ type: 'Ready', status: 'True' }] } };
+      await api.patch(Node, { namespace: '', name: 'silent' }, { type: 'merge', body }, { subresource: 'status' });
       await runningPod(api, { nodeName: 'silent', tolerations: [{ operator: 'Exists' }] });
     },
     outcome: async (api) => {
