@@ -35,12 +35,17 @@ export class CaseRun {
   async run(steps: readonly Step[]): Promise<void> {
     await this.world.api.create(Namespace, { metadata: { name: this.namespace }, spec: {} });
     for (const [index, [line, value]] of steps.flatMap(Object.entries).entries()) {
-      const [verb = '', target = ''] = this.filled(line).split(' ');
-      if (verb !== 'create') await this.world.pass(0);
-      await this.step(verb, target, this.filled(value)).catch((error) => {
+      if (!line.startsWith('create ')) await this.world.pass(0);
+      await this.perform(line, value).catch((error) => {
         throw new Error(`step ${index + 1}, ${line}: ${error.message}`);
       });
     }
+  }
+
+  /** One step, without waiting for the controller. */
+  perform(line: string, value: unknown): Promise<unknown> {
+    const [verb = '', target = ''] = this.filled(line).split(' ');
+    return this.step(verb, target, this.filled(value));
   }
 
   /** Removes the objects that the next case would see. */
