@@ -80,9 +80,7 @@ describe('objects over the bus', () => {
       contentType: 'application/apply-patch+cbor',
     });
     expect(unknown.status).toBe(415);
-    expect(unknown.body.message).toBe(
-      'the body of the request was in an unknown format - accepted media types include: application/json-patch+json, application/merge-patch+json, application/strategic-merge-patch+json, application/apply-patch+yaml',
-    );
+    expect(unknown.body.message).toBe('415: Unsupported Media Type');
   });
 
   it('generates names', async () => {

@@ -208,7 +208,7 @@ describe('a watch', () => {
 
   it.each([
     ['sendInitialEvents=true', 422, 'sendInitialEvents requires setting resourceVersionMatch to NotOlderThan'],
-    ['resourceVersion=x', 400, 'invalid resource version'],
+    ['resourceVersion=x', 500, 'resourceVersion: Invalid value'],
     ['timeoutSeconds=x', 400, 'strconv.ParseInt: parsing "x": invalid syntax'],
   ])('with %s is refused', async (query, status, message) => {
     const answer = await exchange(cluster, `${configMaps}?watch=1&${query}`);

@@ -18,6 +18,8 @@ interface Case {
   /** Texts and how often each is repeated: for what is too long to write down. */
   readonly pieces?: readonly (readonly [text: string, times: number])[];
   readonly anonymous?: boolean;
+  /** A pattern for code and body, where upstream's response is no 4xx Status. */
+  readonly response?: string;
 }
 
 const folder = new URL('./corpus/', import.meta.url);
@@ -61,7 +63,8 @@ describe('a server under bad input', () => {
 
   it.each(cases)('%s: %s is refused', async (_, __, each) => {
     const { status, text } = await send(each);
-    expect(`${status} ${text}`).toMatch(/^4\d\d \{/);
+    expect(`${status} ${text}`).toMatch(new RegExp(each.response ?? /^4\d\d \{/));
+    if (each.response !== undefined) return;
     expect(JSON.parse(text)).toMatchObject({ kind: 'Status', apiVersion: 'v1', status: 'Failure', code: status });
   });
 

@@ -37,7 +37,7 @@ describe('the APIs of storage', () => {
     }));
 
   it('store, relabel and delete a CSINode without drivers', () =>
-    exerciseLifecycle(cluster, storage('csinodes'), { spec: { drivers: [] } }));
+    exerciseLifecycle(cluster, storage('csinodes'), { spec: { drivers: null } }));
 
   it('store, relabel and delete a StorageClass with delayed binding', () =>
     exerciseLifecycle(cluster, storage('storageclasses'), {

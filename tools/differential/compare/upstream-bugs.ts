@@ -1,3 +1,4 @@
+import { valueAt } from '../run/json-path.ts';
 import type { Comparison } from './comparison.ts';
 
 /** A bug of kube-apiserver that Orrery does not copy. docs/conformance.md lists each by its name. */
@@ -81,5 +82,15 @@ export const upstreamBugs: readonly UpstreamBug[] = [
     // The recovered panic fails the rule. Orrery compares the sets.
     name: 'CEL panics on comparing sets of objects',
     explains: ({ upstream }) => /runtime error: hash of unhashable type/.test(upstream?.message ?? ''),
+  },
+  {
+    // When the request's policy removes the last finalizer. Orrery responds as it does without dryRun.
+    name: 'a dry-run deletion returns an empty object',
+    explains: ({ request, upstream, ours }) =>
+      /^DELETE .*dryRun/.test(request) &&
+      upstream?.code === 200 &&
+      ours?.code === 200 &&
+      valueAt(upstream.object, 'kind') !== 'Status' &&
+      Object.keys(valueAt(upstream.object, 'metadata') ?? {}).length === 0,
   },
 ];

@@ -36,12 +36,11 @@ export function negotiate(accept: string | undefined, shapes: 'shapes' | 'plain'
   return form;
 }
 
-/** As `negotiate`, for a custom resource: only its metadata has a protobuf form, and the Status of its deletion. */
-export function negotiateCustom(accept: string | undefined, verb: string): OutputForm {
+/** As `negotiate`, for a custom resource: only its metadata has a protobuf form. */
+export function negotiateCustom(accept: string | undefined): OutputForm {
   const forms = acceptedForms(accept, 'shapes');
   const form = forms.find(({ encoding, as }) => encoding !== 'protobuf' || as !== 'Object');
   if (form !== undefined) return form;
-  if (forms.length > 0 && (verb === 'delete' || verb === 'deletecollection')) return plainJson;
   throw notAcceptable(supported);
 }
 

@@ -26,6 +26,7 @@ describe('a request that takes too long', () => {
     ['/api/v1/pods?timeout=5s', '6s'],
     ['/api/v1/pods?timeout=5m', '61s'],
     ['/api/v1/pods?timeout=0s', '61s'],
+    ['/api/v1/pods?timeout=-5s', '61s'],
   ])('%s ends with 504 after %s, and is told so', async (line, after) => {
     const { time, outcome, aborted } = begin(line);
     await time.advance(after);
@@ -45,7 +46,7 @@ describe('a request that takes too long', () => {
     expect(await outcome).toBe('done');
   });
 
-  it.each(['soon', '-5s'])('cannot ask for %s', async (timeout) => {
+  it.each(['soon', '-'])('cannot ask for %s', async (timeout) => {
     await expect(begin(`/api/v1/pods?timeout=${timeout}`).outcome).rejects.toThrow(
       `invalid timeout specified in the request URL - time: invalid duration "${timeout}"`,
     );

@@ -42,8 +42,8 @@ function timeoutOf(query: URLSearchParams): number {
   const text = query.get('timeout') ?? '';
   if (text === '') return requestTimeoutMs;
   const wanted = parseDuration(text);
-  if (wanted === undefined || wanted < 0) {
+  if (wanted === undefined) {
     throw badRequest(`invalid timeout specified in the request URL - ${durationProblem(text)}`);
   }
-  return wanted === 0 ? requestTimeoutMs : Math.min(wanted, requestTimeoutMs);
+  return wanted <= 0 ? requestTimeoutMs : Math.min(wanted, requestTimeoutMs);
 }

@@ -114,10 +114,11 @@ function continuedState({ revision }: ContinueToken): ReadState {
   return revision === 'newest' ? { kind: 'newest' } : { kind: 'exactly', revision };
 }
 
-/** The first `limit` objects that match; 0: all of them. */
+/** The first `limit` objects that match; 0: all of them. As upstream, a full page is continued even if nothing after it matches. */
 function pageOf(objects: readonly CachedObject[], filter: ObjectFilter, limit: number): ObjectPage {
   const matching = filter.everything ? objects : objects.filter((object) => filter.matches(object));
-  if (limit <= 0 || matching.length <= limit) return { objects: matching, more: false };
+  if (limit <= 0 || matching.length < limit || matching[limit - 1] === objects.at(-1))
+    return { objects: matching, more: false };
   return { objects: matching.slice(0, limit), more: true, remaining: matching.length - limit };
 }
 

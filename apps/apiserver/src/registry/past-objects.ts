@@ -35,10 +35,9 @@ export class PastObjects {
     for await (const { items, behind } of this.pages(filter.prefix, from, revision, limit)) {
       for (const [index, object] of (await serve(items.map(cachedObjectOf))).entries()) {
         if (!filter.matches(object)) continue;
-        if (limit > 0 && objects.length === limit) return { objects, more: true };
         objects.push(object);
         const remaining = items.length - index - 1 + behind;
-        if (filter.everything && objects.length === limit) return { objects, more: remaining > 0, remaining };
+        if (objects.length === limit) return { objects, more: remaining > 0, remaining };
       }
     }
     return { objects, more: false };

@@ -200,7 +200,7 @@ export class ResourceHandler {
 export function representationFor({ request, target, info, stored }: ResourceContext, clock: Clock): Representation {
   const { query } = request;
   const accept = request.header('accept');
-  const form = info.custom === undefined ? negotiate(accept) : negotiateCustom(accept, target.verb);
+  const form = info.custom === undefined ? negotiate(accept) : negotiateCustom(accept);
   const includeObject = query.get('includeObject') ?? '';
   // A watch cannot fail once it has begun.
   if (target.verb === 'watch' && form.as === 'Table') includeObjectOf(includeObject);

@@ -22,7 +22,12 @@ export interface FieldMatcher {
 /** Parses `metadata.name=x,spec.nodeName!=y`; `\` escapes `,`, `=` and itself. Throws `SelectorError` with upstream's text. */
 export function parseFieldSelector(text: string): FieldMatcher {
   const terms = boundedRequirements(text, () => splitTerms(text).filter((term) => term !== ''));
-  return new FieldRequirements(terms.toSorted().map((term) => parseTerm(term, text)));
+  return new FieldRequirements(
+    terms
+      .toSorted()
+      .map((term) => parseTerm(term, text))
+      .filter(({ field, value }) => field !== '' || value !== ''),
+  );
 }
 
 class FieldRequirements implements FieldMatcher {

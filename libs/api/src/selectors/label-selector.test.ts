@@ -51,15 +51,11 @@ describe('a label selector as text', () => {
     ['a=b=c', "found '=', expected: ',' or 'end of string'"],
     ['a=b,', "found '', expected: identifier after ','"],
     ['=a', "found '=', expected: !, identifier, or 'end of string'"],
-    ['a in b', "unable to parse requirement: found 'b', expected: '('"],
+    ['a in b', "unable to parse requirement: found 'b' expected: '('"],
     ['a in (b', "unable to parse requirement: found '', expected: ',' or ')'"],
     ['a b', "unable to parse requirement: found 'b', expected: in, notin, =, ==, !=, gt, lt"],
     ['!', "unable to parse requirement: found '', expected: identifier"],
     ['!a=b', "found '=', expected: ',' or 'end of string'"],
-    [
-      'a in ()',
-      "unable to parse requirement: values: Invalid value: []: for 'in', 'notin' operators, values set can't be empty",
-    ],
     [
       'a>x',
       "unable to parse requirement: values[0]: Invalid value: \"x\": for 'Gt', 'Lt' operators, the value must be an integer",

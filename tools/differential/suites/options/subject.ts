@@ -102,7 +102,7 @@ export class Subject {
   }
 }
 
-export interface Identity {
+export interface Identity extends JsonRecord {
   readonly uid: string;
   readonly resourceVersion: string;
 }
@@ -142,7 +142,7 @@ export function check(session: Session, label: string, request: CheckedRequest):
 /** Without revisions, tokens and ages. Of protobuf, only the kind is compared. */
 function masked(text: string): string {
   if (text.startsWith('k8s\0')) return `protobuf ${/[A-Z][a-z]\w+/.exec(text)}`;
-  return (/^(apiVersion|kind): /.test(text) ? JSON.stringify({ yaml: parse(text) }) : text)
+  return (/^(apiVersion|kind): /.test(text) ? JSON.stringify({ ...parse(text), encoding: 'yaml' }) : text)
     .replace(/"(continue|token)": ?"[^"]+"/g, '"$1":"<token>"')
     .replace(/(ResourceVersion in [a-z ]+(?:: |\()|current: )\d+/g, '$1<revision>')
     .replace(/("expirationTimestamp": ?)"[^"]+"/, '$1"<expiry>"')

@@ -36,7 +36,7 @@ export async function writes(subject: Subject, round: number): Promise<void> {
   }[verb];
   const query = round === 0 ? { dryRun: '' } : someOf(dice, writeOptions, 3);
   const manager = verb === 'apply' && dice.chance(0.8) && { fieldManager: 'applier' };
-  const mask = (text: string) => text.replace(/(resourceVersion\\":\\")\d+/g, '$1<revision>');
+  const mask = (text: string) => text.replace(/(resourceVersion\\+":\\+")\d+/g, '$1<revision>');
   await check(session, verb, { ...request, mask, path: withQuery(request.path, { ...manager, ...query }) });
   if ('dryRun' in query) await check(session, `after ${verb}`, { path });
 }
