@@ -53,6 +53,7 @@ export const releaseChanges = {
   metricsApiIsStable: { since: '1.37' },
   missingCsiDriversPreventScheduling: { onlyIfChosen: true },
   nodeSetOnceErrorsAreDeclarative: { since: '1.38' },
+  mutatingPoliciesMergeDuplicates: { since: '1.36' },
   nodesReportUserNamespace: { onlyIfChosen: true },
   podCertificateRequestsAreStable: { since: '1.37' },
   podResizesAreCheckedAgainstNodes: { since: '1.36' },

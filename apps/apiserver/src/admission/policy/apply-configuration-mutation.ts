@@ -7,6 +7,7 @@ import {
   mergeValues,
   misfitOf,
   type ResourceInfo,
+  releaseOf,
   resolveSchema,
 } from '@orrery/api';
 import { BuiltMap, type CelValue, ListValue, ObjectValue } from '@orrery/cel';
@@ -32,13 +33,14 @@ export function mergeAppliedValue(row: ResourceInfo, object: ApiObject, value: C
       `error applying patch: invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: ${paths}`,
     );
   }
-  // A custom resource has not been validated yet.
-  if (row.custom) checkTyped(schema, object, 'original');
+  const takesDuplicates = releaseOf(row).has('mutatingPoliciesMergeDuplicates');
+  // Decoding has checked the types of a built-in kind.
+  if (row.custom || !takesDuplicates) checkTyped(schema, object, 'original', takesDuplicates);
   return structuredClone(mergeValues(schema, object, applied)) as ApiObject;
 }
 
-function checkTyped(schema: MergeSchema, object: object, role: 'patch' | 'original'): void {
-  const misfit = misfitOf(schema, object, role === 'patch' ? 'rejected' : 'allowed');
+function checkTyped(schema: MergeSchema, object: object, role: 'patch' | 'original', takesDuplicates = false): void {
+  const misfit = misfitOf(schema, object, takesDuplicates ? 'allowed' : 'rejected');
   if (misfit !== undefined) throw new MutationError(conversionFailure(role, misfit));
 }
 

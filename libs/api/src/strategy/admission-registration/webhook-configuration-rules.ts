@@ -9,6 +9,7 @@ import {
 import type { MutatingWebhook, ValidatingWebhook } from '../../generated/admissionregistration-v1.ts';
 import type { MutatingWebhookConfiguration, ValidatingWebhookConfiguration } from '../../generated/kinds.ts';
 import { deepEqual } from '../../object/deep-equal.ts';
+import { hasSentEmpty } from '../../schema/sent-empty.ts';
 import { dns1035LabelErrors } from '../../selectors/label-format.ts';
 import { validateGivenChoice } from '../choice-validation.ts';
 import { validateFullyQualifiedName } from '../domain-name/domain-name-validation.ts';
@@ -42,6 +43,10 @@ interface Tolerance {
 export const webhookConfigurationRules: KindRules<Configuration> = {
   countsGenerations: true,
   allowsUnconditionalUpdate: false,
+  // Upstream's comparison tells an empty list from the absent one that is stored.
+  prepareForUpdate: ({ metadata, webhooks }, old) => {
+    if (hasSentEmpty(webhooks)) metadata.generation = (old.metadata.generation ?? 0) + 1;
+  },
 
   validate: ({ webhooks }, old) => {
     const hooks = (webhooks ?? []) as Webhook[];
