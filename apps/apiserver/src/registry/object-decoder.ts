@@ -215,15 +215,14 @@ function inspectInOrder(
 ): Inspected {
   const inspected = inspect(fields, info, options);
   const { typeErrors, unknownFields } = inspected;
-  if (info.custom || typeErrors.length < 2)
-    return unknownFields.length < 2 || info.custom
-      ? inspected
-      : { ...inspected, unknownFields: unknownFields.toSorted() };
+  if (info.custom || typeErrors.length + unknownFields.length < 2) return inspected;
+  if (options.isUnstructured && typeErrors.length === 0)
+    return { ...inspected, unknownFields: unknownFields.toSorted() };
   const json =
     text && !options.isUnstructured
       ? text()
       : encodeInOrder(fields, structOrders(info.typeName, fields, info.release?.types));
-  return inspect(parseExactJson(json) as Record<string, unknown>, info, options);
+  return { ...inspect(parseExactJson(json) as Record<string, unknown>, info, options), fields: inspected.fields };
 }
 
 /** In place, since a copy would lose the note of lists that were sent empty. */

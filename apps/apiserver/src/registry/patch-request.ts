@@ -14,7 +14,6 @@ import {
   jsonKind,
   jsonPatchFindings,
   type KeyOrders,
-  noteJsonPatchOrders,
   noteMergePatchOrders,
   PatchError,
   rejectedRequest,
@@ -137,9 +136,8 @@ export function applyPatch(
 
 /** Upstream sorts the keys of the objects that a patch touches. The others, which the result shares with the document, keep their order. */
 function patchedJson(patch: PatchRequest, document: ApiObject, orders: KeyOrders): string {
-  const value = patched(patch, document, '');
-  if (patch.form === 'json') noteJsonPatchOrders(orders, document, patch.value);
-  else if (isRecord(patch.value)) noteMergePatchOrders(orders, document, patch.value);
+  const value = patch.form === 'json' ? applyJsonPatch(document, patch.value, orders) : patched(patch, document, '');
+  if (isRecord(patch.value)) noteMergePatchOrders(orders, document, patch.value);
   orders.delete(value);
   return encodeInOrder(value, orders, decodingOf(patch).floatLiterals);
 }

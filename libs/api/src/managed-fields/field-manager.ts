@@ -113,9 +113,10 @@ export class FieldManager {
     if (known !== undefined) return known;
     const [before, after] = [bare(live ?? this.target.empty), bare(object)];
     const comparison = this.ownership.compare(before, after);
-    if (given === live?.metadata.managedFields && isSame(comparison)) return given;
+    if (given === live?.metadata.managedFields && isSame(comparison) && !given?.some(isScaleLeftover)) return given;
     yield* awaited(pause());
     const managers = maybeManagers(given) ?? maybeManagers(live?.metadata.managedFields) ?? new Map<string, Manager>();
+    if (given !== live?.metadata.managedFields && this.namesOtherGroup(managers)) return undefined;
     if (managers.size === 0 && live !== undefined) return undefined;
     yield* awaited(pause());
     const updated = yield* unlessMisfit(this.updated(before, after, comparison, managers, manager, now));
@@ -155,6 +156,14 @@ export class FieldManager {
     const object = applied.object ?? before;
     const kept = options.manager === kubectl && hasLastApplied(object) ? withLastApplied(object, config) : object;
     return withManagedFields(kept, writeManagers(owners));
+  }
+
+  /** Upstream fails to convert a custom resource for such a manager, and drops all. */
+  private namesOtherGroup(managers: Managers): boolean {
+    const { isCustom = false, apiVersion } = this.target;
+    return (
+      isCustom && managers.values().some((manager) => manager.apiVersion.split('/')[0] !== apiVersion.split('/')[0])
+    );
   }
 
   private checkMergeable(live: ApiObject, config: ApiObject, isTracked: boolean): void {
@@ -252,6 +261,11 @@ function* unlessMisfit(update: Task<Managers>): Task<Managers> {
     if (error instanceof ManagedFieldsError) return new Map();
     throw error;
   }
+}
+
+/** An updater's second entry after a write of the scale. Any update drops it. */
+function isScaleLeftover({ operation, time, subresource }: ManagedFieldsEntry): boolean {
+  return !time && !subresource && operation === 'Update';
 }
 
 function isReset(entries: readonly ManagedFieldsEntry[]): boolean {

@@ -1,10 +1,13 @@
 import { apiVersionOf, parseApiVersion } from '../resource/group-version.ts';
 import type { ResourceInfo } from '../resource/resource-table.ts';
 import type { ApiObject } from '../resource/resource-type.ts';
+import { checkShape } from '../schema/check-shape.ts';
 import { builtInMergeSchema } from './built-in-merge-schema.ts';
 import { emptyObject } from './empty-object.ts';
 import type { ObjectVersions } from './field-ownership.ts';
+import { ManagedFieldsError } from './managed-fields-error.ts';
 import type { MergeSchema } from './merge-schema.ts';
+import { kindText } from './object-text.ts';
 
 /** The object, which is in version `from`, as `to` serves it. Never changes its argument. */
 export type ConvertObject = (object: ApiObject, from: ResourceInfo, to: ResourceInfo) => ApiObject | Promise<ApiObject>;
@@ -29,7 +32,7 @@ export class ResourceVersions implements ObjectVersions {
     if (object.apiVersion === apiVersion) return object;
     const [from, to] = [this.rowOf(object.apiVersion), this.rowOf(apiVersion)];
     if (from === undefined || to === undefined) throw new Error(`${apiVersion} ${this.info.kind} is not served`);
-    return this.convertObject(object, from, to);
+    return this.convertObject(decoded(object, from), from, to);
   }
 
   private rowOf(apiVersion: string): ResourceInfo | undefined {
@@ -40,6 +43,16 @@ export class ResourceVersions implements ObjectVersions {
     const { group, resource } = this.info.storage;
     return row?.storage.group === group && row.storage.resource === resource ? row : undefined;
   }
+}
+
+/** An apply converts objects that lack fields or hold nulls. */
+function decoded(object: ApiObject, { custom, typeName, release }: ResourceInfo): ApiObject {
+  if (custom) return { ...object, metadata: object.metadata ?? {} };
+  const { pruned, typeErrors } = checkShape(typeName, object, '', release?.types, { isUnstructured: true });
+  if (typeErrors.length === 0) return pruned as ApiObject;
+  throw new ManagedFieldsError(
+    `failed to convert new object: unable to convert unstructured object to ${kindText(object)}: ${typeErrors[0]}`,
+  );
 }
 
 /** How objects of a resource merge, in its version. */

@@ -2,6 +2,7 @@ import { JsonTally, requestSizeMax } from '../limits/json-size.ts';
 import { setField } from '../object/set-field.ts';
 import { copyJson } from '../schema/copy-json.ts';
 import type { JsonValue } from './json-value.ts';
+import { copyOrders, type KeyOrders } from './key-order.ts';
 import { PatchError } from './patch-error.ts';
 
 export type Container = JsonValue[] | Record<string, JsonValue | undefined>;
@@ -15,7 +16,10 @@ export class Draft {
   private readonly copied = new JsonTally();
   private shiftedItems = 0;
 
-  constructor(public root: JsonValue) {}
+  constructor(
+    public root: JsonValue,
+    private readonly orders?: KeyOrders,
+  ) {}
 
   /** The object or list that `keys` lead to, free to be changed. It must exist. */
   writable(keys: readonly string[]): Container {
@@ -46,7 +50,11 @@ export class Draft {
 
   /** Throws `PatchError` where all copies together pass the size of a request, which is upstream's limit. */
   copyOf(value: JsonValue): JsonValue {
-    if (this.copied.add(value)) return copyJson(value);
+    if (this.copied.add(value)) {
+      const copy = copyJson(value);
+      if (this.orders) copyOrders(this.orders, value, copy);
+      return copy;
+    }
     const limit = `${requestSizeMax.bytes} bytes and ${requestSizeMax.values} values`;
     throw new PatchError(
       'tooMuchCopied',

@@ -18,9 +18,9 @@ interface Place {
 
 /**
  * Applies an RFC 6902 patch. The document is not changed; parts that the patch does not touch are shared with the result.
- * Throws `PatchError`; either all operations apply or none.
+ * Throws `PatchError`; either all operations apply or none. `orders`, those of the document, become those of the result.
  */
-export function applyJsonPatch<T>(document: T, operations: unknown): T {
+export function applyJsonPatch<T>(document: T, operations: unknown, orders?: KeyOrders): T {
   if (!isJsonArray(operations)) {
     throw malformed('json: cannot unmarshal object into Go value of type jsonpatch.Patch');
   }
@@ -30,7 +30,8 @@ export function applyJsonPatch<T>(document: T, operations: unknown): T {
       `The allowed maximum operations in a JSON patch is ${jsonPatchOperationsMax}, got ${operations.length}`,
     );
   }
-  const draft = new Draft(document as JsonValue);
+  if (orders) noteOrders(orders, document, operations);
+  const draft = new Draft(document as JsonValue, orders);
   for (const operation of operations) applyOperation(draft, operation);
   const excess = sizeExcess(draft.root, { depth: requestSizeMax.depth });
   if (excess !== undefined) throw malformed(`the patched object has ${excess}`);
@@ -50,7 +51,7 @@ export function jsonPatchFindings(operations: unknown): string[] {
 }
 
 /** Upstream keeps added values as they are written, and sorts the keys of each object that an operation only reads. */
-export function noteJsonPatchOrders(orders: KeyOrders, document: unknown, operations: unknown): void {
+function noteOrders(orders: KeyOrders, document: unknown, operations: unknown): void {
   const sortAll = (part: JsonValue | undefined): void => {
     orders.delete(part);
     if (isContainer(part)) Object.values(part).forEach(sortAll);

@@ -32,6 +32,13 @@ export function keepWrittenOrder(orders: KeyOrders, value: unknown): void {
   for (const child of Object.values(value)) keepWrittenOrder(orders, child);
 }
 
+export function copyOrders(orders: KeyOrders, source: unknown, copy: unknown): void {
+  if (typeof source !== 'object' || source === null) return;
+  const keys = orders.get(source);
+  if (keys) orders.set(copy, keys);
+  for (const [key, child] of Object.entries(source)) copyOrders(orders, child, (copy as Record<string, unknown>)[key]);
+}
+
 /** JSON as Go writes it. `literals`: numbers as the client wrote them, by path. */
 export function encodeInOrder(value: unknown, orders?: KeyOrders, literals?: ReadonlyMap<string, string>): string {
   const encode = (part: unknown, path: string): string => {
