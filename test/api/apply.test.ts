@@ -193,10 +193,10 @@ describe('managed fields', () => {
     await cluster.raw.request('PATCH', `${path}/scale?fieldManager=scaler`, { spec: { replicas: 3 } }, mergePatch);
     const managers = managersOf(await cluster.raw.get(path));
     expect(managers).toEqual([
+      'scaler Update scale {"f:spec":{"f:replicas":{}}}',
       'admin Update status {"f:status":{"f:replicas":{}}}',
       expect.stringMatching(/^creator Update - (?!.*f:replicas).*"f:image"/),
       'patcher Update - {"f:spec":{"f:paused":{}}}',
-      'scaler Update scale {"f:spec":{"f:replicas":{}}}',
     ]);
   });
 

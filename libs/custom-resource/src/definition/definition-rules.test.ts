@@ -196,6 +196,7 @@ describe('a definition', () => {
     ).toEqual([
       'spec.versions: must contain unique version names',
       'spec.versions: must have exactly one version marked as storage version',
+      'status.storedVersions: must have the storage version v1',
     ]);
   });
 
