@@ -68,6 +68,9 @@ function escapedPath(path: string): string {
 
 function queryOf(query: string): CelValue {
   const values = new Map<string, string[]>();
-  for (const [name, value] of new URLSearchParams(query)) values.set(name, [...(values.get(name) ?? []), value]);
+  // Go skips a pair with a semicolon or a malformed escape.
+  const pairs = query.split('&').filter((pair) => !/;|%(?![\da-f]{2})/i.test(pair));
+  for (const [name, value] of new URLSearchParams(pairs.join('&')))
+    values.set(name, [...(values.get(name) ?? []), value]);
   return new BuiltMap([...values].map(([name, list]) => [name, ListValue.of(list)] as const));
 }
