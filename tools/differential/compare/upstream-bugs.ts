@@ -10,6 +10,14 @@ interface UpstreamBug {
 
 export const upstreamBugs: readonly UpstreamBug[] = [
   {
+    // Strings are compared as encoded, and Go escapes these characters. Orrery compares their values.
+    name: "a JSON patch's test fails for an equal string with <, > or &",
+    explains: ({ request, upstream, ours }) =>
+      /^the server rejected our request/.test(upstream?.message ?? '') &&
+      ours?.code !== 500 &&
+      /"op":"test"(?:(?!"op").)*[<>&]/.test(request),
+  },
+  {
     // A nil pointer: in a path through a null that the patch has set, or in a `test` without a value. Orrery responds with 422.
     name: 'panic on a JSON patch operation without a value',
     explains: ({ request, upstream, ours }) =>

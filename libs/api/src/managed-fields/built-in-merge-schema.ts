@@ -46,6 +46,8 @@ class TypeMergeSchema implements MapMergeSchema {
   }
 
   defaultOf(name: string): unknown {
+    // The facts omit defaults that are zero values.
+    if (this.type.typeName === 'api.core.v1.LocalObjectReference') return '';
     const field = this.type.fields.get(name);
     return field?.defaultValue ?? (field?.zero === 'written' ? zeroValue(field.type, this.types) : undefined);
   }

@@ -162,7 +162,8 @@ export class FieldManager {
   private namesOtherGroup(managers: Managers): boolean {
     const { isCustom = false, apiVersion } = this.target;
     return (
-      isCustom && managers.values().some((manager) => manager.apiVersion.split('/')[0] !== apiVersion.split('/')[0])
+      isCustom &&
+      [...managers.values()].some((manager) => manager.apiVersion.split('/')[0] !== apiVersion.split('/')[0])
     );
   }
 

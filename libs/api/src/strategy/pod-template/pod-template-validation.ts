@@ -1,5 +1,6 @@
 import { type FieldError, forbiddenField, invalidValue, notSupported, required } from '../../errors/field-error.ts';
 import type { LabelSelector, PodTemplateSpec } from '../../generated/kinds.ts';
+import { asSent } from '../../schema/sent-empty.ts';
 import { labelSelectorMatcher } from '../../selectors/label-selector.ts';
 import { SelectorError } from '../../selectors/selector-error.ts';
 import { internalValue, sortedMap, validateImmutableObject } from '../internal-value/internal-value.ts';
@@ -102,7 +103,7 @@ export function validateSelected(template: PodTemplateSpec, selector: LabelSelec
 export function notSelected({ metadata }: PodTemplateSpec): FieldError {
   return invalidValue(
     'spec.template.metadata.labels',
-    sortedMap(metadata?.labels),
+    sortedMap(metadata && asSent(metadata).labels),
     '`selector` does not match template `labels`',
   );
 }
