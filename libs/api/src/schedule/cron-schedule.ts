@@ -50,7 +50,7 @@ const descriptors: Readonly<Record<string, string>> = {
   '@hourly': '0 * * * *',
 };
 const everyPrefix = '@every ';
-const duration = /^[+-]?(0|((\d+\.?\d*|\.\d+)(ns|us|µs|μs|ms|s|m|h))+)$/;
+const duration = /^[+-]?(0|((\d+(?:\.\d*)?|\.\d+)(ns|us|µs|μs|ms|s|m|h))+)$/;
 const unitMilliseconds: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 
 /** Reads minute, hour, day of the month, month and day of the week, or a descriptor like `@daily`. Throws `CronScheduleError`. */
@@ -126,7 +126,7 @@ function parseEvery(text: string): number {
     throw new CronScheduleError(`failed to parse duration ${text}: ${durationProblem(every)}`);
   }
   let total = 0;
-  for (const [, amount, unit = ''] of every.matchAll(/(\d+\.?\d*|\.\d+)([a-zµμ]+)/g)) {
+  for (const [, amount, unit = ''] of every.matchAll(/(\d+(?:\.\d*)?|\.\d+)([a-zµμ]+)/g)) {
     total += Number(amount) * (unitMilliseconds[unit] ?? 0);
   }
   // Whole seconds, and at least one.

@@ -35,3 +35,10 @@ it.each([
 ])('%s', (_, schedule, after, zone, expected) => {
   expect(next(schedule, after, zone)).toBe(expected);
 });
+
+it.each([
+  ['many terms', `${'11s'.repeat(60)}x`, 'unknown unit "sx"'],
+  ['many digits', '1'.repeat(500_000), 'missing unit'],
+])('rejects a malformed interval with %s without backtracking', (_, interval, problem) => {
+  expect(() => parseCronSchedule(`@every ${interval}`)).toThrow(problem);
+});

@@ -1,4 +1,4 @@
-const number = String.raw`(?:\d+\.?\d*|\.\d+)`;
+const number = String.raw`(?:\d+(?:\.\d*)?|\.\d+)`;
 const lastPart = new RegExp(`^[+-]?(?:${number}(?:ns|us|µs|ms|s|m|h)(?=[\\d.]))*${number}([^\\d.]*)`);
 
 /** Why a text is no duration, in Go's words. */

@@ -64,7 +64,7 @@ export const textPrograms: Readonly<Record<string, Program>> = {
   },
   async *sleep(args, { run }) {
     const durations = (args.length === 0 ? [''] : args).map((arg) => {
-      const [, amount, unit = ''] = /^(\d+\.?\d*|\.\d+)([smhd]?)$/.exec(arg) ?? [];
+      const [, amount, unit = ''] = /^(\d+(?:\.\d*)?|\.\d+)([smhd]?)$/.exec(arg) ?? [];
       return Number(amount) * (unitMilliseconds[unit] ?? 1000);
     });
     const duration = durations.reduce((sum, one) => sum + one);
