@@ -1,6 +1,5 @@
-import { fromStatus } from '@orrery/api/objects';
 import { type ControlResource, controlGroup, controlKinds, controlVersion } from '@orrery/api/simulation';
-import { HttpsTransport, readKubeconfigFile, wholeAnswer } from '@orrery/client';
+import { failureOf, HttpsTransport, readKubeconfigFile, wholeAnswer } from '@orrery/client';
 import { UsageError } from '@orrery/cluster/basics';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
@@ -42,11 +41,11 @@ export async function sendControl(
     const response = await wholeAnswer(
       await transport.open({ method, path, contentType: 'application/json', body }, { silenceMaxMs }),
     );
-    const result = JSON.parse(Buffer.from(response.body).toString());
-    if (response.status < 300) return result;
-    if (response.status === 404 && !result.details?.name)
+    if (response.status < 300) return JSON.parse(Buffer.from(response.body).toString());
+    const failure = failureOf(response);
+    if (response.status === 404 && !failure.status.details?.name)
       throw new UsageError('this cluster does not serve the control API; start it with --control-api on');
-    throw fromStatus(result);
+    throw failure;
   } finally {
     transport.close();
   }
