@@ -21,3 +21,9 @@ it.each<[string | undefined, boolean, object | undefined]>([
   } as unknown as Pod;
   expect(serviceEndpoint(service, pod, node)?.endpoint.hints).toEqual(hints);
 });
+
+it("writes a pod's IPv6 address in the canonical form that slices require", () => {
+  const service = { metadata: { name: 's' }, spec: { ipFamilies: ['IPv6'] } } as Service;
+  const pod = { metadata: { name: 'p' }, spec: { containers: [] }, status: { podIP: 'FD00:0:0::1' } } as unknown as Pod;
+  expect(serviceEndpoint(service, pod, node)?.endpoint.addresses).toEqual(['fd00::1']);
+});

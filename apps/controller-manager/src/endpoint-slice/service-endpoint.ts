@@ -1,4 +1,13 @@
-import { type discoveryV1, type Endpoint, type Node, type Pod, podAddress, type Service } from '@orrery/api/objects';
+import {
+  canonicalIp,
+  type discoveryV1,
+  type Endpoint,
+  type Node,
+  type Pod,
+  podAddress,
+  type Service,
+  standardIp,
+} from '@orrery/api/objects';
 import { isPodReady, isPodTerminal } from '@orrery/controller';
 
 export const zoneLabel = 'topology.kubernetes.io/zone';
@@ -32,7 +41,8 @@ export function serviceEndpoint(
   const ready = service.spec.publishNotReadyAddresses === true || (serving && !terminating);
   return {
     endpoint: {
-      addresses: [ip],
+      // A pod's status accepts spellings that a slice rejects.
+      addresses: [canonicalIp(standardIp(ip))],
       conditions: { ready, serving, terminating },
       ...(isNamedIn(service, pod) && { hostname: pod.spec.hostname }),
       targetRef: { kind: 'Pod', namespace, name, uid },
