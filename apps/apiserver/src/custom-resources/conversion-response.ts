@@ -4,8 +4,8 @@ import {
   deepEqual,
   fieldErrorsText,
   isRecord,
+  kindText,
   type ObjectMeta,
-  parseApiVersion,
   unknownFailure,
   validateAnnotations,
   validateLabels,
@@ -40,7 +40,7 @@ function successfulObjects(answer: Record<string, unknown>, { version, uid }: Qu
   if (mistyped !== undefined) throw new ConversionFailure(`failed: ${mistyped}`);
   const expected = `apiextensions.k8s.io/${version}`;
   if (version === 'v1' && (kind !== 'ConversionReview' || apiVersion !== expected)) {
-    const got = kindText({ kind: String(kind ?? ''), apiVersion: String(apiVersion ?? '') });
+    const got = kindText({ kind, apiVersion });
     throw new ConversionFailure(`failed: expected webhook response of ${expected}, Kind=ConversionReview, got ${got}`);
   }
   if (!isRecord(response)) throw new ConversionFailure('failed: no response provided');
@@ -120,10 +120,4 @@ function textsProblem(name: 'labels' | 'annotations', value: unknown): string | 
   const errors =
     name === 'labels' ? validateLabels(texts, 'metadata.labels') : validateAnnotations(texts, 'metadata.annotation');
   return errors.length > 0 ? fieldErrorsText(errors) : undefined;
-}
-
-/** `stable.example.com/v1, Kind=CronTab`, as upstream prints a kind. */
-export function kindText(object: { readonly kind: string; readonly apiVersion: string } | undefined): string {
-  const { group = '', version = '' } = parseApiVersion(object?.apiVersion ?? '') ?? {};
-  return `${group}/${version}, Kind=${object?.kind ?? ''}`;
 }

@@ -4,11 +4,12 @@ import {
   type CustomKind,
   CustomResourceDefinition,
   inRelease,
+  kindText,
   unknownFailure,
 } from '@orrery/api';
 import type { Host, Milliseconds } from '@orrery/runtime';
 import { WebhookCallError, type WebhookClient } from '../webhooks/webhook-client.ts';
-import { ConversionFailure, convertedObjects, kindText } from './conversion-response.ts';
+import { ConversionFailure, convertedObjects } from './conversion-response.ts';
 
 /** Upstream's limit for one call. */
 const callTimeout: Milliseconds = 30_000;
@@ -58,7 +59,7 @@ export class ConversionWebhook {
       return inRelease(release, () => convertedObjects(answer, { version, uid, desiredAPIVersion, objects }));
     } catch (error) {
       if (error instanceof ConversionFailure || error instanceof WebhookCallError) {
-        throw unknownFailure(`conversion webhook for ${kindText(first)} ${failureText(error)}`);
+        throw unknownFailure(`conversion webhook for ${kindText(first ?? {})} ${failureText(error)}`);
       }
       throw error;
     }

@@ -12,6 +12,7 @@ import {
   unsupportedMediaType,
 } from '@orrery/api';
 import { readYamlBody } from '@orrery/api/yaml';
+import { typeMetaPrefix } from '../http/type-meta.ts';
 
 const accepted = ['application/json', 'application/yaml', protobufMediaType];
 const parameterWithoutValue = /;\s*[^\s;=][^;=]*(?:;|$)/;
@@ -46,7 +47,7 @@ export function decodeBody(
   switch (mediaTypeOf(contentType)) {
     case '':
     case 'application/json':
-      return recognized(() => parseJson(body), "couldn't get version/kind; json parse error: ", unreadable);
+      return recognized(() => parseJson(body), typeMetaPrefix, unreadable);
     case 'application/yaml':
       return recognized(() => parseYaml(body), '', unreadable);
     case protobufMediaType:

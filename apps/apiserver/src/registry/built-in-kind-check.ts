@@ -1,4 +1,5 @@
-import { apiVersionOf, type GroupVersion, isRecord, jsonKind, parseApiVersion, type ResourceLookup } from '@orrery/api';
+import { apiVersionOf, type GroupVersion, parseApiVersion, type ResourceLookup } from '@orrery/api';
+import { typeMetaProblem, unregisteredKind } from '../http/type-meta.ts';
 
 export interface ExpectedKind extends GroupVersion {
   readonly kind: string;
@@ -9,8 +10,6 @@ export type KindProblem =
   | { readonly type: 'unreadable' | 'otherVersion'; readonly detail: string }
   | { readonly type: 'otherKind'; readonly detail: string; readonly got: ExpectedKind };
 
-const typeMeta =
-  'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
 /** The groups that upstream serves with a scheme of their own, which knows no other group. */
 const ownSchemes: ReadonlyMap<string, string> = new Map([
   ['apiextensions.k8s.io', 'pkg/apiserver/apiserver.go:55'],
@@ -31,7 +30,7 @@ export function kindProblem(
   const isInScheme = group === expected.group || !(ownSchemes.has(group) || ownSchemes.has(expected.group));
   if (!row || row.custom || !isInScheme) {
     const scheme = ownSchemes.get(expected.group) ?? 'pkg/api/legacyscheme/scheme.go:30';
-    const detail = `no kind ${JSON.stringify(kind)} is registered for version ${JSON.stringify(apiVersionOf(got))} in scheme "${scheme}"`;
+    const detail = unregisteredKind(apiVersionOf(got), kind, scheme);
     return { type: 'otherKind', detail, got };
   }
   if (kind === expected.kind) {
@@ -44,14 +43,10 @@ export function kindProblem(
 
 /** Or why it cannot be read. */
 export function claimedKind(value: unknown, expected: ExpectedKind): ExpectedKind | string {
-  const unreadable = (given: unknown, wanted: string) =>
-    `couldn't get version/kind; json parse error: json: cannot unmarshal ${jsonKind(given)} into Go ${wanted}`;
-  if (!isRecord(value)) return unreadable(value, `value of type ${typeMeta}`);
-  const [apiVersion, kind] = [value.apiVersion ?? '', value.kind ?? ''];
-  if (typeof apiVersion !== 'string') return unreadable(apiVersion, 'struct field .apiVersion of type string');
-  if (typeof kind !== 'string') return unreadable(kind, 'struct field .kind of type string');
-  const parsed = parseApiVersion(apiVersion);
-  if (!parsed) return `unexpected GroupVersion string: ${apiVersion}`;
+  const problem = typeMetaProblem(value);
+  if (problem !== undefined) return problem;
+  const { apiVersion, kind } = value as Record<'apiVersion' | 'kind', string | null | undefined>;
+  const parsed = parseApiVersion(apiVersion ?? '') ?? expected;
   const isImplied = parsed.version === '' && (parsed.group === '' || parsed.group === expected.group);
   const { group, version } = isImplied ? expected : parsed;
   return { group, version, kind: kind || expected.kind };

@@ -1,4 +1,5 @@
-import { apiVersionOf, badRequest, internal, invalid, invalidValue, parseApiVersion } from '@orrery/api';
+import { apiVersionOf, badRequest, internal, invalid, invalidValue, jsonKind, parseApiVersion } from '@orrery/api';
+import { typeMetaPrefix } from '../http/type-meta.ts';
 import type { ResourceContext } from './resource-context.ts';
 
 /** A custom resource does not say what it is. */
@@ -40,9 +41,8 @@ function typeMetaOf(fields: Fields, text: () => string): { kind: string; apiVers
   const [apiVersion = '', kind = ''] = ['apiVersion', 'kind'].map((name) => {
     const value = fields[name] ?? '';
     if (typeof value === 'string') return value;
-    const type = Array.isArray(value) ? 'array' : (typeof value).replace('boolean', 'bool');
     throw new MissingKindError(
-      `couldn't get version/kind; json parse error: json: cannot unmarshal ${type} into Go struct field .${name} of type string`,
+      `${typeMetaPrefix}json: cannot unmarshal ${jsonKind(value)} into Go struct field .${name} of type string`,
     );
   });
   if (kind === '') throw new MissingKindError(`Object 'Kind' is missing in '${text()}'`);

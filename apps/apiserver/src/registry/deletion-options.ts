@@ -10,6 +10,7 @@ import {
   unknownFailure,
 } from '@orrery/api';
 import { integerParameter } from '../http/query-parameters.ts';
+import { unregisteredKind } from '../http/type-meta.ts';
 import { decodeBody } from '../negotiation/request-body.ts';
 import { claimedKind } from './built-in-kind-check.ts';
 import type { DeletionOptions } from './deletion.ts';
@@ -62,9 +63,7 @@ function fromBody({ request, notes }: ResourceContext): DeletionOptions {
   if (typeof claimed === 'string') throw unknownFailure(claimed);
   if (claimed.kind !== optionsKind.kind) {
     const scheme = 'pkg/apis/meta/internalversion/scheme/register.go:27';
-    throw unknownFailure(
-      `no kind ${JSON.stringify(claimed.kind)} is registered for version "${apiVersionOf(claimed)}" in scheme "${scheme}"`,
-    );
+    throw unknownFailure(unregisteredKind(apiVersionOf(claimed), claimed.kind, scheme));
   }
   const {
     pruned,

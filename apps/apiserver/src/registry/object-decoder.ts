@@ -23,13 +23,13 @@ import {
   unsupportedMediaType,
 } from '@orrery/api';
 import { awaited, type Task } from '@orrery/runtime';
+import { typeMetaPrefix } from '../http/type-meta.ts';
 import { type DecodedBody, decodeBody, mediaTypeOf, unrecognized } from '../negotiation/request-body.ts';
 import { type ExpectedKind, kindProblem } from './built-in-kind-check.ts';
 import { checkCustomKind, checkPatchedCustomKind, MissingKindError } from './custom-kind-check.ts';
 import { type FieldValidation, fieldValidationOf, type ResourceContext } from './resource-context.ts';
 
 const customResourceMediaTypes = ['application/json', 'application/yaml'];
-const unreadableKind = "couldn't get version/kind; json parse error: ";
 /** Unknown fields named in one answer. */
 const findingsMax = 100;
 
@@ -181,7 +181,7 @@ interface Inspected {
 
 function customFields(value: unknown, context: ResourceContext): Record<string, unknown> {
   const { request, info } = context;
-  if (!isRecord(value)) throw unrecognized(request.body, info.kind, `${unreadableKind}json: cannot unmarshal the body`);
+  if (!isRecord(value)) throw unrecognized(request.body, info.kind, `${typeMetaPrefix}json: cannot unmarshal the body`);
   try {
     checkCustomKind(value, context, () => Buffer.from(request.body).toString('utf8'));
   } catch (error) {

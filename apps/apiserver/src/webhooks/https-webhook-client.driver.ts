@@ -10,12 +10,12 @@ import {
   hostOf,
   type OutgoingOptions,
 } from '@orrery/runtime/http';
+import { typeMetaPrefix, typeMetaProblem } from '../http/type-meta.ts';
 import { connectionProblem } from './connection-problem.ts';
 import { httpProblem } from './http-problem.ts';
 import { openRequest } from './open-request.driver.ts';
 import type { ServiceResolver } from './service-resolver.ts';
 import { trustedBundle } from './trusted-bundle.ts';
-import { typeMetaPrefix, typeMetaProblem } from './type-meta.ts';
 import {
   type ClientCredentials,
   type WebhookCall,
@@ -151,7 +151,7 @@ function reviewOf({ status: statusCode, headers, text }: BoundedResponse): Recor
     throw new WebhookCallError(
       `0-length response with status code: ${statusCode} and content type: ${type || 'application/json'}`,
     );
-  const problem = value === undefined ? typeMetaPrefix + jsonSyntaxFault(text) : typeMetaProblem(value);
+  const problem = value === undefined ? typeMetaPrefix + jsonSyntaxFault(text) : typeMetaProblem(value ?? {});
   if (problem !== undefined) throw new WebhookCallError(problem, statusCode);
   return isRecord(value) ? value : {};
 }

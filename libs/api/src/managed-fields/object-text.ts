@@ -6,7 +6,7 @@ export function objectText(object: ApiObject): string {
   return `${textOf(object.metadata?.namespace)}/${textOf(object.metadata?.name)}; ${kindText(object)}`;
 }
 
-export function kindText({ apiVersion, kind }: ApiObject): string {
+export function kindText({ apiVersion, kind }: { readonly apiVersion?: unknown; readonly kind?: unknown }): string {
   const parsed = parseApiVersion(textOf(apiVersion));
   return parsed ? `${parsed.group}/${parsed.version}, Kind=${textOf(kind)}` : '/, Kind=';
 }

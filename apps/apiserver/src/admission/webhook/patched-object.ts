@@ -17,7 +17,7 @@ import {
   unknownFailure,
 } from '@orrery/api';
 import type { ObjectVersions } from '../../custom-resources/object-versions.ts';
-import { claimedType, typeMetaProblem, unregisteredKind } from '../../webhooks/type-meta.ts';
+import { claimedType, typeMetaProblem, unregisteredKind } from '../../http/type-meta.ts';
 import { MutationError } from '../policy/mutation-error.ts';
 import { carriesResource, type GroupVersionKind } from './admission-kind.ts';
 import type { Invocation } from './webhook.ts';
@@ -101,7 +101,7 @@ function decoded(
   const typeName = typeNames.get(`${group}/${version}/${kind}`);
   const expected = { apiVersion: apiVersionOf({ group, version }), kind };
   const problem =
-    typeMetaProblem(object) ??
+    typeMetaProblem(object ?? {}) ??
     (typeName === undefined ? customKindProblem : builtInKindProblem)(object ?? {}, expected);
   if (problem !== undefined) throw internal(new Error(problem));
   if (typeName === undefined) return inGroup(object, { group, version }, decoding);

@@ -6,7 +6,6 @@ export const typeMetaPrefix = "couldn't get version/kind; json parse error: ";
 
 /** Why upstream's decoder cannot tell the kind of a JSON value, which it does first. */
 export function typeMetaProblem(value: unknown): string | undefined {
-  if (value === null) return undefined;
   const wrong = (found: unknown, place: string) =>
     `${typeMetaPrefix}json: cannot unmarshal ${jsonKind(found)} into Go ${place}`;
   if (!isRecord(value)) return wrong(value, `value of type ${typeMetaStruct}`);
