@@ -101,4 +101,10 @@ export const upstreamBugs: readonly UpstreamBug[] = [
       valueAt(upstream.object, 'kind') !== 'Status' &&
       Object.keys(valueAt(upstream.object, 'metadata') ?? {}).length === 0,
   },
+  {
+    // Upstream can no longer read the object, or list its kind. Orrery drops the metadata.
+    name: '500 on reading a stored embedded resource whose metadata is no object',
+    explains: ({ name, upstream, ours }) =>
+      name === 'custom-resources/stored metadata: get' && upstream?.code === 500 && ours?.code === 200,
+  },
 ];

@@ -118,13 +118,14 @@ export class ObjectVersions {
 }
 
 /**
- * A copy with the defaults of the version that the object is stored in. Without a webhook it is not pruned: earlier releases stored fields
- * that only another version has, and that version still serves them.
+ * A copy with the defaults of the version that the object is stored in. Without a webhook it is not pruned if it may have been written in
+ * another version: earlier releases stored fields that only another version has, and that version still serves them.
  */
 function decodedInOwnVersion(custom: CustomKind, object: ApiObject): ApiObject {
   const own = custom.inVersion(parseApiVersion(object.apiVersion)?.version ?? '');
   const copy = copyJson(object);
-  if (custom.conversion.strategy === 'Webhook') own?.prune(copy);
+  const hasOneVersion = object.metadata.managedFields?.every(({ apiVersion }) => apiVersion === object.apiVersion);
+  if (custom.conversion.strategy === 'Webhook' || hasOneVersion) own?.prune(copy);
   own?.defaultStored(copy);
   return copy;
 }

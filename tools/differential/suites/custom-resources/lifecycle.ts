@@ -63,3 +63,17 @@ export async function checkLifecycle(session: Session): Promise<void> {
   );
   for (const verb of new Set(verbs)) await checkWrite(crd, body, { verb, fields: { metadata, spec: { a: 1 } } });
 }
+
+/** A stored value becomes an embedded resource, whose metadata is no object. */
+export async function checkStoredMetadata(session: Session): Promise<void> {
+  const crd = new TestCrd(session);
+  await crd.install([versionOf(freeObject)]);
+  await store(crd, 'a', { spec: { metadata: 'malformed' } });
+  const body = crd.manifest([versionOf(objectOf({ spec: { ...freeObject, 'x-kubernetes-embedded-resource': true } }))]);
+  await session.prepare({ method: 'PATCH', path: crd.crdPath, contentType: patchTypes.merge, body });
+  await session.until(
+    { path: crd.path('/a') },
+    (response) => response.code === 500 || !response.text.includes('malformed'),
+  );
+  await crd.check('get', { path: crd.path('/a') });
+}

@@ -2,7 +2,7 @@ import type { Script, Suite } from '../../run/suite.ts';
 import { checkConversion } from './conversion.ts';
 import { checkCrdMistakes } from './crd-mistakes.ts';
 import { checkFormats } from './formats.ts';
-import { checkAppliedNulls, checkLifecycle } from './lifecycle.ts';
+import { checkAppliedNulls, checkLifecycle, checkStoredMetadata } from './lifecycle.ts';
 import { checkRatcheting, checkRoot, checkValues } from './values.ts';
 import { checkScale, checkVersions } from './versions.ts';
 
@@ -17,6 +17,7 @@ export const customResources: Suite = {
       { name: 'formats', run: (session) => checkFormats(session, 700 * scale) },
       { name: 'applied nulls', run: checkAppliedNulls },
       { name: 'lifecycle', run: checkLifecycle },
+      { name: 'stored metadata', run: checkStoredMetadata },
       ...repeated('values', 36, checkValues),
       ...repeated('ratcheting', 12, checkRatcheting),
       ...repeated('root', 4, checkRoot),

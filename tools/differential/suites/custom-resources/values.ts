@@ -32,7 +32,9 @@ export async function checkRatcheting(session: Session): Promise<void> {
   await crd.install([versionOf(freeObject)]);
   const objects = [];
   for (const [i, field] of [...fields, ...fields].entries()) {
-    const [part, value] = [dice.pick(['spec', 'spec', 'status']), field.varied()];
+    const [part, varied] = [dice.pick(['spec', 'spec', 'status']), field.varied()];
+    // One such object makes upstream fail every list of the kind, so it has a script of its own.
+    const value = /"metadata":["[]/.test(JSON.stringify(varied) ?? '') ? field.valid : varied;
     objects.push({ field, part, value, stored: await store(crd, `a${i}`, { [part]: { [field.key]: value } }) });
   }
   const schema = objectOf(
