@@ -69,6 +69,7 @@ class FitCheck {
   /** Ends at a field that is not declared, as upstream does. */
   private map(schema: MapMergeSchema, map: Readonly<Record<string, unknown>>): void {
     for (const key of Object.keys(map)) {
+      if (map[key] === undefined) continue;
       const child = schema.field(key) ?? schema.values;
       this.path.push(key);
       if (child) this.value(child, map[key]);

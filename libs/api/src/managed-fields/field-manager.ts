@@ -78,7 +78,7 @@ export class FieldManager {
       apiVersion,
       settable,
       isCustom ? (set) => set : settable,
-      (apiVersion, object) => this.storedMisfit(object, apiVersion),
+      (apiVersion, object) => object && this.misfit(object, 'rejected', apiVersion),
     );
     this.created = new CreatedFields(target.empty);
   }
@@ -181,9 +181,9 @@ export class FieldManager {
   }
 
   /** Of the built-in kinds, only a service account is valid with a list item that has no key. */
-  private storedMisfit(object: ApiObject | undefined, apiVersion?: string): string | undefined {
+  private storedMisfit(object: ApiObject | undefined): string | undefined {
     return object && (this.target.isCustom || object.kind === 'ServiceAccount')
-      ? this.misfit({ ...object, metadata: null }, 'allowed', apiVersion)
+      ? this.misfit({ ...object, metadata: null }, 'allowed')
       : undefined;
   }
 
