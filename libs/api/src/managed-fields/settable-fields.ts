@@ -13,7 +13,9 @@ export function settableFields(info: ResourceInfo, subresource: string): Settabl
   if (special !== undefined) return special;
   const release = info.release ?? defaultRelease;
   const resource = info.custom ? 'custom' : info.resource;
-  const isRevised = release.has('statusResetFieldsAreRevised');
+  const isRevised = release.has(
+    resource === 'resourceclaims' ? 'claimStatusWritersOwnNoMetadata' : 'statusResetFieldsAreRevised',
+  );
   // Upstream listed these fields under a misspelt API group.
   if (resource === 'servicecidrs' && !(subresource === '' ? release.has('ServiceCIDRStatusFieldWiping') : isRevised))
     return everything;

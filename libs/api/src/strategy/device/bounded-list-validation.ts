@@ -52,7 +52,7 @@ export function validateEntries<T>(
     const shown =
       key.length > keyLengthMax ? `${key.slice(0, Math.ceil(half))}...${key.slice(-Math.floor(half))}` : key;
     const at = `${path}[${shown}]`;
-    return [...validateKey(key, isEnabled('deviceErrorsAreDeclarative') ? path : at), ...validate(value, at)];
+    return [...validateKey(key, isEnabled('deviceKeyErrorsNameTheMap') ? path : at), ...validate(value, at)];
   });
 }
 

@@ -124,7 +124,7 @@ function validateInitResize({ now, before, path }: Resize): FieldError[] {
   if (semanticEqual(now, before)) return [];
   if (!isResizableInit(before))
     return [forbiddenField('spec', 'resources for non-sidecar init containers are immutable')];
-  const immutable = isEnabled('resizeErrorsNameTheirCause')
+  const immutable = isEnabled('resizeErrorsNameTheContainer')
     ? forbiddenField(path, 'only cpu and memory resources for init or sidecar containers are mutable')
     : forbiddenField('spec', 'only cpu and memory resources for sidecar containers are mutable');
   const restarts =

@@ -34,7 +34,10 @@ function validateUniqueTolerations(tolerations: readonly Toleration[], path: str
   const keyOf = ({ key, operator, value, effect }: Toleration) => ({ key, operator, value, effect });
   const repeats = repeatsIn(tolerations, (toleration) => canonicalJson(keyOf(toleration)));
   return [
-    ...validateTolerations(tolerations, isEnabled('runtimeClassErrorsAreDeclarative') ? path : `${path}.tolerations`),
+    ...validateTolerations(
+      tolerations,
+      isEnabled('runtimeClassTolerationPathsAreShort') ? path : `${path}.tolerations`,
+    ),
     ...tolerations.flatMap((toleration, i) =>
       repeats.has(i) ? [duplicateValue(`${path}[${i}]`, internalValue('core.v1.Toleration', toleration))] : [],
     ),

@@ -93,7 +93,7 @@
       resize: {resources: {requests: {cpu: '2'}}}
       from: '1.34'
       since: '1.36'
-      before: {errors: [cannot be resized]}
+      before: {errors: [pods with pod-level resources]}
     - name: a lifecycle with only a stop signal is dropped
       spec: {os: {name: linux}, containers: [{name: c, image: i, lifecycle: {stopSignal: SIGINT}}]}
       since: '1.38'
