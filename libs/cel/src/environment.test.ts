@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { parse } from 'yaml';
+import { withPolicyVariables } from './admission-environment.ts';
 import { CostBudget } from './cost/cost-budget.ts';
 import { CelEnvironment, CelResultTypeError } from './environment.ts';
 import { AuthorizerValue, authorizerType } from './library/authorizer-functions.ts';
@@ -80,6 +81,14 @@ describe('an expression', () => {
 
     expect(() => compile()).toThrow(/ERROR|must evaluate|conversion error/);
     expect(compile(expression).evaluate(activation, new CostBudget(1_000))).toBe(true);
+  });
+
+  it('may be a variable of widened type in a stored policy only', () => {
+    const policy = withPolicyVariables(environment, { ok: environment.compile('n > 1 ? true : any.flag').resultType });
+    const options = { results: [types.bool] };
+
+    expect(policy.compile('variables.ok', options).resultType).toEqual(types.dyn);
+    expect(() => policy.forNewExpressions(new Set()).compile('variables.ok', options)).toThrow(CelResultTypeError);
   });
 
   it.each(read('runtime-errors'))('that fails with %s: %s', (_topic, expression, wanted) => {

@@ -118,7 +118,9 @@ export class CelEnvironment {
     const checked = this.check(expression, isNew);
     const compiled = new CompiledExpression(expression, checked, typeConstants, variables.get('self') ?? types.dyn);
     const { resultType } = compiled;
-    const isTolerated = !isNew && checked.isWidened && resultType.kind === 'dyn';
+    // A stored policy may also get its widened type from one of its variables.
+    const mayBeWidened = checked.isWidened || (stored === undefined && compiled.variables().has('variables'));
+    const isTolerated = !isNew && mayBeWidened && resultType.kind === 'dyn';
     if (results !== undefined && !isTolerated && !results.some((type) => typeText(type) === typeText(resultType))) {
       throw new CelResultTypeError(expression, results, resultType);
     }
