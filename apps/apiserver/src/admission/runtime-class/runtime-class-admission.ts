@@ -1,4 +1,4 @@
-import { Pod, parseAmounts, RuntimeClass, sameAmounts, unknownFailure } from '@orrery/api';
+import { asSent, Pod, parseAmounts, RuntimeClass, sameAmounts, unknownFailure } from '@orrery/api';
 import { awaited, type Task } from '@orrery/runtime';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
@@ -49,7 +49,7 @@ export class RuntimeClassAdmission implements AdmissionPlugin {
   private checkOverhead(attributes: AdmissionAttributes, { spec }: Pod, runtimeClass: RuntimeClass | undefined): void {
     const { overhead } = runtimeClass ?? {};
     if (overhead === undefined) {
-      if (spec.overhead === undefined) return;
+      if (asSent(spec).overhead === undefined) return;
       const detail = 'pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead';
       throw admissionForbidden(attributes, detail);
     }

@@ -1,6 +1,7 @@
 import { duplicateValue, type FieldError, forbiddenField, valueNotFound } from '../../errors/field-error.ts';
 import { findingsOfEach } from '../../errors/findings.ts';
 import type { EphemeralContainer, PodSpec } from '../../generated/kinds.ts';
+import { asSent } from '../../schema/sent-empty.ts';
 import { ratcheting } from '../ratcheting.ts';
 import { validateCommon } from './container-validation.ts';
 import { validateTrimmedImage } from './image-validation.ts';
@@ -30,7 +31,7 @@ export function validateEphemeralContainers(spec: PodSpec, pod: PodContext, path
     if (names.has(name)) findings.push(duplicateValue(`${at}.name`, name));
     names.add(name);
     if (target && !others.has(target)) findings.push(valueNotFound(`${at}.targetContainerName`, target));
-    return [...findings, ...ratcheting(validateForbidden(container, at))];
+    return [...findings, ...ratcheting(validateForbidden(asSent(container), at))];
   });
 }
 

@@ -2,6 +2,7 @@ import { type FieldError, forbiddenField, invalidValue, notSupported } from '../
 import type { PodSpec } from '../../generated/kinds.ts';
 import { Quantity } from '../../quantity/quantity.ts';
 import { isEnabled } from '../../release/current-release.ts';
+import { asSent } from '../../schema/sent-empty.ts';
 import { ratcheting } from '../ratcheting.ts';
 import { validateResourceName } from '../resource-amounts/resource-amounts-validation.ts';
 import { isHugePages, isPodLevelResource, podLevelResources } from '../resource-amounts/resource-names.ts';
@@ -16,7 +17,9 @@ export function validatePodResources(spec: PodSpec, claimNames: ReadonlySet<stri
     return ratcheting([forbiddenField(path, 'may not be set for a windows pod')]);
   }
   return [
-    ...(resources.claims ? [forbiddenField(`${path}.claims`, 'claims may not be set for Resources at pod-level')] : []),
+    ...(asSent(resources).claims
+      ? [forbiddenField(`${path}.claims`, 'claims may not be set for Resources at pod-level')]
+      : []),
     ...validateResources(resources, claimNames, path, validatePodResourceName),
     ...validateCovers(spec, 'requests', path),
     ...ratcheting(validateCovers(spec, 'limits', path)),
