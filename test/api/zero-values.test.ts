@@ -8,6 +8,7 @@ import {
   type PodSpec,
   ReplicaSet,
   type Secret,
+  type StatefulSet,
 } from '@orrery/api/objects';
 import { MetricsRegistry } from '@orrery/service';
 import { startCluster, type TestCluster, testStorage } from '@orrery/testing';
@@ -127,6 +128,63 @@ describe('zero values that are the same as none', () => {
       );
     expect(await label(jobs)).toMatchObject({ status: 200, text: expect.stringContaining('"cpu":"1m"') });
     expect(await label(secrets)).toMatchObject({ status: 200, text: expect.stringContaining('a/b/c') });
+  });
+
+  onOwnStorage(
+    'let a controller write the status of a deployment that was stored with a surge beyond 32 bits',
+    async () => {
+      await cluster.raw.post(deployments, manifest('surging', false));
+      const before = await rolledOut('surging');
+      const strategy = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 2 ** 32, maxUnavailable: 0 } };
+      const sent = await cluster.raw.request('PUT', `${deployments}/surging`, {
+        ...before,
+        spec: { ...before.spec, strategy },
+      });
+      expect(sent.status).toBe(400);
+
+      await rewriteStored<Deployment>('apps/deployments/default/surging', ({ metadata, spec }) => {
+        Object.assign(spec, { strategy });
+        metadata.generation = 7;
+      });
+
+      const after = await cluster.waitFor(
+        Deployment,
+        { namespace: 'default', name: 'surging' },
+        (found) => found?.status.observedGeneration === 7,
+      );
+      expect(after?.spec.strategy?.rollingUpdate?.maxSurge).toBe(2 ** 31 - 1);
+    },
+  );
+
+  onOwnStorage(
+    'leave a stateful set updatable whose claim template was stored with another version and a zero time',
+    async () => {
+      const sets = '/apis/apps/v1/namespaces/default/statefulsets';
+      const claim = {
+        apiVersion: 'apps/v1',
+        metadata: { name: 'data', creationTimestamp: '0001-01-01T00:00:00Z' },
+        spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } }, volumeMode: 'Filesystem' },
+      };
+      const { metadata, spec } = manifest('db', false) as Deployment;
+      const set = { metadata, spec: { ...spec, replicas: 0, volumeClaimTemplates: [claim] } };
+      await cluster.raw.post(sets, set);
+      await cluster.settle();
+      await rewriteStored<StatefulSet>('apps/statefulsets/default/db', (stored) =>
+        Object.assign(stored.spec.volumeClaimTemplates?.[0] ?? {}, claim),
+      );
+
+      expect(await cluster.raw.request('PUT', `${sets}/db`, set)).toMatchObject({ status: 200 });
+    },
+  );
+
+  it.each([
+    [{ overhead: {} }, 'Pod Overhead set without corresponding RuntimeClass'],
+    [{ resources: { claims: [] } }, 'spec.resources.claims: Forbidden'],
+    [{ ephemeralContainers: [{ name: 'b', image: 'b', ports: [] }] }, 'spec.ephemeralContainers[0].ports: Forbidden'],
+  ])("do not include a pod's %j", async (fields, message) => {
+    const pod = { metadata: { name: 'empty' }, spec: { containers: [{ name: 'a', image: 'a' }], ...fields } };
+
+    expect((await cluster.raw.post('/api/v1/namespaces/default/pods', pod)).text).toContain(message);
   });
 
   /** Adds fields to a stored pod template. */

@@ -49,7 +49,7 @@ const WRITE_HOOKS = token<readonly WriteHook[]>('WRITE_HOOKS');
         return [new ServiceAddressHook(allocator, claims)];
       },
     ),
-    provideClass(ObjectDecoder, [DefinitionCatalog]),
+    provideClass(ObjectDecoder, [DefinitionCatalog, ObjectLookup]),
     provideClass(ObjectReader, [ObjectCache, STORE, ObjectVersions]),
     provide(
       WatchHandler,

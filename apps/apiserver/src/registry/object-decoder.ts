@@ -13,6 +13,7 @@ import {
   invalidValue,
   isBadRequest,
   isRecord,
+  normalized,
   parseExactJson,
   protobufMediaType,
   type ResourceInfo,
@@ -27,6 +28,7 @@ import { typeMetaPrefix } from '../http/type-meta.ts';
 import { type DecodedBody, decodeBody, mediaTypeOf, unrecognized } from '../negotiation/request-body.ts';
 import { type ExpectedKind, kindProblem } from './built-in-kind-check.ts';
 import { checkCustomKind, checkPatchedCustomKind, MissingKindError } from './custom-kind-check.ts';
+import type { ObjectLookup } from './object-lookup.ts';
 import { type FieldValidation, fieldValidationOf, type ResourceContext } from './resource-context.ts';
 
 const customResourceMediaTypes = ['application/json', 'application/yaml'];
@@ -45,7 +47,10 @@ export interface PatchedValue {
 
 /** Turns what clients send into objects of the stored version, with defaults: checks kind and shape, and notes what is to be warned of. */
 export class ObjectDecoder {
-  constructor(private readonly resources: ResourceLookup) {}
+  constructor(
+    private readonly resources: ResourceLookup,
+    private readonly objects?: Pick<ObjectLookup, 'cached'>,
+  ) {}
 
   /** The object in the body of a create or an update. */
   *decode(context: ResourceContext): Task<ApiObject> {
@@ -65,7 +70,7 @@ export class ObjectDecoder {
       floatLiterals: body.floatLiterals,
       warn: (text) => context.notes.warn(text),
     });
-    const judged = this.judged(info, inspected, body.duplicateFields, validation);
+    const judged = this.judged(info, this.repaired(inspected, context), body.duplicateFields, validation);
     for (const warning of judged.warnings) context.notes.warn(warning);
     yield* awaited(context.notes.yieldIfBusy());
     const object = completed(judged.fields, context);
@@ -124,6 +129,16 @@ export class ObjectDecoder {
       validation,
     );
     return { value: judged, warnings };
+  }
+
+  /** A client may send back what an older release stored, although it no longer decodes. */
+  private repaired(inspected: Inspected, { info, stored, target }: ResourceContext): Inspected {
+    if (inspected.typeErrors.length === 0 || target.verb !== 'update' || info.custom) return inspected;
+    const old = this.objects?.cached(stored, target.namespace, target.name)?.object;
+    const tolerated = old?.kind === info.kind ? inspect({ ...old }, stored, {}).typeErrors : [];
+    if (!inspected.typeErrors.every((error) => tolerated.includes(error))) return inspected;
+    const fields = normalized(info.typeName, inspected.fields, info.release?.types);
+    return { ...inspect(fields, info, {}), unknownFields: inspected.unknownFields };
   }
 
   private fieldsOf(value: unknown, expected: ExpectedKind, body?: Uint8Array): Record<string, unknown> {

@@ -2,6 +2,7 @@ import {
   ApiError,
   type ApiObject,
   alreadyExists,
+  applyDefaults,
   conflict,
   copyJson,
   decodeObject,
@@ -242,10 +243,21 @@ export interface WriteOptions extends WriteOrigin {
   readonly ttlSeconds?: number;
 }
 
+/** Older releases stored immutable fields of these types without today's defaults. */
+const defaultedLater: ReadonlySet<string> = new Set([
+  'api.apps.v1.StatefulSet',
+  'api.resource.v1.ResourceClaim',
+  'api.storage.v1.VolumeAttachment',
+]);
+
 /** Older releases stored zero values that are the same as none: left in, they would count as changes. */
-function currentOf({ typeName, release }: ResourceInfo, current: CachedObject, takesFrozen = false): CurrentObject {
+function currentOf(stored: ResourceInfo, current: CachedObject, takesFrozen = false): CurrentObject {
+  const { typeName, release } = stored;
   const { revision, shared } = current;
-  const object = shared === undefined ? decodeObject(current.bytes) : takesFrozen ? shared : copyJson(shared);
+  const needsDefaults = defaultedLater.has(typeName);
+  const object =
+    shared === undefined ? decodeObject(current.bytes) : takesFrozen && !needsDefaults ? shared : copyJson(shared);
+  if (needsDefaults) applyDefaults(stored, object);
   return { object: typeName === '' ? object : normalized(typeName, object, release?.types), revision };
 }
 

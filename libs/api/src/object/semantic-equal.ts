@@ -4,7 +4,7 @@ import { fieldsEqual, itemsEqual } from './deep-equal.ts';
 
 /**
  * Equality of API values as upstream's `Semantic.DeepEqual`: `null` and empty lists are the same as none, and quantities are compared by
- * their amount (`1000m` is `1`) where they stand in a map of amounts. An empty object may be a choice (`emptyDir: {}`), and is not the same as none.
+ * their amount (`1000m` is `1`) where they stand in a map of amounts or an `emptyDir`. An empty object may be a choice (`emptyDir: {}`), and is not the same as none.
  */
 export function semanticEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
@@ -25,6 +25,7 @@ const amountMaps: ReadonlySet<string> = new Set([
 ]);
 
 function fieldEqual(a: unknown, b: unknown, name: string): boolean {
+  if (name === 'emptyDir' && isRecord(a) && isRecord(b)) return fieldsEqual(a, b, amountEqual);
   const areAmounts = amountMaps.has(name) && (isRecord(a) || isRecord(b));
   return areAmounts ? fieldsEqual(amountsOf(a), amountsOf(b), amountEqual) : semanticEqual(a, b);
 }

@@ -30,7 +30,7 @@ const microTimeParts: readonly Part[] = [...dateAndTime, { layout: '.000000', pa
 
 /** Most times come in canonical form. Days after the 28th are not in every month, and so left to the calendar. */
 const utcSeconds = /^[12]\d{3}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\dZ$/;
-const zeroTime = /^0001-01-01T00:00:00(?:\.0+)?Z$/;
+export const zeroTime = /^0001-01-01T00:00:00(?:\.0+)?Z$/;
 
 /** In UTC, with six digits of a second or none. Go's zero time is `null`. */
 export function decodeTime(text: string, micro: boolean): Decoded<string | null> {

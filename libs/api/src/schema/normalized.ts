@@ -1,9 +1,12 @@
 import { withoutSpareBits } from './decode-bytes.ts';
 import { withRoundedAmounts } from './decode-quantity.ts';
+import { zeroTime } from './decode-time.ts';
 import { type FieldSchema, type FieldType, type ObjectSchema, TypeSchemas } from './type-schemas.ts';
 import { absentValue, isSameAsNone } from './zero-value.ts';
 
 type Fields = Record<string, unknown>;
+
+const int32Max = 2 ** 31 - 1;
 
 /**
  * A value of the right shape as `checkShape` would leave it: without zero values that are the same as none, with the fields that are always
@@ -14,8 +17,7 @@ export function normalized<T>(typeName: string, value: T, schemas = TypeSchemas.
 }
 
 function normalizedValue(schemas: TypeSchemas, type: FieldType, value: unknown): unknown {
-  if (typeof value === 'string' && isBytes(type)) return withoutSpareBits(value);
-  if (typeof value !== 'object' || value === null) return value;
+  if (typeof value !== 'object' || value === null) return normalizedScalar(type, value);
   switch (type.kind) {
     case 'object':
       return normalizedFields(schemas, schemas.get(type.typeName), value as Fields);
@@ -28,6 +30,14 @@ function normalizedValue(schemas: TypeSchemas, type: FieldType, value: unknown):
     default:
       return value;
   }
+}
+
+function normalizedScalar(type: FieldType, value: unknown): unknown {
+  // Older releases stored larger counts, such as a `maxSurge`, which no longer decode.
+  if (typeof value === 'number') return type.kind === 'intOrString' ? Math.min(value, int32Max) : value;
+  if (typeof value !== 'string') return value;
+  if (type.kind === 'time') return zeroTime.test(value) ? null : value;
+  return isBytes(type) ? withoutSpareBits(value) : value;
 }
 
 function normalizedFields(

@@ -69,7 +69,9 @@ export class ImportDecoder {
     const object = { ...source, metadata } as ApiObject;
     checkIdentity(object);
     const nameErrors = (name: string) => (/^\.\.?$|[/%]/.test(name) ? ['must be a valid path segment'] : []);
-    const [problem] = validateMeta(object.metadata, definition.scope === 'Namespaced', nameErrors);
+    const problem = validateMeta(object.metadata, definition.scope === 'Namespaced', nameErrors).find(
+      ({ ratchets }) => !ratchets,
+    );
     if (problem) throw new ImportError(fieldErrorText(problem));
     return { key: keyOf({ group, resource: definition.names.plural }, object), object };
   }

@@ -83,10 +83,10 @@ export const statefulSetRules: KindRules<StatefulSet> = {
 
 /** A template that an older release accepted without validation may stay invalid. */
 function validateTemplate(template: PodTemplateSpec, old: StatefulSetSpec | undefined, path: string): FieldError[] {
-  if (!isEnabled('statefulSetTemplatesAreValidated')) return validateTemplateMetadata(template, path);
+  if (!isEnabled('statefulSetTemplatesAreValidated')) return ratcheting(validateTemplateMetadata(template, path));
   const findings = validatePodTemplate(template, path);
   const wasInvalid = findings.length > 0 && old && validatePodTemplate(templateOfPods(old), path).length > 0;
-  return wasInvalid ? validateTemplateMetadata(template, path) : findings;
+  return wasInvalid ? ratcheting(validateTemplateMetadata(template, path)) : findings;
 }
 
 function validatePodManagementPolicy(policy: string | undefined): FieldError[] {
