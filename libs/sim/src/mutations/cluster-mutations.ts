@@ -218,7 +218,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     name: 'grace-period-ignored',
     check: 'one container per ordinal',
     file: 'apps/apiserver/src/registry/deletion.ts',
-    find: "grace === 'graceful'",
+    find: 'isFirst || metadata.deletionGracePeriodSeconds',
     replace: 'false',
     seed: 7,
   },
