@@ -113,7 +113,12 @@ export class FieldManager {
     if (known !== undefined) return known;
     const [before, after] = [bare(live ?? this.target.empty), bare(object)];
     const comparison = this.ownership.compare(before, after);
-    if (given === live?.metadata.managedFields && isSame(comparison) && !given?.some(isScaleLeftover)) return given;
+    if (
+      given === live?.metadata.managedFields &&
+      isSame(comparison) &&
+      !given?.some((entry) => this.mayChangeAnyway(entry))
+    )
+      return given;
     yield* awaited(pause());
     const managers = maybeManagers(given) ?? maybeManagers(live?.metadata.managedFields) ?? new Map<string, Manager>();
     if (given !== live?.metadata.managedFields && this.namesOtherGroup(managers)) return undefined;
@@ -156,6 +161,12 @@ export class FieldManager {
     const object = applied.object ?? before;
     const kept = options.manager === kubectl && hasLastApplied(object) ? withLastApplied(object, config) : object;
     return withManagedFields(kept, writeManagers(owners));
+  }
+
+  /** Also in a write that changes no field that it can set. */
+  private mayChangeAnyway(entry: ManagedFieldsEntry): boolean {
+    const { isCustom = false, apiVersion } = this.target;
+    return isScaleLeftover(entry) || (isCustom && entry.apiVersion !== apiVersion);
   }
 
   /** Upstream fails to convert a custom resource for such a manager, and drops all. */
