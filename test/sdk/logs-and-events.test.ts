@@ -32,6 +32,17 @@ describe('cluster.logs without https', () => {
     expect(await cluster.logs(keyNamed('pair'), options)).toMatch(/^\S+T00:01:\S+ up\n$/);
   });
 
+  it('follows the default-container annotation like kubectl, which the API server ignores', async () => {
+    const metadata = { ...keyNamed('marked'), annotations: { 'kubectl.kubernetes.io/default-container': 'b' } };
+    const containers = ['a', 'b'].map((name) => running(name, `echo ${name}; sleep 3600`));
+    await cluster.api.create(Pod, { metadata, spec: { containers } });
+    await cluster.waitFor(Pod, keyNamed('marked'), (pod) => pod?.status.phase === 'Running');
+
+    expect(await cluster.logs(keyNamed('marked'))).toBe('b\n');
+    const { body } = await cluster.raw.get('/api/v1/namespaces/default/pods/marked/log');
+    expect(body.message).toContain('choose one of: [a b]');
+  });
+
   it.each([
     ['nobody', {}, 'pods "nobody" not found'],
     ['pair', {}, 'choose one of: [stable flaky]'],

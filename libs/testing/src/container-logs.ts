@@ -30,7 +30,8 @@ export async function containerLogs(
   const { previous = false, tailLines, timestamps = false } = options;
   const pod = await api.get(Pod, key);
   if (pod === undefined) throw notFound(Pod, key.name);
-  const container = chooseContainer(pod, options.container ?? '');
+  const preferred = pod.metadata.annotations?.['kubectl.kubernetes.io/default-container'];
+  const container = chooseContainer(pod, options.container ?? '', preferred);
   if (!pod.spec.nodeName) return '';
   const waiting = waitingText(pod, container);
   if (waiting !== undefined) throw badRequest(waiting);

@@ -1,17 +1,14 @@
 import { badRequest, type Pod } from '@orrery/api';
 
-const defaultContainerAnnotation = 'kubectl.kubernetes.io/default-container';
-
-/** The container that a log or exec request means. Throws `BadRequest` in upstream's words. */
-export function chooseContainer(pod: Pod, asked: string): string {
+/** The container that a log or exec request means. `preferred` is a client's default, if the pod has it. Throws `BadRequest` in upstream's words. */
+export function chooseContainer(pod: Pod, asked: string, preferred = ''): string {
   const { name } = pod.metadata;
   const all = allContainers(pod);
   if (asked !== '') {
     if (all.includes(asked)) return asked;
     throw badRequest(`container ${asked} is not valid for pod ${name}`);
   }
-  const marked = pod.metadata.annotations?.[defaultContainerAnnotation];
-  if (marked !== undefined && all.includes(marked)) return marked;
+  if (all.includes(preferred)) return preferred;
   const [only, ...others] = pod.spec.containers;
   if (only !== undefined && others.length === 0) return only.name;
   throw badRequest(`a container name must be specified for pod ${name}, choose one of: [${all.join(' ')}]`);
