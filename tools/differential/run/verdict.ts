@@ -21,6 +21,8 @@ const timestamps = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g;
 const goPointers = /0xc[0-9a-f]{9}/g;
 const loopbackPorts = /127\.0\.0\.1:\d{5}/g;
 const credentialIds = /X509SHA256=[0-9a-f]{64}/g;
+/** Upstream names the type of CEL's `self` after the time. */
+const selfTypes = /selfType\d+/g;
 const recentMs = 3_600_000;
 
 export function verdictOf({ code, headers, text, body }: ApiResponse): Verdict {
@@ -68,6 +70,7 @@ function stableText(text: string): string {
   return text
     .replace(uids, '<uid>')
     .replace(timestamps, (time) => (Math.abs(Date.parse(time) - Date.now()) < recentMs ? '<now>' : time))
+    .replace(selfTypes, 'selfType')
     .replace(goPointers, '<pointer>')
     .replace(credentialIds, '<credential>')
     .replace(loopbackPorts, '127.0.0.1:<port>');

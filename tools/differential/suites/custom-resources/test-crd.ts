@@ -95,10 +95,9 @@ export class TestCrd {
   }
 }
 
-/** Upstream names the type of `self` after the time, quotes revisions, and visits an object's fields in random order. */
+/** Upstream quotes revisions, and visits an object's fields in random order. */
 function withoutChance(response: string): string {
   const masked = response
-    .replace(/selfType\d*/g, 'selfType')
     .replace(/(resourceVersion(?:\\+":\\+"|:))\d+/g, '$1N')
     .replace(/(?<=errors:\\n {2})(?:[^"\\]|\\.)*/, (errors) => errors.split('\\n  ').sort().join('\\n  '));
   const status = masked.includes(' is invalid: [') && parsedJson(masked);
