@@ -143,7 +143,9 @@ export async function namespaces({ session }: Subject, round: number): Promise<v
   await check(session, 'delete', deletion(dice, path, identity));
   if (round % 3 === 0) {
     await check(session, 'delete plainly', { method: 'DELETE', path });
-    await session.until(content, ({ code }) => code !== 201);
+    // Upstream's admission sees a namespace's termination and its removal late.
+    const isGone = (await session.connection.send({ path })).code === 404;
+    await session.until(content, ({ code }) => (isGone ? code === 404 : code !== 201));
     await check(session, 'create in it', content);
   }
   const steps = {
