@@ -52,6 +52,16 @@ describe('admission webhooks', () => {
   const create = (name: string, more: object = {}, query = '') =>
     cluster.raw.post(`${configMaps}${query}`, { metadata: { name, ...more } });
 
+  it("get no review from the API server's periodic check of its own objects", async () => {
+    server.on('/all', () => ({ allowed: true }));
+    await configure('Validating', 'all', { rules: ['configmaps', 'services', 'endpoints'].map((name) => rule(name)) });
+
+    await cluster.clock.advance('30s');
+    await cluster.raw.post(configMaps, { metadata: { name: 'mine' } });
+
+    expect(server.at('/all').map(({ review }) => review.request.name)).toEqual(['mine']);
+  });
+
   describe('that validate', () => {
     it('refuse in their own words', async () => {
       server.on('/deny', () => ({ allowed: false, status: { code: 403, message: 'not today', reason: 'Forbidden' } }));

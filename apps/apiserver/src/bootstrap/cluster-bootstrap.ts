@@ -118,7 +118,7 @@ export class ClusterBootstrap {
     const cidrs = this.options.serviceCidrs.map(({ text }) => text);
     const object = kubernetesServiceCidr(cidrs);
     await this.writer.ensure(info, object);
-    await this.writer.modify(info, '', object.metadata.name, 'status', ({ object: current }) => {
+    await this.writer.repair(info, '', object.metadata.name, 'status', (current) => {
       const { spec, status } = current as ServiceCIDR;
       const isOurs = deepEqual(spec?.cidrs, cidrs);
       if (!isOurs || status?.conditions?.some(({ type }) => type === 'Ready')) return current;
@@ -144,7 +144,7 @@ export class ClusterBootstrap {
   private async restoreService(services: ResourceInfo, service: SystemObject, purpose: Purpose): Promise<void> {
     const { name, namespace = '' } = service.metadata;
     const { type, ports } = (service as unknown as Service).spec;
-    await this.writer.modify(services, namespace, name, '', ({ object: current }) => {
+    await this.writer.repair(services, namespace, name, '', (current) => {
       const { spec } = current as Service;
       const anyTarget = purpose === 'restore' && !isTargetOfOthers(current);
       const compared = (list: Service['spec']['ports']) =>
@@ -160,7 +160,7 @@ export class ClusterBootstrap {
     const info = this.resource('', 'v1', 'configmaps');
     if (await this.writer.ensure(info, wanted)) return;
     const { name, namespace = '' } = wanted.metadata;
-    await this.writer.modify(info, namespace, name, '', ({ object: current }) => {
+    await this.writer.repair(info, namespace, name, '', (current) => {
       const data = { ...(current as ConfigMap).data, ...(wanted.data as object) };
       return deepEqual(data, (current as ConfigMap).data) ? current : ({ ...current, data } as ApiObject);
     });
@@ -172,7 +172,7 @@ export class ClusterBootstrap {
     const wanted = legacyTokenTracking(this.host.clock.now());
     if (await this.writer.ensure(info, wanted)) return;
     const { name, namespace = '' } = wanted.metadata;
-    await this.writer.modify(info, namespace, name, '', ({ object: current }) => {
+    await this.writer.repair(info, namespace, name, '', (current) => {
       const { data } = current as ConfigMap;
       const isDay = /^\d{4}-\d\d-\d\d$/.test(data?.since ?? '') && parseTime(`${data?.since}T00:00:00Z`) !== undefined;
       return isDay ? current : ({ ...current, data: { ...data, ...(wanted.data as object) } } as ApiObject);
@@ -183,13 +183,15 @@ export class ClusterBootstrap {
   private async publish(info: ResourceInfo, object: SystemObject, field: string, purpose: Purpose): Promise<void> {
     if (await this.writer.ensure(info, object)) return;
     const { name, namespace = '' } = object.metadata;
-    await this.writer.modify(info, namespace, name, '', ({ object: current }) => {
+    let isChanged = false;
+    await this.writer.repair(info, namespace, name, '', (current) => {
       if (purpose === 'restore' && !isChangedByOthers(current, field)) return current;
       const fields = current as unknown as Record<string, unknown>;
       if (deepEqual(fields[field], object[field]) && deepEqual(fields.ports, object.ports)) return current;
-      this.host.logger.info('address of the API has changed', { resource: info.resource });
+      isChanged = true;
       return { ...current, ...object, metadata: current.metadata } as ApiObject;
     });
+    if (isChanged) this.host.logger.info('address of the API has changed', { resource: info.resource });
   }
 
   private resource(group: string, version: string, resource: string): ResourceInfo {

@@ -57,6 +57,19 @@ export class SystemWriter {
     await runTask(this.updater.modify({ ...context, cause, target: { ...context.target, subresource } }, desired));
   }
 
+  /** `modify` for periodic checks: where `repaired` returns the cached object itself, no update reaches users' webhooks. */
+  async repair(
+    info: ResourceInfo,
+    namespace: string,
+    name: string,
+    subresource: string,
+    repaired: (current: ApiObject) => ApiObject,
+  ): Promise<void> {
+    const cached = this.lookup.cached(info, namespace, name)?.object;
+    if (cached === undefined || repaired(cached) !== cached)
+      await this.modify(info, namespace, name, subresource, ({ object }) => repaired(object));
+  }
+
   /** A forced server-side apply to the status of a cluster-scoped object. */
   async applyStatus(info: ResourceInfo, name: string, status: object, manager: string): Promise<void> {
     const base = systemContext(info, '', name, 'patch');
