@@ -218,8 +218,8 @@ export const clusterMutations: readonly ClusterMutation[] = [
     name: 'grace-period-ignored',
     check: 'one container per ordinal',
     file: 'apps/apiserver/src/registry/deletion.ts',
-    find: 'isFirst || metadata.deletionGracePeriodSeconds',
-    replace: 'false',
+    find: 'metadata.deletionGracePeriodSeconds || isHeld(object)',
+    replace: 'isHeld(object)',
     seed: 7,
   },
   {
