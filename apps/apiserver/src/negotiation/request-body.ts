@@ -12,7 +12,7 @@ import {
   unsupportedMediaType,
 } from '@orrery/api';
 import { readYamlBody } from '@orrery/api/yaml';
-import { typeMetaPrefix } from '../http/type-meta.ts';
+import { typeMetaPrefix } from '../type-meta/type-meta.ts';
 
 const accepted = ['application/json', 'application/yaml', protobufMediaType];
 const parameterWithoutValue = /;\s*[^\s;=][^;=]*(?:;|$)/;

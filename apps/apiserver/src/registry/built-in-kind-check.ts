@@ -1,5 +1,5 @@
 import { apiVersionOf, type GroupVersion, parseApiVersion, type ResourceLookup } from '@orrery/api';
-import { typeMetaProblem, unregisteredKind } from '../http/type-meta.ts';
+import { typeMetaProblem, unregisteredKind } from '../type-meta/type-meta.ts';
 
 export interface ExpectedKind extends GroupVersion {
   readonly kind: string;

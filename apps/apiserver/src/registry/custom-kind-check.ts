@@ -1,5 +1,5 @@
 import { apiVersionOf, badRequest, internal, invalid, invalidValue, jsonKind, parseApiVersion } from '@orrery/api';
-import { typeMetaPrefix } from '../http/type-meta.ts';
+import { typeMetaPrefix } from '../type-meta/type-meta.ts';
 import type { ResourceContext } from './resource-context.ts';
 
 /** A custom resource does not say what it is. */

@@ -10,8 +10,8 @@ import {
   unknownFailure,
 } from '@orrery/api';
 import { integerParameter } from '../http/query-parameters.ts';
-import { unregisteredKind } from '../http/type-meta.ts';
 import { decodeBody } from '../negotiation/request-body.ts';
+import { unregisteredKind } from '../type-meta/type-meta.ts';
 import { claimedKind } from './built-in-kind-check.ts';
 import type { DeletionOptions } from './deletion.ts';
 import type { ResourceContext } from './resource-context.ts';

@@ -24,8 +24,8 @@ import {
   unsupportedMediaType,
 } from '@orrery/api';
 import { awaited, type Task } from '@orrery/runtime';
-import { typeMetaPrefix } from '../http/type-meta.ts';
 import { type DecodedBody, decodeBody, mediaTypeOf, unrecognized } from '../negotiation/request-body.ts';
+import { typeMetaPrefix } from '../type-meta/type-meta.ts';
 import { type ExpectedKind, kindProblem } from './built-in-kind-check.ts';
 import { checkCustomKind, checkPatchedCustomKind, MissingKindError } from './custom-kind-check.ts';
 import type { ObjectLookup } from './object-lookup.ts';

@@ -10,7 +10,7 @@ import {
   hostOf,
   type OutgoingOptions,
 } from '@orrery/runtime/http';
-import { typeMetaPrefix, typeMetaProblem } from '../http/type-meta.ts';
+import { typeMetaPrefix, typeMetaProblem } from '../type-meta/type-meta.ts';
 import { connectionProblem } from './connection-problem.ts';
 import { httpProblem } from './http-problem.ts';
 import { openRequest } from './open-request.driver.ts';

@@ -17,7 +17,7 @@ import {
   unknownFailure,
 } from '@orrery/api';
 import type { ObjectVersions } from '../../custom-resources/object-versions.ts';
-import { claimedType, typeMetaProblem, unregisteredKind } from '../../http/type-meta.ts';
+import { claimedType, typeMetaProblem, unregisteredKind } from '../../type-meta/type-meta.ts';
 import { MutationError } from '../policy/mutation-error.ts';
 import { carriesResource, type GroupVersionKind } from './admission-kind.ts';
 import type { Invocation } from './webhook.ts';

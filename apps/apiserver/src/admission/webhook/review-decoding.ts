@@ -1,5 +1,5 @@
 import { checkShape, isRecord, jsonKind, jsonSyntaxFault, type Status, TypeSchemas } from '@orrery/api';
-import { claimedType, unregisteredKind } from '../../http/type-meta.ts';
+import { claimedType, unregisteredKind } from '../../type-meta/type-meta.ts';
 
 /** A webhook's `AdmissionReview`, without unknown fields and zero values. */
 export interface DecodedReview {
