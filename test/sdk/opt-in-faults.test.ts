@@ -33,8 +33,9 @@ describe('a fault that the test has not opted in to', () => {
     });
     expect(printed).toEqual([
       expect.stringMatching(/after drift[\s\S]*somebody edits ConfigMap[\s\S]*add failOn: \['drift'\]/),
+      expect.stringContaining('"recreate" in failOn never struck'),
     ]);
-    expect(warnings).toEqual(printed);
+    expect(warnings).toEqual(printed.slice(0, 1));
     expect(trials).toContain('mix 1');
   });
 
