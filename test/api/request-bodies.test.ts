@@ -150,6 +150,15 @@ spec:
     const answer = await cluster.raw.post('/apis/apps/v1/namespaces/default/controllerrevisions', body);
     expect(answer).toMatchObject({ status: 400 });
     expect(answer.body.message).toContain(`cannot keep number ${big} of revision exactly`);
+    const applied = await cluster.raw.request(
+      'PATCH',
+      '/apis/apps/v1/namespaces/default/controllerrevisions/late?fieldManager=a',
+      {
+        body: body.replace('{', `{"apiVersion":"apps/v1","kind":"ControllerRevision",`),
+        contentType: 'application/apply-patch+yaml',
+      },
+    );
+    expect([applied.status, applied.body.message]).toEqual([400, expect.stringContaining('cannot keep number')]);
   });
 
   it('is no integer where upstream holds a float', async () => {

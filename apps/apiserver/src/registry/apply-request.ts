@@ -6,6 +6,7 @@ import {
   badRequest,
   booleanParameter,
   checkShape,
+  integerLimitText,
   isRecord,
   jsonKind,
   kindText,
@@ -50,6 +51,7 @@ export class ApplyRequest {
     const { object, typeErrors } = this.decoder.decodeApplied(merged, context);
     const [typeError] = [...this.entryErrors(), ...typeErrors];
     if (typeError !== undefined) {
+      if (typeError.endsWith(integerLimitText)) throw badRequest(typeError);
       throw unknownFailure(
         `failed to convert new object (${objectText(config)}) to proper version: unable to convert unstructured object to ${kindText(config)}: ${typeError}`,
       );

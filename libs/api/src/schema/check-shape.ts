@@ -48,6 +48,9 @@ export function checkShape(
 
 type Scalar = FieldType & { kind: 'scalar' };
 
+/** Ends the one type error that is a limit of Orrery, and that upstream does not have. */
+export const integerLimitText = 'integers may have at most 53 bits here';
+
 /** Integers that identify or order something, unlike durations, counts and limits: a capped one would be wrong. */
 const exactIntegers = /\.(?:DeviceAttribute|ControllerRevision|ResourcePool)$/;
 
@@ -202,7 +205,7 @@ class ShapeCheck {
   private capped(value: bigint, place: Place): unknown {
     if (this.typeErrors.isFull) return value;
     const { warn } = this.options;
-    const problem = `cannot keep number ${value} of ${pathTo(place)} exactly: integers may have at most 53 bits here`;
+    const problem = `cannot keep number ${value} of ${pathTo(place)} exactly: ${integerLimitText}`;
     if (!warn || exactIntegers.test(place.struct ?? place.parent?.struct ?? ''))
       return this.reject(`json: ${problem}`, value);
     const kept = value < 0 ? Number.MIN_SAFE_INTEGER : Number.MAX_SAFE_INTEGER;

@@ -27,6 +27,7 @@ export function preparePod(pod: Pod, { now, warn }: StrategyContext): void {
 export function preparePodStatus(pod: Pod, old: Pod): void {
   if (old.metadata.ownerReferences) pod.metadata.ownerReferences = old.metadata.ownerReferences;
   else delete pod.metadata.ownerReferences;
+  if (pod.metadata.deletionTimestamp && !old.metadata.deletionTimestamp) delete pod.metadata.deletionTimestamp;
   if (!pod.status.qosClass && old.status.qosClass) pod.status.qosClass = old.status.qosClass;
   if (!pod.status.observedGeneration && old.status.observedGeneration) {
     pod.status.observedGeneration = old.status.observedGeneration;
