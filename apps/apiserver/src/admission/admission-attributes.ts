@@ -24,6 +24,8 @@ export interface AdmissionAttributes {
   readonly options: Readonly<Record<string, unknown>>;
   /** The body of a PUT to `scale`, which mutating admission gets as it is. */
   readonly sentScale?: object | undefined;
+  /** The verb that the request was authorized for: `operation` and `options` do not tell a patch from an update. */
+  readonly verb?: string;
   readonly user: UserInfo;
   readonly dryRun: boolean;
   /** Aborts when the client is gone. */

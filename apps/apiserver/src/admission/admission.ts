@@ -80,6 +80,7 @@ export function attributesOf(
     name: target.name,
     user,
     sentScale: context.sentScale,
+    verb: context.target.verb,
     dryRun,
     signal: request.signal,
     warn: (text) => notes.warn(text),

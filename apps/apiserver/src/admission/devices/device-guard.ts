@@ -120,8 +120,8 @@ function specOf(spec: ResourceClaimTemplate['spec'] | ResourceClaim['spec']): Re
   return 'spec' in spec ? spec.spec : {};
 }
 
-function verbOf({ options }: AdmissionAttributes): string {
-  return options.kind === 'PatchOptions' ? 'patch' : 'update';
+function verbOf({ verb }: AdmissionAttributes): string {
+  return verb === 'patch' ? 'patch' : 'update';
 }
 
 /** The only node where the devices of the claim can be used. */
