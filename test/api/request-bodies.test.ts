@@ -153,10 +153,8 @@ spec:
     const applied = await cluster.raw.request(
       'PATCH',
       '/apis/apps/v1/namespaces/default/controllerrevisions/late?fieldManager=a',
-      {
-        body: body.replace('{', `{"apiVersion":"apps/v1","kind":"ControllerRevision",`),
-        contentType: 'application/apply-patch+yaml',
-      },
+      body.replace('{', `{"apiVersion":"apps/v1","kind":"ControllerRevision",`),
+      { contentType: 'application/apply-patch+yaml' },
     );
     expect([applied.status, applied.body.message]).toEqual([400, expect.stringContaining('cannot keep number')]);
   });
