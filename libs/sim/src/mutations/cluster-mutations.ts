@@ -68,7 +68,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: 'apps/controller-manager/src/job/count-pods.ts',
     find: 'succeeded.length - waiting.succeeded.length',
     replace: '2 * ($&)',
-    seed: 2,
+    seed: 5,
   },
   {
     name: 'job-releases-uncounted',
@@ -76,7 +76,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: 'apps/controller-manager/src/job/count-pods.ts',
     find: '!succeeded.includes(uid)',
     replace: 'false',
-    seed: 2,
+    seed: 5,
   },
   {
     name: 'collector-ignores-owner',
@@ -218,8 +218,8 @@ export const clusterMutations: readonly ClusterMutation[] = [
     name: 'grace-period-ignored',
     check: 'one container per ordinal',
     file: 'apps/apiserver/src/registry/deletion.ts',
-    find: 'metadata.deletionGracePeriodSeconds || isHeld(object)',
-    replace: 'isHeld(object)',
+    find: 'isFirst || metadata.deletionGracePeriodSeconds',
+    replace: 'false',
     seed: 7,
   },
   {
