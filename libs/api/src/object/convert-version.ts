@@ -61,5 +61,14 @@ function renameEventFields(event: ApiObject, toEventsGroup: boolean): ApiObject 
     renamed[target] = renamed[source];
     delete renamed[source];
   }
+  matchReporterFields(renamed, toEventsGroup);
   return renamed as unknown as ApiObject;
+}
+
+/** The core group writes them even when they are empty, and the other omits them. A bookmark has none. */
+function matchReporterFields(event: Fields, toEventsGroup: boolean): void {
+  for (const field of [toEventsGroup ? 'reportingController' : 'reportingComponent', 'reportingInstance']) {
+    if (toEventsGroup && event[field] === '') delete event[field];
+    if ('involvedObject' in event) event[field] ??= '';
+  }
 }

@@ -1,6 +1,7 @@
 import type { Script, Suite } from '../../run/suite.ts';
 import { collections, deletions, namespaces } from './deletions.ts';
 import { kindScripts } from './kinds.ts';
+import { otherVersion } from './other-version.ts';
 import { mediaTypes, routes } from './protocol.ts';
 import { lists, selectors, watches } from './reads.ts';
 import { type Kind, Subject } from './subject.ts';
@@ -46,5 +47,5 @@ export const options: Suite = {
   name: 'options',
   // As on upstream, whose etcd is too old for it.
   apiServerSettings: { featureGates: { WatchList: false } },
-  scripts: (scale) => [...topicScripts(scale), ...kindScripts()],
+  scripts: (scale) => [otherVersion, ...topicScripts(scale), ...kindScripts()],
 };
