@@ -69,3 +69,10 @@ describe('a strategic merge patch', () => {
     expect(() => applyStrategicMergePatch('api.core.v1.Pod', {}, [])).toThrow('invalid JSON document');
   });
 });
+
+it.each([
+  [{}, { tolerations: [{ key: 'b' }], '$deleteFromPrimitiveList/tolerations': [] }],
+  [{ tolerations: [{ key: 'a' }] }, { '$deleteFromPrimitiveList/tolerations': [], tolerations: [] }],
+])('patches %j with %j in the order that succeeds upstream', (spec, patch) => {
+  expect(applyStrategicMergePatch('api.core.v1.PodSpec', spec, patch)).toEqual({ tolerations: patch.tolerations });
+});

@@ -53,6 +53,18 @@ export function spentPatchText(
 
 type Field = JsonValue | undefined;
 
+/** Upstream takes a field and its `$deleteFromPrimitiveList` in random order, and fails if the deletion meets objects. This is the order that may succeed. */
+function inMergeOrder(fields: ReadonlyMap<string, Field>): [string, Field][] {
+  const rank = (name: string) => {
+    const target = deletionTarget(name);
+    const list = target === undefined ? undefined : fields.get(target);
+    if (list === undefined) return 0;
+    if (!isJsonArray(list) || list.length === 0) return 1;
+    return isJsonObject(list[0]) ? -1 : 0;
+  };
+  return [...fields].sort(([a], [b]) => rank(a) - rank(b));
+}
+
 class StrategicMerge {
   /** The list items that were merged anew because the patch names their key more than once. */
   private readonly repeats = new JsonTally();
@@ -75,7 +87,7 @@ class StrategicMerge {
       pending.delete(key);
     }
     this.remains?.set(patch, Object.fromEntries(pending));
-    for (const [name, value] of pending) {
+    for (const [name, value] of inMergeOrder(pending)) {
       const key = deletionTarget(name) ?? name;
       const result = this.field(key, merged.get(key), value, schema, key !== name);
       if (result === undefined) merged.delete(key);
