@@ -56,7 +56,7 @@ describe('another version of an object', () => {
       deprecatedCount: 2,
     });
     expect('message' in other).toBe(false);
-    expect(convertVersion(other, events, core)).toEqual(event);
+    expect(convertVersion(other, events, core)).toEqual({ ...event, reportingComponent: '', reportingInstance: '' });
   });
 
   it('keeps the metrics of an autoscaler that the old version does not know', () => {
