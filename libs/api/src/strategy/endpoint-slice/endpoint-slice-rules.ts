@@ -66,7 +66,7 @@ function dropTopology({ endpoints }: EndpointSlice): void {
 function addressWarnings({ metadata, endpoints }: EndpointSlice): string[] {
   if (builtInManagers.includes(metadata.labels?.['endpointslice.kubernetes.io/managed-by'] ?? '')) return [];
   return (endpoints ?? []).flatMap(({ addresses }, i) =>
-    addresses.flatMap((address, j) => ipWarnings(address, `endpoints[${i}].addresses[${j}]`)),
+    (addresses ?? []).flatMap((address, j) => ipWarnings(address, `endpoints[${i}].addresses[${j}]`)),
   );
 }
 

@@ -19,7 +19,7 @@ export function validateExtendedClaimStatus({
   if (!claim) return [];
   const mappings = claim.requestMappings ?? [];
   const requests = new Map(
-    [...(spec.initContainers ?? []), ...spec.containers].map(({ name, resources }) => [
+    [...(spec.initContainers ?? []), ...(spec.containers ?? [])].map(({ name, resources }) => [
       name,
       resources?.requests ?? {},
     ]),

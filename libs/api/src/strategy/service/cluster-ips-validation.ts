@@ -16,7 +16,7 @@ const fixedText = 'may not change once set';
 export function validateClusterIps(spec: ServiceSpec, old?: ServiceSpec): FieldError[] {
   if (spec.type === 'ExternalName') return [];
   const { clusterIPs = [] } = spec;
-  const malformed = validateAddresses(clusterIPs, old?.clusterIPs ?? []);
+  const malformed = validateAddresses(clusterIPs, new Set(old?.clusterIPs));
   const findings = [
     ...validateFirst(spec),
     ...validateFamilies(spec.ipFamilies ?? []),
@@ -47,9 +47,9 @@ function validateFamilies(given: readonly string[]): FieldError[] {
   ]);
 }
 
-function validateAddresses(ips: readonly string[], kept: readonly string[]): FieldError[] {
+function validateAddresses(ips: readonly string[], kept: ReadonlySet<string>): FieldError[] {
   return ips.flatMap((ip, i) => {
-    if (i > 0 || ip !== 'None') return kept.includes(ip) ? [] : validateLegacyIp(ip, `${field}[${i}]`);
+    if (i > 0 || ip !== 'None') return kept.has(ip) ? [] : validateLegacyIp(ip, `${field}[${i}]`);
     return ips.length > 1 ? [invalidValue(field, ips, "'None' must be the first and only value")] : [];
   });
 }
