@@ -28,13 +28,16 @@ const zonePart: Part = { layout: 'Z07:00', pattern: /^(?:Z|[+-]\d\d:\d\d)/ };
 const timeParts: readonly Part[] = [...dateAndTime, { layout: '', pattern: /^(?:[.,]\d+)?/ }, zonePart];
 const microTimeParts: readonly Part[] = [...dateAndTime, { layout: '.000000', pattern: /^[.,]\d{6}/ }, zonePart];
 
-/** Most times come in canonical form. Days after the 28th are not in every month, and so left to the calendar. */
-const utcSeconds = /^[12]\d{3}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\dZ$/;
+/** Most times come in canonical form. Only 29 February is left to the calendar. */
+const monthAndDay = /(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])|(?:0[13-9]|1[0-2])-(?:29|30)|(?:0[13578]|1[02])-31/.source;
+const canonicalSeconds = String.raw`^[12]\d{3}-(?:${monthAndDay})T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d`;
+const utcSeconds = new RegExp(`${canonicalSeconds}Z$`);
+const utcMicroseconds = new RegExp(String.raw`${canonicalSeconds}\.\d{6}Z$`);
 export const zeroTime = /^0001-01-01T00:00:00(?:\.0+)?Z$/;
 
 /** In UTC, with six digits of a second or none. Go's zero time is `null`. */
 export function decodeTime(text: string, micro: boolean): Decoded<string | null> {
-  if (!micro && utcSeconds.test(text)) return text;
+  if ((micro ? utcMicroseconds : utcSeconds).test(text)) return text;
   const failure = (detail: string) => ({ error: `parsing time ${JSON.stringify(text)}${detail}` });
   const read = readParts(text, micro ? microTimeParts : timeParts);
   if (typeof read === 'string') return failure(read);
