@@ -1,13 +1,12 @@
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import {
   createSecureServer,
   type Http2SecureServer,
-  type Http2ServerRequest,
-  type Http2ServerResponse,
   type SecureServerOptions,
+  type ServerHttp2Stream,
 } from 'node:http2';
 import type { AddressInfo } from 'node:net';
-import type { Duplex, Writable } from 'node:stream';
+import type { Duplex, Readable, Writable } from 'node:stream';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { badRequest, tooLarge } from '@orrery/api';
 import type { Timers } from '@orrery/runtime';
@@ -17,14 +16,18 @@ import { presentedCertificate } from '../authentication/certificates/presented-c
 import { encodeHeader } from '../authentication/request/header-text.ts';
 import type { HttpsConfig } from '../config/api-server-config.ts';
 import { type ApiRequest, bodyBytesMax, type Credentials, type UpgradeRequest } from './api-request.ts';
-import { type ApiResponse, bodyChunks, bodyLength, wholeBody } from './api-response.ts';
+import { type ApiResponse, bodyChunks, bodyLength } from './api-response.ts';
 import { errorResponse } from './error-response.ts';
 import { compressed } from './response-compression.ts';
+import {
+  http1Exchange,
+  http2Exchange,
+  type Incoming,
+  type ResponseHeaders,
+  type ServedExchange,
+} from './served-exchange.driver.ts';
 import { refuseUnparsed } from './unparsed-request.driver.ts';
 import { isForWebSocket, serveOverWebSocket, webSocketToken } from './web-socket-stream.driver.ts';
-
-type Incoming = IncomingMessage | Http2ServerRequest;
-type Outgoing = ServerResponse | Http2ServerResponse;
 
 /** Answers a request; never throws. */
 export type RequestHandler = (request: ApiRequest) => Promise<ApiResponse>;
@@ -42,6 +45,7 @@ const sessionMegabytesMax = streamsMax;
 const wholeBytesMax = 256 * 1024;
 
 const nothing = new Uint8Array(0);
+const ignore = (): void => undefined;
 
 /** The HTTPS face: HTTP/2 and HTTP/1.1 on one port, client certificates asked for but not demanded. */
 export class HttpsServer {
@@ -77,7 +81,17 @@ export class HttpsServer {
     Object.assign(server, { maxHeaderSize: headerBytesMax });
     this.close = serverCloser(server);
     server.on('secureConnection', (socket: TLSSocket) => socket.setNoDelay(true));
-    server.on('request', (request, response) => void this.serve(request, response));
+    server.on('request', (request: object, response: object) =>
+      this.serveHttp1(request as IncomingMessage, response as ServerResponse),
+    );
+    // A listener for requests has made Node add its compatibility API for HTTP/2.
+    server.removeAllListeners('stream');
+    server.on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders, _: number, raw: string[] = []) => {
+      // Node would otherwise crash on a client that resets its stream.
+      stream.on('error', ignore);
+      const exchange = http2Exchange(stream, headers, raw);
+      if (exchange) void this.serve(exchange);
+    });
     server.on('clientError', (error: Error, socket: Duplex) =>
       refuseUnparsed(error, socket, headerBytesMax, this.timers),
     );
@@ -115,42 +129,33 @@ export class HttpsServer {
     this.server?.setSecureContext(secureContext(this.config));
   }
 
-  private async serve(incoming: Incoming, outgoing: Outgoing): Promise<void> {
-    const gone = new AbortController();
-    outgoing.once('close', () => {
-      if (!outgoing.writableFinished) gone.abort();
-    });
-    // Node would otherwise crash on a client that resets its connection.
-    outgoing.on('error', () => gone.abort());
-    incoming.on('error', () => gone.abort());
-    try {
-      if (incoming.httpVersion === '1.1' && incoming.headers.host === undefined) {
-        await refuse(badRequest('missing required Host header'), incoming, outgoing, gone.signal);
-        return;
-      }
-      const body = await this.bodyOf(incoming);
-      if (body === undefined) {
-        await refuse(tooLarge(`limit is ${bodyBytesMax}`), incoming, outgoing, gone.signal);
-        return;
-      }
-      const response = await this.handler(requestOf(incoming, body, gone.signal));
-      if (response.isLost) return void outgoing.destroy(new Error('injected fault: api-lost'));
-      const encoding = incoming.headers['accept-encoding'];
-      await send(compressed(response, encoding?.toString()), outgoing, gone.signal, incoming.method === 'HEAD');
-    } catch {
-      // The client left while its body was read or its answer was written.
-      outgoing.destroy();
-    }
+  private serveHttp1(request: IncomingMessage, response: ServerResponse): void {
+    request.on('error', () => response.destroy());
+    response.on('error', ignore);
+    const lacksHost = request.httpVersion === '1.1' && request.headers.host === undefined;
+    void this.serve(
+      http1Exchange(request, response),
+      lacksHost ? badRequest('missing required Host header') : undefined,
+    );
   }
 
-  /** `undefined` where the body is larger than the server takes. A client that does not get it across in time is cut off. */
-  private async bodyOf(incoming: Incoming): Promise<Uint8Array | undefined> {
-    if (!hasBody(incoming)) return nothing;
-    const timer = this.timers.after(bodyTimeoutMs, () => incoming.destroy(new Error('the body took too long')));
+  private async serve(exchange: ServedExchange, problem?: Error): Promise<void> {
+    const { incoming, input, output } = exchange;
+    const gone = new AbortController();
+    let isSent = false;
+    output.on('close', () => isSent || gone.abort());
     try {
-      return await readBody(incoming);
-    } finally {
-      timer.cancel();
+      const body = problem ? undefined : input ? await readBody(input, this.timers) : nothing;
+      if (body === undefined) input?.resume();
+      const response = body
+        ? await this.handler(requestOf(incoming, body, gone.signal))
+        : refusal(problem ?? tooLarge(`limit is ${bodyBytesMax}`));
+      if (response.isLost) return void output.destroy(new Error('injected fault: api-lost'));
+      await send(compressed(response, incoming.headers['accept-encoding']?.toString()), exchange, gone.signal);
+      isSent = true;
+    } catch {
+      // The client left while its body was read or its answer was written.
+      output.destroy();
     }
   }
 
@@ -203,39 +208,34 @@ function listenerCommand(port: number): string {
   return process.platform === 'win32' ? `netstat -ano | findstr :${port}` : `ss -ltnp 'sport = :${port}'`;
 }
 
-/** `undefined` as soon as there is more than the server takes. */
-function readBody(incoming: Incoming): Promise<Uint8Array | undefined> {
+/** `undefined` as soon as there is more than the server takes. A client that does not get it across in time is cut off. */
+function readBody(input: Readable & { readonly aborted?: boolean }, timers: Timers): Promise<Uint8Array | undefined> {
   return new Promise((resolve, reject) => {
+    const timer = timers.after(bodyTimeoutMs, () => input.destroy(new Error('the body took too long')));
     const pieces: Buffer[] = [];
     let size = 0;
     const take = (piece: Buffer): void => {
       pieces.push(piece);
       size += piece.length;
       if (size <= bodyBytesMax) return;
-      incoming.off('data', take);
+      input.off('data', take);
+      timer.cancel();
       resolve(undefined);
     };
-    incoming.on('data', take);
-    incoming.once('end', () => resolve(pieces.length === 1 ? pieces[0] : Buffer.concat(pieces, size)));
-    incoming.once('error', reject);
-    incoming.once('close', () => {
-      if (!incoming.readableEnded) reject(new Error('the client left before its body was read'));
-    });
+    const finish = (): void => {
+      timer.cancel();
+      // A stream that the client has reset ends too.
+      if (input.aborted || !input.readableEnded) reject(new Error('the client left before its body was read'));
+      else resolve(pieces.length === 1 ? pieces[0] : Buffer.concat(pieces, size));
+      input.off('close', finish);
+    };
+    input.on('data', take).on('end', finish).on('close', finish);
   });
 }
 
-function hasBody(incoming: Incoming): boolean {
-  if ('stream' in incoming) return !incoming.stream.endAfterHeaders;
-  const { 'content-length': length, 'transfer-encoding': encoding } = incoming.headers;
-  return encoding !== undefined || (length !== undefined && length !== '0');
-}
-
-/** Answers without having read everything: what is still on its way is thrown away, and an HTTP/1.1 connection ends. */
-async function refuse(error: Error, incoming: Incoming, outgoing: Outgoing, gone: AbortSignal): Promise<void> {
-  const refusal = errorResponse(error);
-  const closing = incoming.httpVersionMajor === 1 && { headers: { connection: 'close' } };
-  incoming.resume();
-  await send({ ...refusal, ...closing }, outgoing, gone, false);
+/** For a request that has not been read to its end: an HTTP/1.1 connection ends with it. */
+function refusal(error: Error): ApiResponse {
+  return { ...errorResponse(error), headers: { connection: 'close' } };
 }
 
 function requestOf(incoming: Incoming, body: Uint8Array, signal: AbortSignal, upgrade?: UpgradeRequest): ApiRequest {
@@ -251,21 +251,20 @@ function requestOf(incoming: Incoming, body: Uint8Array, signal: AbortSignal, up
     },
     body,
     credentials: credentialsOf(incoming),
-    ...(incoming.socket.remoteAddress !== undefined && { remoteAddress: incoming.socket.remoteAddress }),
+    remoteAddress: incoming.socket.remoteAddress,
     signal,
     rawHeaders: incoming.rawHeaders,
-    ...(upgrade && { upgrade }),
+    upgrade,
   };
 }
 
 function credentialsOf(incoming: Incoming): Credentials {
-  const session = 'stream' in incoming ? incoming.stream.session : undefined;
-  const certificate = presentedCertificate((session ? session.socket : incoming.socket) as TLSSocket);
+  const certificate = presentedCertificate(incoming.socket as TLSSocket);
   const token = /^Bearer (.+)$/i.exec(incoming.headers.authorization ?? '')?.[1] ?? webSocketToken(incoming.headers);
-  return { ...(certificate && { certificate }), ...(token !== undefined && { token: token.trim() }) };
+  return { certificate, token: token?.trim() };
 }
 
-function headersOf(response: ApiResponse, length: number | undefined): Record<string, string | string[]> {
+function headersOf(response: ApiResponse, length: number | undefined): ResponseHeaders {
   const warnings = (response.warnings ?? []).map((text) => `299 - "${encodeHeader(text).replace(/["\\]/g, '\\$&')}"`);
   return {
     'content-type': response.contentType,
@@ -276,21 +275,15 @@ function headersOf(response: ApiResponse, length: number | undefined): Record<st
   };
 }
 
-async function send(response: ApiResponse, outgoing: Outgoing, gone: AbortSignal, headOnly: boolean): Promise<void> {
-  const output = outgoing as ServerResponse;
-  const length = bodyLength(response.body);
-  output.writeHead(response.status, headersOf(response, length));
-  if (headOnly) {
-    output.end();
-    return;
-  }
-  if (length !== undefined && length <= wholeBytesMax) {
-    output.end(await wholeBody(response.body));
-    return;
-  }
-  const streams = !(response.body instanceof Uint8Array) && Symbol.asyncIterator in response.body;
-  // A watch without events must still show the client that it stands.
-  if (streams) output.flushHeaders?.();
+async function send(response: ApiResponse, exchange: ServedExchange, gone: AbortSignal): Promise<void> {
+  const { status, body } = response;
+  const { incoming, output } = exchange;
+  const length = bodyLength(body);
+  const headers = headersOf(response, length);
+  if (incoming.method === 'HEAD') return exchange.respond(status, headers, nothing);
+  if (length !== undefined && length <= wholeBytesMax)
+    return exchange.respond(status, headers, body instanceof Uint8Array ? body : Buffer.concat(body as Uint8Array[]));
+  exchange.respond(status, headers);
   for await (const chunk of bodyChunks(response.body)) {
     if (gone.aborted) return;
     if (!output.write(chunk)) await drained(output, gone, response.cutOff);
