@@ -5,7 +5,6 @@ export { failureOf } from './api/api-answer.ts';
 export * from './api/api-client.ts';
 export * from './api/api-transport.ts';
 export * from './api/api-watcher.ts';
-export { attachObject } from './api/attached-object.ts';
 export * from './api/bus-api-client.ts';
 export {
   type ClusterAccess,
@@ -31,6 +30,7 @@ export { portableType } from './api/portable-types.ts';
 export * from './api/resource-path.ts';
 export * from './api/rest-api-client.ts';
 export { openResponse, retryAfterOf } from './api/retries.ts';
+export type { SharedChunk } from './api/shared-chunk.ts';
 export * from './cause/current-trigger.ts';
 export * from './cause/write-cause.ts';
 export * from './change-feed/change-feed.ts';

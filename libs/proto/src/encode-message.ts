@@ -1,7 +1,7 @@
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
 
 /** What ts-proto makes of a message. */
-interface MessageType<T> {
+export interface MessageType<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
 }
 

@@ -1,12 +1,13 @@
-import { forgetWrites, spliceResourceVersion, storageKeyOf } from '@orrery/api';
+import { areWritesShared, forgetWrites, spliceResourceVersion, storageKeyOf } from '@orrery/api';
 import { type Bus, type Log, LogExpiredError, openRegistryLog, type Subjects } from '@orrery/bus';
+import { type RegistryEvent, readRegistryEvent } from '@orrery/client';
 import { registryv1 } from '@orrery/proto';
 import { REGISTRY_PREFIX } from '@orrery/registry-log';
 import { Backoff, errorMessage, forEachOf, type Host, runTask, sleepOrStop, type Timer } from '@orrery/runtime';
 import type { KeyValueStore, StoredValue } from '../storage/key-value-store.ts';
 import { RevisionCompactedError, StorageUnavailableError, ValueTooLargeError } from '../storage/storage-errors.ts';
 import { CachedObject } from './cached-object.ts';
-import { ResourceCache } from './resource-cache.ts';
+import { ResourceCache, untrimmedMax } from './resource-cache.ts';
 import { RevisionWaiters } from './revision-waiters.ts';
 
 /** Objects fetched at once while filling. Halved when an answer would be too large for the bus. */
@@ -26,6 +27,7 @@ export class ObjectCache {
   private readonly resources = new Map<string, Map<string, ResourceCache>>();
   private readonly waiters: RevisionWaiters;
   private readonly stopping = new AbortController();
+  private readonly untrimmed = new Array<CachedObject | undefined>(untrimmedMax);
   private startRevision = 0;
   private filledOnce = false;
   private failure: string | undefined;
@@ -143,6 +145,8 @@ export class ObjectCache {
     this.historyExpiry = this.host.timers.every(historyIntervalMs, () => {
       for (const { part } of this.parts()) part.expireHistory(due);
       due = this.revision;
+      for (const object of this.untrimmed) object?.trim();
+      this.untrimmed.fill(undefined);
       forgetWrites();
     });
   }
@@ -211,7 +215,7 @@ export class ObjectCache {
       try {
         await runTask(
           forEachOf(log.follow({ after: this.revision, signal }), (entry) => {
-            this.apply(registryv1.Event.decode(entry.data), entry.position);
+            this.apply(readRegistryEvent(entry.data, areWritesShared() ? entry.position : undefined), entry.position);
             backoff.reset();
           }),
         );
@@ -234,16 +238,26 @@ export class ObjectCache {
     }
   }
 
-  private apply(event: registryv1.Event, revision: number): void {
+  private apply({ event, written }: RegistryEvent, revision: number): void {
     if (event.cause?.trace) this.host.spans?.noteWrite(revision, event.cause.trace);
     const type = eventType(event.type);
     if (type !== undefined) {
       const part = this.resource(event.group, event.resource);
       const key = storageKeyOf(event);
       // All versions of an object use one string.
-      part.apply(type, CachedObject.written(part.get(key)?.key ?? key, revision, event.object));
+      const object = new CachedObject(part.get(key)?.key ?? key, revision, event.object, false, written);
+      this.trimSoon(object);
+      part.apply(type, object);
     }
     this.waiters.advance(revision);
+  }
+
+  /** Watches and the writer's next GET want the bytes of a new version, which a shared object would have to print again. */
+  private trimSoon(object: CachedObject): void {
+    const slot = object.revision % untrimmedMax;
+    this.untrimmed[slot]?.trim();
+    this.untrimmed[slot] = object.shared && object;
+    if (object.shared === undefined) object.trim();
   }
 
   /** The part that a storage key belongs to: `<group>/<resource>` stands behind the prefix. */

@@ -22,6 +22,9 @@ const historyMax = 8_192;
 /** Bytes of the objects in that history; the objects that are current weigh nothing extra. */
 const historyBytesMax = 64 * 1024 * 1024;
 
+/** The newest revisions whose shared objects keep their bytes. */
+export const untrimmedMax = 256;
+
 /** The asked revision lies before the history that is kept. */
 export class HistoryExpiredError extends Error {
   override readonly name = 'HistoryExpiredError';
@@ -88,8 +91,7 @@ export class ResourceCache {
 
   apply(type: CacheEvent['type'], object: CachedObject): void {
     const previous = this.objects.get(object.key);
-    object.trim();
-    previous?.trim();
+    if (previous && object.revision - previous.revision > untrimmedMax) previous.trim();
     if (type === 'DELETED') this.remove(object.key);
     else this.put(object);
     this.changedAt = object.revision;

@@ -1,4 +1,4 @@
-import { awaited, type Task, type Work } from '@orrery/runtime';
+import type { Work } from '@orrery/runtime';
 import type { UserInfo } from '../authentication/user-info.ts';
 import type { ApiRequest } from '../http/api-request.ts';
 import type { ApiResponse } from '../http/api-response.ts';
@@ -15,17 +15,17 @@ export class FlowGate {
   ) {}
 
   /** `headers`: those that each answer of this request carries; flow control adds its own. */
-  *pass(
+  pass(
     request: ApiRequest,
     target: RequestInfo,
     user: UserInfo,
     headers: Record<string, string>,
     work: () => Work<ApiResponse>,
-  ): Task<ApiResponse> {
-    if (isLongRunning(target) && target.verb !== 'watch') return yield* awaited(work());
+  ): Work<ApiResponse> {
+    if (isLongRunning(target) && target.verb !== 'watch') return work();
     const assignment = this.controller.assign(user, target);
-    if (assignment === undefined) return yield* awaited(work());
+    if (assignment === undefined) return work();
     Object.assign(headers, assignment.headers);
-    return yield* assignment.run(this.width.seatsOf(target, request.query), request.signal, work);
+    return assignment.run(this.width.seatsOf(target, request.query), request.signal, work);
   }
 }

@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream';
+import type { apiv1 } from '@orrery/proto';
 import type { ClientEvidence } from '../authentication/request/request-authenticator.ts';
 
 /** Who claims to be asking, as the face that took the request could tell; authentication decides what it is worth. */
@@ -21,6 +22,8 @@ export interface ApiRequest {
   readonly signal: AbortSignal;
   /** Names and values in turn, as they came, repeated ones apart; only where the face has them. */
   readonly rawHeaders?: readonly string[];
+  /** Only on the bus. */
+  readonly batch?: apiv1.Batch | undefined;
   /** Only where the client asked to switch protocols. */
   readonly upgrade?: UpgradeRequest;
 }

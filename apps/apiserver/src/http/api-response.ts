@@ -1,3 +1,4 @@
+import type { apiv1 } from '@orrery/proto';
 import type { Timers } from '@orrery/runtime';
 
 /** Bytes, several pieces of bytes that are written one after the other, or a stream that the client may leave. */
@@ -12,6 +13,7 @@ export interface ApiResponse {
   readonly object?: object | undefined;
   /** The same for a list, with a new array of frozen items; `undefined` unless all of them are shared. */
   readonly sharedList?: () => object | undefined;
+  readonly batch?: apiv1.BatchResult;
   readonly headers?: Readonly<Record<string, string>>;
   /** Texts of `Warning: 299` headers. */
   readonly warnings?: readonly string[];

@@ -1,7 +1,7 @@
 import { tooLarge } from '@orrery/api';
 import type { Bus, Message, Subjects, Subscription } from '@orrery/bus';
-import { attachObject, causeHeader } from '@orrery/client';
-import { apiv1, encodeMessage } from '@orrery/proto';
+import { causeHeader, type SharedChunk } from '@orrery/client';
+import { apiv1, decodeShared, encodeMessage, shareMessage } from '@orrery/proto';
 import { awaited, forEachOf, type Producer, streamOf, type Task } from '@orrery/runtime';
 import type { RequestPipeline } from '../pipeline/request-pipeline.ts';
 import { type ApiRequest, bodyBytesMax } from './api-request.ts';
@@ -14,8 +14,6 @@ const concurrencyMax = 16_384;
 const nothing = new Uint8Array(0);
 /** A body up to this size is one message. */
 const wholeBytesMax = 256 * 1024;
-/** What stands before the body in a message: field 3, bytes. */
-const bodyTag = (3 << 3) | 2;
 
 /** Takes requests from the bus: the same pipeline, the user from the subject. */
 export class BusFace {
@@ -27,6 +25,7 @@ export class BusFace {
     private readonly bus: Bus,
     private readonly subjects: Subjects,
     private readonly pipeline: Pick<RequestPipeline, 'handle'>,
+    private readonly sharesObjects = false,
   ) {}
 
   async start(): Promise<void> {
@@ -45,22 +44,22 @@ export class BusFace {
   }
 
   private *answer(message: Message, signal: AbortSignal): Producer<Uint8Array> {
-    const asked = requestOf(apiv1.Request.decode(message.data), this.subjects.apiUser(message.subject), signal);
+    const decoded = this.sharesObjects ? decodeShared(apiv1.Request, message.data) : apiv1.Request.decode(message.data);
+    const asked = requestOf(decoded, this.subjects.apiUser(message.subject), signal);
     const isWatch = asked.query.has('watch');
     const request = isWatch ? { ...asked, signal: AbortSignal.any([signal, this.stopping.signal]) } : asked;
     const response = yield* this.responseTo(request);
     if (response.isLost) return;
-    const { status, contentType, body, warnings = [] } = response;
-    const head = { status, contentType, warnings: [...warnings] };
+    const { body } = response;
     const pieces = body instanceof Uint8Array ? [body] : body;
     if (!(Symbol.asyncIterator in pieces) && (bodyLength(pieces) ?? 0) <= wholeBytesMax) {
-      yield { value: withObject(encodedWhole(head, pieces), response) };
+      yield { value: this.firstChunk(response, Buffer.concat(pieces)) };
       return;
     }
     // By itself: a watch's first event may take long, and the bus copies a large message, which loses its object.
-    yield { value: withObject(encoded({ ...head, body: nothing }), response) };
+    yield { value: this.firstChunk(response, nothing) };
     yield* forEachOf(bodyChunks(body), function* (chunk) {
-      yield { value: encoded({ body: chunk }) };
+      yield { value: encodeMessage(apiv1.ResponseChunk, { status: 0, contentType: '', body: chunk, warnings: [] }) };
     });
   }
 
@@ -69,29 +68,14 @@ export class BusFace {
     if (request.body.length > bodyBytesMax) return errorResponse(tooLarge(`limit is ${bodyBytesMax}`));
     return yield* awaited(this.pipeline.handle(request));
   }
-}
 
-function withObject(message: Uint8Array, { contentType, object, sharedList }: ApiResponse): Uint8Array {
-  const shared = contentType === jsonMediaType ? (object ?? sharedList?.()) : undefined;
-  if (shared !== undefined) attachObject(message, shared);
-  return message;
-}
-
-function encoded(chunk: Partial<apiv1.ResponseChunk>): Uint8Array {
-  return encodeMessage(apiv1.ResponseChunk, apiv1.ResponseChunk.fromPartial(chunk));
-}
-
-/** One message with all of the body: its pieces are written where they belong, since a buffer to join them in costs more than their copy. */
-function encodedWhole(head: Partial<apiv1.ResponseChunk>, pieces: readonly Uint8Array[]): Uint8Array {
-  const withPieces: Pick<typeof apiv1.ResponseChunk, 'encode'> = {
-    encode(message, writer) {
-      const written = apiv1.ResponseChunk.encode(message, writer);
-      written.uint32(bodyTag).uint32(bodyLength(pieces) ?? 0);
-      for (const piece of pieces) written.raw(piece);
-      return written;
-    },
-  };
-  return encodeMessage(withPieces, apiv1.ResponseChunk.fromPartial(head));
+  private firstChunk(response: ApiResponse, body: Uint8Array): Uint8Array {
+    const { status, contentType, warnings = [], batch } = response;
+    const object = contentType === jsonMediaType ? (response.object ?? response.sharedList?.()) : undefined;
+    const chunk: SharedChunk = { status, contentType, body, warnings: [...warnings], batch, object };
+    const bytes = encodeMessage(apiv1.ResponseChunk, chunk);
+    return this.sharesObjects ? shareMessage(bytes, chunk) : bytes;
+  }
 }
 
 function requestOf(request: apiv1.Request, user: string, signal: AbortSignal): ApiRequest {
@@ -111,5 +95,6 @@ function requestOf(request: apiv1.Request, user: string, signal: AbortSignal): A
     body: request.body,
     credentials: { busUser: user },
     signal,
+    batch: request.batch,
   };
 }

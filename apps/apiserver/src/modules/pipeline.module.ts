@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common';
 import { ResourceTable } from '@orrery/api';
 import { type Host, SystemClock } from '@orrery/runtime';
-import { BUS, HOST, MetricsRegistry, provide, provideClass, SUBJECTS, token } from '@orrery/service';
+import { BUS, HOST, MetricsRegistry, provide, SUBJECTS, token } from '@orrery/service';
 import { ApiAggregation } from '../aggregation/api-aggregation.ts';
 import { AuditBackends } from '../audit/audit-backends.ts';
 import { AuditTrail } from '../audit/audit-trail.ts';
@@ -125,7 +125,11 @@ const ROUTES = token<RequestRoutes>('ROUTES');
         return server;
       },
     ),
-    provideClass(BusFace, [BUS, SUBJECTS, RequestPipeline]),
+    provide(
+      BusFace,
+      [BUS, SUBJECTS, RequestPipeline, SERVER_CONFIG],
+      (bus, subjects, pipeline, { sharesObjects }) => new BusFace(bus, subjects, pipeline, sharesObjects),
+    ),
   ],
   exports: [AUDIT, FlowController, HTTPS, BusFace],
 })

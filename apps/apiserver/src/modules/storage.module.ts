@@ -57,9 +57,9 @@ export const STORE = token<KeyValueStore>('STORE');
     ),
     provide(
       RAW_STORE,
-      [ETCD_STORAGE, StorageMetrics, CONTEXT],
-      (etcd, metrics, { bus, subjects, host }) =>
-        etcd?.store ?? new BusKeyValueStore(new StorageConnection(bus, subjects, host), metrics),
+      [ETCD_STORAGE, StorageMetrics, CONTEXT, SERVER_CONFIG],
+      (etcd, metrics, { bus, subjects, host }, { sharesObjects }) =>
+        etcd?.store ?? new BusKeyValueStore(new StorageConnection(bus, subjects, host, sharesObjects), metrics),
     ),
     provide(STORE, [RAW_STORE, ENCRYPTION], (store, encryption) => encryption?.storeBefore(store) ?? store),
     provideClass(SnapshotServer, [RAW_STORE, CONTEXT]),

@@ -1,4 +1,5 @@
 import { notAcceptable, protobufMediaType } from '@orrery/api';
+import { BoundedMap } from '@orrery/runtime';
 
 /** What a client wants to read. */
 export interface OutputForm {
@@ -18,6 +19,14 @@ const encodings: Readonly<Record<string, OutputForm['encoding']>> = {
   '*/*': 'json',
   'application/yaml': 'yaml',
   [protobufMediaType]: 'protobuf',
+};
+
+/** Each client sends the same few headers. */
+const knownMax = 64;
+const knownLengthMax = 1_024;
+const knownForms = {
+  shapes: new BoundedMap<string, readonly OutputForm[]>(knownMax),
+  plain: new BoundedMap<string, readonly OutputForm[]>(knownMax),
 };
 
 interface Clause {
@@ -45,9 +54,10 @@ export function negotiateCustom(accept: string | undefined): OutputForm {
 }
 
 /** The forms in an `Accept` header that this server can write, best first. */
-export function acceptedForms(accept: string | undefined, shapes: 'shapes' | 'plain'): OutputForm[] {
+export function acceptedForms(accept: string | undefined, shapes: 'shapes' | 'plain'): readonly OutputForm[] {
   if (accept === undefined || accept.trim() === '') return [plainJson];
-  return parseAccept(accept).flatMap((clause) => formOf(clause, shapes) ?? []);
+  const read = () => parseAccept(accept).flatMap((clause) => formOf(clause, shapes) ?? []);
+  return accept.length > knownLengthMax ? read() : knownForms[shapes].useOrCreate(accept, read);
 }
 
 /** The clauses of an `Accept` header, best first. */

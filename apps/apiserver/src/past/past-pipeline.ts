@@ -7,7 +7,7 @@ import {
   storagePrefix,
 } from '@orrery/api';
 import type { Moment } from '@orrery/history';
-import { awaited, formatTime, type Host } from '@orrery/runtime';
+import { formatTime, type Host } from '@orrery/runtime';
 import { MetricsRegistry } from '@orrery/service';
 import type { TrustedAuthorities } from '../authentication/certificates/trusted-authorities.ts';
 import { Impersonation } from '../authentication/impersonation.ts';
@@ -62,7 +62,7 @@ export function pastPipeline(state: PastState, authorities?: TrustedAuthorities)
     authenticator: new RequestAuthenticator({ ...methods, ...(authorities && { authorities }) }),
     audit: undefined,
     impersonation: new Impersonation(authorizer),
-    flowGate: { pass: (_request, _target, _user, _headers, work) => awaited(work()) },
+    flowGate: { pass: (_request, _target, _user, _headers, work) => work() },
     authorizer,
     deadline: new RequestDeadline(host.timers),
     metrics: new RequestMetrics(metrics, host.clock, (...path) => catalog.find(...path) !== undefined),

@@ -1,5 +1,5 @@
 import { forbidden, type ResourceCatalog, type ResourceInfo, storedRowOf } from '@orrery/api';
-import { awaited, type Host, type Task, taskPromise, type Work } from '@orrery/runtime';
+import { awaited, type Eventually, type Host, runTask, type Task, taskPromise, type Work } from '@orrery/runtime';
 import type { AuditRecord, AuditTrail } from '../audit/audit-trail.ts';
 import type { Impersonation } from '../authentication/impersonation.ts';
 import { headerPairs } from '../authentication/request/header-pairs.ts';
@@ -25,6 +25,7 @@ import { isLongRunning } from '../request-info/long-running.ts';
 import { type PathRequest, type RequestInfo, requestInfoOf } from '../request-info/request-info.ts';
 import { requestSubject } from '../request-info/request-subject.ts';
 import type { RequestLogKeeper } from '../request-log/request-log-keeper.ts';
+import { createBatch, takesBatch } from './event-batch.ts';
 import type { RequestDeadline } from './request-deadline.ts';
 import { endRequestSpan, startRequestSpan } from './request-spans.ts';
 import { checkRoute } from './route-check.ts';
@@ -71,6 +72,8 @@ interface Exchange {
   readonly startedAt: number | undefined;
   /** Headers that its answer carries whatever it is. */
   readonly headers: Record<string, string>;
+  /** Where the audit policy has a rule for it. */
+  record: AuditRecord | undefined;
   /** After impersonation, once authorization has begun. */
   user: UserInfo | undefined;
   isAuthorized: boolean;
@@ -111,73 +114,63 @@ export class RequestPipeline {
       receivedAt,
       startedAt: this.host.spans?.now(),
       headers,
+      record: undefined,
       user: undefined,
       isAuthorized: false,
     };
     const finish = this.steps.metrics.begin(target, request.method, request.query, notes);
-    const response = yield* this.negotiated(request, exchange);
+    const { clockLinks, deadline } = this.steps;
+    const accept = request.header('accept');
+    const mayBeEncoded = acceptsOtherEncoding(accept, target) && !this.routes.isRemote(request.path);
+    let response: ApiResponse;
+    let user: UserInfo | undefined;
+    let follower: FollowerRequest | undefined;
+    try {
+      const authenticated = yield* awaited(this.authenticate(request, notes));
+      user = authenticated;
+      exchange.record = this.audit(request, exchange, user);
+      follower = clockLinks?.recognize(request, user);
+      if (clockLinks && follower?.opensLink) response = clockLinks.open(request, follower);
+      else response = yield* deadline.run(request, target, (timed) => this.impersonate(timed, exchange, authenticated));
+    } catch (error) {
+      // Who cannot be authenticated is written down as well.
+      if (user === undefined) exchange.record = this.audit(request, exchange, nobody);
+      response = this.failed(request, exchange, error);
+    }
+    if (clockLinks && follower)
+      response = yield* awaited(clockLinks.deliver(response, follower, isLongRunning(target)));
+    response = exchange.record?.answered(response) ?? response;
+    if (mayBeEncoded) response = yield* this.encoded(response, request, auditId);
     if (notes.span) endRequestSpan(notes.span, response.status);
     return finish({ ...withWarnings(response, notes), headers: { ...response.headers, ...headers } });
   }
 
-  /** Behind this point only watches are in protobuf. */
-  private *negotiated(request: ApiRequest, exchange: Exchange): Task<ApiResponse> {
-    const accept = request.header('accept');
-    const mayBeEncoded = acceptsOtherEncoding(accept, exchange.target) && !this.routes.isRemote(request.path);
-    const response = yield* this.answer(request, exchange);
-    if (!mayBeEncoded) return response;
+  /** Before this point only watches are in protobuf. */
+  private *encoded(response: ApiResponse, request: ApiRequest, auditId: string): Task<ApiResponse> {
     try {
-      return yield* awaited(inPreferredEncoding(response, accept, this.host.timers));
+      return yield* awaited(inPreferredEncoding(response, request.header('accept'), this.host.timers));
     } catch (error) {
-      this.host.logger.error('response could not be encoded', { error, path: request.path, auditId: exchange.auditId });
+      this.host.logger.error('response could not be encoded', { error, path: request.path, auditId });
       return errorResponse(error);
     }
   }
 
-  private *answer(request: ApiRequest, exchange: Exchange): Task<ApiResponse> {
-    let record: AuditRecord | undefined;
-    let response: ApiResponse;
-    let follower: FollowerRequest | undefined;
-    const { clockLinks, deadline } = this.steps;
-    try {
-      const user = yield* this.authenticated(request, exchange);
-      record = this.audit(request, exchange, user);
-      follower = clockLinks?.recognize(request, user);
-      if (clockLinks && follower?.opensLink) response = clockLinks.open(request, follower);
-      else
-        response = yield* deadline.run(request, exchange.target, (timed) =>
-          this.admitted(timed, exchange, user, record),
-        );
-    } catch (error) {
-      if (isUnexpected(error)) {
-        const { auditId } = exchange;
-        this.host.logger.error('request failed', { error, method: request.method, path: request.path, auditId });
-      }
-      this.noteFailure(request, exchange, error);
-      response = errorResponse(error);
+  private failed(request: ApiRequest, exchange: Exchange, error: unknown): ApiResponse {
+    const { target, user, isAuthorized, notes, auditId } = exchange;
+    if (isUnexpected(error))
+      this.host.logger.error('request failed', { error, method: request.method, path: request.path, auditId });
+    if (target.kind === 'resource' && user !== undefined) {
+      const stage = isAuthorized ? 'admission' : 'authorization';
+      this.steps.requestLog?.failed({ request, target, user, stage, content: notes.content, error });
     }
-    if (clockLinks && follower)
-      response = yield* awaited(clockLinks.deliver(response, follower, isLongRunning(exchange.target)));
-    return record?.answered(response) ?? response;
+    return errorResponse(error);
   }
 
-  private noteFailure(request: ApiRequest, { target, user, isAuthorized, notes }: Exchange, error: unknown): void {
-    if (target.kind === 'path' || user === undefined) return;
-    const stage = isAuthorized ? 'admission' : 'authorization';
-    this.steps.requestLog?.failed({ request, target, user, stage, content: notes.content, error });
-  }
-
-  /** Who cannot be authenticated is written down as well. */
-  private *authenticated(request: ApiRequest, exchange: Exchange): Task<UserInfo> {
-    try {
-      const { credentials, path, rawHeaders = [] } = request;
-      if (credentials.certificate) this.steps.certificateMetrics.presented(credentials.certificate);
-      const evidence = { ...credentials, path, headers: () => headerPairs(rawHeaders) };
-      return yield* awaited(this.steps.authenticator.authenticate(evidence, exchange.notes));
-    } catch (error) {
-      this.audit(request, exchange, nobody)?.answered(errorResponse(error));
-      throw error;
-    }
+  private authenticate({ credentials, path, rawHeaders = [] }: ApiRequest, notes: RequestNotes): Eventually<UserInfo> {
+    const { busUser, certificate, token } = credentials;
+    if (certificate) this.steps.certificateMetrics.presented(certificate);
+    const evidence = { busUser, certificate, token, path, headers: () => headerPairs(rawHeaders) };
+    return this.steps.authenticator.authenticate(evidence, notes);
   }
 
   private audit(request: ApiRequest, exchange: Exchange, user: UserInfo): AuditRecord | undefined {
@@ -190,16 +183,17 @@ export class RequestPipeline {
     });
   }
 
-  private *admitted(
-    request: ApiRequest,
-    exchange: Exchange,
-    authenticated: UserInfo,
-    record: AuditRecord | undefined,
-  ): Task<ApiResponse> {
+  private impersonate(request: ApiRequest, exchange: Exchange, authenticated: UserInfo): Work<ApiResponse> {
+    const impersonating = this.steps.impersonation.apply(authenticated, request);
+    if (impersonating === undefined) return this.enqueue(request, exchange, authenticated);
+    return impersonating.then((user) => {
+      exchange.record?.actsAs(user);
+      return runTask(this.enqueue(request, exchange, user));
+    });
+  }
+
+  private enqueue(request: ApiRequest, exchange: Exchange, user: UserInfo): Work<ApiResponse> {
     const { target, authorizedAs, headers, notes, startedAt } = exchange;
-    const impersonated = yield* awaited(this.steps.impersonation.apply(authenticated, request));
-    if (impersonated !== undefined) record?.actsAs(impersonated);
-    const user = impersonated ?? authenticated;
     const cause = target.kind === 'resource' ? this.steps.causes?.of(request, target, user) : undefined;
     const { spans } = this.host;
     notes.span = spans && startRequestSpan(spans, { request, target, user, cause, startedAt });
@@ -210,16 +204,9 @@ export class RequestPipeline {
         notes.waited(queuedAt, this.host.clock.now());
         return this.route(passed, exchange, user, cause);
       });
-    if (target.kind === 'path' || interceptor?.user !== user.name) return yield* pass(request);
-    const proceed = (query = request.query) => taskPromise(pass({ ...request, query }));
-    return yield* awaited(interceptor.intercept({ request, target, proceed }));
-  }
-
-  private *authorize({ authorizedAs, notes }: Exchange, user: UserInfo): Task<void> {
-    const decision = yield* awaited(this.steps.authorizer.decide(user, authorizedAs));
-    annotateDecision(notes, decision);
-    const refusal = refusalOf(decision, user, authorizedAs);
-    if (refusal !== undefined) throw refused(authorizedAs, refusal);
+    if (target.kind === 'path' || interceptor?.user !== user.name) return pass(request);
+    const proceed = (query = request.query) => Promise.resolve(runTask(pass({ ...request, query })));
+    return interceptor.intercept({ request, target, proceed });
   }
 
   private *route(
@@ -228,9 +215,12 @@ export class RequestPipeline {
     user: UserInfo,
     cause: ResourceContext['cause'],
   ): Task<ApiResponse> {
-    const { target, notes } = exchange;
+    const { target, authorizedAs, notes } = exchange;
     exchange.user = user;
-    yield* this.authorize(exchange, user);
+    const decision = yield* awaited(this.steps.authorizer.decide(user, authorizedAs));
+    if (exchange.record) annotateDecision(notes, decision);
+    const refusal = refusalOf(decision, user, authorizedAs);
+    if (refusal !== undefined) throw refused(authorizedAs, refusal);
     exchange.isAuthorized = true;
     const remote = this.routes.remote(request, user);
     if (remote !== undefined) return yield* awaited(remote);
@@ -243,7 +233,12 @@ export class RequestPipeline {
     const stored = this.storedForm(info);
     const onSent = this.steps.causes?.watcher(request, target, user);
     const onOpen = info.custom && this.steps.requestLog?.watcher(request, target, user);
-    return yield* awaited(this.routes.resource({ request, target, info, stored, user, notes, cause, onSent, onOpen }));
+    const context = { request, target, info, stored, user, notes, cause, onSent, onOpen };
+    const { batch } = request;
+    // The audit log and an interceptor want to see each Event in a request of its own.
+    if (batch && takesBatch(target, batch) && !exchange.record && this.steps.interceptor?.user !== user.name)
+      return yield* createBatch(context, batch, (one) => this.routes.resource(one), this.steps.causes);
+    return yield* awaited(this.routes.resource(context));
   }
 
   /** What the registry works on. A custom resource is worked on in the version of the request, and converted where it is read and written. */

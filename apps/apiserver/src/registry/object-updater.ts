@@ -38,7 +38,7 @@ export type Applied = (current: CurrentObject | undefined) => Promise<ApiObject>
 /** What the last attempt of an update has done. */
 interface UpdateAttempt {
   readonly undo: Undo[];
-  readonly takesFrozen: boolean;
+  readonly keepsOldFrozen: boolean;
   effect?: { object: ApiObject; old: ApiObject };
 }
 
@@ -64,7 +64,7 @@ export class ObjectUpdater {
       return yield* this.change(
         context,
         this.tracked(context, () => copyAsSent(object)),
-        isBuiltInStatus(context),
+        true,
       );
     } catch (error) {
       if (!(error instanceof MissingObject)) throw error;
@@ -74,7 +74,7 @@ export class ObjectUpdater {
 
   /** A PATCH. `patched` gives a decoded object, which has no part in common with the current one but for free-form JSON. */
   patch(context: ResourceContext, patched: Desired): Task<ChangeResult> {
-    return this.change(context, this.tracked(context, patched), isBuiltInStatus(context));
+    return this.change(context, this.tracked(context, patched), isFrozenSafe(context));
   }
 
   /** Another change that follows from the current state. */
@@ -119,7 +119,7 @@ export class ObjectUpdater {
   private *change(context: ResourceContext, desired: Desired, takesFrozen = false): Task<ChangeResult> {
     const { stored, target } = context;
     const options = { ...writeOptionsOf(context), takesFrozen };
-    const attempt: UpdateAttempt = { undo: [], takesFrozen };
+    const attempt: UpdateAttempt = { undo: [], keepsOldFrozen: takesFrozen && isBuiltInStatus(context) };
     const { undo } = attempt;
     const address = { stored, namespace: target.namespace, name: target.name };
     try {
@@ -152,7 +152,7 @@ export class ObjectUpdater {
     checkUid(object, current.object, context);
     const unconditional = strategyOf(context.stored).allowsUnconditionalUpdate;
     checkResourceVersion(object, context, current.revision, unconditional);
-    const old = attempt.takesFrozen ? current.object : copyJson(current.object);
+    const old = attempt.keepsOldFrozen ? current.object : copyJson(current.object);
     attempt.effect = { object, old };
     return yield* this.prepared(context, object, old, attempt.undo);
   }
@@ -248,6 +248,11 @@ function appliesEmptyMetadata(context: ResourceContext, object: ApiObject): bool
 /** The most frequent write. It takes everything but status and metadata from the old object, which therefore need not be copied, and compares as identical. */
 function isBuiltInStatus({ stored, target }: ResourceContext): boolean {
   return target.subresource === 'status' && stored.custom === undefined && stored.typeName !== '';
+}
+
+/** Decoding a built-in kind copies the patched object. A custom resource is pruned in place, and an overlay takes parts of the current object. */
+function isFrozenSafe({ stored, target }: ResourceContext): boolean {
+  return stored.custom === undefined && stored.typeName !== '' && ['', 'status'].includes(target.subresource);
 }
 
 /** An update that lets a deleted object go answers with the object that it asked for, as upstream does, and not with the last stored one. */

@@ -9,7 +9,7 @@ import {
   releaseOf,
   type Status,
 } from '@orrery/api';
-import { awaited, type Clock, runTask, type Task } from '@orrery/runtime';
+import { awaited, type Clock, runTask, type Task, type Work } from '@orrery/runtime';
 import { type ApiResponse, jsonResponse } from '../http/api-response.ts';
 import { negotiate, negotiateCustom } from '../negotiation/accept.ts';
 import { includeObjectOf, type Representation, representationOf } from '../negotiation/representation.ts';
@@ -74,25 +74,25 @@ export interface RegistryParts {
 export class ResourceHandler {
   constructor(private readonly parts: RegistryParts) {}
 
-  *handle(context: ResourceContext): Task<ApiResponse> {
-    if (isUnsafeDeletion(context.request, releaseOf(context.info))) return yield* awaited(this.deleteUnsafely(context));
+  handle(context: ResourceContext): Work<ApiResponse> {
+    if (isUnsafeDeletion(context.request, releaseOf(context.info))) return this.deleteUnsafely(context);
     switch (context.target.verb) {
       case 'get':
-        return this.represent(context).object(yield* awaited(this.parts.reader.get(context)));
+        return this.get(context);
       case 'list':
-        return yield* awaited(this.parts.reader.list(context, this.represent(context)));
+        return this.parts.reader.list(context, this.represent(context));
       case 'watch':
-        return yield* awaited(this.parts.watches.watch(context, this.represent(context)));
+        return this.parts.watches.watch(context, this.represent(context));
       case 'create':
-        return yield* this.create(context);
+        return this.create(context);
       case 'update':
-        return yield* this.update(context);
+        return this.update(context);
       case 'patch':
-        return yield* this.patch(context);
+        return this.patch(context);
       case 'delete':
-        return yield* awaited(this.delete(context));
+        return this.delete(context);
       case 'deletecollection':
-        return yield* awaited(this.deleteCollection(context));
+        return this.deleteCollection(context);
       default:
         throw methodNotAllowed(context.info, context.target.verb);
     }
@@ -100,6 +100,10 @@ export class ResourceHandler {
 
   represent(context: ResourceContext): Representation {
     return representationFor(context, this.parts.clock);
+  }
+
+  private async get(context: ResourceContext): Promise<ApiResponse> {
+    return this.represent(context).object(await this.parts.reader.get(context));
   }
 
   private *create(context: ResourceContext): Task<ApiResponse> {

@@ -17,6 +17,11 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 /** Never written: reading it costs storage nothing but the read index. */
 const revisionProbeKey = encoder.encode('/registry-revision');
+/** Made once: `fromPartial` allocates an empty buffer for each field of bytes. */
+const noCompare = storagev1.Compare.create();
+const noRange = storagev1.RangeRequest.create();
+const noDeletion = storagev1.DeleteRange.create();
+const noPut = storagev1.Put.create();
 
 type Operation = NonNullable<storagev1.Operation['operation']>;
 
@@ -82,7 +87,7 @@ export class BusKeyValueStore implements KeyValueStore {
   }
 
   private range(operation: string, key: string, request: Partial<storagev1.RangeRequest>) {
-    const value = storagev1.RangeRequest.fromPartial(request);
+    const value = { ...noRange, ...request };
     return this.metrics.timed(operation, key, () => this.connection.calling({ $case: 'range', value }, 'range'));
   }
 
@@ -96,15 +101,16 @@ export class BusKeyValueStore implements KeyValueStore {
     const keyBytes = Buffer.from(key);
     const transaction: storagev1.TxnRequest = {
       compare: [
-        storagev1.Compare.fromPartial({
+        {
+          ...noCompare,
           key: keyBytes,
           target: storagev1.Compare_Target.TARGET_MOD_REVISION,
           result: storagev1.Compare_Result.RESULT_EQUAL,
           number: modRevision,
-        }),
+        },
       ],
       success: [{ operation: operationOn(keyBytes) }, ...beside.map(besideOf)],
-      failure: [{ operation: { $case: 'range', value: storagev1.RangeRequest.fromPartial({ key: keyBytes }) } }],
+      failure: [{ operation: { $case: 'range', value: { ...noRange, key: keyBytes } } }],
     };
     const traceParent = beside.find((one) => one.traceParent !== undefined)?.traceParent;
     const { value } = yield* this.metrics.timed(name, key, () =>
@@ -122,11 +128,11 @@ function besideOf({ key, value }: BesideKey): storagev1.Operation {
 }
 
 function deleteOf(key: Uint8Array): Operation {
-  return { $case: 'deleteRange', value: storagev1.DeleteRange.fromPartial({ key }) };
+  return { $case: 'deleteRange', value: { ...noDeletion, key } };
 }
 
 function putOf(key: Uint8Array, value: Uint8Array, lease: LeaseId): Operation {
-  return { $case: 'put', value: storagev1.Put.fromPartial({ key, value, lease }) };
+  return { $case: 'put', value: { ...noPut, key, value, lease } };
 }
 
 function storedValue(kv: storagev1.KeyValue | undefined): StoredValue | undefined {

@@ -1,6 +1,6 @@
-import { type Bus, PayloadTooLargeError, type Subjects } from '@orrery/bus';
-import { encodeMessage, storagev1 } from '@orrery/proto';
-import { awaited, Backoff, type Host, type Milliseconds, type Task, taskPromise } from '@orrery/runtime';
+import type { Bus, Subjects } from '@orrery/bus';
+import { encodeMessage, shareMessage, storagev1 } from '@orrery/proto';
+import { awaited, Backoff, type Host, type Task, taskPromise } from '@orrery/runtime';
 import {
   FutureRevisionError,
   LeaseNotFoundError,
@@ -38,6 +38,7 @@ export class StorageConnection {
     bus: Bus,
     subjects: Subjects,
     private readonly host: Host,
+    private readonly sharesObjects = false,
   ) {
     this.route = new StorageRoute(bus, subjects, host);
   }
@@ -52,12 +53,14 @@ export class StorageConnection {
     expected: Case,
     traceParent?: string,
   ): Task<Answer<Case>> {
-    const request = encodeMessage(storagev1.Request, { requestId: this.host.ids.uuid(), operation, traceParent });
+    const message = { requestId: this.host.ids.uuid(), operation, traceParent };
+    const request = encodeMessage(storagev1.Request, message);
+    if (this.sharesObjects) shareMessage(request, message);
     const giveUpAt = this.host.clock.monotonic() + patienceMs;
-    const backoff = new Backoff(retryBackoff, this.host.random);
+    let backoff: Backoff | undefined;
     const isList = operation.$case === 'range' && operation.value.rangeEnd.length > 0;
     for (let timeoutMs = isList ? attemptTimeoutMs : firstAttemptTimeoutMs; ; timeoutMs = attemptTimeoutMs) {
-      const response = yield* this.attempt(request, timeoutMs);
+      const response = yield* this.route.request(request, timeoutMs);
       const result = response?.result;
       if (response !== undefined && result !== undefined && !isUnavailable(result)) {
         if (result.$case === 'error') throw errorOf(result.value);
@@ -67,18 +70,8 @@ export class StorageConnection {
         return { header: response.header, value: result.value as Answer<Case>['value'] };
       }
       if (this.host.clock.monotonic() >= giveUpAt) throw new StorageUnavailableError('storage does not answer');
+      backoff ??= new Backoff(retryBackoff, this.host.random);
       yield* awaited(this.host.timers.sleep(backoff.next()));
-    }
-  }
-
-  /** `undefined` where it is worth asking again. */
-  private *attempt(request: Uint8Array, timeoutMs: Milliseconds): Task<storagev1.Response | undefined> {
-    try {
-      return yield* this.route.request(request, timeoutMs);
-    } catch (error) {
-      if (error instanceof PayloadTooLargeError)
-        throw new ValueTooLargeError('too large for the bus', { cause: error });
-      throw error;
     }
   }
 }

@@ -1,11 +1,22 @@
-import { type Bus, BusClosedError, isUnanswered, NoResponderError, type Subjects } from '@orrery/bus';
-import { encodeMessage, storagev1 } from '@orrery/proto';
+import {
+  type Bus,
+  BusClosedError,
+  isUnanswered,
+  NoResponderError,
+  PayloadTooLargeError,
+  type Subjects,
+} from '@orrery/bus';
+import { decodeShared, encodeMessage, storagev1 } from '@orrery/proto';
 import { awaited, Backoff, type Host, type Milliseconds, type Task, type Timer } from '@orrery/runtime';
+import { ValueTooLargeError } from './storage-errors.ts';
 
 /** A request without a response after this may be waiting at a member that is frozen, cut off or out of space. */
 const overdueAfterMs = 250;
 const lookupBackoff = { initialMs: 100, maxMs: 400 };
 const lookupTimeoutMs = 1_000;
+
+/** Resolved without a value when it is abandoned. */
+type Attempt = PromiseWithResolvers<Uint8Array | undefined>;
 
 /**
  * Chooses the storage member for each request. At first the broker does, but it knows only which members are connected. While a request is overdue,
@@ -14,9 +25,10 @@ const lookupTimeoutMs = 1_000;
  */
 export class StorageRoute {
   private leader: { readonly member: string; readonly term: number } | undefined;
-  private readonly pending = new Set<AbortController>();
-  private readonly overdue = new Set<AbortController>();
+  private readonly pending = new Set<Attempt>();
+  private readonly overdue = new Set<Attempt>();
   private nextLookup: Timer | undefined;
+  private stopListening: (() => void) | undefined;
 
   constructor(
     private readonly bus: Bus,
@@ -24,25 +36,28 @@ export class StorageRoute {
     private readonly host: Host,
   ) {}
 
-  /** `undefined`: no response, or the route has changed; send it again with the same id. Throws the bus's other errors. */
+  /** `undefined`: no response, or the route has changed; send it again with the same id. Throws `ValueTooLargeError` and the bus's other errors. */
   *request(data: Uint8Array, timeoutMs: Milliseconds): Task<storagev1.Response | undefined> {
     const { leader } = this;
     const subject = leader === undefined ? this.subjects.kv() : this.subjects.kvMember(leader.member);
-    const attempt = new AbortController();
+    const attempt: Attempt = Promise.withResolvers();
     this.pending.add(attempt);
     // The request or its response may have gone with the old connection.
-    const stopListening = this.bus.onReconnect(() => attempt.abort());
+    this.stopListening ??= this.bus.onReconnect(() => this.abandonAll());
     const late = this.host.timers.after(overdueAfterMs, () => this.noteOverdue(attempt));
     try {
-      const answer = yield* awaited(this.bus.request(subject, data, { timeoutMs, signal: attempt.signal }));
-      const response = storagev1.Response.decode(answer);
+      this.bus.request(subject, data, { timeoutMs }).then(attempt.resolve, attempt.reject);
+      const answer = yield* awaited(attempt.promise);
+      if (answer === undefined) return undefined;
+      const response = decodeShared(storagev1.Response, answer);
       if (!isNotLeader(response)) return response;
     } catch (error) {
-      if (!attempt.signal.aborted && !isUnanswered(error)) throw error;
+      if (error instanceof PayloadTooLargeError)
+        throw new ValueTooLargeError('too large for the bus', { cause: error });
+      if (!isUnanswered(error)) throw error;
       if (!(error instanceof NoResponderError)) return undefined;
     } finally {
       late.cancel();
-      stopListening();
       this.pending.delete(attempt);
       this.overdue.delete(attempt);
       if (this.overdue.size === 0) this.nextLookup?.cancel();
@@ -52,7 +67,7 @@ export class StorageRoute {
     return undefined;
   }
 
-  private noteOverdue(attempt: AbortController): void {
+  private noteOverdue(attempt: Attempt): void {
     this.overdue.add(attempt);
     if (this.overdue.size === 1) this.keepLookingUp(new Backoff(lookupBackoff, this.host.random));
   }
@@ -75,7 +90,11 @@ export class StorageRoute {
     // A member that is cut off still names the leader of an earlier term.
     if (member === '' || term <= (this.leader?.term ?? 0)) return;
     this.leader = { member, term };
-    for (const attempt of [...this.pending]) attempt.abort();
+    this.abandonAll();
+  }
+
+  private abandonAll(): void {
+    for (const attempt of this.pending) attempt.resolve(undefined);
   }
 }
 

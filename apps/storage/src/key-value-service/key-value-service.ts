@@ -1,7 +1,8 @@
 import type { Bus, Subjects, Subscription } from '@orrery/bus';
-import { storagev1 } from '@orrery/proto';
+import { sharedMessage, shareMessage, storagev1 } from '@orrery/proto';
 import { type Clock, runTask, type SpanRecorder, type Task } from '@orrery/runtime';
 import type { RequestExecutor } from '../request-executor/request-executor.ts';
+import { holdsKeys } from '../state-machine/answered-requests.ts';
 import { decodeStorageRequest } from '../state-machine/put-request.ts';
 import { encodeResponse } from './encode-response.ts';
 
@@ -51,7 +52,8 @@ export class KeyValueService {
   *#serve(data: Uint8Array, mayForward: boolean): Task<Uint8Array> {
     const { clock, served } = this.parts;
     const startedAt = clock.monotonic();
-    const request = decodeStorageRequest(data);
+    const shared = sharedMessage<storagev1.Request>(data);
+    const request = shared ?? decodeStorageRequest(data);
     const { traceParent, operation } = request;
     const span =
       traceParent === undefined
@@ -66,6 +68,9 @@ export class KeyValueService {
     const reply = encodeResponse(response);
     const seconds = (clock.monotonic() - startedAt) / 1000;
     served({ request, response, requestBytes: data.length, responseBytes: reply.length, seconds });
-    return reply;
+    // Not with values, which are views of the store's slabs.
+    return shared && response.result?.$case === 'txn' && !holdsKeys(response.result)
+      ? shareMessage(reply, response)
+      : reply;
   }
 }

@@ -66,7 +66,7 @@ function cost(requestId: string, answer: Remembered): number {
   return OVERHEAD_BYTES + requestId.length + (typeof answer === 'string' ? 0 : answer.length);
 }
 
-function holdsKeys(result: StorageResult): boolean {
+export function holdsKeys(result: StorageResult): boolean {
   return result.$case === 'txn' && result.value.results.some(({ result: one }) => !isPlain(one));
 }
 

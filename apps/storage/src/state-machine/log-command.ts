@@ -1,4 +1,4 @@
-import type { storagev1 } from '@orrery/proto';
+import { sharedMessage, shareMessage, type storagev1 } from '@orrery/proto';
 import type { Milliseconds } from '@orrery/runtime';
 import { decodeStorageRequest, encodeStorageRequest } from './put-request.ts';
 
@@ -20,7 +20,8 @@ const HEAD_BYTES = 9;
 export function encodeRequest(time: Milliseconds, request: Uint8Array): Uint8Array {
   const bytes = head(KIND_REQUEST, time, request.length);
   bytes.set(request, HEAD_BYTES);
-  return bytes;
+  const shared = sharedMessage<storagev1.Request>(request);
+  return shared ? shareMessage(bytes, shared) : bytes;
 }
 
 /** A change that the leader itself wants, which nobody repeats. */
@@ -40,7 +41,7 @@ export function decodeCommand(data: Uint8Array): LogCommand | undefined {
   const time = viewOf(data).getFloat64(1);
   switch (data[0]) {
     case KIND_REQUEST:
-      return { kind: 'request', time, request: decodeStorageRequest(data.subarray(HEAD_BYTES)) };
+      return { kind: 'request', time, request: takeShared(data) ?? decodeStorageRequest(data.subarray(HEAD_BYTES)) };
     case KIND_EXPIRE_LEASES:
       return { kind: 'expire-leases', time };
     case KIND_SKIP_REVISIONS:
@@ -48,6 +49,13 @@ export function decodeCommand(data: Uint8Array): LogCommand | undefined {
     default:
       throw new UnknownCommandError(data[0] ?? 0);
   }
+}
+
+/** The Raft log may keep the entry for its followers, and should not keep the request twice. */
+function takeShared(data: Uint8Array): storagev1.Request | undefined {
+  const request = sharedMessage<storagev1.Request>(data);
+  if (request) shareMessage(data, undefined);
+  return request;
 }
 
 /** The log holds a command of a newer release; going on without it would make this member differ from the others. */

@@ -2,6 +2,7 @@ import type { ApiObject } from '../resource/resource-type.ts';
 import { parseExactJson } from '../schema/inexact-integers.ts';
 
 const metadataOpening = Buffer.from('"metadata":{');
+const leadingFields = { kind: undefined, apiVersion: undefined, metadata: undefined };
 const closingBrace = 0x7d;
 const encryptedOpening = Buffer.from('k8s:enc:');
 
@@ -15,9 +16,9 @@ export function encodeObject(object: ApiObject): Uint8Array {
 
 /** What `encodeObject` writes, as a shallow copy. */
 export function storedForm(object: ApiObject): ApiObject {
-  const { kind, apiVersion, metadata, ...rest } = object;
-  const { resourceVersion: _, ...kept } = metadata;
-  return { kind, apiVersion, metadata: kept, ...rest } as ApiObject;
+  const stored = { ...leadingFields, ...object };
+  stored.metadata = { ...object.metadata, resourceVersion: undefined as never };
+  return stored;
 }
 
 /** Does a stored value begin as all encrypted ones do? Only an API server can read it then. */
@@ -95,5 +96,5 @@ function textOf(bytes: Uint8Array): string {
 }
 
 function asBuffer(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

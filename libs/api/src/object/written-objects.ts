@@ -17,8 +17,10 @@ const resourcesMax = 64;
 
 interface Note {
   readonly stored: Uint8Array;
-  /** With the resourceVersion of the last lookup. */
-  object: ApiObject;
+  /** Without a resourceVersion. */
+  readonly object: ApiObject;
+  /** With that of the last lookup. */
+  served?: ApiObject | undefined;
 }
 
 /** By storage key. */
@@ -31,7 +33,7 @@ export function noteWrite(key: string, object: ApiObject, stored: Uint8Array, pr
   if (stored.length > objectBytesMax) return;
   const frozen = frozenCopy(storedForm(object), previous, lastOfKind.get(object.kind));
   if (frozen === undefined) return;
-  notes.set(key, { stored, object: frozen });
+  notes.set(key, { stored, object: frozen, served: undefined });
   lastOfKind.set(object.kind, frozen);
 }
 
@@ -40,11 +42,17 @@ export function writtenObject(key: string, served: Uint8Array, revision: number)
   const note = notes.get(key);
   if (note === undefined || !isSplicedForm(served, note.stored, revision)) return undefined;
   const resourceVersion = String(revision);
-  if (note.object.metadata.resourceVersion !== resourceVersion) {
-    const { resourceVersion: _, ...metadata } = note.object.metadata;
-    note.object = Object.freeze({ ...note.object, metadata: Object.freeze({ resourceVersion, ...metadata }) });
+  if (note.served?.metadata.resourceVersion !== resourceVersion) {
+    const metadata = Object.freeze(Object.assign({ resourceVersion }, note.object.metadata));
+    note.served = Object.freeze({ ...note.object, metadata });
   }
-  return note.object;
+  return note.served;
+}
+
+/** The frozen object that `stored` would be parsed to, if this process has recently written it. */
+export function writtenAs(key: string, stored: Uint8Array): ApiObject | undefined {
+  const note = notes.get(key);
+  return note && Buffer.compare(note.stored, stored) === 0 ? note.object : undefined;
 }
 
 /** Does an API server in this process share its objects? */

@@ -1,3 +1,4 @@
+import type { apiv1 } from '@orrery/proto';
 import type { Milliseconds } from '@orrery/runtime';
 
 /** One request to an API server, in the form that both ways of asking share. */
@@ -14,6 +15,8 @@ export interface ApiTransportRequest {
   readonly cause?: string | undefined;
   /** The value of the header `traceparent`. */
   readonly traceParent?: string | undefined;
+  /** Only the bus carries it. */
+  readonly batch?: apiv1.Batch | undefined;
 }
 
 /** The whole answer. Failures of the API are answers too: `status` 404 with a `Status` as body. */
@@ -26,6 +29,7 @@ export interface ApiTransportResponse {
   readonly body: Uint8Array;
   /** What `body` parses to, frozen; only from an API server in this process. */
   readonly object?: object | undefined;
+  readonly batch?: apiv1.BatchResult | undefined;
 }
 
 /** An answer whose body is read while it comes. Leaving the loop early ends it. */

@@ -1,4 +1,4 @@
-import { tooLarge } from '@orrery/api/objects';
+import { type Draft, Event, tooLarge } from '@orrery/api/objects';
 import {
   type Bus,
   isUnanswered,
@@ -7,7 +7,7 @@ import {
   RequestTimeoutError,
   type Subjects,
 } from '@orrery/bus';
-import { apiv1, encodeMessage } from '@orrery/proto';
+import { apiv1, decodeShared, encodeShared } from '@orrery/proto';
 import {
   awaited,
   type EagerIterator,
@@ -19,6 +19,7 @@ import {
   type Timers,
   taskPromise,
 } from '@orrery/runtime';
+import { causeText, type WriteCause } from '../cause/write-cause.ts';
 import {
   type ApiStreamOptions,
   type ApiTransport,
@@ -28,10 +29,11 @@ import {
   ApiUnreachableError,
   isForLease,
 } from './api-transport.ts';
-import { attachedObject } from './attached-object.ts';
 import { RequestGate } from './request-gate.ts';
+import { collectionPath } from './resource-path.ts';
 import { RestApiClient, type RestApiClientOptions } from './rest-api-client.ts';
 import { backoffAttemptsMax } from './retries.ts';
+import type { SharedChunk } from './shared-chunk.ts';
 
 export interface BusApiClientOptions extends RestApiClientOptions {
   readonly timers: Timers;
@@ -45,6 +47,29 @@ export class BusApiClient extends RestApiClient {
     const { timers, timeoutMs = 10_000, attemptsMax = backoffAttemptsMax } = options;
     super(new BusApiTransport(bus, subjects.api(user), timers, timeoutMs), timers, { ...options, attemptsMax });
   }
+
+  /**
+   * Creates `first` as `create` does, and offers `others` of its namespace in the same request. Returns for each of those whether it is stored; the rest
+   * is left to the caller.
+   */
+  *createEvents(first: Draft<Event>, others: readonly CausedEvent[]): Task<readonly boolean[]> {
+    const items = others.map(({ event, cause }) => ({
+      body: Buffer.from(JSON.stringify(withKind(event))),
+      cause: causeText(cause),
+    }));
+    const path = collectionPath(Event, first.metadata.namespace ?? '') + this.writeQuery();
+    const { batch } = yield* this.succeeding('POST', path, { body: withKind(first), batch: { items } });
+    return batch?.stored ?? [];
+  }
+}
+
+interface CausedEvent {
+  readonly event: Draft<Event>;
+  readonly cause: WriteCause;
+}
+
+function withKind(event: Draft<Event>): object {
+  return { ...event, apiVersion: 'v1', kind: 'Event' };
 }
 
 /** More would only wait at the API server, which turns away what its queues do not hold. */
@@ -67,30 +92,26 @@ export class BusApiTransport implements ApiTransport {
   }
 
   async open(request: ApiTransportRequest, options: ApiStreamOptions = {}): Promise<ApiTransportStream> {
-    let object: object | undefined;
-    const chunks = streamOf<apiv1.ResponseChunk>(
+    const chunks = streamOf<SharedChunk>(
       this.exchange(request, options, function* (data) {
-        object ??= attachedObject(data);
-        yield { value: apiv1.ResponseChunk.decode(data) };
+        yield { value: decodeShared(apiv1.ResponseChunk, data) };
       }),
     );
     const first = await chunks.next();
     if (first.done === true) throw new ApiUnreachableError(request.path, 'unknown');
-    const { status, contentType } = first.value;
+    const { status, contentType, object } = first.value;
     return { status, contentType, body: bodyOf(first.value, chunks), object };
   }
 
   private *whole(request: ApiTransportRequest): Task<ApiTransportResponse> {
-    const parts: apiv1.ResponseChunk[] = [];
-    let object: object | undefined;
+    const parts: SharedChunk[] = [];
     yield* this.exchange(request, {}, (data) => {
-      parts.push(apiv1.ResponseChunk.decode(data));
-      object = attachedObject(data);
+      parts.push(decodeShared(apiv1.ResponseChunk, data));
     });
     const [first] = parts;
     if (first === undefined) throw new ApiUnreachableError(request.path, 'unknown');
     const body = parts.length === 1 ? first.body : Buffer.concat(parts.map((part) => part.body));
-    return { status: first.status, warnings: first.warnings, body, object };
+    return { status: first.status, warnings: first.warnings, body, object: first.object, batch: first.batch };
   }
 
   /** Sends the request, and calls `take` with each encoded `ResponseChunk`. */
@@ -99,26 +120,24 @@ export class BusApiTransport implements ApiTransport {
     options: ApiStreamOptions,
     take: (data: Uint8Array) => undefined | Generator<Yielded, void, unknown>,
   ): Generator<Yielded | Promise<unknown>, void, unknown> {
-    const { method, path, contentType, accept = 'application/json', body, cause, traceParent } = request;
+    const {
+      method,
+      path,
+      contentType,
+      accept = 'application/json',
+      body,
+      cause = '',
+      traceParent = '',
+      batch,
+    } = request;
     const isWatch = options.silenceMaxMs !== undefined;
     const limit = isForLease(request) && !isWatch ? this.startLimit() : undefined;
     // A watch would keep its place for minutes.
     const isGated = limit === undefined && !isWatch;
     if (isGated) yield* awaited(this.gate.enter());
     try {
-      const data = encodeMessage(
-        apiv1.Request,
-        apiv1.Request.fromPartial({
-          method,
-          path,
-          contentType,
-          accept,
-          body,
-          cause,
-          traceParent,
-          userAgent: this.userAgent,
-        }),
-      );
+      const message = { method, path, contentType, accept, body, traceParent, cause, userAgent: this.userAgent, batch };
+      const data = encodeShared(apiv1.Request, message);
       const signal = limit?.signal ?? options.signal;
       // Also a server that has nothing to tell shows that it lives.
       const requestOptions = { timeoutMs: this.timeoutMs, signal, readsWhole: !isWatch };

@@ -25,7 +25,12 @@ import {
 import { causeText, type WriteCause } from '../cause/write-cause.ts';
 import { failureOf, isSuccess, readAnswer } from './api-answer.ts';
 import type { DeleteOptions, DynamicClient, ListOptions, Patch, PatchOptions, WriteOptions } from './api-client.ts';
-import { type ApiTransport, type ApiTransportRequest, wholeAnswer } from './api-transport.ts';
+import {
+  type ApiTransport,
+  type ApiTransportRequest,
+  type ApiTransportResponse,
+  wholeAnswer,
+} from './api-transport.ts';
 import type { ApiWatcher, WatchEvent, WatchOptions } from './api-watcher.ts';
 import { type Discovery, discoveryAccept, readDiscovery } from './discovery.ts';
 import { emitFieldWarnings } from './field-warnings.ts';
@@ -238,26 +243,31 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     return taskPromise(this.calling<R>(method, path, options));
   }
 
-  private *calling<R>(
+  private *calling<R>(method: ApiTransportRequest['method'], path: string, options: CallOptions = {}): Task<R> {
+    const { type } = options;
+    const response = yield* this.succeeding(method, path, options);
+    const result = this.sharesResults && response.object ? (response.object as R) : readAnswer<R>(response);
+    return type && isPortable(type) ? inVersionOf(type, result) : result;
+  }
+
+  /** Throws the `ApiError` of the last attempt. */
+  protected succeeding(
     method: ApiTransportRequest['method'],
     path: string,
-    { type, body, contentType = 'application/json', accept }: CallOptions = {},
-  ): Task<R> {
-    const traceParent = this.cause?.span?.traceParent();
-    const request =
-      body === undefined
-        ? { ...getRequest(path), method, accept, traceParent }
-        : {
-            method,
-            path,
-            contentType,
-            accept,
-            body: Buffer.from(JSON.stringify(body)),
-            cause: this.cause && causeText(this.cause),
-            traceParent,
-          };
-    const result = yield* this.repeated(method, () => this.send<R>(this.transportFor(type), request));
-    return type && isPortable(type) ? inVersionOf(type, result) : result;
+    { type, body, contentType = 'application/json', accept, batch }: CallOptions,
+  ): Task<ApiTransportResponse> {
+    const hasBody = body !== undefined;
+    const request = {
+      method,
+      path,
+      contentType: hasBody ? contentType : '',
+      accept,
+      body: hasBody ? Buffer.from(JSON.stringify(body)) : empty,
+      cause: hasBody ? this.cause && causeText(this.cause) : undefined,
+      traceParent: this.cause?.span?.traceParent(),
+      batch,
+    };
+    return this.repeated(method, () => this.send(this.transportFor(type), request));
   }
 
   private transportFor(type: GroupVersionResource | undefined): ApiTransport {
@@ -267,13 +277,12 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     return transport;
   }
 
-  private *send<R>(transport: ApiTransport, request: ApiTransportRequest): Task<R> {
+  private *send(transport: ApiTransport, request: ApiTransportRequest): Task<ApiTransportResponse> {
     const response = yield* awaited(transport.send(request));
     if (response.warnings?.length)
       emitFieldWarnings(`${request.method} ${request.path.split('?')[0]}`, response.warnings);
-    return this.sharesResults && response.object !== undefined && isSuccess(response.status)
-      ? (response.object as R)
-      : readAnswer<R>(response);
+    if (!isSuccess(response.status)) throw failureOf(response);
+    return response;
   }
 
   private async readList<T extends ApiObject>(
@@ -313,7 +322,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
     return { apiVersion: apiVersionOf(type), kind: this.kindOf(type), ...patch.body, metadata };
   }
 
-  private writeQuery(options: WriteOptions | undefined, force = false): string {
+  protected writeQuery(options?: WriteOptions, force = false): string {
     const { fieldManager = this.fieldManager, fieldValidation, dryRun } = options ?? {};
     const flags = { force: force ? 'true' : undefined, dryRun: dryRun ? 'All' : undefined };
     return queryText({ fieldManager, fieldValidation, ...flags });
@@ -347,6 +356,7 @@ interface CallOptions {
   readonly body?: object;
   readonly contentType?: string;
   readonly accept?: string;
+  readonly batch?: ApiTransportRequest['batch'];
 }
 
 const metadataAccept = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json';

@@ -12,6 +12,7 @@ import { BoundedMap } from '@orrery/runtime';
 /** An event of the registry log and the object that it carries. With `isShared`, all consumers in this process have the same two: never change them. */
 export class RegistryEvent {
   private parsed: ApiObject | undefined;
+  private noted: ApiObject | undefined;
 
   constructor(
     readonly event: registryv1.Event,
@@ -23,12 +24,17 @@ export class RegistryEvent {
     return isEncrypted(this.event.object);
   }
 
+  /** The frozen `object`, if this process has just written it. */
+  get written(): ApiObject | undefined {
+    const { event } = this;
+    this.noted ??= writtenObject(storageKeyOf(event), event.object, event.revision);
+    return this.noted;
+  }
+
   /** After the change; for a deletion the last state. Only where the event has one, in plain text. */
   get object(): ApiObject {
-    const { object, revision } = this.event;
-    this.parsed ??= this.isShared
-      ? (writtenObject(storageKeyOf(this.event), object, revision) ?? parseShared(object))
-      : parse(object);
+    const { object } = this.event;
+    this.parsed ??= this.isShared ? (this.written ?? parseShared(object)) : parse(object);
     return this.parsed;
   }
 }

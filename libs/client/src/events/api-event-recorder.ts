@@ -10,8 +10,9 @@ import {
 import { BusClosedError } from '@orrery/bus';
 import { awaited, type Host, type Logger, type Milliseconds, runTask, type Task } from '@orrery/runtime';
 import type { ApiClient } from '../api/api-client.ts';
+import { BusApiClient } from '../api/bus-api-client.ts';
 import { withCause, withSharedResults } from '../api/rest-api-client.ts';
-import { revisionOf } from '../cause/write-cause.ts';
+import { revisionOf, type WriteCause } from '../cause/write-cause.ts';
 import { CoalescedSync } from '../coalesced-sync/coalesced-sync.ts';
 import { EventCorrelator, type EventWrite } from './event-correlator.ts';
 import type { EventRecorder, EventType } from './event-recorder.ts';
@@ -22,7 +23,7 @@ const queueMax = 1000;
 /** Writes that may be sent at once; afterwards one each `writeInterval`, so that events never crowd out work. */
 const burstMax = 100;
 const writeInterval: Milliseconds = 20;
-/** Writes that are sent together, and so share the turns of the API server and one WAL write. */
+/** Writes that are sent together. They share one WAL write, and on the bus new Events share a request. */
 const batchMax = 16;
 
 export interface EventRecorderOptions {
@@ -94,7 +95,9 @@ export class ApiEventRecorder implements EventRecorder {
   private async sendAll(): Promise<void> {
     while (this.queue.size > 0) {
       await runTask(this.pace());
-      const sending = this.takeBatch().map((write) => runTask(this.send(write)));
+      const sending = requestsOf(this.takeBatch(), this.api instanceof BusApiClient).map((request) =>
+        runTask(this.send(...request)),
+      );
       for (const sent of sending) await sent;
     }
     if (this.droppedCount > 0) this.logger.warn('events were dropped', { count: this.droppedCount });
@@ -120,18 +123,34 @@ export class ApiEventRecorder implements EventRecorder {
     return batch;
   }
 
-  private *send(write: EventWrite): Task<void> {
+  /** Those of `others` that the server has not stored with `write` get a request each. */
+  private *send(write: EventWrite, ...others: EventWrite[]): Task<void> {
     const { namespace = '', name = '' } = write.event.metadata;
-    const subject = revisionOf({ metadata: write.event.involvedObject ?? {} });
-    const api = withCause(this.api, { controller: this.options.component, triggers: [], subject });
+    const api = withCause(this.api, this.causeOf(write));
+    let stored: readonly boolean[] = [];
     try {
-      if (write.write === 'create') yield* awaited(api.create(Event, write.event));
-      else yield* this.patch(api, write, { namespace, name });
+      if (write.write === 'patch') yield* this.patch(api, write, { namespace, name });
+      else if (others.length > 0 && api instanceof BusApiClient) {
+        const caused = others.map((other) => ({ event: other.event, cause: this.causeOf(other) }));
+        stored = yield* api.createEvents(write.event, caused);
+      } else yield* awaited(api.create(Event, write.event));
     } catch (error) {
-      if (isAlreadyExists(error)) return;
-      this.correlator.forget(write.id);
-      // The service has stopped: nothing that waits can be sent any more.
-      if (error instanceof BusClosedError) return this.queue.clear();
+      if (!isAlreadyExists(error)) this.giveUp(write, error);
+    }
+    const sending = others.filter((_, at) => !stored[at]).map((other) => runTask(this.send(other)));
+    for (const sent of sending) yield* awaited(sent);
+  }
+
+  private causeOf({ event }: EventWrite): WriteCause {
+    const subject = revisionOf({ metadata: event.involvedObject ?? {} });
+    return { controller: this.options.component, triggers: [], subject };
+  }
+
+  private giveUp(write: EventWrite, error: unknown): void {
+    this.correlator.forget(write.id);
+    // The service has stopped: nothing that waits can be sent any more.
+    if (error instanceof BusClosedError) this.queue.clear();
+    else {
       const expected = isForbidden(error) || isNotFound(error) || isInvalid(error);
       this.logger[expected ? 'debug' : 'warn']('event not stored', { error, reason: write.event.reason });
     }
@@ -150,6 +169,20 @@ export class ApiEventRecorder implements EventRecorder {
       yield* awaited(api.create(Event, write.event));
     }
   }
+}
+
+type EventRequest = [first: EventWrite, ...others: EventWrite[]];
+
+/** With `joins`, new Events of one namespace that follow each other share a request. */
+function requestsOf(writes: readonly EventWrite[], joins: boolean): EventRequest[] {
+  const requests: EventRequest[] = [];
+  for (const write of writes) {
+    const last = requests.at(-1);
+    const areNew = write.write === 'create' && last?.[0].write === 'create';
+    if (joins && areNew && last[0].event.metadata.namespace === write.event.metadata.namespace) last.push(write);
+    else requests.push([write]);
+  }
+  return requests;
 }
 
 /** What an event says of the object that it is about. */

@@ -1,4 +1,4 @@
-import { raftv1 } from '@orrery/proto';
+import { raftv1, sharedMessage, shareMessage } from '@orrery/proto';
 
 /** Format of the messages that this code sends. */
 export const WIRE_VERSION = 1;
@@ -21,8 +21,10 @@ export function encodedEntry(entry: raftv1.Entry): Uint8Array {
   if (bytes !== undefined) return bytes;
   const encoded = encodeEntry(entry);
   known[ENCODED] = encoded;
+  const command = sharedMessage(entry.data);
   // `data` is the last field of an entry.
   if (entry.data.length > 0) entry.data = encoded.subarray(encoded.length - entry.data.length);
+  if (command !== undefined) shareMessage(entry.data, command);
   return encoded;
 }
 

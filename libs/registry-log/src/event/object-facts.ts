@@ -1,3 +1,5 @@
+import type { ApiObject, Pod } from '@orrery/api/objects';
+
 /** What the registry log says about an object besides its bytes; empty where the object does not say. */
 export interface ObjectFacts {
   /** `apiVersion` without its group. */
@@ -20,6 +22,13 @@ export function readObjectFacts(stored: Uint8Array, withNodeName: boolean): Obje
     if (error instanceof SyntaxError) return NO_FACTS;
     throw error;
   }
+}
+
+/** The same from the parsed object. */
+export function factsOf(object: ApiObject, withNodeName: boolean): ObjectFacts {
+  const text = (value: unknown) => (typeof value === 'string' ? value : '');
+  const nodeName = withNodeName ? text((object as Partial<Pod>).spec?.nodeName) : '';
+  return { version: afterSlash(text(object.apiVersion)), uid: text(object.metadata.uid), nodeName };
 }
 
 function scanObject(scanner: JsonScanner, withNodeName: boolean): ObjectFacts {

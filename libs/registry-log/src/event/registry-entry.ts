@@ -1,10 +1,10 @@
-import { isEncrypted } from '@orrery/api/objects';
+import { isEncrypted, writtenAs } from '@orrery/api/objects';
 import type { LogEntry, Subjects } from '@orrery/bus';
 import { encodeMessage, registryv1 } from '@orrery/proto';
 import type { RevisionChange, RevisionValue } from '../source/revision-source.ts';
 import { causeKey } from './cause-key.ts';
 import { encodeEvent, type StoredObject } from './encode-event.ts';
-import { readObjectFacts } from './object-facts.ts';
+import { factsOf, readObjectFacts } from './object-facts.ts';
 import { routeKeyOf } from './object-route.ts';
 import { parseRegistryKey, type RegistryKey } from './registry-key.ts';
 
@@ -53,7 +53,8 @@ function objectEntry(
   const { group, resource, namespace, name } = key;
   const isPod = group === '' && resource === 'pods';
   const bytes = (current ?? previous)?.value ?? NO_BYTES;
-  const { version, uid, nodeName } = readObjectFacts(bytes, isPod);
+  const written = writtenAs(change.key, bytes);
+  const { version, uid, nodeName } = written ? factsOf(written, isPod) : readObjectFacts(bytes, isPod);
   const isReadable = !isEncrypted(bytes);
   const route = isReadable ? nodeName : routeBeside(change, changes);
   if (route === undefined) return undefined;

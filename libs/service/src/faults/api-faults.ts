@@ -7,6 +7,12 @@ import { type FaultedRequest, selectsRequest } from './request-filter.ts';
 const resourcePath =
   /^\/(?:api|apis\/([^/]+))\/[^/]+(?:\/namespaces\/([^/]+)(?=\/(?!status$|finalize$)))?\/([^/]+)(?:\/([^/]+))?(?:\/([^/]+))?/;
 
+/** Without its batch, so that a fault can strike each Event in a request of its own. */
+export function withoutBatch(data: Uint8Array): Uint8Array {
+  const request = apiv1.Request.decode(data);
+  return request.batch === undefined ? data : encodeMessage(apiv1.Request, { ...request, batch: undefined });
+}
+
 /** The answer to an `orrery.api.v1.Request`: that of `send`, or a refusal in its place. A refused request is not carried out. */
 export async function* withApiFaults(
   faults: ActiveFaults,

@@ -11,7 +11,7 @@ import {
 import { AbortedError, type Milliseconds } from '@orrery/runtime';
 import type { ServiceContext } from '../service.ts';
 import { type ActiveFault, type ActiveFaults, delayOf } from './active-faults.ts';
-import { withApiFaults } from './api-faults.ts';
+import { withApiFaults, withoutBatch } from './api-faults.ts';
 
 type Way = 'inbound' | 'outbound';
 
@@ -47,7 +47,8 @@ export class BusFaults {
     return reply;
   }
 
-  async *requestMany(subject: string, data: Uint8Array, options?: StreamRequestOptions): AsyncGenerator<Uint8Array> {
+  async *requestMany(subject: string, whole: Uint8Array, options?: StreamRequestOptions): AsyncGenerator<Uint8Array> {
+    const { data } = this.single({ subject, data: whole });
     const send = () => this.plain.bus.requestMany(subject, data, options);
     const copies = await this.inTime(this.cross('outbound', subject), subject, options);
     let isFirst = true;
@@ -88,7 +89,8 @@ export class BusFaults {
     return reply;
   }
 
-  async *stream(message: Message, signal: AbortSignal, handler: StreamHandler): AsyncGenerator<Uint8Array> {
+  async *stream(whole: Message, signal: AbortSignal, handler: StreamHandler): AsyncGenerator<Uint8Array> {
+    const message = this.single(whole);
     const copies = await this.orSilence(this.cross('inbound'));
     let isFirst = true;
     for await (const chunk of this.atApi(message, () => handler(message, signal))) {
@@ -141,6 +143,10 @@ export class BusFaults {
     if (copies > 0) return copies;
     await this.faults.wait(requestTimeout);
     throw new Error('a fault has lost the message');
+  }
+
+  private single(message: Message): Message {
+    return this.isOn('api', message) ? { ...message, data: withoutBatch(message.data) } : message;
   }
 
   private atApi(message: Message, send: () => AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {

@@ -1,0 +1,7 @@
+import type { apiv1 } from '@orrery/proto';
+
+/** A response chunk as `decodeShared` gives it within one process. */
+export interface SharedChunk extends apiv1.ResponseChunk {
+  /** What the response's body parses to, frozen. */
+  readonly object?: object | undefined;
+}
