@@ -1,10 +1,11 @@
 import type { Pod } from '@orrery/api/objects';
 import type { PluginSockets } from '@orrery/grpc/plugins';
 import type * as cri from '@orrery/proto/cri';
-import { type Disk, invariant } from '@orrery/runtime';
+import { invariant, MemoryDisk } from '@orrery/runtime';
 import type { LocalPodAccess } from '@orrery/service';
 import { hasMappedImage } from '../pod-lifecycle/pod-shape.ts';
 import { MemoryVolumes } from '../volumes/memory-volumes.ts';
+import { OnDemandDisk } from '../volumes/on-demand-disk.ts';
 import type { VolumeDriver } from '../volumes/volume-driver.ts';
 import type { LocalPodVolumes, ReadyVolume, VolumeOrder } from '../volumes/volume-plugin.ts';
 import type { ConfinedPath } from './confined-path.driver.ts';
@@ -14,6 +15,8 @@ import { VolumeDirectory } from './volume-directory.driver.ts';
 
 /** The volumes of a simulated node: in memory, but on disk for each pod with a mapped image. It outlives the node's kubelet and runtime. */
 export class SimulatedNodeVolumes implements LocalPodVolumes {
+  /** The volumes of the pods without a local binary. */
+  readonly memory = new OnDemandDisk(new MemoryDisk());
   /** What simulated containers read and write. Paths are relative to the kubelet's directory. */
   readonly disk: ReturnType<typeof mixedDisk>;
   /** By uid. */
@@ -22,15 +25,17 @@ export class SimulatedNodeVolumes implements LocalPodVolumes {
 
   constructor(
     private readonly node: string,
-    private readonly memory: Disk,
     private readonly localPods: LocalPodAccess & { readonly directory: string | undefined },
   ) {
-    this.disk = mixedDisk(memory, (path) => this.locate(`${this.kubeletFolder}/${path}`));
+    this.disk = mixedDisk(this.memory, (path) => this.locate(`${this.kubeletFolder}/${path}`));
   }
 
   driver(kubeletFolder: string, sockets: PluginSockets): VolumeDriver {
     this.kubeletFolder = kubeletFolder;
-    return mixedVolumes(new MemoryVolumes(this.memory, kubeletFolder, sockets), (path) => this.locate(path));
+    return {
+      ...mixedVolumes(new MemoryVolumes(this.memory, kubeletFolder, sockets), (path) => this.locate(path)),
+      setFill: (folder, fill) => this.memory.setFill(folder.slice(kubeletFolder.length + 1), fill),
+    };
   }
 
   needsDisk(pod: Pod): boolean {

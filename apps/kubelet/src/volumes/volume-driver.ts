@@ -1,5 +1,6 @@
 import type { PluginSockets } from '@orrery/grpc/plugins';
 import type { Mounter } from './mounter.ts';
+import type { Fill } from './on-demand-disk.ts';
 
 /** One file of a payload. Paths are relative to the volume and may have folders. */
 export interface PayloadFile {
@@ -45,6 +46,8 @@ export interface VolumeDriver {
   makeFolderInVolume?(path: string, volume: string): Promise<void>;
   /** Replaces all files of a volume at once: a reader sees the old set or the new one, never a mix. */
   writePayload(folder: string, files: readonly PayloadFile[], group?: number): Promise<void>;
+  /** Only where volumes are in memory: each read in `folder` waits for `fill`, until that is unset. */
+  setFill?(folder: string, fill: Fill | undefined): void;
   /** Writes one file in place, so that a bind mount of it sees the change. */
   writeFile(path: string, data: Uint8Array, mode: number): Promise<void>;
   /** Up to `bytesMax` bytes from the start; undefined where there is no such file. */

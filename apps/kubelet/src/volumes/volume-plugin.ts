@@ -16,6 +16,8 @@ export interface VolumePlugin {
   readonly name: string;
   matches(order: VolumeOrder): boolean;
   setUp(order: VolumeOrder): Promise<ReadyVolume>;
+  /** In place of `setUp`, for a volume in memory whose files can wait for a reader: the first `refresh` writes them. Undefined for the others. */
+  setUpEmpty?(order: VolumeOrder): Promise<ReadyFolder> | undefined;
   /** Brings a volume that is set up to what the API says now. */
   refresh?(order: VolumeOrder): Promise<void>;
   /** Called for each pod, before its folder is unmounted and removed. The pod's object may be gone. */

@@ -1,6 +1,15 @@
 import { deepEqual, type Pod, type Volume } from '@orrery/api/objects';
 import { describeGrpcError } from '@orrery/grpc/plugins';
-import { awaited, errorMessage, formatTime, holdTime, type Milliseconds, SmallMap, type Task } from '@orrery/runtime';
+import {
+  awaited,
+  errorMessage,
+  formatTime,
+  holdTime,
+  type Milliseconds,
+  SmallMap,
+  type Task,
+  unlessAborted,
+} from '@orrery/runtime';
 import { ClaimedVolumes } from './claimed-volumes.ts';
 import type { VolumeUsage } from './mounter.ts';
 import type { StorageOperations } from './storage-operations.ts';
@@ -32,6 +41,8 @@ export interface VolumeCount {
 
 interface MadeVolume extends Pick<VolumeOrder, 'volume' | 'claimed'> {
   readonly plugin: VolumePlugin;
+  /** Its directory, until a reader has had the files written. */
+  unread?: string | undefined;
 }
 
 /** Less than the time between two refreshes, so that each of them measures. */
@@ -81,7 +92,10 @@ export class VolumesOfPod {
     // A driver tells of an abnormal volume only when it is asked for figures.
     if ([...this.made.values()].some((made) => sourcesOf(made).csi)) this.measureIfDue();
     if (this.round !== undefined) return;
-    const volumes = [...this.made.values()].filter(({ plugin }) => plugin.refresh).map(({ volume }) => volume);
+    const volumes = [...this.made.values()].flatMap(({ plugin, volume, unread }) =>
+      plugin.refresh && !unread ? volume : [],
+    );
+    if (volumes.length === 0) return;
     await this.work(context, volumes, (order) => this.made.get(order.volume.name)?.plugin.refresh?.(order));
   }
 
@@ -116,7 +130,10 @@ export class VolumesOfPod {
       return false;
     }
     // The other plugins only forget what they have written.
-    for (const made of this.made.values()) if (!sourcesOf(made).csi) await made.plugin.tearDown?.(pod.metadata.uid);
+    for (const made of this.made.values()) {
+      this.markWritten(made);
+      if (!sourcesOf(made).csi) await made.plugin.tearDown?.(pod.metadata.uid);
+    }
     this.ready.clear();
     return true;
   }
@@ -170,9 +187,33 @@ export class VolumesOfPod {
     const plugin = this.plugins.find((one) => one.matches(order));
     if (plugin === undefined) throw new VolumeError('no volume plugin matched');
     this.tried.set(volume.name, plugin.name);
-    const ready = await this.operations.measure([plugin.name], 'volume_mount', () => plugin.setUp(order));
-    this.ready.set(volume.name, this.tools.localVolumes?.mount(order, ready) ?? ready);
-    this.made.set(volume.name, { plugin, volume, claimed: order.claimed });
+    const { driver, localVolumes } = this.tools;
+    const isInMemory = driver.setFill !== undefined && !localVolumes?.isOnDisk(pod.metadata.uid);
+    const empty = isInMemory ? plugin.setUpEmpty?.(order) : undefined;
+    const ready = await this.operations.measure([plugin.name], 'volume_mount', () => empty ?? plugin.setUp(order));
+    const made = { plugin, volume, claimed: order.claimed, unread: (await empty)?.path };
+    this.ready.set(volume.name, localVolumes?.mount(order, ready) ?? ready);
+    this.made.set(volume.name, made);
+    if (made.unread) this.fillOnRead(made, made.unread);
+  }
+
+  /** The reader does not wait for a kubelet that has stopped or crashed. */
+  private fillOnRead(made: MadeVolume, folder: string): void {
+    this.tools.driver.setFill?.(folder, () => unlessAborted(this.fill(made), this.tools.signal).catch(() => undefined));
+  }
+
+  private async fill(made: MadeVolume): Promise<void> {
+    while (this.round) await this.round;
+    if (!made.unread || !this.context || this.tools.signal.aborted) return;
+    await this.work(this.context, [made.volume], async (order) => {
+      await made.plugin.refresh?.(order);
+      this.markWritten(made);
+    });
+  }
+
+  private markWritten(made: MadeVolume): void {
+    if (made.unread) this.tools.driver.setFill?.(made.unread, undefined);
+    made.unread = undefined;
   }
 
   private tell(order: VolumeOrder, error: unknown): void {

@@ -17,7 +17,6 @@ import {
   invariant,
   MemoryDisk,
   realTimerHost,
-  subDisk,
 } from '@orrery/runtime';
 import { configured, type RunningService, type ServiceContext, type Startup, startService } from '@orrery/service';
 import type { AnyService, ServicePlan } from '../cluster-plan/service-plan.ts';
@@ -32,7 +31,7 @@ export class InProcessLinks {
   private readonly endpoints = new Map<string, InProcessCriEndpoint>();
   private readonly sockets = new Map<string, PluginSockets>();
   private readonly volumes = new Map<string, SimulatedNodeVolumes>();
-  private readonly nodeDisks = new Map<string, Disk>();
+  private readonly logDisks = new Map<string, Disk>();
 
   /** Without `launcher`, local pods cannot have namespaces. */
   constructor(private readonly launcher?: () => LauncherAccess) {}
@@ -69,9 +68,10 @@ export class InProcessLinks {
 
   /** Logs and volumes of a simulated node: gone with its pods, hence with the process. */
   nodeDisk(node: string, folder: 'logs' | 'volumes'): Disk {
-    const disk = this.nodeDisks.get(node) ?? new MemoryDisk();
-    this.nodeDisks.set(node, disk);
-    return subDisk(disk, folder);
+    if (folder === 'volumes') return this.nodeVolumes(node).memory;
+    const disk = this.logDisks.get(node) ?? new MemoryDisk();
+    this.logDisks.set(node, disk);
+    return disk;
   }
 
   /** Undefined while the cluster cannot have local pods. */
@@ -82,8 +82,7 @@ export class InProcessLinks {
 
   /** The volumes of a simulated node, including those of its local pods, which are on disk. */
   nodeVolumes(node: string): SimulatedNodeVolumes {
-    const volumes =
-      this.volumes.get(node) ?? new SimulatedNodeVolumes(node, this.nodeDisk(node, 'volumes'), this.localPods);
+    const volumes = this.volumes.get(node) ?? new SimulatedNodeVolumes(node, this.localPods);
     this.volumes.set(node, volumes);
     return volumes;
   }

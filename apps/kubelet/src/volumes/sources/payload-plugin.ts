@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Volume } from '@orrery/api/objects';
 import { holdTime, interned, SmallMap } from '@orrery/runtime';
 import type { PayloadFile } from '../volume-driver.ts';
-import type { VolumeOrder, VolumePlugin, VolumeTools } from '../volume-plugin.ts';
+import type { ReadyFolder, VolumeOrder, VolumePlugin, VolumeTools } from '../volume-plugin.ts';
 
 /** A source whose files the node writes. */
 export interface PayloadSource {
@@ -12,6 +12,8 @@ export interface PayloadSource {
   /** Kept off the disk. */
   readonly inMemory: boolean;
   files(order: VolumeOrder): Promise<PayloadFile[]>;
+  /** For a volume whose files can wait for a reader: rejects where a source is missing. Undefined for the others. */
+  check?(order: VolumeOrder): Promise<unknown> | undefined;
   forget?(podUid: string): void;
 }
 
@@ -23,6 +25,12 @@ export function payloadPlugin(
   /** Digests of what was last written, by pod uid, then by volume: an unchanged payload costs no look at the disk. */
   const written = new Map<string, SmallMap<string, string>>();
   const pathOf = ({ pod, volume }: VolumeOrder) => folders.volume(pod.metadata.uid, source.folder, volume.name);
+  const readyFolder = (order: VolumeOrder): ReadyFolder => ({
+    kind: 'folder',
+    path: interned(pathOf(order)),
+    readOnly: true,
+    isOfPod: true,
+  });
 
   async function refresh(order: VolumeOrder): Promise<void> {
     const { pod, volume } = order;
@@ -43,8 +51,9 @@ export function payloadPlugin(
     matches: ({ volume }) => volume[source.field] !== undefined,
     async setUp(order) {
       await refresh(order);
-      return { kind: 'folder', path: interned(pathOf(order)), readOnly: true, isOfPod: true };
+      return readyFolder(order);
     },
+    setUpEmpty: (order) => source.check?.(order)?.then(() => readyFolder(order)),
     refresh,
     tearDown(podUid) {
       written.delete(podUid);

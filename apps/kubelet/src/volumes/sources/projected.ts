@@ -1,16 +1,24 @@
 import type { VolumeProjection } from '@orrery/api/objects';
+import { BoundedMap, type Milliseconds } from '@orrery/runtime';
 import { tokenAccess } from '../token-access.ts';
 import type { PayloadFile } from '../volume-driver.ts';
 import { configMapFiles, downwardApiFiles, secretFiles } from '../volume-payload.ts';
 import type { VolumeOrder, VolumePlugin, VolumeTools } from '../volume-plugin.ts';
 import { payloadPlugin } from './payload-plugin.ts';
 import { PodCertificates } from './pod-certificates.ts';
+import { isServiceAccountVolume, runsScript } from './service-account-volume.ts';
 import { trustAnchors } from './trust-anchors.ts';
+
+/** How long a node trusts that a namespace still has `kube-root-ca.crt`, which a controller restores whenever it is deleted. */
+const rootCaAgeMax: Milliseconds = 60_000;
+const namespacesMax = 1_000;
 
 /** Several sources in one folder; of two files with one path the later counts. */
 export function projectedPlugin(tools: VolumeTools): VolumePlugin {
   const { api, objects, tokens } = tools;
   const certificates = new PodCertificates(tools);
+  /** By namespace, on the monotonic clock. */
+  const rootCaSeenAt = new BoundedMap<string, Milliseconds>(namespacesMax);
 
   async function filesOf(order: VolumeOrder, source: VolumeProjection, index: number): Promise<PayloadFile[]> {
     const { pod, volume } = order;
@@ -38,6 +46,15 @@ export function projectedPlugin(tools: VolumeTools): VolumePlugin {
     ];
   }
 
+  async function checkRootCa(order: VolumeOrder): Promise<void> {
+    const source = order.volume.projected?.sources?.find(({ configMap }) => configMap);
+    const { namespace = '' } = order.pod.metadata;
+    const now = tools.host.clock.monotonic();
+    if (!source || now - (rootCaSeenAt.get(namespace) ?? Number.NEGATIVE_INFINITY) < rootCaAgeMax) return;
+    await filesOf(order, source, 0);
+    rootCaSeenAt.set(namespace, now);
+  }
+
   return payloadPlugin(tools, {
     field: 'projected',
     folder: 'projected',
@@ -49,6 +66,7 @@ export function projectedPlugin(tools: VolumeTools): VolumePlugin {
       }
       return [...files.values()];
     },
+    check: (order) => (isServiceAccountVolume(order.volume) && !runsScript(order.pod) ? checkRootCa(order) : undefined),
     forget: (podUid) => certificates.forget(podUid),
   });
 }
