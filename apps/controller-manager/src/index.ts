@@ -8,9 +8,11 @@ export type { ControllerManagerConfig } from './config/controller-manager-config
 export { UnknownControllerError } from './config/controller-selection.ts';
 export { type ControllerDependencies, controllers } from './leading/controllers.ts';
 export { enabledControllers } from './leading/enabled-controllers.ts';
+export { firstPodCidrs } from './node-ipam/plan-pod-cidr.ts';
 export { ObjectGraph } from './object-graph/object-graph.ts';
 export { PersistentVolumeBinderReconciler } from './persistent-volume-binder/persistent-volume-binder.reconciler.ts';
 export type { ProvisionRequest, VolumePlugin } from './persistent-volume-binder/volume-plugin.ts';
+export { ttlAnnotations } from './ttl/plan-ttl.ts';
 export { certManagerAccount };
 
 /** kube-controller-manager: keeps the cluster as its objects say. */

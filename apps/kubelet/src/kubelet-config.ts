@@ -3,6 +3,7 @@ import type { CriEndpoint } from '@orrery/cri';
 import type { Disk, Milliseconds } from '@orrery/runtime';
 import type { LocalPodAccess, RunChecks, TracingConfig } from '@orrery/service';
 import type { Machine } from './node/machine.ts';
+import type { NodeAssignment } from './node/node-registration.ts';
 import type { ProbeNetwork } from './probes/probe-network.ts';
 import type { VolumeDriver } from './volumes/volume-driver.ts';
 import type { LocalPodVolumes } from './volumes/volume-plugin.ts';
@@ -50,6 +51,8 @@ export interface KubeletConfig extends ReleaseChoice {
   readonly runChecks?: RunChecks;
   /** Given a way to list the services that the kubelet knows, for a simulated network that leads to them. */
   readonly shareServices?: (list: () => readonly Service[]) => void;
+  /** For the first registration of a node in a new fleet. */
+  readonly assignment?: NodeAssignment | undefined;
   /** The kubelet's API for logs, exec, attach and port-forward; without it nothing listens. */
   readonly https?: KubeletHttpsConfig;
   /** Stands in for the machine's own, resource by resource: cpu, memory, pods, ephemeral-storage. */

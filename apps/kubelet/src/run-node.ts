@@ -37,7 +37,14 @@ export async function runNode(
   const { context, equipment, upkeep, sockets } = parts;
   const { statuses, volumes } = context;
   const registration = nodeRegistration(base, context, port, () => podCidr.again());
-  const lease = new NodeLease(host, api, config.nodeName, config.leaseIntervalMs ?? 10_000, () => registration.node);
+  const lease = new NodeLease(
+    host,
+    api,
+    config.nodeName,
+    config.leaseIntervalMs ?? 10_000,
+    () => registration.node,
+    config.assignment !== undefined,
+  );
   const podCidr: PodCidrHandover = new PodCidrHandover(node, cri, host.logger, () => registration.refresh());
   workers.onRuntimeBack = () => registration.refresh();
   equipment.plugins.changed = () => {
@@ -47,6 +54,7 @@ export async function runNode(
   equipment.drivers.healthChanged = () => {
     for (const uid of context.claimedDevices.holders()) workers.wake(uid);
   };
+  if (config.assignment) podCidr.assign(config.assignment.podCidrs);
   await startup.run(podCidr);
   await Promise.all([startup.run(registration), startup.run(statuses), startup.run(workers)]);
   await startup.run(lease);
@@ -91,6 +99,7 @@ function nodeRegistration(
     release: context.release,
     taints: [...policy.registerWithTaints, ...(config.hasCloudProvider ? [uninitializedTaint] : [])],
     labels: context.imported?.labels ?? config.labels ?? {},
+    assignment: config.assignment,
     nodeInfo: context.imported?.nodeInfo,
     facts,
     capacity,

@@ -4,6 +4,7 @@ import {
   AdjustableTime,
   adjustableHost,
   didYouMean,
+  forEachBounded,
   type Host,
   Life,
   type Logger,
@@ -31,6 +32,8 @@ interface TestLauncherParts extends Pick<TestClusterParts, 'plans' | 'disks' | '
 }
 
 const earlyStages: Readonly<Record<string, number>> = { storage: 0, apiserver: 1, 'container-runtime': 1 };
+/** Of nodes' services. More requests at once would only wait in the API server's queues, and outlive the young generation of the heap. */
+const startsMax = 32;
 
 /** Starts, stops and crashes the services of a test cluster, and owns their hosts and disks. An unknown instance is an error that lists the known ones. */
 export class TestLauncher {
@@ -65,10 +68,13 @@ export class TestLauncher {
 
   /** Starts stage by stage: a kubelet that started before its runtime would have to retry, and virtual time would pass. */
   async startAll(afterApiServers: () => Promise<void>): Promise<void> {
-    await this.startStage(0);
-    await this.startStage(1);
+    const inStage = (stage: number) => this.plans.filter(({ service }) => (earlyStages[service] ?? 2) === stage);
+    await this.startTogether(inStage(0));
+    await this.startTogether(inStage(1));
     await afterApiServers();
-    await this.startStage(2);
+    if (await this.links.assignNodes(this.host))
+      await this.startTogether(inStage(2).filter(({ service }) => service !== 'controller-manager'));
+    await this.startTogether(inStage(2).filter(({ unit }) => !this.lives.has(unit)));
   }
 
   async stopAll(): Promise<void> {
@@ -133,10 +139,14 @@ export class TestLauncher {
   }
 
   /** Waits for all even where one fails, so that each can be stopped. */
-  private async startStage(stage: number): Promise<void> {
-    const plans = this.plans.filter(({ service }) => (earlyStages[service] ?? 2) === stage);
-    const starts = await Promise.allSettled(plans.map(({ unit }) => this.start(unit)));
-    for (const start of starts) if (start.status === 'rejected') throw start.reason;
+  private async startTogether(plans: readonly ServicePlan[]): Promise<void> {
+    const start = ({ unit }: ServicePlan) => this.start(unit);
+    // A user's service may wait for any other.
+    const { bounded = [], others = [] } = Object.groupBy(plans, ({ role, definition }) =>
+      typeof role === 'object' && !definition ? 'bounded' : 'others',
+    );
+    const starts = await Promise.allSettled([...others.map(start), forEachBounded(bounded, startsMax, start)]);
+    for (const outcome of starts) if (outcome.status === 'rejected') throw outcome.reason;
   }
 
   /** `wait` may move time for the start. */

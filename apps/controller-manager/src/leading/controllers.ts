@@ -151,7 +151,8 @@ export const controllers: Readonly<Record<string, (from: ControllerDependencies)
   'node-lifecycle-controller': (from) =>
     new NodeLifecycleReconciler(
       from.informers,
-      events(from, 'node-controller'),
+      // One for each node at a start: paced, they would keep a large cluster from settling for many heartbeats.
+      new ApiEventRecorder(from.api, from.host, { component: 'node-controller', burstMax: 1_000 }),
       from.host.clock,
       release(from),
       from.metrics,

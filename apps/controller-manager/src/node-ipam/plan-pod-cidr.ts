@@ -27,6 +27,15 @@ export function freePodCidr(clusterCidr: string, taken: ReadonlySet<string>, sea
   }
 }
 
+/** The pod CIDRs of the first `nodes` nodes of a new cluster, as far as its ranges last. Commas separate those. */
+export function firstPodCidrs(clusterCidr: string, nodes: number): string[][] {
+  const ranges = clusterCidr.split(',').map((range) => parseCidr(range));
+  const count = Math.min(nodes, ...ranges.map(({ family, size }) => Number(size / nodeBlocks[family].size)));
+  return Array.from({ length: count }, (_, index) =>
+    ranges.map((range) => blockAt({ ...range, first: range.first + BigInt(index) * nodeBlocks[range.family].size })),
+  );
+}
+
 /** Whether `freePodCidr` could have returned this text. */
 export function isPlainBlock(cidr: string): boolean {
   return blockAt(parseLeniently(cidr)) === cidr;

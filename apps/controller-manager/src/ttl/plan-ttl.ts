@@ -1,3 +1,5 @@
+export const ttlAnnotation = 'node.alpha.kubernetes.io/ttl';
+
 /** Cluster sizes for which kubelets keep Secrets and ConfigMaps in their caches for so long. They overlap, so that a node more or less changes nothing. */
 const steps = [
   { from: 0, to: 100, seconds: 0 },
@@ -11,4 +13,9 @@ const steps = [
 export function ttlSeconds(nodes: number, current: number | undefined): number {
   const suiting = steps.filter(({ from, to }) => nodes >= from && nodes <= to);
   return (suiting.find(({ seconds }) => seconds === current) ?? suiting[0])?.seconds ?? 0;
+}
+
+/** Of each node of a cluster that begins with `nodes`. */
+export function ttlAnnotations(nodes: number): Record<string, string> {
+  return { [ttlAnnotation]: String(ttlSeconds(nodes, undefined)) };
 }

@@ -1,9 +1,7 @@
 import { Node, type ObjectKey } from '@orrery/api/objects';
 import type { Informer, Informers } from '@orrery/client';
 import { done, type Outcome, type ReconcileContext, Reconciler } from '@orrery/controller';
-import { ttlSeconds } from './plan-ttl.ts';
-
-const annotation = 'node.alpha.kubernetes.io/ttl';
+import { ttlAnnotation, ttlSeconds } from './plan-ttl.ts';
 
 /**
  * Tells kubelets how long they may keep Secrets and ConfigMaps before they ask again: the more nodes, the longer. Nodes get a new time with their next
@@ -29,11 +27,11 @@ export class TtlReconciler {
   async reconcile(key: ObjectKey, { api }: ReconcileContext): Promise<Outcome> {
     const node = this.nodes.lister.get(key);
     if (node === undefined) return done();
-    const told = node.metadata.annotations?.[annotation];
+    const told = node.metadata.annotations?.[ttlAnnotation];
     this.seconds = ttlSeconds(this.nodeCount, this.seconds ?? (told === undefined ? undefined : Number(told)));
     const wanted = String(this.seconds);
     if (told === wanted) return done();
-    await api.patch(Node, key, { type: 'merge', body: { metadata: { annotations: { [annotation]: wanted } } } });
+    await api.patch(Node, key, { type: 'merge', body: { metadata: { annotations: { [ttlAnnotation]: wanted } } } });
     return done();
   }
 }

@@ -13,13 +13,14 @@ export class NodeLease {
   private running: Promise<void> | undefined;
   private stopped = false;
 
-  /** `node`: the node's object, to own the lease. */
+  /** `node`: the node's object, to own the lease. `isNew`: there is no Lease yet. */
   constructor(
     private readonly host: Host,
     private readonly api: ApiClient,
     private readonly nodeName: string,
     private readonly intervalMs: Milliseconds,
     private readonly node: () => Node | undefined,
+    private isNew = false,
   ) {}
 
   /** Returns at once. */
@@ -50,7 +51,8 @@ export class NodeLease {
 
   private async renew(): Promise<void> {
     const renewTime = formatMicroTime(this.host.clock.now());
-    this.lease ??= await this.api.get(Lease, { namespace, name: this.nodeName });
+    if (!this.isNew) this.lease ??= await this.api.get(Lease, { namespace, name: this.nodeName });
+    this.isNew = false;
     if (!this.lease) {
       this.lease = await this.create(renewTime);
       return;

@@ -16,6 +16,12 @@ import type { MachineFacts } from './machine.ts';
 import type { NodeState } from './node-state.ts';
 import { allocatableOf, nodeStatus, nodeStatusPatch, runtimeProblem } from './node-status.ts';
 
+/** What controllers would add to a new Node. A node that registers with it is Ready from its first write. */
+export interface NodeAssignment {
+  readonly podCidrs: readonly string[];
+  readonly annotations: Readonly<Record<string, string>>;
+}
+
 export interface NodeRegistrationOptions {
   readonly release: KubernetesRelease;
   readonly nodeName: string;
@@ -25,6 +31,8 @@ export interface NodeRegistrationOptions {
   /** Of a new Node object only. */
   readonly taints: readonly Taint[];
   readonly labels: Readonly<Record<string, string>>;
+  /** Of the first Node object only: after a deletion, its CIDRs may be another node's. */
+  readonly assignment: NodeAssignment | undefined;
   readonly facts: MachineFacts;
   readonly nodeInfo?: NodeStatus['nodeInfo'];
   readonly capacity: Readonly<Record<string, string>>;
@@ -167,11 +175,14 @@ export class NodeRegistration {
       ...options.labels,
     };
     const annotations = { 'volumes.kubernetes.io/controller-managed-attach-detach': 'true' };
-    const metadata = { name: options.nodeName, labels, annotations };
-    const draft = { apiVersion: 'v1', kind: 'Node', metadata, spec: { taints: [...options.taints] }, status };
+    const assignment = this.reportedStatus ? undefined : options.assignment;
+    const metadata = { name: options.nodeName, labels, annotations: { ...annotations, ...assignment?.annotations } };
+    const cidrs = assignment && { podCIDR: assignment.podCidrs[0], podCIDRs: [...assignment.podCidrs] };
+    const draft = { apiVersion: 'v1', kind: 'Node', metadata, spec: { ...cidrs, taints: [...options.taints] }, status };
     try {
       this.current = await api.create(Node, draft);
       this.events.event(this.current, 'Normal', 'Starting', 'Starting kubelet.');
+      if (assignment && isReady(status)) this.tell('NodeReady');
       if (this.current.status.conditions?.length) return;
     } catch (error) {
       if (!isAlreadyExists(error)) throw error;

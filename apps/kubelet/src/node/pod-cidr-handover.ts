@@ -27,6 +27,11 @@ export class PodCidrHandover {
     await this.work;
   }
 
+  /** For CIDRs that the node is about to register with. */
+  assign(podCidrs: readonly string[]): void {
+    this.work = this.work.then(() => this.handOver(podCidrs.join(',')));
+  }
+
   /** The runtime answers and has no network: it may have been started anew, and not know the range. */
   again(): void {
     const podCidr = this.handedOver;

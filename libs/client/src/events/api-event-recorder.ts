@@ -33,6 +33,8 @@ export interface EventRecorderOptions {
   readonly hostName?: string;
   /** Gives the events the fields of `events.k8s.io`, as the scheduler's have. Default: those of the core group. */
   readonly series?: SeriesReporter;
+  /** Writes that may be sent at once. Default: 100. */
+  readonly burstMax?: number;
 }
 
 /**
@@ -107,7 +109,8 @@ export class ApiEventRecorder implements EventRecorder {
   /** Waits until one write may be sent. */
   private *pace(): Task<void> {
     const now = this.host.clock.monotonic();
-    this.usedUntil = Math.max(this.usedUntil, now - burstMax * writeInterval) + writeInterval;
+    const burst = (this.options.burstMax ?? burstMax) * writeInterval;
+    this.usedUntil = Math.max(this.usedUntil, now - burst) + writeInterval;
     if (this.usedUntil > now) yield* awaited(this.host.timers.sleep(this.usedUntil - now));
   }
 

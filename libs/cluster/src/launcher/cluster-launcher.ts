@@ -145,17 +145,25 @@ export class ClusterLauncher {
     const services: Unit[] = [];
     for (const plan of this.parts.plans) services.push(await this.unitOf(plan, this.links));
     this.units.push(...services);
+    let late: Unit[] = [];
     for (const group of predecessor ? services.map((unit) => [unit]) : startGroups(services)) {
-      await startup.run({
-        start: async () => void (await Promise.all(group.map((unit) => unit.start()))),
-        stop: async () => void (await Promise.all(group.map((unit) => unit.stop()))),
-      });
-      if (group.includes(services.findLast(({ service }) => service === 'apiserver') as Unit))
-        await this.parts.afterApiServers?.();
+      await this.startTogether(group.filter((unit) => !late.includes(unit)));
+      if (!group.includes(services.findLast(({ service }) => service === 'apiserver') as Unit)) continue;
+      await this.parts.afterApiServers?.();
+      if (!this.parts.processes && !predecessor && (await this.links.assignNodes(this.parts.host)))
+        late = services.filter(({ service }) => service === 'controller-manager');
     }
+    await this.startTogether(late);
     if (predecessor === undefined) return;
     await predecessor.endAll();
     await this.broker?.forgetPredecessor();
+  }
+
+  private async startTogether(group: readonly Unit[]): Promise<void> {
+    await this.startup.run({
+      start: async () => void (await Promise.all(group.map((unit) => unit.start()))),
+      stop: async () => void (await Promise.all(group.map((unit) => unit.stop()))),
+    });
   }
 
   /** Stops everything in the reverse order of its start. */

@@ -8,12 +8,19 @@ import {
 } from '@orrery/container-runtime';
 import { InProcessCriEndpoint } from '@orrery/cri';
 import { MemoryPluginSockets, type PluginSockets } from '@orrery/grpc/plugins';
-import { kubeletProcess, SimulatedNodeVolumes, simulatedMachine, VolumeDirectory } from '@orrery/kubelet';
+import {
+  kubeletProcess,
+  type NodeAssignment,
+  SimulatedNodeVolumes,
+  simulatedMachine,
+  VolumeDirectory,
+} from '@orrery/kubelet';
 import {
   type AdjustableTime,
   adjustableHost,
   type Disk,
   type Host,
+  holdTime,
   invariant,
   MemoryDisk,
   realTimerHost,
@@ -22,6 +29,9 @@ import { configured, type RunningService, type ServiceContext, type Startup, sta
 import type { AnyService, ServicePlan } from '../cluster-plan/service-plan.ts';
 import { services } from '../services.ts';
 import type { LauncherAccess } from './service-discovery.ts';
+
+/** Up to this size, simulated nodes register step by step as upstream's do, which costs each four more writes. */
+const unassignedNodesMax = 10;
 
 /** What the services of one process share although they are services of their own. */
 export class InProcessLinks {
@@ -32,6 +42,7 @@ export class InProcessLinks {
   private readonly sockets = new Map<string, PluginSockets>();
   private readonly volumes = new Map<string, SimulatedNodeVolumes>();
   private readonly logDisks = new Map<string, Disk>();
+  private assignments = new Map<string, NodeAssignment>();
 
   /** Without `launcher`, local pods cannot have namespaces. */
   constructor(private readonly launcher?: () => LauncherAccess) {}
@@ -41,6 +52,28 @@ export class InProcessLinks {
     invariant(this.launcher !== undefined, 'local pods need a launcher');
     const { discoverServices } = await import('./service-discovery.ts');
     return discoverServices(this.launcher(), startup, clusterDnsIp);
+  }
+
+  /**
+   * Lets the simulated nodes of a large new cluster register with their pod CIDRs. Call it once the API servers run. If it resolves with true, the
+   * controller manager must start after the kubelets: it would assign those CIDRs to others, and a TTL for fewer nodes.
+   */
+  async assignNodes(host: Host): Promise<boolean> {
+    const launcher = this.launcher?.();
+    const nodes = (launcher?.plans ?? []).flatMap((plan) =>
+      plan.service === 'kubelet' && isOfSimulatedNode(plan) ? plan.settings.nodeName : [],
+    );
+    if (!launcher || nodes.length <= unassignedNodesMax) return false;
+    const { nodeAssignments } = await holdTime(host.timers, import('./node-assignments.ts'));
+    this.assignments = await nodeAssignments(nodes, launcher, host);
+    return this.assignments.size > 0;
+  }
+
+  /** Only for the first start of the node's kubelet. */
+  takeAssignment(node: string): NodeAssignment | undefined {
+    const assignment = this.assignments.get(node);
+    this.assignments.delete(node);
+    return assignment;
   }
 
   /** The services that a node's kubelet knows: simulated pods look for each other by them. */
@@ -191,6 +224,7 @@ async function kubeletConfig(plan: Extract<ServicePlan, { service: 'kubelet' }>,
     localVolumes: links.nodeVolumes(nodeName),
     localPods: links.localPods,
     machine: simulatedMachine,
+    assignment: links.takeAssignment(nodeName),
     probeNetwork: simulatedProbeNetwork(links.simulatedNetwork),
     shareServices: (list: () => readonly Service[]) => links.shareServices(nodeName, list),
   };

@@ -1,0 +1,48 @@
+import { afterEach, expect, it } from '@jest/globals';
+import { Event, Node } from '@orrery/api/objects';
+import { startCluster, type TestCluster } from '@orrery/testing';
+import { conditionOf, NodePods, nodeKey } from './node-pods.fixture.ts';
+
+const nodes = 11;
+let cluster: TestCluster;
+afterEach(() => cluster.close());
+
+async function podCidrs(): Promise<Record<string, string | undefined>> {
+  const { items } = await cluster.api.list(Node);
+  return Object.fromEntries(items.map(({ metadata, spec }) => [metadata.name, spec.podCIDR]));
+}
+
+it('registers the nodes of a large cluster Ready, and leaves later CIDRs to the controller', async () => {
+  cluster = await startCluster({ nodes });
+  await cluster.settle();
+  const blocks = Array.from({ length: nodes }, (_, at) => [`node-${at + 1}`, `10.244.${at}.0/24`]);
+  expect(await podCidrs()).toEqual(Object.fromEntries(blocks));
+  for (const { metadata, spec, status } of (await cluster.api.list(Node)).items) {
+    expect(metadata.annotations?.['node.alpha.kubernetes.io/ttl']).toBe('0');
+    expect([spec.taints, conditionOf(status, 'Ready')?.status]).toEqual([undefined, 'True']);
+  }
+  // The one write after the create removes the not-ready taint.
+  const patches = cluster.metrics('apiserver-1').match(/(?<=^apiserver_request_total\{verb="PATCH".*"nodes".* )\d+$/gm);
+  expect(patches).toEqual([String(nodes)]);
+  const events = (await cluster.api.list(Event)).items.filter(({ involvedObject }) => involvedObject.name === 'node-2');
+  expect(events.map(({ reason }) => reason).sort()).toEqual(['NodeReady', 'RegisteredNode', 'Starting']);
+  const pods = new NodePods(cluster);
+  await pods.create('web', {}, { nodeName: 'node-3' });
+  expect((await pods.statusAfter('1s', 'web')).podIP).toMatch(/^10\.244\.2\./);
+
+  await cluster.api.delete(Node, nodeKey);
+  await cluster.settle();
+  await cluster.api.create(Node, { metadata: { name: 'other' } });
+  await cluster.time.advance('15s');
+  expect(await podCidrs()).toMatchObject({ other: '10.244.0.0/24', 'node-1': '10.244.11.0/24' });
+
+  const before = await podCidrs();
+  await using fork = await cluster.fork();
+  await fork.settle();
+  expect((await fork.api.get(Node, nodeKey))?.spec.podCIDR).toBe(before['node-1']);
+});
+
+it('assigns no CIDR without the node-ipam controller', async () => {
+  cluster = await startCluster({ nodes, controllers: ['*', '-node-ipam-controller'] });
+  expect(Object.values(await podCidrs())).toEqual(Array(nodes).fill(undefined));
+});
