@@ -45,39 +45,45 @@ function shared(value: unknown, first: unknown, second: unknown): unknown {
 
 function sharedItems(items: readonly unknown[], first?: readonly unknown[], second?: readonly unknown[]): unknown {
   const copy = items.slice();
-  for (let at = 0; at < copy.length; at++) copy[at] = shared(copy[at], first?.[at], second?.[at]);
-  if (first && isSameList(copy, first)) return first;
-  return second && isSameList(copy, second) ? second : Object.freeze(copy);
+  let isFirst = first?.length === copy.length;
+  let isSecond = second?.length === copy.length;
+  for (let at = 0; at < copy.length; at++) {
+    const item = shared(copy[at], first?.[at], second?.[at]);
+    isFirst &&= item === first?.[at];
+    isSecond &&= item === second?.[at];
+    copy[at] = item;
+  }
+  return isFirst ? first : isSecond ? second : Object.freeze(copy);
 }
 
 function sharedFields(fields: Fields, first?: Fields, second?: Fields): unknown {
   if (typeof fields.toJSON === 'function') throw notPlain;
   const names: string[] = [];
   const values: unknown[] = [];
+  let isFirst = first !== undefined;
+  let isSecond = second !== undefined;
   for (const name in fields) {
     const field = fields[name];
     if (field === undefined) continue;
     if (name === '__proto__') throw notPlain;
+    const ofFirst = first?.[name];
+    const ofSecond = second?.[name];
+    const value = shared(field, ofFirst, ofSecond);
+    isFirst &&= value === ofFirst;
+    isSecond &&= value === ofSecond;
     names.push(name);
-    values.push(shared(field, first?.[name], second?.[name]));
+    values.push(value);
   }
-  if (first && hasExactly(first, names, values)) return first;
-  if (second && hasExactly(second, names, values)) return second;
+  if (isFirst && hasExactly(first, names)) return first;
+  if (isSecond && hasExactly(second, names)) return second;
   const copy: Record<string, unknown> = {};
   for (let at = 0; at < names.length; at++) copy[names[at] as string] = values[at];
   return Object.freeze(copy);
 }
 
-function isSameList(a: readonly unknown[], b: readonly unknown[]): boolean {
-  return a.length === b.length && a.every((item, at) => item === b[at]);
-}
-
-function hasExactly(fields: Fields, names: readonly string[], values: readonly unknown[]): boolean {
+function hasExactly(fields: Fields | undefined, names: readonly string[]): boolean {
   let at = 0;
-  for (const name in fields) {
-    if (name !== names[at] || fields[name] !== values[at]) return false;
-    at += 1;
-  }
+  for (const name in fields) if (name !== names[at++]) return false;
   return at === names.length;
 }
 

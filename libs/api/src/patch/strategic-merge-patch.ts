@@ -65,6 +65,11 @@ function inMergeOrder(fields: ReadonlyMap<string, Field>): [string, Field][] {
   return [...fields].sort(([a], [b]) => rank(a) - rank(b));
 }
 
+/** An assignment to `__proto__` would change the prototype. */
+function isPlainName(name: string): boolean {
+  return !name.startsWith('$') && name !== '__proto__';
+}
+
 class StrategicMerge {
   /** The list items that were merged anew because the patch names their key more than once. */
   private readonly repeats = new JsonTally();
@@ -73,6 +78,8 @@ class StrategicMerge {
   constructor(private readonly remains?: Map<JsonValue, JsonValue>) {}
 
   object(original: JsonObject, patch: JsonObject, schema: PatchSchema): JsonObject {
+    const names = Object.keys(patch);
+    if (this.remains === undefined && names.every(isPlainName)) return this.plain(original, patch, names, schema);
     if (hasPatchDirective(patch)) return this.replacement(patch);
     const { retainKeys, elementOrders = [], rest } = readDirectives(patch);
     const fields = Object.entries(original);
@@ -94,6 +101,18 @@ class StrategicMerge {
       else merged.set(key, result);
     }
     return Object.fromEntries(merged);
+  }
+
+  /** Most objects of a patch have no directive. */
+  private plain(original: JsonObject, patch: JsonObject, names: readonly string[], schema: PatchSchema): JsonObject {
+    const merged: Record<string, Field> = { ...original };
+    for (const name of names) {
+      const before = Object.hasOwn(original, name) ? original[name] : undefined;
+      const result = this.field(name, before, patch[name], schema, false);
+      if (result === undefined) delete merged[name];
+      else merged[name] = result;
+    }
+    return merged as JsonObject;
   }
 
   private replacement(patch: JsonObject): JsonObject {
