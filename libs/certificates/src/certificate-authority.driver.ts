@@ -1,18 +1,35 @@
-import { createPrivateKey, generateKeyPairSync, type KeyObject, webcrypto, X509Certificate } from 'node:crypto';
+import {
+  createHash,
+  createPrivateKey,
+  generateKeyPairSync,
+  KeyObject,
+  randomBytes,
+  sign,
+  webcrypto,
+  X509Certificate,
+} from 'node:crypto';
 import { isIPv4, isIPv6 } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import { type Clock, type Milliseconds, SystemClock } from '@orrery/runtime';
-import type * as X509 from '@peculiar/x509';
-import { authorityLifetime, isLeafDue, leafLifetime } from './certificate-life.ts';
 import {
-  alternativeNames,
+  type AlternativeName,
   authorityKeyIdentifier,
-  type CertificateTerms,
-  subjectName,
-  usageExtensions,
-} from './certificate-parts.ts';
+  basicConstraints,
+  type CertificateSigner,
+  distinguishedName,
+  extendedKeyUsage,
+  type IssuerFields,
+  issuerFields,
+  keyBits,
+  keyUsage,
+  signedCertificate,
+  subjectAlternativeName,
+  subjectKeyIdentifier,
+} from './certificate-der.ts';
+import { authorityLifetime, isLeafDue, leafLifetime } from './certificate-life.ts';
+import { alternativeNames, type CertificateTerms } from './certificate-parts.ts';
 import type { KeyPair } from './key-pair.ts';
-import type { SigningRequest } from './signing-request.ts';
+import { commonNameType, organizationType, type SigningRequest } from './signing-request.ts';
 import { x509Library } from './x509-library.ts';
 
 /** Who a certificate is for. In Kubernetes the common name is the user and the organizations are its groups. */
@@ -26,28 +43,27 @@ export interface Subject {
 }
 
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
-/** Of authorities that others have made, as kubeadm does. */
-const rsaAlgorithm = { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256' };
+const serverAuthentication = '1.3.6.1.5.5.7.3.1';
 const clientAuthentication = '1.3.6.1.5.5.7.3.2';
 const day: Milliseconds = 86_400_000;
 
 /** What an authority signs with. */
-interface Signer {
-  readonly certificate: X509.X509Certificate;
-  readonly key: webcrypto.CryptoKey;
+interface Issuer extends IssuerFields {
+  readonly notBefore: Milliseconds;
+  readonly signer: CertificateSigner;
 }
 
-/** Whom a certificate is for, in the library's words. */
+/** Whom a certificate is for. The buffers are DER. */
 interface Holder {
-  readonly subject: X509.Name;
-  readonly names: readonly X509.JsonGeneralName[];
-  readonly publicKey: X509.PublicKeyType;
+  readonly subject: Buffer;
+  readonly names: readonly AlternativeName[];
+  readonly publicKey: Buffer;
 }
 
 /** Issues the certificates of one cluster: ECDSA P-256. */
 export class CertificateAuthority {
   /** Read with the first signature: at most starts of a cluster nothing is to be signed. */
-  private signer: Promise<Signer> | undefined;
+  private issuer: Issuer | undefined;
 
   private constructor(
     readonly keyPair: KeyPair,
@@ -56,9 +72,15 @@ export class CertificateAuthority {
 
   /** A new self-signed authority. */
   static async create(commonName: string, clock: Clock = new SystemClock()): Promise<CertificateAuthority> {
-    const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
+    const { privateKey, publicKey } = newKeys();
     // From yesterday, so that a machine whose clock is a little behind accepts it too.
-    return CertificateAuthority.selfSigned(keys, distinguishedName({ commonName }), clock.now() - day, clock);
+    const own = {
+      subject: nameOf({ commonName }),
+      publicKey,
+      notBefore: clock.now() - day,
+      signer: signerOf(privateKey),
+    };
+    return new CertificateAuthority({ certificate: selfSigned(own, clock), key: pemOf(privateKey) }, clock);
   }
 
   /** The authority that `keyPair` of an earlier one holds. */
@@ -68,37 +90,10 @@ export class CertificateAuthority {
 
   /** The same authority for another ten years: with its key, so that old and new certificates hold for holders of either. */
   async renewed(): Promise<CertificateAuthority> {
-    const { certificate, key: privateKey } = await this.signing();
-    const publicKey = await certificate.publicKey.export(algorithm, ['verify'], webcrypto);
-    const { subject, notBefore } = certificate;
-    return CertificateAuthority.selfSigned({ publicKey, privateKey }, subject, notBefore.getTime(), this.clock);
-  }
-
-  private static async selfSigned(
-    keys: webcrypto.CryptoKeyPair,
-    name: X509.JsonName | string,
-    notBefore: Milliseconds,
-    clock: Clock,
-  ): Promise<CertificateAuthority> {
-    const x509 = await x509Library();
-    const certificate = await x509.X509CertificateGenerator.createSelfSigned(
-      {
-        notBefore: new Date(notBefore),
-        notAfter: new Date(clock.now() + authorityLifetime),
-        name,
-        serialNumber: serialNumber(),
-        keys,
-        signingAlgorithm: algorithm,
-        extensions: [
-          new x509.BasicConstraintsExtension(true, undefined, true),
-          new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.digitalSignature, true),
-          await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
-        ],
-      },
-      webcrypto,
+    return new CertificateAuthority(
+      { certificate: selfSigned(this.signing(), this.clock), key: this.keyPair.key },
+      this.clock,
     );
-    const key = await privateKeyPem(keys.privateKey);
-    return new CertificateAuthority({ certificate: certificate.toString('pem'), key }, clock);
   }
 
   /** `existing`, or a new one where there is none, where it is due, or where it is for another user, other groups, or not for all names. */
@@ -109,72 +104,84 @@ export class CertificateAuthority {
 
   /** A certificate with a new key. */
   async issue(subject: Subject): Promise<KeyPair> {
-    const { Name, ExtendedKeyUsage } = await x509Library();
-    const { certificate: issuer } = await this.signing();
-    const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
+    const { privateKey, publicKey } = newKeys();
     const names = (subject.names ?? []).map(alternativeName);
-    const certificate = await this.certify(
-      { subject: new Name(distinguishedName(subject)), names, publicKey: keys.publicKey },
+    const certificate = this.certify(
+      { subject: nameOf(subject), names, publicKey },
       {
         // As kubeadm has it, so that clocks need not agree.
-        notBefore: issuer.notBefore.getTime(),
+        notBefore: this.signing().notBefore,
         notAfter: this.clock.now() + leafLifetime,
         keyUsages: ['digitalSignature', 'keyEncipherment'],
         extendedKeyUsages: [
-          ...(names.length > 0 ? [ExtendedKeyUsage.serverAuth] : []),
-          ...(names.length === 0 || subject.isPeer ? [ExtendedKeyUsage.clientAuth] : []),
+          ...(names.length > 0 ? [serverAuthentication] : []),
+          ...(names.length === 0 || subject.isPeer ? [clientAuthentication] : []),
         ],
       },
     );
-    return { certificate, key: await privateKeyPem(keys.privateKey) };
+    return { certificate, key: pemOf(privateKey) };
   }
 
   /** A certificate, PEM, for the key, the subject and the names in a request. Whether they are the asker's is for the caller to know. */
   async sign(request: SigningRequest, terms: CertificateTerms): Promise<string> {
-    const subject = subjectName(await x509Library(), request);
-    return this.certify({ subject, names: alternativeNames(request), publicKey: request.publicKey }, terms);
-  }
-
-  private async certify({ subject, names, publicKey }: Holder, terms: CertificateTerms): Promise<string> {
-    const x509 = await x509Library();
-    const { certificate: issuer, key: signingKey } = await this.signing();
-    const { notBefore, notAfter } = terms;
-    const certificate = await x509.X509CertificateGenerator.create(
-      {
-        notBefore: new Date(notBefore),
-        notAfter: new Date(notAfter),
-        subject,
-        issuer: issuer.subjectName,
-        serialNumber: serialNumber(),
-        publicKey,
-        signingKey,
-        signingAlgorithm: algorithm,
-        extensions: [
-          new x509.BasicConstraintsExtension(false, undefined, true),
-          ...usageExtensions(x509, terms),
-          await authorityKeyIdentifier(x509, issuer),
-          ...(names.length === 0 ? [] : [new x509.SubjectAlternativeNameExtension([...names])]),
-        ],
-      },
-      webcrypto,
+    const subject = distinguishedName(request.subject);
+    return this.certify(
+      { subject, names: alternativeNames(request), publicKey: Buffer.from(request.publicKey) },
+      terms,
     );
-    return certificate.toString('pem');
   }
 
-  private signing(): Promise<Signer> {
-    this.signer ??= signerOf(this.keyPair);
-    return this.signer;
+  private certify({ subject, names, publicKey }: Holder, terms: CertificateTerms): string {
+    const issuer = this.signing();
+    const { notBefore, notAfter, keyUsages, extendedKeyUsages } = terms;
+    const extensions = [
+      basicConstraints(false),
+      ...(keyUsages.length === 0 ? [] : [keyUsage(keyUsages)]),
+      ...(extendedKeyUsages.length === 0 ? [] : [extendedKeyUsage(extendedKeyUsages)]),
+      authorityKeyIdentifier(identifierOf(issuer)),
+      ...(names.length === 0 ? [] : [subjectAlternativeName(names)]),
+    ];
+    return signedCertificate(
+      { serialNumber: serialNumber(), issuer: issuer.subject, subject, notBefore, notAfter, publicKey, extensions },
+      issuer.signer,
+    );
+  }
+
+  private signing(): Issuer {
+    this.issuer ??= issuerOf(this.keyPair);
+    return this.issuer;
   }
 }
 
-async function signerOf({ certificate, key }: KeyPair): Promise<Signer> {
-  const x509 = await x509Library();
-  const privateKey = createPrivateKey(key);
-  const ofKey = privateKey.asymmetricKeyType === 'rsa' ? rsaAlgorithm : algorithm;
-  return {
-    certificate: new x509.X509Certificate(certificate),
-    key: await webcrypto.subtle.importKey('pkcs8', der(privateKey), ofKey, true, ['sign']),
-  };
+function issuerOf({ certificate, key }: KeyPair): Issuer {
+  const { raw, validFrom } = new X509Certificate(certificate);
+  return { ...issuerFields(raw), notBefore: Date.parse(validFrom), signer: signerOf(createPrivateKey(key)) };
+}
+
+/** RSA keys are those of authorities that others have made, as kubeadm does. */
+function signerOf(key: KeyObject): CertificateSigner {
+  const type = key.asymmetricKeyType;
+  if (type !== 'rsa' && type !== 'ec') throw new RangeError(`the key of a CA must be RSA or ECDSA, not ${type}`);
+  return { isRsa: type === 'rsa', sign: (content) => sign('sha256', content, key) };
+}
+
+function selfSigned(own: Omit<Issuer, 'keyIdentifier'>, clock: Clock): string {
+  const { subject, publicKey, notBefore, signer } = own;
+  const notAfter = clock.now() + authorityLifetime;
+  const extensions = [
+    basicConstraints(true),
+    keyUsage(['keyCertSign', 'digitalSignature']),
+    subjectKeyIdentifier(identifierOf(own)),
+  ];
+  return signedCertificate(
+    { serialNumber: serialNumber(), issuer: subject, subject, notBefore, notAfter, publicKey, extensions },
+    signer,
+  );
+}
+
+/** The CA's own name for its key comes first: others may have hashed it in another way, and clients compare the two. */
+function identifierOf({ publicKey, keyIdentifier }: Pick<Issuer, 'publicKey'> & Partial<Issuer>): Buffer {
+  return keyIdentifier ?? createHash('sha1').update(keyBits(publicKey)).digest();
 }
 
 /** Is a certificate that of the subject, and does it hold for all its names and addresses? */
@@ -190,9 +197,7 @@ export function holdsFor({ certificate }: KeyPair, subject: Subject): boolean {
 
 /** A private key for signing service account tokens (ES256), PEM. */
 export async function createSigningKey(): Promise<string> {
-  // Not by Web Crypto: a cluster in a test would load it for this alone.
-  const { privateKey } = generateKeyPairSync('ec', { namedCurve: algorithm.namedCurve });
-  return privateKey.export({ format: 'pem', type: 'pkcs8' }).toString();
+  return pemOf(newKeys().privateKey);
 }
 
 /** A new private key, PEM, and the request for its certificate as a CertificateSigningRequest holds it. */
@@ -200,37 +205,39 @@ export async function createSigningRequest(subject: Subject): Promise<{ key: str
   const { Pkcs10CertificateRequestGenerator, SubjectAlternativeNameExtension } = await x509Library();
   const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
   const extensions = subject.names ? [new SubjectAlternativeNameExtension(subject.names.map(alternativeName))] : [];
-  const asked = { name: distinguishedName(subject), keys, signingAlgorithm: algorithm, extensions };
+  const { commonName, organizations = [] } = subject;
+  const name = [...organizations.map((organization) => ({ O: [organization] })), { CN: [commonName] }];
+  const asked = { name, keys, signingAlgorithm: algorithm, extensions };
   const request = await Pkcs10CertificateRequestGenerator.create(asked, webcrypto);
   return {
-    key: await privateKeyPem(keys.privateKey),
+    key: pemOf(KeyObject.from(keys.privateKey)),
     request: Buffer.from(request.toString('pem')).toString('base64'),
   };
 }
 
-function distinguishedName({ commonName, organizations = [] }: Subject): X509.JsonName {
-  return [...organizations.map((organization) => ({ O: [organization] })), { CN: [commonName] }];
+function nameOf({ commonName, organizations = [] }: Subject): Buffer {
+  const groups = organizations.map((value) => ({ type: organizationType, value }));
+  return distinguishedName([...groups, { type: commonNameType, value: commonName }], true);
 }
 
-function alternativeName(name: string): X509.JsonGeneralName {
+function alternativeName(name: string): AlternativeName {
   return { type: isAddress(name) ? 'ip' : 'dns', value: name };
 }
 
-function serialNumber(): string {
-  const bytes = webcrypto.getRandomValues(new Uint8Array(16));
-  bytes[0] = (bytes[0] ?? 0) & 0x7f;
-  return Buffer.from(bytes).toString('hex');
+function serialNumber(): Buffer {
+  const bytes = randomBytes(16);
+  bytes[0] = (bytes.readUInt8() % 0x7f) + 1;
+  return bytes;
 }
 
-async function privateKeyPem(key: webcrypto.CryptoKey): Promise<string> {
-  const bytes = await webcrypto.subtle.exportKey('pkcs8', key);
-  return createPrivateKey({ key: Buffer.from(bytes), format: 'der', type: 'pkcs8' })
-    .export({ format: 'pem', type: 'pkcs8' })
-    .toString();
+/** `publicKey` is DER. */
+function newKeys(): { privateKey: KeyObject; publicKey: Buffer } {
+  const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: algorithm.namedCurve });
+  return { privateKey, publicKey: publicKey.export({ format: 'der', type: 'spki' }) };
 }
 
-function der(key: KeyObject): Buffer {
-  return key.export({ format: 'der', type: 'pkcs8' });
+function pemOf(privateKey: KeyObject): string {
+  return privateKey.export({ format: 'pem', type: 'pkcs8' }).toString();
 }
 
 /** Not `isIP`: for a DNS name it compiles the pattern of IPv6 addresses, which takes milliseconds of each start. */

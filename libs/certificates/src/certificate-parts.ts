@@ -1,6 +1,7 @@
 import { webcrypto } from 'node:crypto';
 import type { Milliseconds } from '@orrery/runtime';
 import type * as X509 from '@peculiar/x509';
+import type { AlternativeName, KeyUsage } from './certificate-der.ts';
 import type { SigningRequest } from './signing-request.ts';
 
 type Library = typeof X509;
@@ -14,8 +15,6 @@ export interface CertificateTerms {
   readonly extendedKeyUsages: readonly string[];
 }
 
-export type KeyUsage = keyof typeof X509.KeyUsageFlags;
-
 export function subjectName(x509: Library, { subject }: Pick<SigningRequest, 'subject'>): X509.Name {
   // As they are: of a mere text the library would read `#` and `\\` as the beginnings of something else.
   return new x509.Name(subject.map(({ type, value }) => ({ [type]: [{ utf8String: value }] })));
@@ -23,7 +22,7 @@ export function subjectName(x509: Library, { subject }: Pick<SigningRequest, 'su
 
 export function alternativeNames(
   request: Pick<SigningRequest, 'dnsNames' | 'emailAddresses' | 'ipAddresses' | 'uris'>,
-): X509.JsonGeneralName[] {
+): AlternativeName[] {
   return [
     ...request.dnsNames.map((value) => ({ type: 'dns' as const, value })),
     ...request.emailAddresses.map((value) => ({ type: 'email' as const, value })),

@@ -21,9 +21,9 @@ export interface SubjectAttribute {
   readonly value: string;
 }
 
-const commonNameType = '2.5.4.3';
+export const commonNameType = '2.5.4.3';
 const serialNumberType = '2.5.4.5';
-const organizationType = '2.5.4.10';
+export const organizationType = '2.5.4.10';
 /**
  * Country, organization, unit, locality, province, street and postal code. As upstream's signer, ours leaves out all others: some say who a user is, such as
  * the attribute that authentication reads a user's `uid` from, and nobody who approves a request looks for them.
