@@ -64,11 +64,13 @@ export class ApiServiceRegistration {
         const priority = builtInPriority(groupVersion);
         return priority === undefined ? [] : [localApiService(groupVersion, priority, 'onstart')];
       });
-      await this.ensure(builtIn);
+      await Promise.all(builtIn.map((service) => writer.ensureBuiltIn(info, service)));
       this.builtInDone = true;
     }
     const custom = this.customGroupVersions();
-    await this.ensure(custom.map((groupVersion) => localApiService(groupVersion, customPriority, 'true')));
+    await Promise.all(
+      custom.map((groupVersion) => writer.ensure(info, localApiService(groupVersion, customPriority, 'true'))),
+    );
     const wanted = new Set(custom.map(nameOf));
     const gone = services.list().filter((service) => isManaged(service) && !wanted.has(service.metadata.name));
     for (const { metadata } of gone) {
@@ -77,11 +79,6 @@ export class ApiServiceRegistration {
       });
     }
     return true;
-  }
-
-  private async ensure(services: readonly SystemObject[]): Promise<void> {
-    const { info, writer } = this.parts;
-    await Promise.all(services.map((service) => writer.ensure(info, service)));
   }
 
   /** Of definitions whose resources are served. */

@@ -91,7 +91,7 @@ export class DefaultObjectsKeeper {
   ): Promise<void> {
     const stored = new Map(this.objects(info).map((object) => [object.metadata.name, object]));
     const missing = defaults.filter(({ name }) => !stored.has(name));
-    await Promise.all(missing.map((wanted) => this.writer.ensure(info, newObject(wanted))));
+    await Promise.all(missing.map((wanted) => this.writer.ensureBuiltIn(info, newObject(wanted))));
     for (const wanted of defaults) {
       if (signal.aborted) return;
       const existing = stored.get(wanted.name);

@@ -7,6 +7,7 @@ import { ObjectCache } from '../cache/object-cache.ts';
 import { DefinitionCatalog } from '../custom-resources/definition-catalog.ts';
 import { ObjectVersions } from '../custom-resources/object-versions.ts';
 import { WatchMetrics } from '../metrics/watch-metrics.ts';
+import { BuiltInCreator } from '../registry/built-in-creator.ts';
 import { FieldTracker } from '../registry/field-tracker.ts';
 import { ObjectCreator } from '../registry/object-creator.ts';
 import { ObjectDecoder } from '../registry/object-decoder.ts';
@@ -26,7 +27,7 @@ import { AddressRepair } from '../service-addresses/address-repair.ts';
 import { ServiceAddressHook } from '../service-addresses/service-address-hook.ts';
 import { usableCidrs } from '../service-addresses/usable-cidrs.ts';
 import { WatchHandler } from '../watch/watch-handler.ts';
-import { AdmissionModule } from './admission.module.ts';
+import { AdmissionModule, STATIC_MANIFESTS } from './admission.module.ts';
 import { AuthorizationModule } from './authorization.module.ts';
 import { SERVER_CONFIG } from './server-config.ts';
 import { RAW_STORE, STORE, StorageModule } from './storage.module.ts';
@@ -66,7 +67,20 @@ const WRITE_HOOKS = token<readonly WriteHook[]>('WRITE_HOOKS');
     provideClass(ObjectUpdater, [ObjectStore, ObjectCreator, AdmissionChain, WRITE_HOOKS, FieldTracker, HOST]),
     provideClass(ObjectDeleter, [ObjectStore, AdmissionChain, WRITE_HOOKS, HOST]),
     provideClass(UnreadableObjectDeleter, [STORE, RAW_STORE, Authorizer]),
-    provideClass(SystemWriter, [ObjectLookup, ObjectCreator, ObjectUpdater, ObjectDeleter, FieldTracker]),
+    provide(
+      BuiltInCreator,
+      [ObjectCreator, ObjectStore, FieldTracker, ObjectCache, STATIC_MANIFESTS, HOST],
+      (creator, objects, fields, cache, manifests, host) =>
+        new BuiltInCreator(creator, objects, fields, cache, manifests !== undefined, host),
+    ),
+    provideClass(SystemWriter, [
+      ObjectLookup,
+      ObjectCreator,
+      BuiltInCreator,
+      ObjectUpdater,
+      ObjectDeleter,
+      FieldTracker,
+    ]),
     provide(
       ResourceHandler,
       {

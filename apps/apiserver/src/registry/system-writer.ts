@@ -2,6 +2,7 @@ import { type ApiObject, apiVersionOf, applyDefaults, copyJson, isAlreadyExists,
 import { runTask } from '@orrery/runtime';
 import { apiServerUser } from '../authentication/user-info.ts';
 import { ownCause } from '../storage/stored-cause.ts';
+import type { BuiltInCreator } from './built-in-creator.ts';
 import type { FieldTracker } from './field-tracker.ts';
 import type { ObjectCreator } from './object-creator.ts';
 import type { ObjectDeleter } from './object-deleter.ts';
@@ -20,13 +21,27 @@ export class SystemWriter {
   constructor(
     private readonly lookup: ObjectLookup,
     private readonly creator: ObjectCreator,
+    private readonly builtIns: BuiltInCreator,
     private readonly updater: ObjectUpdater,
     private readonly deleter: ObjectDeleter,
     private readonly fields: FieldTracker,
   ) {}
 
   /** Makes the object unless one of that name exists. True where it was made. */
-  async ensure(info: ResourceInfo, object: SystemObject): Promise<boolean> {
+  ensure(info: ResourceInfo, object: SystemObject): Promise<boolean> {
+    return this.ensureWith(this.creator, info, object);
+  }
+
+  /** `ensure` for a constant of the source: see `BuiltInCreator`. */
+  ensureBuiltIn(info: ResourceInfo, object: SystemObject): Promise<boolean> {
+    return this.ensureWith(this.builtIns, info, object);
+  }
+
+  private async ensureWith(
+    creator: Pick<ObjectCreator, 'create'>,
+    info: ResourceInfo,
+    object: SystemObject,
+  ): Promise<boolean> {
     const { name, namespace = '' } = object.metadata;
     if (this.lookup.cached(info, namespace, name) !== undefined) return false;
     const full = copyJson({
@@ -36,7 +51,7 @@ export class SystemWriter {
     }) as unknown as ApiObject;
     applyDefaults(info, full);
     try {
-      await runTask(this.creator.create(systemContext(info, namespace, '', 'create'), full));
+      await runTask(creator.create(systemContext(info, namespace, '', 'create'), full));
       return true;
     } catch (error) {
       if (isAlreadyExists(error)) return false;

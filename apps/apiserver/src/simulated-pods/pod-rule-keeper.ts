@@ -50,7 +50,7 @@ export class PodRuleKeeper implements CacheListener {
       .some(({ key }) => key.endsWith(SimulatedPodRule.group));
     if (hadRules) this.loop.start();
     if (!installsDefinition || !definitions) return;
-    await writer.ensure(definitions, simulatedPodRuleDefinition);
+    await writer.ensureBuiltIn(definitions, simulatedPodRuleDefinition);
     if (!hadRules) return;
     // Not awaited: a user's webhook may be down.
     void writer

@@ -73,7 +73,7 @@ export class PolicyKeeper {
     await this.writer.delete(info, namespace, name).catch((error: unknown) => {
       if (!isNotFound(error)) throw error;
     });
-    await this.writer.ensure(info, wanted);
+    await this.writer.ensureBuiltIn(info, wanted);
   }
 
   /** The object as it stood when the server started; `undefined` where it was made just now. */
@@ -81,7 +81,7 @@ export class PolicyKeeper {
     const { name, namespace = '' } = wanted.metadata;
     const part = this.cache.resource(info.storage.group, info.storage.resource);
     const existing = part.get(storageKey(info, namespace, name))?.object;
-    if (existing === undefined) await this.writer.ensure(info, wanted);
+    if (existing === undefined) await this.writer.ensureBuiltIn(info, wanted);
     return existing;
   }
 }
