@@ -1,4 +1,5 @@
 import type { Node, Pod } from '@orrery/api/objects';
+import { byName } from '../names/by-name.ts';
 import type { BeltView, NodeView, PictureQuery, PodCounts, Totals } from './picture.ts';
 
 /** More nodes than these are folded into the belt. */
@@ -13,8 +14,6 @@ export interface Census {
   readonly nodes: readonly CountedNode[];
   readonly totals: Totals;
 }
-
-const byName = new Intl.Collator('en', { numeric: true }).compare;
 
 /** Counts the pods of each node by their state. */
 export function takeCensus(nodes: readonly Node[], pods: Iterable<Pod>): Census {

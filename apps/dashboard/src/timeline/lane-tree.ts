@@ -1,3 +1,4 @@
+import { byName } from '../names/by-name.ts';
 import type { Lane, LaneIndex, State } from './lane-index.ts';
 import type { LaneFilter } from './protocol.ts';
 
@@ -19,7 +20,6 @@ const dependentsMax = 12;
 const depthMax = 8;
 /** They repeat what their Service or workload shows, so they appear only when their kind is chosen. */
 const derivedKinds = new Set(['Endpoints', 'EndpointSlice', 'ControllerRevision', 'IPAddress']);
-const byName = new Intl.Collator('en', { numeric: true }).compare;
 
 /** The lanes that match between two revisions, each below its owners. Those that have failed come first. */
 export function laneTree(index: LaneIndex, filter: LaneFilter, from: number, to: number) {
