@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { repository } from '../support/orrery-command.ts';
+import { CommandLineCluster, repository, run, succeeded } from '../support/orrery-command.ts';
 
 const read = (file: string) => readFileSync(join(repository, 'apps/orrery/dist/programs', file), 'utf8');
 const captured = (source: string, pattern: RegExp) => [...source.matchAll(pattern)].map(([, text = '']) => text);
@@ -20,14 +20,14 @@ function packagesLoadedWith(entry: string): string[] {
 
 /** The file that the command table imports on demand for the function `name`. */
 function partExporting(name: string): string {
-  const parts = captured(loadedWith('orrery.js'), /import\("\.\/(part-\w+\.js)"\)/g);
+  const parts = captured(loadedWith('commands.js'), /import\("\.\/(part-\w+\.js)"\)/g);
   const part = parts.find((file) => new RegExp(`^export \\{[^}]*\\b${name}\\b`, 'm').test(read(file)));
   if (!part) throw new Error(`no part of the bundle exports ${name}`);
   return part;
 }
 
 it('loads no service before a command needs one', () => {
-  expect(packagesLoadedWith('orrery.js')).toEqual(['apps/orrery', 'libs/cluster', 'libs/runtime']);
+  expect(packagesLoadedWith('commands.js')).toEqual(['apps/orrery', 'libs/cluster', 'libs/runtime']);
 });
 
 it.each([
@@ -38,4 +38,31 @@ it.each([
 ])('orrery %s loads only the services that it needs', (_, name, services) => {
   const apps = packagesLoadedWith(partExporting(name)).filter((path) => path.startsWith('apps/'));
   expect(apps).toEqual(['apps/orrery', ...services]);
+});
+
+it('the launcher writes its code cache once, and V8 accepts it at the next start', async () => {
+  // A V8 flag of its own gives this test a cache that no other writes.
+  const env = { ...process.env, NODE_OPTIONS: '--stack-trace-limit=11' };
+  const folder = join(repository, 'apps/orrery/dist/programs/compiled');
+  const cluster = new CommandLineCluster();
+  const node = async (...args: string[]) => succeeded(await run(process.execPath, args, { env }));
+  const tag = (await node('--print', 'String(v8.cachedDataVersionTag())')).trim();
+  const caches = () =>
+    readdirSync(folder)
+      .filter((name) => name.includes(`-${tag}-run-`))
+      .map((name) => join(folder, name));
+  const upAndDown = async () => {
+    const flags = ['--bus', 'memory', '--containers', 'simulated', '--port', '0', '--data', cluster.data];
+    await node('apps/orrery/bin/orrery.js', 'up', ...flags);
+    await cluster.down();
+    return caches().map((file) => statSync(file).mtimeMs);
+  };
+  try {
+    const written = await upAndDown();
+    expect(written).toHaveLength(1);
+    expect(await upAndDown()).toEqual(written);
+  } finally {
+    await cluster.remove();
+    for (const file of caches()) rmSync(file);
+  }
 });

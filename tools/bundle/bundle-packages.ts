@@ -34,6 +34,7 @@ for (const { specifier, source, facade } of packageEntries()) {
 function nestOf(source: string): string[] {
   const reached = new Set([relativeSpecifier(root, source)]);
   for (const file of reached)
-    for (const { path, kind } of inputs[file]?.imports ?? []) if (kind !== 'dynamic-import') reached.add(path);
+    for (const { path, kind } of inputs[file]?.imports ?? [])
+      if (kind !== 'dynamic-import' && !path.includes('node_modules/')) reached.add(path);
   return [...reached].filter((path) => path.startsWith('@nestjs/'));
 }

@@ -6,10 +6,12 @@
  */
 import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { type BuildOptions, build } from 'esbuild';
 import { packagesIn } from '../format/workspaces.ts';
 import { asciiScripts } from './ascii-source.ts';
 import { bundlePage } from './bundle-page.ts';
+import { bundleServers, servers } from './bundle-servers.ts';
 import { commonOptions } from './common-options.ts';
 import { checkout, type Destination, programsFolder } from './destination.ts';
 import { builtInsPreamble, completedNodeModules } from './node-20/older-node.ts';
@@ -31,9 +33,15 @@ if (import.meta.main) await bundlePrograms(checkout);
 export async function bundlePrograms(destination: Destination): Promise<void> {
   const outdir = join(destination.folder, programsFolder);
   const apps = packagesIn(join(root, 'apps'));
+  const mains = Object.fromEntries(apps.map((app) => [app, join(root, 'apps', app, 'dist/main.js')]));
   const { metafile } = await build({
     ...moduleOptions(destination),
-    entryPoints: Object.fromEntries(apps.map((app) => [app, join(root, 'apps', app, 'dist/main.js')])),
+    entryPoints: {
+      ...mains,
+      orrery: fileURLToPath(import.meta.resolve('./orrery-program.mjs')),
+      ...Object.fromEntries(servers.map((name) => [`${name}-main`, join(root, `apps/orrery/dist/${name}-main.js`)])),
+      commands: join(root, 'apps/orrery/dist/main.js'),
+    },
     outdir,
     chunkNames: 'part-[hash]',
     splitting: true,
@@ -43,6 +51,7 @@ export async function bundlePrograms(destination: Destination): Promise<void> {
   await bundlePage(destination);
   if (destination.isRelease) await bundleHelpers(destination, Object.keys(metafile.inputs));
   else removeOldParts(outdir, Object.keys(metafile.outputs));
+  await bundleServers(destination);
 }
 
 function moduleOptions(destination: Destination) {

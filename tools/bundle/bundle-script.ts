@@ -1,10 +1,11 @@
 import { hash } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
-import { build, type Metafile, type Plugin } from 'esbuild';
+import { type BuildOptions, build, type Metafile, type Plugin } from 'esbuild';
 import { asciiSource } from './ascii-source.ts';
 import { commonOptions } from './common-options.ts';
 import { checkout, type Destination } from './destination.ts';
+import { eitherNest } from './either-nest.ts';
 import { builtInsPreamble, completedNodeModules } from './node-20/older-node.ts';
 import { compiledPath, onlyWhatIsUsed, placesOfModules } from './program-plugins.ts';
 import { quickLoading } from './quick-loading.ts';
@@ -14,6 +15,9 @@ const root = checkout.folder;
 
 /** Ours, and those of others that only we use and that consist of many files or are ES modules only. */
 const bundledInCheckout = /^(@orrery|@bufbuild|unbash|yaml)(\/|$)/;
+/** Nest, and what it loads at each start. Its optional peers stay outside, and so does `reflect-metadata`, which is global. */
+const bundledWithNest =
+  /^(@nestjs\/(common|core|microservices)|iterare|tslib|uid|path-to-regexp|fast-safe-stringify)(\/|$)/;
 
 export interface ScriptEntry {
   /** The name under which `loadEntry` finds it. */
@@ -30,6 +34,7 @@ export async function bundleScript(
   destination: Destination,
   path: string,
   entries: readonly ScriptEntry[],
+  overrides: Pick<BuildOptions, 'packages' | 'alias' | 'plugins'> = {},
 ): Promise<Metafile> {
   const outfile = join(destination.folder, path);
   const lines = entries.map(
@@ -42,7 +47,9 @@ export async function bundleScript(
     outfile,
     write: false,
     format: 'cjs',
-    banner: { js: `(function (exports, require, bundleUrl) { 'use strict';${builtInsPreamble(destination)}` },
+    banner: {
+      js: `(function (exports, require, bundleUrl, bundleLoader) { 'use strict';${builtInsPreamble(destination)}`,
+    },
     footer: { js: '})' },
     supported: { 'dynamic-import': false },
     define: { 'import.meta.url': 'bundleUrl' },
@@ -50,6 +57,7 @@ export async function bundleScript(
     conditions: ['source', 'module'],
     tsconfig: join(root, 'tsconfig.base.json'),
     plugins: [completedNodeModules, ...pluginsFor(destination, dirname(join(root, path)))],
+    ...overrides,
   });
   for (const file of outputFiles) {
     if (file.path !== outfile) replaceFile(file.path, file.contents);
@@ -63,15 +71,14 @@ export async function bundleScript(
 function pluginsFor({ isRelease }: Destination, folder: string): Plugin[] {
   return isRelease
     ? [quickLoading, onlyWhatIsUsed, placesOfModules(folder, compiledPath)]
-    : [othersOutside, placesOfModules(folder)];
+    : [quickLoading, eitherNest, othersOutside, placesOfModules(folder)];
 }
 
-/** Nest among them: a program that uses the packages of a checkout imports Nest too, and both must be the same. */
 const othersOutside: Plugin = {
   name: 'packages of others stay outside',
   setup: ({ onResolve }) =>
     onResolve({ filter: /^[^./]/ }, ({ path }) =>
-      bundledInCheckout.test(path) || isAbsolute(path) ? undefined : { external: true },
+      bundledInCheckout.test(path) || bundledWithNest.test(path) || isAbsolute(path) ? undefined : { external: true },
     ),
 };
 

@@ -4,6 +4,9 @@
  */
 export function loadEntry(bundle: string, name: string): object;
 
+/** Call it before `loadEntry` where nothing imports Nest from `node_modules`: a checkout's script then uses the one that it contains. */
+export function loadWithOwnNest(bundle: string): void;
+
 /** Whether there is a code cache for this script, this version of Node and its flags. */
 export function hasCodeCache(bundle: string): boolean;
 

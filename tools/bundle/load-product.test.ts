@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
@@ -35,5 +35,22 @@ describe.each([false, true])('the code cache of a script with isRelease: %s', (i
     bundle('new');
     cpSync(join(folder, 'late'), join(folder, 'compiled'), { recursive: true });
     expect(startCluster()).toBe('new');
+  });
+
+  it("is kept in the user's cache directory where the package cannot be written to", () => {
+    bundle('any');
+    // A file in its place stops root too.
+    writeFileSync(join(folder, 'compiled'), '');
+    chmodSync(folder, 0o777);
+    const lacksCache = () =>
+      node(`const { CachedScript } = require('./cached-script.cjs');
+        process.env.XDG_CACHE_HOME = ${JSON.stringify(join(folder, 'cache'))};
+        if (process.getuid() === 0) process.setuid(65534);
+        const script = new CachedScript(${JSON.stringify(join(folder, 'product.js'))});
+        script.run({});
+        console.log(String(script.lacksCache));
+        script.keepCache();`);
+    expect([lacksCache(), lacksCache()]).toEqual(['true', 'false']);
+    expect(readdirSync(join(folder, 'cache/orrery/compiled'))).toHaveLength(1);
   });
 });

@@ -1,7 +1,8 @@
 /** Lets a cluster of the bundled product run a Deployment, and keeps V8's code cache as it is then. */
-import { keepCodeCache, loadEntry } from './load-product.cjs';
+import { keepCodeCache, loadEntry, loadWithOwnNest } from './load-product.cjs';
 import { productBundle } from './product-folder.ts';
 
+loadWithOwnNest(productBundle);
 const { startCluster } = loadEntry(productBundle, '@orrery/testing') as typeof import('@orrery/testing');
 const { Deployment } = loadEntry(productBundle, '@orrery/api') as typeof import('@orrery/api');
 

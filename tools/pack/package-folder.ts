@@ -25,6 +25,7 @@ const files = [
 /** What runs before a bundle is loaded. */
 const loaderFiles = [
   import.meta.resolve('../bundle/load-product.cjs'),
+  import.meta.resolve('../bundle/cached-script.cjs'),
   import.meta.resolve('../bundle/foreign-errors.cjs'),
   import.meta.resolve('./node-version.cjs'),
 ].map((url) => fileURLToPath(url));

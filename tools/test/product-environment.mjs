@@ -3,7 +3,7 @@ import { enableCompileCache } from 'node:module';
 import { runInContext } from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
 import { acceptForeignErrors } from '../bundle/foreign-errors.cjs';
-import { loadEntry } from '../bundle/load-product.cjs';
+import { loadEntry, loadWithOwnNest } from '../bundle/load-product.cjs';
 import { productBundle } from '../bundle/product-folder.ts';
 import { withSources } from '../bundle/product-sources.ts';
 import { hostLack } from './host.ts';
@@ -56,6 +56,8 @@ function prepareProcess() {
   if (isProcessPrepared) return;
   isProcessPrepared = true;
   enableCompileCache();
+  // Test files get Nest from the script too.
+  loadWithOwnNest(productBundle);
   acceptForeignErrors(globalThis);
   acceptForeignObjects();
 }

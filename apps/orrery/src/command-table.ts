@@ -1,6 +1,6 @@
 import { UsageError } from '@orrery/cluster/basics';
 import { checkFlags } from './check/check-flags.ts';
-import { runFlags, upFlags } from './cluster-options/up-flags.ts';
+import { upFlags } from './cluster-options/up-flags.ts';
 import { chosenCluster } from './clusters/known-clusters.driver.ts';
 import { type Command, command } from './command-line/command.ts';
 import { completionScripts } from './command-line/completion.ts';
@@ -10,11 +10,13 @@ import { timeoutFlag, timeoutOf } from './command-line/timeout-flag.ts';
 import { controlCommands } from './control/control-commands.ts';
 import { typesCommand } from './crd-types/types-command.ts';
 import { dashboardCommand } from './dashboard/dashboard-command.ts';
-import { asKubeApiServerFlags, envtestCommandFlags } from './envtest/envtest-flags.ts';
+import { envtestCommandFlags } from './envtest/envtest-flags.ts';
+import { etcdCommand } from './envtest/etcd-command.ts';
 import { exploreCommands } from './explore/explore-commands.ts';
 import { historyCommands } from './history/history-commands.ts';
 import { instanceCommands } from './instance-commands.ts';
 import { kindCommands } from './kind/kind-commands.ts';
+import { launcherCommands } from './launcher-commands.ts';
 import { mappingCommands } from './local-binaries/mapping-commands.ts';
 import { isSearch, searchFlags } from './logs/search-flags.ts';
 import { monitoringCommands } from './monitoring/monitoring-commands.ts';
@@ -278,13 +280,8 @@ export const commands: readonly Command[] = [
     summary: 'list the commands, or the options of one',
     run: ({ operands, terminal }) => terminal.print(help(operands, commands, terminal.paint)),
   }),
-  command({
-    name: 'run',
-    summary: 'be the process of a cluster; orrery up starts it',
-    internal: true,
-    flags: runFlags,
-    run: async (call) => (await import('./run/cluster-process.ts')).run(call),
-  }),
+  ...launcherCommands,
+  etcdCommand,
   command({
     name: 'run-node',
     summary: 'be the process of a joined machine; orrery join starts it',
@@ -306,20 +303,5 @@ export const commands: readonly Command[] = [
     summary: 'the ways to finish the last word; completion scripts ask it',
     internal: true,
     run: async (call) => (await import('./completion/complete-command.ts')).complete(call, commands),
-  }),
-  command({
-    name: 'as-kube-apiserver',
-    operands: ['[FLAG...]'],
-    summary: "be envtest's kube-apiserver",
-    internal: true,
-    flags: asKubeApiServerFlags,
-    run: async (call) => (await import('./envtest/as-kube-apiserver.driver.ts')).asKubeApiServer(call),
-  }),
-  command({
-    name: 'as-etcd',
-    operands: ['[FLAG...]'],
-    summary: "be envtest's etcd",
-    internal: true,
-    run: async (call) => (await import('./envtest/as-etcd.ts')).asEtcd(call),
   }),
 ];

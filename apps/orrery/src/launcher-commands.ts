@@ -1,0 +1,22 @@
+import { runFlags } from './cluster-options/up-flags.ts';
+import { type Command, command } from './command-line/command.ts';
+import { asKubeApiServerFlags } from './envtest/envtest-flags.ts';
+
+/** The commands that run a cluster in their process. `tools/bundle/orrery-program.mjs` names them too. */
+export const launcherCommands: readonly Command[] = [
+  command({
+    name: 'run',
+    summary: 'be the process of a cluster; orrery up starts it',
+    internal: true,
+    flags: runFlags,
+    run: async (call) => (await import('./run/cluster-process.ts')).run(call),
+  }),
+  command({
+    name: 'as-kube-apiserver',
+    operands: ['[FLAG...]'],
+    summary: "be envtest's kube-apiserver",
+    internal: true,
+    flags: asKubeApiServerFlags,
+    run: async (call) => (await import('./envtest/as-kube-apiserver.driver.ts')).asKubeApiServer(call),
+  }),
+];

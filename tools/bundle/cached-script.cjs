@@ -1,0 +1,81 @@
+'use strict';
+/* Compiles a script that `bundleScript` has written, with V8's code cache. Plain CommonJS, which every test runner can load. */
+const { randomUUID } = require('node:crypto');
+const { accessSync, constants, mkdirSync, readFileSync, renameSync, writeFileSync } = require('node:fs');
+const { homedir } = require('node:os');
+const { dirname, join } = require('node:path');
+const { pathToFileURL } = require('node:url');
+const { cachedDataVersionTag } = require('node:v8');
+const { runInThisContext, Script } = require('node:vm');
+
+// What comes from the cache is counted less precisely by V8's coverage.
+const mayCache = process.env.NODE_V8_COVERAGE === undefined;
+
+/** A cache has the functions that ran before it was written, so each `use` of a script has its own. */
+exports.CachedScript = class CachedScript {
+  constructor(bundle, use = '') {
+    this.bundle = bundle;
+    // The bundle is ASCII. Read as Latin-1 it stays outside the heap, where it would bring on a full collection during the first start.
+    this.source = readFileSync(bundle, 'latin1');
+    // V8 takes a cache for any source of the same length, so the file is named after the digest that ends the script.
+    const digest = this.source.slice(this.source.lastIndexOf(' ') + 1).trim();
+    // V8 takes a cache only under the version and flags that it was made with.
+    const name = `${digest}-${process.arch}-${cachedDataVersionTag()}${use}`;
+    this.places = [join(dirname(bundle), 'compiled'), ...usersCacheFolders()].map((folder) => join(folder, name));
+  }
+
+  get cacheFile() {
+    return this.places.find(isReadable);
+  }
+
+  /** Returns the script's entries. `loader` is what the script has of Node's module loader, beside `require`. */
+  run(loader) {
+    const file = mayCache && this.cacheFile;
+    this.script = new Script(this.source, { filename: this.bundle, cachedData: file ? readFileSync(file) : undefined });
+    this.lacksCache = mayCache && this.script.cachedDataRejected !== false;
+    // Jest gives test files a `process` and a `module` of their own.
+    const nodeRequire = runInThisContext('process').getBuiltinModule('node:module').createRequire(this.bundle);
+    const entries = {};
+    this.script.runInThisContext()(entries, nodeRequire, pathToFileURL(this.bundle).href, loader);
+    return entries;
+  }
+
+  /** Writes the code of all that has run so far, to the first place that can be written. Without one, starts are only slower. */
+  keepCache() {
+    this.lacksCache = false;
+    if (mayCache) this.places.some((file) => this.wrote(file));
+  }
+
+  wrote(file) {
+    const draft = `${file}.${randomUUID()}`;
+    try {
+      mkdirSync(dirname(file), { recursive: true });
+      accessSync(dirname(file), constants.W_OK);
+      writeFileSync(draft, this.script.createCachedData());
+      renameSync(draft, file);
+      return true;
+    } catch {
+      return false;
+    }
+  }
+};
+
+function isReadable(file) {
+  try {
+    accessSync(file, constants.R_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** For a package that another user has installed. Not for root: under sudo, the home directory may be that of a user. */
+function usersCacheFolders() {
+  if (process.geteuid?.() === 0) return [];
+  try {
+    return [join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'orrery/compiled')];
+  } catch {
+    // A user that the host does not know, as in a container.
+    return [];
+  }
+}
