@@ -1,5 +1,6 @@
 import { withSharedResults } from '@orrery/client';
-import type { HealthCheck, Manager } from '@orrery/service';
+import type { controlv1 } from '@orrery/proto';
+import { type HealthCheck, type Manager, OrderRefusedError, type RestoreFollower } from '@orrery/service';
 import { readNodePolicy } from './configuration/node-policy.ts';
 import type { KubeletConfig } from './kubelet-config.ts';
 import type { Machine } from './node/machine.ts';
@@ -7,13 +8,15 @@ import type { NodeCaches } from './node-caches.ts';
 import { type NodeBase, startNodeParts } from './node-parts.ts';
 import type { NodeServer } from './node-server.ts';
 import { PodWorkers } from './pod-workers/pod-workers.ts';
+import type { RestorePause } from './restore/restore-pause.ts';
 import { runNode } from './run-node.ts';
 import type { RuntimeConnection } from './runtime-connection.ts';
 
 /** Starts a node, stage by stage. */
-export class Kubelet implements HealthCheck {
+export class Kubelet implements HealthCheck, RestoreFollower {
   readonly checkName = 'kubelet';
-  private hasStarted = false;
+  /** Set when the node has started. */
+  private restorePause: RestorePause | undefined;
 
   constructor(
     private readonly config: KubeletConfig,
@@ -29,14 +32,26 @@ export class Kubelet implements HealthCheck {
     const parts = await startNodeParts(base);
     this.config.shareServices?.(parts.context.services);
     const workers = new PodWorkers(parts.context, base.pods, base.node.lister);
-    await runNode(base, parts, workers, await this.server.serve(base, parts.context, workers));
-    this.hasStarted = true;
+    this.restorePause = await runNode(base, parts, workers, await this.server.serve(base, parts.context, workers));
+  }
+
+  async beginRestore(order: controlv1.BeginRestore): Promise<void> {
+    await this.startedPause().begin(order);
+  }
+
+  async endRestore(order: controlv1.EndRestore): Promise<void> {
+    await this.startedPause().end(order);
   }
 
   health(): string | undefined {
     const { informers, startup } = this.manager;
-    const runs = this.hasStarted && !startup.signal.aborted;
+    const runs = this.restorePause !== undefined && !startup.signal.aborted;
     return this.runtime.problem ?? informers.problem ?? (runs ? undefined : 'the kubelet has not started');
+  }
+
+  private startedPause(): RestorePause {
+    if (this.restorePause === undefined) throw new OrderRefusedError('the kubelet has not started');
+    return this.restorePause;
   }
 
   /** Resolves when the cluster and the runtime have answered. */

@@ -8,6 +8,7 @@ import type { NodeBase, NodeParts } from './node-parts.ts';
 import { PluginWatcher } from './plugins/plugin-watcher.ts';
 import type { NodeContext } from './pod-workers/node-context.ts';
 import type { PodWorkers } from './pod-workers/pod-workers.ts';
+import { RestorePause } from './restore/restore-pause.ts';
 import { GracefulShutdown } from './shutdown/graceful-shutdown.ts';
 import { logindNotice } from './shutdown/logind-notice.ts';
 import { simulatedShutdownNotice } from './shutdown/shutdown-notice.ts';
@@ -32,7 +33,7 @@ export async function runNode(
   parts: NodeParts,
   workers: PodWorkers,
   { port, usage }: Served,
-): Promise<void> {
+): Promise<RestorePause> {
   const { config, policy, host, startup, api, pods, node, cri, machine } = base;
   const { context, equipment, upkeep, sockets } = parts;
   const { statuses, volumes } = context;
@@ -82,6 +83,9 @@ export async function runNode(
       DRAPlugin: equipment.drivers,
     }),
   );
+  const restorePause = new RestorePause(context, base, workers, registration);
+  await startup.run(restorePause);
+  return restorePause;
 }
 
 function nodeRegistration(

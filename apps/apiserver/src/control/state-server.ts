@@ -49,25 +49,28 @@ export class StateServer {
     if (operation?.$case === 'blockWrites') await this.requests.blockWrites(operation.value.durationMs);
     if (operation?.$case === 'repairAddresses') await this.addresses.run(0);
     if (operation?.$case === 'reconcileRbac') await this.roles.start();
-    const conflicts = operation?.$case === 'write' ? await this.writeAll(operation.value.objects) : 0;
-    yield encodeMessage(statev1.Response, { objects: [], conflicts, activity: this.requests.activity });
+    const written = operation?.$case === 'write' ? await this.writeAll(operation.value.objects) : {};
+    yield response({ ...written, activity: this.requests.activity });
   }
 
   private async *pages(): AsyncIterable<Uint8Array> {
     const revision = await this.store.currentRevision();
     for await (const items of registryPages(this.store, revision)) {
-      yield encodeMessage(statev1.Response, { objects: [...items], conflicts: 0, activity: undefined });
+      yield response({ objects: [...items] });
     }
   }
 
-  /** Returns the number of conflicts, once the cache has the writes. */
-  private async writeAll(objects: readonly statev1.StoredObject[]): Promise<number> {
+  /** Resolves once the cache has the writes. */
+  private async writeAll(objects: readonly statev1.StoredObject[]): Promise<Partial<statev1.Response>> {
     let conflicts = 0;
-    await forEachBounded(objects, concurrentWritesMax, async (object) => {
-      if (!(await this.write(object)).succeeded) conflicts += 1;
+    const revisions = objects.map(() => 0);
+    await forEachBounded([...objects.entries()], concurrentWritesMax, async ([at, object]) => {
+      const { succeeded, revision } = await this.write(object);
+      if (!succeeded) conflicts += 1;
+      revisions[at] = revision;
     });
     await this.cache.waitUntilFresh();
-    return conflicts;
+    return { conflicts, revisions };
   }
 
   private async write({ key, value, modRevision }: statev1.StoredObject): Promise<WriteOutcome> {
@@ -83,4 +86,8 @@ export class StateServer {
       cause,
     );
   }
+}
+
+function response(fields: Partial<statev1.Response>): Uint8Array {
+  return encodeMessage(statev1.Response, { objects: [], conflicts: 0, activity: undefined, revisions: [], ...fields });
 }

@@ -3,7 +3,11 @@ import { type ApiEventRecorder, type EventRecorder, type EventType, referenceTo 
 
 /** Tells what happens to a node's pods, and to single containers of them. */
 export class PodEvents implements EventRecorder {
-  constructor(private readonly recorder: Pick<ApiEventRecorder, 'event' | 'eventFor'>) {}
+  constructor(private readonly recorder: Pick<ApiEventRecorder, 'event' | 'eventFor' | 'reset'>) {}
+
+  reset(): void {
+    this.recorder.reset();
+  }
 
   event(object: ApiObject, type: EventType, reason: string, message: string): void {
     this.recorder.event(object, type, reason, message);

@@ -92,6 +92,10 @@ export class ImagePuller {
     return { kind: 'pulling' };
   }
 
+  get isPulling(): boolean {
+    return this.active > 0;
+  }
+
   forget(podUid: string): void {
     this.pulls.delete(podUid);
   }

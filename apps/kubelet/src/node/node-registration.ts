@@ -89,6 +89,12 @@ export class NodeRegistration {
     this.running = this.sync();
   }
 
+  /** The Node object no longer has what was reported. */
+  reportAgain(): void {
+    this.reportedStatus = undefined;
+    this.refresh();
+  }
+
   /** The Node object as last seen. */
   get node(): Node | undefined {
     return this.current;

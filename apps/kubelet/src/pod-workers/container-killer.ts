@@ -40,6 +40,10 @@ export class ContainerKiller {
     private readonly wake: (delay?: Milliseconds) => void,
   ) {}
 
+  get isKilling(): boolean {
+    return this.kills.size > 0;
+  }
+
   /** Begins the grace period and the hook, without the signal. Asking again with less time cuts both short; otherwise it changes nothing. */
   announce(order: KillOrder): Kill {
     const deadline = this.context.host.clock.now() + order.gracePeriodSeconds * 1000;

@@ -40,7 +40,7 @@ export interface NodeContext {
   readonly volumes: PodVolumes;
   readonly volumeDriver: VolumeDriver;
   readonly folders: PodFolders;
-  readonly objects: ObjectSource;
+  readonly objects: ObjectSource & { clear(): void };
   readonly statuses: StatusWriter;
   readonly syncCauses: SyncCauses;
   readonly probeNetwork: ProbeNetwork;

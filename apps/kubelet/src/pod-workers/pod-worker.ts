@@ -85,7 +85,7 @@ export class PodWorker {
   private readonly messages: TerminationMessages;
   private readonly terminator: PodTerminator;
   /** What probes had found before this kubelet started, by container id. */
-  private readonly adopted: ReadonlyMap<string, ProbeVerdicts>;
+  private adopted: ReadonlyMap<string, ProbeVerdicts>;
   private readonly starts = new StartAttempts();
   private volumes: ReadyVolumes | undefined;
   private failure: PodFailure | undefined;
@@ -159,6 +159,24 @@ export class PodWorker {
 
   private get isEnding(): boolean {
     return this.isGone || isTerminating(this.latest) || this.failure !== undefined || this.isOver;
+  }
+
+  /** Nothing is under way that outlasts `stop`, or that concerns other pods. */
+  get isIdle(): boolean {
+    const isWindingUp = this.isEnding && this.ended !== 'ended';
+    return !this.running && !isWindingUp && !this.killer.isKilling && this.pendingResize === undefined;
+  }
+
+  /** Until `restartProbes`, or the next sync. */
+  stopProbes(): void {
+    this.probes.stop();
+    this.adopted = adoptedVerdicts(this.latest);
+  }
+
+  /** As a new worker would: from the reported verdicts, and by the clock as it is now. */
+  restartProbes(): void {
+    this.probes.stop();
+    if (!this.isEnding) this.keepProbes(this.inRuntime);
   }
 
   /** A newer state of the pod's object. */

@@ -33,6 +33,7 @@ export class PodWorkers {
   private refreshTimer: Timer | undefined;
   /** The uids of restored pods that have no worker yet. */
   private resuming: Set<string> | undefined;
+  private isPaused = false;
 
   constructor(
     private readonly context: NodeContext,
@@ -47,14 +48,7 @@ export class PodWorkers {
   /** Resolves when all pods that the API and the runtime know have a worker. The informer must have been started. */
   async start(): Promise<void> {
     await this.pods.synced();
-    await whenRestored(this.context.host.disk, async () => {
-      if (this.context.runtimeName !== simulatedRuntimeName) return;
-      this.resuming = await resumeSandboxes(
-        this.context,
-        this.pods.lister.list().filter((pod) => !mirroredUid(pod)),
-      );
-    });
-    const present = await this.context.runtime.podsByUid();
+    const present = await this.adoptRuntime();
     this.sources = new PodSources(this.context, this.pods, () => this.nodes.list()[0], {
       changed: (previous, current) => this.podChanged(previous, current, present),
       has: (namespace, name) => this.find(namespace, name) !== undefined,
@@ -77,6 +71,44 @@ export class PodWorkers {
     await this.runtimeEvents.stop();
     await Promise.all([...this.workers.values()].map((worker) => worker.stop()));
     this.workers.clear();
+  }
+
+  get areIdle(): boolean {
+    return [...this.workers.values()].every((worker) => worker.isIdle);
+  }
+
+  /** For a restore: discards the workers of these pods with all that they remember, and ignores changes of pods until `resume`. */
+  async pause(discarded: readonly Pod[]): Promise<void> {
+    const { statuses, images, runtime, volumes } = this.context;
+    const uids = discarded.map(({ metadata }) => metadata.uid);
+    this.isPaused = true;
+    const stops = uids.map((uid) => this.workers.get(uid)?.stop());
+    for (const uid of uids) this.workers.delete(uid);
+    for (const worker of this.workers.values()) worker.stopProbes();
+    await Promise.all(stops);
+    for (const uid of uids) {
+      for (const part of [statuses, images, runtime]) part.forget(uid);
+      this.allocations.release(uid);
+      await volumes.forget(uid);
+    }
+  }
+
+  /** Does for the pods without a worker what `start` does for all. */
+  async resume(): Promise<void> {
+    this.runtimeEvents.ignoresRemovals = true;
+    const present = await this.adoptRuntime();
+    this.runtimeEvents.ignoresRemovals = false;
+    this.isPaused = false;
+    const unknown = new Map(this.boundPods().map((pod) => [pod.metadata.uid, pod]));
+    for (const [uid, worker] of this.workers) {
+      const pod = unknown.get(uid);
+      unknown.delete(uid);
+      worker.restartProbes();
+      if (pod === undefined) worker.remove();
+      else if (pod !== worker.currentPod) worker.update(pod);
+    }
+    for (const [uid, pod] of unknown) this.add(pod, present.has(uid));
+    await this.removeOrphans(present);
   }
 
   /** The pods that have a worker. */
@@ -112,7 +144,22 @@ export class PodWorkers {
     return this.list().find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
   }
 
+  /** Returns what the runtime has, which after a restore is what the pods' statuses report. */
+  private async adoptRuntime(): ReturnType<NodeContext['runtime']['podsByUid']> {
+    const { context } = this;
+    await whenRestored(context.host.disk, async () => {
+      if (context.runtimeName !== simulatedRuntimeName) return;
+      this.resuming = await resumeSandboxes(context, this.boundPods(), (uid) => this.workers.has(uid));
+    });
+    return context.runtime.podsByUid();
+  }
+
+  private boundPods(): Pod[] {
+    return this.pods.lister.list().filter((pod) => !mirroredUid(pod));
+  }
+
   private podChanged(previous: Pod | undefined, current: Pod | undefined, present: ReadonlyMap<string, unknown>): void {
+    if (this.isPaused) return;
     if (previous && previous.metadata.uid !== current?.metadata.uid) this.workers.get(previous.metadata.uid)?.remove();
     if (!current) return;
     const known = this.workers.get(current.metadata.uid);

@@ -7,12 +7,18 @@ import { sandboxConfig } from './sandbox-config.ts';
 
 /**
  * After a restore, gives a simulated runtime the sandboxes that the pods' statuses report, and no others. All of them exist before any worker starts, so
- * no new pod gets one of their addresses. Returns the uids of the pods whose workers have yet to resume their containers.
+ * no new pod gets one of their addresses. Returns the uids of the pods whose workers have yet to resume their containers. Leaves alone the
+ * pods that already have a worker.
  */
-export async function resumeSandboxes(context: NodeContext, pods: readonly Pod[]): Promise<Set<string>> {
+export async function resumeSandboxes(
+  context: NodeContext,
+  pods: readonly Pod[],
+  hasWorker: (uid: string) => boolean,
+): Promise<Set<string>> {
   const { cri, runtime } = context;
-  const missing = new Map(pods.map((pod) => [pod.metadata.uid, pod]));
+  const missing = new Map(pods.filter((pod) => !hasWorker(pod.metadata.uid)).map((pod) => [pod.metadata.uid, pod]));
   for (const uid of (await runtime.podsByUid()).keys()) {
+    if (hasWorker(uid)) continue;
     const [pod, present] = [missing.get(uid), await runtime.read(uid)];
     // A real process remembers what the restore has undone.
     const isLocal = present.containers.some(({ id }) => context.localPods?.processOf(id));

@@ -16,6 +16,8 @@ const emptyStreamsMax = 5;
  * `changed(undefined)`: everything may have changed.
  */
 export class RuntimeEvents {
+  /** The event of a removed sandbox names no pod, and so counts as a change of all. Not so where the kubelet removes those of pods without a worker. */
+  ignoresRemovals = false;
   private readonly abort = new AbortController();
   private relistTimer: Timer | undefined;
   /** State of each sandbox and container at the last list, by id. */
@@ -53,7 +55,8 @@ export class RuntimeEvents {
       try {
         for await (const event of this.cri.getContainerEvents({}, signal)) {
           emptyStreams = 0;
-          this.changed(uidOf(event));
+          const uid = uidOf(event);
+          if (uid !== undefined || !this.ignoresRemovals) this.changed(uid);
         }
         if (++emptyStreams >= emptyStreamsMax) throw new CriError('unimplemented', 'the runtime sends no events');
       } catch (error) {

@@ -89,6 +89,11 @@ export class StatusWriter {
     await this.entries.get(podUid)?.writing;
   }
 
+  /** The server has every status that was set. */
+  get isFlushed(): boolean {
+    return [...this.entries.values()].every(({ isSent, writing }) => isSent && !writing);
+  }
+
   /** The last status that was set. */
   current(podUid: string): PodStatus | undefined {
     return this.entries.get(podUid)?.wanted;

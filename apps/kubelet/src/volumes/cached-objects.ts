@@ -32,6 +32,11 @@ export class CachedObjects implements ObjectSource {
     return this.fetch(this.secrets, namespace, name, () => this.api.get(Secret, { namespace, name }));
   }
 
+  clear(): void {
+    this.configMaps.clear();
+    this.secrets.clear();
+  }
+
   private fetch<T>(
     cache: Map<string, Entry<T>>,
     namespace: string,

@@ -106,6 +106,14 @@ export class PodVolumes {
     tokens.forget(podUid);
   }
 
+  /** As a restart does: the pod's files stay, and its next `setUp` writes them again. Not for a pod with CSI volumes. */
+  async forget(podUid: string): Promise<void> {
+    await this.pods.get(podUid)?.end();
+    this.pods.delete(podUid);
+    for (const plugin of this.plugins) if (plugin !== this.csi) await plugin.tearDown?.(podUid);
+    this.tools.tokens.forget(podUid);
+  }
+
   /** Tears down, in the background, the volumes of a pod that has no worker: their driver may need the node's other pods to start first. */
   abandon(podUid: string): void {
     keepTrying(this.tools, { podUid }, () => this.tearDown(podUid));

@@ -264,6 +264,6 @@ function usesOf({ spec }: Pod, volume: Volume): string[] {
 }
 
 /** A driver or a server has a part in these. */
-function mayTakeLong({ persistentVolumeClaim, ephemeral, csi, nfs }: Volume): boolean {
+export function mayTakeLong({ persistentVolumeClaim, ephemeral, csi, nfs }: Volume): boolean {
   return Boolean(persistentVolumeClaim ?? ephemeral ?? csi ?? nfs);
 }

@@ -43,7 +43,7 @@ export interface EventRecorderOptions {
  */
 export class ApiEventRecorder implements EventRecorder {
   private readonly api: ApiClient;
-  private readonly correlator: EventCorrelator;
+  private correlator: EventCorrelator;
   private readonly logger: Logger;
   /** By the correlator's id, in the order in which they are sent. */
   private readonly queue = new Map<string, EventWrite>();
@@ -86,6 +86,12 @@ export class ApiEventRecorder implements EventRecorder {
   /** Resolves when what was recorded so far has been sent or given up. */
   flush(): Promise<void> {
     return this.sending.settled();
+  }
+
+  /** Drops the events that wait, and forgets those that were sent. */
+  reset(): void {
+    this.queue.clear();
+    this.correlator = new EventCorrelator(this.options.component, this.options.hostName);
   }
 
   private drop(write: EventWrite): void {

@@ -21,10 +21,10 @@ export class ClusterState {
     return pages.flatMap(({ objects }) => objects);
   }
 
-  /** Writes one of `batchesOf`, and returns the number of conflicts. */
-  async write(objects: statev1.StoredObject[]): Promise<number> {
+  /** Writes one of `batchesOf`. */
+  async write(objects: statev1.StoredObject[]): Promise<Pick<statev1.Response, 'conflicts' | 'revisions'>> {
     const [response] = await this.toAny({ $case: 'write', value: { objects } });
-    return response?.conflicts ?? 0;
+    return response ?? { conflicts: 0, revisions: [] };
   }
 
   /** The services of this Kubernetes version may need permissions that an older snapshot lacks. */

@@ -1,14 +1,17 @@
 import { decodeObject, type Lease } from '@orrery/api/objects';
 import type { statev1 } from '@orrery/proto';
 import { readObjectFacts } from '@orrery/registry-log';
+import { type NodeChange, nodeChanges } from './node-changes.ts';
 
 type Stored = statev1.StoredObject;
 
 export interface RestorePlan {
   /** One after another; the writes of a step may happen in any order. */
   readonly steps: readonly (readonly Stored[])[];
-  /** Whose Node or pods change. */
-  readonly nodes: ReadonlySet<string>;
+  /** Those whose Node or pods change, by name. */
+  readonly nodes: ReadonlyMap<string, NodeChange>;
+  /** Where objects change that pods' volumes are made from. */
+  readonly volumeNamespaces: readonly string[];
   readonly changesVolumes: boolean;
   readonly changesRbac: boolean;
 }
@@ -20,7 +23,7 @@ const serverKeys: ReadonlySet<string> = new Set([
   '/registry/discovery.k8s.io/endpointslices/default/kubernetes',
   '/registry/core/configmaps/kube-system/extension-apiserver-authentication',
 ]);
-const nodePrefix = '/registry/core/nodes/_/';
+const volumeSourceKey = /^\/registry\/core\/(?:configmaps|secrets|serviceaccounts|persistentvolumeclaims)\/([^/]+)/;
 const deleted = new Uint8Array();
 
 /**
@@ -46,7 +49,8 @@ export function planRestore(current: readonly Stored[], saved: readonly Stored[]
   const changed = [...gone, ...replaced, ...written];
   return {
     steps: [...deletions, ...ranked(written).reverse()].filter((step) => step.length > 0),
-    nodes: new Set(changed.map(nodeOf).filter((node) => node !== '')),
+    nodes: nodeChanges([...gone, ...replaced], written),
+    volumeNamespaces: [...new Set(changed.flatMap(({ key }) => volumeSourceKey.exec(key)?.[1] ?? []))],
     changesVolumes: changed.some(({ key }) => key.startsWith('/registry/core/persistentvolumes/')),
     changesRbac: changed.some(({ key }) => key.startsWith('/registry/rbac.authorization.k8s.io/')),
   };
@@ -68,9 +72,4 @@ function isHeldLease({ key, value }: Stored): boolean {
 
 function uidOf(value: Uint8Array): string {
   return readObjectFacts(value, false).uid;
-}
-
-function nodeOf({ key, value }: Stored): string {
-  if (key.startsWith(nodePrefix)) return key.slice(nodePrefix.length);
-  return key.startsWith('/registry/core/pods/') ? readObjectFacts(value, true).nodeName : '';
 }

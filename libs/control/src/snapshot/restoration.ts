@@ -1,9 +1,10 @@
 import { serviceUnavailable } from '@orrery/api/objects';
 import type { Milliseconds } from '@orrery/runtime';
-import { markRestored } from '@orrery/service';
+import { isMarkedRestored, markRestored } from '@orrery/service';
 import { batchesOf, type ClusterState } from '../cluster/cluster-state.ts';
 import type { ControlledCluster, ControlledUnit } from '../cluster/controlled-cluster.ts';
 import type { RunningOperation } from '../cluster/running-operation.ts';
+import { PausedKubelets } from './paused-kubelets.ts';
 import { planRestore, type RestorePlan } from './plan-restore.ts';
 import { beginRestore, endRestore } from './restore-intent.ts';
 import type { Snapshot } from './snapshot-file.ts';
@@ -15,9 +16,11 @@ const blockMax: Milliseconds = 5 * 60_000;
 /** API servers create and delete objects of their own, such as APIServices, in response to the first pass. */
 const passesMax = 10;
 const namesMax = 5;
+/** A kubelet's tokens and reports are due by the clock. It misses none if the clock goes back by less than the time between two reports of its Node. */
+const pausedRewindMax: Milliseconds = 5 * 60_000;
 
 /**
- * Restores snapshots: stops the services concerned, replaces the objects, and starts the services again. A restore that fails before it is committed
+ * Restores snapshots: stops or pauses the services concerned, replaces the objects, and lets the services go on. A restore that fails before it is committed
  * has changed no object. One that fails later leaves the services stopped and writes blocked, until a restore succeeds.
  */
 export class Restoration {
@@ -25,12 +28,16 @@ export class Restoration {
   unfinished: Snapshot | undefined;
   private readonly stopped = new Set<string>();
   private readonly marked = new Set<string>();
+  private readonly paused: PausedKubelets;
   private hasChangedRbac = false;
+  private isAbandoned = false;
 
   constructor(
     private readonly cluster: ControlledCluster,
     private readonly state: ClusterState,
-  ) {}
+  ) {
+    this.paused = new PausedKubelets(cluster);
+  }
 
   /** Into a running cluster. */
   async restore(snapshot: Snapshot, operation: RunningOperation): Promise<void> {
@@ -39,13 +46,16 @@ export class Restoration {
       const units = cluster.units().filter((one) => one.restartsOnRestore || controllers.includes(one.service));
       await this.stop(units, operation);
       await operation.wait('the writes in flight', state.blockWrites(blockMax));
-      await this.replaceObjects(snapshot, operation, false, async (concerned) => {
-        await this.stop(concerned, operation);
+      await this.replaceObjects(snapshot, operation, false, async (concerned, plan) => {
+        // A pause covers one plan: not a second pass, and not a retry.
+        const pauses = this.unfinished === undefined && this.mayPauseFor(snapshot);
+        await this.stop([...this.paused.units, ...concerned], operation, pauses ? plan : undefined);
         if (this.unfinished === snapshot) return;
         operation.commit();
         await beginRestore(cluster.disk, snapshot);
         this.unfinished = snapshot;
       });
+      await this.stopCrashedKubelets(operation);
       await endRestore(cluster.disk);
       this.unfinished = undefined;
     } catch (error) {
@@ -68,6 +78,16 @@ export class Restoration {
   /** The cluster is stopping: no service is started again. */
   abandon(): void {
     this.stopped.clear();
+    this.isAbandoned = true;
+  }
+
+  private mayPauseFor({ followsRealTime, timeMs }: Snapshot): boolean {
+    const { clock, localPods } = this.cluster;
+    if (localPods?.hasProcesses) return false;
+    if (typeof clock === 'string') return true;
+    if (followsRealTime) return clock.followsRealTime;
+    const rewind = clock.now() - timeMs;
+    return rewind >= 0 && rewind <= pausedRewindMax;
   }
 
   /** `prepare` runs before each pass of writes, with the node services that it concerns. */
@@ -75,7 +95,7 @@ export class Restoration {
     snapshot: Snapshot,
     operation: RunningOperation,
     overlay: boolean,
-    prepare: (concerned: readonly ControlledUnit[]) => Promise<void>,
+    prepare: (concerned: readonly ControlledUnit[], plan: RestorePlan) => Promise<void>,
   ): Promise<void> {
     const { cluster, state } = this;
     for (let pass = 0; pass < passesMax; pass++) {
@@ -83,7 +103,7 @@ export class Restoration {
       const localPods = cluster.localPods?.hasProcesses ? cluster.localPods : undefined;
       const isConcerned = (one: ControlledUnit) => concerns(plan, one) || (localPods && one.service === 'kubelet');
       const concerned = cluster.units().filter((one) => isConcerned(one) && !this.marked.has(one.unit));
-      await prepare(concerned);
+      await prepare(concerned, plan);
       await Promise.all(concerned.map(({ unit }) => markRestored(cluster.diskOf(unit))));
       for (const { unit } of concerned) this.marked.add(unit);
       if (localPods) await operation.wait('the local binaries to exit', localPods.terminateProcesses());
@@ -99,7 +119,9 @@ export class Restoration {
     let [written, conflicts] = [0, 0];
     for (const batch of steps.flatMap((step) => [...batchesOf(step)])) {
       const awaited = `storage to write the objects (${written} of ${total} done)`;
-      conflicts += await operation.wait(awaited, this.state.write(batch));
+      const response = await operation.wait(awaited, this.state.write(batch));
+      this.paused.noteWrites(batch, response.revisions);
+      conflicts += response.conflicts;
       written += batch.length;
     }
     return conflicts;
@@ -116,25 +138,49 @@ export class Restoration {
     this.marked.clear();
   }
 
-  private async stop(units: readonly ControlledUnit[], operation: RunningOperation): Promise<void> {
-    const stop = async (unit: string): Promise<void> => {
-      if (!(await this.cluster.isRunning(unit)) || operation.signal.aborted) return;
-      this.stopped.add(unit);
-      await this.cluster.stop(unit);
+  /** With `plan`, kubelets are only paused where that is enough. */
+  private async stop(units: readonly ControlledUnit[], operation: RunningOperation, plan?: RestorePlan): Promise<void> {
+    const stop = async (one: ControlledUnit): Promise<void> => {
+      if (!(await this.cluster.isRunning(one.unit)) || operation.signal.aborted) return;
+      if (plan && ((await this.paused.pause(one, plan)) || operation.signal.aborted)) return;
+      this.paused.forget(one);
+      this.stopped.add(one.unit);
+      await this.cluster.stop(one.unit);
     };
-    await this.waitForEach(new Map(units.map(({ unit }) => [unit, stop(unit)])), 'stop', operation);
+    const byUnit = new Map(units.map((one) => [one.unit, one]));
+    await this.waitForEach(new Map([...byUnit].map(([unit, one]) => [unit, stop(one)])), 'stop', operation);
   }
 
-  /** Allows writes again, and starts the services that were stopped. */
+  /** Allows writes again, and starts the services that were stopped or paused. */
   private async release(wait: (starts: Map<string, Promise<void>>) => Promise<void> | undefined): Promise<void> {
     const { logger } = this.cluster.host;
     // An API server that does not run has forgotten the block.
     await this.state.blockWrites(0).catch((error: unknown) => logger.warn('writes not unblocked', { error }));
     const starts = new Map([...this.stopped].map((unit) => [unit, this.cluster.start(unit)]));
     this.stopped.clear();
+    for (const one of this.paused.units) starts.set(one.unit, this.resume(one));
     for (const [unit, start] of starts)
       start.catch((error: unknown) => logger.warn('service not started after a restore', { service: unit, error }));
     await wait(starts);
+  }
+
+  /** One that crashed while it was paused has started again on a part of the objects, and used up its mark. */
+  private async stopCrashedKubelets(operation: RunningOperation): Promise<void> {
+    for (const one of this.paused.units) {
+      const disk = this.cluster.diskOf(one.unit);
+      if (await isMarkedRestored(disk)) continue;
+      await this.stop([one], operation);
+      await markRestored(disk);
+    }
+  }
+
+  private async resume(one: ControlledUnit): Promise<void> {
+    const { cluster } = this;
+    if (this.isAbandoned || (await this.paused.resume(one))) return;
+    if (this.isAbandoned || !(await cluster.isRunning(one.unit))) return;
+    await cluster.stop(one.unit);
+    await markRestored(cluster.diskOf(one.unit));
+    if (!this.isAbandoned) await cluster.start(one.unit);
   }
 
   private async waitForEach(

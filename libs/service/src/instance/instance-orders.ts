@@ -1,6 +1,7 @@
 import type { controlv1 } from '@orrery/proto';
 import { isLogLevel, type Logger } from '@orrery/runtime';
 import { OrderRefusedError } from '../order-refused-error.ts';
+import type { RestoreFollower } from '../restore-mark.ts';
 import type { CertificateHolder } from '../service.ts';
 import { isLeader } from './providers-of.ts';
 
@@ -23,6 +24,12 @@ export class InstanceOrders {
       case 'renewCertificates':
         this.passOnCertificates(JSON.parse(order.value.settings));
         return;
+      case 'beginRestore':
+        await this.restoreFollower().beginRestore(order.value);
+        return;
+      case 'endRestore':
+        await this.restoreFollower().endRestore(order.value);
+        return;
       default:
         throw new OrderRefusedError('this release does not know the order');
     }
@@ -37,6 +44,12 @@ export class InstanceOrders {
   /** A service without certificates has nothing to do. */
   private passOnCertificates(settings: unknown): void {
     for (const holder of this.providers().filter(isCertificateHolder)) holder.renewCertificates(settings);
+  }
+
+  private restoreFollower(): RestoreFollower {
+    const follower = this.providers().find((provider): provider is RestoreFollower => 'beginRestore' in provider);
+    if (follower === undefined) throw new OrderRefusedError('the service has to restart for a restore');
+    return follower;
   }
 
   private async stepDown(): Promise<void> {
