@@ -5,7 +5,9 @@ import { decodeSnapshot, encodeSnapshot, type Snapshot } from './snapshot-file.t
 export const restoreIntentFile = 'restoring.snapshot';
 
 export function beginRestore(disk: Disk, snapshot: Snapshot): Promise<void> {
-  return disk.writeFile(restoreIntentFile, encodeSnapshot(snapshot));
+  const encode = () => encodeSnapshot(snapshot);
+  const size = snapshot.objects.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+  return disk.writeFileOnRead?.(restoreIntentFile, size, encode) ?? disk.writeFile(restoreIntentFile, encode());
 }
 
 export function endRestore(disk: Disk): Promise<void> {

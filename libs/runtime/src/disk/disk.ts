@@ -32,6 +32,8 @@ export interface Disk {
   readFile(path: string): Promise<Uint8Array | undefined>;
   /** Replaces the file as a whole: after a crash there is the old content or the new, never a mix. */
   writeFile(path: string, data: Uint8Array): Promise<void>;
+  /** As `writeFile`, on a disk in memory: takes the space for about `size` bytes, and calls `content` only if the file is read. */
+  writeFileOnRead?(path: string, size: number, content: () => Uint8Array): Promise<void>;
   /** Gives the file another name, in place of what has that name, which must not be open (Windows refuses). After a crash it has the old name or the new. */
   rename(from: string, to: string): Promise<void>;
   /** Names in a folder, sorted; empty where the folder does not exist. */

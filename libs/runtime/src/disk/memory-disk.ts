@@ -13,13 +13,19 @@ export interface CrashOptions {
   readonly tornTail?: Random;
 }
 
+/** A file that nobody has read yet. */
+interface UnreadFile {
+  readonly size: number;
+  readonly contents: () => Uint8Array;
+}
+
 /**
  * A disk in memory that can lose what a real one may lose. Creating, replacing, renaming and removing a file is durable at once, as `FileDisk`
  * makes it; what is written to or cut from an open file is durable after `sync`.
  */
 export class MemoryDisk implements Disk {
   /** A small file that was written whole and never opened is only its latin1 text: each simulated pod has five. */
-  private readonly files = new Map<string, MemoryFile | string>();
+  private readonly files = new Map<string, MemoryFile | UnreadFile | string>();
   /** Bytes that may still be written; `undefined`: as many as you like. */
   private bytesFree: number | undefined;
   private broken = false;
@@ -39,6 +45,12 @@ export class MemoryDisk implements Disk {
     this.claim(key, data.length);
     const isSmall = data.length <= textBytesMax;
     this.files.set(key, isSmall ? interned(Buffer.from(data).toString('latin1')) : MemoryFile.durable(data));
+  }
+
+  async writeFileOnRead(path: string, size: number, contents: () => Uint8Array): Promise<void> {
+    const key = normalized(path);
+    this.claim(key, size);
+    this.files.set(key, { size, contents });
   }
 
   async rename(from: string, to: string): Promise<void> {
@@ -65,7 +77,7 @@ export class MemoryDisk implements Disk {
 
   /** Power cut: what was not synced is lost, and files that were open can no longer be used. */
   crash(options: CrashOptions = {}): void {
-    for (const file of this.files.values()) if (typeof file !== 'string') file.crash(options.tornTail);
+    for (const file of this.files.values()) if (file instanceof MemoryFile) file.crash(options.tornTail);
   }
 
   /** Bit rot: inverts bits of one byte that was safe on the device. */
@@ -101,8 +113,9 @@ export class MemoryDisk implements Disk {
   /** Created if there is none. */
   private fileAt(key: string): MemoryFile {
     const known = this.files.get(key);
-    if (typeof known === 'object') return known;
-    const file = known === undefined ? new MemoryFile() : MemoryFile.durable(Buffer.from(known, 'latin1'));
+    if (known instanceof MemoryFile) return known;
+    const data = typeof known === 'string' ? Buffer.from(known, 'latin1') : known?.contents();
+    const file = data === undefined ? new MemoryFile() : MemoryFile.durable(data);
     this.files.set(key, file);
     return file;
   }
