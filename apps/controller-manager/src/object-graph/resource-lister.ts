@@ -6,7 +6,7 @@ import {
   type ObjectList,
   resourceType,
 } from '@orrery/api/objects';
-import { type ApiClient, portableType } from '@orrery/client';
+import { type ApiClient, portableType, withSharedResults } from '@orrery/client';
 import { backoffDelay, forEachBounded, type Host, type Milliseconds, type Timer } from '@orrery/runtime';
 import { type GraphResource, resourceKey } from './graph-resources.ts';
 import { ResourceReader } from './resource-reader.ts';
@@ -141,7 +141,7 @@ export class ResourceLister extends ResourceReader {
     const stored = resourceType<ApiObject>(group, version, resource);
     try {
       // The default release prefers the storage versions, so trying others would only cost requests.
-      return await this.api.list(this.release === defaultRelease ? stored : portableType(stored));
+      return await withSharedResults(this.api).list(this.release === defaultRelease ? stored : portableType(stored));
     } catch (error) {
       if (isNotFound(error)) return undefined;
       throw error;
