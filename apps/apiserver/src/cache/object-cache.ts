@@ -23,6 +23,8 @@ const historyIntervalMs = 5 * 60_000;
  * at that revision.
  */
 export class ObjectCache {
+  /** How often it has started over. */
+  fillCount = 0;
   /** By group, `''` for core, then by resource. */
   private readonly resources = new Map<string, Map<string, ResourceCache>>();
   private readonly waiters: RevisionWaiters;
@@ -195,6 +197,7 @@ export class ObjectCache {
   }
 
   private replaceAll(revision: number, items: readonly StoredValue[]): void {
+    this.fillCount += 1;
     this.startRevision = revision;
     for (const { part } of this.parts()) part.reset(revision);
     for (const item of items) {

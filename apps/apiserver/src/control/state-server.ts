@@ -11,14 +11,19 @@ import type { KeyValueStore, WriteOutcome } from '../storage/key-value-store.ts'
 import { ObjectLeases } from '../storage/object-leases.ts';
 import { registryPages } from '../storage/registry-pages.ts';
 import { causeBeside, ownCause } from '../storage/stored-cause.ts';
+import { ChangedKeys } from './changed-keys.ts';
 import type { RequestActivity } from './request-activity.ts';
 
 const concurrentWritesMax = 64;
+/** To read one object by its key costs as much as so many in a page. */
+const pagedPerGet = 5;
+const getsPerPage = 64;
 
 /** Gives the launcher the stored objects below admission and above encryption, for snapshots: `orrery.state.v1`. */
 export class StateServer {
   private readonly startup = new Startup();
   private readonly leases: ObjectLeases;
+  private readonly changed: ChangedKeys;
 
   constructor(
     private readonly store: KeyValueStore,
@@ -30,6 +35,7 @@ export class StateServer {
     private readonly sharesObjects = false,
   ) {
     this.leases = new ObjectLeases(store, context.host.clock);
+    this.changed = new ChangedKeys(cache);
   }
 
   async start(): Promise<void> {
@@ -45,7 +51,7 @@ export class StateServer {
   }
 
   private async *respond({ operation }: statev1.Request): AsyncIterable<Uint8Array> {
-    if (operation?.$case === 'read') return yield* this.pages();
+    if (operation?.$case === 'read') return yield* this.read(operation.value);
     if (operation?.$case === 'blockWrites') await this.requests.blockWrites(operation.value.durationMs);
     if (operation?.$case === 'repairAddresses') await this.addresses.run(0);
     if (operation?.$case === 'reconcileRbac') await this.roles.start();
@@ -53,10 +59,30 @@ export class StateServer {
     yield response({ ...written, activity: this.requests.activity });
   }
 
+  private async *read({ since, keys }: statev1.Read): AsyncIterable<Uint8Array> {
+    const changed = since > 0 && (await this.cache.waitUntilFresh()) ? this.changed.since(since) : undefined;
+    const wanted = changed && [...new Set([...keys, ...changed])];
+    const isLittle = wanted !== undefined && wanted.length * pagedPerGet <= this.changed.objectCount;
+    yield* isLittle ? this.objectsAt(wanted) : this.pages();
+  }
+
+  private async *objectsAt(keys: readonly string[]): AsyncIterable<Uint8Array> {
+    const { revision } = this.cache;
+    this.changed.noteRead(revision);
+    yield response({ revision, isPartial: true });
+    for (let from = 0; from < keys.length; from += getsPerPage) {
+      const gets = keys
+        .slice(from, from + getsPerPage)
+        .map(async (key) => (await this.store.get(key)).stored ?? { key, value: new Uint8Array(), modRevision: 0 });
+      yield response({ objects: await Promise.all(gets) });
+    }
+  }
+
   private async *pages(): AsyncIterable<Uint8Array> {
     const revision = await this.store.currentRevision();
+    this.changed.noteRead(revision);
     for await (const items of registryPages(this.store, revision)) {
-      yield response({ objects: [...items] });
+      yield response({ objects: [...items], revision });
     }
   }
 
@@ -89,5 +115,5 @@ export class StateServer {
 }
 
 function response(fields: Partial<statev1.Response>): Uint8Array {
-  return encodeMessage(statev1.Response, { objects: [], conflicts: 0, activity: undefined, revisions: [], ...fields });
+  return encodeMessage(statev1.Response, { ...statev1.Response.create(), ...fields });
 }

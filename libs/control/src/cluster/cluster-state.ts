@@ -10,15 +10,46 @@ type StateRequest = NonNullable<statev1.Request['operation']>;
 /** With one more object of the largest size it stays below the payload limit. */
 const batchBytesMax = 4 * 1024 * 1024;
 const silenceMaxMs = 30_000;
+/** A request with more keys would come near the payload limit. */
+const differingKeysMax = 10_000;
+
+type Stored = statev1.StoredObject;
+
+/** The objects of a cluster and of a snapshot, without those that are equal. */
+interface Comparison {
+  readonly current: readonly Stored[];
+  readonly saved: readonly Stored[];
+}
 
 /** A cluster's stored objects and requests, through its API servers. Throws `ServiceUnavailable` where none responds. */
 export class ClusterState {
+  /** By a snapshot's objects: at revision `since` the cluster had the same, except under `keys`. */
+  private readonly baselines = new WeakMap<readonly Stored[], statev1.Read>();
+
   constructor(private readonly cluster: Pick<ControlledCluster, 'bus' | 'subjects' | 'units'>) {}
 
   /** All objects at one revision. */
   async read(operation: RunningOperation): Promise<statev1.StoredObject[]> {
-    const pages = await operation.wait('storage to read the objects', this.toAny({ $case: 'read', value: {} }));
-    return pages.flatMap(({ objects }) => objects);
+    const { objects, revision } = await this.readPages({ since: 0, keys: [] }, operation);
+    this.baselines.set(objects, { since: revision, keys: [] });
+    return objects;
+  }
+
+  /** Reads only what has changed since `all` was read or last compared, where the API server still knows that. */
+  async compare(all: readonly Stored[], operation: RunningOperation): Promise<Comparison> {
+    const baseline = this.baselines.get(all) ?? { since: 0, keys: [] };
+    const { objects, revision, isPartial } = await this.readPages(baseline, operation);
+    const current = new Map(objects.map((object) => [object.key, object]));
+    const saved = all.filter(({ key, value }) => {
+      const now = current.get(key);
+      if (now === undefined) return !isPartial;
+      return Buffer.compare(now.value, value) !== 0 || !current.delete(key);
+    });
+    const existing = [...current.values()].filter(({ modRevision }) => modRevision > 0);
+    const keys = [...new Set([...existing, ...saved].map(({ key }) => key))];
+    if (keys.length <= differingKeysMax) this.baselines.set(all, { since: revision, keys });
+    else this.baselines.delete(all);
+    return { current: existing, saved };
   }
 
   /** Writes one of `batchesOf`. */
@@ -45,6 +76,12 @@ export class ClusterState {
   /** Of each API server that runs. */
   async activity(): Promise<statev1.Activity[]> {
     return (await this.toAll({ $case: 'getActivity', value: {} })).flatMap(({ activity }) => activity ?? []);
+  }
+
+  private async readPages(value: statev1.Read, operation: RunningOperation) {
+    const pages = await operation.wait('storage to read the objects', this.toAny({ $case: 'read', value }));
+    const { revision = 0, isPartial = false } = pages[0] ?? {};
+    return { objects: pages.flatMap(({ objects }) => objects), revision, isPartial };
   }
 
   private get servers(): string[] {

@@ -27,7 +27,7 @@ const volumeSourceKey = /^\/registry\/core\/(?:configmaps|secrets|serviceaccount
 const deleted = new Uint8Array();
 
 /**
- * The writes that turn `current` into `saved`. Owners are deleted first and written last, so that a connected operator sees no owner without its
+ * The writes that turn `current` into `saved`, which have no object in common. Owners are deleted first and written last, so that a connected operator sees no owner without its
  * dependents. `overlay`: nothing is deleted, for a new cluster that has only its bootstrap objects.
  */
 export function planRestore(current: readonly Stored[], saved: readonly Stored[], overlay = false): RestorePlan {
@@ -38,8 +38,7 @@ export function planRestore(current: readonly Stored[], saved: readonly Stored[]
   for (const { key, value } of saved) {
     const now = existing.get(key);
     existing.delete(key);
-    if (now && (Buffer.compare(now.value, value) === 0 || serverKeys.has(key) || (!overlay && isHeldLease(now))))
-      continue;
+    if (now && (serverKeys.has(key) || (!overlay && isHeldLease(now)))) continue;
     const isAnother = now !== undefined && !overlay && uidOf(now.value) !== uidOf(value);
     if (now) (isAnother ? gone : replaced).push(now);
     written.push({ key, value, modRevision: isAnother ? 0 : (now?.modRevision ?? 0) });

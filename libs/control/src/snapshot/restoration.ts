@@ -99,7 +99,8 @@ export class Restoration {
   ): Promise<void> {
     const { cluster, state } = this;
     for (let pass = 0; pass < passesMax; pass++) {
-      const plan = planRestore(await state.read(operation), snapshot.objects, overlay);
+      const { current, saved } = await state.compare(snapshot.objects, operation);
+      const plan = planRestore(current, saved, overlay);
       const localPods = cluster.localPods?.hasProcesses ? cluster.localPods : undefined;
       const isConcerned = (one: ControlledUnit) => concerns(plan, one) || (localPods && one.service === 'kubelet');
       const concerned = cluster.units().filter((one) => isConcerned(one) && !this.marked.has(one.unit));
