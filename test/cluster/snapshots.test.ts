@@ -96,6 +96,126 @@ describe('a restore', () => {
     expect(new Set(pods.lister.list().map(({ status }) => status.podIP)).size).toBe(12);
   });
 
+  describe('of a running kubelet', () => {
+    const restartsOf = (cluster: TestCluster) =>
+      cluster.log.lines.filter(({ message, fields }) => message === 'service stopped' && fields.service === 'kubelet')
+        .length;
+    const podsOf = async (cluster: TestCluster) =>
+      Object.entries(await objectsOf(cluster)).filter(([key]) => key.includes('/pods/'));
+    const pod = (name: string, spec: object = {}, main: object = {}) => ({
+      metadata: key(name),
+      spec: { containers: [{ name: 'main', image: name, ...main }], ...spec },
+    });
+
+    it('replaces only the pods that differ, again and again, and leaves nothing of the others', async () => {
+      const cluster = await open(startCluster());
+      await cluster.api.create(Deployment, workload('web', 3));
+      await cluster.time.advance('15s');
+      const [saved, snapshot] = [await podsOf(cluster), await cluster.snapshot()];
+      const folders = () => cluster.nodeDisk('node-1', 'logs').list('');
+      const savedFolders = await folders();
+      const { items } = await cluster.api.list(Pod);
+      for (const { metadata } of items) {
+        await cluster.api.delete(Pod, key(metadata.name));
+        await cluster.api.create(Pod, pod('later'));
+        await cluster.time.advance('15s');
+        await cluster.restore(snapshot);
+        await cluster.time.advance('1m');
+        expect(await podsOf(cluster)).toEqual(saved);
+        expect(await folders()).toEqual(savedFolders);
+      }
+      expect(restartsOf(cluster)).toBe(0);
+      await cluster.simulate({ match: { image: 'web' }, ready: false });
+      await cluster.waitFor(Deployment, key('web'), (web) => !web?.status.readyReplicas);
+    });
+
+    it('gives a pod the saved ConfigMap, and its probes the saved time', async () => {
+      const cluster = await open(startCluster());
+      const config = (value: string) =>
+        cluster.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata: key('config'), data: { value } });
+      await config('saved');
+      const reading = { command: ['sh', '-c', 'cat /config/value; sleep 1000'] };
+      const mount = { volumeMounts: [{ name: 'config', mountPath: '/config' }] };
+      const volumes = [{ name: 'config', configMap: { name: 'config' } }];
+      await cluster.api.create(Pod, pod('reader', { volumes }, { ...reading, ...mount }));
+      await cluster.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'other' } });
+      await cluster.settle();
+      const probed = { namespace: 'other', name: 'probed' };
+      const livenessProbe = { exec: { command: ['false'] }, initialDelaySeconds: 100, failureThreshold: 1 };
+      const command = ['sleep', '1000'];
+      await cluster.api.create(Pod, { ...pod('probed', {}, { livenessProbe, command }), metadata: probed });
+      await cluster.settle();
+      const snapshot = await cluster.snapshot();
+      await cluster.time.advance('80s');
+      await config('later');
+      await cluster.api.delete(Pod, key('reader'), { gracePeriodSeconds: 0 });
+      await cluster.time.advance('5s');
+      await cluster.api.create(Pod, pod('later', { volumes }, { ...reading, ...mount }));
+      await cluster.waitFor(Pod, key('later'), (one) => one?.status.phase === 'Running');
+      await cluster.time.advance('100ms');
+
+      await cluster.restore(snapshot);
+      await cluster.time.advance('80s');
+      expect(restartsOf(cluster)).toBe(0);
+      expect(await cluster.logs(key('reader'))).toMatch(/^saved/);
+      expect((await cluster.api.get(Pod, probed))?.status.containerStatuses?.[0]?.restartCount).toBe(0);
+      await cluster.waitFor(Pod, probed, (one) => one?.status.containerStatuses?.[0]?.restartCount === 1);
+    });
+
+    it('restores its pods although it crashes and starts again meanwhile', async () => {
+      const cluster = await open(startCluster());
+      await cluster.api.create(Deployment, workload('web', 2));
+      await cluster.time.advance('15s');
+      const [saved, snapshot] = [await podsOf(cluster), await cluster.snapshot()];
+      await cluster.api.delete(Deployment, key('web'));
+      await cluster.api.create(Pod, pod('later'));
+      await cluster.time.advance('15s');
+      (await cluster.informer(Pod)).onChange(({ current }) => {
+        if (!current) void cluster.crash('kubelet-node-1').then(() => cluster.start('kubelet-node-1'));
+      });
+      await cluster.restore(snapshot);
+      await cluster.time.advance('1m');
+      expect(await podsOf(cluster)).toEqual(saved);
+    });
+
+    it('restarts it for a pod that was not yet scheduled, and for a long way back', async () => {
+      const cluster = await open(startCluster());
+      await cluster.api.create(Pod, pod('gated', { schedulingGates: [{ name: 'wait' }] }));
+      await cluster.settle();
+      const [saved, snapshot] = [await podsOf(cluster), await cluster.snapshot()];
+      await cluster.api.patch(Pod, key('gated'), { type: 'merge', body: { spec: { schedulingGates: null } } });
+      await cluster.settle();
+      await cluster.restore(snapshot);
+      await cluster.settle();
+      expect([restartsOf(cluster), await podsOf(cluster)]).toEqual([1, saved]);
+      expect(await cluster.nodeDisk('node-1', 'logs').list('')).toEqual([]);
+      await cluster.time.advance('6m');
+      await cluster.restore(snapshot);
+      expect(restartsOf(cluster)).toBe(2);
+    });
+  });
+
+  it('reads only the objects that changed, and all of them from an API server that has restarted', async () => {
+    const cluster = await open(startCluster({ services: ['storage', 'apiserver'] }));
+    await cluster.api.create(ConfigMap, { metadata: key('saved') });
+    const [saved, snapshot] = [await objectsOf(cluster), await cluster.snapshot()];
+    const listsSoFar = () =>
+      Number(
+        /etcd_requests_total\{operation="list",group="",resource=""\} (\d+)/.exec(cluster.metrics('apiserver-1'))?.[1],
+      );
+    for (const restarts of [false, false, true]) {
+      await cluster.api.delete(ConfigMap, key('saved'));
+      await cluster.api.create(ConfigMap, { metadata: key('later') });
+      if (restarts) await cluster.stop('apiserver-1');
+      await cluster.start('apiserver-1');
+      const before = listsSoFar();
+      await cluster.restore(snapshot);
+      // One is for the claims of node ports.
+      expect(listsSoFar() - before).toBe(restarts ? 2 : 1);
+      expect(await objectsOf(cluster)).toEqual(saved);
+    }
+  });
+
   it('sets the clock back, so that a CronJob does not catch up', async () => {
     const cluster = await open(startCluster());
     await cluster.api.create(CronJob, {

@@ -68,6 +68,17 @@ describe('MemoryDisk', () => {
     expect(await text(disk, 'log')).toBe('a');
   });
 
+  it('makes the content of a file only when it is read, but takes its space at once', async () => {
+    const disk = new MemoryDisk();
+    let calls = 0;
+    await disk.writeFileOnRead('file', 1, () => Uint8Array.of(++calls));
+    disk.crash();
+    expect([calls, disk.bytesUsed]).toEqual([0, 1]);
+    expect(await (await disk.open('file')).read(0, 9)).toEqual(Uint8Array.of(1));
+    disk.fillUp();
+    await expect(disk.writeFileOnRead('other', 1, () => Uint8Array.of(0))).rejects.toThrow('no space left');
+  });
+
   it('rots where it is told to', async () => {
     const disk = new MemoryDisk();
     await disk.writeFile('f', Buffer.from('abc'));
