@@ -83,6 +83,22 @@ describe('a controller runtime', () => {
     expect(runs).toHaveLength(3);
   });
 
+  it('runs only for changes of objects that pass the predicate before or after', async () => {
+    @Reconciler({ for: ConfigMap, predicate: ({ data }) => data?.count === '1' })
+    class ChoosyReconciler extends TestedReconciler {}
+    const reconciler = new ChoosyReconciler(async () => done());
+    runtime.register(reconciler);
+    await cluster.settle(runtime.start());
+    await create('a');
+    const runs: number[] = [];
+    for (const count of ['2', '1', '2', '3']) {
+      await touch('a', count);
+      await cluster.time.advance(10);
+      runs.push(reconciler.runs.length);
+    }
+    expect(runs).toEqual([0, 1, 2, 2]);
+  });
+
   it('shows a reconciler its own writes before it runs again', async () => {
     let conflicts = 0;
     await start(async (key, { api }) => {

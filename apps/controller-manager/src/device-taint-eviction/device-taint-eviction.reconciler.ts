@@ -1,4 +1,11 @@
-import { type KubernetesRelease, type ObjectKey, Pod, ResourceClaim, ResourceSlice } from '@orrery/api/objects';
+import {
+  type KubernetesRelease,
+  type ObjectKey,
+  Pod,
+  ResourceClaim,
+  ResourceSlice,
+  resourceClaimsOfPod,
+} from '@orrery/api/objects';
 import type { EventRecorder, Informers, Lister } from '@orrery/client';
 import { done, type Outcome, type ReconcileContext, Reconciler, requeueAfter, watch } from '@orrery/controller';
 import type { Clock, Milliseconds } from '@orrery/runtime';
@@ -22,6 +29,7 @@ const disruption = {
 /** Removes pods whose devices have got a NoExecute taint that their claim does not tolerate, or no longer. */
 @Reconciler({
   for: Pod,
+  predicate: (pod) => resourceClaimsOfPod(pod).length > 0,
   watches: [
     watch(ResourceClaim, podsOfClaim),
     watch(ResourceSlice, ({ spec }, informers) =>

@@ -12,7 +12,12 @@ import { done, type Outcome, type ReconcileContext, Reconciler } from '@orrery/c
 import { errorMessage } from '@orrery/runtime';
 
 /** Makes the claims behind volumes that live and die with their pod. */
-@Reconciler({ for: Pod, owns: [PersistentVolumeClaim], name: 'ephemeral-volume-controller' })
+@Reconciler({
+  for: Pod,
+  predicate: ({ spec }) => spec.volumes?.some(({ ephemeral }) => ephemeral) === true,
+  owns: [PersistentVolumeClaim],
+  name: 'ephemeral-volume-controller',
+})
 export class EphemeralVolumeReconciler {
   private readonly pods: Lister<Pod>;
   private readonly claims: Lister<PersistentVolumeClaim>;

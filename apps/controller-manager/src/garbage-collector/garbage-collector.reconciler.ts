@@ -55,7 +55,7 @@ export class GarbageCollectorReconciler {
       for (const uid of this.unresolved) this.enqueue(uid);
       this.unresolved.clear();
     }, signal);
-    for (const { uid, deleting, owners } of this.graph.all()) if (deleting || owners.length > 0) this.enqueue(uid);
+    for (const node of this.graph.all()) if (node.deleting || !this.hasOnlySolidOwners(node)) this.enqueue(node.uid);
   }
 
   async reconcile({ name: uid }: ObjectKey, { api, signal }: ReconcileContext): Promise<Outcome> {
@@ -91,6 +91,13 @@ export class GarbageCollectorReconciler {
     this.enqueueDependents(previous.uid);
     for (const { uid } of previous.owners) this.enqueue(uid);
   };
+
+  private hasOnlySolidOwners(node: GraphNode): boolean {
+    return node.owners.every((owner) => {
+      const known = this.graph.get(owner.uid);
+      return known !== undefined && isOwner(known, owner, node) && stateOfOwner(known) === 'solid';
+    });
+  }
 
   private enqueueDependents(uid: string): void {
     for (const dependent of this.graph.dependents(uid)) this.enqueue(dependent.uid);

@@ -19,7 +19,12 @@ const quarantine: Milliseconds = 40_000;
 const terminatedIndex = 'ended';
 
 /** Removes pods that nobody will ever finish: on nodes that are gone or out of service, deleted before they had a node, or ended long ago. */
-@Reconciler({ for: Pod, watches: [watch(Node, podsOnNode)], name: 'pod-garbage-collector-controller' })
+@Reconciler({
+  for: Pod,
+  predicate: mayBeGarbage,
+  watches: [watch(Node, podsOnNode)],
+  name: 'pod-garbage-collector-controller',
+})
 export class PodGarbageCollectorReconciler {
   private readonly pods: Lister<Pod>;
   private readonly nodes: Lister<Node>;
@@ -33,6 +38,7 @@ export class PodGarbageCollectorReconciler {
   ) {
     this.pods = informers.for(Pod, { indexes: { [terminatedIndex]: endedPod } }).lister;
     this.nodes = informers.for(Node).lister;
+    informers.for(Node).onChange(({ current }) => current && this.missingSince.delete(current.metadata.name));
   }
 
   async reconcile(key: ObjectKey, { api, signal }: ReconcileContext): Promise<Outcome> {
@@ -60,10 +66,7 @@ export class PodGarbageCollectorReconciler {
 
   /** Time until a missing node counts as gone; `undefined` where the node exists. */
   private missingFor(nodeName: string): Milliseconds | undefined {
-    if (this.nodes.get({ namespace: '', name: nodeName }) !== undefined) {
-      this.missingSince.delete(nodeName);
-      return undefined;
-    }
+    if (this.nodes.get({ namespace: '', name: nodeName }) !== undefined) return undefined;
     const now = this.clock.monotonic();
     const since = this.missingSince.get(nodeName) ?? now;
     this.missingSince.set(nodeName, since);
@@ -107,6 +110,12 @@ async function markFailed(pod: Pod, api: ReconcileContext['api'], more: object):
 
 function deleteNow(pod: Pod, api: ReconcileContext['api']): Promise<void> {
   return api.delete(Pod, keyOf(pod), { gracePeriodSeconds: 0, preconditions: { uid: pod.metadata.uid } });
+}
+
+function mayBeGarbage(pod: Pod, informers: Informers): boolean {
+  const name = pod.spec.nodeName;
+  if (pod.metadata.deletionTimestamp !== undefined || isPodTerminal(pod)) return true;
+  return !!name && informers.for(Node).lister.get({ namespace: '', name }) === undefined;
 }
 
 function podsOnNode(node: Node, informers: Informers): ObjectKey[] {

@@ -20,7 +20,12 @@ const disruption = {
 };
 
 /** Removes pods from nodes with NoExecute taints that they do not tolerate, or no longer. */
-@Reconciler({ for: Pod, watches: [watch(Node, podsOnTaintedNode)], name: 'taint-eviction-controller' })
+@Reconciler({
+  for: Pod,
+  predicate: isOnTaintedNode,
+  watches: [watch(Node, podsOnTaintedNode)],
+  name: 'taint-eviction-controller',
+})
 export class TaintEvictionReconciler {
   private readonly pods: Lister<Pod>;
   private readonly nodes: Lister<Node>;
@@ -72,6 +77,13 @@ export class TaintEvictionReconciler {
 }
 
 function podsOnTaintedNode(node: Node, informers: Informers): ObjectKey[] {
-  if (!node.spec.taints?.some(({ effect }) => effect === 'NoExecute')) return [];
-  return new PodsOfNodes(informers).on(node).map(keyOf);
+  return hasNoExecuteTaint(node) ? new PodsOfNodes(informers).on(node).map(keyOf) : [];
+}
+
+function isOnTaintedNode({ spec }: Pod, informers: Informers): boolean {
+  return hasNoExecuteTaint(informers.for(Node).lister.get({ namespace: '', name: spec.nodeName ?? '' }));
+}
+
+function hasNoExecuteTaint(node: Node | undefined): boolean {
+  return node?.spec.taints?.some(({ effect }) => effect === 'NoExecute') === true;
 }

@@ -47,6 +47,8 @@ export interface Watch {
 export interface ReconcilerOptions<T extends ApiObject> {
   /** The resource whose objects are reconciled. Left out by a reconciler whose keys all come from `start`. */
   readonly for?: ResourceType<T>;
+  /** Whether a change of an object of `for` starts a run; called with the state before and after it. Reads caches only. Default: always. */
+  predicate?(object: T, informers: Informers): boolean;
   /** Resources whose objects are controlled by ours; their changes lead to the owner. */
   readonly owns?: readonly ResourceType<ApiObject>[];
   readonly watches?: readonly Watch[];
@@ -68,6 +70,7 @@ export interface ReconcilerOptions<T extends ApiObject> {
 
 const optionNames = [
   'for',
+  'predicate',
   'owns',
   'watches',
   'name',

@@ -125,8 +125,9 @@ export class Controller {
     if (signal.aborted) return;
     await this.startReconciler(signal);
     if (signal.aborted) return;
-    const { for: resource } = this.settings;
-    if (resource !== undefined) this.subscribe(resource, (object) => [keyOf(object)]);
+    const { for: resource, predicate = () => true } = this.settings;
+    if (resource !== undefined)
+      this.subscribe(resource, (object) => (predicate(object, this.parts.informers) ? [keyOf(object)] : []));
     for (const type of this.settings.owns) this.subscribe(type, (object) => ownerKeys(object, resource));
     for (const { type, keys } of this.settings.watches) {
       this.subscribe(type, (object) => keys(object, this.parts.informers));
