@@ -91,7 +91,7 @@ export class NodeRegistration {
 
   /** The Node object no longer has what was reported. */
   reportAgain(): void {
-    this.reportedStatus = undefined;
+    this.reportedAt = Number.NEGATIVE_INFINITY;
     this.refresh();
   }
 
