@@ -30,7 +30,7 @@ export { portableType } from './api/portable-types.ts';
 export * from './api/resource-path.ts';
 export * from './api/rest-api-client.ts';
 export { openResponse, retryAfterOf } from './api/retries.ts';
-export type { SharedChunk } from './api/shared-chunk.ts';
+export type { SharedChunk, SharedRequest } from './api/shared-chunk.ts';
 export * from './cause/current-trigger.ts';
 export * from './cause/write-cause.ts';
 export * from './change-feed/change-feed.ts';

@@ -160,8 +160,8 @@ function outcomeIn(body: ResponseBody): Record<string, unknown> {
 }
 
 /** A body as JSON, where it is that and not too large. */
-function objectIn(body: Uint8Array | readonly Uint8Array[]): unknown {
-  const bytes = body instanceof Uint8Array ? body : Buffer.concat(body);
+function objectIn(body: Uint8Array | Iterable<Uint8Array>): unknown {
+  const bytes = body instanceof Uint8Array ? body : Buffer.concat([...body]);
   if (bytes.length === 0 || bytes.length > bodyBytesMax) return undefined;
   try {
     return JSON.parse(Buffer.from(bytes).toString('utf8'));

@@ -2,7 +2,7 @@ import type { apiv1 } from '@orrery/proto';
 import type { Timers } from '@orrery/runtime';
 
 /** Bytes, several pieces of bytes that are written one after the other, or a stream that the client may leave. */
-export type ResponseBody = Uint8Array | readonly Uint8Array[] | AsyncIterable<Uint8Array>;
+export type ResponseBody = Uint8Array | Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
 
 /** An answer in the one form that all faces can send. */
 export interface ApiResponse {
@@ -13,6 +13,8 @@ export interface ApiResponse {
   readonly object?: object | undefined;
   /** The same for a list, with a new array of frozen items; `undefined` unless all of them are shared. */
   readonly sharedList?: () => object | undefined;
+  /** Of a list, for metrics: its body is printed only when it is read. */
+  readonly listBytes?: number;
   readonly batch?: apiv1.BatchResult;
   readonly headers?: Readonly<Record<string, string>>;
   /** Texts of `Warning: 299` headers. */
@@ -51,7 +53,7 @@ function* cut(piece: Uint8Array, bytesMax: number): Iterable<Uint8Array> {
   for (let from = 0; from < piece.length; from += bytesMax) yield piece.subarray(from, from + bytesMax);
 }
 
-function* joined(pieces: readonly Uint8Array[], bytesMax: number): Iterable<Uint8Array> {
+function* joined(pieces: Iterable<Uint8Array>, bytesMax: number): Iterable<Uint8Array> {
   let waiting: Uint8Array[] = [];
   let size = 0;
   for (const piece of pieces) {
@@ -74,13 +76,13 @@ function* joined(pieces: readonly Uint8Array[], bytesMax: number): Iterable<Uint
 export function bodyLength(body: ResponseBody): number | undefined {
   if (body instanceof Uint8Array) return body.length;
   if (Symbol.asyncIterator in body) return undefined;
-  return body.reduce((sum, piece) => sum + piece.length, 0);
+  return [...body].reduce((sum, piece) => sum + piece.length, 0);
 }
 
 /** The whole body in one piece; only for bodies that are known to end. */
 export async function wholeBody(body: ResponseBody): Promise<Uint8Array> {
   if (body instanceof Uint8Array) return body;
-  if (!(Symbol.asyncIterator in body)) return Buffer.concat(body);
+  if (!(Symbol.asyncIterator in body)) return Buffer.concat([...body]);
   const pieces: Uint8Array[] = [];
   for await (const chunk of bodyChunks(body)) pieces.push(chunk);
   return Buffer.concat(pieces);

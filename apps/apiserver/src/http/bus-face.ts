@@ -1,6 +1,6 @@
 import { tooLarge } from '@orrery/api';
 import type { Bus, Message, Subjects, Subscription } from '@orrery/bus';
-import { causeHeader, type SharedChunk } from '@orrery/client';
+import { causeHeader, type SharedChunk, type SharedRequest } from '@orrery/client';
 import { apiv1, decodeShared, encodeMessage, shareMessage } from '@orrery/proto';
 import { awaited, forEachOf, type Producer, streamOf, type Task } from '@orrery/runtime';
 import type { RequestPipeline } from '../pipeline/request-pipeline.ts';
@@ -44,20 +44,23 @@ export class BusFace {
   }
 
   private *answer(message: Message, signal: AbortSignal): Producer<Uint8Array> {
-    const decoded = this.sharesObjects ? decodeShared(apiv1.Request, message.data) : apiv1.Request.decode(message.data);
+    const decoded: SharedRequest = this.sharesObjects
+      ? decodeShared(apiv1.Request, message.data)
+      : apiv1.Request.decode(message.data);
     const asked = requestOf(decoded, this.subjects.apiUser(message.subject), signal);
     const isWatch = asked.query.has('watch');
     const request = isWatch ? { ...asked, signal: AbortSignal.any([signal, this.stopping.signal]) } : asked;
     const response = yield* this.responseTo(request);
     if (response.isLost) return;
-    const { body } = response;
+    const object = response.contentType === jsonMediaType ? (response.object ?? response.sharedList?.()) : undefined;
+    const body = object && decoded.takesObject ? nothing : response.body;
     const pieces = body instanceof Uint8Array ? [body] : body;
     if (!(Symbol.asyncIterator in pieces) && (bodyLength(pieces) ?? 0) <= wholeBytesMax) {
-      yield { value: this.firstChunk(response, Buffer.concat(pieces)) };
+      yield { value: this.firstChunk(response, object, Buffer.concat([...pieces])) };
       return;
     }
     // By itself: a watch's first event may take long, and the bus copies a large message, which loses its object.
-    yield { value: this.firstChunk(response, nothing) };
+    yield { value: this.firstChunk(response, object, nothing) };
     yield* forEachOf(bodyChunks(body), function* (chunk) {
       yield { value: encodeMessage(apiv1.ResponseChunk, { status: 0, contentType: '', body: chunk, warnings: [] }) };
     });
@@ -69,9 +72,8 @@ export class BusFace {
     return yield* awaited(this.pipeline.handle(request));
   }
 
-  private firstChunk(response: ApiResponse, body: Uint8Array): Uint8Array {
+  private firstChunk(response: ApiResponse, object: object | undefined, body: Uint8Array): Uint8Array {
     const { status, contentType, warnings = [], batch } = response;
-    const object = contentType === jsonMediaType ? (response.object ?? response.sharedList?.()) : undefined;
     const chunk: SharedChunk = { status, contentType, body, warnings: [...warnings], batch, object };
     const bytes = encodeMessage(apiv1.ResponseChunk, chunk);
     return this.sharesObjects ? shareMessage(bytes, chunk) : bytes;

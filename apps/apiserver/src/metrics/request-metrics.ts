@@ -122,7 +122,7 @@ export class RequestMetrics {
       const tookMs = this.clock.monotonic() - startedAt;
       series.duration().observe(tookMs / 1_000);
       series.sliDuration().observe(Math.max(0, tookMs - notes.waitedMs) / 1_000);
-      const size = bodyLength(response.body);
+      const size = response.listBytes ?? bodyLength(response.body);
       if (size !== undefined && reads) series.size().observe(size);
       return response;
     };

@@ -115,6 +115,13 @@ function itemPieces(objects: readonly CachedObject[], info: ResourceInfo): reado
   return joined;
 }
 
+/** The length of `itemPieces`. */
+function itemsLength(objects: readonly CachedObject[], info: ResourceInfo): number {
+  const cutOff = saysKind(info) ? 0 : JSON.stringify({ kind: info.kind, apiVersion: apiVersionOf(info) }).length - 1;
+  const commas = Math.max(0, objects.length - 1);
+  return objects.reduce((sum, { size }) => sum + size - cutOff, commas);
+}
+
 /** Items of a list of a built-in kind are without `kind` and `apiVersion`, as upstream's: the list says both. Custom resources have them. */
 function saysKind({ custom }: ResourceInfo): boolean {
   return custom !== undefined;
@@ -151,10 +158,18 @@ class StoredBytes implements Representation {
       metadata: listMetadataOf(this.info, metadata),
       items: [],
     };
-    const body = [encoder.encode(JSON.stringify(head).slice(0, -2)), ...itemPieces(objects, this.info), listEnd];
+    const start = encoder.encode(JSON.stringify(head).slice(0, -2));
+    let pieces: Uint8Array[] | undefined;
+    const body = {
+      [Symbol.iterator]: () => {
+        pieces ??= [start, ...itemPieces(objects, this.info), listEnd];
+        return pieces.values();
+      },
+    };
+    const listBytes = start.length + itemsLength(objects, this.info) + listEnd.length;
     const sharedList = () =>
       objects.every(({ shared }) => shared) ? { ...head, items: objects.map(({ shared }) => shared) } : undefined;
-    return { status: 200, contentType: 'application/json', body, sharedList, negotiated: {} };
+    return { status: 200, contentType: 'application/json', body, sharedList, listBytes, negotiated: {} };
   }
 
   watchEvent(type: WatchEventType, object: CachedObject): Uint8Array {

@@ -17,6 +17,8 @@ export interface ApiTransportRequest {
   readonly traceParent?: string | undefined;
   /** Only the bus carries it. */
   readonly batch?: apiv1.Batch | undefined;
+  /** A response that has an `object` needs no body. */
+  readonly takesObject?: boolean;
 }
 
 /** The whole answer. Failures of the API are answers too: `status` 404 with a `Status` as body. */

@@ -129,6 +129,7 @@ export class BusApiTransport implements ApiTransport {
       cause = '',
       traceParent = '',
       batch,
+      takesObject,
     } = request;
     const isWatch = options.silenceMaxMs !== undefined;
     const limit = isForLease(request) && !isWatch ? this.startLimit() : undefined;
@@ -136,7 +137,18 @@ export class BusApiTransport implements ApiTransport {
     const isGated = limit === undefined && !isWatch;
     if (isGated) yield* awaited(this.gate.enter());
     try {
-      const message = { method, path, contentType, accept, body, traceParent, cause, userAgent: this.userAgent, batch };
+      const message = {
+        method,
+        path,
+        contentType,
+        accept,
+        body,
+        traceParent,
+        cause,
+        userAgent: this.userAgent,
+        batch,
+        takesObject,
+      };
       const data = encodeShared(apiv1.Request, message);
       const signal = limit?.signal ?? options.signal;
       // Also a server that has nothing to tell shows that it lives.
