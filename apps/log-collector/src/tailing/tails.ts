@@ -20,7 +20,8 @@ export class Tails {
   private readonly tails = new Map<string, Tail>();
   /** The last error of each log that cannot be read, so that it is logged once. */
   private readonly problems = new WeakMap<Tail, string>();
-  private scannedFolders: ReadonlySet<string> = new Set();
+  /** The pods' directories that had all expected logs at their last scan. */
+  private completeFolders: ReadonlySet<string> = new Set();
   private discoveries = 0;
 
   constructor(private readonly options: TailsOptions) {}
@@ -55,13 +56,16 @@ export class Tails {
     const folders = new Set((await files.pods.list('')).filter((name) => name.split('_').length === 3));
     const found = new Set((await files.services?.list(''))?.filter((name) => name.endsWith('.log')));
     const skipped = new Set<string>();
+    const complete = new Set(folders);
     for (const folder of folders) {
-      const lacksLog = () => pods.expectedLogs(folder).some((log) => !this.tails.has(`${folder}/${log}`));
-      if (isFull || changed.has(folder) || !this.scannedFolders.has(folder) || lacksLog())
-        for (const path of await this.logsIn(folder)) found.add(path);
-      else skipped.add(folder);
+      if (!isFull && !changed.has(folder) && this.completeFolders.has(folder)) {
+        skipped.add(folder);
+        continue;
+      }
+      for (const path of await this.logsIn(folder)) found.add(path);
+      if (pods.expectedLogs(folder).some((log) => !found.has(`${folder}/${log}`))) complete.delete(folder);
     }
-    this.scannedFolders = folders;
+    this.completeFolders = complete;
     let hasNews = false;
     for (const [path, tail] of this.tails) {
       if (skipped.has(tail.folder)) continue;
