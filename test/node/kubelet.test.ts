@@ -67,6 +67,17 @@ describe('a node', () => {
     );
   });
 
+  it('starts each pod in one sync, once it has the image', async () => {
+    await pods.create('pulls');
+    await cluster.time.advance('1s');
+    await Promise.all(['a', 'b', 'c', 'd'].map((name) => pods.create(name)));
+    expect((await pods.statusAfter('1s', 'd')).phase).toBe('Running');
+    expect(cluster.metrics('kubelet-node-1').match(/(?<=^kubelet_pod_worker_duration_seconds_count).*/gm)).toEqual([
+      '{operation_type="create"} 5',
+      '{operation_type="sync"} 1',
+    ]);
+  });
+
   it('takes a deleted pod away: containers, logs, volumes, and at last the object', async () => {
     await pods.create('hello');
     await cluster.time.advance(20);

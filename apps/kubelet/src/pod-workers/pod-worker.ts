@@ -217,6 +217,17 @@ export class PodWorker {
     this.wake();
   }
 
+  /** Whether the event of this sandbox's or container's start needs no sync. */
+  seesStart(id: string): boolean {
+    // A sync reads the runtime again after each of its starts. A real runtime may also finish the start of a call that has timed out.
+    if (this.running && this.simulation) return true;
+    const { sandboxes, containers } = this.inRuntime;
+    return (
+      sandboxes.some((one) => one.id === id && one.ready) ||
+      containers.some((one) => one.id === id && one.state === 'running')
+    );
+  }
+
   /** Asks for a sync; returns at once. */
   wake(): void {
     this.wanted = true;

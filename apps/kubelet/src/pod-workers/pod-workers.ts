@@ -42,7 +42,11 @@ export class PodWorkers {
   ) {
     this.allocations = new PodAllocations(context, (uid) => this.wake(uid));
     this.admission = new NodeAdmission(context, nodes, this.allocations, (pod, failure) => this.fail(pod, failure));
-    this.runtimeEvents = new RuntimeEvents(context, (uid) => this.runtimeChanged(uid));
+    this.runtimeEvents = new RuntimeEvents(
+      context,
+      (uid) => this.runtimeChanged(uid),
+      (uid, id) => this.workers.get(uid)?.seesStart(id) === true,
+    );
   }
 
   /** Resolves when all pods that the API and the runtime know have a worker. The informer must have been started. */

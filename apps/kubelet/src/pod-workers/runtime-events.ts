@@ -1,4 +1,4 @@
-import { type Cri, CriError } from '@orrery/cri';
+import { type Cri, CriError, containerEventTypes } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
 import type { Logger, Milliseconds, Timer, Timers } from '@orrery/runtime';
 import { podUidLabel } from '../cri/pod-labels.ts';
@@ -32,6 +32,8 @@ export class RuntimeEvents {
   constructor(
     private readonly context: Pick<NodeContext, 'cri' | 'host' | 'durations'>,
     private readonly changed: (podUid: string | undefined) => void,
+    /** Whether the pod's worker knows that this sandbox or container has started, or will without being woken. */
+    private readonly seesStart: (podUid: string, id: string) => boolean,
   ) {
     this.cri = context.cri;
     ({ timers: this.timers, logger: this.logger } = context.host);
@@ -54,6 +56,7 @@ export class RuntimeEvents {
     while (!signal.aborted) {
       try {
         for await (const event of this.cri.getContainerEvents({}, signal)) {
+          if (isStart(event) && this.seesStart(uidOf(event) ?? '', event.containerId)) continue;
           emptyStreams = 0;
           const uid = uidOf(event);
           if (uid !== undefined || !this.ignoresRemovals) this.changed(uid);
@@ -119,6 +122,10 @@ function changedPods(
   for (const [id, { uid }] of before) if (!now.has(id)) pods.add(uid);
   pods.delete('');
   return pods;
+}
+
+function isStart({ containerEventType: type }: cri.ContainerEventResponse): boolean {
+  return type === containerEventTypes.created || type === containerEventTypes.started;
 }
 
 function uidOf({ podSandboxStatus, containersStatuses }: cri.ContainerEventResponse): string | undefined {
