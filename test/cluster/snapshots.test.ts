@@ -4,6 +4,7 @@ import {
   CronJob,
   Deployment,
   Job,
+  Lease,
   Namespace,
   type Node,
   PersistentVolumeClaim,
@@ -362,6 +363,8 @@ describe('with any changes', () => {
 it("an advance renews the nodes' Leases, and not the leaders', which keep real time", async () => {
   const cluster = await startCluster({ time: 'real' });
   try {
+    // Its heartbeats are not skipped while somebody watches them.
+    await cluster.informer(Lease);
     await cluster.clock.advance('1h');
     const renewals = await cluster.events();
     const countOf = (lease: string) => renewals.filter((line) => line.includes(lease)).length;

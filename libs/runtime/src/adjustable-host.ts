@@ -18,7 +18,10 @@ export function realTimerHost(host: Host, time: AdjustableTime): Host {
       return time.isPaused;
     },
   };
-  const timers = Object.assign(new SystemTimers(), { hold: (work: Promise<unknown>) => time.hold(work) });
+  const timers = Object.assign(new SystemTimers(), {
+    hold: (work: Promise<unknown>) => time.hold(work),
+    preventSkips: () => time.preventSkips(),
+  });
   return { ...host, clock, timers, real: time.real, clockFollowers: time.followers };
 }
 

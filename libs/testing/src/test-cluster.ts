@@ -2,6 +2,7 @@ import {
   type ApiObject,
   CustomResourceDefinition,
   type Draft,
+  includesNodeLeases,
   type LookupKey,
   Pod,
   type ResourceType,
@@ -512,6 +513,7 @@ export class TestCluster {
   /** An informer that has synced. */
   async informer<T extends ApiObject>(type: ResourceType<T>): Promise<Informer<T>> {
     this.hasLentInformer = true;
+    if (includesNodeLeases(type, '')) this.host.timers.preventSkips?.();
     const informer = this.informers.for(type);
     await this.settle(this.informers.start());
     return this.copies.viewOf(informer);

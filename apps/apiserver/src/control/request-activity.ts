@@ -1,6 +1,6 @@
 import { serviceUnavailable } from '@orrery/api';
 import type { statev1 } from '@orrery/proto';
-import { awaited, type Host, type Milliseconds, type Task, type Work } from '@orrery/runtime';
+import { awaited, type Host, type Milliseconds, noteChange, type Task, type Work } from '@orrery/runtime';
 import type { ObjectCache } from '../cache/object-cache.ts';
 import type { ApiResponse } from '../http/api-response.ts';
 import type { ResourceContext } from '../registry/resource-context.ts';
@@ -71,6 +71,8 @@ export class RequestActivity {
     this.inFlight += change;
     this.last = { target, user };
     if (isWrite) this.writesInFlight += change;
+    // A kubelet's writes are routine, or follow from a change that the clock knows of.
+    if (isWrite && this.host.real && !user.name.startsWith('system:node:')) noteChange(this.host.timers);
     if (this.writesInFlight > 0) return;
     this.drained?.resolve();
     this.drained = undefined;

@@ -1,4 +1,5 @@
 import { apiVersionOf, expired, releaseOf } from '@orrery/api';
+import { includesNodeLeases } from '@orrery/api/objects';
 import type { Host } from '@orrery/runtime';
 import type { CachedObject } from '../cache/cached-object.ts';
 import type { ObjectCache } from '../cache/object-cache.ts';
@@ -65,6 +66,7 @@ export class WatchHandler {
         initial: withInitial ? resource.range(filter.prefix) : [],
         after: fromNow ? this.cache.revision : revision,
         bookmarks: options.allowWatchBookmarks,
+        seesHeartbeats: includesNodeLeases(info, context.target.namespace),
         markInitialEnd: isWatchList,
         timeoutMs: this.timeoutMs(options),
         revision: () => this.cache.revision,

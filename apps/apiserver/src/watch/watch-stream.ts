@@ -29,6 +29,8 @@ export interface WatchOptions {
   /** Events after this revision are sent. */
   readonly after: number;
   readonly bookmarks: boolean;
+  /** The client gets each heartbeat of the nodes, so an advance must skip none. */
+  readonly seesHeartbeats?: boolean;
   /** Send the bookmark that ends the initial events (`sendInitialEvents`). */
   readonly markInitialEnd: boolean;
   readonly timeoutMs: number;
@@ -192,6 +194,7 @@ export class WatchStream implements CacheListener {
   private startTimers(timers: Host['timers']): void {
     const { timeoutMs, bookmarks } = this.options;
     this.timers.push(timers.after(timeoutMs, () => this.endInTime()));
+    if (this.options.seesHeartbeats && timers.preventSkips) this.timers.push(timers.preventSkips());
     if (!bookmarks) return;
     this.timers.push(timers.every(bookmarkIntervalMs, () => this.sendBookmark(false)));
     if (timeoutMs <= lastBookmarkBeforeEndMs) return;

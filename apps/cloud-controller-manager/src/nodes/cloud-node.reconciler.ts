@@ -6,6 +6,7 @@ import {
   type Outcome,
   type ReconcileContext,
   Reconciler,
+  recheckAfter,
   requeueAfter,
 } from '@orrery/controller';
 import type { Milliseconds } from '@orrery/runtime';
@@ -38,7 +39,7 @@ export class CloudNodeReconciler {
       this.events.event(node, 'Warning', 'SyncNodeFailed', (error as Error).message);
       return requeueAfter(doubtPeriod);
     }
-    return requeueAfter(isReady && !isUninitialized(node) ? refreshPeriod : doubtPeriod);
+    return isReady && !isUninitialized(node) ? recheckAfter(refreshPeriod) : requeueAfter(doubtPeriod);
   }
 
   /** Addresses come first: pods arrive as soon as the taint is off. */

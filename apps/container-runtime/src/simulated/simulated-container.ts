@@ -12,7 +12,7 @@ import {
 } from '@orrery/api/simulation';
 import { CriError, runsToCompletionAnnotation } from '@orrery/cri';
 import type * as cri from '@orrery/proto/cri';
-import type { Host, Milliseconds, Timer } from '@orrery/runtime';
+import { type Host, type Milliseconds, noteChange, type Timer } from '@orrery/runtime';
 import { endsWithInput } from '../cri-service/attach-session.ts';
 import type { ContainerExit, ContainerRecord, Nanoseconds } from '../cri-service/records.ts';
 import { nowNanoseconds } from '../cri-service/runtime-context.ts';
@@ -64,12 +64,19 @@ export class SimulatedContainer {
 
   /** Whether it runs and its script lets it accept connections. */
   get answers(): boolean {
-    return this.running && hasBegun(this.script.readyAfter, this.ranFor);
+    return this.running && this.hasReached(this.script.readyAfter);
   }
 
   /** Whether its script lets Services send it traffic. */
   get isReady(): boolean {
-    return hasBegun(this.script.readinessAfter, this.ranFor);
+    return this.hasReached(this.script.readinessAfter);
+  }
+
+  /** No timer marks that time, so an advance must not skip the probe that asks before it. */
+  private hasReached(time: ContainerScript['readinessAfter']): boolean {
+    const isReached = hasBegun(time, this.ranFor);
+    if (!isReached && time !== 'never') noteChange(this.host.timers);
+    return isReached;
   }
 
   private get endSignal(): AbortSignal {
@@ -294,7 +301,11 @@ export class SimulatedContainer {
         HOSTNAME: this.surroundings.hostname,
         ...Object.fromEntries(envs.map(({ key, value }) => [key, new TextDecoder().decode(value)])),
       },
-      now: () => this.host.clock.now(),
+      now: () => {
+        // A probe that reads the time may fail at any run.
+        noteChange(this.host.timers);
+        return this.host.clock.now();
+      },
       respond: (argv) => findExecResponse(this.script.exec, argv),
     };
   }

@@ -8,7 +8,7 @@ import {
 import { CriError, namespaceModes } from '@orrery/cri';
 import type { Fault } from '@orrery/proto/chaos';
 import type * as cri from '@orrery/proto/cri';
-import { type Host, type InterfaceCounters, interned } from '@orrery/runtime';
+import { type Host, type InterfaceCounters, interned, noteChange } from '@orrery/runtime';
 import type { Revert } from '@orrery/service';
 import { ORRERY_VERSION } from '@orrery/service';
 import type { ContainerExit, ContainerRecord, CreatedContainer, SandboxRecord } from '../cri-service/records.ts';
@@ -140,7 +140,7 @@ export class SimulatedDriver implements RuntimeDriver {
     const script = readContainerScript(name, { ...podAnnotations, ...plan.config.annotations });
     const effects = this.podEffects.get(sandbox.id) ?? { hasUnknownWrites: false };
     this.podEffects.set(sandbox.id, effects);
-    const files = new SimulatedFiles(plan.config.mounts, sandbox, this.options.volumes, effects);
+    const files = new SimulatedFiles(plan.config.mounts, sandbox, this.options.volumes, effects, this.noteChange);
     const world = { hostname: hostnameOf(sandbox), files, network: this.networkOf(sandbox) };
     this.containers.set(plan.id, new SimulatedContainer(this.host, plan, script, world, this.openLog(plan.logPath)));
     this.containersOfSandbox.set(sandbox.id, (this.containersOfSandbox.get(sandbox.id) ?? []).concat(plan.id));
@@ -284,6 +284,9 @@ export class SimulatedDriver implements RuntimeDriver {
       this.faults,
     );
   }
+
+  /** A probe may read what a script writes, also its own. */
+  private readonly noteChange = (): void => noteChange(this.host.timers);
 
   /** An imported pod may have an address from another node's CIDR. */
   private readonly isTaken = (ip: string): boolean => this.resumedIps.has(ip) || !!this.options.network.find(ip);

@@ -41,6 +41,7 @@ export class SimulatedFiles implements ShellFiles {
     private readonly sandbox: SandboxRecord,
     private readonly volumes: HostFolder | undefined,
     private readonly pod: PodEffects,
+    private readonly onWrite?: () => void,
   ) {}
 
   async read(path: string): Promise<Uint8Array | undefined> {
@@ -110,6 +111,7 @@ export class SimulatedFiles implements ShellFiles {
   private note(path: string, state: NonNullable<ReturnType<typeof this.written.get>>): void {
     if (this.written.size >= filesMax && !this.written.has(path)) throw new NotUnderstood('too many files');
     this.written.set(path, state);
+    this.onWrite?.();
   }
 
   private withRealFile<T>(path: string, work: (file: RealFile) => T): T | undefined {

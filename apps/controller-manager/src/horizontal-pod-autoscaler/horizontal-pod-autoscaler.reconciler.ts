@@ -4,16 +4,26 @@ import {
   keyOf,
   keyText,
   type ObjectKey,
+  Pod,
   semanticEqual,
 } from '@orrery/api/objects';
 import type { DynamicClient, EventRecorder, Informers, Lister } from '@orrery/client';
-import { done, type Outcome, type ReconcileContext, Reconciler, requeueAfter, withCondition } from '@orrery/controller';
+import {
+  done,
+  type Outcome,
+  type ReconcileContext,
+  Reconciler,
+  recheckAfter,
+  requeueAfter,
+  withCondition,
+} from '@orrery/controller';
 import { type Clock, errorMessage, formatTime, type Milliseconds } from '@orrery/runtime';
 import { longestPeriod } from './limit-replicas.ts';
 import { MetricError } from './metric-error.ts';
 import { MetricsJudge } from './metrics-judge.ts';
 import { MetricsReader } from './metrics-reader.ts';
-import { type Finding, type SizePlan, sizeFromMetrics, sizeWithoutMetrics } from './plan-size.ts';
+import { type Finding, isFinal, type SizePlan, sizeFromMetrics, sizeWithoutMetrics } from './plan-size.ts';
+import { isInitializing } from './pod-groups.ts';
 import { type ScaleTarget, ScaleTargets } from './scale-targets.ts';
 import { isScaledToZero, zeroFinding } from './scaled-to-zero.ts';
 import { ScalingHistory } from './scaling-history.ts';
@@ -38,6 +48,8 @@ interface Report {
   readonly status?: Partial<HorizontalPodAutoscaler['status']>;
   /** The autoscaler, where the look has already written to it. */
   readonly written?: HorizontalPodAutoscaler | undefined;
+  /** The next look finds the same, unless a pod or its usage changes. */
+  readonly isSteady?: boolean;
 }
 
 const scaleFound: Finding = {
@@ -51,6 +63,7 @@ const scaleFound: Finding = {
 @Reconciler({ for: HorizontalPodAutoscaler, name: 'horizontal-pod-autoscaler-controller', concurrency: looksMax })
 export class HorizontalPodAutoscalerReconciler {
   private readonly autoscalers: Lister<HorizontalPodAutoscaler>;
+  private readonly pods: Lister<Pod>;
   private readonly targets: ScaleTargets;
   private readonly metrics: MetricsJudge;
   private readonly looks = new Map<string, Look>();
@@ -65,6 +78,7 @@ export class HorizontalPodAutoscalerReconciler {
     private readonly release: KubernetesRelease,
   ) {
     this.autoscalers = informers.for(HorizontalPodAutoscaler).lister;
+    this.pods = informers.for(Pod).lister;
     this.targets = new ScaleTargets(api);
     this.metrics = new MetricsJudge(informers, new MetricsReader(api, this.targets), events, clock);
   }
@@ -81,7 +95,7 @@ export class HorizontalPodAutoscalerReconciler {
     if (context.signal.aborted) return done();
     await this.writeStatus(report.written ?? autoscaler, report, context);
     this.looks.set(keyText(key), { at: this.clock.monotonic(), spec: autoscaler.spec });
-    return requeueAfter(lookInterval);
+    return report.isSteady ? recheckAfter(lookInterval) : requeueAfter(lookInterval);
   }
 
   private forget(key: ObjectKey): void {
@@ -118,7 +132,21 @@ export class HorizontalPodAutoscalerReconciler {
       return report;
     }
     const size = sizeFromMetrics(autoscaler, current, wanted, history, this.clock.now());
-    return this.resize(autoscaler, target, size, report, context);
+    const isSteady =
+      failure === '' &&
+      size.replicas === current &&
+      isFinal(size, wanted.replicas, history) &&
+      this.hasSteadyMetrics(autoscaler);
+    return { ...(await this.resize(autoscaler, target, size, report, context)), isSteady };
+  }
+
+  /** Other metrics come from outside of the cluster. */
+  private hasSteadyMetrics({ metadata, spec: { metrics = [] } }: HorizontalPodAutoscaler): boolean {
+    const now = this.clock.now();
+    return (
+      metrics.every(({ type }) => type === 'Resource' || type === 'ContainerResource') &&
+      !this.pods.list(metadata.namespace).some((pod) => isInitializing(pod, now))
+    );
   }
 
   private async findTarget(autoscaler: HorizontalPodAutoscaler): Promise<ScaleTarget | MetricError> {

@@ -104,6 +104,12 @@ export function sizeFromMetrics(
   };
 }
 
+/** Whether the same metrics lead to this plan at any later time: no stabilization window or scaling policy holds a change back. */
+export function isFinal({ findings }: SizePlan, wanted: number, history: ScalingHistory): boolean {
+  const isSlowed = findings.some(({ reason }) => reason === 'ScaleUpLimit' || reason === 'ScaleDownLimit');
+  return !isSlowed && history.after(Number.NEGATIVE_INFINITY).every((replicas) => replicas === wanted);
+}
+
 export function toleranceOf({ spec: { behavior } }: HorizontalPodAutoscaler): Tolerance {
   const of = (rules: HPAScalingRules | undefined) =>
     rules?.tolerance === undefined ? toleranceDefault : Quantity.parse(rules.tolerance).toFloat();

@@ -48,6 +48,11 @@ export function groupPods(pods: readonly Pod[], metrics: PodMetrics, isCpu: bool
   return { readyCount, unready, missing, ignored };
 }
 
+/** How its usage counts may yet change with time alone. */
+export function isInitializing({ status }: Pod, now: Milliseconds): boolean {
+  return (parseTime(status.startTime ?? '') ?? 0) + cpuInitializationPeriod > now;
+}
+
 function isStarting(pod: Pod, metric: PodMetric, now: Milliseconds): boolean {
   const ready = podCondition(pod, 'Ready');
   const startedAt = parseTime(pod.status.startTime ?? '');

@@ -18,6 +18,7 @@ import {
   PodsOfNodes,
   type ReconcileContext,
   Reconciler,
+  recheckAfter,
   requeueAfter,
   watch,
 } from '@orrery/controller';
@@ -103,7 +104,8 @@ export class NodeLifecycleReconciler {
       await context.api.patch(Node, key, { type: 'merge', body: { metadata: { labels: Object.fromEntries(labels) } } });
     if (this.newlySilent.has(key.name) && isUnreachable(current)) await this.markPodsNotReady(current, context);
     this.newlySilent.delete(key.name);
-    return wait > 0 ? requeueAfter(wait) : done();
+    // An advance skips nothing until a grace period has passed without a change, and then skips this node's heartbeats too.
+    return wait > 0 ? recheckAfter(wait) : done();
   }
 
   /** Time until the node counts as silent; 0 when it does. */
@@ -175,7 +177,7 @@ export class NodeLifecycleReconciler {
   }
 }
 
-/** A suspended host has stopped the kubelet along with the controller. The node gets as long as the controller was late, up to a grace period. */
+/** A suspended host, or an advance that skips heartbeats, has stopped the kubelet along with the controller. The node gets as long as the controller was late, up to a grace period. */
 function afterSuspension(heard: Heard, grace: Milliseconds, now: Milliseconds): Heard {
   const lateness = now - heard.at - grace;
   if (lateness < 0 || heard.wasOverdue) return heard;

@@ -214,7 +214,9 @@ export class ObjectGraph {
       } catch (error) {
         if (!signal.aborted) logger.warn('resources of extension servers are not known', { error });
       }
-      await timers.sleep(remoteInterval, AbortSignal.any([signal, this.news.signal])).catch(ignoreAbort);
+      await timers
+        .sleep(remoteInterval, AbortSignal.any([signal, this.news.signal]), { period: remoteInterval })
+        .catch(ignoreAbort);
     }
   }
 

@@ -17,7 +17,15 @@ import {
   sameAmounts,
 } from '@orrery/api/objects';
 import type { Informer, Informers, Lister } from '@orrery/client';
-import { done, type Outcome, type ReconcileContext, Reconciler, requeueAfter, watch } from '@orrery/controller';
+import {
+  done,
+  type Outcome,
+  type ReconcileContext,
+  Reconciler,
+  recheckAfter,
+  requeueAfter,
+  watch,
+} from '@orrery/controller';
 import { type Clock, invariant, type Milliseconds } from '@orrery/runtime';
 import type { GraphResource } from '../object-graph/graph-resources.ts';
 import type { ObjectGraph } from '../object-graph/object-graph.ts';
@@ -119,7 +127,9 @@ export class ResourceQuotaReconciler {
       const counted = { hard: formatAmounts(hard), used: formatAmounts(used) };
       await api.updateStatus(ResourceQuota, { ...quota, status: counted });
     }
-    return requeueAfter(recountInterval);
+    // A terminating pod stops counting when its grace period ends.
+    const isWaiting = this.pods.list(key.namespace).some(({ metadata }) => metadata.deletionTimestamp !== undefined);
+    return isWaiting ? requeueAfter(recountInterval) : recheckAfter(recountInterval);
   }
 
   private contentOf(namespace: string, claims: NamespaceContent['weighed']): NamespaceContent {

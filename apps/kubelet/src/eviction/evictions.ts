@@ -73,7 +73,9 @@ export class Evictions {
     } catch (error) {
       this.context.host.logger.warn('resources of the node not checked', { error });
     }
-    if (this.hasThresholds || this.parts.workers.active().some(hasStorageLimit)) this.alarm.after(interval);
+    // Grace periods run only under pressure.
+    const routine = this.context.state.pressures.length === 0 ? { period: interval } : undefined;
+    if (this.hasThresholds || this.parts.workers.active().some(hasStorageLimit)) this.alarm.after(interval, routine);
   }
 
   private async enforceLimits(): Promise<void> {

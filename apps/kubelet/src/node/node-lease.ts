@@ -1,6 +1,6 @@
 import { isAlreadyExists, isConflict, isNotFound, Lease, type Node } from '@orrery/api/objects';
 import type { ApiClient } from '@orrery/client';
-import { formatMicroTime, type Host, type Milliseconds, type Timer } from '@orrery/runtime';
+import { formatMicroTime, type Host, type Milliseconds, type Routine, type Timer } from '@orrery/runtime';
 
 const namespace = 'kube-node-lease';
 const leaseDurationSeconds = 40;
@@ -11,6 +11,8 @@ export class NodeLease {
   private lease: Lease | undefined;
   private timer: Timer | undefined;
   private running: Promise<void> | undefined;
+  /** The renewal that stands for those that an advance has skipped. */
+  private catchUp: Promise<unknown> | undefined;
   private stopped = false;
 
   /** `node`: the node's object, to own the lease. `isNew`: there is no Lease yet. */
@@ -32,21 +34,40 @@ export class NodeLease {
     this.stopped = true;
     this.timer?.cancel();
     await this.running;
+    await this.catchUp;
+  }
+
+  private get routine(): Routine {
+    return {
+      period: this.intervalMs,
+      onSkipped: () => {
+        this.catchUp = this.tryToRenew();
+      },
+    };
   }
 
   private async beat(): Promise<void> {
-    let delay = this.intervalMs;
+    const isRenewed = await this.tryToRenew();
+    if (this.stopped) return;
+    const { timers } = this.host;
+    const again = (): void => {
+      this.running = this.catchUp ? this.catchUp.then(() => this.beat()) : this.beat();
+      this.catchUp = undefined;
+    };
+    this.timer = isRenewed
+      ? timers.after(this.intervalMs, again, this.routine)
+      : timers.after(Math.min(this.intervalMs, retryInterval), again);
+  }
+
+  private async tryToRenew(): Promise<boolean> {
     try {
       await this.renew();
+      return true;
     } catch (error) {
       this.lease = undefined;
-      delay = Math.min(delay, retryInterval);
       if (!isNotFound(error)) this.host.logger.warn('node lease not renewed', { node: this.nodeName, error });
+      return false;
     }
-    if (this.stopped) return;
-    this.timer = this.host.timers.after(delay, () => {
-      this.running = this.beat();
-    });
   }
 
   private async renew(): Promise<void> {

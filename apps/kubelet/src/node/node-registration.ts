@@ -123,10 +123,12 @@ export class NodeRegistration {
       delay = Math.min(delay, 1_000);
     }
     if (this.stopped) return;
-    this.timer = this.host.timers.after(this.isStale ? 0 : delay, () => {
+    const again = (): void => {
       this.timer = undefined;
       this.running = this.sync();
-    });
+    };
+    const routine = !this.isStale && delay === this.options.statusIntervalMs ? { period: delay } : undefined;
+    this.timer = this.host.timers.after(this.isStale ? 0 : delay, again, routine);
   }
 
   private async report(runtime: cri.StatusResponse | undefined): Promise<void> {

@@ -65,7 +65,9 @@ export class PodWorkers {
     this.runtimeEvents.start();
     this.watchBinaries();
     await this.removeOrphans(present);
-    this.refreshTimer = this.context.host.timers.every(volumeRefreshInterval, () => this.refreshVolumes());
+    this.refreshTimer = this.context.host.timers.every(volumeRefreshInterval, () => this.refreshVolumes(), {
+      period: volumeRefreshInterval,
+    });
   }
 
   async stop(): Promise<void> {

@@ -40,7 +40,12 @@ export class RuntimeEvents {
   }
 
   start(): void {
-    this.relistTimer ??= this.timers.every(resyncInterval, () => void this.relist());
+    this.relistTimer ??= this.timers.every(resyncInterval, () => void this.relist(), {
+      period: resyncInterval,
+      onSkipped: () => {
+        this.listedAt = undefined;
+      },
+    });
     this.running ??= this.follow();
   }
 

@@ -1,6 +1,6 @@
 import type { Container, Pod, Probe } from '@orrery/api/objects';
 import type { ContainerScript } from '@orrery/api/simulation';
-import type { Milliseconds, Timer } from '@orrery/runtime';
+import type { Milliseconds, Routine, Timer } from '@orrery/runtime';
 import type { LocalProcess } from '@orrery/service';
 import type { ProbeVerdicts } from '../pod-lifecycle/plan-pod.ts';
 import type { RuntimeContainer } from '../pod-lifecycle/runtime-pod.ts';
@@ -90,11 +90,11 @@ export class ContainerProbes {
     this.runAfter(delay, kind, probe);
   }
 
-  private runAfter(delay: Milliseconds, kind: ProbeKind, probe: Probe): void {
+  private runAfter(delay: Milliseconds, kind: ProbeKind, probe: Probe, routine?: Routine): void {
     const isHurried = this.isHurried(kind);
     this.timers.set(
       kind,
-      this.context.timers.after(isHurried ? hurryPeriod : delay, () => void this.run(kind, probe, isHurried)),
+      this.context.timers.after(isHurried ? hurryPeriod : delay, () => void this.run(kind, probe, isHurried), routine),
     );
   }
 
@@ -145,8 +145,22 @@ export class ContainerProbes {
       this.scheduleOthers();
       return;
     }
-    const delay = Math.max(0, (probe.periodSeconds ?? 10) * 1000 - spent);
-    this.runAfter(delay, kind, probe);
+    const period = (probe.periodSeconds ?? 10) * 1000;
+    const isSteady =
+      this.context.isSimulated &&
+      result.kind === 'success' &&
+      !result.warning &&
+      this.tallies.get(kind)?.verdict === 'success';
+    this.runAfter(Math.max(0, period - spent), kind, probe, isSteady ? this.routine(kind, period, spent) : undefined);
+  }
+
+  /** Probes that an advance skips count as the last one did. */
+  private routine(kind: ProbeKind, period: Milliseconds, spent: Milliseconds): Routine {
+    const result = { outcome: 'successful', seconds: spent / 1000 } as const;
+    return {
+      period,
+      onSkipped: (runs) => this.context.metrics.count(titles[kind], this.pod, this.spec.name, result, runs),
+    };
   }
 
   private count(kind: ProbeKind, result: 'success' | 'failure', probe: Probe): void {

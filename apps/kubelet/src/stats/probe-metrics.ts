@@ -28,9 +28,10 @@ export class ProbeMetrics {
     { metadata: { name, namespace = '', uid } }: Pod,
     container: string,
     { outcome, seconds }: { readonly outcome: (typeof outcomes)[number]; readonly seconds: number },
+    times = 1,
   ): void {
-    this.results.of(container, namespace, name, uid, probe, outcome).add();
-    if (outcome === 'successful') this.durations.of(container, namespace, name, probe).observe(seconds);
+    this.results.of(container, namespace, name, uid, probe, outcome).add(times);
+    if (outcome === 'successful') this.durations.of(container, namespace, name, probe).observe(seconds, times);
   }
 
   /** A pod that is no longer probed is no longer told of. */

@@ -1,4 +1,4 @@
-import type { Host, Milliseconds, Timer } from '@orrery/runtime';
+import type { Host, Milliseconds, Routine, Timer } from '@orrery/runtime';
 
 /** One timer for many wishes: it rings at the earliest. */
 export class Alarm {
@@ -11,19 +11,23 @@ export class Alarm {
     private readonly ring: () => void,
   ) {}
 
-  after(delay: Milliseconds): void {
-    this.at(this.host.clock.now() + delay);
+  after(delay: Milliseconds, routine?: Routine): void {
+    this.at(this.host.clock.now() + delay, routine);
   }
 
-  at(moment: Milliseconds): void {
+  at(moment: Milliseconds, routine?: Routine): void {
     const { clock, timers } = this.host;
     if (this.stopped || moment >= this.dueAt) return;
     this.timer?.cancel();
     this.dueAt = moment;
-    this.timer = timers.after(Math.max(1, moment - clock.now()), () => {
-      this.dueAt = Number.POSITIVE_INFINITY;
-      this.ring();
-    });
+    this.timer = timers.after(
+      Math.max(1, moment - clock.now()),
+      () => {
+        this.dueAt = Number.POSITIVE_INFINITY;
+        this.ring();
+      },
+      routine,
+    );
   }
 
   stop(): void {

@@ -27,7 +27,7 @@ export class OptionalFeed<T extends ApiObject> implements ChangeFeed<T> {
   }
 
   private async *listLater(signal: AbortSignal): AsyncIterable<ObjectChange<T>> {
-    await this.timers.sleep(retryInterval, signal);
+    await this.timers.sleep(retryInterval, signal, { period: retryInterval });
     const { items, metadata } = await this.list(signal);
     for (const object of items) yield { kind: 'present', object, resourceVersion: unserved };
     yield { kind: 'bookmark', resourceVersion: metadata.resourceVersion ?? unserved };

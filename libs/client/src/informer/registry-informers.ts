@@ -1,5 +1,5 @@
-import type { ApiObject, ResourceType } from '@orrery/api/objects';
-import { type Host, invariant } from '@orrery/runtime';
+import { type ApiObject, includesNodeLeases, type ResourceType } from '@orrery/api/objects';
+import { type Host, invariant, type Timer } from '@orrery/runtime';
 import type { ApiWatcher } from '../api/api-watcher.ts';
 import { kindFactsOf } from '../api/kind-facts.ts';
 import { isPortable } from '../api/portable-types.ts';
@@ -30,6 +30,8 @@ export function createInformers(
 class FeedInformers implements Informers {
   private readonly informers = new Map<string, Pick<FeedInformer<ApiObject>, 'start' | 'stop' | 'problem'>>();
   private stopped = false;
+  /** Set while a user's code watches the nodes' heartbeats: it gets each of them. */
+  private unskipped: Timer | undefined;
 
   constructor(
     private readonly context: InformerContext | WatchInformerContext,
@@ -46,6 +48,9 @@ class FeedInformers implements Informers {
     }
     const informer = new FeedInformer(type, options, this.feedOf(type, options), this.context.host, this.explain);
     this.informers.set(id, informer);
+    const isOfService = 'sharesObjects' in this.context && this.context.sharesObjects;
+    if (!isOfService && includesNodeLeases(type, namespace))
+      this.unskipped ??= this.context.host.timers.preventSkips?.();
     return informer;
   }
 
@@ -61,6 +66,7 @@ class FeedInformers implements Informers {
 
   async stop(): Promise<void> {
     this.stopped = true;
+    this.unskipped?.cancel();
     await Promise.all([...this.informers.values()].map((informer) => informer.stop()));
   }
 

@@ -60,8 +60,8 @@ export class WorkQueue<K> {
     taker(item);
   }
 
-  /** Adds the item in `delay` milliseconds. Of two pending delays of one item the shorter counts. */
-  addAfter(item: K, delay: Milliseconds): void {
+  /** Adds the item in `delay` milliseconds. Of two pending delays of one item the shorter counts. `isRoutine`: see `Routine`. */
+  addAfter(item: K, delay: Milliseconds, isRoutine = false): void {
     if (this.stopped) return;
     this.options.observer?.retried();
     if (delay <= 0) {
@@ -73,10 +73,14 @@ export class WorkQueue<K> {
     const pending = this.delayed.get(id);
     if (pending !== undefined && pending.dueAt <= dueAt) return;
     pending?.timer.cancel();
-    const timer = this.options.timers.after(delay, () => {
-      this.delayed.delete(id);
-      this.add(item);
-    });
+    const timer = this.options.timers.after(
+      delay,
+      () => {
+        this.delayed.delete(id);
+        this.add(item);
+      },
+      isRoutine ? { period: delay } : undefined,
+    );
     this.delayed.set(id, { dueAt, timer });
   }
 

@@ -1,8 +1,9 @@
-import type { Milliseconds, Timer, Timers } from '@orrery/runtime';
+import type { Milliseconds, Routine, Timer, Timers } from '@orrery/runtime';
 
 /** A run counts as stuck when it has neither ended nor written for so long: longer than a request with all its attempts takes. */
 export const stuckAfter: Milliseconds = 120_000;
 const lookInterval: Milliseconds = 30_000;
+const routine: Routine = { period: lookInterval };
 
 interface Watched {
   readonly progress: { readonly writeCount: number };
@@ -23,7 +24,7 @@ export class StuckRuns {
 
   begin(key: string, progress: Watched['progress']): void {
     this.runs.set(key, { progress, writeCount: -1, silentFor: 0 });
-    this.timer ??= this.timers.after(lookInterval, () => this.look());
+    this.timer ??= this.timers.after(lookInterval, () => this.look(), routine);
   }
 
   end(key: string): void {
@@ -42,6 +43,10 @@ export class StuckRuns {
       this.runs.delete(key);
       this.report(key);
     }
-    this.timer = this.runs.size === 0 ? undefined : this.timers.after(lookInterval, () => this.look());
+    const isFlowing = [...this.runs.values()].every(({ silentFor }) => silentFor === 0);
+    this.timer =
+      this.runs.size === 0
+        ? undefined
+        : this.timers.after(lookInterval, () => this.look(), isFlowing ? routine : undefined);
   }
 }

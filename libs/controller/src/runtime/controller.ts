@@ -236,7 +236,7 @@ export class Controller {
       this.problems.succeeded(run.id);
       if (outcome?.kind !== 'requeue-after') return 'success';
       this.causes.passOn(run.id, run.cause, 'timer', outcome.delay);
-      this.queue.addAfter(run.key, outcome.delay);
+      this.queue.addAfter(run.key, outcome.delay, outcome.isRoutine);
       return 'requeue_after';
     } catch (error) {
       run.cause.span?.end(error instanceof ApiError ? error.status.reason : errorTypeOf(error));

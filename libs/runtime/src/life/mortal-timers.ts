@@ -1,6 +1,6 @@
 import type { Milliseconds } from '../time/clock.ts';
 import { sleepUsing } from '../time/sleep.ts';
-import type { Timer, Timers } from '../time/timers.ts';
+import { noteChange, type Routine, type Timer, type Timers } from '../time/timers.ts';
 import type { Life } from './life.ts';
 
 /** Timers that stop with the life that they belong to, and wait while it is paused. */
@@ -17,19 +17,24 @@ export class MortalTimers implements Timers {
     life.onEnd(() => {
       for (const timer of this.#pending) timer.cancel();
       this.#pending.clear();
+      noteChange(timers);
       for (const [listener, signal] of this.#sleeps) signal.removeEventListener('abort', listener);
       this.#sleeps.clear();
     });
   }
 
-  after(delay: Milliseconds, callback: () => void): Timer {
+  after(delay: Milliseconds, callback: () => void, routine?: Routine): Timer {
     let isCancelled = false;
-    const timer = this.timers.after(delay, () => {
-      this.#pending.delete(timer);
-      this.life.run(() => {
-        if (!isCancelled) callback();
-      });
-    });
+    const timer = this.timers.after(
+      delay,
+      () => {
+        this.#pending.delete(timer);
+        this.life.run(() => {
+          if (!isCancelled) callback();
+        });
+      },
+      routine,
+    );
     return this.#remember(timer, () => {
       isCancelled = true;
     });
@@ -39,29 +44,37 @@ export class MortalTimers implements Timers {
     this.timers.soon(() => this.life.run(callback));
   }
 
-  every(interval: Milliseconds, callback: () => void): Timer {
+  every(interval: Milliseconds, callback: () => void, routine?: Routine): Timer {
     let isCancelled = false;
     let isMissed = false;
-    const timer = this.timers.every(interval, () => {
-      // An interval timer that was held up fires once, however many times it was due.
-      if (isMissed) return;
-      isMissed = true;
-      this.life.run(() => {
-        isMissed = false;
-        if (!isCancelled) callback();
-      });
-    });
+    const timer = this.timers.every(
+      interval,
+      () => {
+        // An interval timer that was held up fires once, however many times it was due.
+        if (isMissed) return;
+        isMissed = true;
+        this.life.run(() => {
+          isMissed = false;
+          if (!isCancelled) callback();
+        });
+      },
+      routine,
+    );
     return this.#remember(timer, () => {
       isCancelled = true;
     });
   }
 
-  sleep(delay: Milliseconds, signal?: AbortSignal): Promise<void> {
-    return sleepUsing((ms, callback) => this.after(ms, callback), delay, signal, this.#sleeps);
+  sleep(delay: Milliseconds, signal?: AbortSignal, routine?: Routine): Promise<void> {
+    return sleepUsing((ms, callback) => this.after(ms, callback, routine), delay, signal, this.#sleeps);
   }
 
   hold(work: Promise<unknown>): void {
     this.timers.hold?.(work);
+  }
+
+  preventSkips(): Timer {
+    return this.#remember(this.timers.preventSkips?.() ?? { cancel() {} }, () => {});
   }
 
   #remember(timer: Timer, cancelled: () => void): Timer {

@@ -3,11 +3,12 @@ import { invariant } from '../invariant.ts';
 import type { Clock, Milliseconds } from './clock.ts';
 import { ClockFollowers, type ClockSetting } from './clock-followers.ts';
 import { eventLoop } from './event-loop.ts';
+import { type RoutineEntry, RoutineTimers } from './routine-timers.ts';
 import { sleepUsing } from './sleep.ts';
 import { SystemClock } from './system-clock.ts';
 import { SystemTimers } from './system-timers.ts';
 import { type HeapEntry, TimerHeap } from './timer-heap.ts';
-import type { Timer, Timers } from './timers.ts';
+import type { Routine, Timer, Timers } from './timers.ts';
 
 /** Where the clock stops: at once when it is paused, and at the end of an advance that began paused. */
 interface Stop {
@@ -17,7 +18,7 @@ interface Stop {
 
 /**
  * Real time that can be paused and advanced. An advance skips only the gaps between timers: while work is held (`holdTime`), time passes at its real
- * speed, so a timeout still ends work that hangs.
+ * speed, so a timeout still ends work that hangs. Where only routine timers are due for long, it skips those too.
  */
 export class AdjustableTime implements Clock, Timers {
   readonly real = { clock: new SystemClock(), timers: new SystemTimers() };
@@ -26,6 +27,7 @@ export class AdjustableTime implements Clock, Timers {
     () => this.monotonic(),
   );
   private readonly pending = new TimerHeap();
+  private readonly routines = new RoutineTimers(() => this.monotonic());
   private readonly held = new Set<Promise<unknown>>();
   private pendingCount = 0;
   private order = 0;
@@ -66,7 +68,7 @@ export class AdjustableTime implements Clock, Timers {
     return Math.min(this.real.clock.monotonic() + this.skipped, this.stop?.monotonic ?? Number.POSITIVE_INFINITY);
   }
 
-  after(delay: Milliseconds, callback: () => void): Timer {
+  after(delay: Milliseconds, callback: () => void, routine?: Routine): Timer {
     // Each callback gets an immediate in its creator's context, as with Node's timers: an uncaught error is attributed by that.
     const context = new AsyncResource('AdjustableTimer');
     let isOver = false;
@@ -79,28 +81,38 @@ export class AdjustableTime implements Clock, Timers {
       return true;
     };
     const fire = (): void => void context.runInAsyncScope(() => eventLoop.setImmediate(() => finish() && callback()));
-    const entry: HeapEntry = { at: this.monotonic() + Math.max(0, delay), order: this.order++, fire };
-    this.pending.push(entry);
+    const setAt = this.monotonic();
+    const entry = { at: setAt + Math.max(0, delay), order: this.order++, fire, setAt, routine } as HeapEntry;
+    if (routine) this.routines.pending.push(entry as RoutineEntry);
+    else this.pending.push(entry);
     this.pendingCount += 1;
     if (entry.at < (this.alarm?.at ?? Number.POSITIVE_INFINITY)) this.arm();
-    return { cancel: finish };
+    return {
+      cancel: () => {
+        if (finish() && routine) this.routines.noteChange();
+      },
+    };
   }
 
   soon(callback: () => void): void {
     eventLoop.setImmediate(callback);
   }
 
-  every(interval: Milliseconds, callback: () => void): Timer {
+  every(interval: Milliseconds, callback: () => void, routine?: Routine): Timer {
     const fire = (): void => {
-      timer = this.after(Math.max(1, interval), fire);
+      timer = this.after(Math.max(1, interval), fire, routine);
       callback();
     };
-    let timer = this.after(Math.max(1, interval), fire);
+    let timer = this.after(Math.max(1, interval), fire, routine);
     return { cancel: () => timer.cancel() };
   }
 
-  sleep(delay: Milliseconds, signal?: AbortSignal): Promise<void> {
-    return sleepUsing((ms, callback) => this.after(ms, callback), delay, signal);
+  sleep(delay: Milliseconds, signal?: AbortSignal, routine?: Routine): Promise<void> {
+    return sleepUsing((ms, callback) => this.after(ms, callback, routine), delay, signal);
+  }
+
+  preventSkips(): Timer {
+    return this.routines.preventSkips();
   }
 
   /** An advance skips no time until `work` has ended. */
@@ -152,14 +164,17 @@ export class AdjustableTime implements Clock, Timers {
     const end = { monotonic: this.monotonic() + by, now: this.now() + by };
     this.runUntil(end);
     this.followers.expireReports();
+    this.routines.noteChange();
     this.isAdvancing = true;
     const wake = () => this.wake?.();
     signal?.addEventListener('abort', wake);
     try {
       let isAtEnd = false;
       while (await this.isQuiet(signal)) {
-        const next = Math.min(this.pending.peek()?.at ?? Number.POSITIVE_INFINITY, this.followers.nextTimerAt);
+        if (this.skipRoutines(end.monotonic)) continue;
+        const next = Math.min(this.nextTimerAt, this.followers.nextTimerAt);
         this.skipTo(Math.min(next, end.monotonic));
+        if (next === this.followers.nextTimerAt) this.routines.noteChange();
         if (next > end.monotonic) {
           if (isAtEnd || this.followers.size === 0) return;
           // One more round, in which they confirm the new time.
@@ -222,6 +237,19 @@ export class AdjustableTime implements Clock, Timers {
     return !signal?.aborted;
   }
 
+  private get nextTimerAt(): Milliseconds {
+    return Math.min(this.pending.nextAt, this.routines.pending.nextAt);
+  }
+
+  private skipRoutines(end: Milliseconds): boolean {
+    const target = this.routines.skipTarget(Math.min(this.pending.nextAt, this.followers.nextTimerAt, end));
+    if (target === undefined) return false;
+    this.skipTo(target);
+    this.routines.skipTo(target);
+    this.arm();
+    return true;
+  }
+
   /** Past it by a microsecond, so that rounding cannot leave the clock just short. */
   private skipTo(monotonic: Milliseconds): void {
     this.skipped += Math.max(0, monotonic + 0.001 - (this.real.clock.monotonic() + this.skipped));
@@ -230,15 +258,19 @@ export class AdjustableTime implements Clock, Timers {
 
   private fireDue(): void {
     const monotonic = this.monotonic();
-    while ((this.pending.peek()?.at ?? Number.POSITIVE_INFINITY) <= monotonic) this.pending.pop()?.fire?.();
+    while (this.nextTimerAt <= monotonic) {
+      const isRoutine = this.routines.pending.nextAt < this.pending.nextAt;
+      if (!isRoutine) this.routines.noteChange();
+      (isRoutine ? this.routines.pending : this.pending).pop()?.fire?.();
+    }
     this.arm();
   }
 
   private arm(): void {
     this.disarm();
     if (this.isSkipping) return;
-    const at = this.pending.peek()?.at;
-    if (at === undefined || at > (this.stop?.monotonic ?? at)) return;
+    const at = this.nextTimerAt;
+    if (at === Number.POSITIVE_INFINITY || at > (this.stop?.monotonic ?? at)) return;
     // Node warns of a negative delay.
     const delay = Math.max(0, Math.ceil(at - this.monotonic()));
     this.alarm = { at, timer: this.real.timers.after(delay, () => this.fireDue()) };

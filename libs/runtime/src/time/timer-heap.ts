@@ -11,26 +11,36 @@ export interface HeapEntry {
 const sweepSizeMin = 1024;
 
 /** Pending virtual timers, the next one on top. Cancelled entries leave when they surface, or when the heap has doubled. */
-export class TimerHeap {
-  private entries: HeapEntry[] = [];
+export class TimerHeap<Entry extends HeapEntry = HeapEntry> {
+  private entries: Entry[] = [];
   private sweepAt = sweepSizeMin;
 
-  push(entry: HeapEntry): void {
+  push(entry: Entry): void {
     if (this.entries.length >= this.sweepAt) this.sweep();
     this.entries.push(entry);
     this.siftUp(this.entries.length - 1);
   }
 
   /** The next entry that is not cancelled, without removing it. */
-  peek(): HeapEntry | undefined {
+  peek(): Entry | undefined {
     while (this.entries[0] && !this.entries[0].fire) this.removeTop();
     return this.entries[0];
   }
 
-  pop(): HeapEntry | undefined {
+  /** When the next timer is due; infinite if there is none. */
+  get nextAt(): Milliseconds {
+    return this.peek()?.at ?? Number.POSITIVE_INFINITY;
+  }
+
+  pop(): Entry | undefined {
     const top = this.peek();
     if (top) this.removeTop();
     return top;
+  }
+
+  /** The pending timers, in no order. */
+  list(): Entry[] {
+    return this.entries.filter(({ fire }) => fire !== undefined);
   }
 
   /** How many timers are pending. */
@@ -40,7 +50,7 @@ export class TimerHeap {
 
   /** While time stands still, the timeouts of finished requests never surface. */
   private sweep(): void {
-    this.entries = this.entries.filter(({ fire }) => fire !== undefined);
+    this.entries = this.list();
     for (let index = (this.entries.length >> 1) - 1; index >= 0; index--) this.siftDown(index);
     this.sweepAt = Math.max(sweepSizeMin, 2 * this.entries.length);
   }

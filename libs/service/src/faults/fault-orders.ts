@@ -1,5 +1,5 @@
 import { type Fault, type FaultState, Request, Response } from '@orrery/proto/chaos';
-import { holdTime, type Milliseconds, sleepOrStop } from '@orrery/runtime';
+import { holdTime, type Milliseconds, sleepOrStop, type Timer } from '@orrery/runtime';
 import { OrderRefusedError } from '../order-refused-error.ts';
 import type { ProcessControl } from '../service.ts';
 import { type ActiveFault, ActiveFaults, hookKinds } from './active-faults.ts';
@@ -18,12 +18,16 @@ const cpuPeriod: Milliseconds = 100;
 export class FaultOrders {
   private readonly faults: ActiveFaults;
   private readonly effects: FaultEffects;
+  private unskipped: Timer | undefined;
   private experiments: ExperimentMetrics | undefined;
 
   constructor(private readonly seams: FaultSeams) {
     const { host, instance } = seams.plain;
     this.faults = new ActiveFaults({ ...host, ...host.real, logger: host.logger.child({ instance }) }, () => {
       seams.hooks = this.faults.size > 0 ? hooks : undefined;
+      // A fault may strike any heartbeat or probe.
+      this.unskipped?.cancel();
+      this.unskipped = seams.hooks && host.timers.preventSkips?.();
     });
     const hooks = new FaultHooks(this.faults, seams.plain);
     this.effects = new FaultEffects(this.faults, host.logger);

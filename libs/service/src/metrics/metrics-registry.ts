@@ -211,13 +211,13 @@ export class Histogram {
     this.counts = buckets.map(() => 0);
   }
 
-  observe(value: number): void {
-    this.sum += value;
-    this.count += 1;
+  observe(value: number, times = 1): void {
+    this.sum += value * times;
+    this.count += times;
     const { buckets, counts } = this;
     let bucket = 0;
     while (bucket < buckets.length && !(value <= (buckets[bucket] as number))) bucket += 1;
-    if (bucket < buckets.length) counts[bucket] = (counts[bucket] as number) + 1;
+    if (bucket < buckets.length) counts[bucket] = (counts[bucket] as number) + times;
   }
 
   *lines({ name, labels: names = [] }: MetricOptions, labels: LabelValues): Iterable<string> {
