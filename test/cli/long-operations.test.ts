@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { orreryScript, User } from '../support/command-user.ts';
 import { eventually } from '../support/eventually.ts';
+import { watchHeartbeats } from '../support/watch-heartbeats.ts';
 
 const user = new User();
 const clusters = join(user.home, '.local/state/orrery');
@@ -17,11 +18,13 @@ beforeAll(() => user.orrery('up', 'dev', '--bus=memory', '--containers=simulated
 afterAll(() => user.leave());
 
 it('a long advance shows its progress with an estimate, and Ctrl-C ends it', async () => {
+  const endWatch = await watchHeartbeats(join(clusters, 'dev/kubeconfig'));
   const advance = start('time', 'advance', '8784h');
   await advance.prints(/ of 8784h0m0s done, about \S+ of real time left/);
   await advance.stop('SIGINT');
   await eventually('the advance has ended', async () => (await clock()).operation === undefined);
   expect(Date.parse((await clock()).now)).toBeLessThan(Date.now() + 8000 * 3_600_000);
+  endWatch();
 });
 
 it('Ctrl-C during a fork leaves nothing of it', async () => {

@@ -5,6 +5,7 @@ import { openRecording } from '@orrery/history';
 import { SystemTimers } from '@orrery/runtime';
 import { orreryScript, type Running, User } from '../../support/command-user.ts';
 import { succeeded } from '../../support/orrery-command.ts';
+import { watchHeartbeats } from '../../support/watch-heartbeats.ts';
 import { watchConfigMaps, withApi } from './https-api.ts';
 import { retried } from './retried.ts';
 import type { Action, Sequence, Step } from './steps.ts';
@@ -150,7 +151,10 @@ export class CommandSubject implements Subject {
   private async effectOf(step: Step): Promise<() => Promise<boolean>> {
     const now = async () => Date.parse((await this.api('GET', `${controlPath}/clocks/cluster`)).status.now);
     const start = await now();
-    if (step.do === 'advance') return async () => (await now()) > start + 90_000;
+    if (step.do === 'advance') {
+      await watchHeartbeats(join(this.root(), 'kubeconfig'));
+      return async () => (await now()) > start + 90_000;
+    }
     if (['fork', 'import', 'upgrade', 'restart'].includes(step.do)) {
       const known = this.launchers();
       return async () => this.launchers().some((id) => !known.includes(id));
