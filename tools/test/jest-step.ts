@@ -20,6 +20,8 @@ export const jestNode = [
   '--external-memory-accounted-in-global-limit',
   '--single-threaded-gc',
   '--no-flush-bytecode',
+  // Most of a test file's code runs too briefly to earn back V8's thorough compiler.
+  '--invocation-count-for-turbofan=30000',
 ];
 
 export const workers = workersFor(availableParallelism(), memoryBytes());

@@ -1,6 +1,14 @@
 import { flushCompileCache } from 'node:module';
 import { MemoryBroker, NatsBus, Subjects } from '@orrery/bus';
-import { createLogger, type Host, Reaper, releaseMemoryWhenIdle, systemHost, systemProcesses } from '@orrery/runtime';
+import {
+  createLogger,
+  type Host,
+  Reaper,
+  releaseMemoryWhenIdle,
+  systemHost,
+  systemProcesses,
+  useCompilerTiers,
+} from '@orrery/runtime';
 import { passToImporter } from './import-service.ts';
 import { type RunningService, startService } from './running-service.ts';
 import type { Service, Startable } from './service.ts';
@@ -63,6 +71,7 @@ export async function runService<Settings, Config>(
   process.send?.('ready');
   // Now, because a killed process does not leave the next one what it has compiled.
   flushCompileCache();
+  useCompilerTiers();
   releaseMemoryWhenIdle(timers, logger, collectedHeapBytesMax);
   await asked;
   await running?.stop();

@@ -28,6 +28,7 @@ import {
   type Logger,
   type Milliseconds,
   releaseMemoryWhenIdle,
+  useCompilerTiers,
 } from '@orrery/runtime';
 import type { ClusterNetwork, MonitoringPorts } from '@orrery/service';
 import { serveAdmin } from '../admin/admin-socket.driver.ts';
@@ -327,6 +328,7 @@ export async function serveUntilStopped(
     tellParent('ready');
     // Now, because a killed process does not leave the next one what it has compiled.
     flushCompileCache();
+    useCompilerTiers();
   };
   ready.then(tellReady).then(endProgress, endProgress);
   await Promise.race([launched, stopRequested]);
