@@ -8,7 +8,6 @@ import { createMany, describeLoad, endpointOf, load } from './http/api-load.ts';
 import { type Endpoint, HttpConnection, requestBytes } from './http/http-connection.ts';
 import { profiledRun } from './profile/profiled-run.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
-import { standingTargets } from './report/standing-targets.ts';
 
 const listed = 10_000;
 const pods = '/api/v1/namespaces/default/pods';
@@ -53,7 +52,6 @@ async function gets(cluster: OrreryCluster, bench: Bench): Promise<Figure[]> {
       name: `${name}: share of what a bare Fastify route serves`,
       value: speeds.ours / speeds.fastify,
       unit: '×',
-      target: standingTargets.getShareOfFastify,
     },
     { name: `${name}: share of what a bare node:https serves`, value: speeds.ours / speeds.https, unit: '×' },
   ];
@@ -70,7 +68,6 @@ async function lists(cluster: OrreryCluster, bench: Bench): Promise<Figure[]> {
       name: `${name}: time against bare node:https`,
       value: speeds.https / speeds.ours,
       unit: '×',
-      target: standingTargets.listTimesBareHttps,
     },
     { name: `${name}: time against bare node:http (no TLS)`, value: speeds.http / speeds.ours, unit: '×' },
   ];

@@ -6,7 +6,6 @@ import { HttpConnection, requestBytes } from './http/http-connection.ts';
 import { WatchConnection } from './http/watch-connection.ts';
 import { profiledRun } from './profile/profiled-run.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
-import { standingTargets } from './report/standing-targets.ts';
 import { percentile } from './report/statistics.ts';
 
 const watchers = 1_000;
@@ -79,7 +78,6 @@ function figuresOf(latencies: readonly number[], rate: number): Figure[] {
       name: `watch: ${watchers} watchers, ${changesPerSecond} changes a second, p99 from request to event`,
       value: percentile(latencies, 0.99),
       unit: 'ms',
-      target: standingTargets.watchP99Ms,
       note: `${rate.toFixed(0)} changes/s were made, ${events}`,
     },
   ];

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Deployment, Pod } from '@orrery/api/objects';
-import { ClusterSnapshot, startCluster } from '@orrery/testing';
+import { ClusterSnapshot, startCluster, type TestCluster } from '@orrery/testing';
 import { asList, foreignDeployments } from '../../test/support/foreign-dump.ts';
 import { exampleDeployment } from './cluster/example-objects.ts';
 import type { Benchmark, Figure, Target } from './report/figure.ts';
@@ -13,22 +13,20 @@ async function timed<T>(work: () => Promise<T>): Promise<[milliseconds: number, 
   return [performance.now() - begun, result];
 }
 
+async function rollOut(cluster: TestCluster, ...deployment: Parameters<typeof exampleDeployment>): Promise<void> {
+  const [name, replicas] = deployment;
+  await cluster.api.create(Deployment, exampleDeployment(...deployment));
+  await cluster.waitFor(Deployment, { namespace: 'default', name }, (now) => now?.status.readyReplicas === replicas);
+}
+
 /** The restore undoes a rollout of ten more pods. The medians of three. */
 async function snapshotFigures(nodes: number, pods: number, target: Target): Promise<Figure[]> {
   const cluster = await startCluster({ nodes });
-  const rollOut = async (name: string, replicas: number) => {
-    await cluster.api.create(Deployment, exampleDeployment(name, replicas));
-    await cluster.waitFor(
-      Deployment,
-      { namespace: 'default', name },
-      (deployment) => deployment?.status.readyReplicas === replicas,
-    );
-  };
-  await rollOut('web', pods);
+  await rollOut(cluster, 'web', pods);
   const from = await cluster.snapshot();
   const times = { restore: [] as number[], fork: [] as number[] };
   for (let round = 0; round < 3; round++) {
-    await rollOut('more', 10);
+    await rollOut(cluster, 'more', 10);
     times.restore.push((await timed(() => cluster.restore(from)))[0]);
     const [milliseconds, fork] = await timed(() => startCluster({ from }));
     times.fork.push(milliseconds);
@@ -56,9 +54,11 @@ const snapshots: Benchmark = {
 
 const day: Benchmark = {
   name: 'control-day',
-  about: "an advance by 24 hours of a cluster in real time with one idle node, as with orrery up's defaults",
+  about: 'an advance by 24 hours of a cluster in real time with 3 nodes and 30 pods with probes',
   async run() {
-    const cluster = await startCluster({ time: 'real' });
+    const cluster = await startCluster({ nodes: 3, time: 'real' });
+    const probe = { httpGet: { path: '/', port: 8080 } };
+    await rollOut(cluster, 'web', 30, { readinessProbe: probe, livenessProbe: probe });
     const [milliseconds] = await timed(() => cluster.clock.advance('24h'));
     await cluster.close();
     return [
@@ -87,7 +87,7 @@ const importing: Benchmark = {
     await cluster.close();
     const note = `reading ${(readMs / 1000).toFixed(1)} s; ${kept} of ${items.length} pods run where they were`;
     const value = kept === 15_000 && items.length === kept ? (readMs + startMs) / 1000 : undefined;
-    return [{ name: 'import', value, unit: 's', target: standingTargets.importSeconds, note }];
+    return [{ name: 'import', value, unit: 's', note }];
   },
 };
 

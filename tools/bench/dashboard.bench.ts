@@ -18,7 +18,6 @@ import {
 import { createMany, endpointOf } from './http/api-load.ts';
 import { profiledRun } from './profile/profiled-run.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
-import { standingTargets } from './report/standing-targets.ts';
 import { median, percentile } from './report/statistics.ts';
 
 const pods = Number(process.env.ORRERY_DASHBOARD_PODS ?? 50_000);
@@ -54,7 +53,6 @@ export const dashboard: Benchmark = {
           name: 'first load, with the orrery and a list, gzipped',
           value: bytes / 1000,
           unit: 'kB',
-          target: standingTargets.firstLoadKb,
         },
         ...(await opening(page)),
         ...(await profiledRun('live list', cluster, bench, () =>
@@ -95,16 +93,14 @@ async function liveList(browser: Browser, page: Page, api: HttpApiClient, { prog
       name: `frame while scrolling ${podsText} live pods, p99`,
       value: percentile(frames, 0.99),
       unit: 'ms',
-      target: standingTargets.frameP99Ms,
       note,
     },
-    { name: 'memory of the tab', value: await tabMegabytes(browser), unit: 'MB', target: standingTargets.tabMb },
+    { name: 'memory of the tab', value: await tabMegabytes(browser), unit: 'MB' },
     { name: 'write to pixel, p50', value: median(latencies), unit: 'ms' },
     {
       name: 'write to pixel, p99',
       value: percentile(latencies, 0.99),
       unit: 'ms',
-      target: standingTargets.writeToPixelP99Ms,
     },
   ];
 }

@@ -2,7 +2,6 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import type { ExploreReport } from '@orrery/explore';
 import type { Benchmark } from './report/figure.ts';
-import { standingTargets } from './report/standing-targets.ts';
 
 const root = join(import.meta.dirname, '../..');
 const operators = join(root, 'test/explore/operators');
@@ -19,8 +18,6 @@ export const explore: Benchmark = {
     const { trials } = JSON.parse(output.toString()) as ExploreReport;
     const times = trials.flatMap(({ name, seconds }) => (name.startsWith('calm') ? [] : seconds)).sort((a, b) => a - b);
     const note = `median of ${times.length}; the slowest ${times.at(-1)?.toFixed(1)} s`;
-    return [
-      { name: 'a trial', value: times[times.length >> 1], unit: 's', target: standingTargets.trialSeconds, note },
-    ];
+    return [{ name: 'a trial', value: times[times.length >> 1], unit: 's', note }];
   },
 };

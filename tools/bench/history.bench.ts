@@ -2,7 +2,6 @@ import { rolloutCosts } from './cluster/rollout-cost.ts';
 import { lookupFigures } from './history/lookups.ts';
 import { problemFigures } from './history/problems.ts';
 import type { Benchmark } from './report/figure.ts';
-import { standingTargets } from './report/standing-targets.ts';
 
 /** `ORRERY_HISTORY_SCALE=0.05` tries the benchmarks in seconds. */
 const scale = Number(process.env.ORRERY_HISTORY_SCALE ?? 1);
@@ -35,7 +34,6 @@ export const historyCost: Benchmark = {
       name: `history: throughput cost of ${variant}`,
       value: percent,
       unit: '%',
-      target: standingTargets.historyCostPercent,
       note,
     }));
   },

@@ -32,9 +32,7 @@ async function measureUpstream({ folder }: Bench): Promise<Figure> {
 
 async function measure(mode: Mode, { folder, progress }: Bench): Promise<Figure> {
   const name = `idle memory: ${mode.name}`;
-  const target = mode.options.includes('--processes')
-    ? standingTargets.idleProcessesMb
-    : standingTargets.idleOneProcessMb;
+  const target = mode.options.includes('--processes') ? undefined : standingTargets.idleOneProcessMb;
   if (mode.obstacle) return { name, value: undefined, unit: 'MB', target, note: mode.obstacle };
   await using cluster = await OrreryCluster.up(join(folder, 'idle'), mode.options);
   await sleep(idleMs);

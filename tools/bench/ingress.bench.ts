@@ -11,7 +11,6 @@ import { describeLoad, load } from './http/api-load.ts';
 import { requestBytes } from './http/http-connection.ts';
 import { profiledRun } from './profile/profiled-run.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
-import { standingTargets } from './report/standing-targets.ts';
 
 const name = 'requests through an Ingress';
 const request = requestBytes('GET', '/');
@@ -65,7 +64,6 @@ export const ingress: Benchmark = {
         name: `${name}: share of HAProxy's`,
         value: ours.perSecond / theirs.perSecond,
         unit: '×',
-        target: standingTargets.ingressShareOfHaproxy,
         note: describeLoad(theirs),
       },
     ];

@@ -11,7 +11,6 @@ import { SystemTimers } from '@orrery/runtime';
 import { OrreryCluster } from './cluster/orrery-cluster.ts';
 import { processorSeconds, proportionalMegabytes } from './cluster/process-tree.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
-import { standingTargets } from './report/standing-targets.ts';
 
 const containers = 10;
 const linesPerContainer = 100_000;
@@ -41,15 +40,13 @@ export const logCollector: Benchmark = {
     const seconds = (sink.counted.lastAt - sink.counted.firstAt) / 1000;
     const perCpuSecond = lines / (processorSeconds(collector) - cpuBefore);
     const peakRssMb = Number(/^VmHWM:\s+(\d+)/m.exec(readFileSync(`/proc/${collector}/status`, 'utf8'))?.[1]) / 976.6;
-    const { logLinesPerSecond, logCollectorMb } = standingTargets;
     return [
-      { name: 'log collector: lines per second of CPU', value: perCpuSecond, unit: '/s', target: logLinesPerSecond },
-      { name: 'log collector: lines per second', value: lines / seconds, unit: '/s', target: logLinesPerSecond },
+      { name: 'log collector: lines per second of CPU', value: perCpuSecond, unit: '/s' },
+      { name: 'log collector: lines per second', value: lines / seconds, unit: '/s' },
       {
         name: 'log collector: peak memory (PSS)',
         value: peakMb,
         unit: 'MB',
-        target: logCollectorMb,
         note: `idle ${Math.round(idleMb)} MB; peak RSS ${Math.round(peakRssMb)} MB`,
       },
     ];

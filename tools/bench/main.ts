@@ -32,6 +32,7 @@ import { rebuild } from './rebuild.bench.ts';
 import type { Benchmark } from './report/figure.ts';
 import { markdownTable, plainTable, type Result } from './report/tables.ts';
 import { requestCost } from './request-cost.bench.ts';
+import { sequentialRequests } from './requests.bench.ts';
 import { largestCluster, podMemory, virtualTime } from './scale.bench.ts';
 import { scheduling } from './scheduling.bench.ts';
 import { serviceBenchmarks } from './services.bench.ts';
@@ -46,6 +47,7 @@ const benchmarks: readonly Benchmark[] = [
   coldStart,
   testCluster,
   idleMemory,
+  sequentialRequests,
   podLatency,
   throughput,
   workloads,

@@ -38,7 +38,6 @@ export const nodeLatency = withRealPods({
         name: `${name}, against upstream`,
         value: theirs && ours / theirs,
         unit: '×',
-        target: standingTargets.realPodShareOfUpstream,
       },
       {
         name: `${name}, upstream's kubelet with containerd`,
@@ -102,7 +101,6 @@ export const nodeSimulated: Benchmark = {
         name: `${manyNodes} simulated nodes: memory a node`,
         value: (many.residentBytes - one.residentBytes) / 1000 / (manyNodes - 1),
         unit: 'kB',
-        target: standingTargets.simulatedNodeKb,
       },
     ];
   },

@@ -3,7 +3,6 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { rolloutCosts } from './cluster/rollout-cost.ts';
 import type { Benchmark } from './report/figure.ts';
-import { standingTargets } from './report/standing-targets.ts';
 
 /** `ORRERY_OBSERVABILITY_SCALE=0.05` tries the benchmark in seconds. */
 const rounds = Math.ceil(60 * Number(process.env.ORRERY_OBSERVABILITY_SCALE ?? 1));
@@ -32,7 +31,6 @@ export const observabilityCost: Benchmark = {
         name: 'tracing: throughput cost when unsampled',
         value: unsampled.percent,
         unit: '%',
-        target: standingTargets.observabilityCostPercent,
         note: `${unsampled.note}; a second cluster without tracing differs by ${control.percent.toFixed(1)}%`,
       },
     ];

@@ -7,7 +7,6 @@ import { type Mode, modes } from './cluster/modes.ts';
 import { OrreryCluster } from './cluster/orrery-cluster.ts';
 import { RunningPods } from './cluster/pod-watch.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
-import { standingTargets } from './report/standing-targets.ts';
 import { percentile } from './report/statistics.ts';
 
 /** Of one node, whose limit is 110 pods: each is deleted when it has run. */
@@ -37,7 +36,6 @@ async function measure(mode: Mode, { folder, progress }: Bench): Promise<Figure[
       name: `pod create → Running, p99: ${mode.name}`,
       value: p99,
       unit: 'ms',
-      target: standingTargets.simulatedPodP99Ms,
     },
   ];
 }

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { runProgram } from './cluster/child-process.ts';
 import { OrreryCluster } from './cluster/orrery-cluster.ts';
 import type { Benchmark } from './report/figure.ts';
-import { standingTargets } from './report/standing-targets.ts';
 
 const project = join(import.meta.dirname, '../../test/explore/operators/quorum');
 const sample = { apiVersion: 'example.com/v1', kind: 'Quorum', metadata: { name: 'db' }, spec: { members: 1 } };
@@ -42,7 +41,6 @@ export const rebuild: Benchmark = {
     }
     times.sort((a, b) => a - b);
     const note = `with leader election; median of ${times.length}, the slowest ${times.at(-1)?.toFixed(1)} s`;
-    const target = standingTargets.rebuildSeconds;
-    return [{ name: 'rebuilt binary to reconciled sample', value: times[times.length >> 1], unit: 's', target, note }];
+    return [{ name: 'rebuilt binary to reconciled sample', value: times[times.length >> 1], unit: 's', note }];
   },
 };

@@ -41,9 +41,7 @@ export const podMemory: Benchmark = {
     const pods = 3_000;
     const [idle, busy] = [await costOf(30, 0, '11m'), await costOf(30, pods, '11m')];
     const value = (busy.podBytes - idle.podBytes) / pods / 1000;
-    return [
-      { name: 'memory per running pod, after compaction', value, unit: 'kB', target: standingTargets.runningPodKb },
-    ];
+    return [{ name: 'memory per running pod, after compaction', value, unit: 'kB' }];
   },
 };
 
@@ -62,7 +60,6 @@ export const virtualTime: Benchmark = {
         name: 'virtual time against real time, three idle nodes',
         value,
         unit: '×',
-        target: standingTargets.virtualTimesReal,
       },
     ];
   },

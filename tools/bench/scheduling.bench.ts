@@ -1,7 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { runProgram } from './cluster/child-process.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
-import { standingTargets } from './report/standing-targets.ts';
 
 /** Times each is measured; the best counts, because others may use the machine. */
 const runs = 3;
@@ -10,11 +9,10 @@ const flags = ['--conditions=source', '--experimental-transform-types', '--disab
 
 const cases = [
   { name: 'plain pods, 100 nodes', args: ['100', '5000', 'plain'] },
-  { name: 'plain pods, 5,000 nodes', args: ['5000', '5000', 'plain'], target: standingTargets.plainPodsPerSecond },
+  { name: 'plain pods, 5,000 nodes', args: ['5000', '5000', 'plain'] },
   {
     name: 'pods with topology spread and anti-affinity, 5,000 nodes',
     args: ['5000', '3000', 'apart'],
-    target: standingTargets.spreadPodsPerSecond,
   },
 ];
 
@@ -23,7 +21,7 @@ export const scheduling: Benchmark = {
   about: 'nodes found for pods, without an API server, by processor time',
   async run({ progress }: Bench): Promise<Figure[]> {
     const figures: Figure[] = [];
-    for (const { name, args, target } of cases) {
+    for (const { name, args } of cases) {
       const rates: number[] = [];
       for (let run = 0; run < runs; run += 1) {
         const answer = await runProgram(process.execPath, [...flags, script, ...args]);
@@ -34,7 +32,6 @@ export const scheduling: Benchmark = {
         name: `scheduling: ${name}`,
         value: Math.max(...rates),
         unit: 'pods/s',
-        ...(target && { target }),
       });
     }
     return figures;

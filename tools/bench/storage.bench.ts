@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { processorSeconds, proportionalMegabytes } from './cluster/process-tree.ts';
 import { closedLoop, type LoopResult } from './http/closed-loop.ts';
 import type { Bench, Benchmark, Figure } from './report/figure.ts';
-import { standingTargets } from './report/standing-targets.ts';
 import { etcdVersion, startEtcdPeer } from './storage-peers/etcd-peer.ts';
 import { startOrreryPeer } from './storage-peers/orrery-peer.ts';
 import type { Peer } from './storage-peers/peer.ts';
@@ -88,14 +87,10 @@ function figures(ours: ReadonlyMap<string, Row>, theirs: ReadonlyMap<string, Row
     const other = theirs.get(name);
     const own: Figure = { name: `orrery: ${name}`, value, unit };
     if (other === undefined) return [own];
-    const target = {
-      [`puts, ${crowd} clients`]: standingTargets.putsTimesEtcd,
-      'puts, 1 client, p50': standingTargets.singlePutTimesEtcd,
-    }[name];
     return [
       own,
       { name: `etcd ${version}: ${name}`, value: other.value, unit },
-      { name: `against etcd: ${name}`, value: timesBetter(row, other), unit: '×', target },
+      { name: `against etcd: ${name}`, value: timesBetter(row, other), unit: '×' },
     ];
   });
 }

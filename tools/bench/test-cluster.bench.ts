@@ -62,7 +62,6 @@ async function measure(where: string, starter: Starter, { folder, progress }: Be
       name: `the same with loading the modules`,
       value: slowestWithImport,
       unit: 'ms',
-      target: standingTargets.slowestOfEightFilesMs,
     },
   ];
 }

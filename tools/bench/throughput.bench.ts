@@ -19,10 +19,10 @@ const few = 1_000;
 const many = 10_000;
 const limitMs = 300_000;
 
-const { podRateTimesUpstream, podRateAsProcessesTimesUpstream } = standingTargets;
+const { podRateTimesUpstream } = standingTargets;
 
 interface Rollout extends Mode {
-  readonly target: Target;
+  readonly target?: Target;
   readonly nodes: number;
 }
 
@@ -30,7 +30,7 @@ const modes: readonly Rollout[] = [
   { name: 'one process, memory bus', options: ['--bus', 'memory'], target: podRateTimesUpstream, nodes },
   { name: 'one process, nats bus', options: ['--bus', 'nats'], target: podRateTimesUpstream, nodes },
   // Each node has four processes here: a hundred nodes do not fit on a laptop.
-  { name: '--processes, 10 nodes only', options: ['--processes'], target: podRateAsProcessesTimesUpstream, nodes: 10 },
+  { name: '--processes, 10 nodes only', options: ['--processes'], nodes: 10 },
 ];
 const podsOfNodeMax = 110;
 

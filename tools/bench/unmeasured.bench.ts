@@ -1,7 +1,13 @@
 import type { Benchmark, Figure } from './report/figure.ts';
+import { standingTargets } from './report/standing-targets.ts';
 
 const figures: readonly Omit<Figure, 'value'>[] = [
-  { name: 'failover', unit: 's', target: { atMost: 3 }, note: 'see docs/high-availability.md for its test' },
+  {
+    name: 'failover',
+    unit: 's',
+    target: standingTargets.failoverSeconds,
+    note: 'see docs/high-availability.md for its test',
+  },
 ];
 
 export const unmeasured: Benchmark = {

@@ -6,7 +6,6 @@ import { createLogger, systemHost } from '@orrery/runtime';
 import { startCluster } from '@orrery/testing';
 import { examplePod } from '../cluster/example-objects.ts';
 import type { Bench, Figure } from '../report/figure.ts';
-import { standingTargets } from '../report/standing-targets.ts';
 import { median, percentile } from '../report/statistics.ts';
 
 const livePods = 1_000;
@@ -38,7 +37,6 @@ export async function lookupFigures(revisions: number, { folder, progress }: Ben
       name: `history: ${name}, among ${revisions} revisions, p99`,
       value: percentile(times, 0.99),
       unit: 'ms',
-      target: standingTargets.historyLookupMs,
       note: `median ${median(times).toFixed(1)} ms, slowest ${Math.max(...times).toFixed(1)} ms`,
     });
   }

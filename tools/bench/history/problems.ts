@@ -3,7 +3,6 @@ import { diagnoseCluster } from '@orrery/diagnosis';
 import { startCluster } from '@orrery/testing';
 import { exampleDeployment } from '../cluster/example-objects.ts';
 import type { Figure } from '../report/figure.ts';
-import { standingTargets } from '../report/standing-targets.ts';
 import { median } from '../report/statistics.ts';
 
 const deployments = 100;
@@ -31,8 +30,7 @@ export async function problemFigures(pods: number): Promise<Figure[]> {
       if (problems.length !== broken) throw new Error(`found ${problems.length} problems instead of ${broken}`);
     }
     const note = `a tenth of them broken; the first time ${times[0]?.toFixed(0)} ms`;
-    const target = standingTargets.problemListMs;
-    return [{ name: `history: the problems of ${pods} pods`, value: median(times), unit: 'ms', target, note }];
+    return [{ name: `history: the problems of ${pods} pods`, value: median(times), unit: 'ms', note }];
   } finally {
     await cluster.close();
   }

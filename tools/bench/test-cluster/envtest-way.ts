@@ -15,6 +15,7 @@ import { commandOf } from '../cluster/orrery-cluster.ts';
 import { processTree } from '../cluster/process-tree.ts';
 import { type Cost, cpuSecondsOf, megabytesOf } from '../compare/cost.ts';
 import type { Bench, Figure } from '../report/figure.ts';
+import { ratioFigure, standingTargets } from '../report/standing-targets.ts';
 import { median } from '../report/statistics.ts';
 
 const runs = 3;
@@ -27,6 +28,7 @@ const pollIntervalMs = 100;
 export async function envtestFigures({ folder, progress }: Bench): Promise<Figure[]> {
   const ours = await writeAssets(checkout, folder);
   const figures: Figure[] = [];
+  const starts: Figure[] = [];
   for (const [whose, assets] of Object.entries({ "upstream's kube-apiserver and etcd": '', 'orrery envtest': ours })) {
     const name = `envtest's way, ${whose}`;
     const missing = ['kube-apiserver', 'etcd'].filter(
@@ -42,15 +44,17 @@ export async function envtestFigures({ folder, progress }: Bench): Promise<Figur
     const crowd = Array.from({ length: atOnce }, () => timeToFirstWrite(assets, folder));
     // All have stopped their servers before a failure ends the run.
     await Promise.allSettled(crowd);
-    figures.push(
-      { name: `${name}: each cluster`, value: median(alone), unit: 'ms' },
-      {
-        name: `${name}: slowest of ${atOnce} side by side`,
-        value: Math.max(...(await Promise.all(crowd))),
-        unit: 'ms',
-      },
-    );
+    const start = { name: `${name}: each cluster`, value: median(alone), unit: 'ms' };
+    starts.push(start);
+    figures.push(start, {
+      name: `${name}: slowest of ${atOnce} side by side`,
+      value: Math.max(...(await Promise.all(crowd))),
+      unit: 'ms',
+    });
   }
+  const [upstream, own] = starts;
+  if (upstream && own)
+    figures.push(ratioFigure(`${own.name}, against upstream`, own, upstream, standingTargets.coldStartShareOfUpstream));
   return figures;
 }
 

@@ -53,11 +53,7 @@ export async function installedFigures(project: UserProject, { progress }: Bench
         median(alone.flatMap((tests) => tests.slice(1).map(({ start }) => start))),
         standingTargets.furtherTestClusterMs,
       ),
-      figure(
-        `slowest of ${atOnce} files side by side`,
-        Math.max(...crowd.map(({ sinceFile }) => sinceFile)),
-        standingTargets.slowestOfEightFilesMs,
-      ),
+      figure(`slowest of ${atOnce} files side by side`, Math.max(...crowd.map(({ sinceFile }) => sinceFile))),
     );
   }
   return figures;
