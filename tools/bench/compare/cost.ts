@@ -27,7 +27,7 @@ export async function costIn(processIds: readonly number[], work: () => Promise<
   return { cpuSeconds: cpuSecondsOf(processIds) - cpuBefore, seconds, megabytes: megabytesOf(processIds) };
 }
 
-async function untilIdle(processIds: readonly number[]): Promise<void> {
+export async function untilIdle(processIds: readonly number[]): Promise<void> {
   for (let window = 0; window < idleWindowsMax; window++) {
     const before = cpuSecondsOf(processIds);
     await sleep(idleWindowMs);

@@ -13,7 +13,7 @@ import { checkout } from '../../pack/user-project.ts';
 import { runProgram, Server } from '../cluster/child-process.ts';
 import { commandOf } from '../cluster/orrery-cluster.ts';
 import { processTree } from '../cluster/process-tree.ts';
-import { type Cost, cpuSecondsOf, megabytesOf } from '../compare/cost.ts';
+import { type Cost, cpuSecondsOf, megabytesOf, untilIdle } from '../compare/cost.ts';
 import type { Bench, Figure } from '../report/figure.ts';
 import { ratioFigure, standingTargets } from '../report/standing-targets.ts';
 import { median } from '../report/statistics.ts';
@@ -111,7 +111,10 @@ export async function costOfFirstWrite(assets: string, parent: string): Promise<
   await until(apiServer, () => api.create(ConfigMap, { metadata })).finally(() => api.close());
   const seconds = (performance.now() - begun) / 1000;
   const processIds = [etcd, apiServer].flatMap(({ child }) => processTree(Number(child.pid)));
-  return { seconds, cpuSeconds: cpuSecondsOf(processIds), megabytes: megabytesOf(processIds) };
+  const cost = { seconds, cpuSeconds: cpuSecondsOf(processIds), megabytes: megabytesOf(processIds) };
+  // A suite outlasts the start. Stopped sooner, the servers would never write their code caches.
+  await untilIdle(processIds);
+  return cost;
 }
 
 async function writeCredentials(folder: string) {
