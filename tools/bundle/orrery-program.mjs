@@ -10,8 +10,9 @@ const serverOf = new Map([
 
 const [command, ...args] = process.argv.slice(2);
 const flags = (args.includes('--') ? args.slice(0, args.indexOf('--')) : args).join(' ');
-// A script has neither the help nor a source map.
-const server = /(^| )(-h|--help)( |$)/.test(flags) || process.sourceMapsEnabled ? undefined : serverOf.get(command);
+// A script has neither the help nor a source map, and a launcher of processes would hold the services' code in vain.
+const server =
+  /(^| )(-h|--help|--processes)( |$)/.test(flags) || process.sourceMapsEnabled ? undefined : serverOf.get(command);
 
 if (server) await runServer(fileURLToPath(new URL(`./${server}-script.js`, import.meta.url)));
 else await import(new URL('./commands.js', import.meta.url).href);
@@ -20,7 +21,7 @@ else await import(new URL('./commands.js', import.meta.url).href);
 async function runServer(bundle) {
   const { CachedScript } = (await import('./cached-script.cjs')).default;
   // The choices that decide which code runs in this process.
-  const choices = flags.match(/(?<=--)processes|(?<=--(bus|containers|preset)[ =])\w+/g) ?? [];
+  const choices = flags.match(/(?<=--(bus|containers|preset)[ =])\w+/g) ?? [];
   const script = new CachedScript(bundle, ['', command, ...choices].join('-'));
   // Root's files in a user's checkout would break that user's next build.
   const mayWrite = process.getuid?.() !== 0 || statSync(bundle).uid === 0;
