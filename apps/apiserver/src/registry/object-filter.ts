@@ -3,8 +3,9 @@ import type { CachedObject } from '../cache/cached-object.ts';
 
 /** Which objects of a resource a list or a watch is about. Looks into an object only when a selector demands it. */
 export class ObjectFilter {
-  /** Each kubelet lists its pods, so the other nodes' are ruled out without collecting their fields. */
+  /** Each kubelet lists its pods and its Node, so the others are ruled out without collecting their fields. */
   private readonly nodeName: string | undefined;
+  private readonly name: string | undefined;
 
   constructor(
     private readonly info: ResourceInfo,
@@ -14,6 +15,7 @@ export class ObjectFilter {
     private readonly fields: FieldMatcher,
   ) {
     this.nodeName = info.group === '' && info.resource === 'pods' ? fields.exact('spec.nodeName') : undefined;
+    this.name = fields.exact('metadata.name');
   }
 
   /** Does every object under `prefix` match? */
@@ -23,6 +25,7 @@ export class ObjectFilter {
 
   matches(cached: CachedObject): boolean {
     if (!cached.key.startsWith(this.prefix)) return false;
+    if (this.name && cached.object.metadata.name !== this.name) return false;
     if (this.nodeName && (cached.object as Pod).spec.nodeName !== this.nodeName) return false;
     if (!this.labels.empty && !this.labels.matches(cached.object.metadata.labels)) return false;
     return this.fields.empty || this.fields.matches(fieldsOf(this.info, cached.object));
