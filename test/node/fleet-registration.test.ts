@@ -21,9 +21,8 @@ it('registers the nodes of a large cluster Ready, and leaves later CIDRs to the 
     expect(metadata.annotations?.['node.alpha.kubernetes.io/ttl']).toBe('0');
     expect([spec.taints, conditionOf(status, 'Ready')?.status]).toEqual([undefined, 'True']);
   }
-  // The one write after the create removes the not-ready taint.
-  const patches = cluster.metrics('apiserver-1').match(/(?<=^apiserver_request_total\{verb="PATCH".*"nodes".* )\d+$/gm);
-  expect(patches).toEqual([String(nodes)]);
+  const verbs = cluster.metrics('apiserver-1').match(/(?<=^apiserver_request_total\{verb=")\w+(?=.*"nodes")/gm);
+  expect(verbs?.sort()).toEqual(['LIST', 'POST']);
   const events = (await cluster.api.list(Event)).items.filter(({ involvedObject }) => involvedObject.name === 'node-2');
   expect(events.map(({ reason }) => reason).sort()).toEqual(['NodeReady', 'RegisteredNode', 'Starting']);
   const pods = new NodePods(cluster);
@@ -32,7 +31,8 @@ it('registers the nodes of a large cluster Ready, and leaves later CIDRs to the 
 
   await cluster.api.delete(Node, nodeKey);
   await cluster.settle();
-  await cluster.api.create(Node, { metadata: { name: 'other' } });
+  const other = await cluster.api.create(Node, { metadata: { name: 'other' } });
+  expect(other.spec.taints).toEqual([{ key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' }]);
   await cluster.time.advance('15s');
   expect(await podCidrs()).toMatchObject({ other: '10.244.0.0/24', 'node-1': '10.244.11.0/24' });
 

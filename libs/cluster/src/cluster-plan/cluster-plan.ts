@@ -172,8 +172,8 @@ export function planCluster(
   const planned = shape.etcd === undefined ? cluster : { ...cluster, storageReplicas: 0 };
   const plans = [
     ...all.filter(({ perNode }) => !perNode).flatMap((service) => planInCluster(service, planned, shape)),
-    ...shape.nodes.flatMap((node) =>
-      all.filter(({ perNode }) => perNode).flatMap((service) => planOnNode(service, planned, node)),
+    ...shape.nodes.flatMap((node, index) =>
+      all.filter(({ perNode }) => perNode).flatMap((service) => planOnNode(service, planned, node, index)),
     ),
   ];
   return shownInDashboard(leaveOut(shape.topology ? plans.map(behindLoadBalancer) : plans, shape.without ?? [], all));
@@ -240,9 +240,14 @@ function planInCluster(service: AnyService, cluster: PlannedCluster, shape: Clus
   });
 }
 
-export function planOnNode(service: AnyService, cluster: PlannedCluster, node: string): ServicePlan[] {
+export function planOnNode(
+  service: AnyService,
+  cluster: PlannedCluster,
+  node: string,
+  index = cluster.nodes.indexOf(node),
+): ServicePlan[] {
   const { name } = service;
-  const settings = settingsOf(service, cluster, { instance: node, index: cluster.nodes.indexOf(node), node });
+  const settings = settingsOf(service, cluster, { instance: node, index, node });
   if (settings === undefined) return [];
   return [planOf(service, { unit: `${name}-${node}`, instance: node, role: { service: name, node }, settings })];
 }

@@ -16,7 +16,7 @@ export async function nodeAssignments(
   if (!manager || plans.some(({ definition }) => definition) || (await hasNodes(launcher, host))) return new Map();
   const { controllers, clusterCidr } = manager.settings;
   const enabled = enabledControllers(controllers, manager.settings);
-  if (!enabled.includes('node-ipam-controller')) return new Map();
+  if (!enabled.includes('node-ipam-controller') || !enabled.includes('node-lifecycle-controller')) return new Map();
   const annotations = enabled.includes('ttl-controller') ? ttlAnnotations(nodes.length) : {};
   const assigned = firstPodCidrs(clusterCidr, nodes.length);
   return new Map(assigned.map((podCidrs, index) => [nodes[index] as string, { podCidrs, annotations }]));

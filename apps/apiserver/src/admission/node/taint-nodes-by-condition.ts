@@ -1,4 +1,5 @@
 import { Node } from '@orrery/api';
+import { simulatedRuntimeName } from '@orrery/api/simulation';
 import type { AdmissionPlugin } from '../admission.ts';
 import type { AdmissionAttributes } from '../admission-attributes.ts';
 import { newObjectOf } from '../admission-subject.ts';
@@ -12,9 +13,19 @@ export class TaintNodesByCondition implements AdmissionPlugin {
 
   admit(attributes: AdmissionAttributes): void {
     const node = newObjectOf(attributes, Node);
-    if (node === undefined) return;
+    if (node === undefined || isReadyInFleet(node, attributes)) return;
     const taints = node.spec?.taints ?? [];
     if (taints.some(({ key, effect }) => key === notReady.key && effect === notReady.effect)) return;
     node.spec = { ...node.spec, taints: [...taints, { ...notReady }] };
   }
+}
+
+/** A simulated kubelet that registers Ready and with its pod CIDR, which upstream's never does: the controller would only remove the taint again. */
+function isReadyInFleet({ metadata, spec, status }: Node, { user }: AdmissionAttributes): boolean {
+  return (
+    user.name === `system:node:${metadata.name}` &&
+    spec?.podCIDR !== undefined &&
+    status?.nodeInfo?.containerRuntimeVersion?.startsWith(`${simulatedRuntimeName}:`) === true &&
+    status.conditions?.find(({ type }) => type === 'Ready')?.status === 'True'
+  );
 }
