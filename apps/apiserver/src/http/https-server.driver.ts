@@ -16,7 +16,7 @@ import { presentedCertificate } from '../authentication/certificates/presented-c
 import { encodeHeader } from '../authentication/request/header-text.ts';
 import type { HttpsConfig } from '../config/api-server-config.ts';
 import { type ApiRequest, bodyBytesMax, type Credentials, type UpgradeRequest } from './api-request.ts';
-import { type ApiResponse, bodyChunks, bodyLength } from './api-response.ts';
+import { type ApiResponse, bodyChunks, bodyLength, wholeBody } from './api-response.ts';
 import { errorResponse } from './error-response.ts';
 import { compressed } from './response-compression.ts';
 import {
@@ -281,8 +281,7 @@ async function send(response: ApiResponse, exchange: ServedExchange, gone: Abort
   const length = bodyLength(body);
   const headers = headersOf(response, length);
   if (incoming.method === 'HEAD') return exchange.respond(status, headers, nothing);
-  if (length !== undefined && length <= wholeBytesMax)
-    return exchange.respond(status, headers, body instanceof Uint8Array ? body : Buffer.concat(body as Uint8Array[]));
+  if (length !== undefined && length <= wholeBytesMax) return exchange.respond(status, headers, await wholeBody(body));
   exchange.respond(status, headers);
   for await (const chunk of bodyChunks(response.body)) {
     if (gone.aborted) return;
