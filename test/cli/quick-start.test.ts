@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { CommandLineCluster, repository, run, succeeded } from '../support/orrery-command.ts';
@@ -40,11 +40,13 @@ it.each([
   expect(apps).toEqual(['apps/orrery', ...services]);
 });
 
-it('the launcher writes its code cache once, and V8 accepts it at the next start', async () => {
+it("the launcher writes its code cache once, starts from it, and can import a user's module there", async () => {
   // A V8 flag of its own gives this test a cache that no other writes.
   const env = { ...process.env, NODE_OPTIONS: '--stack-trace-limit=11' };
   const folder = join(repository, 'apps/orrery/dist/programs/compiled');
   const cluster = new CommandLineCluster();
+  const plugin = `${cluster.data}.mjs`;
+  writeFileSync(plugin, 'await 0; export default class { name = "Late"; }');
   const node = async (...args: string[]) => succeeded(await run(process.execPath, args, { env }));
   const tag = (await node('--print', 'String(v8.cachedDataVersionTag())')).trim();
   const caches = () =>
@@ -53,7 +55,7 @@ it('the launcher writes its code cache once, and V8 accepts it at the next start
       .map((name) => join(folder, name));
   const upAndDown = async () => {
     const flags = ['--bus', 'memory', '--containers', 'simulated', '--port', '0', '--data', cluster.data];
-    await node('apps/orrery/bin/orrery.js', 'up', ...flags);
+    await node('apps/orrery/bin/orrery.js', 'up', ...flags, `--scheduler-plugin=Late=${plugin}`);
     await cluster.down();
     return caches().map((file) => statSync(file).mtimeMs);
   };
@@ -63,6 +65,6 @@ it('the launcher writes its code cache once, and V8 accepts it at the next start
     expect(await upAndDown()).toEqual(written);
   } finally {
     await cluster.remove();
-    for (const file of caches()) rmSync(file);
+    for (const file of [plugin, ...caches()]) rmSync(file);
   }
 });

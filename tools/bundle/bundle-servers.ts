@@ -23,7 +23,8 @@ const throughLoader: Plugin = {
   setup: ({ onLoad }) =>
     onLoad({ filter: /\.js$/ }, ({ path }) => ({
       contents: readFileSync(path, 'utf8')
-        .replace(/\bimport\((?=\s*pathToFileURL\d*\()/g, 'bundleLoader.import(')
+        // The compiler wraps each specifier that is computed.
+        .replace(/\bimport\((?=\s*__rewriteRelativeImportExtension)/g, 'bundleLoader.import(')
         .replace(/(?<![.\w])flushCompileCache\d*\(\s*\)/g, 'bundleLoader.flushCompileCache()')
         // Each part of a program makes the `require` that the script is given.
         .replace(/^import \{ createRequire as requireFrom \}.*/, ''),
