@@ -37,9 +37,11 @@ it('registers the nodes of a large cluster Ready, and leaves later CIDRs to the 
   expect(await podCidrs()).toMatchObject({ other: '10.244.0.0/24', 'node-1': '10.244.11.0/24' });
 
   const before = await podCidrs();
-  await using fork = await cluster.fork();
-  await fork.settle();
-  expect((await fork.api.get(Node, nodeKey))?.spec.podCIDR).toBe(before['node-1']);
+  const original = cluster;
+  cluster = await original.fork();
+  await original.close();
+  await cluster.settle();
+  expect(await podCidrs()).toEqual(before);
 });
 
 it('assigns no CIDR without the node-ipam controller', async () => {
