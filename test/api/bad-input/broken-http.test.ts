@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { connect, constants as http2Constants } from 'node:http2';
 import { connect as connectTls } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -53,10 +54,41 @@ describe('a connection with broken HTTP', () => {
     expect(await talk(said)).toMatch(/^HTTP\/1\.1 431 /);
   });
 
-  it('(HTTP/2 that resets every stream) is survived', async () => {
+  const http2Session = () => {
     const { certificate, key } = cluster.certificates.admin;
     const ca = cluster.certificates.authority.certificate;
-    const session = connect(`https://127.0.0.1:${cluster.port}`, { ca, cert: certificate, key });
+    return connect(`https://127.0.0.1:${cluster.port}`, { ca, cert: certificate, key });
+  };
+
+  it.each([
+    [{ ':method': 'CONNECT', ':authority': 'localhost:1' }, 405],
+    [{ ':path': '/version', expect: 'something' }, 417],
+    [{ ':path': '/version', expect: '100-continue' }, 200],
+    [{ ':path': '/version', ':method': 'HEAD' }, 200],
+  ])('(HTTP/2 with %j) gets %i', async (headers, status) => {
+    const session = http2Session();
+    const [response] = await once(session.request(headers).resume(), 'response');
+    session.destroy();
+    expect(response[':status']).toBe(status);
+  });
+
+  it('(HTTP/2 that resets a stream after a body that looks whole) creates nothing', async () => {
+    const path = '/api/v1/namespaces/default/configmaps';
+    const session = http2Session();
+    const reset = new AbortController();
+    const stream = session.request({ ':method': 'POST', ':path': path }, { signal: reset.signal });
+    const closed = new Promise((resolve) => stream.on('error', resolve));
+    await new Promise((resolve) => stream.write('{"metadata":{"name":"cut"}}', resolve));
+    reset.abort();
+    await closed;
+    const later = session.request({ ':method': 'POST', ':path': path }).end('{"metadata":{"name":"cut"}}');
+    const [response] = await once(later, 'response');
+    session.destroy();
+    expect(response[':status']).toBe(201);
+  });
+
+  it('(HTTP/2 that resets every stream) is survived', async () => {
+    const session = http2Session();
     session.on('error', () => undefined);
     const ends = Array.from({ length: 500 }, () => {
       const stream = session.request({ ':path': '/api/v1/configmaps' });
