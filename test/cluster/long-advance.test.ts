@@ -145,7 +145,7 @@ describe('a long advance in real time', () => {
       spec: { replicas: 2, selector: { matchLabels: labels }, template },
     });
     const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' };
-    const behavior = { scaleDown: { stabilizationWindowSeconds: 720 } };
+    const behavior = { scaleDown: { stabilizationWindowSeconds: 900 } };
     await cluster.api.create(HorizontalPodAutoscaler, {
       metadata: key('web'),
       spec: { scaleTargetRef, maxReplicas: 2, behavior },
@@ -155,7 +155,7 @@ describe('a long advance in real time', () => {
 
     const { status } = (await cluster.api.get(HorizontalPodAutoscaler, key('web'))) ?? {};
     expect(status?.currentReplicas).toBe(1);
-    expectWithin(timeOf(status?.lastScaleTime) - start, 11 * minute, 13 * minute);
+    expectWithin(timeOf(status?.lastScaleTime) - start, 14 * minute, 16 * minute);
     expect(await renewalsOf(cluster, 'node-1')).toBeLessThan(200);
   });
 
