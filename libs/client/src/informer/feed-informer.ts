@@ -46,6 +46,8 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
   /** The cache holds every change up to this revision. */
   private revision = 0;
   private running: Promise<void> | undefined;
+  /** What a new handler is told, until the cache changes: dozens of controllers add theirs in a row. */
+  private replay: { readonly object: T; readonly revision: number }[] | undefined;
 
   constructor(
     readonly type: ResourceType<T>,
@@ -64,7 +66,10 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
 
   onChange(handler: ChangeHandler<T>): Subscription {
     this.handlers.add(handler);
-    if (this.hasSynced) for (const current of this.lister.list()) this.call(handler, undefined, current);
+    if (this.hasSynced) {
+      this.replay ??= this.lister.list().map((object) => ({ object, revision: revisionOf(object) }));
+      for (const { object, revision } of this.replay) this.call(handler, undefined, object, revision);
+    }
     return {
       stop: async () => {
         this.handlers.delete(handler);
@@ -200,6 +205,7 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
     const cached = this.lister.get(keyOf(object));
     if (cached?.metadata.resourceVersion === object.metadata.resourceVersion) return;
     if (cached !== undefined && cached.metadata.uid !== object.metadata.uid) this.forget(keyOf(object));
+    this.replay = undefined;
     const previous = this.lister.put(object);
     for (const handler of this.handlers) this.call(handler, previous, object);
   }
@@ -207,6 +213,7 @@ export class FeedInformer<T extends ApiObject> implements Informer<T> {
   private forget(key: ObjectKey, revision = 0): void {
     const previous = this.lister.remove(key);
     if (previous === undefined) return;
+    this.replay = undefined;
     for (const handler of this.handlers) this.call(handler, previous, undefined, revision);
   }
 

@@ -29,6 +29,8 @@ export function createInformers(
 
 class FeedInformers implements Informers {
   private readonly informers = new Map<string, Pick<FeedInformer<ApiObject>, 'start' | 'stop' | 'problem'>>();
+  /** Those without a selection: key functions ask for them with every change. */
+  private readonly ofWholeType = new WeakMap<object, unknown>();
   private stopped = false;
   /** Set while a user's code watches the nodes' heartbeats: it gets each of them. */
   private unskipped: Timer | undefined;
@@ -40,9 +42,14 @@ class FeedInformers implements Informers {
 
   for<T extends ApiObject>(type: ResourceType<T>, options: InformerOptions<T> = {}): Informer<T> {
     const { fieldSelector = '', namespace = '', route = '*', objectName = '*' } = options;
-    const id = [type.group, type.version, type.resource, namespace, fieldSelector, route, objectName].join('|');
-    const existing = this.informers.get(id) as FeedInformer<T> | undefined;
+    const isWhole = fieldSelector === '' && namespace === '' && route === '*' && objectName === '*';
+    const whole = isWhole ? (this.ofWholeType.get(type) as FeedInformer<T> | undefined) : undefined;
+    const id = whole
+      ? ''
+      : [type.group, type.version, type.resource, namespace, fieldSelector, route, objectName].join('|');
+    const existing = whole ?? (this.informers.get(id) as FeedInformer<T> | undefined);
     if (existing !== undefined) {
+      if (isWhole && !whole) this.ofWholeType.set(type, existing);
       existing.addIndexes(options);
       return existing;
     }

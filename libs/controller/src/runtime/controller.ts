@@ -58,6 +58,7 @@ const seenTimeout = 5000;
 const circlePause = 5000;
 /** A stop waits so long for runs; less than another leader waits after this one has lost its lease. */
 const stopTimeout = 3000;
+const noKeys: readonly ObjectKey[] = [];
 
 interface Run {
   readonly key: ObjectKey;
@@ -176,9 +177,12 @@ export class Controller {
     const subscription = this.parts.informers.for(type).onChange((change) => {
       const { previous, current } = change;
       // Each key once: a worker that waits takes the first at once, and would look at the second after it for nothing.
+      const before = previous === undefined ? noKeys : keys(previous);
+      const after = current === undefined ? noKeys : keys(current);
+      if (before.length === 0 && after.length === 0) return;
       const concerned = new Map<string, ObjectKey>();
-      if (previous !== undefined) for (const key of keys(previous)) concerned.set(keyText(key), key);
-      if (current !== undefined) for (const key of keys(current)) concerned.set(keyText(key), key);
+      for (const key of before) concerned.set(keyText(key), key);
+      for (const key of after) concerned.set(keyText(key), key);
       for (const [id, key] of concerned) {
         this.circles.changed(id, change);
         this.causes.note(id);
