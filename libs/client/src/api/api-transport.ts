@@ -17,8 +17,6 @@ export interface ApiTransportRequest {
   readonly traceParent?: string | undefined;
   /** Only the bus carries it. */
   readonly batch?: apiv1.Batch | undefined;
-  /** A response that has an `object` needs no body. */
-  readonly takesObject?: boolean;
 }
 
 /** The whole answer. Failures of the API are answers too: `status` 404 with a `Status` as body. */
@@ -59,6 +57,8 @@ export interface ApiStreamOptions {
   readonly signal?: AbortSignal;
   /** The answer lasts until somebody ends it, as a watch does, and may be silent for so long. Default: an answer that ends soon. */
   readonly silenceMaxMs?: Milliseconds;
+  /** A response that has an `object` needs no body. */
+  readonly takesObject?: boolean;
 }
 
 /**

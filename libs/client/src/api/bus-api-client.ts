@@ -129,7 +129,6 @@ export class BusApiTransport implements ApiTransport {
       cause = '',
       traceParent = '',
       batch,
-      takesObject,
     } = request;
     const isWatch = options.silenceMaxMs !== undefined;
     const limit = isForLease(request) && !isWatch ? this.startLimit() : undefined;
@@ -147,7 +146,7 @@ export class BusApiTransport implements ApiTransport {
         cause,
         userAgent: this.userAgent,
         batch,
-        takesObject,
+        takesObject: options.takesObject,
       };
       const data = encodeShared(apiv1.Request, message);
       const signal = limit?.signal ?? options.signal;

@@ -296,7 +296,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
       reader.take(response.body);
       return reader.end();
     }
-    const answer = await transport.open({ ...request, takesObject: this.sharesResults });
+    const answer = await transport.open(request, { takesObject: this.sharesResults });
     if (!isSuccess(answer.status)) throw failureOf(await wholeAnswer(answer));
     const shared = this.sharesResults ? (answer.object as ObjectList<T> | undefined) : undefined;
     for await (const piece of answer.body) if (shared === undefined) reader.take(piece);

@@ -8,6 +8,6 @@ export interface SharedChunk extends apiv1.ResponseChunk {
 
 /** A request as `decodeShared` gives it within one process. */
 export interface SharedRequest extends apiv1.Request {
-  /** As in `ApiTransportRequest`. */
+  /** As in `ApiStreamOptions`. */
   readonly takesObject?: boolean | undefined;
 }
