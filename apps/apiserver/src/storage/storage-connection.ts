@@ -61,8 +61,8 @@ export class StorageConnection {
     const isList = operation.$case === 'range' && operation.value.rangeEnd.length > 0;
     for (let timeoutMs = isList ? attemptTimeoutMs : firstAttemptTimeoutMs; ; timeoutMs = attemptTimeoutMs) {
       const response = yield* this.route.request(request, timeoutMs);
-      const result = response?.result;
-      if (response !== undefined && result !== undefined && !isUnavailable(result)) {
+      const result = response === 'rerouted' ? undefined : response?.result;
+      if (typeof response === 'object' && result !== undefined && !isUnavailable(result)) {
         if (result.$case === 'error') throw errorOf(result.value);
         if (result.$case !== expected || response.header === undefined) {
           throw new StorageRequestError(`storage answered ${result.$case}, not ${expected}`);
@@ -70,6 +70,7 @@ export class StorageConnection {
         return { header: response.header, value: result.value as Answer<Case>['value'] };
       }
       if (this.host.clock.monotonic() >= giveUpAt) throw new StorageUnavailableError('storage does not answer');
+      if (response === 'rerouted') continue;
       backoff ??= new Backoff(retryBackoff, this.host.random);
       yield* awaited(this.host.timers.sleep(backoff.next()));
     }

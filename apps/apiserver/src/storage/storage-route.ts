@@ -36,8 +36,8 @@ export class StorageRoute {
     private readonly host: Host,
   ) {}
 
-  /** `undefined`: no response, or the route has changed; send it again with the same id. Throws `ValueTooLargeError` and the bus's other errors. */
-  *request(data: Uint8Array, timeoutMs: Milliseconds): Task<storagev1.Response | undefined> {
+  /** `undefined`: no response; `'rerouted'`: the route has changed. Send it again with the same id. Throws `ValueTooLargeError` and the bus's other errors. */
+  *request(data: Uint8Array, timeoutMs: Milliseconds): Task<storagev1.Response | 'rerouted' | undefined> {
     const { leader } = this;
     const subject = leader === undefined ? this.subjects.kv() : this.subjects.kvMember(leader.member);
     const attempt: Attempt = Promise.withResolvers();
@@ -48,7 +48,7 @@ export class StorageRoute {
     try {
       this.bus.request(subject, data, { timeoutMs }).then(attempt.resolve, attempt.reject);
       const answer = yield* awaited(attempt.promise);
-      if (answer === undefined) return undefined;
+      if (answer === undefined) return 'rerouted';
       const response = decodeShared(storagev1.Response, answer);
       if (!isNotLeader(response)) return response;
     } catch (error) {
@@ -58,13 +58,20 @@ export class StorageRoute {
       if (!(error instanceof NoResponderError)) return undefined;
     } finally {
       late.cancel();
-      this.pending.delete(attempt);
-      this.overdue.delete(attempt);
-      if (this.overdue.size === 0) this.nextLookup?.cancel();
+      this.forget(attempt);
     }
     // That member is gone or has stepped down.
     if (this.leader === leader) this.leader = undefined;
     return undefined;
+  }
+
+  private forget(attempt: Attempt): void {
+    this.pending.delete(attempt);
+    this.overdue.delete(attempt);
+    if (this.overdue.size === 0) this.nextLookup?.cancel();
+    if (this.pending.size > 0) return;
+    this.stopListening?.();
+    this.stopListening = undefined;
   }
 
   private noteOverdue(attempt: Attempt): void {
