@@ -1,6 +1,6 @@
 /** Prints what each pod of a Deployment costs a test cluster. Run with `--expose-gc`, in a process of its own. */
 import { setImmediate } from 'node:timers/promises';
-import { promiseHooks } from 'node:v8';
+import { GCProfiler } from 'node:v8';
 import { Deployment } from '@orrery/api/objects';
 import { startCluster } from '@orrery/testing';
 
@@ -16,15 +16,23 @@ async function retainedBytes() {
   return heapUsed + arrayBuffers;
 }
 
+function requests() {
+  const counts = cluster.metrics('apiserver-1').matchAll(/^apiserver_request_total\{.* (\d+)$/gm);
+  return [...counts].reduce((sum, [, count]) => sum + Number(count), 0);
+}
+
 const cluster = await startCluster({ nodes: 100, seed: 1 });
 const before = await retainedBytes();
-let [parsedBytes, promises] = [0, 0];
+const requestsBefore = requests();
+let parsedBytes = 0;
 const { parse } = JSON;
 JSON.parse = (text, reviver) => {
   parsedBytes += String(text).length;
   return parse(text, reviver);
 };
-const stopCounting = promiseHooks.onInit(() => promises++);
+const collections = new GCProfiler();
+const heapBefore = process.memoryUsage().heapUsed;
+collections.start();
 
 const [key, labels] = [{ namespace: 'default', name: 'web' }, { app: 'web' }];
 const template = { metadata: { labels }, spec: { containers: [{ name: 'web', image: 'nginx' }] } };
@@ -34,10 +42,14 @@ await cluster.api.create(Deployment, {
 });
 await cluster.waitFor(Deployment, key, (deployment) => deployment?.status.readyReplicas === pods);
 
-stopCounting();
+const freed = collections
+  .stop()
+  .statistics.map(
+    ({ beforeGC, afterGC }) => beforeGC.heapStatistics.usedHeapSize - afterGC.heapStatistics.usedHeapSize,
+  );
+const allocatedBytes = freed.reduce((sum, bytes) => sum + bytes, process.memoryUsage().heapUsed - heapBefore);
 JSON.parse = parse;
 const retained = (await retainedBytes()) - before;
-process.stdout.write(
-  JSON.stringify({ parsedBytes: parsedBytes / pods, promises: promises / pods, retainedBytes: retained / pods }),
-);
+const totals = { parsedBytes, allocatedBytes, requests: requests() - requestsBefore, retainedBytes: retained };
+process.stdout.write(JSON.stringify(totals, (_, value) => (typeof value === 'number' ? value / pods : value)));
 await cluster.close();

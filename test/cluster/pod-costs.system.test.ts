@@ -16,9 +16,10 @@ describe('each pod of a Deployment of 1,000 on 100 simulated nodes', () => {
 
   it.each([
     ['parsedBytes', 25_000],
-    ['promises', 1_000],
+    ['requests', 7.5],
+    ['allocatedBytes', 2_400_000],
     ['retainedBytes', 70_000],
-  ])('costs no more %s than %i', (name, limit) => {
+  ])('costs no more %s than %d', (name, limit) => {
     expect(costs[name]).toBeGreaterThan(0);
     expect(costs[name]).toBeLessThanOrEqual(limit);
   });
