@@ -34,7 +34,7 @@ function load(isMutated: boolean): typeof simulation {
   const original = readFileSync(bundle, 'latin1');
   const source = isMutated ? plantAll(original, clusterMutations) : original;
   const entries: Record<string, () => typeof simulation> = {};
-  runInThisContext(source, fileURLToPath(bundle))(entries, createRequire(bundle), bundle.href);
+  runInThisContext(source, fileURLToPath(bundle))(entries, createRequire(bundle), bundle.href, {});
   const entry = entries['@orrery/sim/simulation'];
   if (entry === undefined) throw new Error('the bundle has no simulator: run npm run build');
   return entry();

@@ -68,7 +68,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: 'apps/controller-manager/src/job/count-pods.ts',
     find: 'succeeded.length - waiting.succeeded.length',
     replace: '2 * ($&)',
-    seed: 5,
+    seed: 2,
   },
   {
     name: 'job-releases-uncounted',
@@ -76,7 +76,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: 'apps/controller-manager/src/job/count-pods.ts',
     find: '!succeeded.includes(uid)',
     replace: 'false',
-    seed: 5,
+    seed: 10,
   },
   {
     name: 'collector-ignores-owner',
@@ -186,8 +186,8 @@ export const clusterMutations: readonly ClusterMutation[] = [
     name: 'kubelet-misses-container-exit',
     check: 'nodes run their pods',
     file: 'apps/kubelet/src/pod-workers/runtime-events.ts',
-    find: 'this.changed(uidOf(event))',
-    replace: 'undefined',
+    find: 'uid !== undefined || !this.ignoresRemovals',
+    replace: 'false',
     seed: 14,
   },
   {
