@@ -205,7 +205,7 @@ export class RequestPipeline {
         return this.route(passed, exchange, user, cause);
       });
     if (target.kind === 'path' || interceptor?.user !== user.name) return pass(request);
-    const proceed = (query = request.query) => Promise.resolve(runTask(pass({ ...request, query })));
+    const proceed = async (query = request.query) => withPrintedBody(await runTask(pass({ ...request, query })));
     return interceptor.intercept({ request, target, proceed });
   }
 
@@ -245,6 +245,12 @@ export class RequestPipeline {
   private storedForm(info: ResourceInfo): ResourceInfo {
     return info.custom === undefined ? storedRowOf(this.resources, info) : info;
   }
+}
+
+/** An interceptor may index the pieces of a list. */
+function withPrintedBody(response: ApiResponse): ApiResponse {
+  const { body, listBytes } = response;
+  return listBytes === undefined ? response : { ...response, body: [...(body as Iterable<Uint8Array>)] };
 }
 
 /** Clients are warned whatever the answer is, errors too. */
