@@ -39,6 +39,8 @@ const shop: Draft<Pod> = {
       {
         name: 'web',
         image: 'hello:1',
+        // A pod with a script gets its token at its start.
+        command: ['sh', '-c', 'sleep infinity'],
         envFrom: [{ secretRef: { name: 'shop' } }],
         volumeMounts: [{ name: 'settings', mountPath: '/settings' }],
       },
