@@ -1,3 +1,4 @@
+import { buffer } from 'node:stream/consumers';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { ConfigMap, Event, Namespace } from '@orrery/api/objects';
 import { openRegistryLog } from '@orrery/bus';
@@ -107,7 +108,7 @@ it('a batch beside any other request is ignored', async () => {
   const path = '/api/v1/namespaces/default/configmaps';
   const request = { method: 'POST', path, body: body('first'), batch: { items: [{ body: body('second') }] } };
   const data = apiv1.Request.encode(apiv1.Request.fromPartial(request)).finish();
-  await cluster.settle(Array.fromAsync(bus.requestMany(subjects.api('system:admin'), data)));
+  await cluster.settle(buffer(bus.requestMany(subjects.api('system:admin'), data)));
   const { items } = await cluster.api.list(ConfigMap, { namespace: 'default' });
   expect(items.map(({ metadata }) => metadata.name)).toEqual(['first']);
 });
