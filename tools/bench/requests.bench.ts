@@ -6,24 +6,25 @@ import { SequentialClient, type Subject } from './http/sequential-requests.ts';
 import type { Benchmark, Figure } from './report/figure.ts';
 import { ratioFigure, standingTargets } from './report/standing-targets.ts';
 import { median } from './report/statistics.ts';
-import { missingPrograms, startUpstreamCluster } from './upstream/upstream-cluster.ts';
+import { missingPrograms } from './upstream/upstream-cluster.ts';
+import { UpstreamControlPlane } from './upstream/upstream-control-plane.ts';
 
 const requests = 1_500;
 const rounds = 3;
 
 export const sequentialRequests: Benchmark = {
   name: 'requests',
-  about: `${requests} requests of one HTTP/2 client on a new cluster, also with upstream's control plane`,
+  about: `${requests} requests of one HTTP/2 client on a new cluster, also with kube-apiserver and etcd`,
   run: async ({ folder }) => [...(await compare('built-in', folder)), ...(await compare('custom', folder))],
 };
 
 async function compare(subject: Subject, folder: string): Promise<Figure[]> {
-  const missing = missingPrograms();
+  const missing = missingPrograms().filter((program) => program === 'etcd' || program === 'kube-apiserver');
   const rates = { ours: [] as number[], upstream: [] as number[] };
   const newFolder = () => mkdtempSync(join(folder, 'run-'));
   for (let round = 0; round < rounds; round++) {
     rates.ours.push(await rateOn(OrreryCluster.up(newFolder(), ['--bus', 'memory']), subject));
-    if (missing.length === 0) rates.upstream.push(await rateOn(startUpstreamCluster(newFolder(), 1), subject));
+    if (missing.length === 0) rates.upstream.push(await rateOn(UpstreamControlPlane.start(newFolder()), subject));
   }
   const figure = (where: string, samples: readonly number[]): Figure => ({
     name: `sequential requests for ${subject} resources: ${where}`,
