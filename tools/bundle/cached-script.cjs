@@ -16,7 +16,7 @@ exports.CachedScript = class CachedScript {
   constructor(bundle, use = '') {
     this.bundle = bundle;
     // The bundle is ASCII. Read as Latin-1 it stays outside the heap, where it would bring on a full collection during the first start.
-    this.source = readFileSync(bundle, 'latin1');
+    this.source = withBytesOf(bundle, (bytes) => bytes.toString('latin1'));
     // V8 takes a cache for any source of the same length, so the file is named after the digest that ends the script.
     const digest = this.source.slice(this.source.lastIndexOf(' ') + 1).trim();
     // V8 takes a cache only under the version and flags that it was made with.
@@ -31,7 +31,8 @@ exports.CachedScript = class CachedScript {
   /** Returns the script's entries. `loader` is what the script has of Node's module loader, beside `require`. */
   run(loader) {
     const file = mayCache && this.cacheFile;
-    this.script = new Script(this.source, { filename: this.bundle, cachedData: file ? readFileSync(file) : undefined });
+    const compile = (cachedData) => new Script(this.source, { filename: this.bundle, cachedData });
+    this.script = file ? withBytesOf(file, compile) : compile(undefined);
     this.lacksCache = mayCache && this.script.cachedDataRejected !== false;
     // Jest gives test files a `process` and a `module` of their own.
     const nodeRequire = runInThisContext('process').getBuiltinModule('node:module').createRequire(this.bundle);
@@ -59,6 +60,15 @@ exports.CachedScript = class CachedScript {
     }
   }
 };
+
+/** Frees the bytes at once: they are megabytes, and a small server may not run a full garbage collection for minutes. */
+function withBytesOf(file, use) {
+  const bytes = readFileSync(file);
+  const result = use(bytes);
+  // A short file shares Node's pool. Node 20 has no `transfer`.
+  if (bytes.length > Buffer.poolSize) bytes.buffer.transfer?.(0);
+  return result;
+}
 
 function isReadable(file) {
   try {
