@@ -1,6 +1,7 @@
 import { storagev1 } from '@orrery/proto';
 import { runTask, type Task, taskPromise } from '@orrery/runtime';
 import type { StorageMetrics } from '../metrics/storage-metrics.ts';
+import { type Create, CreateBatches } from './create-batches.ts';
 import { endOfPrefix } from './key-range.ts';
 import type {
   BesideKey,
@@ -25,9 +26,18 @@ const noPut = storagev1.Put.create();
 
 type Operation = NonNullable<storagev1.Operation['operation']>;
 
+/** An operation on a key that must be at `modRevision`. */
+interface ConditionalWrite {
+  readonly key: Uint8Array;
+  readonly modRevision: number;
+  readonly operation: Operation;
+  readonly beside: readonly BesideKey[];
+}
+
 /** `KeyValueStore` on our own storage service, over the bus. */
 export class BusKeyValueStore implements KeyValueStore {
   readonly keysPerLease = 'many';
+  private readonly batches = new CreateBatches((creates) => taskPromise(this.transact(creates.map(creationOf))));
 
   constructor(
     private readonly connection: StorageConnection,
@@ -63,8 +73,13 @@ export class BusKeyValueStore implements KeyValueStore {
     return { revision: value.revision, items, more: value.more, count: value.count };
   }
 
-  create(key: string, value: Uint8Array, lease: LeaseId = '0', beside?: readonly BesideKey[]): Promise<WriteOutcome> {
-    return taskPromise(this.write('create', key, 0, (keyBytes) => putOf(keyBytes, value, lease), beside));
+  create(
+    key: string,
+    value: Uint8Array,
+    lease: LeaseId = '0',
+    beside: readonly BesideKey[] = [],
+  ): Promise<WriteOutcome> {
+    return taskPromise(this.metrics.timed('create', key, () => this.batches.create({ key, value, lease, beside })));
   }
 
   update(
@@ -87,40 +102,52 @@ export class BusKeyValueStore implements KeyValueStore {
   }
 
   private range(operation: string, key: string, request: Partial<storagev1.RangeRequest>) {
+    this.batches.flush();
     const value = { ...noRange, ...request };
     return this.metrics.timed(operation, key, () => this.connection.calling({ $case: 'range', value }, 'range'));
   }
 
-  private *write(
+  private write(
     name: string,
     key: string,
     modRevision: number,
     operationOn: (keyBytes: Uint8Array) => Operation,
     beside: readonly BesideKey[] = [],
   ): Task<WriteOutcome> {
+    this.batches.flush();
     const keyBytes = Buffer.from(key);
-    const transaction: storagev1.TxnRequest = {
-      compare: [
-        {
-          ...noCompare,
-          key: keyBytes,
-          target: storagev1.Compare_Target.TARGET_MOD_REVISION,
-          result: storagev1.Compare_Result.RESULT_EQUAL,
-          number: modRevision,
-        },
-      ],
-      success: [{ operation: operationOn(keyBytes) }, ...beside.map(besideOf)],
-      failure: [{ operation: { $case: 'range', value: { ...noRange, key: keyBytes } } }],
-    };
-    const traceParent = beside.find((one) => one.traceParent !== undefined)?.traceParent;
-    const { value } = yield* this.metrics.timed(name, key, () =>
-      this.connection.calling({ $case: 'txn', value: transaction }, 'txn', traceParent),
-    );
+    const write = { key: keyBytes, modRevision, operation: operationOn(keyBytes), beside };
+    return this.metrics.timed(name, key, () => this.transact([write]));
+  }
+
+  /** All writes or none. A single one that fails has the key's current value. */
+  private *transact(writes: readonly ConditionalWrite[]): Task<WriteOutcome> {
+    const transaction: storagev1.TxnRequest = { compare: writes.map(conditionOf), success: [], failure: [] };
+    for (const { operation, beside } of writes) transaction.success.push({ operation }, ...beside.map(besideOf));
+    const single = writes.length === 1 ? writes[0] : undefined;
+    if (single) transaction.failure.push({ operation: { $case: 'range', value: { ...noRange, key: single.key } } });
+    const traceParent = single?.beside.find((one) => one.traceParent !== undefined)?.traceParent;
+    const { value } = yield* this.connection.calling({ $case: 'txn', value: transaction }, 'txn', traceParent);
     if (value.succeeded) return { succeeded: true, revision: value.revision };
     const found = value.results[0]?.result;
     const current = found?.$case === 'range' ? storedValue(found.value.kvs[0]) : undefined;
     return { succeeded: false, revision: value.revision, current };
   }
+}
+
+function creationOf({ key: text, value, lease, beside }: Create): ConditionalWrite {
+  const key = Buffer.from(text);
+  return { key, modRevision: 0, operation: putOf(key, value, lease), beside };
+}
+
+function conditionOf({ key, modRevision }: ConditionalWrite): storagev1.Compare {
+  return {
+    ...noCompare,
+    key,
+    target: storagev1.Compare_Target.TARGET_MOD_REVISION,
+    result: storagev1.Compare_Result.RESULT_EQUAL,
+    number: modRevision,
+  };
 }
 
 function besideOf({ key, value }: BesideKey): storagev1.Operation {

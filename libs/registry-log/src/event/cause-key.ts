@@ -3,3 +3,6 @@
  * object's, so a log that is rebuilt has its causes.
  */
 export const causeKey = '/registry-cause';
+
+/** For one of several objects in a transaction, which cannot put a key twice. It begins with `causeKey`. */
+export const batchedCauseKey = (index: number): string => `${causeKey}/${index}`;

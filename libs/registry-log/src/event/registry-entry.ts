@@ -91,7 +91,7 @@ function routeBeside({ key }: RevisionChange, changes: readonly RevisionChange[]
 
 /** Left out unless it can be decoded: any etcd client can write the key, and every consumer decodes the entry. */
 function causeOf(changes: readonly RevisionChange[]): Uint8Array | undefined {
-  const value = changes.find(({ key }) => key === causeKey)?.current?.value;
+  const value = changes.find(({ key }) => key.startsWith(causeKey))?.current?.value;
   try {
     if (value !== undefined) registryv1.Cause.decode(value);
     return value;
