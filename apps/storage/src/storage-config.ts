@@ -14,6 +14,8 @@ export interface StorageConfig {
   readonly heartbeatMs?: number;
   /** Bytes that the registry log keeps. Default 512 MiB. */
   readonly registryLogBytesMax?: number;
+  /** False for a member that has only etcd's clients: nothing consumes its registry log. Default true. */
+  readonly publishesRegistryLog?: boolean;
   /** Bytes that the store may have before it takes no more puts. Default 2 GiB, as etcd's. */
   readonly quotaBytes?: number;
   /** How the log on disk grows and is cut. */

@@ -10,6 +10,7 @@ export const settingNames = {
     'electionTimeoutMs',
     'heartbeatMs',
     'registryLogBytesMax',
+    'publishesRegistryLog',
     'quotaBytes',
     'log',
     'dataFolder',

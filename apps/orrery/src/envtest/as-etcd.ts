@@ -5,9 +5,6 @@ import { storageService } from '@orrery/storage';
 import type { Call } from '../command-line/command.ts';
 import { etcdFlags, UpstreamFlags } from './upstream-flags.ts';
 
-/** Nobody follows this member's registry log: the API server publishes its own. */
-const registryLogBytesMax = 8 * 1024 * 1024;
-
 /** Runs one member of storage, which serves etcd's API, from etcd's flags. */
 export async function asEtcd({ operands, terminal }: Call): Promise<void> {
   const flags = new UpstreamFlags(operands, etcdFlags);
@@ -20,6 +17,7 @@ export async function asEtcd({ operands, terminal }: Call): Promise<void> {
   const folder = resolve(flags.text('data-dir') ?? 'default.etcd');
   const member = 'storage-1';
   endWithParent();
-  const settings = { member, members: [member], dataFolder: folder, registryLogBytesMax, etcd };
+  // The API server publishes its own registry log.
+  const settings = { member, members: [member], dataFolder: folder, publishesRegistryLog: false, etcd };
   await runService(storageService, { cluster: 'envtest', instance: member, folder, settings });
 }

@@ -53,7 +53,7 @@ export class LeaderDuties {
       readBarrier: () => node.readBarrier(),
       skipRevisions: (revision) => node.propose(encodeSkipRevisions(clock.now(), revision)),
     });
-    this.#publisher = this.#newPublisher(source, leads);
+    this.#publisher = this.#newPublisher(source, () => this.#publishes && leads());
     this.#catchUp = new RegistryCatchUp({ bus, subjects, source, logger, leads });
     this.#compaction = new PeriodicCompaction({
       timers,
@@ -69,7 +69,11 @@ export class LeaderDuties {
 
   /** Last revision that the registry log holds or need not hold, as this member knows it; 0: it does not. */
   get publishedRevision(): number {
-    return this.#publisher.published;
+    return this.#publishes ? this.#publisher.published : this.parts.state.store.revision;
+  }
+
+  get #publishes(): boolean {
+    return this.parts.config.publishesRegistryLog !== false;
   }
 
   /** Why the registry log is not written at the moment. */

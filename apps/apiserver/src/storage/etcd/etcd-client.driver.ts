@@ -36,6 +36,8 @@ const channelOptions = {
   'grpc.initial_reconnect_backoff_ms': 100,
   'grpc.max_reconnect_backoff_ms': 1_000,
   'grpc.enable_retries': 0,
+  // Statistics of each call, which nothing serves.
+  'grpc.enable_channelz': 0,
   // A member that is gone without a word is noticed by its silence.
   'grpc.keepalive_time_ms': 10_000,
   'grpc.keepalive_timeout_ms': 5_000,
