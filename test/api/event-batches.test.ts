@@ -23,10 +23,13 @@ function eventRequests(): number {
 }
 
 /** Records one Event for each reason, each about another version of an object in a new namespace. */
-async function record(namespace: string, user = 'system:admin') {
+async function record(namespace: string, user = 'system:admin', burstMax = 100) {
   const { bus, subjects, host } = connection;
   await cluster.api.create(Namespace, { metadata: { name: namespace } });
-  const recorder = new ApiEventRecorder(new BusApiClient(bus, subjects, user, host), host, { component: 'reporter' });
+  const recorder = new ApiEventRecorder(new BusApiClient(bus, subjects, user, host), host, {
+    component: 'reporter',
+    burstMax,
+  });
   const before = eventRequests();
   for (const [index, reason] of reasons.entries()) {
     const object = { kind: 'ConfigMap', namespace, name: 'settings', resourceVersion: String(index + 1) };
@@ -52,6 +55,10 @@ describe('new Events that are recorded together', () => {
     const causes = entries.map((entry) => entry && registryv1.Event.decode(entry.data).cause);
     expect(causes).toMatchObject([1, 2, 3, 4].map((subject) => ({ controller: 'reporter', subject })));
     expect(new Set(items.map(({ metadata }) => JSON.stringify(metadata.managedFields))).size).toBe(1);
+  });
+
+  it('also share a request when the rate limit delays them', async () => {
+    expect(await record('limited', 'system:admin', 1)).toMatchObject({ stored: reasons, requests: 2 });
   });
 
   it('are not stored for a user without the permission', async () => {

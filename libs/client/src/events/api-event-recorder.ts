@@ -25,6 +25,8 @@ const burstMax = 100;
 const writeInterval: Milliseconds = 20;
 /** Writes that are sent together. They share one WAL write, and on the bus new Events share a request. */
 const batchMax = 16;
+/** Writes that wait for each other under the rate limit: a fifth of a second. */
+const pacedBatchMax = 10;
 
 export interface EventRecorderOptions {
   /** Who reports: `deployment-controller`, `kubelet`. */
@@ -112,12 +114,13 @@ export class ApiEventRecorder implements EventRecorder {
     this.droppedCount = 0;
   }
 
-  /** Waits until one write may be sent. */
+  /** Waits until one write may be sent. Once the burst is used up, until a batch may: each Event would otherwise take a request. */
   private *pace(): Task<void> {
     const now = this.host.clock.monotonic();
     const burst = (this.options.burstMax ?? burstMax) * writeInterval;
     this.usedUntil = Math.max(this.usedUntil, now - burst) + writeInterval;
-    if (this.usedUntil > now) yield* awaited(this.host.timers.sleep(this.usedUntil - now));
+    const forOthers = (Math.min(this.queue.size, pacedBatchMax) - 1) * writeInterval;
+    if (this.usedUntil > now) yield* awaited(this.host.timers.sleep(this.usedUntil + forOthers - now));
   }
 
   /** That write, and those after it that need not wait either. */
