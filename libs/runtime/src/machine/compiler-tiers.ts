@@ -8,6 +8,8 @@ export const compilerTierFlags: readonly string[] = process.versions.v8.startsWi
   ? [
       '--invocation-count-for-maglev=100',
       '--minimum-invocations-after-ic-update=50',
+      // With so many functions compiled at once, inlining would leave 30 MB with the compiler's threads.
+      '--no-maglev-inlining',
       '--invocation-count-for-turbofan=30000',
     ]
   : [];
