@@ -10,7 +10,7 @@ import {
   type ResourceInfo,
   spliceResourceVersion,
 } from '@orrery/api';
-import type { Eventually } from '@orrery/runtime';
+import { andThen, type Eventually } from '@orrery/runtime';
 import { CachedObject } from '../cache/cached-object.ts';
 import type { ConversionWebhook } from './conversion-webhook.ts';
 
@@ -25,8 +25,7 @@ export class ObjectVersions {
 
   serveOne(info: ResourceInfo, object: CachedObject): Eventually<CachedObject> {
     if (info.custom === undefined) return object;
-    const served = this.serve(info, [object]);
-    return served instanceof Promise ? served.then(([one = object]) => one) : (served[0] ?? object);
+    return andThen(this.prepare(info, [object]), () => servedForm(this.keptFor(info), object));
   }
 
   /** In the order of `objects`; the same array where nothing changes. */
@@ -71,7 +70,7 @@ export class ObjectVersions {
     const { custom } = info;
     if (custom === undefined) return;
     const kept = this.keptFor(info);
-    const missing = objects.filter((object) => !kept.has(object));
+    const missing = objects.filter((object) => !kept.has(versionOf(object)));
     const apiVersion = apiVersionOf(info);
     const foreign: CachedObject[] = [];
     for (const cached of missing) {
@@ -97,14 +96,14 @@ export class ObjectVersions {
 
   private keep(info: ResourceInfo, cached: CachedObject, object: ApiObject): void {
     const kept = this.keptFor(info);
-    const served = deepEqual(object, cached.object) ? cached : withObject(cached, object);
-    kept.set(cached, served);
-    kept.set(served, served);
+    const served = deepEqual(object, cached.object) ? undefined : withObject(cached, object);
+    kept.set(versionOf(cached), served);
+    if (served) kept.set(served, undefined);
   }
 
   private collect(info: ResourceInfo, objects: readonly CachedObject[]): readonly CachedObject[] {
     const kept = this.keptFor(info);
-    const served = objects.map((object) => kept.get(object) as CachedObject);
+    const served = objects.map((object) => servedForm(kept, object));
     const result = served.every((object, i) => object === objects[i]) ? objects : served;
     kept.set(objects, result);
     return result;
@@ -115,6 +114,16 @@ export class ObjectVersions {
     this.served.set(info, known);
     return known;
   }
+}
+
+/** The response to a write and the watch cache each have a `CachedObject` of the same shared version. */
+function versionOf(cached: CachedObject): object {
+  return cached.shared ?? cached;
+}
+
+/** `kept` has `undefined` for a version that is served as it is stored. */
+function servedForm(kept: WeakMap<object, unknown>, cached: CachedObject): CachedObject {
+  return (kept.get(versionOf(cached)) as CachedObject | undefined) ?? cached;
 }
 
 /**

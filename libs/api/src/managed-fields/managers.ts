@@ -1,7 +1,7 @@
 import { parseTime } from '@orrery/runtime';
 import type { ManagedFieldsEntry } from '../generated/kinds.ts';
 import type { FieldSet } from './field-set.ts';
-import { formatFieldsV1, parseFieldsV1 } from './fields-v1.ts';
+import { readFields, writeFields } from './known-fields.ts';
 import { ManagedFieldsError } from './managed-fields-error.ts';
 
 /** Who writes, and how: what tells one entry of `managedFields` from another. */
@@ -48,7 +48,7 @@ export function readManagers(entries: readonly ManagedFieldsEntry[] = []): Map<s
       throw new ManagedFieldsError(`invalid fieldsType ${JSON.stringify(fieldsType)} in managed fields entry ${index}`);
     }
     const identity = { manager, operation, apiVersion, subresource } as const;
-    managers.set(managerKey(identity), { ...identity, time, fields: parseFieldsV1(entry.fieldsV1) });
+    managers.set(managerKey(identity), { ...identity, time, fields: readFields(entry.fieldsV1) });
   }
   return managers;
 }
@@ -73,7 +73,7 @@ export function writeManagers(managers: Managers): ManagedFieldsEntry[] | undefi
     apiVersion: entry.apiVersion,
     ...(entry.time !== undefined && { time: entry.time }),
     fieldsType: 'FieldsV1',
-    fieldsV1: formatFieldsV1(fields) as Record<string, unknown>,
+    fieldsV1: writeFields(fields) as Record<string, unknown>,
     ...(entry.subresource !== '' && { subresource: entry.subresource }),
   }));
 }
