@@ -56,14 +56,12 @@ export class BusFace {
     const body = object && decoded.takesObject ? nothing : response.body;
     const pieces = body instanceof Uint8Array ? [body] : body;
     if (!(Symbol.asyncIterator in pieces) && (bodyLength(pieces) ?? 0) <= wholeBytesMax) {
-      yield { value: this.firstChunk(response, object, Buffer.concat([...pieces])) };
+      yield { value: this.firstChunk(response, object, body === nothing ? nothing : Buffer.concat([...pieces])) };
       return;
     }
     // By itself: a watch's first event may take long, and the bus copies a large message, which loses its object.
     yield { value: this.firstChunk(response, object, nothing) };
-    yield* forEachOf(bodyChunks(body), function* (chunk) {
-      yield { value: encodeMessage(apiv1.ResponseChunk, { status: 0, contentType: '', body: chunk, warnings: [] }) };
-    });
+    yield* forEachOf(bodyChunks(body), laterChunk);
   }
 
   /** The limit of bodies is that of the HTTPS face. */
@@ -78,6 +76,10 @@ export class BusFace {
     const bytes = encodeMessage(apiv1.ResponseChunk, chunk);
     return this.sharesObjects ? shareMessage(bytes, chunk) : bytes;
   }
+}
+
+function* laterChunk(body: Uint8Array): Producer<Uint8Array> {
+  yield { value: encodeMessage(apiv1.ResponseChunk, { status: 0, contentType: '', body, warnings: [] }) };
 }
 
 function requestOf(request: apiv1.Request, user: string, signal: AbortSignal): ApiRequest {

@@ -107,13 +107,14 @@ export class ObjectUpdater {
 
   /** Notes in the object's managed fields what the change comes to. */
   private tracked(context: ResourceContext, desired: Desired): Desired {
-    const { fields } = this;
-    return function* (current) {
-      const object = yield* awaited(desired(current));
-      yield* awaited(context.notes.yieldIfBusy());
-      yield* fields.track(context, current.object, object);
-      return object;
-    };
+    return (current) => this.track(context, desired, current);
+  }
+
+  private *track(context: ResourceContext, desired: Desired, current: CurrentObject): Task<ApiObject> {
+    const object = yield* awaited(desired(current));
+    yield* awaited(context.notes.yieldIfBusy());
+    yield* this.fields.track(context, current.object, object);
+    return object;
   }
 
   private *change(context: ResourceContext, desired: Desired, takesFrozen = false): Task<ChangeResult> {

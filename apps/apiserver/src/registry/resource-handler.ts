@@ -134,18 +134,17 @@ export class ResourceHandler {
     checkWriteOptions(context, patchFormOf(context) === 'apply' ? 'ApplyOptions' : 'PatchOptions');
     const patch = readPatch(context);
     if (patch.form === 'apply') return yield* awaited(this.apply(context, patch, representation));
-    const { info, stored, target } = context;
-    const overlay = overlayOf(stored, target.subresource);
-    const { updater, decoder } = this.parts;
-    const { object } = yield* updater.patch(context, function* (current) {
-      const document = convertVersion(current.object, stored, info);
-      const patched = applyPatch(patch, document, context, info.typeName);
-      yield* awaited(context.notes.yieldIfBusy());
-      const decoded = decoder.decodePatched(patched, context);
-      checkSameAddress(decoded, context);
-      return overlay === undefined ? decoded : overlay(decoded, current.object);
-    });
+    const { object } = yield* this.parts.updater.patch(context, ({ object }) => this.patched(context, patch, object));
     return representation.object(object);
+  }
+
+  private *patched(context: ResourceContext, patch: PatchRequest, current: ApiObject): Task<ApiObject> {
+    const { info, stored, target } = context;
+    const patched = applyPatch(patch, convertVersion(current, stored, info), context, info.typeName);
+    yield* awaited(context.notes.yieldIfBusy());
+    const decoded = this.parts.decoder.decodePatched(patched, context);
+    checkSameAddress(decoded, context);
+    return overlayOf(stored, target.subresource)?.(decoded, current) ?? decoded;
   }
 
   private async apply(

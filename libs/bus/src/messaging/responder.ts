@@ -80,9 +80,7 @@ export class Responder {
     const stream = this.open(reply, isWhole);
     try {
       stream.accept();
-      yield* forEachOf(handler(message, stream.signal), function* (chunk) {
-        return (yield* stream.send(chunk)) ? undefined : 'stop';
-      });
+      yield* forEachOf(handler(message, stream.signal), (chunk) => sendOrStop(stream, chunk));
       stream.end();
     } catch (error) {
       this.logger.debug('stream failed', { subject: message.subject, error });
@@ -110,6 +108,10 @@ export class Responder {
     const { name, message } = namedError(error);
     this.wire.send(reply, Buffer.from(message), undefined, { [ERROR_HEADER]: name });
   }
+}
+
+function* sendOrStop(stream: StreamedReply, chunk: Uint8Array): Task<'stop' | undefined> {
+  return (yield* stream.send(chunk)) ? undefined : 'stop';
 }
 
 /** Not `instanceof`: an error may come from another realm. */

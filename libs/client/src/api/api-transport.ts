@@ -48,10 +48,12 @@ export interface ApiTransportStream {
 export interface ApiTransport {
   /** Who answers, for those who count requests. Left out: the cluster's API servers, whichever is free. */
   readonly host?: string;
-  send(request: ApiTransportRequest): Promise<ApiTransportResponse>;
+  send(request: ApiTransportRequest, options?: ApiSendOptions): Promise<ApiTransportResponse>;
   /** Without it, lists are held in memory as text before they are read, and nothing can be watched. */
   open?(request: ApiTransportRequest, options?: ApiStreamOptions): Promise<ApiTransportStream>;
 }
+
+export type ApiSendOptions = Pick<ApiStreamOptions, 'takesObject'>;
 
 export interface ApiStreamOptions {
   readonly signal?: AbortSignal;

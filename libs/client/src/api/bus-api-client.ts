@@ -21,6 +21,7 @@ import {
 } from '@orrery/runtime';
 import { causeText, type WriteCause } from '../cause/write-cause.ts';
 import {
+  type ApiSendOptions,
   type ApiStreamOptions,
   type ApiTransport,
   type ApiTransportRequest,
@@ -87,25 +88,21 @@ export class BusApiTransport implements ApiTransport {
     private readonly userAgent = '',
   ) {}
 
-  send(request: ApiTransportRequest): Promise<ApiTransportResponse> {
-    return taskPromise(this.whole(request));
+  send(request: ApiTransportRequest, options: ApiSendOptions = {}): Promise<ApiTransportResponse> {
+    return taskPromise(this.whole(request, options));
   }
 
   async open(request: ApiTransportRequest, options: ApiStreamOptions = {}): Promise<ApiTransportStream> {
-    const chunks = streamOf<SharedChunk>(
-      this.exchange(request, options, function* (data) {
-        yield { value: decodeShared(apiv1.ResponseChunk, data) };
-      }),
-    );
+    const chunks = streamOf<SharedChunk>(this.exchange(request, options, decodedChunk));
     const first = await chunks.next();
     if (first.done === true) throw new ApiUnreachableError(request.path, 'unknown');
     const { status, contentType, object } = first.value;
     return { status, contentType, body: bodyOf(first.value, chunks), object };
   }
 
-  private *whole(request: ApiTransportRequest): Task<ApiTransportResponse> {
+  private *whole(request: ApiTransportRequest, options: ApiSendOptions): Task<ApiTransportResponse> {
     const parts: SharedChunk[] = [];
-    yield* this.exchange(request, {}, (data) => {
+    yield* this.exchange(request, options, (data) => {
       parts.push(decodeShared(apiv1.ResponseChunk, data));
     });
     const [first] = parts;
@@ -169,6 +166,10 @@ export class BusApiTransport implements ApiTransport {
     );
     return { signal: late.signal, timer };
   }
+}
+
+function* decodedChunk(data: Uint8Array): Generator<IteratorYieldResult<SharedChunk>, void, unknown> {
+  yield { value: decodeShared(apiv1.ResponseChunk, data) };
 }
 
 async function* bodyOf(

@@ -20,7 +20,7 @@ export function observedTransport(transport: ApiTransport, observer: ApiObserver
   };
   return {
     host,
-    send: (request) => observed(request, () => transport.send(request)),
+    send: (request, options) => observed(request, () => transport.send(request, options)),
     ...(transport.open && {
       open: (request, options) =>
         observed(request, () => (transport.open as NonNullable<ApiTransport['open']>)(request, options)),

@@ -278,7 +278,7 @@ export class RestApiClient implements DynamicClient, ApiWatcher {
   }
 
   private *send(transport: ApiTransport, request: ApiTransportRequest): Task<ApiTransportResponse> {
-    const response = yield* awaited(transport.send(request));
+    const response = yield* awaited(transport.send(request, { takesObject: this.sharesResults }));
     if (response.warnings?.length)
       emitFieldWarnings(`${request.method} ${request.path.split('?')[0]}`, response.warnings);
     if (!isSuccess(response.status)) throw failureOf(response);

@@ -8,7 +8,14 @@ import {
   ResourceTable,
   type ResourceType,
 } from '@orrery/api/objects';
-import { type Bus, LogExpiredError, openRegistryLog, SlowConsumerError, type Subjects } from '@orrery/bus';
+import {
+  type Bus,
+  type LogEntry,
+  LogExpiredError,
+  openRegistryLog,
+  SlowConsumerError,
+  type Subjects,
+} from '@orrery/bus';
 import { registryv1 } from '@orrery/proto';
 import { awaited, forEachOf, type Host, type Producer, streamOf } from '@orrery/runtime';
 import type { ApiWatcher } from '../api/api-watcher.ts';
@@ -64,29 +71,32 @@ export class RegistryFeed<T extends ApiObject> implements ChangeFeed<T> {
 
   /** What the log tells in plain text, up to the first change that is encrypted. Returns the last resourceVersion. */
   private *readable(resourceVersion: string, signal: AbortSignal): Producer<ObjectChange<T>, string> {
-    const { bus, subjects, host } = this.context;
+    const { bus, subjects } = this.context;
     const log = yield* awaited(openRegistryLog(bus, subjects));
     const { route, objectName } = this.selection;
     const filter = subjects.registryOf(this.type.group, this.type.resource, route, objectName);
-    const feed = this;
-    let last = resourceVersion;
+    const cursor = { last: resourceVersion };
     try {
-      yield* forEachOf(log.follow({ after: Number(resourceVersion), filter, signal }), function* ({ data, position }) {
-        const read = readRegistryEvent(data, position);
-        if (read.event.cause?.trace) host.spans?.noteWrite(position, read.event.cause.trace);
-        // The watch is to go on from here: the resource's last change may be older than API servers remember.
-        last = String(read.isEncrypted ? position - 1 : position);
-        const value: ObjectChange<T> = read.isEncrypted
-          ? { kind: 'bookmark', resourceVersion: last }
-          : feed.changeOf(read, last);
-        yield { value };
-        return read.isEncrypted ? 'stop' : undefined;
-      });
+      const entries = log.follow({ after: Number(resourceVersion), filter, signal });
+      yield* forEachOf(entries, (entry) => this.changeIn(entry, cursor));
     } catch (error) {
       const isCutOff = error instanceof LogExpiredError || error instanceof SlowConsumerError;
       throw isCutOff ? new FeedExpiredError(resourceVersion, { cause: error }) : error;
     }
-    return last;
+    return cursor.last;
+  }
+
+  private *changeIn(
+    { data, position }: LogEntry,
+    cursor: { last: string },
+  ): Producer<ObjectChange<T>, 'stop' | undefined> {
+    const read = readRegistryEvent(data, position);
+    if (read.event.cause?.trace) this.context.host.spans?.noteWrite(position, read.event.cause.trace);
+    // The watch is to go on from here: the resource's last change may be older than API servers remember.
+    const resourceVersion = String(read.isEncrypted ? position - 1 : position);
+    cursor.last = resourceVersion;
+    yield { value: read.isEncrypted ? { kind: 'bookmark', resourceVersion } : this.changeOf(read, resourceVersion) };
+    return read.isEncrypted ? 'stop' : undefined;
   }
 
   private changeOf(read: RegistryEvent, resourceVersion: string): ObjectChange<T> {
