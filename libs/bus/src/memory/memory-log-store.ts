@@ -20,6 +20,8 @@ export interface LiveReader {
 const blockBytes = 256 * 1024;
 /** A log that keeps no more than this is not worth the CPU time. */
 const unpackedLogBytesMax = 8 * 1024 * 1024;
+/** Nor is the start of any log: all of a new cluster's entries, which its controllers read again. */
+const unpackedStartBytes = 1024 * 1024;
 
 /** The entries of one log. Positions are dense, so an entry is found by counting. */
 export class MemoryLogStore {
@@ -122,7 +124,7 @@ export class MemoryLogStore {
   private keep(stored: StoredEntry): void {
     this.entries.push(stored);
     this.bytes += sizeOf(stored);
-    if (this.options.bytesMax <= unpackedLogBytesMax) return;
+    if (this.options.bytesMax <= unpackedLogBytesMax || this.bytes <= unpackedStartBytes) return;
     this.unpacked.push(stored);
     this.unpackedBytes += stored.dataBytes;
     if (this.unpackedBytes < blockBytes) return;

@@ -26,19 +26,17 @@ export function checkRequest(operation: storagev1.Request['operation']): void {
 
 export function checkTxn(txn: storagev1.TxnRequest): void {
   checkOperations(txn, OPERATIONS_MAX);
-  if (isSingle(txn)) return;
-  checkChanges(txn.success);
-  checkChanges(txn.failure);
+  if (mayOverlap(txn.success)) checkChanges(txn.success);
+  if (mayOverlap(txn.failure)) checkChanges(txn.failure);
 }
 
-/** The usual case: nothing in it can overlap. */
-function isSingle({ success, failure }: storagev1.TxnRequest): boolean {
-  return (
-    success.length <= 1 &&
-    failure.length <= 1 &&
-    success[0]?.operation?.$case !== 'txn' &&
-    failure[0]?.operation?.$case !== 'txn'
-  );
+/** False for the usual branches: one operation, or the puts of an object and of its cause. */
+function mayOverlap(branch: readonly storagev1.Operation[]): boolean {
+  const first = branch[0]?.operation;
+  if (branch.length <= 1) return first?.$case === 'txn';
+  const second = branch[1]?.operation;
+  const areTwoPuts = branch.length === 2 && first?.$case === 'put' && second?.$case === 'put';
+  return !areTwoPuts || first.value.key.length === second.value.key.length;
 }
 
 /** Could the transaction, whichever branch it takes, change something? */
