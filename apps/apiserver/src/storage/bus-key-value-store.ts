@@ -123,10 +123,13 @@ export class BusKeyValueStore implements KeyValueStore {
   /** All writes or none. A single one that fails has the key's current value. */
   private *transact(writes: readonly ConditionalWrite[]): Task<WriteOutcome> {
     const transaction: storagev1.TxnRequest = { compare: writes.map(conditionOf), success: [], failure: [] };
-    for (const { operation, beside } of writes) transaction.success.push({ operation }, ...beside.map(besideOf));
+    let traceParent: string | undefined;
+    for (const { operation, beside } of writes) {
+      transaction.success.push({ operation }, ...beside.map(besideOf));
+      traceParent ??= beside.find((one) => one.traceParent !== undefined)?.traceParent;
+    }
     const single = writes.length === 1 ? writes[0] : undefined;
     if (single) transaction.failure.push({ operation: { $case: 'range', value: { ...noRange, key: single.key } } });
-    const traceParent = single?.beside.find((one) => one.traceParent !== undefined)?.traceParent;
     const { value } = yield* this.connection.calling({ $case: 'txn', value: transaction }, 'txn', traceParent);
     if (value.succeeded) return { succeeded: true, revision: value.revision };
     const found = value.results[0]?.result;

@@ -68,15 +68,13 @@ export class CreateBatches {
   }
 }
 
-/** A traced write keeps its own spans in storage. */
+/** Traced ones too: a seed gives the same history with and without tracing. */
 function isBatchable({ key, value, beside }: Create): boolean {
   return (
-    key.startsWith(REGISTRY_PREFIX) &&
-    value.length <= valueBytesMax &&
-    beside.every((one) => one.key === causeKey && one.traceParent === undefined)
+    key.startsWith(REGISTRY_PREFIX) && value.length <= valueBytesMax && beside.every((one) => one.key === causeKey)
   );
 }
 
 function withOwnCauseKey({ create }: Waiting, index: number): Create {
-  return { ...create, beside: create.beside.map(({ value }) => ({ key: batchedCauseKey(index), value })) };
+  return { ...create, beside: create.beside.map((cause) => ({ ...cause, key: batchedCauseKey(index) })) };
 }
