@@ -23,7 +23,7 @@ const historyMax = 8_192;
 const historyBytesMax = 64 * 1024 * 1024;
 
 /** The newest revisions whose shared objects keep their bytes. */
-export const untrimmedMax = 1024;
+export const untrimmedMax = 256;
 
 /** The asked revision lies before the history that is kept. */
 export class HistoryExpiredError extends Error {
