@@ -1,11 +1,12 @@
 import { UsageError } from '@orrery/cluster/basics';
 import { checkFlags } from './check/check-flags.ts';
+import { upFlagGroups } from './cluster-options/up-flag-groups.ts';
 import { upFlags } from './cluster-options/up-flags.ts';
 import { chosenCluster } from './clusters/known-clusters.driver.ts';
 import { type Command, command } from './command-line/command.ts';
 import { completionScripts } from './command-line/completion.ts';
 import { followFlags, following } from './command-line/follow-flags.ts';
-import { help } from './command-line/help.ts';
+import { help, overview } from './command-line/help.ts';
 import { timeoutFlag, timeoutOf } from './command-line/timeout-flag.ts';
 import { controlCommands } from './control/control-commands.ts';
 import { typesCommand } from './crd-types/types-command.ts';
@@ -28,7 +29,7 @@ const images = () => import('./image/image-command.driver.ts');
 const wholeCluster = () => import('./backup/cluster-backup.driver.ts');
 const storage = () => import('./storage/storage-command.driver.ts');
 
-/** All commands, in the order of the help. Each loads its code when it runs, so that `orrery status` answers at once. */
+/** All commands; `command-line/jobs.ts` orders them for the help. Each loads its code when it runs, so that `orrery status` answers at once. */
 export const commands: readonly Command[] = [
   command({
     name: 'up',
@@ -40,6 +41,7 @@ export const commands: readonly Command[] = [
       'orrery up --detach --ephemeral --port 0 --json',
     ],
     flags: upFlags,
+    flagGroups: upFlagGroups,
     run: async (call) => (await import('./up/up-command.driver.ts')).up(call),
   }),
   command({
@@ -279,6 +281,12 @@ export const commands: readonly Command[] = [
     operands: ['[COMMAND...]'],
     summary: 'list the commands, or the options of one',
     run: ({ operands, terminal }) => terminal.print(help(operands, commands, terminal.paint)),
+  }),
+  command({
+    name: 'overview',
+    summary: 'what orrery prints without arguments',
+    internal: true,
+    run: ({ terminal }) => terminal.print(overview(commands, terminal.paint)),
   }),
   ...launcherCommands,
   etcdCommand,

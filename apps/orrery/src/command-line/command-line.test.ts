@@ -4,9 +4,11 @@ import { upOptions } from '../cluster-options/up-options.ts';
 import { commands } from '../command-table.ts';
 import type { RunOptions } from '../run/run-command.driver.ts';
 import { restoreChoices } from '../storage/storage-flags.ts';
+import { groupedFlags } from './command.ts';
 import { parseCommandLine, UsageError } from './command-line.ts';
 import { completions } from './completion.ts';
-import { help } from './help.ts';
+import { help, overview } from './help.ts';
+import { timeoutOf } from './timeout-flag.ts';
 
 /** A command line with its options as the command reads them. */
 function understood(args: readonly string[]) {
@@ -101,7 +103,7 @@ describe('the command line', () => {
   });
 
   it.each([
-    [[], 'help'],
+    [[], 'overview'],
     [['help'], 'help'],
     [['--version'], 'version'],
     [['--data', 'up', 'down'], 'down'],
@@ -156,8 +158,36 @@ describe('the command line', () => {
   });
 });
 
+it.each([
+  ['90s', 90_000],
+  ['1m30s', 90_000],
+  ['1.5m', 90_000],
+  ['1d', 86_400_000],
+])('takes --timeout %s', (timeout, milliseconds) => expect(timeoutOf({ timeout })).toBe(milliseconds));
+
 describe('the help', () => {
   const helpOf = (...words: string[]): string => help(words, commands, (_, text) => text);
+
+  it('fits one screen without arguments', () => {
+    const lines = overview(commands, (_, text) => text).split('\n');
+    expect(lines.length).toBeLessThan(24);
+    expect(lines.filter((line) => line.length > 80)).toEqual([]);
+  });
+
+  it('lists each public command under one job', () => {
+    const listed = helpOf().match(/(?<=^ {2})[a-z][a-z-]*( [a-z-]+)?(?= |$)/gm) ?? [];
+    const names = commands.filter(({ internal }) => !internal).map(({ name }) => name);
+    expect(listed.toSorted()).toEqual(names.toSorted());
+    expect(helpOf()).toMatch(/^usage.*\n\nRun a cluster\n {2}up /);
+  });
+
+  it('lists each flag once, in sections of at most 12', () => {
+    for (const command of commands.filter(({ internal }) => !internal)) {
+      const sections = groupedFlags(command).map(([, flags]) => Object.keys(flags));
+      expect(sections.flat().toSorted()).toEqual(Object.keys(command.flags ?? {}).toSorted());
+      expect(sections.filter((names) => names.length > 12)).toEqual([]);
+    }
+  });
 
   it('names the flag that turns the dashboard off, because --dashboard-port does not', () => {
     const [, advice = ''] = /(--\S+ \S+) turns the dashboard off/.exec(helpOf('up')) ?? [];

@@ -51,6 +51,7 @@ export function skim(args: readonly string[], flags: Flags) {
 
 /** The command's name and its operands; `--help` and `--version` stand for commands. */
 function wordsOf(args: readonly string[], flags: Flags): string[] {
+  if (args.length === 0) return ['overview'];
   const { values, positionals } = skim(args, flags);
   if (values.help) return ['help', ...positionals];
   return positionals.length > 0 ? positionals : [values.version ? 'version' : 'help'];

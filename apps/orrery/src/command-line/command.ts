@@ -12,6 +12,9 @@ export interface Flag {
 
 export type Flags = Readonly<Record<string, Flag>>;
 
+/** Names of flags by their heading. */
+export type FlagGroups<F extends Flags = Flags> = Readonly<Record<string, readonly (keyof F & string)[]>>;
+
 type ValueOf<F extends Flag> = F extends { multiple: true }
   ? readonly string[] | undefined
   : F extends { default: string }
@@ -56,9 +59,20 @@ export interface Command<F extends Flags = Record<never, Flag>> {
   /** Command lines for its help. */
   readonly examples?: readonly string[];
   readonly flags?: F & Flags;
+  /** Headings for a long list of flags, the common ones first. */
+  readonly flagGroups?: FlagGroups;
   /** Only programs call it: lists of commands leave it out. */
   readonly internal?: true;
   run(call: Call<F>): Promise<void> | void;
+}
+
+/** A command's flags under their headings; those without one come last. */
+export function groupedFlags({ flags = {}, flagGroups }: Command): [heading: string, flags: Flags][] {
+  const named = Object.values(flagGroups ?? {}).flat();
+  const others = Object.keys(flags).filter((name) => !named.includes(name));
+  return Object.entries({ ...flagGroups, [flagGroups ? 'Other options' : 'Options']: others })
+    .filter(([, names]) => names.length > 0)
+    .map(([heading, names]) => [heading, Object.fromEntries(names.map((name) => [name, flags[name] as Flag]))]);
 }
 
 /** Gives `run` the types of the entry's own flags. */

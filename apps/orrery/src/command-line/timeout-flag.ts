@@ -1,7 +1,7 @@
 import { UsageError } from '@orrery/cluster/basics';
+import { parseDurationWithDays } from '@orrery/runtime';
 import type { Flags } from './command.ts';
 
-const unitMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000 };
 const timeoutMsMax = 24 * 3_600_000;
 
 /** For a command that waits. */
@@ -11,10 +11,9 @@ export function timeoutFlag(byDefault: string) {
   } satisfies Flags;
 }
 
-/** In milliseconds. Not by `parseDuration`, whose library `orrery status` would have to load. */
+/** In milliseconds. */
 export function timeoutOf({ timeout }: { readonly timeout: string }): number {
-  const [, amount, unit = ''] = /^(\d+)([smh])$/.exec(timeout) ?? [];
-  const timeoutMs = Number(amount) * (unitMs[unit] ?? 0);
-  if (timeoutMs > 0 && timeoutMs <= timeoutMsMax) return timeoutMs;
+  const timeoutMs = Math.round(parseDurationWithDays(timeout) ?? 0);
+  if (timeoutMs >= 1_000 && timeoutMs <= timeoutMsMax) return timeoutMs;
   throw new UsageError(`--timeout must be a duration from 1s to 24h, such as 90s or 10m, not "${timeout}"`);
 }

@@ -1,5 +1,5 @@
 import { type Command, command } from '../command-line/command.ts';
-import { exploreFlags } from './explore-flags.ts';
+import { exploreFlagGroups, exploreFlags } from './explore-flags.ts';
 
 export const exploreCommands: readonly Command[] = [
   command({
@@ -11,6 +11,7 @@ export const exploreCommands: readonly Command[] = [
       'orrery explore --steps explore.yaml --junit report.xml -- bin/manager',
     ],
     flags: exploreFlags,
+    flagGroups: exploreFlagGroups,
     run: async (call) => (await import('./run-exploration.driver.ts')).runExploration(call),
   }),
   command({

@@ -1,4 +1,4 @@
-import type { Flags } from '../command-line/command.ts';
+import type { FlagGroups, Flags } from '../command-line/command.ts';
 import { localBinaryFlags } from '../local-binaries/local-binary-flags.ts';
 
 export const exploreFlags = {
@@ -34,7 +34,7 @@ export const exploreFlags = {
   'quiet-period': {
     value: 'DURATION',
     default: '200ms',
-    about: 'the operator is at rest after so long without activity',
+    about: 'the operator is idle after so long without activity',
   },
   'requeue-wait': { value: 'DURATION', default: '5s', about: 'how long the operator may sleep before its next change' },
   timeout: { value: 'DURATION', default: '1m', about: "for the operator's start, and for each step" },
@@ -42,3 +42,10 @@ export const exploreFlags = {
   junit: { value: 'FILE', about: 'write a JUnit report' },
   replay: { value: 'FILE', about: 'run only the saved plan of a finding' },
 } satisfies Flags;
+
+export const exploreFlagGroups: FlagGroups<typeof exploreFlags> = {
+  'Common options': ['steps', 'budget', 'replay', 'output', 'kubernetes-version'],
+  'Run the operator': ['deploy', 'deployment', 'manifests', 'values', 'set', 'run', 'run-env', 'run-mode'],
+  CI: ['strict', 'accepted', 'junit', 'shard', 'fail-fast'],
+  Trials: ['only', 'without', 'seed', 'jobs', 'quiet-period', 'requeue-wait', 'timeout'],
+};

@@ -22,7 +22,7 @@ import {
   type TrialKind,
   trialKinds,
 } from '@orrery/explore';
-import { formatDuration, type Milliseconds, parseDuration, plainLines } from '@orrery/runtime';
+import { formatDuration, type Milliseconds, parseDurationWithDays, plainLines } from '@orrery/runtime';
 import { releaseOptions } from '../cluster-options/release-options.ts';
 import { ownCommand } from '../clusters/own-program.ts';
 import type { Call } from '../command-line/command.ts';
@@ -184,7 +184,7 @@ function replayCommand({ values, operands }: ExploreCall, plan: string): string 
 }
 
 function durationOf(flag: string, text: string): Milliseconds {
-  const duration = parseDuration(text) ?? 0;
+  const duration = parseDurationWithDays(text) ?? 0;
   if (duration >= 1 && duration <= durationMax) return duration;
   throw new UsageError(`--${flag} must be a duration from 1ms to 24h, such as 500ms or 10m, not "${text}"`);
 }

@@ -2,7 +2,7 @@ import { Secret } from '@orrery/api/objects';
 import { leafLifetime } from '@orrery/certificates';
 import { readKubeconfigFile } from '@orrery/client';
 import { UsageError } from '@orrery/cluster/basics';
-import { parseDuration, SystemClock, SystemTimers, systemIds } from '@orrery/runtime';
+import { parseDurationWithDays, SystemClock, SystemTimers, systemIds } from '@orrery/runtime';
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
@@ -13,7 +13,7 @@ import type { tokenFlags } from '../node-bootstrap/join-flags.ts';
 /** Makes a bootstrap token, and prints the command with which another machine joins. */
 export async function createToken({ values, terminal }: Call<typeof tokenFlags>): Promise<void> {
   const cluster = chosenCluster(values);
-  const life = parseDuration(values.ttl) ?? 0;
+  const life = parseDurationWithDays(values.ttl) ?? 0;
   if (life <= 0 || life > leafLifetime)
     throw new UsageError(`--ttl must be a time such as 24h or 10m, at most a year, not "${values.ttl}"`);
   await askAdmin(cluster.adminSocket, '/ready');

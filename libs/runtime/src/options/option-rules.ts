@@ -1,7 +1,7 @@
 import { inspect } from 'node:util';
 import { didYouMean } from '../text/did-you-mean.ts';
 import type { Milliseconds } from '../time/clock.ts';
-import { formatDuration, parseDuration } from '../time/duration.ts';
+import { formatDuration, parseDurationWithDays } from '../time/duration.ts';
 
 /** What is wrong with an option, as a sentence that names it. */
 export interface OptionProblem {
@@ -37,7 +37,7 @@ export const rule = {
     that(
       `a duration ${min > 0 ? `of at least "${formatDuration(min)}"` : 'such as "30s"'}, or milliseconds`,
       (value) => {
-        const length = typeof value === 'string' ? parseDuration(value) : value;
+        const length = typeof value === 'string' ? parseDurationWithDays(value) : value;
         return typeof length === 'number' && length >= min;
       },
     ),
