@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { CertificateAuthority } from '@orrery/certificates';
 import { FileDisk } from '@orrery/runtime';
-import { writeCredentials } from '../../apps/orrery/src/node-bootstrap/node-credentials.ts';
+import { writeCredentials } from '../../apps/orrery/src/launcher/node-bootstrap/node-credentials.ts';
 import { processFacts } from '../../libs/cluster/src/process-records/process-facts.driver.ts';
 import { eventually } from '../support/eventually.ts';
 import { CommandLineCluster } from '../support/orrery-command.ts';

@@ -17,11 +17,11 @@ import { exploreCommands } from './explore/explore-commands.ts';
 import { historyCommands } from './history/history-commands.ts';
 import { instanceCommands } from './instance-commands.ts';
 import { kindCommands } from './kind/kind-commands.ts';
+import { joinFlags, nodeFlags, tokenFlags } from './launcher/node-bootstrap/join-flags.ts';
 import { launcherCommands } from './launcher-commands.ts';
 import { mappingCommands } from './local-binaries/mapping-commands.ts';
 import { isSearch, searchFlags } from './logs/search-flags.ts';
 import { monitoringCommands } from './monitoring/monitoring-commands.ts';
-import { joinFlags, nodeFlags, tokenFlags } from './node-bootstrap/join-flags.ts';
 import { statusCommand } from './status/status-command.ts';
 import { restoreChoices, restoreFlags, snapshotFlags } from './storage/storage-flags.ts';
 
@@ -295,7 +295,7 @@ export const commands: readonly Command[] = [
     summary: 'be the process of a joined machine; orrery join starts it',
     internal: true,
     flags: nodeFlags,
-    run: async (call) => (await import('./run/cluster-process.ts')).runJoined(call),
+    run: async (call) => (await import('./launcher/cluster-process.ts')).runJoined(call),
   }),
   command({
     name: 'run-service',

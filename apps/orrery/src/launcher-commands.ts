@@ -9,7 +9,7 @@ export const launcherCommands: readonly Command[] = [
     summary: 'be the process of a cluster; orrery up starts it',
     internal: true,
     flags: runFlags,
-    run: async (call) => (await import('./run/cluster-process.ts')).run(call),
+    run: async (call) => (await import('./launcher/cluster-process.ts')).run(call),
   }),
   command({
     name: 'as-kube-apiserver',

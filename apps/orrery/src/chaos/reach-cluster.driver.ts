@@ -18,10 +18,10 @@ import { type Cluster, chosenCluster, lastOptions } from '../clusters/known-clus
 import type { Call } from '../command-line/command.ts';
 import { historyThroughLauncher, operationsThroughLauncher } from '../history/open-history.driver.ts';
 import { clusterNow } from '../history/with-history.ts';
+import type { RelayedReply } from '../launcher/verbs/relay-chaos.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { firstDocumentOf } from '../user-files/user-files.driver.ts';
 import type { reachFlags } from './chaos-flags.ts';
-import type { RelayedReply } from './relay.ts';
 
 /** `--bus-file`: `cluster` and `bus` as in a service's file, and the names of the instances by service. */
 interface BusFile extends Pick<ServiceFile<unknown>, 'cluster' | 'bus'> {

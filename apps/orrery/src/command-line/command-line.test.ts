@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { argumentsOf } from '../cluster-options/run-arguments.ts';
 import { upOptions } from '../cluster-options/up-options.ts';
 import { commands } from '../command-table.ts';
-import type { RunOptions } from '../run/run-command.driver.ts';
+import type { RunOptions } from '../launcher/run-cluster.driver.ts';
 import { restoreChoices } from '../storage/storage-flags.ts';
 import { groupedFlags } from './command.ts';
 import { parseCommandLine, UsageError } from './command-line.ts';

@@ -9,12 +9,12 @@ import type { UpOptions } from '../command-line/command-line.ts';
 import { markVersion } from '../data-folder/data-folder.ts';
 import { makeDataFolder } from '../data-folder/folder-owner.driver.ts';
 import { stopCluster } from '../down/down-command.driver.ts';
+import { importedNodesFile, initialSnapshotFile } from '../launcher/initial-snapshot.ts';
+import { launch, StartError } from '../launcher/launch.driver.ts';
+import type { RunOptions } from '../launcher/run-cluster.driver.ts';
 import { currentMappings } from '../local-binaries/mapping-requests.ts';
 import { announceMappings } from '../local-binaries/mapping-texts.ts';
 import { type RunChoice, writeRunChoice } from '../local-binaries/run-choice-file.driver.ts';
-import { importedNodesFile, initialSnapshotFile } from '../run/initial-snapshot.ts';
-import { launch, StartError } from '../run/launch.driver.ts';
-import type { RunOptions } from '../run/run-command.driver.ts';
 import { quoted } from '../terminal/quoted.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 

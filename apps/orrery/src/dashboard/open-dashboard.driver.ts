@@ -6,8 +6,8 @@ import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { chosenCluster } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import { wholeNumber } from '../command-line/option-values.ts';
+import type { SignIn } from '../launcher/verbs/relay-sign-in.driver.ts';
 import type { dashboardFlags } from './dashboard-command.ts';
-import type { SignIn } from './relay-sign-in.driver.ts';
 
 type DashboardCall = Call<typeof dashboardFlags>;
 

@@ -9,8 +9,8 @@ import { type Cluster, newTemporaryCluster } from '../clusters/known-clusters.dr
 import { writeStartNote } from '../clusters/start-note.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import { removeAtExit } from '../ephemeral/owner.driver.ts';
+import { runCluster } from '../launcher/run-cluster.driver.ts';
 import { type RunChoice, readRunChoice, writeRunChoice } from '../local-binaries/run-choice-file.driver.ts';
-import { runCluster } from '../run/run-command.driver.ts';
 import { textOf } from '../user-files/user-files.driver.ts';
 import type { asKubeApiServerFlags } from './envtest-flags.ts';
 import { checkMappings } from './envtest-mappings.ts';

@@ -3,7 +3,7 @@ import { apiFileFlags } from '../cluster-options/api-files.ts';
 import { controlOptions } from '../cluster-options/control-options.ts';
 import { withoutFixedPorts } from '../clusters/api-port.driver.ts';
 import { oneOf, wholeNumber } from '../command-line/option-values.ts';
-import type { RunOptions } from '../run/run-command.driver.ts';
+import type { RunOptions } from '../launcher/run-cluster.driver.ts';
 import type { Components } from './presets.ts';
 import type { ApiServerFlags } from './upstream-flags.ts';
 

@@ -3,8 +3,8 @@ import { eventText } from '@orrery/cluster/events';
 import { followAdmin } from '../admin/admin-socket.driver.ts';
 import type { Cluster } from '../clusters/known-clusters.driver.ts';
 import type { Following } from '../command-line/follow-flags.ts';
+import type { EventQuery, FeedLine } from '../launcher/verbs/event-feed.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import type { EventQuery, FeedLine } from './event-feed.ts';
 import { messageDecoder } from './message-decoder.driver.ts';
 
 /** Prints the registry log of a running cluster and, while following, its bus. Ends when the cluster does. */

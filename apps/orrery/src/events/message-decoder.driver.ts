@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { topicOf, topics } from '@orrery/cluster/basics';
 import type { DecodedEvent } from '@orrery/cluster/events';
 import protobuf from 'protobufjs';
-import type { RawEvent } from './event-feed.ts';
+import type { RawEvent } from '../launcher/verbs/event-feed.ts';
 
 const definitions = fileURLToPath(new URL('../../../../proto/orrery', import.meta.url));
 

@@ -16,9 +16,9 @@ import type { ApiOptions } from '../cluster-options/runtime-config.ts';
 import { type Cluster, chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import { launcherFolder } from '../data-folder/launcher-folder.driver.ts';
+import { queryTimeoutMs, type RelayedResponse } from '../launcher/verbs/relay-query.ts';
 import { quoted } from '../terminal/quoted.ts';
 import type { sourceFlags } from './history-flags.ts';
-import { queryTimeoutMs, type RelayedResponse } from './relay-query.ts';
 
 /** A history, and what is known about its cluster. */
 export interface HistorySource {

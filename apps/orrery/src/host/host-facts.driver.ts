@@ -1,8 +1,8 @@
 import { accessSync, closeSync, constants, existsSync, openSync, readFileSync, readSync, statfsSync } from 'node:fs';
 import { delimiter, dirname } from 'node:path';
 import { cniPluginFolders, findProgram, hasCapability } from '@orrery/runtime';
-import { firewalldBlocksPods, firewalldFix } from '../machine-network/firewalld.driver.ts';
 import { needsDynamicLoader } from './elf.ts';
+import { firewalldBlocksPods, firewalldFix } from './firewalld.driver.ts';
 import type { HostFacts } from './host-facts.ts';
 import { packageManagers, programs } from './packages.ts';
 

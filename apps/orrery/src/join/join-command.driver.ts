@@ -13,18 +13,18 @@ import { keepPrivate } from '../data-folder/private-files.driver.ts';
 import { ensureExampleImages } from '../example-images/example-images.ts';
 import { hostChecks, obstaclesTo, problemAndFix } from '../host/host-checks.ts';
 import { hostFacts } from '../host/host-facts.driver.ts';
-import { discoverAuthority, withApi } from '../node-bootstrap/cluster-discovery.ts';
-import { JoinError } from '../node-bootstrap/join-error.ts';
-import { checkNodeName, invitationOf, type joinFlags, serverUrl } from '../node-bootstrap/join-flags.ts';
+import { logChoice } from '../launcher/choices/log-choice.ts';
+import { launchCommand } from '../launcher/launch.driver.ts';
+import { discoverAuthority, withApi } from '../launcher/node-bootstrap/cluster-discovery.ts';
+import { JoinError } from '../launcher/node-bootstrap/join-error.ts';
+import { checkNodeName, invitationOf, type joinFlags, serverUrl } from '../launcher/node-bootstrap/join-flags.ts';
 import {
   accessOf,
   type NodeCredentials,
   readCredentials,
   requestCertificate,
   writeCredentials,
-} from '../node-bootstrap/node-credentials.ts';
-import { launchCommand } from '../run/launch.driver.ts';
-import { logChoice } from '../run/log-choice.ts';
+} from '../launcher/node-bootstrap/node-credentials.ts';
 import { checkVacant } from '../up/up-command.driver.ts';
 
 /** Makes this machine a node of a cluster elsewhere, in the background, and waits until it is Ready. */

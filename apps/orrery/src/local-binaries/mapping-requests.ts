@@ -40,10 +40,6 @@ export async function requestMappings(adminSocket: string, request: MappingReque
   return askAdmin(adminSocket, pathOf(request), changeTimeoutMs);
 }
 
-export function requestIn(path: string): MappingRequest {
-  return JSON.parse(decodeURIComponent(path.slice('/mappings/'.length)));
-}
-
 function pathOf(request: MappingRequest): string {
   return `/mappings/${encodeURIComponent(JSON.stringify(request))}`;
 }

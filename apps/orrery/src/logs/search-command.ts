@@ -5,10 +5,10 @@ import { AdminError, followAdmin } from '../admin/admin-socket.driver.ts';
 import type { Cluster } from '../clusters/known-clusters.driver.ts';
 import type { Values } from '../command-line/command.ts';
 import type { Following } from '../command-line/follow-flags.ts';
+import type { RelayedPage, RelayedSearch } from '../launcher/verbs/relay-search.ts';
 import type { Paint, Terminal } from '../terminal/terminal.ts';
 import { logText, readLogLine } from './log-line.ts';
 import { checkService } from './logs-command.ts';
-import type { RelayedPage, RelayedSearch } from './relay-search.ts';
 import type { searchFlags } from './search-flags.ts';
 
 /** The search travels in a URL, of which Node takes 16 KiB. */

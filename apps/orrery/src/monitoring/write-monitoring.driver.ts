@@ -6,10 +6,10 @@ import { chosenCluster, entriesOf } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import { wholeNumber } from '../command-line/option-values.ts';
 import { asCaller } from '../host/sudo.driver.ts';
+import type { ScrapeAccess, ScrapeChoices } from '../launcher/scrapes/scrape-endpoint.driver.ts';
 import { quoted, quotedForPowerShell } from '../terminal/quoted.ts';
 import type { monitoringFlags } from './monitoring-commands.ts';
 import { type MonitoringSetup, monitoringFiles, notice } from './monitoring-files.ts';
-import type { ScrapeAccess, ScrapeChoices } from './scrape-endpoint.driver.ts';
 
 const launcherTimeoutMs = 60_000;
 

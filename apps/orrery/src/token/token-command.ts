@@ -6,9 +6,9 @@ import { parseDurationWithDays, SystemClock, SystemTimers, systemIds } from '@or
 import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { chosenCluster, lastOptions } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
-import { newBootstrapToken } from '../node-bootstrap/bootstrap-token.ts';
-import { authorityHash, withApi } from '../node-bootstrap/cluster-discovery.ts';
-import type { tokenFlags } from '../node-bootstrap/join-flags.ts';
+import { newBootstrapToken } from '../launcher/node-bootstrap/bootstrap-token.ts';
+import { authorityHash, withApi } from '../launcher/node-bootstrap/cluster-discovery.ts';
+import type { tokenFlags } from '../launcher/node-bootstrap/join-flags.ts';
 
 /** Makes a bootstrap token, and prints the command with which another machine joins. */
 export async function createToken({ values, terminal }: Call<typeof tokenFlags>): Promise<void> {

@@ -22,14 +22,14 @@ import { withStoredRelease } from '../data-folder/stored-release.ts';
 import { hostChecks } from '../host/host-checks.ts';
 import { hostFacts } from '../host/host-facts.driver.ts';
 import { sudoCaller } from '../host/sudo.driver.ts';
+import { launch, StartError } from '../launcher/launch.driver.ts';
+import type { RunOptions } from '../launcher/run-cluster.driver.ts';
 import { localBinaryFlags } from '../local-binaries/local-binary-flags.ts';
 import { currentMappings } from '../local-binaries/mapping-requests.ts';
 import { announceMappings } from '../local-binaries/mapping-texts.ts';
 import { type RunChoice, replaceRunChoice } from '../local-binaries/run-choice-file.driver.ts';
 import { rememberedFlags } from '../remembered-flags/flags-file.driver.ts';
 import { flagsToRemember, flagWords, type GivenFlags, inheritedFlags } from '../remembered-flags/remembered-flags.ts';
-import { launch, StartError } from '../run/launch.driver.ts';
-import type { RunOptions } from '../run/run-command.driver.ts';
 import { quoted } from '../terminal/quoted.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { checkFixedOptions, nodeCountWarning } from './fixed-options.ts';
@@ -56,7 +56,7 @@ export async function up(call: Call<typeof upFlags>): Promise<void> {
   const asked = isTemporary ? optionsOf(values, false) : await fittedTo(chosen, call);
   for (const warning of featureGateWarnings(asked)) terminal.warn(warning);
   // What is wrong with these is better said before anything starts.
-  if (asked.storage !== undefined) (await import('../run/etcd-choice.driver.ts')).etcdChoice(asked);
+  if (asked.storage !== undefined) (await import('../launcher/choices/etcd-choice.driver.ts')).etcdChoice(asked);
   if (merges) (await userKubeconfig()).checkUserKubeconfig();
   const runChoice = isTemporary ? givenChoice : withRememberedChoice(givenChoice, chosen.root, values);
   const fitted = fittedToMappings(asked, runChoice, values);

@@ -15,9 +15,9 @@ import { FolderLock } from '../data-folder/folder-lock.driver.ts';
 import { explainingDenial } from '../data-folder/folder-owner.driver.ts';
 import { fullDiskIn } from '../data-folder/free-space.driver.ts';
 import { launcherFolder } from '../data-folder/launcher-folder.driver.ts';
-import { launchCommand, StartError } from '../run/launch.driver.ts';
-import type { RunOptions } from '../run/run-command.driver.ts';
-import { UpgradeError } from '../take-over/take-over.ts';
+import { launchCommand, StartError } from '../launcher/launch.driver.ts';
+import type { RunOptions } from '../launcher/run-cluster.driver.ts';
+import { UpgradeError } from '../launcher/take-over/take-over.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { type Build, buildText, ownBuild } from '../version/own-build.ts';
 

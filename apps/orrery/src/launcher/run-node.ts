@@ -4,23 +4,23 @@ import { ClusterLauncher, completeNodes, Readiness } from '@orrery/cluster';
 import { type Disk, type HelperProcesses, type Host, type Milliseconds, nextBackoffDelay } from '@orrery/runtime';
 import type { UpOptions } from '../cluster-options/up-options.ts';
 import type { LastStart } from '../clusters/last-start.driver.ts';
-import { prepareMachineNetwork } from '../machine-network/machine-network.driver.ts';
-import { withApi } from '../node-bootstrap/cluster-discovery.ts';
-import { JoinError } from '../node-bootstrap/join-error.ts';
-import { type NodeFacts, nodeFactsKey } from '../node-bootstrap/join-objects.ts';
-import { addressesTowards, checkNodeAddresses } from '../node-bootstrap/node-addresses.driver.ts';
+import { becomeLauncher } from './become-launcher.driver.ts';
+import { logChoice } from './choices/log-choice.ts';
+import { checkProxyMode } from './choices/proxy-choice.ts';
+import { prepareMachineNetwork } from './machine-network/machine-network.driver.ts';
+import { withApi } from './node-bootstrap/cluster-discovery.ts';
+import { JoinError } from './node-bootstrap/join-error.ts';
+import { type NodeFacts, nodeFactsKey } from './node-bootstrap/join-objects.ts';
+import { addressesTowards, checkNodeAddresses } from './node-bootstrap/node-addresses.driver.ts';
 import {
   accessOf,
   type NodeCredentials,
   readCredentials,
   renewedCredentials,
   writeCredentials,
-} from '../node-bootstrap/node-credentials.ts';
-import { planNode } from '../node-bootstrap/plan-node.ts';
-import { becomeLauncher } from './become-launcher.driver.ts';
-import { logChoice } from './log-choice.ts';
-import { checkProxyMode } from './proxy-choice.ts';
-import { serveUntilStopped } from './run-command.driver.ts';
+} from './node-bootstrap/node-credentials.ts';
+import { planNode } from './node-bootstrap/plan-node.ts';
+import { serveUntilStopped } from './serve-until-stopped.driver.ts';
 
 /** Between two looks at the machine's address and the age of its certificates; doubled after each failure, which may have left a request in the API. */
 const lookInterval: Milliseconds = 3_000;

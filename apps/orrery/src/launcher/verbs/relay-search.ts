@@ -2,7 +2,7 @@ import { BusApiClient } from '@orrery/client';
 import type { ClusterLauncher } from '@orrery/cluster';
 import { type LogPage, type LogQuery, LogQueryError, LogSearch, nodesToSearch } from '@orrery/log-search';
 import type { Host } from '@orrery/runtime';
-import { AdminStream } from '../admin/admin-stream.driver.ts';
+import { AdminStream } from '../../admin/admin-stream.driver.ts';
 
 export interface RelayedSearch {
   readonly query: LogQuery;

@@ -5,8 +5,13 @@ import type { Host } from '@orrery/runtime';
 import { readKindNote } from '../clusters/kind-note.driver.ts';
 import { isImageLoaded } from '../clusters/loaded-images.driver.ts';
 import { handOver } from '../data-folder/folder-owner.driver.ts';
-import type { MappingReport, MappingRequest } from './mapping-requests.ts';
-import { localPodsDirectory, type RunChoice, readRunChoice, writeRunChoice } from './run-choice-file.driver.ts';
+import type { MappingReport, MappingRequest } from '../local-binaries/mapping-requests.ts';
+import {
+  localPodsDirectory,
+  type RunChoice,
+  readRunChoice,
+  writeRunChoice,
+} from '../local-binaries/run-choice-file.driver.ts';
 
 interface Place {
   readonly root: string;

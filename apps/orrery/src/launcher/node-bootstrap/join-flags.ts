@@ -1,7 +1,7 @@
 import { UsageError } from '@orrery/cluster/basics';
-import { logFlags } from '../cluster-options/log-options.ts';
-import type { Flags, Values } from '../command-line/command.ts';
-import { timeoutFlag } from '../command-line/timeout-flag.ts';
+import { logFlags } from '../../cluster-options/log-options.ts';
+import type { Flags, Values } from '../../command-line/command.ts';
+import { timeoutFlag } from '../../command-line/timeout-flag.ts';
 
 export const nodeFlags = {
   'node-ip': { value: 'IPV4[,IPV6]', about: "the node's IP (default: the current source address towards the cluster)" },

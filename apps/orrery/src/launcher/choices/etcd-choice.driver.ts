@@ -1,6 +1,6 @@
 import { type EtcdConfig, EtcdUrlError, parseEtcdUrl } from '@orrery/apiserver';
-import { type UpOptions, UsageError } from '../command-line/command-line.ts';
-import { textOf } from '../user-files/user-files.driver.ts';
+import { type UpOptions, UsageError } from '../../command-line/command-line.ts';
+import { textOf } from '../../user-files/user-files.driver.ts';
 
 /** The etcd cluster that `--storage` names, with the contents of the files that it names. Throws `UsageError`. */
 export function etcdChoice({ storage }: UpOptions): EtcdConfig | undefined {

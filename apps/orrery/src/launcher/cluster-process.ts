@@ -6,7 +6,7 @@ import { upOptions } from '../cluster-options/up-options.ts';
 import { chosenCluster } from '../clusters/known-clusters.driver.ts';
 import type { Call } from '../command-line/command.ts';
 import { endWithOwner, ownerId } from '../ephemeral/owner.driver.ts';
-import type { nodeFlags } from '../node-bootstrap/join-flags.ts';
+import type { nodeFlags } from './node-bootstrap/join-flags.ts';
 
 /** The umask reaches containers through their root, /etc/hosts, volumes and `exec`. Private files have modes of their own. */
 const containerUmask = 0o022;
@@ -21,7 +21,7 @@ export async function run({ values }: Call<typeof runFlags>): Promise<void> {
   if (containers === 'runc') process.umask(containerUmask);
   // Before all else is loaded: this process is forked once, while it is small.
   const helper = containers === 'runc' && !options.processes ? new HelperProcesses() : undefined;
-  const { runCluster } = await import('./run-command.driver.ts');
+  const { runCluster } = await import('./run-cluster.driver.ts');
   const bus = options.bus === 'memory' ? 'memory' : 'nats';
   const flags = values.remember && JSON.parse(values.remember);
   await runCluster(root, { ...options, bus, containers, flags, takesOver: values['take-over'] }, helper);

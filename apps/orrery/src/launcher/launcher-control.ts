@@ -114,7 +114,7 @@ export class LauncherControl {
       diskOf: (unit) => new FileDisk(layout.service(unit)),
       chaos: async () => {
         const { brokerInstance, Chaos, clusterOnBus, serviceInstance } = await import('@orrery/chaos');
-        const { askBroker } = await import('../chaos/relay.ts');
+        const { askBroker } = await import('./verbs/relay-chaos.ts');
         const instances = launcher.allPlans.map(({ service, unit, definition }) =>
           serviceInstance(definition ?? services[service], unit, this.options.processes),
         );
@@ -135,7 +135,7 @@ export class LauncherControl {
     if (this.initial) await this.disk.remove(initialSnapshotFile);
     await serveControl(control);
     await bus.serve(subjects.fork(), async ({ data }) =>
-      (await import('../dashboard/fork-for-dashboard.driver.ts')).forkForDashboard(layout.root, data),
+      (await import('./fork-for-dashboard.driver.ts')).forkForDashboard(layout.root, data),
     );
   }
 

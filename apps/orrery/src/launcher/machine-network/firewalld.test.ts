@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
-import { firewalldBlocksPods } from './firewalld.driver.ts';
+import { firewalldBlocksPods } from '../../host/firewalld.driver.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'orrery-firewalld-'));
 afterAll(() => rmSync(root, { recursive: true }));

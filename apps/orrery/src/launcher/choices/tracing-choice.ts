@@ -2,8 +2,8 @@ import { readTracingConfiguration } from '@orrery/apiserver';
 import { UsageError } from '@orrery/cluster/basics';
 import { errorMessage } from '@orrery/runtime';
 import { type PlannedCluster, tracingTo } from '@orrery/service';
-import type { UpOptions } from '../cluster-options/up-options.ts';
-import { bytesOf } from '../user-files/user-files.driver.ts';
+import type { UpOptions } from '../../cluster-options/up-options.ts';
+import { bytesOf } from '../../user-files/user-files.driver.ts';
 
 /** From `--otlp-endpoint` and `--tracing-config-file`. With both, the file gives only the sampling rate. Throws `UsageError`. */
 export function tracingChoice(options: Pick<UpOptions, 'otlpEndpoint' | 'apiFiles'>): Pick<PlannedCluster, 'tracing'> {

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { SchedulerChoices } from '@orrery/cluster';
-import type { UpOptions } from '../command-line/command-line.ts';
+import type { UpOptions } from '../../command-line/command-line.ts';
 
 /** What a person chose for the scheduler, which reads the files itself: it may run in another folder. */
 export function schedulerChoices({ schedulerConfig, schedulerPlugins = [] }: UpOptions): SchedulerChoices {

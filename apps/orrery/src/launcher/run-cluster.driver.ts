@@ -1,8 +1,4 @@
-import { mkdirSync, rmSync } from 'node:fs';
-import { flushCompileCache } from 'node:module';
-import { join } from 'node:path';
 import { releaseChoiceOf } from '@orrery/api/basics';
-import { PROTOCOL_VERSION } from '@orrery/bus';
 import type { CertificateNames, ClusterCertificates, Predecessor } from '@orrery/cluster';
 import {
   apiServerNames,
@@ -21,54 +17,40 @@ import {
   type ServicePlan,
 } from '@orrery/cluster';
 import { defaultDashboardPort } from '@orrery/dashboard';
-import {
-  type Disk,
-  type HelperProcesses,
-  type Host,
-  type Logger,
-  type Milliseconds,
-  releaseMemoryWhenIdle,
-  useCompilerTiers,
-} from '@orrery/runtime';
+import { type Disk, type HelperProcesses, type Logger, releaseMemoryWhenIdle } from '@orrery/runtime';
 import type { ClusterNetwork, MonitoringPorts } from '@orrery/service';
-import { serveAdmin } from '../admin/admin-socket.driver.ts';
-import { pausedClockNotice } from '../admin/paused-clock.ts';
 import type { Mode } from '../cluster-options/mode-choice.ts';
 import { readKindNote } from '../clusters/kind-note.driver.ts';
 import { lastStart } from '../clusters/last-start.driver.ts';
 import { readStartNote } from '../clusters/start-note.driver.ts';
 import type { UpOptions } from '../command-line/command-line.ts';
 import { markedVersion, markVersion } from '../data-folder/data-folder.ts';
-import type { FolderLock } from '../data-folder/folder-lock.driver.ts';
 import { explainingDenial, handOver } from '../data-folder/folder-owner.driver.ts';
 import { withStoredRelease } from '../data-folder/stored-release.ts';
-import { eventFeed } from '../events/event-feed.ts';
 import { checkExternalRuntime } from '../external-runtime/external-runtime.driver.ts';
-import { recordUpgrade } from '../history/upgrade-entry.ts';
-import { LocalBinaries } from '../local-binaries/local-binaries.ts';
-import { requestIn } from '../local-binaries/mapping-requests.ts';
 import { type PodApi, podApiOf } from '../local-binaries/pod-api.ts';
 import { runObstacle } from '../local-binaries/run-obstacle.ts';
-import { prepareMachineNetwork } from '../machine-network/machine-network.driver.ts';
-import { ScrapeEndpoint } from '../monitoring/scrape-endpoint.driver.ts';
-import { checkNodeAddresses } from '../node-bootstrap/node-addresses.driver.ts';
 import { rememberedFlags, rememberFlags } from '../remembered-flags/flags-file.driver.ts';
 import type { GivenFlags } from '../remembered-flags/remembered-flags.ts';
-import { ServicePods } from '../service-pods/service-pods.ts';
-import { writeNewFile } from '../storage/backup-file.driver.ts';
 import { importUserServices } from '../user-services/import-user-services.driver.ts';
 import { buildText, ownBuild } from '../version/own-build.ts';
-import { apiChoices } from './api-choices.driver.ts';
 import { becomeLauncher } from './become-launcher.driver.ts';
-import { etcdChoice } from './etcd-choice.driver.ts';
+import { apiChoices } from './choices/api-choices.driver.ts';
+import { etcdChoice } from './choices/etcd-choice.driver.ts';
+import { kubeletChoice } from './choices/kubelet-choice.ts';
+import { logChoice } from './choices/log-choice.ts';
+import { checkProxyMode } from './choices/proxy-choice.ts';
+import { schedulerChoices } from './choices/scheduler-choices.driver.ts';
+import { tracingChoice } from './choices/tracing-choice.ts';
 import { withNodes } from './imported-cluster.ts';
-import { kubeletChoice } from './kubelet-choice.ts';
 import { LauncherControl } from './launcher-control.ts';
 import { tellParent } from './launcher-messages.ts';
-import { logChoice } from './log-choice.ts';
-import { checkProxyMode } from './proxy-choice.ts';
-import { schedulerChoices } from './scheduler-choices.driver.ts';
-import { tracingChoice } from './tracing-choice.ts';
+import { LocalBinaries } from './local-binaries.ts';
+import { prepareMachineNetwork } from './machine-network/machine-network.driver.ts';
+import { checkNodeAddresses } from './node-bootstrap/node-addresses.driver.ts';
+import { serveUntilStopped } from './serve-until-stopped.driver.ts';
+import { ServicePods } from './service-pods/service-pods.ts';
+import { recordUpgrade } from './upgrade-entry.ts';
 
 /** How a cluster runs, after `auto` has been resolved. */
 export type RunOptions = UpOptions &
@@ -85,9 +67,6 @@ const buildUpgrade = {
   subject: `Orrery ${buildText(ownBuild)}`,
   isOver: true,
 } as const;
-
-/** How often a cluster that is not ready says why. */
-const progressInterval: Milliseconds = 10_000;
 
 /**
  * Runs a cluster inside this process (and its children) until it is asked to stop: over the admin socket, or by SIGTERM or SIGINT. `helper`
@@ -169,7 +148,7 @@ export async function runCluster(
   const afterStart = async (): Promise<void> => {
     if (flags) await rememberFlags(root, flags);
     if (!network.spansMachines) return;
-    const { admitMachines } = await import('../node-bootstrap/admit-machines.ts');
+    const { admitMachines } = await import('./node-bootstrap/admit-machines.ts');
     const facts = {
       network: { ...network, ...nameServersOf(options) },
       proxyMode: options.proxyMode,
@@ -200,7 +179,7 @@ async function replaceLauncher(
   records: ProcessRecords,
   { processes }: RunOptions,
 ): Promise<Predecessor | undefined> {
-  const { takeOver } = await import('../take-over/take-over.ts');
+  const { takeOver } = await import('./take-over/take-over.ts');
   tellParent({ step: 'stopping the old launcher' });
   if (processes) return takeOver(disk, records, (upgraded) => tellParent({ upgraded }));
   await records.earlierUnits();
@@ -275,124 +254,4 @@ function certificateNames(
     ...(options.etcdPort !== undefined && { etcd: etcdServerNames }),
     ...(options.bus === 'nats' && { broker: ['localhost', '127.0.0.1'] }),
   };
-}
-
-/** What the launcher of a joined node lacks. */
-interface ControlPlaneParts {
-  readonly servicePods?: ServicePods | undefined;
-  readonly control?: LauncherControl;
-  readonly binaries?: LocalBinaries;
-}
-
-/** Starts the cluster and answers the `orrery` command from the first moment on. Throws what keeps a service from starting. */
-export async function serveUntilStopped(
-  launcher: ClusterLauncher,
-  readiness: Readiness,
-  { root, adminSocket, kubeconfig }: ClusterLayout,
-  lock: FolderLock,
-  host: Host,
-  afterStart: () => Promise<void>,
-  { servicePods, control, binaries }: ControlPlaneParts = {},
-): Promise<void> {
-  const time = control?.time;
-  const { promise: stopRequested, resolve: stop } = Promise.withResolvers<void>();
-  process.once('SIGTERM', () => stop());
-  process.once('SIGINT', () => stop());
-  mkdirSync(join(root, 'run'), { recursive: true, mode: 0o700 });
-  // A named pipe goes with its process.
-  if (process.platform !== 'win32') rmSync(adminSocket, { force: true });
-
-  const launched = launcher.start().then(afterStart);
-  const ready = launched.then(() => readiness.reached());
-  servicePods?.start(launched, ready);
-  const scrapes = new ScrapeEndpoint(launcher, host, { root, kubeconfig });
-  scrapes.start(launched);
-  const clock = time ?? host.clock;
-  const admin = await serveAdmin(adminSocket, async (path) => {
-    lock.check();
-    if (path === '/now') return clock.now();
-    if (path === '/paused') return time?.isPaused ?? false;
-    if (binaries && path.startsWith('/mappings/')) return binaries.respond(requestIn(path));
-    return answer(path, launcher, { ...host, clock }, readiness, ready, stop, kubeconfig, scrapes);
-  });
-  const progress = host.timers.every(progressInterval, () => {
-    if (time?.isPaused) tellParent({ warning: pausedClockNotice });
-    readiness.obstacles().then(
-      (obstacles) => tellParent({ obstacles }),
-      (error: unknown) => host.logger.debug('obstacles not known', { error }),
-    );
-  });
-  const endProgress = (): void => progress.cancel();
-  const tellReady = (): void => {
-    if (time?.isPaused) tellParent({ warning: pausedClockNotice });
-    tellParent('ready');
-    // Now, because a killed process does not leave the next one what it has compiled.
-    flushCompileCache();
-    useCompilerTiers();
-  };
-  ready.then(tellReady).then(endProgress, endProgress);
-  await Promise.race([launched, stopRequested]);
-  await stopRequested;
-  endProgress();
-  // Services wait for timers of their own when they stop.
-  await control?.stop();
-  servicePods?.stop();
-  await scrapes.stop();
-  await launcher.stop();
-  await admin.stop();
-}
-
-/** `/status`, `/obstacles`, `/protocol-version`, `/build`, `/ready`, `/shutdown`, `/events/QUERY`, `/backup/FILE`, `/stop/UNIT`, `/start/UNIT`, `/kill/UNIT`, `/step-down/UNIT`, `/log-level/UNIT/LEVEL`, `/dashboard/USER`, `/monitoring/CHOICES`, `/chaos/SUBJECT/BASE64`, `/history/BASE64`, `/logs/SEARCH`. */
-async function answer(
-  path: string,
-  launcher: ClusterLauncher,
-  host: Host,
-  readiness: Readiness,
-  ready: Promise<void>,
-  stop: () => void,
-  kubeconfig: string,
-  scrapes: ScrapeEndpoint,
-): Promise<unknown> {
-  const [, verb, unit, level = ''] = path.split('/').map(decodeURIComponent);
-  switch (verb) {
-    case 'status':
-      return launcher.status();
-    case 'obstacles':
-      return readiness.obstacles();
-    case 'protocol-version':
-      return PROTOCOL_VERSION;
-    case 'build':
-      return ownBuild;
-    case 'ready':
-      return ready;
-    case 'shutdown':
-      host.timers.after(0, stop);
-      return {};
-    case 'events':
-      return eventFeed(launcher, host.clock, JSON.parse(unit ?? ''));
-    case 'backup':
-      return writeNewFile(unit ?? '', launcher.backup());
-    case 'stop':
-      return launcher.unitOrMachine(unit ?? '').stop();
-    case 'start':
-      return launcher.unitOrMachine(unit ?? '').start();
-    case 'kill':
-      return launcher.unitOrMachine(unit ?? '').kill();
-    case 'chaos':
-      return (await import('../chaos/relay.ts')).relay(launcher, unit ?? '', level);
-    case 'history':
-      return (await import('../history/relay-query.ts')).relayQuery(launcher, unit ?? '');
-    case 'logs':
-      return (await import('../logs/relay-search.ts')).relaySearch(launcher, host, JSON.parse(unit ?? ''));
-    case 'dashboard':
-      return (await import('../dashboard/relay-sign-in.driver.ts')).relaySignIn(launcher, kubeconfig, unit ?? '');
-    case 'monitoring':
-      return scrapes.open(JSON.parse(unit ?? ''));
-    case 'step-down':
-      return launcher.order(unit ?? '', { $case: 'leaveLeadership', value: {} });
-    case 'log-level':
-      return launcher.order(unit ?? '', { $case: 'setLogLevel', value: { level } });
-    default:
-      throw new Error(`there is no ${path} here`);
-  }
 }

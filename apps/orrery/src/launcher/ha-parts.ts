@@ -4,7 +4,7 @@ import type { Host } from '@orrery/runtime';
 import type { ClusterNetwork } from '@orrery/service';
 import type { UpOptions } from '../cluster-options/up-options.ts';
 import { freeApiPort } from '../clusters/api-port.driver.ts';
-import { LoadBalancer } from '../load-balancer/load-balancer.driver.ts';
+import { LoadBalancer } from './load-balancer/load-balancer.driver.ts';
 
 /** What a launcher needs for `--topology ha` beside the plans. `authority` is the cluster's certificate. */
 export async function haParts(

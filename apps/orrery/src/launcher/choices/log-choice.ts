@@ -3,8 +3,8 @@ import { isRecord } from '@orrery/api/objects';
 import { UsageError } from '@orrery/cluster/basics';
 import { type LogShipping, readLogShipping } from '@orrery/log-collector';
 import { errorMessage } from '@orrery/runtime';
-import type { LogOptions } from '../cluster-options/log-options.ts';
-import { bytesOf, firstDocumentOf } from '../user-files/user-files.driver.ts';
+import type { LogOptions } from '../../cluster-options/log-options.ts';
+import { bytesOf, firstDocumentOf } from '../../user-files/user-files.driver.ts';
 
 const destinations = ['elasticsearch', 'otlp', 'loki'] as const;
 

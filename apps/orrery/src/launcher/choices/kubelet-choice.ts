@@ -3,8 +3,8 @@ import { isRecord } from '@orrery/api/objects';
 import { UsageError } from '@orrery/cluster/basics';
 import { readNodePolicy, readTracing, readUpkeepPolicy } from '@orrery/kubelet';
 import type { PlannedCluster } from '@orrery/service';
-import type { NodeOptions } from '../cluster-options/up-options.ts';
-import { firstDocumentOf } from '../user-files/user-files.driver.ts';
+import type { NodeOptions } from '../../cluster-options/up-options.ts';
+import { firstDocumentOf } from '../../user-files/user-files.driver.ts';
 
 /** Relative to the file, as upstream has it. */
 const pathFields = ['staticPodPath', 'imageCredentialProviderConfig', 'imageCredentialProviderBinDir'];

@@ -7,7 +7,7 @@ import { askAdmin } from '../admin/admin-socket.driver.ts';
 import { responseTimeoutMs } from '../admin/wait-timeout.ts';
 import { type Cluster, chosenCluster, namedClusters } from '../clusters/known-clusters.driver.ts';
 import { ownProgram } from '../clusters/own-program.ts';
-import type { SignIn } from './relay-sign-in.driver.ts';
+import type { SignIn } from './verbs/relay-sign-in.driver.ts';
 
 /** Each is a process on the host, where an administrator of the cluster may have no account. */
 const forksMax = 8;

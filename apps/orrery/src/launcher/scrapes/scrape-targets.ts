@@ -3,7 +3,7 @@ import type { Unit } from '@orrery/cluster/basics';
 import { jobOf, metricsPathsOf, serviceLabel } from '@orrery/cluster/monitoring';
 import { statusv1 } from '@orrery/proto';
 import { MetricsRegistry, registerProcessMetrics } from '@orrery/service';
-import { scrapeNats } from './scrape-nats.driver.ts';
+import { scrapeNats } from '../../monitoring/scrape-nats.driver.ts';
 
 const responseTimeoutMs = 8_000;
 

@@ -9,7 +9,7 @@ import { handOver } from '../data-folder/folder-owner.driver.ts';
 import { fullDiskIn } from '../data-folder/free-space.driver.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { LauncherMessage } from './launcher-messages.ts';
-import type { RunOptions } from './run-command.driver.ts';
+import type { RunOptions } from './run-cluster.driver.ts';
 
 const progressIntervalMs = 300;
 

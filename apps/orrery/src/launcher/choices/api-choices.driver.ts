@@ -9,9 +9,9 @@ import {
 } from '@orrery/apiserver';
 import type { ApiChoices } from '@orrery/cluster';
 import type { Logger } from '@orrery/runtime';
-import { servedTable } from '../cluster-options/runtime-config.ts';
-import type { UpOptions } from '../command-line/command-line.ts';
-import { bytesOf, exactTextOf, textOf } from '../user-files/user-files.driver.ts';
+import { servedTable } from '../../cluster-options/runtime-config.ts';
+import type { UpOptions } from '../../command-line/command-line.ts';
+import { bytesOf, exactTextOf, textOf } from '../../user-files/user-files.driver.ts';
 
 /** What a person chose for the API server, with the contents of the files that he named. Throws `UsageError`, and the errors of the files' readers. */
 export function apiChoices(options: UpOptions, logger: Logger): ApiChoices {

@@ -1,0 +1,80 @@
+import { mkdirSync, rmSync } from 'node:fs';
+import { flushCompileCache } from 'node:module';
+import { join } from 'node:path';
+import type { ClusterLauncher, ClusterLayout, Readiness } from '@orrery/cluster';
+import { type Host, type Milliseconds, useCompilerTiers } from '@orrery/runtime';
+import { serveAdmin } from '../admin/admin-socket.driver.ts';
+import { pausedClockNotice } from '../admin/paused-clock.ts';
+import type { FolderLock } from '../data-folder/folder-lock.driver.ts';
+import type { LauncherControl } from './launcher-control.ts';
+import { tellParent } from './launcher-messages.ts';
+import type { LocalBinaries } from './local-binaries.ts';
+import { ScrapeEndpoint } from './scrapes/scrape-endpoint.driver.ts';
+import type { ServicePods } from './service-pods/service-pods.ts';
+import { respond } from './verbs/verb-table.ts';
+
+/** How often a cluster that is not ready says why. */
+const progressInterval: Milliseconds = 10_000;
+
+/** What the launcher of a joined node lacks. */
+interface ControlPlaneParts {
+  readonly servicePods?: ServicePods | undefined;
+  readonly control?: LauncherControl;
+  readonly binaries?: LocalBinaries;
+}
+
+/** Starts the cluster and answers the `orrery` command from the first moment on. Throws what keeps a service from starting. */
+export async function serveUntilStopped(
+  launcher: ClusterLauncher,
+  readiness: Readiness,
+  { root, adminSocket, kubeconfig }: ClusterLayout,
+  lock: FolderLock,
+  host: Host,
+  afterStart: () => Promise<void>,
+  { servicePods, control, binaries }: ControlPlaneParts = {},
+): Promise<void> {
+  const time = control?.time;
+  const { promise: stopRequested, resolve: stop } = Promise.withResolvers<void>();
+  process.once('SIGTERM', () => stop());
+  process.once('SIGINT', () => stop());
+  mkdirSync(join(root, 'run'), { recursive: true, mode: 0o700 });
+  // A named pipe goes with its process.
+  if (process.platform !== 'win32') rmSync(adminSocket, { force: true });
+
+  const launched = launcher.start().then(afterStart);
+  const ready = launched.then(() => readiness.reached());
+  servicePods?.start(launched, ready);
+  const scrapes = new ScrapeEndpoint(launcher, host, { root, kubeconfig });
+  scrapes.start(launched);
+  const clock = time ?? host.clock;
+  const parts = { launcher, host: { ...host, clock }, readiness, ready, stop, kubeconfig, scrapes, time, binaries };
+  const admin = await serveAdmin(adminSocket, async (path) => {
+    lock.check();
+    return respond(parts, path);
+  });
+  const progress = host.timers.every(progressInterval, () => {
+    if (time?.isPaused) tellParent({ warning: pausedClockNotice });
+    readiness.obstacles().then(
+      (obstacles) => tellParent({ obstacles }),
+      (error: unknown) => host.logger.debug('obstacles not known', { error }),
+    );
+  });
+  const endProgress = (): void => progress.cancel();
+  const tellReady = (): void => {
+    if (time?.isPaused) tellParent({ warning: pausedClockNotice });
+    tellParent('ready');
+    // Now, because a killed process does not leave the next one what it has compiled.
+    flushCompileCache();
+    useCompilerTiers();
+  };
+  ready.then(tellReady).then(endProgress, endProgress);
+  await Promise.race([launched, stopRequested]);
+  await stopRequested;
+  endProgress();
+  // Services wait for timers of their own when they stop.
+  await control?.stop();
+  servicePods?.stop();
+  await scrapes.stop();
+  await launcher.stop();
+  await admin.stop();
+}
