@@ -22,6 +22,8 @@ const layers = [
     'libs/history',
     'libs/diagnosis',
     'libs/log-search',
+    'libs/manifests',
+    'libs/monitoring',
     'libs/chaos',
     'libs/control',
   ],
@@ -61,7 +63,7 @@ module.exports = {
         pathNot: [
           '^$1/',
           '^(apps|libs)/[^/]+/src/(index|basics|objects|yaml|simulation|http|tar|cri|etcd|nest|main)\\.ts$',
-          '^libs/(proto/src/(chaos|otlp|csi|dra|device-plugin|plugin-registration)|api/src/metrics|grpc/src/plugins|control/src/import|testing/src/trials|cluster/src/(events|image-mappings|manifests|monitoring))\\.ts$',
+          '^libs/(proto/src/(chaos|otlp|csi|dra|device-plugin|plugin-registration)|api/src/metrics|grpc/src/plugins|control/src/import|testing/src/trials|cluster/src/(events|image-mappings))\\.ts$',
         ],
       },
     },

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { alerts } from '@orrery/cluster/monitoring';
+import { alerts } from '@orrery/monitoring';
 import { freePort } from '@orrery/testing';
 import { eventually } from '../support/eventually.ts';
 import { kubectlPath } from '../support/kubectl-versions.ts';

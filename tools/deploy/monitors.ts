@@ -1,4 +1,4 @@
-import { metricsPathsOf, serviceLabel } from '@orrery/cluster/monitoring';
+import { metricsPathsOf, serviceLabel } from '@orrery/monitoring';
 import {
   brokerCluster,
   type Component,

@@ -1,4 +1,4 @@
-import { boardFiles, ruleGroups } from '@orrery/cluster/monitoring';
+import { boardFiles, ruleGroups } from '@orrery/monitoring';
 
 const labels = { 'app.kubernetes.io/part-of': 'orrery' };
 

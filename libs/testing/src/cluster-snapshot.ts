@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { readUnpackedDump } from '@orrery/cluster/manifests';
 import { decodeSnapshot, encodeSnapshot, type Snapshot } from '@orrery/control';
 import { type ImportOptions, planImport } from '@orrery/control/import';
+import { readUnpackedDump } from '@orrery/manifests';
 import type { TestClusterOptions } from './test-cluster-options.ts';
 
 /** All objects of a cluster and its time, for `cluster.restore` and `startCluster({ from })`. It never changes. */

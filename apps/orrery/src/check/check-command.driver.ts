@@ -1,6 +1,6 @@
 import { chosenVersion, featureGateWarnings, type KubernetesVersion } from '@orrery/api/basics';
 import { UsageError } from '@orrery/cluster/basics';
-import { ManifestError } from '@orrery/cluster/manifests';
+import { ManifestError } from '@orrery/manifests';
 import { releaseOptions } from '../cluster-options/release-options.ts';
 import { withoutAbsentApis } from '../cluster-options/runtime-config.ts';
 import type { Call } from '../command-line/command.ts';

@@ -7,7 +7,7 @@ import {
   ManifestError,
   renderChart,
   renderKustomization,
-} from '@orrery/cluster/manifests';
+} from '@orrery/manifests';
 import { type ApiOptions, servedTable } from '../cluster-options/runtime-config.ts';
 import { manifestsAt } from '../user-files/manifests-at.driver.ts';
 import { withDuplicates } from './duplicates.ts';

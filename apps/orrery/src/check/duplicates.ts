@@ -1,5 +1,5 @@
 import { type ApiObject, parseApiVersion } from '@orrery/api/objects';
-import type { ManifestDocument } from '@orrery/cluster/manifests';
+import type { ManifestDocument } from '@orrery/manifests';
 import type { CheckedDocument } from './finding.ts';
 
 /** Warns of each object that an earlier one of `documents` also defines. */

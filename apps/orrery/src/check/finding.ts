@@ -1,4 +1,4 @@
-import type { ManifestDocument } from '@orrery/cluster/manifests';
+import type { ManifestDocument } from '@orrery/manifests';
 
 /** What a version does with an object, other than accept it silently. The worst first. */
 export const verdicts = ['rejected', 'dropped', 'deprecated', 'warning', 'skipped'] as const;

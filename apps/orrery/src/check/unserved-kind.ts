@@ -1,5 +1,5 @@
 import { apiVersionOf, existsIn, parseApiVersion, type ResourceInfo, ResourceTable } from '@orrery/api/objects';
-import type { ManifestDocument } from '@orrery/cluster/manifests';
+import type { ManifestDocument } from '@orrery/manifests';
 import { isNear } from '@orrery/runtime';
 import type { Finding } from './finding.ts';
 

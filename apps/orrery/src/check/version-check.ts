@@ -6,7 +6,7 @@ import {
   type ResourceTable,
 } from '@orrery/api/objects';
 import { PayloadTooLargeError } from '@orrery/bus';
-import type { ManifestDocument } from '@orrery/cluster/manifests';
+import type { ManifestDocument } from '@orrery/manifests';
 import { startCluster, type TestCluster } from '@orrery/testing';
 import { type ApiOptions, servedTable } from '../cluster-options/runtime-config.ts';
 import type { Finding } from './finding.ts';

@@ -1,7 +1,7 @@
 import { featureGateWarnings } from '@orrery/api/basics';
 import { UsageError } from '@orrery/cluster/basics';
-import { readDumps } from '@orrery/cluster/manifests';
 import { planImport } from '@orrery/control/import';
+import { readDumps } from '@orrery/manifests';
 import { recorderOptions } from '../cluster-options/history-options.ts';
 import { releaseOptions } from '../cluster-options/release-options.ts';
 import type { Call } from '../command-line/command.ts';

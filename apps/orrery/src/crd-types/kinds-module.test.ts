@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from '@jest/globals';
-import { manifestsIn } from '@orrery/cluster/manifests';
+import { manifestsIn } from '@orrery/manifests';
 import { transformSync } from 'esbuild';
 import fc from 'fast-check';
 import { kindsModule } from './kinds-module.ts';

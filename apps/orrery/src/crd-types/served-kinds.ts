@@ -1,5 +1,5 @@
 import { isRecord } from '@orrery/api/objects';
-import { type ManifestDocument, ManifestError } from '@orrery/cluster/manifests';
+import { type ManifestDocument, ManifestError } from '@orrery/manifests';
 import type { Schema } from './schema-type.ts';
 
 /** One served version of a CRD. */

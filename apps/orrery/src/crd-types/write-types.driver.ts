@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { UsageError } from '@orrery/cluster/basics';
-import { ManifestError } from '@orrery/cluster/manifests';
+import { ManifestError } from '@orrery/manifests';
 import type { Terminal } from '../terminal/terminal.ts';
 import { manifestsAt } from '../user-files/manifests-at.driver.ts';
 import { kindsModule } from './kinds-module.ts';

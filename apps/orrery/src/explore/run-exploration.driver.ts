@@ -3,7 +3,6 @@ import { availableParallelism, constants } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { faultIds, faultName } from '@orrery/chaos';
 import { UsageError } from '@orrery/cluster/basics';
-import { ManifestError } from '@orrery/cluster/manifests';
 import {
   type DeployOptions,
   Exploration,
@@ -22,6 +21,7 @@ import {
   type TrialKind,
   trialKinds,
 } from '@orrery/explore';
+import { ManifestError } from '@orrery/manifests';
 import { formatDuration, type Milliseconds, parseDurationWithDays, plainLines } from '@orrery/runtime';
 import { releaseOptions } from '../cluster-options/release-options.ts';
 import { ownCommand } from '../clusters/own-program.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { boardFiles, ruleGroups, ruleTests } from '@orrery/cluster/monitoring';
+import { boardFiles, ruleGroups, ruleTests } from '@orrery/monitoring';
 import { stringify } from 'yaml';
 
 /** The first line of each YAML file. */

@@ -1,5 +1,5 @@
 import { buffer } from 'node:stream/consumers';
-import { type ManifestDocument, parseWithTemplates, readManifestPath } from '@orrery/cluster/manifests';
+import { type ManifestDocument, parseWithTemplates, readManifestPath } from '@orrery/manifests';
 
 /** The objects in files and directories; `-` is standard input. Throws `ManifestError`. */
 export async function manifestsAt(paths: readonly string[]): Promise<ManifestDocument[]> {

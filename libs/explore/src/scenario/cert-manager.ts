@@ -1,4 +1,4 @@
-import type { ManifestDocument } from '@orrery/cluster/manifests';
+import type { ManifestDocument } from '@orrery/manifests';
 import { type ManifestObject, namespaceOf } from './scenario.ts';
 
 const group = 'cert-manager.io';

@@ -1,5 +1,5 @@
 import type { Container, Deployment } from '@orrery/api/objects';
-import type { ManifestDocument } from '@orrery/cluster/manifests';
+import type { ManifestDocument } from '@orrery/manifests';
 import { accountOf, ofKind } from './installation.ts';
 import { ExploreError } from './scenario.ts';
 

@@ -1,6 +1,6 @@
 import { type CustomResourceDefinition, type Deployment, parseApiVersion, type RoleBinding } from '@orrery/api/objects';
 import { simulatedPodRuleDefinition } from '@orrery/api/simulation';
-import type { ManifestDocument } from '@orrery/cluster/manifests';
+import type { ManifestDocument } from '@orrery/manifests';
 import { ExploreError, type ManifestObject, type Scenario, type Step } from './scenario.ts';
 
 type Account = Scenario['serviceAccount'];

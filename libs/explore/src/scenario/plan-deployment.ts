@@ -1,5 +1,5 @@
 import type { Container, Deployment, PodSpec, Service } from '@orrery/api/objects';
-import type { ManifestDocument } from '@orrery/cluster/manifests';
+import type { ManifestDocument } from '@orrery/manifests';
 import { certificateSecretOf, certManagerCrds, isOfCertManager } from './cert-manager.ts';
 import type { OperatorContainer } from './find-operator.ts';
 import { ofKind } from './installation.ts';

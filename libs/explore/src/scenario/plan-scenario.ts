@@ -1,4 +1,4 @@
-import type { ManifestDocument } from '@orrery/cluster/manifests';
+import type { ManifestDocument } from '@orrery/manifests';
 import { isOfCertManager } from './cert-manager.ts';
 import { crdOf, planInstallation } from './installation.ts';
 import { inNamespace } from './sample-namespace.ts';

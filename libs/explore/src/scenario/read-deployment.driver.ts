@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import { missingBinary, resolveMapping } from '@orrery/cluster/image-mappings';
-import type { ManifestDocument } from '@orrery/cluster/manifests';
 import { namespacesProblem } from '@orrery/container-runtime';
+import type { ManifestDocument } from '@orrery/manifests';
 import { errorMessage } from '@orrery/runtime';
 import type { ImageMapping, RunMode } from '@orrery/service';
 import { findOperator } from './find-operator.ts';

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { type ManifestDocument, ManifestError, readManifestPath } from '@orrery/cluster/manifests';
+import { type ManifestDocument, ManifestError, readManifestPath } from '@orrery/manifests';
 import { decodeText } from '@orrery/runtime';
 import { planScenario } from './plan-scenario.ts';
 import type { DeployOptions, ReadDeployment } from './read-deployment.driver.ts';

@@ -7,7 +7,7 @@ import {
   readManifestPath,
   renderChart,
   renderKustomization,
-} from '@orrery/cluster/manifests';
+} from '@orrery/manifests';
 import { ExploreError } from './scenario.ts';
 
 export type ChartOptions = Pick<ChartRelease, 'values' | 'set' | 'kubernetesVersion'>;

@@ -5,7 +5,7 @@ import {
   type Role,
   type RoleBinding,
 } from '@orrery/api/objects';
-import type { ManifestDocument } from '@orrery/cluster/manifests';
+import type { ManifestDocument } from '@orrery/manifests';
 import type { OperatorContainer } from './find-operator.ts';
 import { accountOf, crdOf, ofKind, subjectsOf } from './installation.ts';
 import { type ManifestObject, namespaceOf, type Scenario } from './scenario.ts';

@@ -1,5 +1,5 @@
 import { isRecord, parseApiVersion } from '@orrery/api/objects';
-import type { ManifestDocument } from '@orrery/cluster/manifests';
+import type { ManifestDocument } from '@orrery/manifests';
 import { crdOf } from './installation.ts';
 import { type ManifestObject, manifestId } from './scenario.ts';
 

@@ -1,4 +1,4 @@
-import type { ManifestDocument } from '@orrery/cluster/manifests';
+import type { ManifestDocument } from '@orrery/manifests';
 import type { Milliseconds } from '@orrery/runtime';
 import type { ImageMapping, RunMode } from '@orrery/service';
 

@@ -1,13 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { checkValue } from '@orrery/chaos';
-import {
-  type ManifestDocument,
-  ManifestError,
-  manifestsIn,
-  parseDocuments,
-  readManifestPath,
-} from '@orrery/cluster/manifests';
+import { type ManifestDocument, ManifestError, manifestsIn, parseDocuments, readManifestPath } from '@orrery/manifests';
 import { field } from '@orrery/operator';
 import { errorMessage } from '@orrery/runtime';
 import { compileCheck } from './checks.ts';

@@ -1,5 +1,5 @@
 import { Deployment, Node } from '@orrery/api/objects';
-import type { ManifestDocument } from '@orrery/cluster/manifests';
+import type { ManifestDocument } from '@orrery/manifests';
 import { type Milliseconds, SystemTimers } from '@orrery/runtime';
 import { ManifestError, type TestCluster } from '@orrery/testing';
 import type { OperatorPod } from '../operator/operator-pod.ts';

@@ -1,6 +1,6 @@
 import type { Server } from 'node:http';
 import type { ClusterLauncher, ClusterLayout } from '@orrery/cluster';
-import { metricsPathsOf } from '@orrery/cluster/monitoring';
+import { metricsPathsOf } from '@orrery/monitoring';
 import { errorMessage, type Host } from '@orrery/runtime';
 import { freeApiPort } from '../../clusters/api-port.driver.ts';
 import { handOver } from '../../data-folder/folder-owner.driver.ts';

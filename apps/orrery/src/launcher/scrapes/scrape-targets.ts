@@ -1,6 +1,6 @@
 import type { ClusterLauncher, ServicePlan } from '@orrery/cluster';
 import type { Unit } from '@orrery/cluster/basics';
-import { jobOf, metricsPathsOf, serviceLabel } from '@orrery/cluster/monitoring';
+import { jobOf, metricsPathsOf, serviceLabel } from '@orrery/monitoring';
 import { statusv1 } from '@orrery/proto';
 import { MetricsRegistry, registerProcessMetrics } from '@orrery/service';
 import { scrapeNats } from '../../monitoring/scrape-nats.driver.ts';
